@@ -1,10 +1,9 @@
-# golangci-lint v2 (built from tools/go.mod; `make lint`).
+# golangci-lint v2 (`make lint`, whose version is in the Makefile).
 # The list is short on purpose: each linter has found real faults in code of
 # this kind. What was considered and left out is at the end, with reasons.
 version: "2"
 
 run:
-  timeout: 20m
   tests: true
 
 linters:

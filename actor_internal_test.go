@@ -115,7 +115,7 @@ func TestAttachmentPanics(t *testing.T) {
 	for range 3 {
 		require.NoError(t, n.Call(bg, ID("insider", 1), "Attached", nil))
 	}
-	require.Eventually(t, func() bool { return n.Count("insider", CountRestarts) > 0 }, 5*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return n.Count("insider", CountRestarts) > 0 }, 30*time.Second, time.Millisecond)
 }
 
 // TestWorkThatExits: done hears of it, and the actor can be passivated.

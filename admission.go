@@ -59,7 +59,7 @@ func Callers(roles ...string) Option {
 var gateCallType = reflect.TypeFor[GateCall]()
 
 // openToGates reports whether a node that is only a gate may call a method.
-func openToGates(m AnyMethod) bool {
+func openToGates(m erased) bool {
 	if m.Info().Access == AccessClient {
 		return true
 	}
@@ -98,7 +98,7 @@ func (k *kind) trusts(roles []string) bool {
 
 // admit decides about a message from a node with these roles. It does not
 // allocate unless it refuses.
-func (k *kind) admit(node string, roles []string, m AnyMethod, msg *frame.Message) error {
+func (k *kind) admit(node string, roles []string, m erased, msg *frame.Message) error {
 	switch {
 	case m == flushMethod:
 		return nil // says nothing to the actor

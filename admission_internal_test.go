@@ -97,6 +97,7 @@ func TestAuthorizeKey(t *testing.T) {
 		{"gate", "topic/n1/gate.x", false},
 		{"game", "unsaved/n2", true},
 		{"game", "unsaved/n1", false},
+		{"game", "shards/n2/shop", true},
 		{"game", "saves/n2/n1", true},
 		{"game", "saves/n1/n2", false},
 		{"game", "log/n2", false},

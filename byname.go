@@ -57,7 +57,7 @@ func CallFrom(ctx context.Context, from Caller, ref Ref, method string, result a
 		return err
 	}
 	err = m.getReply(r.at, result)
-	h.node.calls.release(m, r)
+	h.node.release(m, r)
 	if err != nil {
 		return &CallError{To: ref, Method: method, Sent: true, Err: err}
 	}
@@ -91,14 +91,29 @@ func (n *Node) MethodByNumber(kindName string, number int32) (AnyMethod, bool) {
 		return nil, false
 	}
 	m, ok := k.byNumber[number]
-	return m, ok
+	if !ok {
+		return nil, false
+	}
+	return m, true
 }
 
 // CallEncoded calls a method with encoded arguments and returns the encoded
 // results: the path of gateways and of other nodes. access is the class of the
 // caller; a method of a higher class is refused with ErrAccess.
 func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
+	return n.callEncoded(ctx, false, ref, number, args, access)
+}
+
+// CallEncodedHere is CallEncoded for a caller who is not held up by a slow handler: if the
+// actor is on this node and idle, the caller's goroutine runs its turn, as for an Inline kind,
+// and no other has to wake. The call then returns when the handler has, whatever ctx says.
+func (n *Node) CallEncodedHere(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
+	return n.callEncoded(ctx, true, ref, number, args, access)
+}
+
+func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
 	h, e, err := n.prepareEncoded(ref, number, args, access)
+	h.here = here
 	if err != nil {
 		return nil, &CallError{To: ref, Method: fmt.Sprint(number), Err: err}
 	}
@@ -108,7 +123,7 @@ func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []by
 		return nil, err
 	}
 	b, err := m.encodeReply(nil, r.at)
-	n.calls.release(m, r)
+	n.release(m, r)
 	if err == nil && len(b) > n.cfg.MaxMessageBytes {
 		err = fmt.Errorf("%w: results of %d bytes", ErrTooLarge, len(b))
 	}
@@ -273,7 +288,7 @@ func assignResult(method string, i int, src reflect.Value, pointer any) error {
 
 // checkResults finds out before the call whether the results can fit, so that
 // a wrong pointer costs nothing. Only the value of a number is checked later.
-func checkResults(m AnyMethod, results any) error {
+func checkResults(m erased, results any) error {
 	if all, ok := results.(*any); results == nil || ok && all != nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ package troupe
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,8 +34,7 @@ type call struct {
 	ch    chan struct{} // capacity 1
 	busy  atomic.Bool   // while the call is callShard.hot: somebody uses it
 	reply pointer
-	err   error
-	cause error // why a call was abandoned
+	err   error // of the callee, or why the call was abandoned
 	// index is the call's place in the table; with serial it is the
 	// correlation number on the wire.
 	index  uint32
@@ -45,7 +45,7 @@ type call struct {
 	// For calls to other nodes. m decodes the reply; env keeps the arguments
 	// for another try, and owns them, while the request is under way; link is
 	// the way it went then, else nil; target is where it started.
-	m      AnyMethod
+	m      erased
 	env    envelope
 	link   atomic.Pointer[peerLink]
 	target *cell
@@ -54,10 +54,11 @@ type call struct {
 	room scratch // for a small result
 }
 
-// result is where the result of a call lies until callTable.release.
+// result is where the result of a call lies until Node.release.
 type result struct {
 	at   pointer
-	call *call // nil: the call was not made through the table
+	call *call   // nil: the call was not made through the table
+	turn *runner // of the caller's goroutine, in whose scratch it lies; or nil
 }
 
 const (
@@ -66,6 +67,7 @@ const (
 	callDone // and so a free call stays
 	callAbandoned
 	callMoving // waiting, between two tries to reach an owner that changes
+	callPutOff // waiting, until a node that was late is asked again
 )
 
 func (c *call) phase() uint32 { return uint32(c.state.Load() & 0xff) }
@@ -102,10 +104,21 @@ func (c *call) waiting() bool { return isWaiting(c.state.Load()) }
 
 func isWaiting(word uint64) bool {
 	p := uint32(word & 0xff)
-	return p == callWaiting || p == callMoving
+	return p == callWaiting || p == callMoving || p == callPutOff
 }
 
-// giveUp abandons a call in either of its waiting phases.
+// errPutOff is the end of a call that a late node has not looked at.
+var errPutOff = &refusal{ErrBusy}
+
+// endOf is why a call ends at its deadline whose state is word.
+func endOf(word uint64) error {
+	if uint32(word&0xff) == callPutOff {
+		return errPutOff
+	}
+	return ErrTimeout
+}
+
+// giveUp abandons a call in any of its waiting phases.
 func (c *call) giveUp() bool {
 	for {
 		word := c.state.Load()
@@ -113,6 +126,7 @@ func (c *call) giveUp() bool {
 			return false
 		}
 		if c.giveUpAt(word) {
+			c.err = endOf(word)
 			return true
 		}
 	}
@@ -123,10 +137,11 @@ func (c *call) giveUpAt(word uint64) bool {
 	return c.state.CompareAndSwap(word, word&^0xff|uint64(callAbandoned))
 }
 
-// again begins another try of a call that waits: answers to earlier tries do
-// not find it any more. It reports false when the call has ended meanwhile.
-func (c *call) again(serial uint32) bool {
-	if !c.state.CompareAndSwap(uint64(serial)<<8|uint64(callWaiting), uint64(serial+1)<<8|uint64(callMoving)) {
+// again begins another try of a call that waits, which is callMoving or callPutOff until then:
+// answers to earlier tries do not find it any more. It reports false when the call has ended
+// meanwhile.
+func (c *call) again(serial, phase uint32) bool {
+	if !c.state.CompareAndSwap(uint64(serial)<<8|uint64(callWaiting), uint64(serial+1)<<8|uint64(phase)) {
 		return false
 	}
 	c.serial = serial + 1
@@ -135,7 +150,7 @@ func (c *call) again(serial uint32) bool {
 
 // endWith wakes the caller of an abandoned call.
 func (c *call) endWith(cause error) {
-	c.cause = cause
+	c.err = cause
 	c.ch <- struct{}{}
 }
 
@@ -151,6 +166,9 @@ type callTable struct {
 
 	shards [callShards]callShard
 
+	crowd func()                        // many calls are under way
+	beat  func(late int64) (again bool) // nanoseconds; see pulse
+
 	parked atomic.Bool
 	wake   chan struct{}
 	stop   chan struct{}
@@ -158,8 +176,9 @@ type callTable struct {
 }
 
 const (
-	callShards  = 64
-	sweepPeriod = 10 * time.Millisecond
+	callShards   = 64
+	crowdedShard = 32 // calls in one shard: 2,048 in all
+	sweepPeriod  = 10 * time.Millisecond
 )
 
 type callShard struct {
@@ -239,21 +258,26 @@ func (t *callTable) newCallLocked(s *callShard, shard uint32) *call {
 		s.all[slot] = c
 		return c
 	}
+	if len(s.all) == crowdedShard && t.crowd != nil {
+		t.crowd()
+	}
 	c.index = uint32(len(s.all))*callShards + shard
 	s.all = append(s.all, c)
 	return c
 }
 
 // release gives the result of a call by m back, and recycles the call.
-func (t *callTable) release(m AnyMethod, r result) {
-	if r.call == nil {
-		m.putReply(r.at)
+func (n *Node) release(m erased, r result) {
+	switch {
+	case r.turn != nil:
+		n.giveTurn(r.turn)
 		return
-	}
-	if r.at != pointer(&r.call.room) {
+	case r.call == nil || r.at != pointer(&r.call.room):
 		m.putReply(r.at)
 	}
-	t.finish(r.call)
+	if r.call != nil {
+		n.calls.finish(r.call)
+	}
 }
 
 // finish recycles a call that was completed. It stays done until begin.
@@ -332,7 +356,13 @@ func (t *callTable) run() {
 			return
 		case <-ticker.C:
 		}
-		if t.sweep() > 0 {
+		again := false
+		if t.beat != nil {
+			begun := t.now()
+			runtime.Gosched() // behind all that are ready to run
+			again = t.beat(t.now() - begun)
+		}
+		if t.sweep() > 0 || again {
 			continue
 		}
 		// Park. A call that begins after the second sweep sees parked.
@@ -380,7 +410,7 @@ func (t *callTable) sweep() int {
 				c.deadline.CompareAndSwap(0, now+t.defaultTimeout)
 			} else if now >= d && c.giveUpAt(word) {
 				s.dropLocked(slot)
-				c.endWith(ErrTimeout)
+				c.endWith(endOf(word))
 				continue
 			}
 			waiting++
@@ -411,17 +441,22 @@ func (t *callTable) wait(c *call, done <-chan struct{}) bool {
 // outcome returns how a call has ended whose ch was received from. The result is
 // to be released if err is nil; the call must not be used afterwards otherwise.
 func (t *callTable) outcome(c *call) (result, error) {
-	if c.phase() == callAbandoned {
-		return result{}, c.cause
+	if c.err != nil {
+		return result{}, t.failure(c)
 	}
-	if err := c.err; err != nil {
+	r := result{at: c.reply, call: c}
+	if r.at == nil {
+		r.at = pointer(&c.room)
+	}
+	return r, nil
+}
+
+func (t *callTable) failure(c *call) error {
+	err := c.err
+	if c.phase() != callAbandoned {
 		t.finish(c)
-		return result{}, err
 	}
-	if c.reply == nil {
-		return result{pointer(&c.room), c}, nil
-	}
-	return result{c.reply, c}, nil
+	return err
 }
 
 // contextError names the end of a caller's context.

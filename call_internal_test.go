@@ -238,3 +238,43 @@ func TestExpiredCallsAreNotHandled(t *testing.T) {
 		require.ErrorIs(t, dead[0].Reason, ErrTimeout)
 	})
 }
+
+// sleeper does not look at its context.
+type sleeper struct{ Actor }
+
+// Nap takes a minute if it is to be long.
+func (s *sleeper) Nap(_ context.Context, long bool) (int64, error) {
+	if long {
+		time.Sleep(time.Minute)
+	}
+	return 5, nil
+}
+
+// CallEncodedHere runs the turn of an idle actor itself, and ends with it; for a busy one it
+// waits as CallEncoded does.
+func TestCallEncodedHere(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[sleeper]("sleeper"))
+		ref := ID("sleeper", 1)
+		require.NoError(t, n.Call(t.Context(), ref, "Nap", nil, false))
+		nap := n.Kinds()[0].Methods[0].Info().Number
+		long := []byte{1 << 3, 1} // field 1: true
+		call := func(f func(context.Context, Ref, int32, []byte, Access) ([]byte, error)) (took time.Duration, err error) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			begun := time.Now()
+			_, err = f(ctx, ref, nap, long, AccessSystem)
+			return time.Since(begun), err
+		}
+		synctest.Wait() // until the actor is idle
+		took, err := call(n.CallEncodedHere)
+		require.NoError(t, err)
+		require.Equal(t, time.Minute, took)
+		took, err = call(n.CallEncoded)
+		require.ErrorIs(t, err, ErrTimeout)
+		require.Less(t, took, 2*time.Second)
+		took, err = call(n.CallEncodedHere)
+		require.ErrorIs(t, err, ErrTimeout)
+		require.Less(t, took, 2*time.Second)
+	})
+}

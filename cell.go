@@ -45,6 +45,7 @@ type cell struct {
 	crowd uint8         // turn; above 0: several call at the same time, see worker.gather
 	where atomic.Uint32 // in a cluster: a hint for senders, see directory.go
 	held  atomic.Uint32 // 1: waiting without a consumer, see hold
+	since uint32        // turn; in a cluster: node time of the activation in seconds, see begun
 	init  initFunc      // Spawn's, nil: none; constant
 	epoch atomic.Uint64 // fencing epoch of the activation; written on the turn
 }
@@ -62,7 +63,7 @@ const (
 
 	waitsBackoff // after a panic: for the restart
 	waitsGate    // for the lease's gate, or a store that takes no writes; often with an instance
-	waitsOwner   // for the id's owner to be found, or made by a claim
+	waitsOwner   // for the id's owner to be found, made by a claim, or reached
 	waitsFlush   // for what went to the last owner to arrive, then as waitsOwner (D3)
 	waitsParting // for the claim to leave; the instance is gone
 )
@@ -80,6 +81,21 @@ func (c *cell) ref() Ref {
 		}
 	}
 	return r
+}
+
+// begun returns when the actor was activated, for consoles. A node by itself numbers its
+// activations by the clock, which may have been ahead then; to read it again for this would be
+// a twentieth of a spawn.
+func (c *cell) begun() time.Time {
+	n := c.kind.node
+	if c.kind.clustered {
+		return n.begin.Add(time.Duration(c.since) * time.Second)
+	}
+	at, now := time.UnixMicro(int64(c.epoch.Load())), time.Now()
+	if at.After(now) {
+		return now
+	}
+	return at
 }
 
 // name is the string key, empty when id is the key.

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -52,7 +53,8 @@ type cluster struct {
 	ways     atomic.Uint64 // newest number of a way, see order.go
 
 	mu    sync.Mutex
-	links map[uint64]*peerLink // by session
+	links map[uint64]*peerLink        // by session
+	up    map[transport.Link]struct{} // with a connection for messages
 	// closing are connections that closeDeadLinks is about to close.
 	closing map[transport.Link]struct{}
 	atGate  []*cell // waiting for the lease's gate
@@ -91,6 +93,7 @@ func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
 		node:    n, cfg: cfg, log: n.log,
 		byHash:  make(map[uint32]*kind),
 		links:   make(map[uint64]*peerLink),
+		up:      make(map[transport.Link]struct{}),
 		closing: make(map[transport.Link]struct{}),
 		changed: make(chan struct{}, 1),
 	}
@@ -127,6 +130,7 @@ func (cl *cluster) addKind(k *kind) error {
 	}
 	cl.byHash[k.hash] = k
 	k.clustered = k.class == classVirtual || k.class == classStub
+	k.near = k.direct && !k.clustered
 	k.plain, k.inRow = k.plain && !k.clustered, k.plain && k.clustered
 	k.hosted.Store(!k.disabled && cl.hasRole(k))
 	if k.clustered {
@@ -180,6 +184,7 @@ func (cl *cluster) start(ctx context.Context) error {
 	cl.wg.Go(cl.claims.run)
 	cl.wg.Go(cl.releases.run)
 	cl.wg.Go(cl.runShards)
+	cl.wg.Go(cl.noteShards)
 	cl.wg.Go(cl.topics.run)
 	cl.wg.Go(cl.runRebalance)
 	cl.wg.Go(cl.runSweep)
@@ -626,4 +631,41 @@ func (cl *cluster) checkTerms() error {
 		}
 	}
 	return nil
+}
+
+// shardsPrefix is where the cluster keeps how many shards each stub has, for a later start
+// of all nodes, which find nobody to disagree with: "shards/<who wrote it>/<kind>", since nodes
+// write only keys of their own, see authorizeKey.
+const shardsPrefix = "shards/"
+
+// shardsNote is what such a key says: the number, and which change of it this is.
+type shardsNote struct{ shards, change int }
+
+// noteShards warns if a stub had another number of shards before.
+func (cl *cluster) noteShards() {
+	last := make(map[string]shardsNote)
+	for _, kv := range cl.meta.List(shardsPrefix) {
+		_, kind, _ := strings.Cut(strings.TrimPrefix(kv.Key, shardsPrefix), "/")
+		var n shardsNote
+		if _, err := fmt.Sscan(string(kv.Value), &n.shards, &n.change); err == nil && n.change > last[kind].change {
+			last[kind] = n
+		}
+	}
+	for _, k := range cl.node.sortedKinds() {
+		before := last[k.name]
+		if k.class != classStub || before.shards == k.shards {
+			continue
+		}
+		if before.change > 0 {
+			cl.log.Warn("troupe: a kind has another number of shards than before, so that its keys belong to other shards: "+
+				"what a shard has stored is that of the keys it had; go back to the number if the kind stores anything",
+				"kind", k.name, "before", before.shards, "now", k.shards)
+		}
+		ctx, cancel := context.WithTimeout(cl.ctx, cl.node.cfg.CallTimeout)
+		_, err := cl.session.Load().Put(ctx, shardsPrefix+cl.node.name+"/"+k.name, fmt.Append(nil, k.shards, before.change+1), false)
+		cancel()
+		if err != nil {
+			cl.log.Debug("troupe: number of shards not noted", "kind", k.name, "err", err) // at the next start
+		}
+	}
 }

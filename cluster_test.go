@@ -231,6 +231,7 @@ func TestClusterSilentLeader(t *testing.T) {
 // stay have as many timers, cells, calls, connections and records of it as after
 // the first rounds, and not one goroutine more per round.
 func TestClusterLeavesNothing(t *testing.T) {
+	long(t)
 	const rounds = 12
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{
@@ -344,6 +345,7 @@ func (f *frail) Panic(context.Context) error { panic("as asked") }
 // TestClusterForgetsTheStopped: however an actor ends, nothing of it stays in the log,
 // and an activation that comes before its claim is given back is not disturbed by that.
 func TestClusterForgetsTheStopped(t *testing.T) {
+	long(t)
 	kinds := func(int) []troupe.Kind {
 		stop := troupe.Supervise(troupe.Supervision{Directive: troupe.Stop})
 		return []troupe.Kind{troupe.Virtual[frail]("frail", stop, troupe.IdleAfter(time.Hour))}

@@ -19,6 +19,7 @@ import (
 const (
 	DefaultCallTimeout     = 5 * time.Second
 	DefaultHookTimeout     = 10 * time.Second
+	DefaultLate            = 10 * time.Millisecond
 	DefaultMaxMessageBytes = 1 << 20
 	DefaultWheelTick       = 10 * time.Millisecond
 	DefaultMailboxLimit    = 64 << 10
@@ -51,6 +52,15 @@ type Config struct {
 	// CallTimeout bounds calls whose context has no deadline. Defaults to
 	// DefaultCallTimeout, 5 s.
 	CallTimeout time.Duration
+	// Late is how long a goroutine may wait behind others for a processor before the node has
+	// too much to do. Then calls from outside of actors wait for their turn, the newest first, and fail
+	// with ErrBusy at their deadline: what has begun goes on, and heartbeats get through.
+	// Defaults to DefaultLate, 10 ms; -1: never.
+	Late time.Duration
+	// FullAt is how late the node may be, for more than a moment, until gates let nobody else in.
+	// Less than Late keeps room for those who play, and fewer get in. Defaults to Late, and is
+	// never more.
+	FullAt time.Duration
 	// HookTimeout bounds the context of OnActivate and OnDeactivate. Defaults
 	// to DefaultHookTimeout, 10 s. While the node stops, OnDeactivate may take as long
 	// as Stop if that is longer.
@@ -101,6 +111,15 @@ func (c Config) withDefaults() (Config, error) {
 		if *d.value == 0 {
 			*d.value = d.def
 		}
+	}
+	if c.Late == 0 {
+		c.Late = DefaultLate
+	}
+	if c.FullAt < 0 {
+		return c, fmt.Errorf("%w: Config.FullAt is negative; a Late of -1 lets everybody in", ErrBadConfig)
+	}
+	if c.FullAt == 0 || c.FullAt > c.Late {
+		c.FullAt = max(c.Late, 0)
 	}
 	if c.WheelTick < time.Millisecond || c.WheelTick > time.Second {
 		return c, fmt.Errorf("%w: Config.WheelTick %v: want 1ms to 1s", ErrBadConfig, c.WheelTick)

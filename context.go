@@ -6,6 +6,7 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+	"unsafe"
 )
 
 // turnContext is the context of a handler whose message has a deadline, a
@@ -152,6 +153,13 @@ func isTurnContext(ctx context.Context) bool {
 	return false
 }
 
+// background and todo are the types of the two contexts that pass nothing on. They are types of
+// no size, so a context of that type is that context: to compare the values would be a call for
+// each message.
+var background, todo = typeOf(context.Background()), typeOf(context.TODO())
+
+func typeOf(ctx context.Context) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Pointer(&ctx)) }
+
 // callFrom is what a call inherits from the context it is made under.
 type callFrom struct {
 	deadline int64 // node time, 0: none
@@ -168,7 +176,7 @@ func (n *Node) inherit(ctx context.Context) callFrom {
 	case *cellContext:
 		return callFrom{cell: (*cell)(t)}
 	}
-	if ctx == context.Background() || ctx == context.TODO() {
+	if t := typeOf(ctx); t == background || t == todo {
 		return callFrom{}
 	}
 	var from callFrom

@@ -74,7 +74,16 @@ func (c *cell) ready(t *runner) bool {
 			c.locateLater(err)
 			return false
 		}
-		if err := c.forward(&t.env, Ref{}, 0); err != nil {
+		if m := t.env.meta; m != nil && m.call != nil && !m.call.waiting() { // nobody wants it any more
+			c.discard(&t.env, CountDropExpired, ErrTimeout)
+			return false
+		}
+		switch err := c.forward(&t.env, Ref{}, 0); {
+		case err == nil:
+		case unreachable(err) && t.env.m != flushMethod:
+			c.setAside(t)
+			c.waitForOwner()
+		default:
 			c.discard(&t.env, CountDropUnreachable, err)
 		}
 		return false
@@ -293,6 +302,9 @@ func (cl *cluster) ownerChanged(change *core.Change) {
 		return
 	}
 	c := k.registry.get(change.ID.Key, change.ID.Name)
+	if c != nil && c.where.Load() == whereLost {
+		c.pushSystem((*cell).lookAgain)
+	}
 	s := cl.session.Load()
 	claimed := change.Type == core.ChangeClaimed || change.Type == core.ChangeSlotClaimed
 	if s != nil && claimed && change.Session == s.Epoch() {
@@ -337,7 +349,40 @@ const (
 	whereUnknown uint32 = iota
 	whereHere
 	whereRemote
+	whereLost // on a node that cannot be reached, see waitForOwner
 )
+
+// waitForOwner keeps what is sent to the actor here, since its node cannot be reached: it may
+// be dead, and then nobody else owns the id before its lease is over. O6: one question for all
+// who call, when the member has left, the connection is back, or the directory names another
+// owner. Calls end at their deadlines. It is called on the turn of a remote cell.
+func (c *cell) waitForOwner() {
+	link := c.extra().link
+	c.state = waitsOwner
+	c.where.Store(whereLost)
+	link.add(c)
+	// It may be back, or have left, since the message was refused.
+	if err := link.dial(); err == nil && !link.down.Load() || !c.kind.node.cluster.alive(link.session) {
+		c.pushSystem((*cell).lookAgain)
+	}
+}
+
+// lookAgain ends waitForOwner if there is a reason. To the same owner what waits goes the same
+// way: something may be under way there.
+func (c *cell) lookAgain() {
+	x := c.extra()
+	switch {
+	case c.state != waitsOwner || c.where.Load() != whereLost:
+	case !c.kind.node.cluster.alive(x.remote.Session) || !c.sameOwner():
+		c.follow()
+	case x.link.down.Load():
+		c.waitForOwner()
+	default:
+		c.state = stateRemote
+		c.where.Store(whereRemote)
+		c.resume()
+	}
+}
 
 // locate finds out who owns the id, or makes somebody its owner. It is called
 // on the turn of a fresh cell that is not owned.
@@ -477,6 +522,7 @@ func (c *cell) goRemote(owner core.Owner) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.ownerAt = nil, link, owner, 0
 	x.tries = 0
+	x.towards.Store(link)
 	c.state = stateRemote
 	c.where.Store(whereRemote)
 	c.nextWay()
@@ -565,8 +611,9 @@ func (c *cell) wakeShard() {
 // residenceExt is where the actor lives, as this node knows. It belongs to the turn,
 // session also to the lease.
 type residenceExt struct {
-	session   *metastore.Session // under which this node owns the id; nil: it does not
-	link      *peerLink          // to the owner, in stateRemote
+	session   *metastore.Session       // under which this node owns the id; nil: it does not
+	link      *peerLink                // to the owner, in stateRemote
+	towards   atomic.Pointer[peerLink] // the last link; any goroutine, if where is whereRemote
 	remote    core.Owner
 	way       uint64 // number of the way over link, see order.go
 	ownerAt   uint64 // log index at which remote was seen to be the owner

@@ -228,6 +228,12 @@
 // virtual actor in memory until it has fired; every timer ends with its instance. With
 // testing/synctest, tests of timers and timeouts take no time.
 //
+// # What must not be lost
+//
+// A message ends with the process that holds it. A durable one (PostDurable) is saved with the
+// state of its sender, and takes effect once, whatever crashes meanwhile: gold in a letter, the
+// result of a match, a reminder in a week. A Carrier brings it to its target.
+//
 // # Watching it
 //
 // Config.Metrics receives counters and samples for each kind; package

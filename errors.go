@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
@@ -112,7 +113,9 @@ var (
 	ErrNoQuorum error = &sentinel{code: 16, text: "troupe: no quorum"}
 	// ErrFenced: a newer activation of the id exists; this one must end.
 	ErrFenced error = &sentinel{code: 17, text: "troupe: fenced by a newer activation"}
-	// ErrUnreachable: the target's node cannot be reached; see CallError.Sent.
+	// ErrUnreachable: the connection to the target's node broke while the call was under way,
+	// or the actor lives on that node only and it cannot be reached; see CallError.Sent. Calls
+	// to others wait for the next owner instead.
 	ErrUnreachable error = &sentinel{code: 18, text: "troupe: node unreachable"}
 	// ErrTooLarge: a message, document or frame is over its size cap.
 	ErrTooLarge error = &sentinel{code: 19, text: "troupe: too large"}
@@ -143,6 +146,11 @@ var (
 	ErrVersion error = &sentinel{code: 30, text: "troupe: no common protocol version"}
 )
 
+// ErrBusy: this node, or that of the target, has more to do than it can, and the call from
+// outside of actors has waited for its turn until its deadline. Nothing has happened;
+// CallError.After says when to try again. errors.Is(err, ErrTimeout) holds too.
+var ErrBusy error = &sentinel{code: 33, text: "troupe: busy, try again later", cause: ErrTimeout}
+
 // codeOf returns the code of one of the errors above, 0 for any other.
 func codeOf(err error) Code {
 	var s *sentinel
@@ -161,7 +169,7 @@ var sentinels = func() map[Code]error {
 		ErrTimeout, ErrCanceled, ErrPoison, ErrNotOwner, ErrNoQuorum, ErrFenced,
 		ErrUnreachable, ErrTooLarge, ErrNoHost, ErrAccess, ErrBackpressure,
 		ErrDuplicateKind, ErrStarted, ErrBadConfig, ErrBadHandler, ErrEncoding,
-		ErrLeaseLost, ErrLeaseHeld, ErrVersion,
+		ErrLeaseLost, ErrLeaseHeld, ErrVersion, ErrNoOutbox, ErrOutboxFull, ErrBusy,
 	} {
 		m[codeOf(err)] = err
 	}
@@ -202,7 +210,9 @@ type CallError struct {
 	Method string
 	// Sent reports whether any byte of the request may have reached To.
 	Sent bool
-	Err  error
+	// After is when to try again, with ErrBusy.
+	After time.Duration
+	Err   error
 }
 
 // Error returns "call kind/key.Method: cause".
@@ -224,7 +234,7 @@ func (e *CallError) Unwrap() error {
 // ErrCallCycle: that is a mistake of all calls in the cycle, and repeating mends none.
 var notDone = []error{
 	ErrMailboxFull, ErrStopped, ErrActorStopped, ErrActivation, ErrBadArguments, ErrUnknownKind, ErrUnknownMethod,
-	ErrNoActor, ErrAccess, ErrNotOwner, ErrNoHost, ErrBackpressure,
+	ErrNoActor, ErrAccess, ErrNotOwner, ErrNoHost, ErrBackpressure, ErrBusy,
 }
 
 // handlerError is what a handler returned, with errors of its own calls in it. It is and has

@@ -104,6 +104,19 @@ func LateHandOff(n *Node, ref Ref, to string) (transfer func()) {
 	}
 }
 
+// SetLate makes a node believe that it is late and has a million calls of other nodes under way,
+// which takes the limit 1.5 s to reach, while somebody calls.
+func SetLate(n *Node) {
+	l := &n.pulse.far
+	l.begin(n.now())
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.inside, l.limit = 1<<20, lineFirst
+}
+
+// LinesThere is for how many other nodes n has a line of callers.
+func LinesThere(n *Node) int { return int(n.pulse.there.Load()) }
+
 // Passivate and StopActor do what Actor.Passivate and Actor.Stop do, to an actor of n.
 func Passivate(n *Node, ref Ref) { n.kindOf(ref.Kind).registry.get(ref.ID, ref.Name).passivate() }
 
@@ -145,7 +158,7 @@ func SlowLink(n *Node, to Ref) (sends <-chan chan error, broken func()) {
 	n.kindOf(to.Kind).registry.get(to.ID, to.Name).pushSystem(func(c *cell) {
 		x := c.extra()
 		l.Link = x.link.Link
-		x.link = &peerLink{l, x.link.session}
+		x.link = &peerLink{Link: l, session: x.link.session}
 		close(ready)
 	})
 	<-ready

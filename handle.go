@@ -5,7 +5,6 @@ package troupe
 import (
 	"context"
 	"runtime"
-	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/mpsc"
 )
@@ -34,6 +33,8 @@ type Handle struct {
 	ctx  context.Context
 	// whileDraining: the node takes its messages until it stops, see Node.WhileDraining.
 	whileDraining bool
+	// here: the caller's goroutine may run the turn, see Node.CallEncodedHere.
+	here bool
 }
 
 // HandleOf returns a handle to ref. It never fails: an unknown kind is reported
@@ -69,86 +70,73 @@ func (h Handle) With(ctx context.Context) Handle {
 // actor on the same node when the arguments fit into the envelope or their
 // pooled struct. It blocks only under the Wait policy.
 func Post[A, R any](h Handle, m *Method[A, R], args A) error {
-	if h.to != nil && h.kind.direct && !h.kind.clustered && h.ctx == nil && !h.node.draining.Load() {
-		e := envelope{}
-		m.pack(&e, args)
-		if len(m.sizing) == 0 || h.kind.limitBytes < 0 {
-			switch r := h.to.queue.PushOrAcquire(&e); r {
-			case mpsc.Pushed:
-				return nil
-			case mpsc.Acquired:
-				h.to.start(&e, h.from)
-				return nil
-			case mpsc.PushedAhead:
-				runtime.Gosched()
-				return nil
-			}
-		}
-		return h.sendSlow(e)
+	e := envelope{m: &m.core}
+	at := m.core.inside(&e)
+	if at == nil {
+		at = argsOutside(m, &e)
 	}
-	if h.kind != nil && h.kind.clustered && h.ctx == nil {
-		if h.to == nil { // the handle is older than the cell
-			h.to = h.kind.find(h.ref)
-		}
-		if h.to != nil && h.to.where.Load() == whereRemote {
-			if sent, err := m.postDirect(&h, &args); sent {
-				return err
-			}
+	*(*A)(at) = args
+	return h.post(&m.core, &e)
+}
+
+// post sends e, a message for m, which it takes over.
+func (h *Handle) post(m *typeless, e *envelope) error {
+	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() &&
+		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
+		switch r := h.to.queue.PushOrAcquire(e); r {
+		case mpsc.Pushed:
+			return nil
+		case mpsc.Acquired:
+			h.to.start(e, h.from)
+			return nil
+		case mpsc.PushedAhead:
+			runtime.Gosched()
+			return nil
 		}
 	}
-	e := envelope{}
-	m.pack(&e, args)
-	return h.sendSlow(e)
+	if h.goesOut() {
+		if sent, err := m.postOut(h, e); sent {
+			return err
+		}
+	}
+	return h.sendSlow(*e)
+}
+
+// goesOut reports whether a one-way message may be encoded at once for another node.
+func (h *Handle) goesOut() bool {
+	if h.kind == nil || !h.kind.clustered || h.ctx != nil {
+		return false
+	}
+	if h.to == nil { // the handle is older than the cell
+		h.to = h.kind.find(h.ref)
+	}
+	return h.to != nil && h.to.where.Load() == whereRemote
 }
 
 // Invoke calls a method and waits for its reply: the core of generated calls.
 // The deadline is that of ctx, or Config.CallTimeout from now. Errors are
 // *CallError; a handler's own error comes back as it is on the same node, and
 // as *UserError from another.
-func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (R, error) {
-	var zero R
-	w := waiting{}
-	if h.alone(ctx) {
-		// For an idle actor the message is written where the worker finds it.
-		c := h.to
-		w.call = h.begin(m)
-		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.fits(m.sizing, unsafe.Pointer(&args)) && c.queue.TryAcquire() {
-			s := &h.node.sched
-			to, made := s.ready(s.idle(), c)
-			m.pack(&to.turn.env, args)
-			to.turn.env.meta = &w.call.meta
-			s.wake(to, made)
-		} else {
-			e := envelope{}
-			m.pack(&e, args)
-			if err := h.submit(ctx, &e, w.call); err != nil {
-				return zero, err
-			}
-		}
-	} else {
-		e := envelope{}
-		m.pack(&e, args)
-		if err := h.request(ctx, &e, &w); err != nil {
-			return zero, err
-		}
+func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (reply R, err error) {
+	e, w := envelope{m: &m.core}, waiting{}
+	at := m.core.inside(&e)
+	if at == nil {
+		at = argsOutside(m, &e)
 	}
-	if w.call != nil && w.done == nil {
+	*(*A)(at) = args
+	if c := h.ask(ctx, &e, &w); c != nil {
 		// Here and not in a function, because each return to a frame from
 		// before the wait is one that the processor could not foresee.
-		<-w.call.ch
-		w.came = true
+		<-c.ch
 	}
-	r, err := h.await(ctx, m, &w)
+	r, err := h.answered(ctx, &m.core, &w)
 	if err != nil {
-		return zero, err
+		return reply, err
 	}
-	out := *(*R)(r.at)
-	h.node.calls.release(m, r)
-	return out, nil
+	reply = *(*R)(r.at)
+	h.node.release(&m.core, r)
+	return reply, nil
 }
-
-// background is the context that passes nothing on.
-var background = context.Background()
 
 // sendSlow is every send that the fast path of Post does not handle.
 func (h *Handle) sendSlow(e envelope) error {
@@ -171,7 +159,11 @@ func (h *Handle) sendSlow(e envelope) error {
 func (h *Handle) failed(e envelope, err error) error {
 	name := e.m.Info().Name
 	e.m.drop(e)
-	return &CallError{To: h.ref, Method: name, Err: err}
+	failed := &CallError{To: h.ref, Method: name, Err: err}
+	if err == ErrBusy { //nolint:errorlint // as line returns it
+		failed.After = h.node.pulse.comeBack(h.node.now())
+	}
+	return h.noted(failed)
 }
 
 // admit refuses what cannot be sent at all.
@@ -250,42 +242,73 @@ type waiting struct {
 	call    *call  // nil: inline is the result
 	inline  result // of a call that needed no waiting
 	done    <-chan struct{}
-	release func() // takes the turn of a reentrant actor again
-	came    bool   // call.ch has been received from
+	release func()       // takes the turn of a reentrant actor again
+	came    bool         // call.ch has been received from
+	err     error        // it was not sent, or has failed on this goroutine
+	lines   [2]*callLine // in which it has a place inside: of the target's node, of this one
+}
+
+// leave gives the places in the lines up.
+func (w *waiting) leave() {
+	if w.lines[0] != nil {
+		w.lines[0].leave()
+	}
+	if w.lines[1] != nil {
+		w.lines[1].leave()
+	}
 }
 
 // call sends e, which it takes over, and waits for the reply. The result is to be
 // released if err is nil.
 func (h *Handle) call(ctx context.Context, e *envelope) (result, error) {
 	w, m := waiting{}, e.m
-	var err error
+	if c := h.ask(ctx, e, &w); c != nil {
+		<-c.ch
+	}
+	return h.answered(ctx, m, &w)
+}
+
+// ask sends e, which it takes over. If it returns a call, its ch is to be received from; then
+// answered has the outcome.
+func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
 	if h.alone(ctx) {
-		w.call = h.begin(m)
-		err = h.submit(ctx, e, w.call)
+		// For an idle actor the message is written where the worker finds it.
+		c := h.to
+		w.call = h.begin(e.m)
+		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && c.queue.TryAcquire() {
+			s := &h.node.sched
+			to, made := s.ready(s.idle(), c)
+			to.turn.env = *e
+			to.turn.env.meta = &w.call.meta
+			s.wake(to, made)
+		} else {
+			w.err = h.submit(ctx, e, w.call)
+		}
 	} else {
-		err = h.request(ctx, e, &w)
+		w.err = h.request(ctx, e, w)
 	}
-	if err != nil {
-		return result{}, err
+	if w.err != nil || w.call == nil || w.done != nil {
+		return nil
 	}
-	return h.await(ctx, m, &w)
+	w.came = true
+	return w.call
 }
 
 // alone reports whether a call needs nothing of what request does: it goes to an actor
 // of this node, from a caller that passes nothing on.
 func (h *Handle) alone(ctx context.Context) bool {
-	if h.from != nil || ctx != background || h.kind == nil {
+	if h.from != nil || typeOf(ctx) != background || h.kind == nil {
 		return false
 	}
 	if h.to == nil { // the handle is older than the cell
 		h.to = h.kind.find(h.ref)
 	}
 	c, k := h.to, h.kind
-	return c != nil && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
+	return c != nil && !h.node.pulse.line.on.Load() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
 }
 
 // begin returns the record of a call that is alone.
-func (h *Handle) begin(m AnyMethod) *call {
+func (h *Handle) begin(m erased) *call {
 	c := h.node.calls.begin(shardHint(nil), 0)
 	c.m, c.target = m, h.to // for those who answer from another node, or claim to
 	return c
@@ -298,6 +321,11 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	}
 	n := h.node
 	from := n.inherit(ctx)
+	if h.from == nil && from.cell == nil && (n.pulse.line.on.Load() || n.pulse.there.Load() > 0) && e.m.Info().Access != AccessSystem {
+		if err := h.standInLines(ctx, w); err != nil {
+			return h.failed(*e, err)
+		}
+	}
 	if h.from != nil {
 		from.cell = h.from
 		if t := h.from.turn; t != nil && t.meta != nil {
@@ -329,15 +357,15 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 			return h.failed(*e, &CycleError{Chain: append(chain.refs(), h.ref)})
 		}
 		if c.waitsIn(chain) {
-			if reply, err, ok := h.callBack(c, *e, from, chain); ok {
-				w.inline.at = reply
+			if r, err, ok := h.callBack(c, *e, from, chain); ok {
+				w.inline = r
 				return err
 			}
 		}
 	}
-	if h.kind.inline && (h.ref.Node == "" || h.ref.Node == n.name) && c.where.Load() != whereRemote {
-		if reply, err, ok := h.callInline(c, e, from, chain); ok {
-			w.inline.at = reply
+	if (h.kind.inline || h.here && !h.kind.reentrant) && (h.ref.Node == "" || h.ref.Node == n.name) && c.where.Load() != whereRemote {
+		if r, err, ok := h.callInline(c, e, from, chain); ok {
+			w.inline = r
 			return err
 		}
 	}
@@ -366,6 +394,29 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	return nil
 }
 
+// standInLines lets a call from outside of actors wait for its turn: at the node of its
+// target, if that has said "later", and at this one.
+func (h *Handle) standInLines(ctx context.Context, w *waiting) error {
+	n := h.node
+	lines := [2]*callLine{nil, &n.pulse.line}
+	if h.to == nil {
+		h.to = h.kind.find(h.ref)
+	}
+	if h.to != nil && h.to.where.Load() == whereRemote {
+		lines[0] = &h.to.extra().towards.Load().line
+	}
+	for i, l := range lines {
+		if l == nil || !l.on.Load() {
+			continue
+		}
+		if err := l.enter(ctx, n.now(), n.cfg.CallTimeout); err != nil {
+			return err
+		}
+		w.lines[i] = l
+	}
+	return nil
+}
+
 // submit sends e, whose reply is for cl.
 func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 	e.meta = &cl.meta
@@ -378,17 +429,21 @@ func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 	return nil
 }
 
-// await waits for the result of a call by m.
-func (h *Handle) await(ctx context.Context, m AnyMethod, w *waiting) (result, error) {
-	if w.call == nil {
-		return w.inline, nil
+// answered returns the result of a call by m, for which it may have to wait.
+func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, error) {
+	if w.err != nil || w.call == nil {
+		w.leave()
+		return w.inline, w.err
 	}
 	calls := h.node.calls
 	r, err := result{}, error(nil)
 	if w.came || calls.wait(w.call, w.done) {
 		r, err = calls.outcome(w.call)
-	} else {
-		err = contextError(ctx)
+	} else if err = contextError(ctx); err == ErrTimeout { //nolint:errorlint // as it is
+		err = w.call.err
+	}
+	if w.lines[0] != nil || w.lines[1] != nil {
+		w.leave()
 	}
 	if w.release != nil {
 		w.release()
@@ -400,7 +455,7 @@ func (h *Handle) await(ctx context.Context, m AnyMethod, w *waiting) (result, er
 }
 
 // callFailed wraps the error of a call that reached its target, or may have.
-func (h *Handle) callFailed(m AnyMethod, err error) error {
+func (h *Handle) callFailed(m erased, err error) error {
 	sent := true
 	refused, ok := err.(*refusal) //nolint:errorlint // a refusal is never wrapped, a handler's error may be anything
 	switch {
@@ -409,7 +464,11 @@ func (h *Handle) callFailed(m AnyMethod, err error) error {
 	case err == context.DeadlineExceeded: //nolint:errorlint // the context's own error, not one that tells a story
 		err = ErrTimeout // the handler noticed before the caller
 	}
-	return &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}
+	failed := &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}
+	if ok && err == ErrBusy { //nolint:errorlint // as in errPutOff
+		failed.After = h.node.pulse.comeBack(h.node.now())
+	}
+	return h.noted(failed)
 }
 
 // shardHint spreads calls over the table's shards: by the actor that calls, or by

@@ -102,7 +102,7 @@ func TestEveryCallKnowsItsMethod(t *testing.T) {
 		for i := range n.calls.shards {
 			for _, c := range n.calls.shards[i].all {
 				calls++
-				require.Equal(t, AnyMethod(&doMethod), c.m)
+				require.Equal(t, doMethod.untyped(), c.m)
 				require.NotNil(t, c.target)
 			}
 		}

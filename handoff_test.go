@@ -56,6 +56,9 @@ func TestClusterStopUnderLoad(t *testing.T) {
 
 // TestClusterJoinUnderLoad adds two nodes: actors move to them, nothing is lost.
 func TestClusterJoinUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("virtual minutes of load")
+	}
 	inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *world) {
 		refs := someRefs(20)
 		for shard := range 16 {
@@ -181,6 +184,9 @@ func TestClusterStopCutOff(t *testing.T) {
 // order, no actor is without an answer for longer than a few commits, whichever
 // node asks. Voters that do not lead learn late what is committed.
 func TestClusterDrainGaps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("virtual minutes of load")
+	}
 	const size, limit = 5, 250 * time.Millisecond
 	inCluster(t, troupetest.Config{Nodes: size, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *world) {
 		refs := someRefs(32)

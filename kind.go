@@ -26,7 +26,9 @@ type ActorPtr[T any] interface {
 }
 
 // Kind describes a type of actor to Register. It is made by Virtual, Local,
-// Stub, Singleton and Pool.
+// Stub, Singleton and Pool. Its name is best of letters, digits, '.', '_' and
+// '-': the texts of Refs have '/', '@' and quotes between their parts, see
+// ParseRef.
 type Kind struct {
 	name   string
 	class  kindClass
@@ -245,9 +247,9 @@ type kind struct {
 	Kind
 	kindConfig
 	node     *Node
-	methods  []AnyMethod
-	byName   map[string]AnyMethod
-	byNumber map[int32]AnyMethod
+	methods  []erased
+	byName   map[string]erased
+	byNumber map[int32]erased
 	numbers  []int32            // of methods
 	forGates map[int32]struct{} // numbers of methods that are openToGates
 	registry registry
@@ -256,6 +258,7 @@ type kind struct {
 	// direct kinds need no check before a push: no ring, no byte bound that
 	// the message could exceed.
 	direct       bool
+	near         bool // direct, and its actors are on this node
 	plain        bool // messages need nothing but their handler, see cell.serveSome
 	inRow        bool // in a cluster: nothing but that and their node's claim, see cell.serveOwned
 	measured     bool // StateBytes is implemented and needed
@@ -269,7 +272,7 @@ type kind struct {
 }
 
 func newKindOf(n *Node, k Kind) (*kind, error) {
-	kd := &kind{Kind: k, node: n, byName: map[string]AnyMethod{}, byNumber: map[int32]AnyMethod{}, forGates: map[int32]struct{}{}}
+	kd := &kind{Kind: k, node: n, byName: map[string]erased{}, byNumber: map[int32]erased{}, forGates: map[int32]struct{}{}}
 	if err := kd.configure(); err != nil {
 		return nil, err
 	}
@@ -301,6 +304,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 			kd.forGates[info.Number] = struct{}{}
 		}
 	}
+	kd.byNumber[takeMethod.Number] = takeMethod.untyped()
 	kd.numberByName()
 	kd.registry.init()
 	return kd, nil
@@ -361,6 +365,7 @@ func (k *kind) configure() error {
 	}
 	k.kindConfig = c
 	k.direct = c.overflow != DropOldest
+	k.near = k.direct
 	k.plain = k.direct && !c.reentrant && c.retries == 0
 	if c.maxBytes > 0 {
 		if _, ok := k.create().(stateSizer); !ok {
@@ -400,7 +405,7 @@ func (k *kind) count(c Counter, n int64) {
 
 // method returns a handler by its wire number. Generated code numbers handlers
 // from 1 and lists them in that order.
-func (k *kind) method(number int32) (AnyMethod, bool) {
+func (k *kind) method(number int32) (erased, bool) {
 	if i := int(number) - 1; i >= 0 && i < len(k.numbers) && k.numbers[i] == number {
 		return k.methods[i], true
 	}

@@ -59,11 +59,6 @@ func (k *kind) everFits(e *envelope) bool {
 	return k.limitBytes < 0 || e.ptr == nil || e.payloadBytes() <= k.limitBytes
 }
 
-// fits is everFits for arguments at args.
-func (k *kind) fits(fields []sizedField, args unsafe.Pointer) bool {
-	return len(fields) == 0 || k.limitBytes < 0 || payloadBytes(fields, args) <= k.limitBytes
-}
-
 // pushedUncommonly follows up on a push that has succeeded.
 func (c *cell) pushedUncommonly(r mpsc.PushResult, from *cell) {
 	switch r {
@@ -224,19 +219,18 @@ func (c *cell) offer(e envelope) {
 //
 // L1: while somebody waits, nobody else gets room, but by the fast path of Post. So
 // messages of one sender stay in order. L2: whoever joins tries again once it can be
-// seen that he waits, and the consumer looks at the line after it has made room, at the
-// latest when it has become idle: so nobody waits beside an empty mailbox. L3: a mailbox
-// is closed under the line's lock, and only while nobody waits.
+// seen that he waits, unless half of the room is taken, and the consumer looks at the
+// line after it has made room, at the latest when it has become idle, and a timer does it
+// for one that has slowed down: so nobody waits beside an empty mailbox. L3: a mailbox is
+// closed under the line's lock, and only while nobody waits.
 type line struct {
 	mu     sync.Mutex
 	queue  []*waiter
-	length atomic.Int32 // of queue; written under mu
 	bytes  int64        // of messages from other nodes
 	closed bool         // with the mailbox
-
-	// These belong to the consumer.
-	popped int           // since room was given
-	given  time.Duration // when that was, in node time
+	timed  bool         // look will run
+	since  atomic.Int64 // node time when the first has joined, or room was given; written under mu
+	looked int64        // node time of the consumer's last look
 }
 
 // waiter is a message in a line.
@@ -249,10 +243,7 @@ type waiter struct {
 }
 
 // crowded reports whether somebody waits for room.
-func (x *cellExt) crowded() bool {
-	l := x.line.Load()
-	return l != nil && l.length.Load() > 0
-}
+func (x *cellExt) crowded() bool { return x.inLine.Load() > 0 }
 
 // standInLine lets a message wait for room. The result is Full if too many wait already,
 // Closed if the cell is gone, and Pushed otherwise.
@@ -270,10 +261,16 @@ func (c *cell) standInLine(w *waiter) mpsc.PushResult {
 	if w.in == nil && !c.mayStand(l, w.bytes) {
 		return mpsc.Full
 	}
+	if len(l.queue) == 0 {
+		l.since.Store(c.kind.node.now())
+	}
 	l.queue = append(l.queue, w)
-	l.length.Store(int32(len(l.queue)))
+	x.inLine.Store(int32(len(l.queue)))
 	l.bytes += w.bytes
-	l.letIn(c) // L2
+	l.lookLater(c)
+	if c.queue.Len() <= c.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
+		l.letIn(c) // L2
+	}
 	if l.closed && w.in == nil {
 		return mpsc.Closed // not by way of the line, which was new
 	}
@@ -319,21 +316,37 @@ func (l *line) letIn(c *cell) {
 	if l.queue = l.queue[n:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	l.length.Store(int32(len(l.queue)))
+	c.extra().inLine.Store(int32(len(l.queue)))
 	if first {
 		c.schedule()
 	}
 }
 
+// lookLater lets those in line in after a while, if the consumer has not: one that was quick
+// looks seldom, also when its next turns take long. The caller holds the lock.
+func (l *line) lookLater(c *cell) {
+	if l.timed || len(l.queue) == 0 {
+		return
+	}
+	l.timed = true
+	time.AfterFunc(4*giveRoomEvery, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.timed = false
+		l.letIn(c)
+		l.lookLater(c)
+	})
+}
+
 // leave takes a message whose sender has given up out of the line. It reports false if
 // it has left before.
-func (l *line) leave(w *waiter) bool {
+func (l *line) leave(c *cell, w *waiter) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, other := range l.queue {
 		if other == w {
 			l.queue = append(l.queue[:i:i], l.queue[i+1:]...)
-			l.length.Store(int32(len(l.queue)))
+			c.extra().inLine.Store(int32(len(l.queue)))
 			return true
 		}
 	}
@@ -342,7 +355,7 @@ func (l *line) leave(w *waiter) bool {
 
 // sendAway makes the senders in line look for the next cell of the id, and lets the
 // other messages share the fate of those in the mailbox.
-func (l *line) sendAway() {
+func (l *line) sendAway(c *cell) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	left := l.queue[:0]
@@ -355,28 +368,35 @@ func (l *line) sendAway() {
 	}
 	clear(l.queue[len(left):])
 	l.queue = left
-	l.length.Store(int32(len(left)))
+	c.extra().inLine.Store(int32(len(left)))
 }
 
 // giveRoom lets in who waits for room. It is called by the consumer.
 func (x *cellExt) giveRoom(c *cell) {
 	l := x.line.Load()
-	l.popped, l.given = 0, time.Duration(c.kind.node.now())
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.since.Store(c.kind.node.now())
 	l.letIn(c)
 }
 
-// giveRoomEvery is how long those in line wait while there is a little room. With more
-// they are let in at once: in groups, because each may take a switch of goroutines.
-const giveRoomEvery = time.Millisecond
+// giveRoomEvery is how long those in line wait while less than half of the room is free.
+// With more they are let in at once: in groups, because each may take a switch of goroutines.
+const giveRoomEvery = 5 * time.Millisecond
 
 // madeRoom is called by the consumer for each message that it has taken out while
-// somebody waits.
+// somebody waits. To look costs as much as a short turn: a quick actor looks once in some
+// 64 messages, a slow one each time.
 func (x *cellExt) madeRoom(c *cell) {
 	l := x.line.Load()
-	l.popped++
-	if l.popped > c.kind.limit/2 || time.Duration(c.kind.node.now())-l.given > giveRoomEvery {
+	now := c.kind.node.now()
+	x.stride = 0
+	if now-l.looked < int64(giveRoomEvery/64) {
+		x.stride = int32(min(64, c.kind.limit/4))
+	}
+	x.skip = x.stride
+	l.looked = now
+	if c.queue.Len() <= c.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
 		x.giveRoom(c)
 	}
 }
@@ -409,7 +429,7 @@ func (c *cell) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed
 		return !in, nil
 	case <-ctx.Done():
 	}
-	if !c.extra().line.Load().leave(w) {
+	if !c.extra().line.Load().leave(c, w) {
 		return !<-w.in, nil
 	}
 	return false, c.noRoomUntil(e)
@@ -445,7 +465,7 @@ const inlineBytes = 24
 // belong to whoever holds the envelope and are released by Method.invoke or
 // Method.drop, exactly once.
 type envelope struct {
-	m AnyMethod
+	m erased
 	// meta is nil for a plain local send: no reply, no chain, no trace.
 	meta *meta
 	// ptr is the argument struct, from the method's pool unless words[0] is
@@ -512,9 +532,9 @@ type meta struct {
 // replier sends the outcome of a call back to another node. It takes over the
 // reply; err is nil on success.
 type replier interface {
-	reply(m AnyMethod, reply unsafe.Pointer, err error)
+	reply(m erased, reply unsafe.Pointer, err error)
 	// moved tells the caller to look for the owner again.
-	moved(m AnyMethod)
+	moved(m erased)
 }
 
 // TraceContext is a W3C trace context: it travels with calls and sends from
@@ -706,7 +726,7 @@ func (c *cell) close(reason Counter, err error) {
 		}
 		x.again = nil
 		if l := x.line.Load(); l != nil {
-			l.sendAway()
+			l.sendAway(c)
 		}
 	}
 	for {
@@ -745,7 +765,7 @@ func (c *cell) depth() int {
 	case x.ring != nil:
 		return x.ring.Len()
 	case x.crowded():
-		return c.queue.Len() + int(x.line.Load().length.Load())
+		return c.queue.Len() + int(x.inLine.Load())
 	}
 	return c.queue.Len()
 }
@@ -777,8 +797,12 @@ func (x *cellExt) took(c *cell, e *envelope) {
 			x.freed = 0
 		}
 	}
-	if x.crowded() {
+	if x.skip > 0 {
+		x.skip--
+	} else if x.crowded() {
 		x.madeRoom(c)
+	} else {
+		x.skip = x.stride / 4
 	}
 }
 
@@ -839,6 +863,12 @@ type mailboxExt struct {
 	// of it the consumer has taken and not given back yet.
 	bytes atomic.Int64
 	freed int64
+	// inLine is how many messages wait for room; written under the line's lock. It stands
+	// here because the consumer looks at it for each message.
+	inLine atomic.Int32
+	// skip is how many messages the consumer may take out before it looks again, and
+	// stride how many it may in general: none if its turns are long.
+	skip, stride int32
 	// line is where messages wait for room, and lead how far this node is ahead of an
 	// actor on another one; nil until they are needed. See remote.go.
 	line atomic.Pointer[line]

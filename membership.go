@@ -11,6 +11,8 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore"
@@ -217,7 +219,13 @@ var errLeft = errors.New("troupe: the node left the cluster")
 // whose process is not a member under another session. What was sent to that one is on
 // the same connection, and must not be lost or overtaken.
 func (cl *cluster) closeDeadLinks() {
-	dead := cl.takeDeadLinks()
+	dead, over := cl.takeDeadLinks()
+	for _, l := range over {
+		l.wake()
+		if l.line.end() {
+			cl.node.pulse.there.Add(-1)
+		}
+	}
 	if len(dead) == 0 {
 		return
 	}
@@ -234,22 +242,23 @@ func (cl *cluster) closeDeadLinks() {
 // takeDeadLinks looks at the members of this moment, not at a view that others may be
 // ahead of. What it returns is in closing, so that link gives it to nobody. A node that
 // has only called this one has no link in links, but what was answered to it makes the
-// transport look for it when its connection ends.
-func (cl *cluster) takeDeadLinks() map[transport.Link]struct{} {
+// transport look for it when its connection ends. over are the links of sessions that ended.
+func (cl *cluster) takeDeadLinks() (dead map[transport.Link]struct{}, over []*peerLink) {
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
-	dead := make(map[transport.Link]struct{})
+	dead = make(map[transport.Link]struct{})
 	for s, link := range cl.links {
 		if !cl.alive(s) {
 			delete(cl.links, s)
 			dead[link.Link] = struct{}{}
+			over = append(over, link)
 		}
 	}
 	for _, link := range cl.ep.LostLinks() {
 		dead[link] = struct{}{}
 	}
 	if len(dead) == 0 {
-		return nil
+		return nil, nil
 	}
 	v := newView(cl.meta.Members())
 	for link := range dead {
@@ -260,7 +269,7 @@ func (cl *cluster) takeDeadLinks() map[transport.Link]struct{} {
 		}
 		cl.closing[link] = struct{}{}
 	}
-	return dead
+	return dead, over
 }
 
 func newView(sessions []*core.Session) *view {
@@ -292,6 +301,67 @@ func newView(sessions []*core.Session) *view {
 type peerLink struct {
 	transport.Link
 	session uint64
+	// down: there is no connection, or not yet. What actors there are to be sent waits in
+	// their cells here, see waitForOwner.
+	down atomic.Bool
+	// line is where calls from outside of actors here wait while the node says "later", told
+	// whether it has since the last beat.
+	line callLine
+	told atomic.Bool
+
+	mu      sync.Mutex
+	waiting map[*cell]struct{} // for the connection, or for the end of the session
+}
+
+// add makes a cell look again with the next wake.
+func (l *peerLink) add(c *cell) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.waiting == nil {
+		l.waiting = make(map[*cell]struct{})
+	}
+	l.waiting[c] = struct{}{}
+}
+
+// wake lets the cells that wait look for their owners again, each once for all who call it.
+func (l *peerLink) wake() {
+	l.mu.Lock()
+	cells := l.waiting
+	l.waiting = nil
+	l.mu.Unlock()
+	for c := range cells {
+		c.pushSystem((*cell).lookAgain)
+	}
+}
+
+// dial makes the transport look for a connection, if it does not yet. Nobody looks at an empty
+// frame.
+func (l *peerLink) dial() error { return l.Send(transport.Meta{Lane: transport.LaneMessages}, nil) }
+
+// noteConnection is called when the connection of a link is there or has broken. Several
+// sessions of one process may have had it.
+func (cl *cluster) noteConnection(link transport.Link, up bool) {
+	var links []*peerLink
+	cl.mu.Lock()
+	if up {
+		cl.up[link] = struct{}{}
+	} else {
+		delete(cl.up, link)
+	}
+	for _, l := range cl.links {
+		if l.Link == link {
+			l.down.Store(!up)
+			links = append(links, l)
+		}
+	}
+	cl.mu.Unlock()
+	for _, l := range links {
+		if up {
+			l.wake()
+		} else {
+			cl.spawn(func() { cl.endWays(l) })
+		}
+	}
 }
 
 // link returns the connection to the node that holds a session.
@@ -315,8 +385,12 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	if _, closing := cl.closing[l]; closing {
 		return nil, ErrUnreachable
 	}
-	cl.links[session] = &peerLink{l, session}
-	return cl.links[session], nil
+	made := &peerLink{Link: l, session: session}
+	if _, up := cl.up[l]; !up {
+		made.down.Store(true)
+	}
+	cl.links[session] = made
+	return made, nil
 }
 
 // appendMeta encodes what members tell each other beside core.Info: the load,
@@ -546,4 +620,117 @@ func recoverError(err error) error {
 		}
 	}
 	return err
+}
+
+// relayBook says who passes connections on to whom while the way between two nodes is
+// broken: members, to members. A node that has lost its session because of that very way
+// is none any more, and needs the others to come back. So voters count, and for a while
+// those who have left.
+type relayBook struct {
+	cl *cluster
+
+	mu   sync.Mutex
+	left map[string]leftMember // by name
+}
+
+type leftMember struct {
+	addr  string
+	until time.Time
+}
+
+// leftFor is how long a node that is no member any more may come back through others.
+const leftFor = time.Hour
+
+// relay is for transport.Config.Relay.
+func (cl *cluster) relay() *transport.Relay {
+	b := &relayBook{cl: cl, left: make(map[string]leftMember)}
+	cl.watchers.add(b.note)
+	return &transport.Relay{Through: b.through, Allow: b.allow}
+}
+
+func (b *relayBook) note(e MemberEvent) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	now := time.Now()
+	for name, m := range b.left {
+		if name == e.Member.Name || now.After(m.until) {
+			delete(b.left, name)
+		}
+	}
+	if e.Left {
+		b.left[e.Member.Name] = leftMember{e.Member.Addr, now.Add(leftFor)}
+	}
+}
+
+// each calls f for the name and the address of everybody who counts, until it returns true.
+func (b *relayBook) each(f func(name, addr string) bool) bool {
+	for _, m := range b.cl.view.Load().members {
+		if f(m.Name, m.Addr) {
+			return true
+		}
+	}
+	if meta := b.cl.opened.Load(); meta != nil {
+		for _, v := range meta.Voters() {
+			if f(v.ID, v.Addr) {
+				return true
+			}
+		}
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for name, m := range b.left {
+		if f(name, m.addr) {
+			return true
+		}
+	}
+	return false
+}
+
+// at returns the name of the node at addr.
+func (b *relayBook) at(addr string) (node string, ok bool) {
+	ok = addr != "" && b.each(func(name, at string) bool {
+		if at == addr {
+			node = name
+		}
+		return at == addr
+	})
+	return node, ok
+}
+
+// allow is transport.Relay.Allow.
+func (b *relayBook) allow(from transport.Peer, addr string) (node string, ok bool) {
+	if !b.each(func(name, _ string) bool { return name == from.NodeID }) {
+		return "", false
+	}
+	return b.at(addr)
+}
+
+// through is transport.Relay.Through: the other members, those first that this node has
+// not lost, and in another order for each address, so that no node carries all.
+func (b *relayBook) through(addr string) []string {
+	target, ok := b.at(addr)
+	if !ok {
+		return nil
+	}
+	type way struct {
+		addr string
+		rank uint64
+	}
+	var ways []way
+	for _, m := range b.cl.view.Load().members {
+		if m.Name == target || m.Addr == addr || m.Name == b.cl.node.name {
+			continue
+		}
+		rank := hashName(m.Name+" "+target) >> 1
+		if _, lost := b.cl.lost.since.Load(m.Name); lost || m.Draining {
+			rank |= 1 << 63
+		}
+		ways = append(ways, way{m.Addr, rank})
+	}
+	slices.SortFunc(ways, func(a, b way) int { return cmp.Compare(a.rank, b.rank) })
+	addrs := make([]string, len(ways))
+	for i, w := range ways {
+		addrs[i] = w.addr
+	}
+	return addrs
 }

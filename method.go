@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 )
 
@@ -51,6 +52,10 @@ type MethodInfo struct {
 	Level int32
 	// ArgNames are the parameter names, for listings. May be nil.
 	ArgNames []string
+	// Secret names the parameters that are never shown, logged or audited.
+	Secret []string
+	// Durable handlers take durable messages, too: see PostDurable.
+	Durable bool
 }
 
 // Method describes one handler with its types: A is a struct with one field
@@ -71,16 +76,47 @@ type Method[A, R any] struct {
 	AppendReply func(b []byte, reply *R) []byte
 	ParseReply  func(b []byte, reply *R) error
 
-	once   sync.Once
-	small  bool // R fits into a scratch and holds no pointers
-	inline bool // A fits into the envelope, see envelope.words
-	led    bool // inline, and begins with its only pointer, which is in envelope.ptr
-	sizing []sizedField
-	codecs codecPair
-	result []reflect.Type
-	args   sync.Pool
-	reply  sync.Pool
-	out    sync.Pool // of *outgoing[A]
+	core typeless
+}
+
+// typeless is what a Method does without knowing its types, through pointers to A and R.
+// Each function with type parameters is compiled for every handler of a game, so there are
+// as few of them as possible.
+type typeless struct {
+	once sync.Once
+	// inlineAt is where A begins in an envelope, 0 if it does not fit, or once is not over. See
+	// envelope.ptr and words.
+	inlineAt  atomic.Uintptr
+	argsType  reflect.Type
+	replyType reflect.Type
+	argsSize  uintptr
+	replySize uintptr
+	argsPtrs  bool // A holds pointers
+	replyPtrs bool // R does
+	small     bool // R fits into a scratch and holds no pointers
+	sizing    []sizedField
+	codecs    codecPair
+	result    []reflect.Type
+	args      sync.Pool // of pointers to A
+	reply     sync.Pool // of pointers to R
+	out       sync.Pool // of *outgoing
+}
+
+// methodLayout is how every Method[A, R] lies in memory. Functions that take a *A are called as
+// functions that take an unsafe.Pointer.
+type methodLayout struct {
+	MethodInfo
+	Invoke      func(ctx context.Context, self any, args, reply unsafe.Pointer) error
+	AppendArgs  func(b []byte, args unsafe.Pointer) []byte
+	ParseArgs   func(b []byte, args unsafe.Pointer) error
+	AppendReply func(b []byte, reply unsafe.Pointer) []byte
+	ParseReply  func(b []byte, reply unsafe.Pointer) error
+	core        typeless
+}
+
+// whole returns the Method around m.
+func (m *typeless) whole() *methodLayout {
+	return (*methodLayout)(unsafe.Add(unsafe.Pointer(m), -int(unsafe.Offsetof(methodLayout{}.core))))
 }
 
 // scratch is room for pointer-free results.
@@ -101,12 +137,19 @@ type AnyMethod interface {
 	// ArgsType and ReplyType return A and R.
 	ArgsType() reflect.Type
 	ReplyType() reflect.Type
+
+	untyped() erased
+}
+
+// erased is what a node knows of a handler.
+type erased interface {
+	AnyMethod
 	// resultTypes lists the types of the fields of R.
 	resultTypes() []reflect.Type
 
 	// unencodable says why the method cannot be called from other nodes, or nil.
 	unencodable() error
-	// prepare fills what is derived from the types. It is idempotent.
+	// prepare refuses a method that cannot be invoked.
 	prepare() error
 	// invoke runs the handler with e's arguments and releases them. The
 	// reply is a *R, to be given to the caller or to putReply; it is nil if
@@ -145,124 +188,155 @@ type sizedField struct {
 func (m *Method[A, R]) Info() *MethodInfo { return &m.MethodInfo }
 
 // ArgsType implements AnyMethod.
-func (m *Method[A, R]) ArgsType() reflect.Type { return reflect.TypeFor[A]() }
+func (m *Method[A, R]) ArgsType() reflect.Type { return m.untyped().ArgsType() }
 
 // ReplyType implements AnyMethod.
-func (m *Method[A, R]) ReplyType() reflect.Type { return reflect.TypeFor[R]() }
+func (m *Method[A, R]) ReplyType() reflect.Type { return m.untyped().ReplyType() }
 
-func (m *Method[A, R]) resultTypes() []reflect.Type { return m.result }
+func (m *Method[A, R]) untyped() erased { return m.core.know((*A)(nil), (*R)(nil)) }
 
-func (m *Method[A, R]) prepare() error {
+// argsOutside returns where to store the arguments of e, a new envelope of m, if inside does not
+// say it: in a pooled struct, unless m was only unknown so far, since no node here has its kind.
+func argsOutside[A, R any](m *Method[A, R], e *envelope) unsafe.Pointer {
+	m.untyped()
+	if at := m.core.inside(e); at != nil {
+		return at
+	}
+	e.ptr = m.core.newArgs()
+	return e.ptr
+}
+
+func (m *typeless) untyped() erased         { return m }
+func (m *typeless) Info() *MethodInfo       { return &m.whole().MethodInfo }
+func (m *typeless) ArgsType() reflect.Type  { return m.argsType }
+func (m *typeless) ReplyType() reflect.Type { return m.replyType }
+
+func (m *typeless) resultTypes() []reflect.Type { return m.result }
+
+// know fills what is derived from the types, to which it is given pointers, and returns m.
+func (m *typeless) know(toArgs, toReply any) erased {
 	m.once.Do(func() {
-		t := reflect.TypeFor[A]()
-		m.led = pointerFirst(t)
-		m.inline = m.led || t.Size() <= inlineBytes && !hasPointers(t)
-		m.sizing = sizedFields(t)
-		r := reflect.TypeFor[R]()
-		if r.Kind() == reflect.Struct {
-			for i := range r.NumField() {
-				m.result = append(m.result, r.Field(i).Type)
+		args, reply := reflect.TypeOf(toArgs).Elem(), reflect.TypeOf(toReply).Elem()
+		m.argsType, m.replyType = args, reply
+		m.argsSize, m.argsPtrs = args.Size(), hasPointers(args)
+		m.sizing = sizedFields(args)
+		if reply.Kind() == reflect.Struct {
+			for i := range reply.NumField() {
+				m.result = append(m.result, reply.Field(i).Type)
 			}
 		}
-		m.small = r.Size() <= unsafe.Sizeof(scratch{}) && !hasPointers(r)
-		m.codecs.compile(t, reflect.TypeFor[R]())
+		m.replySize, m.replyPtrs = reply.Size(), hasPointers(reply)
+		m.small = m.replySize <= unsafe.Sizeof(scratch{}) && !m.replyPtrs
+		m.codecs.compile(args, reply)
+		switch {
+		case pointerFirst(args):
+			m.inlineAt.Store(unsafe.Offsetof(envelope{}.ptr))
+		case m.argsSize <= inlineBytes && !m.argsPtrs:
+			m.inlineAt.Store(unsafe.Offsetof(envelope{}.words))
+		}
 	})
-	if m.Invoke == nil {
-		return fmt.Errorf("%w: method %s has no Invoke function", ErrBadHandler, m.Name)
+	return m
+}
+
+func (m *typeless) prepare() error {
+	if w := m.whole(); w.Invoke == nil {
+		return fmt.Errorf("%w: method %s has no Invoke function", ErrBadHandler, w.Name)
 	}
 	return nil
 }
 
 // unencodable says nothing of codecs that were written for the method.
-func (m *Method[A, R]) unencodable() error {
-	if m.AppendArgs != nil {
+func (m *typeless) unencodable() error {
+	if m.whole().AppendArgs != nil {
 		return nil
 	}
 	return m.codecs.unencodable()
 }
 
-// pack stores args into e: inline if they fit, in a pooled struct otherwise.
-func (m *Method[A, R]) pack(e *envelope, args A) {
-	e.m = m
-	if m.inline {
-		*m.inside(e) = args
-		return
+// inline reports whether an envelope holds A itself.
+func (m *typeless) inline() bool { return m.inlineAt.Load() != 0 }
+
+// led reports whether an inline A begins with its only pointer, which is in envelope.ptr.
+func (m *typeless) led() bool { return m.inlineAt.Load() == unsafe.Offsetof(envelope{}.ptr) }
+
+// inside returns the place of inline arguments in e, and nil if they are not inline.
+func (m *typeless) inside(e *envelope) unsafe.Pointer {
+	if at := m.inlineAt.Load(); at != 0 {
+		return unsafe.Add(unsafe.Pointer(e), at)
 	}
-	p := m.newArgs()
-	*p = args
-	e.ptr = unsafe.Pointer(p)
+	return nil
 }
 
-// inside returns the place of inline arguments in e.
-func (m *Method[A, R]) inside(e *envelope) *A {
-	if m.led {
-		return (*A)(unsafe.Pointer(&e.ptr))
-	}
-	return (*A)(unsafe.Pointer(&e.words))
-}
-
-func (m *Method[A, R]) newArgs() *A {
-	if p, ok := m.args.Get().(*A); ok {
+// newArgs returns a pointer to a zero A.
+func (m *typeless) newArgs() unsafe.Pointer {
+	if p, ok := m.args.Get().(unsafe.Pointer); ok {
 		return p
 	}
-	return new(A)
+	return reflect.New(m.argsType).UnsafePointer()
 }
 
-func (m *Method[A, R]) invoke(ctx context.Context, self any, e *envelope, s *scratch) (reply unsafe.Pointer, err error) {
-	var r *R
+func (m *typeless) invoke(ctx context.Context, self any, e *envelope, s *scratch) (reply unsafe.Pointer, err error) {
+	var r unsafe.Pointer
 	if s != nil && m.small {
-		var zero R
-		r = (*R)(unsafe.Pointer(s))
-		*r = zero
+		*s = scratch{}
+		r = unsafe.Pointer(s)
 	} else {
 		r = m.newReply()
-		reply = unsafe.Pointer(r)
+		reply = r
 	}
-	if m.inline {
-		err = m.Invoke(ctx, self, m.inside(e), r)
+	if at := m.inlineAt.Load(); at != 0 {
+		err = m.whole().Invoke(ctx, self, unsafe.Add(unsafe.Pointer(e), at), r)
 		e.ptr = nil
 		return reply, err
 	}
-	a := (*A)(e.ptr)
-	err = m.Invoke(ctx, self, a, r)
+	a := e.ptr
+	err = m.whole().Invoke(ctx, self, a, r)
 	m.release(a, e.pooled())
 	e.ptr = nil
 	return reply, err
 }
 
-func (m *Method[A, R]) newReply() *R {
-	if r, ok := m.reply.Get().(*R); ok {
-		return r
+// newReply returns a pointer to a zero R.
+func (m *typeless) newReply() unsafe.Pointer {
+	if p, ok := m.reply.Get().(unsafe.Pointer); ok {
+		return p
 	}
-	return new(R)
+	return reflect.New(m.replyType).UnsafePointer()
 }
 
-func (m *Method[A, R]) release(a *A, pooled bool) {
-	var zero A
-	*a = zero
+func (m *typeless) release(a unsafe.Pointer, pooled bool) {
+	wipe(a, m.argsSize, m.argsPtrs)
 	if pooled {
 		m.args.Put(a)
 	}
 }
 
-func (m *Method[A, R]) drop(e envelope) {
-	if !m.inline && e.ptr != nil {
-		m.release((*A)(e.ptr), e.pooled())
+// wipe makes the value at p zero. That all its words are cleared as pointers does no harm to
+// others: the collector knows which are.
+func wipe(p unsafe.Pointer, size uintptr, pointers bool) {
+	if pointers {
+		clear(unsafe.Slice((*unsafe.Pointer)(p), size/unsafe.Sizeof(p)))
+	} else {
+		clear(unsafe.Slice((*byte)(p), size))
 	}
 }
 
-func (m *Method[A, R]) putReply(reply unsafe.Pointer) {
+func (m *typeless) drop(e envelope) {
+	if !m.inline() && e.ptr != nil {
+		m.release(e.ptr, e.pooled())
+	}
+}
+
+func (m *typeless) putReply(reply unsafe.Pointer) {
 	if reply == nil {
 		return
 	}
-	r := (*R)(reply)
-	var zero R
-	*r = zero
-	m.reply.Put(r)
+	wipe(reply, m.replySize, m.replyPtrs)
+	m.reply.Put(reply)
 }
 
-func (m *Method[A, R]) payloadBytes(ptr unsafe.Pointer, word uint64) int64 {
-	if !m.led {
+func (m *typeless) payloadBytes(ptr unsafe.Pointer, word uint64) int64 {
+	if !m.led() {
 		return payloadBytes(m.sizing, ptr)
 	}
 	if len(m.sizing) == 0 {
@@ -271,49 +345,69 @@ func (m *Method[A, R]) payloadBytes(ptr unsafe.Pointer, word uint64) int64 {
 	return int64(word) * m.sizing[0].elem // the length is behind the pointer
 }
 
-func (m *Method[A, R]) clone(e envelope) envelope {
-	if m.inline {
+func (m *typeless) clone(e envelope) envelope {
+	if m.inline() {
 		return e
 	}
 	a := m.newArgs()
-	*a = *(*A)(e.ptr)
-	e.ptr, e.words[0] = unsafe.Pointer(a), 0
+	reflect.NewAt(m.argsType, a).Elem().Set(reflect.NewAt(m.argsType, e.ptr).Elem())
+	e.ptr, e.words[0] = a, 0
 	return e
 }
 
-func (m *Method[A, R]) encodeArgs(b []byte, e envelope) ([]byte, error) {
-	var a *A
-	if m.inline { // a pointer into e would move e to the heap
-		a = m.newArgs()
-		defer m.release(a, true)
-		*a = *m.inside(&e)
-	} else {
-		a = (*A)(e.ptr)
+// unload copies the inline arguments in e to a, load those at a into e.
+func (m *typeless) unload(e *envelope, a unsafe.Pointer) {
+	size := m.argsSize
+	if m.led() {
+		*(*unsafe.Pointer)(a) = e.ptr
+		a, size = unsafe.Add(a, unsafe.Sizeof(a)), size-unsafe.Sizeof(a)
 	}
-	if m.AppendArgs != nil {
-		return m.AppendArgs(b, a), nil
-	}
-	return m.codecs.args.append(b, reflect.ValueOf(a).Elem())
+	copy(unsafe.Slice((*byte)(a), size), unsafe.Slice((*byte)(unsafe.Pointer(&e.words)), size))
 }
 
-func (m *Method[A, R]) decodeArgs(b []byte) (envelope, error) {
+func (m *typeless) load(e *envelope, a unsafe.Pointer) {
+	size := m.argsSize
+	if m.led() {
+		e.ptr = *(*unsafe.Pointer)(a)
+		a, size = unsafe.Add(a, unsafe.Sizeof(a)), size-unsafe.Sizeof(a)
+	}
+	copy(unsafe.Slice((*byte)(unsafe.Pointer(&e.words)), size), unsafe.Slice((*byte)(a), size))
+}
+
+func (m *typeless) encodeArgs(b []byte, e envelope) ([]byte, error) {
+	a := e.ptr
+	if m.inline() { // a pointer into e would move e to the heap
+		a = m.newArgs()
+		defer m.release(a, true)
+		m.unload(&e, a)
+	}
+	return m.appendArgs(b, a)
+}
+
+func (m *typeless) appendArgs(b []byte, a unsafe.Pointer) ([]byte, error) {
+	if w := m.whole(); w.AppendArgs != nil {
+		return w.AppendArgs(b, a), nil
+	}
+	return m.codecs.args.append(b, reflect.NewAt(m.argsType, a).Elem())
+}
+
+func (m *typeless) decodeArgs(b []byte) (envelope, error) {
 	e := envelope{m: m}
 	a := m.newArgs()
 	if err := m.parseArgs(b, a); err != nil {
 		return e, err
 	}
-	if !m.inline {
-		e.ptr = unsafe.Pointer(a)
+	if !m.inline() {
+		e.ptr = a
 		return e, nil
 	}
-	*m.inside(&e) = *a
+	m.load(&e, a)
 	m.release(a, true)
 	return e, nil
 }
 
-func (m *Method[A, R]) decodeNext(b []byte, e *envelope, s *argSlab) error {
-	if m.inline {
-		a := m.inside(e)
+func (m *typeless) decodeNext(b []byte, e *envelope, s *argSlab) error {
+	if a := m.inside(e); a != nil {
 		if err := m.parseArgs(b, a); err != nil {
 			m.release(a, false)
 			return err
@@ -323,70 +417,68 @@ func (m *Method[A, R]) decodeNext(b []byte, e *envelope, s *argSlab) error {
 	}
 	if s.left == 0 {
 		s.left = min(max(s.want, 1), maxSlab)
-		s.next = unsafe.Pointer(unsafe.SliceData(make([]A, s.left)))
+		s.next = reflect.MakeSlice(reflect.SliceOf(m.argsType), s.left, s.left).UnsafePointer()
 	}
-	a := (*A)(s.next)
+	a := s.next
 	if err := m.parseArgs(b, a); err != nil {
 		m.release(a, false)
 		return err
 	}
-	e.m, e.ptr, e.words[0] = m, s.next, slabArgs
+	e.m, e.ptr, e.words[0] = m, a, slabArgs
 	if s.left--; s.left > 0 {
-		s.next = unsafe.Add(s.next, unsafe.Sizeof(*a))
+		s.next = unsafe.Add(a, m.argsSize)
 	} else {
 		s.next = nil
 	}
 	return nil
 }
 
-// parseArgs decodes b into *a, which is zero.
-func (m *Method[A, R]) parseArgs(b []byte, a *A) (err error) {
-	if m.ParseArgs != nil {
-		err = m.ParseArgs(b, a)
+// parseArgs decodes b into the A at a, which is zero.
+func (m *typeless) parseArgs(b []byte, a unsafe.Pointer) (err error) {
+	w := m.whole()
+	if w.ParseArgs != nil {
+		err = w.ParseArgs(b, a)
 	} else {
-		err = m.codecs.args.parse(b, reflect.ValueOf(a).Elem())
+		err = m.codecs.args.parse(b, reflect.NewAt(m.argsType, a).Elem())
 	}
 	if err != nil {
-		return fmt.Errorf("%w: %s: %w", ErrBadArguments, m.Name, err)
+		return fmt.Errorf("%w: %s: %w", ErrBadArguments, w.Name, err)
 	}
 	return nil
 }
 
-func (m *Method[A, R]) encodeReply(b []byte, reply unsafe.Pointer) ([]byte, error) {
-	if m.AppendReply != nil {
-		return m.AppendReply(b, (*R)(reply)), nil
+func (m *typeless) encodeReply(b []byte, reply unsafe.Pointer) ([]byte, error) {
+	if w := m.whole(); w.AppendReply != nil {
+		return w.AppendReply(b, reply), nil
 	}
-	return m.codecs.reply.append(b, reflect.ValueOf((*R)(reply)).Elem())
+	return m.codecs.reply.append(b, reflect.NewAt(m.replyType, reply).Elem())
 }
 
-func (m *Method[A, R]) decodeReply(b []byte) (unsafe.Pointer, error) {
+func (m *typeless) decodeReply(b []byte) (unsafe.Pointer, error) {
 	r := m.newReply()
-	var err error
-	if m.ParseReply != nil {
-		err = m.ParseReply(b, r)
-	} else {
-		err = m.codecs.reply.parse(b, reflect.ValueOf(r).Elem())
+	if w := m.whole(); w.ParseReply != nil {
+		return r, w.ParseReply(b, r)
 	}
-	return unsafe.Pointer(r), err
+	return r, m.codecs.reply.parse(b, reflect.NewAt(m.replyType, r).Elem())
 }
 
-func (m *Method[A, R]) setArgs(args []any) (envelope, error) {
+func (m *typeless) setArgs(args []any) (envelope, error) {
 	a := m.newArgs()
-	if err := assignArgs(m.Name, reflect.ValueOf(a).Elem(), args); err != nil {
+	if err := assignArgs(m.whole().Name, reflect.NewAt(m.argsType, a).Elem(), args); err != nil {
 		return envelope{}, err
 	}
 	e := envelope{m: m}
-	if m.inline {
-		*m.inside(&e) = *a
+	if m.inline() {
+		m.load(&e, a)
 		m.release(a, true)
 	} else {
-		e.ptr = unsafe.Pointer(a)
+		e.ptr = a
 	}
 	return e, nil
 }
 
-func (m *Method[A, R]) getReply(reply unsafe.Pointer, results any) error {
-	return assignResults(m.Name, reflect.ValueOf((*R)(reply)).Elem(), results)
+func (m *typeless) getReply(reply unsafe.Pointer, results any) error {
+	return assignResults(m.whole().Name, reflect.NewAt(m.replyType, reply).Elem(), results)
 }
 
 // sizedFields lists the strings and slices directly in struct t.

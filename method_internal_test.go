@@ -122,13 +122,13 @@ func TestArgumentsInEnvelope(t *testing.T) {
 func testArguments[A any](t *testing.T, payload int64, make func() A) {
 	t.Helper()
 	var got []A
-	m := &Method[A, struct{}]{Invoke: func(_ context.Context, _ any, a *A, _ *struct{}) error {
+	typed := &Method[A, struct{}]{Invoke: func(_ context.Context, _ any, a *A, _ *struct{}) error {
 		got = append(got, *a)
 		return nil
 	}}
-	require.NoError(t, m.prepare())
-	packed := envelope{}
-	m.pack(&packed, make())
+	m := typed.untyped()
+	packed := envelope{m: m}
+	*(*A)(argsOutside(typed, &packed)) = make()
 	kept, dropped := m.clone(packed), m.clone(packed)
 	runtime.GC()
 	require.Equal(t, payload, packed.payloadBytes())

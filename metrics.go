@@ -5,6 +5,8 @@ package troupe
 import (
 	"encoding/json"
 	"net/http"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/ballast"
@@ -144,8 +146,18 @@ type Health struct {
 	// after that. See ClusterConfig.LowDisk.
 	Disk     string `json:"disk,omitempty"`
 	DiskFree int64  `json:"diskFree,omitempty"`
+	// DiskWrite is the longest write to a voter's log in the last 5 to 10 seconds, one that
+	// hangs included. While it is long, nothing can be claimed. In nanoseconds as JSON.
+	DiskWrite time.Duration `json:"diskWrite,omitempty"`
 	// CertificateEnds is when the node's certificate does. Zero without one.
 	CertificateEnds time.Time `json:"certificateEnds,omitzero"`
+	// Late is how long a goroutine waits behind others for a processor, and Line how long a call
+	// from outside has waited for its turn; see Config.Late. In nanoseconds as JSON.
+	Late time.Duration `json:"late,omitempty"`
+	Line time.Duration `json:"line,omitempty"`
+	// Full: the node was later than Config.FullAt for more than a moment, so gates let nobody in, for
+	// up to ten times as long.
+	Full bool `json:"full,omitempty"`
 	// Error is why the metadata store failed for good.
 	Error string `json:"error,omitempty"`
 }
@@ -156,6 +168,8 @@ var stateNames = [...]string{"new", "running", "stopping", "stopped"}
 func (n *Node) Health() Health {
 	state := n.state.Load()
 	h := Health{Node: n.name, State: stateNames[state], Ready: state == nodeRunning, Quorum: true, Members: 1}
+	h.Late, h.Line = time.Duration(n.pulse.late.Load()), n.pulse.line.wait(n.now())
+	h.Full = n.pulse.full.Load() > 0
 	cl := n.cluster
 	if cl == nil {
 		return h
@@ -178,6 +192,7 @@ func (n *Node) Health() Health {
 	if st.Err != nil {
 		h.Error = st.Err.Error()
 	}
+	h.DiskWrite = st.DiskWrite
 	if st.DiskFree > 0 || st.Disk != ballast.OK {
 		h.Disk, h.DiskFree = st.Disk.String(), st.DiskFree
 	}
@@ -197,4 +212,83 @@ func (n *Node) HealthHandler() http.Handler {
 		}
 		_ = json.NewEncoder(w).Encode(h) // the client has gone
 	})
+}
+
+// sampler decides which runs of actors are measured: some for Metrics, and all of those that a
+// Lookout looks at. Else it does nothing.
+type sampler struct {
+	on    bool // there are Metrics
+	runs  atomic.Uint32
+	wakes atomic.Uint32
+	now   func() time.Duration
+
+	works   atomic.Uint32 // 0: nothing is measured
+	mu      sync.Mutex    // to replace watches
+	watches atomic.Pointer[map[*cell]*stopwatch]
+}
+
+// watch is called under mu, or before anything runs. Nobody changes the map from then on.
+func (s *sampler) watch(all map[*cell]*stopwatch) {
+	s.watches.Store(&all)
+	if len(all) > 0 || s.on {
+		s.works.Store(1)
+	} else {
+		s.works.Store(0)
+	}
+}
+
+// sampleEvery is one in how many runs is measured: two clock readings cost
+// more than a short turn.
+const sampleEvery = 16
+
+// runSample measures one run.
+type runSample struct {
+	on    bool
+	start time.Duration // 0: not for Metrics
+	watch *stopwatch    // may be nil
+	mark  int64
+}
+
+// begin is small enough to be inlined.
+func (s *sampler) begin(c *cell) (r runSample) {
+	if s.works.Load() != 0 {
+		r = s.measure(c)
+	}
+	return r
+}
+
+func (s *sampler) measure(c *cell) (r runSample) {
+	if s.on && s.runs.Add(1)%sampleEvery == 0 {
+		c.kind.node.metrics.Observe(SampleMailboxDepth, c.kind.name, float64(c.depth()))
+		r.on, r.start = true, s.now()
+	}
+	if w := (*s.watches.Load())[c]; w != nil {
+		r.on, r.watch, r.mark = true, w, w.begin(int64(s.now()))
+	}
+	return r
+}
+
+func (r *runSample) end(k *kind, turns int) {
+	now := k.node.sampler.now()
+	if r.watch != nil {
+		r.watch.end(r.mark, int64(now))
+	}
+	if r.start != 0 && turns > 0 {
+		k.node.metrics.Observe(SampleTurnSeconds, k.name, (now-r.start).Seconds()/float64(turns))
+	}
+}
+
+// stamp returns the time at which a cell was scheduled, if it is to be sampled.
+func (s *sampler) stamp() time.Duration {
+	if !s.on || s.wakes.Add(1)%sampleEvery != 0 {
+		return 0
+	}
+	return s.now()
+}
+
+// age notes how long the cell of a sampled job has waited for its worker.
+func (s *sampler) age(w *worker) {
+	k := w.cell.kind
+	k.node.metrics.Observe(SampleMailboxAgeSeconds, k.name, (s.now() - w.at).Seconds())
+	w.at = 0
 }

@@ -5,6 +5,7 @@ package troupe
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -82,7 +83,7 @@ const (
 
 // flushMethod is an empty message: when its reply comes, everything that was
 // sent before it on the same way has reached the actor's mailbox.
-var flushMethod = &Method[struct{}, struct{}]{
+var flushMethod = (&Method[struct{}, struct{}]{
 	MethodInfo: MethodInfo{Name: "flush", Number: 0, Access: AccessSystem},
 	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	AppendArgs: func(b []byte, _ *struct{}) []byte { return b },
@@ -91,7 +92,7 @@ var flushMethod = &Method[struct{}, struct{}]{
 		return b
 	},
 	ParseReply: func([]byte, *struct{}) error { return nil },
-}
+}).untyped().(*typeless)
 
 // flushUntil waits until what was sent to c's id over link has arrived, or
 // cannot any more because the session at its end is over.
@@ -134,7 +135,7 @@ func (cl *cluster) ask(e envelope, link *peerLink, c *cell, epoch, hops uint64, 
 	}
 	r, err := n.calls.outcome(call)
 	if err == nil {
-		n.calls.release(flushMethod, r)
+		n.release(flushMethod, r)
 	}
 	return err
 }
@@ -220,6 +221,9 @@ func (c *cell) electedBy(g metastore.Grant) {
 func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 	cl := c.kind.node.cluster
 	link, err := cl.link(owner.Session)
+	if err == nil && link.down.Load() {
+		err = errors.Join(link.dial(), errDown)
+	}
 	if err != nil || flush.meta.toEpoch > cl.meta.Applied() || cl.session.Load().Gate() == core.GateFenced {
 		return false // see early
 	}

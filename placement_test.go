@@ -3,6 +3,9 @@
 package troupe_test
 
 import (
+	"fmt"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +18,9 @@ import (
 // move to the new node under load, at the rate and without an error, until loads
 // are even, and then nothing moves. Those with PlaceLocal stay.
 func TestClusterBalanceLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("virtual minutes of load")
+	}
 	const actors, rate = 240, 20
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{
@@ -87,5 +93,41 @@ func TestClusterPlacementPanics(t *testing.T) {
 			homes[at] = true
 		}
 		require.Len(t, homes, 3)
+	})
+}
+
+// TestShardsAreNoted: also by the nodes that have to ask another one to write it.
+func TestShardsAreNoted(t *testing.T) {
+	log := new(logText)
+	cfg := troupetest.Config{
+		Kinds: func(i int) []troupe.Kind {
+			return []troupe.Kind{troupe.Stub[notes](fmt.Sprint("guild", i), troupe.Shards(4))}
+		},
+		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
+	}
+	inCluster(t, cfg, func(*testing.T, *troupetest.Cluster, *world) { time.Sleep(time.Second) })
+	all := strings.Join(log.take(), "\n")
+	require.NotEmpty(t, all)
+	require.NotContains(t, all, "number of shards not noted")
+}
+
+// TestShardsChanged: a cluster that starts with another number of shards than before says so,
+// once.
+func TestShardsChanged(t *testing.T) {
+	shards := 4
+	kinds := func(int) []troupe.Kind {
+		return []troupe.Kind{troupe.Stub[notes]("guild", troupe.Shards(shards)), troupe.Stub[notes]("chat", troupe.Shards(2))}
+	}
+	log := new(logText)
+	cfg := troupetest.Config{Nodes: 1, Disk: true, Kinds: kinds, Logger: slog.New(slog.NewTextHandler(log, nil))}
+	inCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+		for _, step := range []struct{ shards, warnings int }{{4, 0}, {8, 1}, {8, 0}} {
+			time.Sleep(time.Second)
+			c.Stop(0)
+			shards = step.shards
+			c.Restart(0)
+			time.Sleep(time.Second)
+			require.Equal(t, step.warnings, strings.Count(strings.Join(log.take(), "\n"), "kind=guild before=4 now=8"))
+		}
 	})
 }

@@ -5,10 +5,15 @@ package troupe
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/transport"
@@ -79,10 +84,20 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	if err := frame.ParseMessage(b[1:], &msg); err != nil {
 		return err
 	}
+	var line *callLine
+	if msg.Call != 0 {
+		off := false
+		if line, off = cl.putOff(from, &msg); off {
+			return nil
+		}
+	}
 	s.look(cl)
 	e, c, err := cl.accept(from, &msg)
 	if err == nil {
 		s.begin(b, &msg, c, &e)
+		if line != nil {
+			e.meta.remote.(*remoteReply).line = line
+		}
 		err = cl.receive(c, e)
 	}
 	if err == nil {
@@ -90,7 +105,7 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	}
 	if msg.Call != 0 {
 		if !errors.Is(err, errReentrantCall) {
-			r := &remoteReply{cl: cl, link: from, call: msg.Call}
+			r := &remoteReply{cl: cl, link: from, call: msg.Call, line: line}
 			r.reply(nil, nil, &refusal{err})
 		}
 		return nil
@@ -101,6 +116,76 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	}
 	k.lost(Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, msg.Method, err)
 	return nil
+}
+
+// versionLater is the version of the protocol that knows frame.ReplyLater.
+const versionLater = 2
+
+// putOff lets a call from outside of actors in, or answers it with "later" before it is decoded,
+// if this node is late and has as many of them under way as it can do. O1: what has begun ends,
+// so calls of handlers, flushes and calls of AccessSystem methods go on. line is where the call
+// has a place, nil if nobody counts it.
+func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (line *callLine, off bool) {
+	n := cl.node
+	if n.calls.parked.Load() {
+		n.calls.unpark() // who measures how late the node is
+	}
+	far := &n.pulse.far
+	if !far.on.Load() || msg.Method == 0 || msg.From.Kind != 0 || len(msg.Chain) > 0 {
+		return nil, false
+	}
+	v := cl.view.Load()
+	if m := v.bySess[v.session[from.Peer().NodeID]]; m == nil || m.Version < versionLater {
+		return nil, false
+	}
+	if k := cl.byHash[msg.Kind]; k == nil {
+		return nil, false
+	} else if m, ok := k.method(msg.Method); !ok || m.Info().Access == AccessSystem {
+		return nil, false
+	}
+	after, ok := far.slipIn()
+	if ok {
+		return far, false
+	}
+	p := frame.Reply{Call: msg.Call, Status: frame.ReplyLater}
+	b := binary.AppendUvarint(p.AppendHead(nil), uint64(after.Milliseconds()))
+	return nil, from.Send(transport.Meta{Lane: transport.LaneMessages, Key: msg.Call}, b) == nil
+}
+
+// comeLater sends a call again that a late node has not looked at, when that has said, and
+// keeps a line for others who call actors there.
+func (cl *cluster) comeLater(call *call, serial uint32, rest []byte) {
+	r := fields.Reader{Rest: rest}
+	after := time.Duration(min(r.Uvarint(), 10_000)) * time.Millisecond
+	if link := call.link.Load(); link != nil {
+		link.told.Store(true)
+		if link.line.begin(cl.node.now()) {
+			cl.node.pulse.there.Add(1)
+		}
+	}
+	if !call.again(serial, callPutOff) {
+		return
+	}
+	serial++
+	e, target := call.env, call.target
+	call.env = envelope{}
+	call.link.Store(nil)
+	cl.sendAgain(call, serial, callPutOff, e, target, after+rand.N(after/2+time.Millisecond))
+}
+
+// beatLines is called every sweepPeriod while there is a line for another node.
+func (cl *cluster) beatLines(now int64) {
+	cl.mu.Lock()
+	links := slices.Collect(maps.Values(cl.links))
+	cl.mu.Unlock()
+	for _, l := range links {
+		if !l.line.on.Load() {
+			continue
+		}
+		if _, ended := l.line.beat(l.told.Swap(false), now); ended {
+			cl.node.pulse.there.Add(-1)
+		}
+	}
 }
 
 // lost reports a one-way message between nodes that does not reach its target.
@@ -121,7 +206,7 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 	if k == nil {
 		return envelope{}, nil, fmt.Errorf("%w: hash %#x", ErrUnknownKind, msg.Kind)
 	}
-	var m AnyMethod = flushMethod
+	var m erased = flushMethod
 	if msg.Method != 0 {
 		var ok bool
 		if m, ok = k.method(msg.Method); !ok {
@@ -276,7 +361,8 @@ func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
 		c.kind.count(CountTurns, 1)
 	}
 	c.turnEnd()
-	c.leaveInline(t)
+	c.leaveTurn()
+	cl.node.giveTurn(t)
 	return true
 }
 
@@ -295,8 +381,12 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 		return nil // or it was sent again, to another node
 	}
 	serial := uint32(p.Call)
-	if p.Status == frame.ReplyMoved {
+	switch p.Status {
+	case frame.ReplyMoved:
 		cl.retryCall(call, serial, ErrNotOwner, p.Epoch)
+		return nil
+	case frame.ReplyLater:
+		cl.comeLater(call, serial, p.Rest)
 		return nil
 	}
 	if !call.move(serial, callWaiting, callDone) {
@@ -335,7 +425,7 @@ const maxMoves = 10
 // has been tried often enough. Who said so knows the log up to index at: this node
 // may be behind, and would send the call there again and again.
 func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
-	if !call.again(serial) {
+	if !call.again(serial, callMoving) {
 		return
 	}
 	serial++
@@ -343,31 +433,45 @@ func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
 	call.env = envelope{}
 	call.link.Store(nil)
 	call.moves++
-	refuse := func(err error) { call.completeSerial(serial, nil, &refusal{err}) }
 	if call.moves > maxMoves || call.m == flushMethod { // which is bound to its way
 		if call.move(serial, callMoving, callWaiting) {
 			e.m.drop(e)
-			refuse(why)
+			call.completeSerial(serial, nil, &refusal{why})
 		}
 		return
 	}
 	pause := time.Millisecond << min(call.moves, 8)
-	cl.whenApplied(at, func() {
-		cl.node.afterFunc(pause, uint64(target.id), func() {
-			if !call.move(serial, callMoving, callWaiting) {
-				e.m.drop(e)
-				return
-			}
-			c, err := target.kind.resolve(target.ref())
+	cl.whenApplied(at, func() { cl.sendAgain(call, serial, callMoving, e, target, pause) })
+}
+
+// sendAgain gives a call back to the cell of its target after a pause, if it is still in that
+// phase then.
+func (cl *cluster) sendAgain(call *call, serial, phase uint32, e envelope, target *cell, pause time.Duration) {
+	cl.node.afterFunc(pause, uint64(target.id), func() {
+		if !call.move(serial, phase, callWaiting) {
+			e.m.drop(e)
+			return
+		}
+		refuse := func(err error) {
 			if err != nil {
-				e.m.drop(e)
-			} else {
-				err = c.deliver(e)
+				call.completeSerial(serial, nil, &refusal{err})
 			}
-			if err != nil {
+		}
+		c, err := target.kind.resolve(target.ref())
+		if err != nil {
+			e.m.drop(e)
+		} else if x := c.ext.Load(); x != nil && x.foreign != "" { // no more than an address
+			cl.spawn(func() {
+				err := c.sendForeign(cl.ctx, x.foreign, nil, &e)
+				if err != nil {
+					e.m.drop(e)
+				}
 				refuse(err)
-			}
-		})
+			})
+		} else {
+			err = c.deliver(e)
+		}
+		refuse(err)
 	})
 }
 
@@ -398,23 +502,25 @@ func (cl *cluster) HandleDrop(_ transport.Link, _ transport.Lane, b []byte, reas
 	if err := frame.ParseMessage(b[1:], &msg); err != nil {
 		return
 	}
+	k := cl.byHash[msg.Kind]
 	if msg.Call != 0 {
-		cl.callDropped(msg.Call, sendError(reason))
+		cl.callDropped(msg.Call, sendError(reason), k != nil && k.clustered)
 		return
 	}
-	if k := cl.byHash[msg.Kind]; k != nil {
+	if k != nil {
 		k.lost(Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, msg.Method, sendError(reason))
 	}
 }
 
-// callDropped ends a call whose request did not leave this node, or tries again
-// if the node it was for is gone.
-func (cl *cluster) callDropped(number uint64, reason error) {
+// callDropped ends a call whose request did not leave this node. If the node it was for is
+// gone, or cannot be reached and the target may move, the call goes back to the cell of its
+// target, to wait for the owner there.
+func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
 	call := cl.node.calls.find(number)
 	if call == nil {
 		return
 	}
-	if link := call.link.Load(); link != nil && !cl.alive(link.session) {
+	if link := call.link.Load(); link != nil && (!cl.alive(link.session) || mayMove && !errors.Is(reason, ErrTooLarge)) {
 		cl.retryCall(call, uint32(number), reason, 0)
 		return
 	}
@@ -431,6 +537,7 @@ func (cl *cluster) HandlePeer(ev transport.PeerEvent) {
 		return
 	}
 	cl.lost.note(ev.Peer.NodeID, ev.Up, cl.node.now())
+	cl.noteConnection(ev.Link, ev.Up)
 	if ev.Up {
 		return
 	}
@@ -448,7 +555,7 @@ type streak struct {
 	head []byte // of a frame that is still in the read buffer; nil: no streak
 	cell *cell
 	meta *meta
-	m    AnyMethod
+	m    erased
 	seen streakView
 	slab argSlab
 

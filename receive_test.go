@@ -5,6 +5,7 @@ package troupe_test
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -133,6 +134,69 @@ func TestClusterBackpressure(t *testing.T) {
 	})
 }
 
+// TestClusterLater: a late node lets calls from outside of actors come back later. Calls of
+// handlers, and those of nodes that do not know the word, are served at once (O1).
+func TestClusterLater(t *testing.T) {
+	cfg := troupetest.Config{Kinds: remoteKinds, Node: func(i int, cfg *troupe.Config) {
+		if i == 2 {
+			troupe.SetVersions(cfg.Cluster, 1, 1)
+		}
+	}}
+	inCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, w *world) {
+		there, here := troupe.ID("spread", 11), troupe.ID("spread", 10)
+		call := func(node int, ref troupe.Ref, within time.Duration, ids ...int64) (time.Duration, error) {
+			ctx, cancel := context.WithTimeout(bg, within)
+			defer cancel()
+			begun := time.Now()
+			err := c.Node(node).Call(ctx, ref, "Relay", new(string), ids)
+			return time.Since(begun), err
+		}
+		for i := range 3 {
+			_, err := call(i, there, time.Second)
+			require.NoError(t, err)
+		}
+		late := func() { troupe.SetLate(c.Node(1)) }
+
+		late()
+		took, err := call(2, there, time.Second)
+		require.NoError(t, err)
+		require.Less(t, took, 20*time.Millisecond, "version 1")
+		late()
+		took, err = call(0, here, time.Second, 11)
+		require.NoError(t, err)
+		require.Less(t, took, 20*time.Millisecond, "the call of a handler")
+		require.Zero(t, troupe.LinesThere(c.Node(0)))
+
+		late()
+		lines := make(chan int, 1)
+		time.AfterFunc(500*time.Millisecond, func() { lines <- troupe.LinesThere(c.Node(0)) })
+		took, err = call(0, there, 10*time.Second)
+		require.NoError(t, err)
+		require.GreaterOrEqual(t, took, time.Second)
+		require.Equal(t, 1, <-lines)
+
+		for range 20 { // one that ends while it is sent again does not know whether it was taken
+			late()
+			_, err = call(0, there, 500*time.Millisecond)
+			require.ErrorIs(t, err, troupe.ErrTimeout)
+			if errors.Is(err, troupe.ErrBusy) {
+				break
+			}
+		}
+		require.ErrorIs(t, err, troupe.ErrBusy)
+		var failed *troupe.CallError
+		require.ErrorAs(t, err, &failed)
+		require.True(t, failed.SafeToRetry())
+		require.GreaterOrEqual(t, failed.After, time.Second)
+
+		time.Sleep(3 * time.Second)
+		took, err = call(0, there, time.Second)
+		require.NoError(t, err)
+		require.Less(t, took, 20*time.Millisecond)
+		require.Zero(t, troupe.LinesThere(c.Node(0)), "nobody needs it")
+	})
+}
+
 // TestClusterStopDuringStart: a node that is told to stop while it still waits
 // for a cluster that is not there ends, in bounded time, with an error from
 // Start.
@@ -161,6 +225,7 @@ func TestClusterStopDuringStart(t *testing.T) {
 // TestClusterForgets: a node that has talked to many actors elsewhere forgets
 // them when it does not any more, and finds them again.
 func TestClusterForgets(t *testing.T) {
+	long(t)
 	inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *world) {
 		there := int64(0)
 		for id := range int64(60) {

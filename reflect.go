@@ -24,11 +24,11 @@ var (
 
 // findMethods returns the handlers of t, a pointer to a struct that embeds
 // Actor: from its Dispatcher if it has one, by reflection otherwise.
-func findMethods(t reflect.Type) ([]AnyMethod, error) {
+func findMethods(t reflect.Type) ([]erased, error) {
 	if d, ok := reflect.New(t.Elem()).Interface().(Dispatcher); ok {
 		return dispatched(d, t)
 	}
-	var methods []AnyMethod
+	var methods []erased
 	for i := range t.NumMethod() {
 		rm := t.Method(i)
 		if _, isHook := hooks[rm.Name]; isHook || fromActor(rm) {
@@ -50,20 +50,20 @@ func fromActor(m reflect.Method) bool {
 }
 
 // dispatched returns the handlers of a Dispatcher, which is the user's code.
-func dispatched(d Dispatcher, t reflect.Type) (methods []AnyMethod, err error) {
+func dispatched(d Dispatcher, t reflect.Type) (methods []erased, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			methods, err = nil, fmt.Errorf("%w: %s.TroupeMethods: panic: %v", ErrBadHandler, t.Elem(), v)
 		}
 	}()
-	methods = d.TroupeMethods()
-	for i, m := range methods {
+	for i, m := range d.TroupeMethods() {
 		if m == nil || reflect.ValueOf(m).IsNil() {
 			return nil, fmt.Errorf("%w: %s.TroupeMethods: handler %d is nil", ErrBadHandler, t.Elem(), i+1)
 		}
 		if !upToDate(t, m) {
 			return nil, fmt.Errorf("%w: %s.%s is not what the generated code calls: run \"troupe gen\"", ErrBadHandler, t.Elem(), m.Info().Name)
 		}
+		methods = append(methods, m.untyped())
 	}
 	return methods, nil
 }
@@ -125,7 +125,7 @@ type handlerTypes struct {
 
 // newHandler checks the signature of a handler:
 // func(ctx context.Context, args...) (results..., error).
-func newHandler(rm reflect.Method) (AnyMethod, error) {
+func newHandler(rm reflect.Method) (erased, error) {
 	ft := rm.Type
 	if ft.NumIn() < 2 || ft.In(1) != contextType {
 		return nil, errors.New("the first parameter must be context.Context; unexport it if it is no handler")
@@ -260,6 +260,8 @@ func (m *reflectMethod) newReply() *reflectStruct {
 	}
 	return newReflectStruct(m.reply)
 }
+
+func (m *reflectMethod) untyped() erased { return m }
 
 func (m *reflectMethod) putReply(p unsafe.Pointer) {
 	if p != nil {
@@ -440,6 +442,8 @@ func (m *directMethod) drop(e envelope) {
 		giveMemory(&m.argsPool, m.params, e.ptr)
 	}
 }
+
+func (m *directMethod) untyped() erased { return m }
 
 func (m *directMethod) putReply(reply unsafe.Pointer) {
 	if reply != nil {

@@ -171,7 +171,7 @@ func TestDirectCallsAreAsReflection(t *testing.T) {
 }
 
 // invokeShapes calls a handler in each way in which arguments come and results go.
-func invokeShapes(t *testing.T, m AnyMethod) []any {
+func invokeShapes(t *testing.T, m erased) []any {
 	s := &shapes{}
 	var out []any
 	note := func(e envelope, room *scratch) {

@@ -155,6 +155,9 @@ func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpo
 	case m.hops >= maxHops:
 		return ErrNotOwner
 	}
+	if link.down.Load() {
+		return errDown
+	}
 	return cl.send(link, c, e, epoch, from, fromEpoch)
 }
 
@@ -321,7 +324,7 @@ func (c *cell) takeRemote() *cellExt {
 		return nil
 	}
 	x := c.extra()
-	if c.state != stateRemote || c.sys.Load() != nil || len(x.again) > 0 || x.mustPause() ||
+	if c.state != stateRemote || c.sys.Load() != nil || len(x.again) > 0 || x.link.down.Load() || x.mustPause() ||
 		!x.knowsOwner(c.kind.node.cluster.meta.Applied()) && !c.sameOwner() {
 		c.schedule()
 		return nil
@@ -344,7 +347,7 @@ func (c *cell) sendDirect(from *cell, e *envelope) (sent bool, err error) {
 	}
 	err = c.kind.node.cluster.send(x.link, c, e, x.toEpoch(), ref, epoch)
 	c.leaveTurn()
-	return true, err
+	return !unreachable(err), err // else it waits for the owner in the mailbox
 }
 
 // remoteReply answers a call from another node.
@@ -353,9 +356,19 @@ type remoteReply struct {
 	link   transport.Link
 	call   uint64
 	target *cell
+	line   *callLine // in which the call has a place inside, or nil
 }
 
-func (r *remoteReply) reply(m AnyMethod, result pointer, err error) {
+// leave gives the place in the line up.
+func (r *remoteReply) leave() {
+	if l := r.line; l != nil {
+		r.line = nil
+		l.leave()
+	}
+}
+
+func (r *remoteReply) reply(m erased, result pointer, err error) {
+	r.leave()
 	p := frame.Reply{Call: r.call, Status: frame.ReplyOK}
 	if r.target != nil {
 		p.Epoch = r.target.epoch.Load()
@@ -384,12 +397,13 @@ func replyStatus(err error) (byte, error) {
 	return frame.ReplyRefused, refused.err
 }
 
-func (r *remoteReply) moved(AnyMethod) {
+func (r *remoteReply) moved(erased) {
+	r.leave()
 	r.send(&frame.Reply{Call: r.call, Status: frame.ReplyMoved, Epoch: r.cl.meta.Applied()}, nil, nil, nil)
 }
 
 // send writes a reply with the result of m or with an error.
-func (r *remoteReply) send(p *frame.Reply, m AnyMethod, result pointer, cause error) {
+func (r *remoteReply) send(p *frame.Reply, m erased, result pointer, cause error) {
 	err := r.sendOnce(p, m, result, cause)
 	if errors.Is(err, ErrEncoding) || errors.Is(err, ErrTooLarge) || errors.Is(err, transport.ErrFrameTooLarge) {
 		// The result cannot travel; say so instead of letting the caller wait.
@@ -401,7 +415,7 @@ func (r *remoteReply) send(p *frame.Reply, m AnyMethod, result pointer, cause er
 	}
 }
 
-func (r *remoteReply) sendOnce(p *frame.Reply, m AnyMethod, result pointer, cause error) (err error) {
+func (r *remoteReply) sendOnce(p *frame.Reply, m erased, result pointer, cause error) (err error) {
 	w := r.cl.buffer()
 	defer r.cl.done(w)
 	b := p.AppendHead(w.b[:0])
@@ -419,8 +433,9 @@ func (r *remoteReply) sendOnce(p *frame.Reply, m AnyMethod, result pointer, caus
 
 // outgoing is what a one-way message to another node is made of: its arguments
 // and its frame. It is pooled, so that such a send takes one thing from a pool.
-type outgoing[A any] struct {
-	args  A
+type outgoing struct {
+	args  pointer // to an A
+	room  pointer // for one that comes inside of an envelope
 	frame []byte
 }
 
@@ -442,35 +457,76 @@ type postKey struct {
 	fence  uint64 // epoch of from
 }
 
+// postOut is postDirect for the message in e, which it takes over if it reports true.
+func (m *typeless) postOut(h *Handle, e *envelope) (sent bool, err error) {
+	o, ok := m.out.Get().(*outgoing)
+	if !ok {
+		o = &outgoing{}
+		if m.inline() {
+			o.room = reflect.New(m.argsType).UnsafePointer()
+		}
+	}
+	if o.args = e.ptr; m.inline() {
+		o.args = o.room
+		m.unload(e, o.args)
+	}
+	if sent, err = m.postDirect(h, o); sent {
+		m.drop(*e)
+	}
+	if o.args = nil; m.inline() {
+		wipe(o.room, m.argsSize, m.argsPtrs)
+	}
+	if cap(o.frame) <= maxSpareFrame {
+		m.out.Put(o)
+	}
+	return sent, err
+}
+
 // postDirect encodes args into a frame to the owner of h.to. It reports false if
 // the message has to queue behind others, or to take the long way for another
 // reason.
-func (m *Method[A, R]) postDirect(h *Handle, args *A) (sent bool, err error) {
-	c := h.to
+func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) {
+	c, info := h.to, &m.whole().MethodInfo
 	if h.admit() != nil {
 		return false, nil
 	}
-	if w := c.openWay(h.from, m.Number); w != nil {
+	if w := c.openWay(h.from, info.Number); w != nil {
 		err = m.post(c, args, w.head, w.link, transport.Meta{Lane: transport.LaneMessages, Key: w.key, Over: &w.over})
-		if err != transport.ErrOver { //nolint:errorlint // as it is
-			return true, h.postError(m.Name, err)
+		switch {
+		case err == transport.ErrOver: //nolint:errorlint // as it is
+		case unreachable(err):
+			return false, nil
+		default:
+			return true, h.postError(info.Name, err)
 		}
 	}
 	x := c.takeRemote()
 	if x == nil {
 		return false, nil
 	}
-	head := x.postHead(c, h.from, m.Number)
+	head := x.postHead(c, h.from, info.Number)
 	err = m.post(c, args, head.head, x.link, transport.Meta{Lane: transport.LaneMessages, Key: head.key})
 	if c.kind.overflow == Wait {
 		if err == nil {
-			c.sentAhead(x.link, x.toEpoch(), len(head.head)+int(payloadBytes(m.sizing, pointer(args))))
+			c.sentAhead(x.link, x.toEpoch(), len(head.head)+int(payloadBytes(m.sizing, args.args)))
 		}
 	} else {
 		x.keepOpen(head)
 	}
 	c.leaveTurn()
-	return true, h.postError(m.Name, err)
+	if unreachable(err) {
+		return false, nil // it waits for the owner in the mailbox
+	}
+	return true, h.postError(info.Name, err)
+}
+
+// errDown is why nothing is sent over a link without a connection.
+var errDown error = &linkError{ErrUnreachable, transport.ErrPeerUnreachable}
+
+// unreachable reports whether a message was not sent because of the way, and not because of
+// what it is: it may be sent when there is one again.
+func unreachable(err error) bool {
+	return err != nil && (errors.Is(err, transport.ErrPeerUnreachable) || errors.Is(err, transport.ErrClosed))
 }
 
 func (h *Handle) postError(method string, err error) error {
@@ -482,28 +538,13 @@ func (h *Handle) postError(method string, err error) error {
 
 // post sends a one-way message to the owner of a remote cell. It is called on the
 // turn, or under an open way.
-func (m *Method[A, R]) post(c *cell, args *A, head []byte, link *peerLink, how transport.Meta) error {
-	o, ok := m.out.Get().(*outgoing[A])
-	if !ok {
-		o = new(outgoing[A])
+func (m *typeless) post(c *cell, o *outgoing, head []byte, link *peerLink, how transport.Meta) error {
+	b, err := m.appendArgs(append(o.frame[:0], head...), o.args)
+	o.frame = b[:0]
+	if err != nil {
+		return err
 	}
-	o.args = *args
-	var err error
-	b := append(o.frame[:0], head...)
-	if m.AppendArgs != nil {
-		b = m.AppendArgs(b, &o.args)
-	} else {
-		b, err = m.codecs.args.append(b, reflect.ValueOf(&o.args).Elem())
-	}
-	if err == nil {
-		err = c.postFrame(b, link, how)
-	}
-	var zero A
-	o.args = zero
-	if o.frame = b[:0]; cap(b) <= maxSpareFrame {
-		m.out.Put(o)
-	}
-	return err
+	return c.postFrame(b, link, how)
 }
 
 // postFrame sends the frame of a one-way message.
@@ -600,6 +641,23 @@ func (x *cellExt) keepOpen(h *postHead) {
 	w = &openWay{postKey: h.postKey, head: slices.Clone(h.head), key: h.key, link: x.link}
 	w.ownerAt.Store(x.ownerAt)
 	x.open.Store(w)
+}
+
+// endWays ends the open ways over a connection that broke, so that what is sent waits in the
+// cells instead of the connection's queue.
+func (cl *cluster) endWays(l *peerLink) {
+	for _, k := range cl.node.sortedKinds() {
+		if !k.clustered {
+			continue
+		}
+		k.registry.each(func(c *cell) {
+			if x := c.ext.Load(); x == nil {
+				return
+			} else if w := x.open.Load(); w != nil && w.link == l {
+				c.pushSystem(func(*cell) {}) // whoever runs the cell ends it
+			}
+		})
+	}
 }
 
 // endWay makes senders take the turn again. It is called on the turn, before

@@ -295,54 +295,6 @@ func (s *scheduler) wait(ctx context.Context) error {
 	return fmt.Errorf("stop node %q: a handler does not return: %w", s.node.name, ctx.Err())
 }
 
-// sampler decides which runs are measured. Without Metrics it does nothing.
-type sampler struct {
-	on    bool
-	runs  atomic.Uint32
-	wakes atomic.Uint32
-	now   func() time.Duration
-}
-
-// sampleEvery is one in how many runs is measured: two clock readings cost
-// more than a short turn.
-const sampleEvery = 16
-
-// runSample measures one run.
-type runSample struct {
-	start time.Duration
-	on    bool
-}
-
-func (s *sampler) begin(c *cell) runSample {
-	if !s.on || s.runs.Add(1)%sampleEvery != 0 {
-		return runSample{}
-	}
-	c.kind.node.metrics.Observe(SampleMailboxDepth, c.kind.name, float64(c.depth()))
-	return runSample{s.now(), true}
-}
-
-func (r *runSample) end(k *kind, turns int) {
-	if r.on && turns > 0 {
-		spent := k.node.sampler.now() - r.start
-		k.node.metrics.Observe(SampleTurnSeconds, k.name, spent.Seconds()/float64(turns))
-	}
-}
-
-// stamp returns the time at which a cell was scheduled, if it is to be sampled.
-func (s *sampler) stamp() time.Duration {
-	if !s.on || s.wakes.Add(1)%sampleEvery != 0 {
-		return 0
-	}
-	return s.now()
-}
-
-// age notes how long the cell of a sampled job has waited for its worker.
-func (s *sampler) age(w *worker) {
-	k := w.cell.kind
-	k.node.metrics.Observe(SampleMailboxAgeSeconds, k.name, (s.now() - w.at).Seconds())
-	w.at = 0
-}
-
 // An actor that a handler wakes runs next on the handler's own worker, when the
 // turn is over: there its message is in the cache, and no goroutine has to be
 // woken. Each worker has one place for that, worker.place.

@@ -307,6 +307,7 @@ func shardsOn(t *testing.T, c *troupetest.Cluster, from int, kind string, shards
 // TestClusterEnable: a node that starts without a stub kind takes its share of
 // the shards when it is told to, and no message is lost on their way.
 func TestClusterEnable(t *testing.T) {
+	long(t)
 	inCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3}, func(t *testing.T, c *troupetest.Cluster, w *world) {
 		time.Sleep(10 * time.Second)
 		require.Zero(t, shardsOn(t, c, 3, "shard", 16, "n3"))

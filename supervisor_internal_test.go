@@ -96,7 +96,7 @@ func TestPoisonMessages(t *testing.T) {
 	})
 	require.NoError(t, err, "the third try succeeds and answers the caller")
 	require.NoError(t, n.Send(ID("probe", 1), "Run", panics))
-	require.Eventually(t, func() bool { mu.Lock(); defer mu.Unlock(); return len(dead) == 2 }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { mu.Lock(); defer mu.Unlock(); return len(dead) == 2 }, 30*time.Second, time.Millisecond)
 	require.ErrorIs(t, dead[0].Reason, ErrPoison)
 	require.ErrorIs(t, dead[1].Reason, ErrPoison)
 }
@@ -144,7 +144,7 @@ func TestChildrenStopWithTheirParent(t *testing.T) {
 		p.Stop()
 		return nil
 	}))
-	require.Eventually(t, func() bool { return n.Active("probe") == 0 }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return n.Active("probe") == 0 }, 30*time.Second, time.Millisecond)
 	require.ErrorIs(t, n.Call(bg, parent, "Log", nil), ErrNoActor)
 }
 

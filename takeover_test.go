@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"sync"
 	"testing"
 	"time"
 
@@ -119,6 +120,77 @@ func TestClusterCrash(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestClusterLeaderCrash: the death of the log's leader costs nobody else his lease, and what it
+// owned answers elsewhere soon after its own is over.
+func TestClusterLeaderCrash(t *testing.T) {
+	for _, lease := range []time.Duration{ttl, 5 * time.Second} {
+		for seed := range *chaosSeeds {
+			t.Run(fmt.Sprintf("ttl=%v/seed=%d", lease, seed+1), func(t *testing.T) {
+				inCluster(t, troupetest.Config{Nodes: 5, TTL: lease, Seed: seed + 1}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+					time.Sleep(time.Duration(seed) * 37 * time.Millisecond) // renewals are at other moments
+					victim := leader(t, c, 4)
+					owned := ownedBy(t, c, 4, c.Name(victim), 1)[0]
+					sessions := func() map[string]uint64 {
+						s := map[string]uint64{}
+						for _, m := range c.Node(4).Members() {
+							if m.Name != c.Name(victim) {
+								s[m.Name] = m.Session
+							}
+						}
+						return s
+					}
+					before := sessions()
+					c.Crash(victim)
+					require.Less(t, awayFor(t, c.Node(4), owned, 3*lease), lease+3*time.Second)
+					time.Sleep(2 * lease)
+					require.Equal(t, before, sessions())
+				})
+			})
+		}
+	}
+}
+
+// TestClusterDeadOwner: who calls the actors of a killed node is answered by the next owner.
+// Nobody fails, each id is claimed once, and what each caller has sent arrives in order.
+func TestClusterDeadOwner(t *testing.T) {
+	inCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+		const victim, callers = 3, 10_000
+		refs := ownedBy(t, c, 0, c.Name(victim), 100)
+		before := w.count()
+		c.Crash(victim)
+		killed := time.Now()
+		time.Sleep(10 * time.Millisecond) // until the connections have broken
+		var all sync.WaitGroup
+		errs := make(chan error, 2*callers)
+		for i := range callers {
+			n, ref := c.Node(4*(i%2)), refs[i/2%len(refs)]
+			all.Go(func() {
+				ctx, cancel := context.WithTimeout(bg, 3*ttl)
+				defer cancel()
+				errs <- n.Send(ref, "Note", 1000+i, 1)
+				errs <- n.Call(ctx, ref, "Note", nil, 1000+i, 2)
+			})
+		}
+		all.Wait()
+		close(errs)
+		for err := range errs {
+			require.NoError(t, err)
+		}
+		require.Less(t, time.Since(killed), ttl+time.Second)
+		w.checkOrder(true)
+		after := w.snapshot()[before:]
+		require.Len(t, after, 2*callers)
+		epochs := map[troupe.Ref]uint64{}
+		for _, r := range after {
+			if epochs[r.ref] == 0 {
+				epochs[r.ref] = r.epoch
+			}
+			require.Equal(t, epochs[r.ref], r.epoch, "%v was claimed twice", r.ref)
+		}
+		require.Len(t, epochs, len(refs))
+	})
 }
 
 // TestClusterZombie isolates an owner for longer than its lease: it must stop
@@ -332,6 +404,9 @@ func (h *heir) Compare(_ context.Context, since troupe.Fence) (troupe.Fence, boo
 // TestClusterUndisturbed: an activation knows that those before it have left in order,
 // until a node crashes that owned something.
 func TestClusterUndisturbed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("virtual minutes of load")
+	}
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[heir]("heir", troupe.IdleAfter(time.Minute), onNode("n0"))}
 	}

@@ -36,7 +36,7 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 	}
 	base := a.actorBase()
 	s := &subscription{topic: topic, cell: c, base: base}
-	s.method = &Method[topicArgs[M], struct{}]{
+	m := &Method[topicArgs[M], struct{}]{
 		MethodInfo: MethodInfo{Name: topic},
 		Invoke: func(ctx context.Context, self any, m *topicArgs[M], _ *struct{}) error {
 			if !s.ended.Load() && self.(ActorHolder).actorBase() == base {
@@ -45,9 +45,7 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 			return nil
 		},
 	}
-	if err := s.method.prepare(); err != nil {
-		return nil, err
-	}
+	s.typed, s.method = m, m.untyped()
 	n := c.kind.node
 	if n.cluster != nil {
 		if err := n.cluster.topics.check(topic); err != nil {
@@ -72,35 +70,44 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 // be changed by anybody afterwards. A subscriber whose mailbox is full loses
 // the message, with a dead letter.
 func Publish[M any](from Caller, topic string, message M) error {
-	n, c := callerNode(from)
-	if n == nil {
-		return errNoSender
-	}
-	if err := n.admit(takenWhileDraining(from, c)); err != nil {
-		return fmt.Errorf("publish %q: %w", topic, err)
-	}
-	err := publishLocal(n, topic, message)
-	if n.cluster != nil && err == nil {
-		err = n.cluster.topics.publish(topic, reflect.ValueOf(&message).Elem())
-	}
+	_, err := PublishCounted(from, topic, message)
 	return err
 }
 
-func publishLocal[M any](n *Node, topic string, message M) error {
+// PublishCounted is Publish, and returns to how many subscribers here and to how many other
+// nodes with subscribers the message went. 0 means that nobody is known to hear the topic,
+// perhaps not yet: see Subscribe.
+func PublishCounted[M any](from Caller, topic string, message M) (reached int, err error) {
+	n, c := callerNode(from)
+	if n == nil {
+		return 0, errNoSender
+	}
+	if err := n.admit(takenWhileDraining(from, c)); err != nil {
+		return 0, fmt.Errorf("publish %q: %w", topic, err)
+	}
+	here, err := publishLocal(n, topic, message)
+	if n.cluster == nil || err != nil {
+		return here, err
+	}
+	there, err := n.cluster.topics.publish(topic, reflect.ValueOf(&message).Elem())
+	return here + there, err
+}
+
+func publishLocal[M any](n *Node, topic string, message M) (reached int, err error) {
 	subs, typ := n.topics.subscribers(topic)
 	if len(subs) == 0 {
-		return nil
+		return 0, nil
 	}
 	if typ != reflect.TypeFor[M]() {
-		return fmt.Errorf("publish %q: %w: subscribers take %v, got %T", topic, ErrBadArguments, typ, message)
+		return 0, fmt.Errorf("publish %q: %w: subscribers take %v, got %T", topic, ErrBadArguments, typ, message)
 	}
 	for _, s := range subs {
-		m := s.method.(*Method[topicArgs[M], struct{}])
-		e := envelope{}
-		m.pack(&e, topicArgs[M]{message})
+		m := s.typed.(*Method[topicArgs[M], struct{}])
+		e := envelope{m: &m.core}
+		*(*topicArgs[M])(argsOutside(m, &e)) = topicArgs[M]{message}
 		s.cell.offer(e)
 	}
-	return nil
+	return len(subs), nil
 }
 
 // topicArgs is the argument struct of a subscriber's method.
@@ -111,7 +118,8 @@ type subscription struct {
 	topic  string
 	cell   *cell
 	base   *Actor
-	method AnyMethod
+	typed  any // the *Method[topicArgs[M], struct{}]
+	method erased
 	ended  atomic.Bool
 	place  int // in topic.subs, guarded by the topicTable
 }
@@ -440,20 +448,20 @@ func (t *clusterTopics) targets(topic string) []uint64 {
 	return list
 }
 
-// publish sends message to the other nodes with subscribers.
-func (t *clusterTopics) publish(topic string, message reflect.Value) error {
+// publish sends message to the other nodes with subscribers, and returns to how many.
+func (t *clusterTopics) publish(topic string, message reflect.Value) (reached int, err error) {
 	targets := t.targets(topic)
 	if len(targets) == 0 {
-		return nil
+		return 0, nil
 	}
 	codec, err := t.codecs.For(message.Type())
 	if err != nil {
-		return fmt.Errorf("publish %q: %w: %w", topic, ErrEncoding, err)
+		return 0, fmt.Errorf("publish %q: %w: %w", topic, ErrEncoding, err)
 	}
 	b := append([]byte{frame.TypePublish}, binary.AppendUvarint(nil, uint64(len(topic)))...)
 	b = codec.Append(append(b, topic...), message)
 	if len(b) > t.cl.node.cfg.MaxMessageBytes {
-		return fmt.Errorf("publish %q: %w: %d bytes", topic, ErrTooLarge, len(b))
+		return 0, fmt.Errorf("publish %q: %w: %d bytes", topic, ErrTooLarge, len(b))
 	}
 	var first error
 	for _, s := range targets {
@@ -461,11 +469,13 @@ func (t *clusterTopics) publish(topic string, message reflect.Value) error {
 		if err == nil {
 			err = link.Send(transport.Meta{Lane: transport.LaneMessages, Key: hashName(topic)}, b)
 		}
-		if err != nil && first == nil {
+		if err == nil {
+			reached++
+		} else if first == nil {
 			first = fmt.Errorf("publish %q: %w", topic, sendError(err))
 		}
 	}
-	return first
+	return reached, first
 }
 
 // onPublish hands a message from another node, which has these roles, to the

@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/turnstile"
 )
 
 // stamp returns the meta of one-way messages from the present activation.
@@ -50,14 +51,14 @@ func (c *cell) failLater(t *runner) {
 // callBack runs a call to an actor that waits in the chain, on the goroutine of
 // the innermost callee. The actor's own handler stands still meanwhile. It
 // reports false if no handler waits any more: its call has timed out.
-func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) (pointer, error, bool) {
+func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) (result, error, bool) {
 	m := e.m
 	if release := from.cell.releaseTurn(from.chain); release != nil {
 		defer release()
 	}
 	v := c.beginInner(chain)
 	if v == nil {
-		return nil, nil, false
+		return result{}, nil, false
 	}
 	defer c.endTurn(v)
 	outer := c.turn
@@ -66,13 +67,13 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 	c.turn = t
 	tc := t.newTurnContext(c, t.meta)
 	defer tc.end()
-	reply, err := c.invoke(tc, t)
+	reply, err := c.invoke(tc, t, nil)
 	c.failLater(t)
 	if err != nil {
 		m.putReply(reply)
-		return nil, h.callFailed(m, err), true
+		return result{}, h.callFailed(m, err), true
 	}
-	return reply, nil, true
+	return result{at: reply}, nil, true
 }
 
 // maxInlineDepth bounds the turns that run on one goroutine's stack.
@@ -80,7 +81,7 @@ const maxInlineDepth = 16
 
 // callInline runs the turn of an idle target right here. It reports false if
 // the target is busy; the message is then still the caller's.
-func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLink) (pointer, error, bool) {
+func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLink) (result, error, bool) {
 	depth := 0
 	if from.cell != nil {
 		if t := from.cell.turn; t != nil {
@@ -88,7 +89,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 		}
 	}
 	if depth > maxInlineDepth || c.kind.retries > 0 || from.cell.outlived() || !c.tryAcquire() {
-		return nil, nil, false
+		return result{}, nil, false
 	}
 	n := h.node
 	t := n.turns.Get().(*runner)
@@ -96,7 +97,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 		// Something else is due first: let a worker do it.
 		n.turns.Put(t)
 		c.schedule()
-		return nil, nil, false
+		return result{}, nil, false
 	}
 	m := e.m
 	t.env, t.depth = *e, depth
@@ -113,39 +114,39 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 			c.schedule()
 		}
 	}()
+	sampled := n.sampler.begin(c)
 	begun := c.beginTurn()
-	reply, err := c.invoke(tc, t)
+	reply, err := c.invoke(tc, t, &t.scratch)
 	c.endTurn(begun)
 	returned = true
 	tc.end()
-	c.kind.count(CountTurns, 1)
+	c.kind.endRun(1, &sampled)
 	if t.exited != nil {
 		p := t.exited
 		c.pushSystemOwned(func(c *cell) { c.fail(p) })
 	}
 	c.turnEnd()
-	c.leaveInline(t)
+	c.leaveTurn()
+	if err == nil && reply == nil {
+		return result{at: pointer(&t.scratch), turn: t}, nil, true
+	}
+	n.giveTurn(t)
 	if err != nil {
 		m.putReply(reply)
-		return nil, h.callFailed(m, err), true
+		return result{}, h.callFailed(m, err), true
 	}
-	return reply, nil, true
+	return result{at: reply}, nil, true
 }
 
-// leaveInline gives the cell up, or to a worker if there is more for it.
-func (c *cell) leaveInline(t *runner) {
-	t.clear()
-	c.kind.node.turns.Put(t)
-	c.leaveTurn()
-}
-
-// clear drops what the turn refers to, but for its slab.
-func (t *runner) clear() {
+// giveTurn takes back what turns has given, without what it refers to but for its slab.
+func (n *Node) giveTurn(t *runner) {
 	slab := t.slab
 	*t = runner{slab: slab}
+	n.turns.Put(t)
 }
 
-// leaveTurn ends a turn that was run outside of run.
+// leaveTurn ends a turn that was run outside of run: it gives the cell up, or to a worker if
+// there is more for it.
 func (c *cell) leaveTurn() {
 	c.turn = nil
 	if x := c.ext.Load(); x != nil && c.state == stateActive && c.kind.tracked() {
@@ -172,7 +173,7 @@ type runner struct {
 	exited *panicError
 	// failure is why the last activation failed.
 	failure error
-	// scratch takes small results that nobody wants.
+	// scratch takes small results: for a caller on this goroutine, and what nobody wants.
 	scratch scratch
 	slab    []turnContext
 	depth   int // of turns that callers run inline
@@ -480,6 +481,9 @@ func (c *cell) serveGuarded(t *runner) {
 // serve calls the handler of e and answers whoever waits for it. guard must be deferred.
 func (c *cell) serve(t *runner, e *envelope) {
 	m := e.meta
+	if turnstile.Shut() && (m == nil || m.chain == nil) { // those whom a turn waits for pass
+		turnstile.Wait()
+	}
 	if m == nil {
 		t.at = e
 		reply, err := e.m.invoke((*cellContext)(c), c.actor, e, &t.scratch)
@@ -554,7 +558,7 @@ func (c *cell) panicked(t *runner) {
 }
 
 // answer gives the outcome of a message to whoever waits for it.
-func answer(method AnyMethod, m *meta, reply pointer, err error) {
+func answer(method erased, m *meta, reply pointer, err error) {
 	switch {
 	case m.call != nil:
 		if err != nil {
@@ -571,8 +575,12 @@ func answer(method AnyMethod, m *meta, reply pointer, err error) {
 	}
 }
 
-// invoke calls the handler of t.env for somebody who waits on this goroutine.
-func (c *cell) invoke(ctx context.Context, t *runner) (reply pointer, err error) {
+// invoke calls the handler of t.env for somebody who waits on this goroutine. The results are
+// in room, unless that is nil, if reply is.
+func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply pointer, err error) {
+	if turnstile.Shut() && (t.meta == nil || t.meta.chain == nil) {
+		turnstile.Wait()
+	}
 	defer func() {
 		if t.at != nil {
 			t.at = nil
@@ -581,7 +589,7 @@ func (c *cell) invoke(ctx context.Context, t *runner) (reply pointer, err error)
 		}
 	}()
 	t.at = &t.env
-	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, nil)
+	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, room)
 	t.at = nil
 	return reply, err
 }
@@ -784,7 +792,7 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 	tc := t.newTurnContext(c, m)
 	defer tc.end()
 	method := e.m
-	result, err := c.invoke(tc, t)
+	result, err := c.invoke(tc, t, nil)
 	c.failLater(t)
 	answer(method, m, result, err)
 }

@@ -83,10 +83,7 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	c.tryAcquire()
 	k.registry.add(c)
 	t := n.turns.Get().(*runner)
-	defer func() {
-		t.clear()
-		n.turns.Put(t)
-	}()
+	defer n.giveTurn(t)
 	c.turn = t
 	if parent != nil && parent.turn != nil {
 		t.meta = &meta{chain: &chainLink{ref: parent.ref(), cell: parent, epoch: parent.epoch.Load()}}
@@ -160,7 +157,9 @@ func (c *cell) create() {
 	c.actor = c.kind.create()
 	c.actor.actorBase().cell = c
 	c.state = stateActive
-	if !c.kind.clustered {
+	if c.kind.clustered {
+		c.since = uint32(c.kind.node.now() / int64(time.Second))
+	} else {
 		c.epoch.Store(c.kind.node.nextEpoch())
 	}
 }
@@ -652,8 +651,8 @@ func (l *lru) ask(ctx context.Context, leave []*cell) {
 
 // quiet reports whether the cell has neither mail nor a consumer. Any goroutine may call it.
 func (c *cell) quiet() bool {
-	if x := c.ext.Load(); x != nil && x.ring != nil {
-		return x.ring.Idle()
+	if c.kind.overflow == DropOldest { // not c.ext: a cache miss for each cell of a Lookout's walk
+		return c.ext.Load().ring.Idle()
 	}
 	return c.queue.Idle()
 }

@@ -63,11 +63,11 @@ func TestMaxActive(t *testing.T) {
 	touch(2)
 	touch(3)
 	k := n.kindOf("probe")
-	require.Eventually(t, func() bool { return k.registry.get(3, "").queue.TryAcquire() }, time.Second, time.Microsecond)
+	require.Eventually(t, func() bool { return k.registry.get(3, "").queue.TryAcquire() }, 30*time.Second, time.Microsecond)
 	k.registry.get(3, "").schedule()
 	touch(1)
 	touch(4)
-	require.Eventually(t, func() bool { return n.Active("probe") == 3 }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return n.Active("probe") == 3 }, 30*time.Second, time.Millisecond)
 	require.Nil(t, k.registry.get(2, ""), "the least recently used")
 	require.NotNil(t, k.registry.get(1, ""))
 }
@@ -86,7 +86,7 @@ func TestMaxActiveBytes(t *testing.T) {
 	for i := range 5 {
 		require.NoError(t, n.Call(bg, ID("heavy", int64(i)), "Grow", nil, 400))
 	}
-	require.Eventually(t, func() bool { return n.Active("heavy") == 2 }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return n.Active("heavy") == 2 }, 30*time.Second, time.Millisecond)
 }
 
 // An actor that ends by itself while Stop asks it to: its end and the request

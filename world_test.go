@@ -170,6 +170,14 @@ func (a *notes) Tick(context.Context) error {
 	return err
 }
 
+// long skips what takes seconds, and ten times as long with the race detector.
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long: run it without -short")
+	}
+}
+
 // inCluster runs a test with a cluster in a bubble, beside other tests.
 func inCluster(t *testing.T, cfg troupetest.Config, test func(t *testing.T, c *troupetest.Cluster, w *world)) {
 	t.Helper()

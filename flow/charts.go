@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path"
 	"reflect"
@@ -56,25 +57,46 @@ type Config struct {
 
 // Charts are the charts of a program. It is safe for concurrent use.
 type Charts struct {
+	*book
+	of *member // nil: everybody
+}
+
+// book is what all readers of the charts share.
+type book struct {
 	cfg    Config
+	number uint64 // see Census
 	events map[reflect.Type]*Event
 
-	mu      sync.Mutex // for Reload
+	saving  sync.Mutex          // for Save
+	mu      sync.Mutex          // for Reload
+	built   map[string]*program // of the files
+	applied bool                // another version has taken their place
+	news    map[string][]string // charts that a version has changed, by its id
 	entries atomic.Pointer[map[string]*entry]
+	changes atomic.Uint64 // of entries and of what they have
+	gone    posts         // saved runs whose chart there is not
 }
 
 // entry is a chart by its name. Runs look here for its active version.
 type entry struct {
 	charts *Charts
 	active atomic.Pointer[program]
-	told   sync.Map // versions and boxes whose first error was logged
+	*shared
+	mine *reading // of the charts of one actor
+}
+
+// shared is what all entries of a chart share.
+type shared struct {
+	look  atomic.Pointer[lookout] // nil while nobody looks
+	posts posts
+	told  sync.Map // versions and boxes whose first error was logged
 }
 
 // Open reads and checks all charts. If one of them cannot run, the error is an [Errors].
 func Open(cfg Config) (*Charts, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	cfg.Zone = cmp.Or(cfg.Zone, time.Local)
-	c := &Charts{cfg: cfg, events: map[reflect.Type]*Event{}}
+	c := &Charts{book: &book{cfg: cfg, number: rand.Uint64() >> 11, events: map[reflect.Type]*Event{}, news: map[string][]string{}}}
 	for _, p := range cfg.Palettes {
 		for i := range p.Events {
 			c.events[p.Events[i].Type] = &p.Events[i]
@@ -84,29 +106,32 @@ func Open(cfg Config) (*Charts, error) {
 	return c, c.Reload()
 }
 
-// Reload reads the charts again. Runs go on with the new versions at their next step.
+// Reload reads the charts again. Runs go on with the new versions at their next step, unless
+// others were applied to the cluster (see Join).
 // If one chart cannot run, all stay as they are, and the error is an [Errors].
 func (c *Charts) Reload() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	sources, problems := c.read()
-	b := newBuilder(c.cfg.Palettes, c.cfg.Lists, c.cfg.Zone, sources)
-	programs := make(map[string]*program, len(sources))
-	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		programs[name] = b.build(name)
-	}
-	problems = append(problems, b.problems...)
+	programs, problems := c.build(c.parse(c.files()))
 	if wrong := slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
 		return Errors(wrong)
 	}
 	for _, p := range problems {
 		c.cfg.Logger.Warn("flow: a chart has a warning", "problem", p.String())
 	}
+	if c.built = programs; !c.applied {
+		c.activate(programs)
+	}
+	return nil
+}
+
+// activate makes runs go on with programs. The caller holds mu.
+func (c *Charts) activate(programs map[string]*program) {
 	next := maps.Clone(*c.entries.Load()) // a chart that is gone runs on where it runs
 	for name, p := range programs {
 		e := next[name]
 		if e == nil {
-			e = &entry{charts: c}
+			e = &entry{charts: c, shared: new(shared)}
 			next[name] = e
 		}
 		if old := e.active.Load(); old == nil || old.version != p.version {
@@ -114,12 +139,44 @@ func (c *Charts) Reload() error {
 		}
 	}
 	c.entries.Store(&next)
-	return nil
+	c.changes.Add(1)
 }
 
-// read returns the charts of the files, and what is wrong with them as text.
-func (c *Charts) read() (map[string]*Source, []Problem) {
-	sources := make(map[string]*Source)
+// build makes programs of charts, in which problems were found already.
+func (c *Charts) build(sources map[string]*Source, problems []Problem) (map[string]*program, []Problem) {
+	b := newBuilder(c.cfg.Palettes, c.cfg.Lists, c.cfg.Zone, sources)
+	programs := make(map[string]*program, len(sources))
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		programs[name] = b.build(name)
+	}
+	return programs, append(problems, b.problems...)
+}
+
+// parse returns the charts of files, and adds what is wrong with them as text.
+func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]*Source, []Problem) {
+	sources := make(map[string]*Source, len(files))
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		s, err := Parse(files[name])
+		if err != nil {
+			p := Problem{Chart: name, Text: err.Error()}
+			if in := (*textError)(nil); errors.As(err, &in) {
+				p.Box, p.Field = in.box, in.field
+			}
+			problems = append(problems, p)
+			continue
+		}
+		if s.Chart != "" && s.Chart != name {
+			problems = append(problems, Problem{Chart: name, Text: fmt.Sprintf("the file says that it is %s: let both names be the same", s.Chart)})
+		}
+		s.Chart = name
+		sources[name] = s
+	}
+	return sources, problems
+}
+
+// files returns the text of the charts, and what is wrong with their names.
+func (c *Charts) files() (map[string][]byte, []Problem) {
+	files := make(map[string][]byte)
 	var problems []Problem
 	folders := []fs.FS{c.cfg.Files}
 	if c.cfg.Dir != "" {
@@ -137,35 +194,19 @@ func (c *Charts) read() (map[string]*Source, []Problem) {
 			if err != nil || entry.IsDir() || !isChart || strings.HasSuffix(name, ".try") || strings.HasPrefix(path.Base(file), ".") {
 				return err
 			}
-			wrong := func(format string, args ...any) {
-				problems = append(problems, Problem{Chart: name, Text: fmt.Sprintf(format, args...)})
-			}
 			if other := seen[strings.ToLower(name)]; other != "" {
-				wrong("%s.json differs from it in capital letters only", other)
+				problems = append(problems, Problem{Chart: name, Text: other + ".json differs from it in capital letters only"})
 				return nil
 			}
 			seen[strings.ToLower(name)] = name
-			text, err := fs.ReadFile(folder, file)
-			if err != nil {
-				return err
-			}
-			s, err := Parse(text)
-			switch {
-			case err != nil:
-				wrong("%v", err)
-				return nil
-			case s.Chart != "" && s.Chart != name:
-				wrong("the file says that it is %s: let both names be the same", s.Chart)
-			}
-			s.Chart = name
-			sources[name] = s
-			return nil
+			files[name], err = fs.ReadFile(folder, file)
+			return err
 		})
 		if err != nil {
 			problems = append(problems, Problem{Text: err.Error()})
 		}
 	}
-	return sources, problems
+	return files, problems
 }
 
 // Names returns the names of all charts, in order.
@@ -191,18 +232,21 @@ func (c *Charts) find(chart, self string) (*entry, error) {
 	if p := e.active.Load(); p.self != self {
 		return nil, fmt.Errorf("%w: %q is for %s, not for %s", ErrNoChart, chart, p.self, self)
 	}
+	if c.of != nil {
+		e = c.of.entry(c, e)
+	}
 	return e, nil
 }
 
 // panicked hears that a chart function panicked in a box, which only the chart knows.
 func (e *entry) panicked(p *program, box string) {
-	e.charts.cfg.Logger.Error("flow: a chart function panicked", "chart", p.chart, "version", p.version, "box", box)
+	e.logger().Error(textPanicked, "chart", p.chart, "version", p.version, "box", box)
 }
 
 // failed hears of an error of an action.
 func (e *entry) failed(p *program, box string, err error) {
 	if _, before := e.told.LoadOrStore([2]string{p.version, box}, true); !before {
-		e.charts.cfg.Logger.Warn("flow: an action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)
+		e.logger().Warn("flow: an action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)
 	}
 }
 
@@ -213,7 +257,7 @@ func Begin[T any](c *Charts, chart string) (*Run[T], error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Run[T]{run: e.active.Load().begin()}
+	r := &Run[T]{run: e.program().begin()}
 	r.run.from = e
 	return r, nil
 }

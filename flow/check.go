@@ -29,7 +29,7 @@ type Problem struct {
 func (p Problem) String() string {
 	var b strings.Builder
 	b.WriteString(p.Chart)
-	if p.Box != "" {
+	if p.Box != "" && !strings.HasPrefix(p.Text, "line ") { // the text of a file says where
 		b.WriteString(", box " + p.Box)
 	}
 	if p.What != "" {
@@ -134,13 +134,18 @@ func (b *builder) build(name string) *program {
 	b.p.vars = b.slots(s.Vars, nil, nil)
 	b.box(s.Root, -1, 0)
 	b.resolve()
+	b.p.root = b.p.ops[0].cell
 	for i := len(b.p.ops) - 1; i > 0; i-- {
 		o := &b.p.ops[i]
 		b.p.ops[o.parent].tidies = b.p.ops[o.parent].tidies || o.tidies || o.tidy
 	}
 	for i := range b.p.ops {
 		o := &b.p.ops[i]
-		b.p.asks = b.p.asks || o.kind == kindUntil || slices.ContainsFunc(o.conds, func(c cond) bool { return c.keep })
+		b.p.asks = b.p.asks || o.kind == kindUntil || len(o.whiles) > 0
+		b.p.limits = b.p.limits || o.limit != 0
+		if o.parent >= 0 && b.p.ops[o.parent].kind == kindFirst && len(o.conds) > 0 {
+			b.p.ops[o.parent].urgent = append(b.p.ops[o.parent].urgent, urge{int32(i), 1 << o.bit, o.conds})
+		}
 		b.p.ops[i].tidies = b.p.ops[i].tidies || b.p.ops[i].tidy
 	}
 	for _, m := range s.Moved {
@@ -259,7 +264,9 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 		o.limit, o.due = max(1, d.Milliseconds()), b.cell()
 	}
 	b.p.ops = append(b.p.ops, o)
-	o.conds = append(b.conds(x, "if", x.If, false), b.conds(x, "while", x.While, true)...)
+	begins := b.conds(x, "if", x.If)
+	o.conds = append(begins, b.conds(x, "while", x.While)...)
+	o.whiles = o.conds[len(begins):]
 	b.does(x, &o)
 	b.p.ops[i] = o
 	if x.Sub != "" {
@@ -319,7 +326,7 @@ func (b *builder) does(x *Box, o *op) {
 		if o.call.fn.Do == nil {
 			b.wrong(x, "do", "%s answers a question and does nothing", x.Do)
 		}
-		o.tidy, o.waits = o.call.fn.Tidy, o.call.fn.Waits
+		o.act, o.tidy, o.waits = o.call.fn.Do, o.call.fn.Tidy, o.call.fn.Waits
 		b.args(x, "with", &o.call, x.With)
 	case x.Steps != nil:
 		o.kind = kindSteps
@@ -361,7 +368,7 @@ func (b *builder) does(x *Box, o *op) {
 		o.n, o.m = least.Milliseconds(), most.Milliseconds()
 	case x.Until != nil:
 		o.kind, o.waits = kindUntil, true
-		if o.until = b.conds(x, "until", x.Until, true); len(x.Until) == 0 {
+		if o.until = b.conds(x, "until", x.Until); len(x.Until) == 0 {
 			b.wrong(x, "until", "until has no question")
 		}
 	case x.On != "":
@@ -453,10 +460,10 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 	c.looks = append(c.looks, l)
 }
 
-func (b *builder) conds(x *Box, field string, asks []Ask, keep bool) []cond {
+func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 	var list []cond
 	for _, a := range asks {
-		c := cond{keep: keep, not: a.Not, typ: Bool}
+		c := cond{not: a.Not, typ: Bool, name: cmp.Or(a.Ask, a.Var)}
 		switch {
 		case a.Var != "" && a.Ask == "":
 			v, ok := b.vars[a.Var]
@@ -473,6 +480,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask, keep bool) []cond {
 				b.wrong(x, field, "%s does something, and answers no question", a.Ask)
 				continue
 			}
+			c.ask = c.call.fn.Ask
 			if b.args(x, field, &c.call, a.With); c.call.fn.Get != nil {
 				c.typ = c.call.fn.Result
 			}
@@ -586,6 +594,9 @@ func (b *builder) put(x *Box, i int32, depth int) {
 	b.used = append(b.used, x.Sub)
 	b.stack = append(b.stack, x.Sub)
 	b.chart, b.scope = x.Sub, scope+x.ID+"/"
+	for _, m := range sub.Moved {
+		b.p.moved[b.scope+m.Name] = b.scope + m.Arg.Text
+	}
 	b.declare(sub.Vars)
 	b.p.ops[i].inits = b.slots(sub.Vars, x, vars)
 	b.box(sub.Root, i, depth+1)

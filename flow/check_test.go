@@ -37,6 +37,7 @@ func TestProblems(t *testing.T) {
 		{`{"id": "a", "wait": "cron 61 * * * *"}`, `minute`},
 		{`{"id": "a", "on": "slein"}`, `no event "slein"; did you mean "slain"?`},
 		{`{"id": "a", "on": "slain", "where": {"who": 1}}`, `slain has no field "who"`},
+		{`{"id": "a", "on": "slain", "where": {"monster": null}}`, `box a: a field of where is null, which would fit anything`},
 		{`{"id": "a", "set": "x", "to": 1}`, `the chart has no variable "x"`},
 		{`{"id": "a", "chart": "nowhere"}`, `no chart "nowhere"`},
 		{`{"id": "a", "chart": "test"}`, `the chart contains itself: test, test`},
@@ -96,6 +97,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"capital letters":  bytes.ReplaceAll(clean, []byte(`"steps"`), []byte(`"Steps"`)),
 		"numbers as texts": bytes.ReplaceAll(clean, []byte(`0.5`), []byte(`"0.5"`)),
 		"blanks in times":  bytes.ReplaceAll(clean, []byte(`"1s"`), []byte(`"1 S"`)),
+		"blanks in names":  bytes.ReplaceAll(clean, []byte(`"beast"`), []byte(`" beast "`)),
 		"empty lines":      bytes.ReplaceAll(clean, []byte("\n"), []byte("\n\n")),
 	} {
 		c, err := Open(Config{Palettes: []Palette{palette()}, Files: fstest.MapFS{"test.json": {Data: text}}})

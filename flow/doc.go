@@ -11,13 +11,13 @@
 //	race    all children at once, until one ends, with its result
 //	pick    one child at random, by weight
 //	repeat  its child again, times times or for ever
-//	do      a function of the game, with its arguments by name
-//	wait    a time: "2s", "0s..4s", "7d"
+//	do      a function of the game, with its arguments by name (with)
+//	wait    a time: "2s", "0s..4s" for a random one, "7d", "cron 0 20 * * 6"
 //	until   questions say yes
-//	on      an event, times times, where its fields fit
-//	set     a variable of the chart, to a value or by an amount
+//	on      an event, times times, where its fields fit (where)
+//	set     a variable of the chart (vars), to a value, or add an amount
 //	fail    fails
-//	chart   another chart, put in here when it is loaded
+//	chart   another chart, put in here when it is loaded, with values for its vars
 //
 // Any box may have questions: if, asked when it begins, and while, asked at every
 // step. within fails it when the time is up, note is a comment, and off leaves it out.

@@ -285,10 +285,12 @@ func TestReloadGoesOn(t *testing.T) {
 	r.Step(b, at(20_000)) // what ran runs on
 }
 
-// BenchmarkStep is the interpreter with functions that do next to nothing.
+// BenchmarkStep is the interpreter with functions that do next to nothing: a step of each of 10,000
+// monsters in turn. share is what they take of a processor core if each steps 10 times a second.
 func BenchmarkStep(b *testing.B) {
 	c, err := open("test", common)
 	require.NoError(b, err)
+	c.of = &member{entries: map[string]*entry{}} // as In does in an actor
 	random := rand.New(rand.NewPCG(1, 2))
 	runs, all := make([]*Run[beast], 10_000), make([]beast, 10_000)
 	for i := range runs {
@@ -308,6 +310,7 @@ func BenchmarkStep(b *testing.B) {
 		}
 		runs[n].Step(&all[n], now)
 	}
+	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)*10*float64(len(runs))/1e9*100, "%core")
 	b.ReportMetric(float64(int(unsafe.Sizeof(Run[beast]{}))+8*len(runs[0].run.cells)), "B/run")
 }
 

@@ -11,7 +11,8 @@ import (
 
 // Format writes a chart in the canonical form: keys in a fixed order, a box without
 // children on one line. It is what the editor writes, so that git shows and merges
-// what has changed. Parse reads it back to the same chart.
+// what has changed: commas stand in front of boxes, so that a new box is a new line and
+// changes no other. Parse reads it back to the same chart.
 func Format(s *Source) []byte {
 	w := &writer{}
 	w.WriteString("{\n  ")
@@ -184,10 +185,11 @@ func (w *writer) box(b *Box, indent int) {
 		}
 		raw(list.key, "[")
 		for i, child := range list.boxes {
+			comma := " "
 			if i > 0 {
-				w.WriteByte(',')
+				comma = ","
 			}
-			w.WriteString("\n" + strings.Repeat(" ", indent+2))
+			w.WriteString("\n" + strings.Repeat(" ", indent+2) + comma)
 			w.box(child, indent+2)
 		}
 		if len(list.boxes) > 0 {

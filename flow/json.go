@@ -42,6 +42,7 @@ func readJSON(text []byte) (*value, error) {
 			return nil, fmt.Errorf("line %d: a merge was not finished", n+1)
 		}
 	}
+	text = mendCommas(text)
 	r := reader{text: text, dec: json.NewDecoder(bytes.NewReader(text))}
 	r.dec.UseNumber()
 	v, err := r.next(0)
@@ -61,6 +62,50 @@ func readJSON(text []byte) (*value, error) {
 		return nil, fmt.Errorf("line %d: %w", r.lineAt(at), err)
 	}
 	return v, nil
+}
+
+// mendCommas puts right the commas between the boxes of a list, which git's union merges and
+// deleted lines leave missing or too many. Nothing else can be meant. Lines stay where they are.
+func mendCommas(text []byte) []byte {
+	var out, open []byte // open are the brackets around a place
+	last, quoted, escaped := byte(0), false, false
+	comma := -1 // in out: one that may turn out to be too many
+	for _, c := range text {
+		switch {
+		case escaped:
+			escaped = false
+		case quoted:
+			escaped, quoted = c == '\\', c != '"'
+		case c == ' ' || c == '\t' || c == '\r' || c == '\n':
+			out = append(out, c)
+			continue
+		default:
+			quoted = c == '"'
+			inList := len(open) > 0 && open[len(open)-1] == '['
+			switch {
+			case inList && c == ',' && (last == '[' || last == ','):
+				c = ' '
+			case inList && c == ']' && last == ',':
+				out[comma] = ' '
+			case inList && c == '{' && last == '}':
+				out = append(out, ',')
+			}
+			switch c {
+			case ' ': // no comma
+				out = append(out, c)
+				continue
+			case ',':
+				comma = len(out)
+			case '[', '{':
+				open = append(open, c)
+			case ']', '}':
+				open = open[:max(0, len(open)-1)]
+			}
+			last = c
+		}
+		out = append(out, c)
+	}
+	return out
 }
 
 type reader struct {

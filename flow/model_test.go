@@ -227,6 +227,13 @@ func (m *model) steps(b *Box) Status {
 	return Done
 }
 
+// visits counts how often a box is visited.
+type visits map[string]int
+
+func (v visits) visited(o *op, _ Status) { v[o.id]++ }
+func (v visits) asked(*op, *cond, Value) {}
+func (v visits) acts(*op, []Value)       {}
+
 // chart draws a random one.
 func chart(random *rand.Rand) *Source {
 	id := 0
@@ -307,7 +314,10 @@ func FuzzCharts(f *testing.F) {
 		m.stopped = func(name string) { slow = append(slow, "stop "+name) }
 		self := &beast{answer: m.ask, act: func(name string) Status { return outcomes[name] }}
 		seen := map[string]int{}
-		r.run.trace = func(box string, _ Status) { seen[box]++ }
+		var who eye
+		if seed%2 == 0 { // there is a shorter way while nobody looks
+			who = visits(seen)
+		}
 		for now := int64(0); now < 5000; now += 100 {
 			answers["yes"], answers["no"] = random.IntN(2) == 0, random.IntN(3) == 0
 			for _, name := range []string{"a", "b", "c"} {
@@ -316,12 +326,14 @@ func FuzzCharts(f *testing.F) {
 			clear(seen)
 			self.did, slow = nil, nil
 			m.now, m.event = now, random.IntN(3) == 0
-			var got Status
+			var (
+				event *Event
+				what  any
+			)
 			if m.event {
-				got = r.Tell(self, at(now), slain{})
-			} else {
-				got = r.Step(self, at(now))
+				event, what = c.event(slain{}), slain{}
 			}
+			got := r.run.stepBefore(who, self, at(now).UnixMilli(), event, what)
 			want := m.step(source.Root)
 			require.Equal(t, slow, self.did, "at %d\n%s", now, text)
 			require.Equal(t, want, got, "at %d\n%s", now, text)

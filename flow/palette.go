@@ -178,6 +178,21 @@ func (t Type) read(a Arg) (Value, error) {
 	return wrong()
 }
 
+// text is the reverse of read.
+func (t Type) text(v Value) string {
+	switch t {
+	case Bool:
+		return strconv.FormatBool(v.bits != 0)
+	case Int:
+		return strconv.FormatInt(int64(v.bits), 10)
+	case Float:
+		return strconv.FormatFloat(math.Float64frombits(v.bits), 'g', -1, 64)
+	case Duration:
+		return time.Duration(v.bits).String()
+	}
+	return v.text
+}
+
 func quote(a Arg) string {
 	if a.Number || a.Truth {
 		return a.Text

@@ -3,6 +3,7 @@
 package flow
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -25,8 +26,10 @@ func Parse(text []byte) (*Source, error) {
 		switch key {
 		case "chart":
 			s.Chart, err = v.string()
+			s.Chart = strings.TrimSpace(s.Chart)
 		case "self":
 			s.Self, err = v.string()
+			s.Self = strings.TrimSpace(s.Self)
 		case "note":
 			s.Note, err = v.string()
 		case "vars":
@@ -75,6 +78,11 @@ func parseBox(v *value) (*Box, error) {
 		}
 	}
 	err := v.each(func(key string, v *value) (err error) {
+		defer func() {
+			if inner := (*textError)(nil); err != nil && !errors.As(err, &inner) {
+				err = &textError{b.ID, key, err}
+			}
+		}()
 		switch key {
 		case "id":
 			b.ID = strings.TrimSpace(v.text)
@@ -107,7 +115,9 @@ func parseBox(v *value) (*Box, error) {
 		case "with":
 			b.With, err = named(v)
 		case "where":
-			b.Where, err = named(v)
+			if b.Where, err = named(v); err == nil && len(b.Where) < len(v.keys) {
+				err = fmt.Errorf("%s: a field of where is null, which would fit anything: give a value, or leave it out", place(b, v))
+			}
 		case "times":
 			var n float64
 			if n, err = v.number(); err == nil && (n != float64(int(n)) || n < 1 || n > 1e9) {
@@ -140,6 +150,14 @@ func parseBox(v *value) (*Box, error) {
 	})
 	return b, err
 }
+
+// textError is what is wrong with the text of a box.
+type textError struct {
+	box, field string
+	error
+}
+
+func (e *textError) Unwrap() error { return e.error }
 
 func parseBoxes(v *value) ([]*Box, error) {
 	if v.kind != '[' {

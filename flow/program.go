@@ -47,8 +47,11 @@ type op struct {
 	limit    int64 // ms, 0 is none
 	n, m     int64 // wait: least and most ms; on and repeat: times; set: the variable, and whether it adds
 	cron     *troupe.CronSchedule
-	call     call // do; set: its value is the argument
-	conds    []cond
+	call     call                           // do; set: its value is the argument
+	act      func(self any, t *Turn) Status // do
+	conds    []cond                         // asked when it begins
+	whiles   []cond                         // the last of them: asked at every step, too
+	urgent   []urge                         // first: its children that have questions
 	until    []cond
 	event    *Event
 	where    []match
@@ -71,15 +74,23 @@ type look struct {
 	from, to Type
 }
 
+// urge is a child of a first that may take over.
+type urge struct {
+	child int32
+	bit   uint32
+	conds []cond
+}
+
 // cond is a question of a box.
 type cond struct {
 	call     call
-	variable int32 // the cell of a variable, if call has no function
-	keep     bool  // asked at every step
+	ask      func(self any, t *Turn) bool // of call, if it says yes or no
+	variable int32                        // the cell of a variable, if call has no function
 	not      bool
 	compare  byte // =, > or <; 0: yes or no
 	typ      Type
 	bound    Value
+	name     string // of the function or the variable
 }
 
 type match struct {
@@ -101,8 +112,10 @@ type program struct {
 	chart, version string
 	self           string
 	asks           bool // has questions that are asked again while it runs
+	limits         bool // some box has a limit
 	ops            []op
 	cells          int
+	root           int32  // the cell of the first box
 	vars           []slot // of the chart itself and of those that were put in
 	byID           map[string]int32
 	moved          map[string]string

@@ -6,6 +6,9 @@ import (
 	"math"
 	"math/rand/v2"
 	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/wallclock"
 )
 
 // never is a time that does not come.
@@ -13,24 +16,35 @@ const never = math.MaxInt64
 
 // run is a chart at work. It has no clock and no goroutine.
 type run struct {
-	p      *program
-	from   *entry // where newer versions come from, or nil
-	cells  []int64
-	wake   int64 // when the next step is due, in ms; never while it waits for events only
-	seed   uint64
-	serial uint32 // actions that have ended
-	trace  func(box string, s Status)
-	keep   bool     // its state is saved: it never begins anew by itself (C6)
-	held   *program // the version for which it stands still, or stays on an older one
+	p       *program
+	from    *entry // where newer versions come from, or nil
+	cells   []int64
+	wake    int64 // when the next step is due, in ms; never while it waits for events only
+	seed    uint64
+	serial  uint32   // actions that have ended
+	counted uint32   // in which round of a census
+	keep    bool     // its state is saved: it never begins anew by itself (C6)
+	held    *program // the version for which it stands still, or stays on an older one
+	last    int64    // when it was stepped, in ms
+}
+
+// eye sees what a run does.
+type eye interface {
+	visited(o *op, s Status)
+	asked(o *op, c *cond, v Value)
+	acts(o *op, args []Value)
 }
 
 func (p *program) begin() run {
 	return run{p: p, cells: make([]int64, p.cells), seed: rand.Uint64()}
 }
 
+// runs reports whether the chart has begun, and not ended.
+func (r *run) runs() bool { return r.cells[r.p.root] != 0 }
+
 // current brings the run to the active version of its chart, if there is another one.
 func (r *run) current(now time.Time) *run {
-	p := r.from.active.Load()
+	p := r.from.program()
 	if p == r.p || p == r.held {
 		return r
 	}
@@ -39,93 +53,197 @@ func (r *run) current(now time.Time) *run {
 		r.held = p
 		return r
 	}
-	next.from, next.trace, next.keep = r.from, r.trace, r.keep
+	next.from, next.keep, next.counted = r.from, r.keep, r.counted
 	*r = next
 	return r
 }
 
 // step runs the chart once. event is nil or what has happened.
 func (r *run) step(self any, now int64, event *Event, what any) Status {
-	t, ok := r.p.turns.Get().(*Turn)
-	if !ok {
-		t = &Turn{}
+	return r.stepBefore(nil, self, now, event, what)
+}
+
+// stepBefore is step before somebody's eye; nil for nobody's.
+func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s Status) {
+	t := r.takeTurn()
+	t.now, t.run, t.eye = now, r, e
+	if event != nil {
+		t.event, t.what = event, what
 	}
-	t.now, t.run, t.event, t.what = now, r, event, what
-	ended := false
 	defer func() {
-		if !ended && r.from != nil { // a panic, which goes on to the supervisor
+		if s == 0 && r.from != nil { // a panic, which goes on to the supervisor
 			r.from.panicked(r.p, r.p.ops[t.op].id)
 		}
 	}()
-	r.wake = never
-	if r.cells[0] == 0 {
-		r.set(r.p.vars, self, t)
+	if now < r.last-slack {
+		r.rewind(now)
 	}
-	s := r.visit(self, t, 0)
-	if s != Running {
+	r.wake, r.last = never, now
+	var end Status
+	if r.runs() {
+		end = r.resume(self, t, 0)
+	} else {
+		r.set(r.p.vars, self, t)
+		end = r.visit(self, t, 0)
+	}
+	if end != Running {
 		clear(r.cells)
 	}
-	ended = true
-	t.run, t.event, t.what, t.args = nil, nil, nil, nil
-	r.p.turns.Put(t)
-	return s
+	if event != nil {
+		t.event, t.what = nil, nil
+	}
+	r.giveTurn(t)
+	return end
 }
 
-// visit asks the questions of box i and runs it.
-func (r *run) visit(self any, t *Turn, i int32) Status {
-	o := &r.p.ops[i]
-	if len(o.conds) > 0 {
-		running := r.cells[o.cell] != 0
-		if !r.allowed(self, t, o.conds, running) {
-			if running {
-				r.stop(self, t, i)
-			}
-			return r.traced(o, Failed)
+// takeTurn returns a Turn that nobody uses: that of the actor, if the charts are for one only.
+func (r *run) takeTurn() *Turn {
+	if e := r.from; e != nil && e.mine != nil {
+		if t := e.mine.turn; t != nil {
+			e.mine.turn = nil
+			return t
 		}
 	}
-	return r.enter(self, t, i)
+	if t, ok := r.p.turns.Get().(*Turn); ok {
+		return t
+	}
+	return new(Turn)
 }
 
-// enter runs a box whose questions have said yes.
-func (r *run) enter(self any, t *Turn, i int32) Status {
-	o := &r.p.ops[i]
-	if o.limit == 0 {
-		return r.traced(o, r.do(self, t, i, o))
+func (r *run) giveTurn(t *Turn) {
+	if e := r.from; e != nil && e.mine != nil {
+		e.mine.turn = t
+		return
 	}
-	if r.cells[o.cell] == 0 {
+	r.p.turns.Put(t)
+}
+
+// seen is step, for somebody who may look.
+func (r *run) seen(self any, now int64, event *Event, what any) Status {
+	if l := r.from.look.Load(); l != nil {
+		return l.step(r, self, now, event, what)
+	}
+	return r.step(self, now, event, what)
+}
+
+// visit runs box i, from where it is or from its beginning.
+func (r *run) visit(self any, t *Turn, i int32) Status {
+	o := &r.p.ops[i]
+	if r.cells[o.cell] != 0 {
+		return r.resume(self, t, i)
+	}
+	if len(o.conds) > 0 && !r.allowed(self, t, i, o.conds) {
+		return r.end(t, o, Failed)
+	}
+	return r.enter(self, t, i, o)
+}
+
+// enter begins a box whose questions have said yes.
+func (r *run) enter(self any, t *Turn, i int32, o *op) Status {
+	if o.limit != 0 {
 		r.cells[o.due] = t.now + o.limit
 	}
-	if t.now >= r.cells[o.due] && r.cells[o.cell] != 0 { // the end came first, whatever has happened since
-		r.stop(self, t, i)
-		return r.traced(o, Failed)
-	}
-	s := r.do(self, t, i, o)
-	if s == Running {
-		r.wake = min(r.wake, r.cells[o.due])
-	} else {
-		r.cells[o.due] = 0
-	}
-	return r.traced(o, s)
+	return r.end(t, o, r.do(self, t, i, o))
 }
 
-func (r *run) traced(o *op, s Status) Status {
-	if r.trace != nil {
-		r.trace(o.id, s)
+// end is the end of a visit.
+func (r *run) end(t *Turn, o *op, s Status) Status {
+	if o.limit != 0 {
+		if s == Running {
+			r.wake = min(r.wake, r.cells[o.due])
+		} else {
+			r.cells[o.due] = 0
+		}
+	}
+	if t.eye != nil {
+		t.eye.visited(o, s)
 	}
 	return s
 }
 
-// do is what a box does in a step. Its cell is not 0 if, and only if, it returns
-// Running.
+// resume goes on with box top, which runs. Most boxes have one child that runs: it goes down to
+// the last one without a call, and back up as far as something has ended.
+func (r *run) resume(self any, t *Turn, top int32) Status {
+	ops, cells := r.p.ops, r.cells
+	i, s := top, Running
+down:
+	for {
+		o := &ops[i]
+		if len(o.whiles) > 0 && !r.allowed(self, t, i, o.whiles) ||
+			o.limit != 0 && t.now >= cells[o.due] { // the end came first, whatever has happened since
+			r.stop(self, t, i)
+			s = Failed
+			break
+		}
+		var child int32
+		switch o.kind {
+		case kindDo:
+			s = r.act(self, t, i, o)
+			break down
+		case kindSteps, kindPick, kindSub:
+			child = int32(cells[o.cell])
+		case kindRepeat:
+			child = i + 1
+		case kindFirst:
+			if child, s = r.urgent(self, t, o); child == 0 {
+				break down
+			}
+		default:
+			s = r.do(self, t, i, o)
+			break down
+		}
+		if i = child; cells[ops[i].cell] == 0 { // it begins: after a way back, or again
+			i = ops[child].parent
+			s = r.after(self, t, i, child, r.visit(self, t, child))
+			break
+		}
+	}
+	for {
+		if s == Running && !r.p.limits && t.eye == nil {
+			return s
+		}
+		if r.end(t, &ops[i], s); i == top {
+			return s
+		}
+		child := i
+		i = ops[i].parent
+		s = r.after(self, t, i, child, s)
+	}
+}
+
+// after is what becomes of box i when the child that ran has come to s. all and race do without.
+func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
+	o := &r.p.ops[i]
+	cell := &r.cells[o.cell]
+	switch {
+	case o.kind == kindSteps:
+		return r.steps(self, t, o, child, s)
+	case s == Running:
+		return s
+	case o.kind == kindFirst && s == Failed:
+		c := &r.p.ops[child]
+		return r.first(self, t, o, c.end, uint32(*cell>>32)|1<<c.bit)
+	case o.kind == kindRepeat:
+		if *cell++; o.n == 0 || *cell <= o.n {
+			r.wake = t.now // again at the next step (C1)
+			return Running
+		}
+	}
+	*cell = 0
+	return s
+}
+
+// do begins a box, or goes on with one that has no child, or several that run. Its cell is not 0
+// if, and only if, it returns Running.
 func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 	cell := &r.cells[o.cell]
 	switch o.kind {
 	case kindDo:
-		return r.act(self, t, i, o, cell)
+		return r.act(self, t, i, o)
 	case kindSteps:
-		return r.steps(self, t, i, o, cell)
+		return r.steps(self, t, o, i+1, r.visit(self, t, i+1))
 	case kindFirst:
-		return r.first(self, t, i, o, cell)
+		return r.first(self, t, o, i+1, 0)
 	case kindAll:
 		return r.all(self, t, i, o, cell)
 	case kindRace:
@@ -138,32 +256,19 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		}
 		return Running
 	case kindPick, kindSub:
-		if *cell == 0 {
-			if *cell = int64(i) + 1; o.kind == kindPick {
-				*cell = int64(r.pick(t, i, o))
-			}
-			r.set(o.inits, self, t)
+		child := i + 1
+		if o.kind == kindPick {
+			child = r.pick(t, i, o)
 		}
-		s := r.visit(self, t, int32(*cell))
-		if s != Running {
-			*cell = 0
-		}
-		return s
+		*cell = int64(child)
+		r.set(o.inits, self, t)
+		return r.after(self, t, i, child, r.visit(self, t, child))
 	case kindRepeat:
-		*cell = max(*cell, 1)
-		s := r.visit(self, t, i+1)
-		if s == Running {
-			return Running
-		}
-		if *cell++; o.n > 0 && *cell > o.n {
-			*cell = 0
-			return s
-		}
-		r.wake = t.now // again at the next step (C1)
-		return Running
+		*cell = 1
+		return r.after(self, t, i, i+1, r.visit(self, t, i+1))
 	case kindWait:
 		if *cell == 0 {
-			*cell = r.until(t, i, o)
+			*cell = r.until(t.now, i, o)
 		}
 		if t.now < *cell {
 			r.wake = min(r.wake, *cell)
@@ -172,7 +277,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		*cell = 0
 		return Done
 	case kindUntil:
-		if !r.allowed(self, t, o.until, false) {
+		if !r.allowed(self, t, i, o.until) {
 			*cell = 1
 			return Running
 		}
@@ -192,7 +297,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		*cell = 0
 		return Done
 	case kindSet:
-		v := r.look(self, t, o.call)[0]
+		v := r.look(self, t, &o.call)[0]
 		if o.m != 0 {
 			v = FloatOf(math.Float64frombits(uint64(r.cells[o.n])) + math.Float64frombits(v.bits))
 		}
@@ -203,23 +308,58 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 }
 
 // until returns when a wait that begins now is over.
-func (r *run) until(t *Turn, i int32, o *op) int64 {
-	if o.cron != nil {
-		next, ok := o.cron.Next(time.UnixMilli(t.now))
-		if !ok {
-			return never
-		}
-		return next.UnixMilli()
+func (r *run) until(now int64, i int32, o *op) int64 {
+	switch {
+	case o.cron != nil:
+		return after(o.cron, now)
+	case o.m > o.n:
+		return now + o.n + int64(r.random(now, i)%uint64(o.m-o.n+1))
 	}
-	if o.m > o.n {
-		return t.now + o.n + int64(r.random(t, i)%uint64(o.m-o.n+1))
-	}
-	return t.now + o.n
+	return now + o.n
 }
 
-func (r *run) act(self any, t *Turn, i int32, o *op, cell *int64) Status {
-	t.first, t.op, t.args = *cell == 0, i, r.look(self, t, o.call)
-	s := o.call.fn.Do(self, t)
+func after(cron *troupe.CronSchedule, now int64) int64 {
+	next, ok := cron.Next(time.UnixMilli(now))
+	if !ok {
+		return never
+	}
+	return next.UnixMilli()
+}
+
+// slack is in ms.
+const slack = int64(wallclock.Slack / time.Millisecond)
+
+// rewind is for a run that was stepped, or saved, while the clock was ahead. Nobody can wait
+// until it is there again: what would last longer than it can begins anew.
+func (r *run) rewind(now int64) {
+	for i := range r.p.ops {
+		o := &r.p.ops[i]
+		if o.limit != 0 && r.cells[o.due] > now+slack+o.limit {
+			r.cells[o.due] = now + o.limit
+		}
+		if o.kind != kindWait || r.cells[o.cell] <= now+slack {
+			continue
+		}
+		latest := now + slack + max(o.n, o.m)
+		if o.cron != nil {
+			latest = after(o.cron, now+slack)
+		}
+		if r.cells[o.cell] > latest {
+			r.cells[o.cell] = r.until(now, int32(i), o)
+		}
+	}
+}
+
+func (r *run) act(self any, t *Turn, i int32, o *op) Status {
+	cell := &r.cells[o.cell]
+	t.first, t.op = *cell == 0, i
+	if len(o.call.args) > 0 {
+		t.args = r.look(self, t, &o.call)
+	}
+	if t.eye != nil {
+		t.eye.acts(o, t.args[:len(o.call.args)])
+	}
+	s := o.act(self, t)
 	if s == Running {
 		*cell = 1
 		return Running
@@ -229,18 +369,15 @@ func (r *run) act(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	return s
 }
 
-func (r *run) steps(self any, t *Turn, i int32, o *op, cell *int64) Status {
-	child := int32(*cell)
-	if child == 0 {
-		child = i + 1
-	}
-	for child < o.end {
-		c := &r.p.ops[child]
-		s := r.visit(self, t, child)
+// steps goes on when a step has come to s.
+func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
+	cell := &r.cells[o.cell]
+	for {
 		if s == Running {
 			*cell = int64(child)
 			return Running
 		}
+		c := &r.p.ops[child]
 		to := c.next
 		if s == Failed {
 			if to = c.other; to == 0 {
@@ -257,43 +394,29 @@ func (r *run) steps(self any, t *Turn, i int32, o *op, cell *int64) Status {
 			*cell, r.wake = int64(to), t.now
 			return Running
 		}
+		if to >= o.end {
+			*cell = 0
+			return Done
+		}
 		child = to
+		s = r.visit(self, t, child)
 	}
-	*cell = 0
-	return Done
 }
 
-// first keeps the running child in the lower half of its cell, and in the upper half
-// those that have taken over and failed (C3).
-func (r *run) first(self any, t *Turn, i int32, o *op, cell *int64) Status {
-	running, barred := int32(uint32(*cell)), uint32(*cell>>32)
-	for child := i + 1; child < o.end; child = r.p.ops[child].end {
+// first begins the first one that does not fail, from child on. The cell has the child that runs in
+// its lower half, and in its upper half, barred, those that have taken over and failed (C3).
+func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status {
+	cell := &r.cells[o.cell]
+	for ; child < o.end; child = r.p.ops[child].end {
 		c := &r.p.ops[child]
-		bit := uint32(1) << c.bit
-		var s Status
-		if child != running && len(c.conds) > 0 && !r.allowed(self, t, c.conds, false) {
-			barred &^= bit
-			r.traced(c, Failed)
+		if len(c.conds) > 0 && !r.allowed(self, t, child, c.conds) {
+			barred &^= 1 << c.bit
+			r.end(t, c, Failed)
 			continue
 		}
-		switch {
-		case child < running: // more urgent than what runs
-			if len(c.conds) == 0 || barred&bit != 0 {
-				continue
-			}
-			r.stop(self, t, running)
-			running = 0
-			s = r.enter(self, t, child)
-		case child == running:
-			s = r.visit(self, t, child)
-		default:
-			s = r.enter(self, t, child)
-		}
+		s := r.enter(self, t, child, c)
 		if s == Failed {
-			barred |= bit
-			if child == running {
-				running = 0
-			}
+			barred |= 1 << c.bit
 			continue
 		}
 		*cell = 0
@@ -304,6 +427,42 @@ func (r *run) first(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	}
 	*cell = 0
 	return Failed
+}
+
+// urgent asks the children of a first that are more urgent than the one that runs. It returns that
+// one if none takes over, and otherwise 0 and what the box has come to.
+func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
+	cell := &r.cells[o.cell]
+	running, barred := int32(uint32(*cell)), uint32(*cell>>32)
+	for n := range o.urgent {
+		u := &o.urgent[n]
+		if u.child >= running {
+			break
+		}
+		if !r.allowed(self, t, u.child, u.conds) {
+			if barred &^= u.bit; t.eye != nil {
+				t.eye.visited(&r.p.ops[u.child], Failed)
+			}
+			continue
+		}
+		if barred&u.bit != 0 {
+			continue
+		}
+		r.stop(self, t, running)
+		child, c := u.child, &r.p.ops[u.child]
+		if s = r.enter(self, t, child, c); s == Failed {
+			return 0, r.first(self, t, o, c.end, barred|u.bit)
+		}
+		*cell = 0
+		if s == Running {
+			*cell = int64(barred)<<32 | int64(child)
+		}
+		return 0, s
+	}
+	if o.urgent != nil {
+		*cell = int64(barred)<<32 | int64(running)
+	}
+	return running, Running
 }
 
 // all keeps in its cell which children are done; bit 0 says that it runs.
@@ -338,8 +497,8 @@ func (r *run) stop(self any, t *Turn, i int32) {
 	if o.tidies {
 		for j := o.end - 1; j >= i; j-- {
 			if p := &r.p.ops[j]; p.tidy && r.cells[p.cell] != 0 {
-				t.first, t.stopping, t.op, t.args = false, true, j, r.look(self, t, p.call)
-				p.call.fn.Do(self, t)
+				t.first, t.stopping, t.op, t.args = false, true, j, r.look(self, t, &p.call)
+				p.act(self, t)
 				t.stopping = false
 			}
 		}
@@ -347,41 +506,53 @@ func (r *run) stop(self any, t *Turn, i int32) {
 	clear(r.cells[o.cell:o.cellsEnd])
 }
 
-// allowed asks questions; running leaves out those for the beginning.
-func (r *run) allowed(self any, t *Turn, conds []cond, running bool) bool {
-	for i := range conds {
-		if c := &conds[i]; (c.keep || !running) && r.answer(self, t, c) == c.not {
+// allowed asks questions of box i until one of them says no.
+func (r *run) allowed(self any, t *Turn, i int32, conds []cond) bool {
+	t.op = i
+	for n := range conds {
+		c := &conds[n]
+		if c.ask == nil || t.eye != nil {
+			if !r.answer(self, t, i, c) {
+				return false
+			}
+			continue
+		}
+		if len(c.call.args) > 0 {
+			t.args = r.look(self, t, &c.call)
+		}
+		if c.ask(self, t) == c.not {
 			return false
 		}
 	}
 	return true
 }
 
-func (r *run) answer(self any, t *Turn, c *cond) bool {
+// answer asks a question of any kind.
+func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	var v Value
 	switch fn := c.call.fn; {
 	case fn == nil:
 		v.bits = uint64(r.cells[c.variable])
 	case fn.Ask != nil:
-		t.args = r.look(self, t, c.call)
-		return fn.Ask(self, t)
+		t.args = r.look(self, t, &c.call)
+		v = BoolOf(fn.Ask(self, t))
 	default:
-		t.args = r.look(self, t, c.call)
+		t.args = r.look(self, t, &c.call)
 		v = fn.Get(self, t)
 	}
-	switch order := c.typ.compare(v, c.bound); c.compare {
-	case '=':
-		return order == 0
-	case '>':
-		return order == 1
-	case '<':
-		return order == -1
+	if t.eye != nil {
+		t.eye.asked(&r.p.ops[i], c, v)
 	}
-	return v.bits != 0
+	yes := v.bits != 0
+	if c.compare != 0 {
+		order := c.typ.compare(v, c.bound)
+		yes = c.compare == '=' && order == 0 || c.compare == '>' && order == 1 || c.compare == '<' && order == -1
+	}
+	return yes != c.not
 }
 
 // look returns the arguments of a call.
-func (r *run) look(self any, t *Turn, c call) []Value {
+func (r *run) look(self any, t *Turn, c *call) []Value {
 	if len(c.looks) == 0 {
 		return c.args
 	}
@@ -416,7 +587,7 @@ func convert(v Value, from, to Type) Value {
 // set gives variables their first values.
 func (r *run) set(slots []slot, self any, t *Turn) {
 	for i := range slots {
-		r.cells[slots[i].cell] = int64(r.look(self, t, slots[i].call)[0].bits)
+		r.cells[slots[i].cell] = int64(r.look(self, t, &slots[i].call)[0].bits)
 	}
 }
 
@@ -425,7 +596,7 @@ func (r *run) pick(t *Turn, i int32, o *op) int32 {
 	for _, w := range o.weights {
 		sum += w
 	}
-	at := float64(r.random(t, i)>>11) / (1 << 53) * sum
+	at := float64(r.random(t.now, i)>>11) / (1 << 53) * sum
 	child := i + 1
 	for n, w := range o.weights {
 		if at -= w; at < 0 || n == len(o.weights)-1 {
@@ -437,8 +608,8 @@ func (r *run) pick(t *Turn, i int32, o *op) int32 {
 }
 
 // random depends on the run, the time and the box only, so that a try can be repeated.
-func (r *run) random(t *Turn, i int32) uint64 {
-	return mix(r.seed ^ mix(uint64(t.now)) ^ uint64(i)<<32 ^ uint64(r.serial))
+func (r *run) random(now int64, i int32) uint64 {
+	return mix(r.seed ^ mix(uint64(now)) ^ uint64(i)<<32 ^ uint64(r.serial))
 }
 
 func (o *op) fits(what any) bool {
@@ -458,14 +629,14 @@ type Run[T any] struct{ run run }
 // begins anew with the next step. It costs some 50 ns and no allocation besides the
 // chart's functions.
 func (r *Run[T]) Step(self *T, now time.Time) Status {
-	return r.run.current(now).step(self, now.UnixMilli(), nil, nil)
+	return r.run.current(now).seen(self, now.UnixMilli(), nil, nil)
 }
 
 // Tell steps the chart with something that has happened: a value of a type marked
 // //troupe:event.
 func (r *Run[T]) Tell(self *T, now time.Time, event any) Status {
 	c := r.run.current(now)
-	return c.step(self, now.UnixMilli(), c.from.charts.event(event), event)
+	return c.seen(self, now.UnixMilli(), c.from.charts.event(event), event)
 }
 
 // Wake returns when the next step is due: a time in the past if at once, and the zero

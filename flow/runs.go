@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/rollout"
 )
 
 // Errors of Runs.
@@ -49,12 +50,21 @@ type Runs[T any] struct {
 	states *[]State
 	list   []*item[T]
 
-	told  []any // events that came in the middle of a step
+	text  []byte // room for a state
+	told  []any  // events that came in the middle of a step
 	busy  bool
 	own   bool // the turn that ends was for the runs alone
 	timer troupe.Timer
 	due   int64 // when timer fires; 0 is none
 	asked int64
+	last  int64 // what clock said last, in ms
+	wall  func() time.Time
+	// What the end of a turn has to know: when something is due, whether there are questions to be
+	// asked again, and the charts as they were.
+	next    int64
+	asks    bool
+	changes uint64
+	version *rollout.Version
 }
 
 // item is a run and its place in the document.
@@ -62,10 +72,12 @@ type item[T any] struct {
 	run   *Run[T] // nil: it stands still (C6)
 	held  *program
 	pause int64 // it was busy: not before
+	post  *post
 }
 
 type owner interface {
 	troupe.Caller
+	Ref() troupe.Ref
 	After(d time.Duration, fn func(ctx context.Context)) troupe.Timer
 	Attach(att troupe.Attachment)
 	Logger() *slog.Logger
@@ -82,13 +94,30 @@ func (r *Runs[T]) Start(self *T, states *[]State) error {
 	if !ok {
 		return ErrOwner
 	}
-	*r = Runs[T]{self: self, owner: o, charts: charts, states: states}
-	for range *states {
-		r.list = append(r.list, &item[T]{})
+	if Applied(o) != nil {
+		charts = charts.In(o)
+	}
+	*r = Runs[T]{self: self, owner: o, charts: charts, states: states, wall: time.Now}
+	for i := range *states {
+		r.list = append(r.list, r.item(&(*states)[i], nil))
 	}
 	o.Attach((*turns[T])(r))
-	r.plan(time.Now(), true)
+	r.news()
+	r.plan(r.clock(), true)
 	return nil
+}
+
+// item makes the item of a state.
+func (r *Runs[T]) item(s *State, run *Run[T]) *item[T] {
+	it := &item[T]{run: run}
+	if e := (*r.charts.entries.Load())[s.Chart]; e != nil {
+		it.post = e.posts.add(r.owner.Ref(), s)
+		return it
+	}
+	it.post = r.charts.gone.add(r.owner.Ref(), s)
+	it.post.held.Store(true)
+	r.owner.Logger().Warn("flow: a run stands still, its chart is gone", "chart", s.Chart, "version", s.Version)
+	return it
 }
 
 // Begin begins a chart.
@@ -107,8 +136,9 @@ func (r *Runs[T]) Begin(chart string) error {
 		return err
 	}
 	run.run.keep = true
-	*r.states = append(*r.states, run.run.save())
-	r.list = append(r.list, &item[T]{run: run})
+	state := run.run.save()
+	*r.states = append(*r.states, state)
+	r.list = append(r.list, r.item(&state, run))
 	r.step(nil, run)
 	return nil
 }
@@ -137,6 +167,7 @@ func (r *Runs[T]) Tell(event any) {
 }
 
 func (r *Runs[T]) remove(i int) {
+	r.list[i].post.remove()
 	*r.states = slices.Delete(*r.states, i, i+1)
 	r.list = slices.Delete(r.list, i, i+1)
 }
@@ -152,7 +183,7 @@ func (r *Runs[T]) step(event any, only *Run[T]) {
 	}
 	r.busy = true
 	defer func() { r.busy = false }()
-	now := time.Now()
+	now := r.clock()
 	for {
 		for _, it := range slices.Clone(r.list) {
 			if only == nil || it.run == only {
@@ -199,9 +230,10 @@ func (r *Runs[T]) settle(it *item[T], now time.Time, event any) {
 	case status != Running:
 		r.remove(at)
 	default:
-		if s := it.run.run.save(); s != (*r.states)[at] {
-			(*r.states)[at] = s
+		if s := &(*r.states)[at]; it.run.run.saveTo(s, &r.text) {
+			it.post.tell(s.Boxes)
 		}
+		it.post.held.Store(it.run.run.held != nil)
 	}
 }
 
@@ -212,29 +244,58 @@ func (r *Runs[T]) load(it *item[T], s State, now time.Time) bool {
 		return true
 	}
 	e := (*r.charts.entries.Load())[s.Chart]
-	if e == nil || e.active.Load() == it.held {
+	if e == nil {
 		return false
 	}
-	p := e.active.Load()
+	if r.charts.of != nil {
+		e = r.charts.of.entry(r.charts, e)
+	}
+	p := e.program()
+	if p == it.held {
+		return false
+	}
+	if it.post.posts != &e.posts { // the chart is back
+		it.post.remove()
+		it.post = e.posts.add(r.owner.Ref(), &s)
+	}
 	run, lost, err := p.load(s, now.UnixMilli())
 	if len(lost) > 0 || err != nil {
 		it.held = p
+		it.post.held.Store(true)
 		r.owner.Logger().Warn("flow: a run stands still, its box is gone", "chart", s.Chart, "version", p.version, "boxes", lost, "error", err)
 		return false
 	}
 	run.from, run.keep = e, true
 	it.run = &Run[T]{run: run}
+	it.post.held.Store(false)
 	return true
+}
+
+// clock returns the time of day. Pauses that began while it was ahead are over.
+func (r *Runs[T]) clock() time.Time {
+	now := r.wall()
+	ms := now.UnixMilli()
+	if ms < r.last-slack {
+		r.asked = 0
+		for _, it := range r.list {
+			it.pause = 0
+		}
+	}
+	r.last = ms
+	return now
 }
 
 // plan sets the timer for the next step; soon: as soon as the turn is over.
 func (r *Runs[T]) plan(now time.Time, soon bool) {
 	next := int64(never)
+	r.asks = false
 	for _, it := range r.list {
 		if it.run != nil {
 			next = min(next, max(it.run.run.wake, it.pause))
+			r.asks = r.asks || it.run.run.p.asks
 		}
 	}
+	r.next = next
 	if soon && len(r.list) > 0 {
 		next = now.UnixMilli()
 	}
@@ -258,6 +319,20 @@ func (r *Runs[T]) arm(due int64, now time.Time) {
 	})
 }
 
+// news reports whether charts have changed since it was asked last. Runs that wait for an event only
+// have to take notice, too: perhaps their box is gone, or is back.
+func (r *Runs[T]) news() bool {
+	changes, version := r.charts.changes.Load(), r.version
+	if of := r.charts.of; of != nil {
+		version = of.set.For(of.ref)
+	}
+	if changes == r.changes && version == r.version {
+		return false
+	}
+	r.changes, r.version = changes, version
+	return true
+}
+
 // turns hears of the ends of the actor's turns.
 type turns[T any] Runs[T]
 
@@ -268,18 +343,16 @@ func (a *turns[T]) TurnEnd() {
 		r.own = false
 		return
 	}
-	if len(r.list) == 0 {
+	if len(r.list) == 0 || r.due != 0 && r.due <= r.asked {
 		return
 	}
-	now := time.Now()
-	ms, late, asks := now.UnixMilli(), false, false
-	for _, it := range r.list {
-		if it.run != nil {
-			late = late || max(it.run.run.wake, it.pause) <= ms
-			asks = asks || it.run.run.p.asks
-		}
+	news := r.news()
+	if !news && !r.asks && r.next == never {
+		return
 	}
-	if next := max(ms, r.asked+askPause.Milliseconds()); (late || asks) && (r.due == 0 || r.due > next) {
+	now := r.clock()
+	ms := now.UnixMilli()
+	if next := max(ms, r.asked+askPause.Milliseconds()); (news || r.asks || r.next <= ms) && (r.due == 0 || r.due > next) {
 		r.asked = next
 		r.arm(next, now)
 	}
@@ -287,3 +360,11 @@ func (a *turns[T]) TurnEnd() {
 
 // Deactivate implements troupe.Attachment: the states are in the document already.
 func (a *turns[T]) Deactivate(context.Context) error { return nil }
+
+// InstanceEnded implements troupe.Ender.
+func (a *turns[T]) InstanceEnded() {
+	r := (*Runs[T])(a)
+	for _, it := range r.list {
+		it.post.remove()
+	}
+}

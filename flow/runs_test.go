@@ -4,6 +4,7 @@ package flow_test
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
 	"reflect"
 	"testing"
@@ -197,6 +198,47 @@ func TestQuestionsOfRuns(t *testing.T) {
 	})
 }
 
+// standing returns how many runs of a chart there are, and how many of them stand still.
+func standing(t *testing.T, n *troupe.Node, chart string) []int {
+	t.Helper()
+	charts, _ := troupe.Service[*flow.Charts](n)
+	census, err := charts.Census(chart)
+	require.NoError(t, err)
+	sights := charts.Runs(troupe.ID("hero", 1))
+	require.Len(t, sights, 1)
+	require.Equal(t, chart, sights[0].Chart)
+	require.Equal(t, census.Held == 1, sights[0].Held)
+	return []int{census.Runs, census.Held}
+}
+
+// TestRunsHearOfVersions: a run that waits for an event only notices that its box is gone, and goes on
+// at once when the chart says where.
+func TestRunsHearOfVersions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		files := maps.Clone(quests)
+		n, stop := startHeroes(t, ormtest.NewMemory(), files)
+		charts, _ := troupe.Service[*flow.Charts](n)
+		invoke(t, n, "Begin", "wolves")
+		require.Equal(t, []int{1, 0}, standing(t, n, "wolves"))
+		change := func(moved string) {
+			files["wolves.json"] = &fstest.MapFile{Data: []byte(`{"self": "hero", "moved": {` + moved + `}, "root": {"id": "q1aa", "steps": [
+				{"id": "of3r", "do": "say", "with": {"text": "again"}}, {"id": "pa6y", "do": "pay", "with": {"gold": 7}}]}}`)}
+			require.NoError(t, charts.Reload())
+			invoke(t, n, "Hurt") // anything that the actor does
+			time.Sleep(time.Second)
+		}
+		change("")
+		require.Equal(t, []int{1, 1}, standing(t, n, "wolves"))
+		require.Zero(t, invoke(t, n, "Look").Gold)
+		change(`"hu7t": "pa6y"`)
+		data := invoke(t, n, "Look")
+		require.Equal(t, int64(7), data.Gold)
+		require.Len(t, data.Said, 1)
+		require.Empty(t, data.Quests)
+		stop(false)
+	})
+}
+
 // TestRunsStandStill is C6: a run whose box is gone waits for a chart that has it, or
 // says where it goes on.
 func TestRunsStandStill(t *testing.T) {
@@ -212,6 +254,12 @@ func TestRunsStandStill(t *testing.T) {
 		data := invoke(t, n, "Look")
 		require.Len(t, data.Said, 1)
 		require.Len(t, data.Quests, 1)
+		require.Equal(t, []int{1, 1}, standing(t, n, "wolves"))
+		stop(false)
+		n, stop = startHeroes(t, store, fstest.MapFS{"other.json": quests["medic.json"]})
+		invoke(t, n, "Slew", 2, false)
+		require.Equal(t, []int{1, 1}, standing(t, n, "wolves"), "the whole chart is gone")
+		require.Len(t, invoke(t, n, "Look").Quests, 1)
 		stop(false)
 		other["wolves.json"].Data = append([]byte(`{"moved": {"hu7t": "new2"}, `), other["wolves.json"].Data[1:]...)
 		n, stop = startHeroes(t, store, other)

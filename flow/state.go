@@ -4,6 +4,7 @@ package flow
 
 import (
 	"errors"
+	"maps"
 	"strconv"
 	"strings"
 )
@@ -23,11 +24,23 @@ type State struct {
 
 // save returns the state of a run that runs.
 func (r *run) save() State {
-	s := State{Chart: r.p.chart, Version: r.p.version, Seed: r.seed, Acts: r.serial}
-	if r.cells[0] != 0 {
-		s.Boxes = string(r.appendBox(r.appendVars(nil, r.p.vars), 0))
-	}
+	var s State
+	r.saveTo(&s, new([]byte))
 	return s
+}
+
+// saveTo brings s up to date and reports whether it was not. It allocates only then; text is room for it.
+func (r *run) saveTo(s *State, text *[]byte) bool {
+	b := (*text)[:0]
+	if r.runs() {
+		b = r.appendBox(r.appendVars(b, r.p.vars), 0)
+	}
+	*text = b
+	if s.Chart == r.p.chart && s.Version == r.p.version && s.Seed == r.seed && s.Acts == r.serial && s.Boxes == string(b) {
+		return false
+	}
+	*s = State{Chart: r.p.chart, Version: r.p.version, Boxes: string(b), Seed: r.seed, Acts: r.serial}
+	return true
 }
 
 func appendNumber(b []byte, n int64) []byte { return strconv.AppendInt(append(b, ':'), n, 36) }
@@ -141,56 +154,100 @@ func (p *program) load(s State, now int64) (r run, lost []string, err error) {
 	if err != nil || rest != "" {
 		return r, nil, errState
 	}
-	l := loader{p: p, r: &r, now: now, elsewhere: -1}
-	if root.id != p.ops[0].id {
-		l.lose(root.id)
-	} else if l.box(0, &root) {
-		l.slots(p.vars, root.vars)
+	l := loader{p: p, r: &r, now: now, vars: map[string]int64{}}
+	l.collect(&root)
+	var to int32
+	if root.id == p.ops[0].id {
+		to = l.box(0, &root)
+	} else {
+		to = l.lose(root.id)
 	}
-	if l.elsewhere >= 0 {
-		clear(r.cells[:p.ops[0].cellsEnd])
-		l.lead(l.elsewhere)
+	if to > 0 {
+		l.lead(to, 0)
+		l.limit(&p.ops[0], "")
+	}
+	if r.runs() {
+		l.slots(p.vars)
+		r.rewind(now)
 	}
 	return r, l.lost, nil
 }
 
 // loader puts the boxes of a state into the cells of a run.
 type loader struct {
-	p         *program
-	r         *run
-	now       int64
-	lost      []string
-	elsewhere int32 // the chart's moved leads to this op, out of the box that ran; or -1
+	p    *program
+	r    *run
+	now  int64
+	vars map[string]int64
+	lost []string
 }
 
-// lose notes a box that ran and is gone. If the chart says which one takes its place,
-// that one begins.
-func (l *loader) lose(id string) {
+// What becomes of a saved box, if it is not an op that takes its place.
+const (
+	goesOn int32 = -1
+	anew   int32 = -2
+)
+
+// collect finds the variables of a box and of those in it: their names are unique.
+func (l *loader) collect(s *saved) {
+	maps.Copy(l.vars, s.vars)
+	for i := range s.boxes {
+		l.collect(&s.boxes[i])
+	}
+}
+
+// lose returns the op that takes the place of a box which ran and is gone, as the chart's moved says.
+func (l *loader) lose(id string) int32 {
+	at := id
 	for range len(l.p.moved) {
-		to, ok := l.p.moved[id]
+		to, ok := l.p.moved[at]
 		if !ok {
 			break
 		}
 		if i := l.p.find(to); i >= 0 {
-			l.elsewhere = i
-			return
+			return i
 		}
-		id = to
+		at = to
 	}
 	l.lost = append(l.lost, id)
+	return anew
 }
 
-// lead makes the boxes around op i run, and lead to it.
-func (l *loader) lead(i int32) {
-	for parent := l.p.ops[i].parent; parent >= 0; i, parent = parent, l.p.ops[parent].parent {
+// lead makes the boxes around op to run, up to op top, and lead to it. What runs beside it in all
+// goes on.
+func (l *loader) lead(to, top int32) {
+	for i := to; i != top; i = l.p.ops[i].parent {
+		parent := l.p.ops[i].parent
 		o := &l.p.ops[parent]
-		l.r.cells[o.cell] = 1
-		if o.kind == kindSteps || o.kind == kindFirst || o.kind == kindPick || o.kind == kindSub {
-			l.r.cells[o.cell] = int64(i)
+		cell := &l.r.cells[o.cell]
+		if parent != top && *cell == 0 {
+			l.limit(o, "")
+			l.slots(o.inits)
 		}
-		l.limit(o, "")
+		switch o.kind {
+		case kindSteps, kindFirst, kindPick, kindSub:
+			if old := int32(uint32(*cell)); old != 0 && old != i {
+				l.clear(old)
+			}
+			*cell = int64(i)
+		case kindAll:
+			*cell = (*cell | 1) &^ (2 << l.p.ops[i].bit)
+		default:
+			*cell = max(*cell, 1)
+		}
 	}
 }
+
+// within is lead, if op to is in box i.
+func (l *loader) within(i, to int32) int32 {
+	if to <= i || to >= l.p.ops[i].end {
+		return to
+	}
+	l.lead(to, i)
+	return goesOn
+}
+
+func (l *loader) clear(i int32) { clear(l.r.cells[l.p.ops[i].cell:l.p.ops[i].cellsEnd]) }
 
 func (l *loader) limit(o *op, due string) {
 	if o.limit == 0 {
@@ -208,38 +265,34 @@ func (l *loader) child(i int32, id string) int32 {
 	if child := l.p.find(id); child >= 0 && l.p.ops[child].parent == i {
 		return child
 	}
-	l.lose(id)
 	return -1
 }
 
-// box sets the cells of op i, which has the id of s, and of what runs in it. It reports
-// whether the box goes on; if not, it begins anew.
-func (l *loader) box(i int32, s *saved) bool {
+// box sets the cells of op i, which has the id of s, and of what runs in it. It returns goesOn, or
+// anew, or the op outside of it that takes its place: then the box does not run.
+func (l *loader) box(i int32, s *saved) int32 {
 	o := &l.p.ops[i]
 	if s.kind != o.kind {
-		l.lose(s.id)
-		return false
+		return l.lose(s.id)
 	}
-	n := int64(0)
+	n, to := int64(1), goesOn
 	switch o.kind {
 	case kindSteps, kindFirst, kindPick:
-		child := l.child(i, s.value)
-		if child < 0 {
-			return false
+		if child := l.child(i, s.value); child >= 0 {
+			n = int64(child)
+		} else if n, to = 0, l.lose(s.value); to == anew {
+			return anew
 		}
-		n = int64(child)
 	case kindAll:
-		n = 1
 		for id := range strings.SplitSeq(s.value, ",") {
-			if child := l.p.find(id); child >= 0 && l.p.ops[child].parent == i {
+			if child := l.child(i, id); child >= 0 {
 				n |= 2 << l.p.ops[child].bit
 			}
 		}
 	default:
 		var err error
 		if n, err = strconv.ParseInt(s.value, 36, 64); err != nil || n == 0 {
-			l.lose(s.id)
-			return false
+			return l.lose(s.id)
 		}
 		if o.kind == kindSub {
 			n = int64(i) + 1
@@ -247,19 +300,29 @@ func (l *loader) box(i int32, s *saved) bool {
 	}
 	l.r.cells[o.cell] = n
 	l.limit(o, s.due)
-	l.slots(o.inits, s.vars)
+	l.slots(o.inits)
 	for b := range s.boxes {
-		if child := l.child(i, s.boxes[b].id); child >= 0 {
-			l.box(child, &s.boxes[b])
+		if to >= 0 { // the only one that ran is gone
+			break
 		}
+		if child := l.child(i, s.boxes[b].id); child >= 0 {
+			to = l.box(child, &s.boxes[b])
+		} else {
+			to = l.lose(s.boxes[b].id)
+		}
+		to = l.within(i, to)
 	}
-	return true
+	if to = l.within(i, to); to < 0 {
+		return goesOn
+	}
+	l.clear(i)
+	return to
 }
 
 // slots sets variables; those that are new have their first value.
-func (l *loader) slots(slots []slot, vars map[string]int64) {
+func (l *loader) slots(slots []slot) {
 	for _, v := range slots {
-		n, ok := vars[v.name]
+		n, ok := l.vars[v.name]
 		if !ok {
 			n = int64(v.call.args[0].bits)
 		}

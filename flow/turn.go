@@ -26,6 +26,8 @@ func (s Status) String() string {
 		return "failed"
 	case Running:
 		return "running"
+	case Stopped:
+		return "stopped"
 	}
 	return "none"
 }
@@ -35,6 +37,7 @@ func (s Status) String() string {
 type Turn struct {
 	now      int64 // in ms
 	run      *run
+	eye      eye // nil while nobody looks
 	op       int32
 	first    bool
 	stopping bool

@@ -19,7 +19,7 @@ import (
 //
 // It runs one flusher goroutine, Config.Writers committer goroutines, one for what the
 // database does not take although it takes the rest and, if the store is FenceLater,
-// one for fences, from Open to Close.
+// one for fences, from Open to Close. Now and then another one looks for renamed kinds.
 type DB struct {
 	store  Store
 	cfg    Config
@@ -27,6 +27,7 @@ type DB struct {
 	atomic bool
 	// volatile: the store may forget loads (Capabilities.VolatileLoads).
 	volatile bool
+	begun    time.Time
 	types    map[reflect.Type]*Type // read-only after Open
 	loads    loadNumbers
 	later    FenceLater // the store, if it is one and Config allows it
@@ -44,8 +45,7 @@ type DB struct {
 	trouble trouble
 	behind  atomic.Bool // the oldest unsaved change is over MaxUnsavedAge
 
-	kinds   sync.Map      // rowKey of a table and a kind that has documents there, or is new
-	looking chan struct{} // held by who adds to kinds
+	renames renames
 
 	mu    sync.Mutex
 	units map[string]*unit // by key
@@ -63,9 +63,10 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	}
 	db := &DB{
 		store: store, cfg: cfg, log: cfg.Logger, atomic: can.AtomicGroups, volatile: can.VolatileLoads,
+		begun: time.Now(),
 		types: make(map[reflect.Type]*Type),
 		quit:  make(chan struct{}),
-		units: make(map[string]*unit), looking: make(chan struct{}, 1),
+		units: make(map[string]*unit),
 	}
 	tables, err := db.addTypes(cfg.Types)
 	if err != nil {
@@ -116,8 +117,7 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 // release before has stopped, if nodes were replaced one by one and a field has
 // been indexed since, or if an upgrade changes the value of one that was indexed
 // before: until then, Find goes by the old columns of documents that nobody has
-// saved. It reads every document and blocks; actors go on, but on SQLite and bolt
-// their saves wait.
+// saved. It reads every document and blocks; actors go on meanwhile.
 func (db *DB) Reindex(ctx context.Context) error {
 	if db.isClosed() {
 		return ErrClosed
@@ -167,6 +167,17 @@ func (db *DB) Close(ctx context.Context) error {
 	db.abandonAside()
 	db.queue.abandon()
 	return errors.Join(err, db.lost.err(), db.store.Close())
+}
+
+// goUnlessClosed runs fn on a goroutine that Close waits for, after it has ended db.ctx.
+func (db *DB) goUnlessClosed(fn func()) bool {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	if db.close {
+		return false
+	}
+	db.done.Go(fn)
+	return true
 }
 
 // await waits until done is closed or ctx ends.

@@ -75,12 +75,7 @@ func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
 	if err := d.LoadKey(ctx, owner, key); err != nil || d.doc.exists {
 		return err
 	}
-	if err := db.checkRenamed(ctx, d.doc.typ, owner); err != nil {
-		err = fmt.Errorf("load %s %s: %w", d.doc.typ.name, key, err)
-		d.unit.letGo(d.doc)
-		d.unit, d.doc = nil, nil
-		return err
-	}
+	db.watchRenamed(d.doc.typ, owner)
 	return nil
 }
 
@@ -116,6 +111,9 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	}
 	u, err := db.unitOf(owner, ownerKey)
 	if err != nil {
+		return err
+	}
+	if err := u.openOutbox(b); err != nil {
 		return err
 	}
 	u.docs = append(u.docs, b)
@@ -257,7 +255,8 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 
 // Delete removes the document and makes that durable, together with the other
 // changes of this actor, like Save. Data becomes zero; filling it afterwards
-// creates the document again.
+// creates the document again. One with an Outbox stays, with nothing else in it, until its
+// letters have left.
 func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
@@ -265,6 +264,9 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	var zero T
 	d.Data = zero
 	d.doc.remove, d.doc.stale = true, true
+	if m := d.unit.mail; m != nil && m.doc == d.doc {
+		m.delete()
+	}
 	return d.unit.save(ctx)
 }
 
@@ -302,6 +304,10 @@ func (u *unit) release(ctx context.Context, b *binding) error {
 }
 
 func (u *unit) letGo(b *binding) {
+	if u.mail != nil && u.mail.doc == b {
+		u.mail.close()
+		u.mail = nil
+	}
 	u.docs = slices.DeleteFunc(u.docs, func(other *binding) bool { return other == b })
 }
 

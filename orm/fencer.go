@@ -284,7 +284,7 @@ func (db *DB) runFencer() {
 		case <-db.ctx.Done():
 		}
 		if batch := db.fences.take(); len(batch) > 0 {
-			db.install(batch)
+			db.install(batch, min(db.cfg.SaveTimeout, asideTimeout))
 		}
 	}
 }
@@ -297,24 +297,29 @@ func (db *DB) abandonFences() {
 	}
 }
 
+// minInstallTimeout is the shortest one of a fence that is tried by itself.
+const minInstallTimeout = 100 * time.Millisecond
+
 // install installs a batch. Like a save, it is repeated, unchanged, while the
 // outcome is unknown (O3), until Close. A fence that the database does not take
-// although it takes others is left to the first group of its owner.
-func (db *DB) install(batch []*install) {
+// although it takes others, such as that of a row which somebody has locked, is left to
+// the first group of its owner. Finding it holds up the other loads, and with them the
+// first saves of their owners: so the parts of a batch get less time than the whole.
+func (db *DB) install(batch []*install, timeout time.Duration) {
 	pause := db.cfg.RetryMin
 	for tries := 1; ; tries++ {
-		err := db.installOnce(batch)
+		err := db.installOnce(batch, timeout)
 		if err == nil {
 			return
 		}
-		if permanent(err) || tries > 1 && db.takesOthers() {
+		if permanent(err) || (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.takesOthers() {
 			if len(batch) == 1 {
 				db.fences.finish(batch[0], fmt.Errorf("%w: %w", errNotInstalled, err))
 				return
 			}
-			half := len(batch) / 2
-			db.install(batch[:half])
-			db.install(batch[half:])
+			half, less := len(batch)/2, max(timeout/2, min(timeout, minInstallTimeout))
+			db.install(batch[:half], less)
+			db.install(batch[half:], less)
 			return
 		}
 		db.stats.add(CountRetries, 1)
@@ -330,12 +335,12 @@ func (db *DB) install(batch []*install) {
 }
 
 // installOnce installs a batch and finishes it, or returns why nothing is known.
-func (db *DB) installOnce(batch []*install) error {
+func (db *DB) installOnce(batch []*install, timeout time.Duration) error {
 	fences := make([]Install, len(batch))
 	for i, in := range batch {
 		fences[i] = in.Install
 	}
-	outcomes, err := db.tryInstall(fences)
+	outcomes, err := db.tryInstall(fences, timeout)
 	if err != nil {
 		return err
 	}
@@ -350,8 +355,8 @@ func (db *DB) installOnce(batch []*install) error {
 	return nil
 }
 
-func (db *DB) tryInstall(fences []Install) ([]Outcome, error) {
-	ctx, cancel := context.WithTimeout(db.ctx, db.cfg.SaveTimeout)
+func (db *DB) tryInstall(fences []Install, timeout time.Duration) ([]Outcome, error) {
+	ctx, cancel := context.WithTimeout(db.ctx, timeout)
 	defer cancel()
 	outcomes, err := db.later.Install(ctx, fences)
 	if err == nil && len(outcomes) != len(fences) {

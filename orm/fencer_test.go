@@ -5,6 +5,7 @@ package orm_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -22,6 +23,7 @@ type laterStore struct {
 	loads, reads, fences  atomic.Int32
 	installs, failInstall atomic.Int32
 	onInstall             func()
+	locked                string // a row whose fence nobody can set
 }
 
 func newLaterStore() *laterStore {
@@ -45,6 +47,10 @@ func (s *laterStore) Install(ctx context.Context, fences []orm.Install) ([]orm.O
 	}
 	if s.onInstall != nil {
 		s.onInstall()
+	}
+	if slices.ContainsFunc(fences, func(f orm.Install) bool { return f.Key == s.locked }) {
+		<-ctx.Done()
+		return nil, ctx.Err()
 	}
 	s.installs.Add(1)
 	s.fences.Add(int32(len(fences)))
@@ -476,6 +482,25 @@ func TestCloseWithFences(t *testing.T) {
 		}
 		if err := h.setGold(t, 5); !errors.Is(err, orm.ErrClosed) {
 			t.Errorf("Save: got %v, want ErrClosed", err)
+		}
+	})
+}
+
+// TestLockedRow: a row that somebody has locked, so that its fence cannot be set, does not
+// hold up the first saves of others, nor their loads.
+func TestLockedRow(t *testing.T) {
+	later(t, orm.Config{}, func(t *testing.T, s *laterStore, db *orm.DB) {
+		s.locked = "player/1"
+		start := time.Now()
+		loadPlayer(t, db, 1, 2)
+		others := []*hero{loadPlayer(t, db, 2, 2), loadPlayer(t, db, 3, 2)}
+		for _, h := range others {
+			if err := h.setGold(t, 101); err != nil {
+				t.Error(err)
+			}
+		}
+		if took := time.Since(start); took > 5*time.Second {
+			t.Errorf("others could save after %v", took)
 		}
 	})
 }

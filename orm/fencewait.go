@@ -108,7 +108,7 @@ func (db *DB) installFirst(jobs []*job) ([]*job, error) {
 		return jobs, nil
 	}
 	for part := range slices.Chunk(fences, maxFences) {
-		if err := db.installOnce(part); err != nil {
+		if err := db.installOnce(part, db.cfg.SaveTimeout); err != nil {
 			return jobs, err
 		}
 	}

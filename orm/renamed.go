@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
+	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
 )
@@ -54,71 +57,141 @@ func checkFormer(field string, former map[string]string) error {
 	return nil
 }
 
-// maxKindsSeen bounds how many kinds and other keys of a table are looked at.
-const maxKindsSeen = 30
+// renames looks for kinds that got another name without a word in Config.FormerKinds: all
+// their actors begin anew, because the name is part of the documents' keys.
+//
+// The sign of it is an actor without a document, while one of the same id has one whose kind
+// no node knows. That is only ever logged, never an error: the same is seen when two programs
+// keep different kinds in one table, and when a kind was given up and another one has come.
+// Nothing in the database or the cluster tells these from a new name.
+type renames struct {
+	mu   sync.Mutex
+	next map[rowKey]time.Time // of a table and a kind: when to look again
+	told map[string]bool      // kinds
+	busy bool                 // one look at a time
+}
 
-// checkRenamed is called when an actor has no document yet. It fails if no actor of its
-// kind has one in that table, but those of another kind have that no node knows any more:
-// the kind may have got another name, and all its actors would begin anew. It looks once
-// for each kind.
-func (db *DB) checkRenamed(ctx context.Context, typ *Type, owner Owner) error {
+// How long to wait after a look: kinds go when the last node of the release before does,
+// and the next actor may be a new player.
+const (
+	lookWhenAllKnown = time.Minute
+	lookWhenSomeGone = time.Second
+)
+
+// begin reports whether to look now. The caller then ends the look.
+func (r *renames) begin(pair rowKey, now time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.busy || r.told[pair.key] || now.Before(r.next[pair]) {
+		return false
+	}
+	r.busy = true
+	return true
+}
+
+func (r *renames) end(pair rowKey, next time.Time, told bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.next == nil {
+		r.next, r.told = make(map[rowKey]time.Time), make(map[string]bool)
+	}
+	r.next[pair], r.busy = next, false
+	r.told[pair.key] = told
+}
+
+// watchRenamed is called when an actor has no document yet. It does not wait for the database.
+func (db *DB) watchRenamed(typ *Type, owner Owner) {
 	ref := owner.Ref()
 	hosted, ok := owner.(interface{ Node() *troupe.Node })
 	if _, declared := db.cfg.FormerKinds[ref.Kind]; !ok || declared || ref.Node != "" {
-		return nil
+		return
 	}
 	pair := rowKey{typ.table.Name, ref.Kind}
-	if _, known := db.kinds.Load(pair); known {
-		return nil
+	if !db.renames.begin(pair, time.Now()) {
+		return
 	}
-	select { // one at a time: the others will find the answer
-	case db.looking <- struct{}{}:
-		defer func() { <-db.looking }()
-	case <-ctx.Done():
-		return ctx.Err()
+	look := func() {
+		ctx, cancel := context.WithTimeout(db.ctx, db.cfg.SaveTimeout)
+		defer cancel()
+		pause, told := lookWhenAllKnown, false
+		gone, err := db.goneKinds(ctx, typ.table, hosted.Node())
+		if err == nil && len(gone) > 0 {
+			pause = lookWhenSomeGone
+			told, err = db.tellRenamed(ctx, typ, ref, gone)
+		}
+		if err != nil {
+			db.log.Debug("orm: not looked for renamed kinds", "type", typ.name, "err", err)
+		}
+		db.renames.end(pair, time.Now().Add(pause), told)
 	}
-	if _, known := db.kinds.Load(pair); known {
-		return nil
+	if !db.goUnlessClosed(look) {
+		db.renames.end(pair, time.Time{}, false)
 	}
-	gone, err := db.goneKind(ctx, typ.table, ref.Kind, hosted.Node())
-	if err != nil {
-		return nil //nolint:nilerr // the next load looks again; this one has its document
-	}
-	if gone != "" {
-		return fmt.Errorf("%w: no %s has a document in %s, but actors of kind %s have, which no node knows: "+
-			"if that was the name of %s, set Config.FormerKinds to {%q: %q}, if it is new, to {%q: %q}",
-			ErrConfig, ref.Kind, typ.name, gone, ref.Kind, ref.Kind, gone, ref.Kind, ref.Kind)
-	}
-	db.kinds.Store(pair, true)
-	return nil
 }
 
-// goneKind returns a kind that no node has, and that has documents in the table while
-// kind has none; "" if there is none.
-func (db *DB) goneKind(ctx context.Context, table *Table, kind string, node *troupe.Node) (string, error) {
-	after := &Position{Key: kind + "/"}
-	if key, err := db.nextKey(ctx, table, after); err != nil || strings.HasPrefix(key, kind+"/") {
-		return "", err
+// tellRenamed logs, and reports, if the actor's document is there under one of the kinds that
+// are gone.
+func (db *DB) tellRenamed(ctx context.Context, typ *Type, ref troupe.Ref, gone []string) (told bool, err error) {
+	for _, kind := range gone {
+		former := ref
+		former.Kind = kind
+		key, err := Key(former)
+		if err != nil {
+			continue
+		}
+		found, err := db.nextKey(ctx, typ.table, &Position{Key: justBefore(key)})
+		if err != nil {
+			return false, err
+		}
+		if found != key {
+			continue
+		}
+		db.log.Warn(fmt.Sprintf("orm: %v begins without a document, but there is one of %v, and no node knows the kind %q any more. "+
+			"If that is the former name of %q, all its actors begin anew: set orm.Config.FormerKinds to {%q: %q} soon, "+
+			"since what they save until then stays behind. If not, {%q: %q} ends this warning",
+			ref, former, kind, ref.Kind, ref.Kind, kind, ref.Kind, ref.Kind), "type", typ.name, "unknown_kinds", gone)
+		return true, nil
 	}
+	return false, nil
+}
+
+// justBefore returns a key behind which key is the next one, among those that people use.
+func justBefore(key string) string {
+	last, size := utf8.DecodeLastRuneInString(key)
+	head := key[:len(key)-size]
+	if last--; last < 1 {
+		return head
+	}
+	if !utf8.ValidRune(last) {
+		last = 0xD7FF // before the surrogates
+	}
+	return head + string(last) + string(utf8.MaxRune)
+}
+
+// maxKindsSeen bounds how many kinds and other keys of a table are looked at.
+const maxKindsSeen = 30
+
+// goneKinds returns the kinds that have documents in the table and that no node knows.
+func (db *DB) goneKinds(ctx context.Context, table *Table, node *troupe.Node) (gone []string, err error) {
 	live := liveKinds(node)
-	after = nil
+	var after *Position
 	for range maxKindsSeen {
 		key, err := db.nextKey(ctx, table, after)
 		if err != nil || key == "" {
-			return "", err
+			return gone, err
 		}
-		other, id, ok := strings.Cut(key, "/")
-		if !ok || strings.Contains(other, "@") {
+		kind, id, ok := strings.Cut(key, "/")
+		if !ok || strings.Contains(kind, "@") {
 			after = &Position{Key: key} // a key of the user's own, or a local actor's
 			continue
 		}
-		_, declared := formerOf(db.cfg.FormerKinds, other)
-		if !live[other] && !declared && isActorKey(id) {
-			return other, nil
+		_, declared := formerOf(db.cfg.FormerKinds, kind)
+		if !live[kind] && !declared && isActorKey(id) {
+			gone = append(gone, kind)
 		}
-		after = &Position{Key: other + "0"} // behind all that begin with other and a slash
+		after = &Position{Key: kind + "0"} // behind all that begin with kind and a slash
 	}
-	return "", nil
+	return gone, nil
 }
 
 // liveKinds returns the names of the kinds that some node has.

@@ -4,75 +4,119 @@ package orm_test
 
 import (
 	"errors"
+	"log/slog"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
+// lockedLog is the text of a log.
+type lockedLog struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *lockedLog) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(line)
+}
+
+func (l *lockedLog) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
 // TestRenamedKind: the actors of a kind that got another name find their documents under
-// the one it had, or do not start: they never begin anew without a word.
+// the one it had, and the log says so to those who have not declared it. Nobody is refused:
+// others keep several kinds in one document type, which looks the same.
 func TestRenamedKind(t *testing.T) {
-	store := ormtest.NewMemory()
-	run := func(cfg orm.Config, kinds ...string) (call func(kind string, id, gold int64) (int64, error)) {
-		cfg.Types, cfg.Logger = []*orm.Type{playerType, itemsType}, quiet()
-		db := openDB(t, store, cfg)
-		node, err := troupe.New(troupe.Config{Logger: quiet()})
-		if err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		store := ormtest.NewMemory()
+		type program struct {
+			log *lockedLog
+			buy func(kind string, id, gold, want int64)
 		}
-		troupe.Provide(node, db)
-		for _, kind := range kinds {
-			if err := node.Register(troupe.Virtual[keeper](kind)); err != nil {
+		run := func(cfg orm.Config, kinds ...string) program {
+			p := program{log: new(lockedLog)}
+			cfg.Types, cfg.Logger = []*orm.Type{playerType, itemsType}, slog.New(slog.NewTextHandler(p.log, nil))
+			db := openDB(t, store, cfg)
+			node, err := troupe.New(troupe.Config{Logger: quiet()})
+			if err != nil {
 				t.Fatal(err)
 			}
+			troupe.Provide(node, db)
+			for _, kind := range kinds {
+				if err := node.Register(troupe.Virtual[keeper](kind)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if err := node.Start(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(node.Abort)
+			p.buy = func(kind string, id, gold, want int64) {
+				t.Helper()
+				var sum int64
+				if err := node.Call(t.Context(), troupe.ID(kind, id), "Buy", &sum, 1, -gold); err != nil || sum != want {
+					t.Errorf("%s/%d: got %d gold, %v, want %d", kind, id, sum, err, want)
+				}
+				time.Sleep(2 * time.Second) // a look follows another one after a pause
+				synctest.Wait()
+			}
+			return p
 		}
-		if err := node.Start(t.Context()); err != nil {
-			t.Fatal(err)
+		warned := func(p program, text string, times int) {
+			t.Helper()
+			if got := strings.Count(p.log.String(), text); got != times {
+				t.Errorf("got %d times %s, want %d:\n%s", got, text, times, p.log)
+			}
 		}
-		t.Cleanup(node.Abort)
-		return func(kind string, id, gold int64) (sum int64, err error) {
-			err = node.Call(t.Context(), troupe.ID(kind, id), "Buy", &sum, 1, -gold)
-			return sum, err
-		}
-	}
-	want := func(sum int64, err error, gold int64) {
-		t.Helper()
-		if err != nil || sum != gold {
-			t.Errorf("got %d gold, %v, want %d", sum, err, gold)
-		}
-	}
-	old := run(orm.Config{}, "player")
-	sum, err := old("player", 42, 1000)
-	want(sum, err, 1000)
+		old := run(orm.Config{}, "player")
+		old.buy("player", 42, 1000, 1000)
+		old.buy("player", 43, 1000, 1000)
+		warned(old, "FormerKinds", 0)
 
-	silent := run(orm.Config{}, "hero")
-	for range 2 {
-		_, err = silent("hero", 42, 1)
-		if !errors.Is(err, orm.ErrConfig) || !strings.Contains(err.Error(), `FormerKinds to {"hero": "player"}`) {
-			t.Errorf("a renamed kind: got %v, want what to declare", err)
-		}
-	}
+		silent := run(orm.Config{}, "hero")
+		silent.buy("hero", 7, 1, 1) // a new one
+		warned(silent, "FormerKinds", 0)
+		silent.buy("hero", 42, 1, 1)
+		silent.buy("hero", 43, 1, 1)
+		warned(silent, `FormerKinds to {\"hero\": \"player\"}`, 1)
 
-	renamed := run(orm.Config{FormerKinds: map[string]string{"hero": "player"}}, "hero", "player")
-	sum, err = renamed("hero", 42, 1)
-	want(sum, err, 1001)
-	sum, err = renamed("hero", 43, 1)
-	want(sum, err, 1)
-	if _, err = renamed("player", 42, 1); !errors.Is(err, orm.ErrConfig) {
+		renamed := run(orm.Config{FormerKinds: map[string]string{"hero": "player"}}, "hero", "player")
+		renamed.buy("hero", 42, 1, 1001)
+		renamed.buy("hero", 44, 1, 1)
+		warned(renamed, "FormerKinds", 0)
+
+		// Another program, or one that has given up the kind player.
+		other := run(orm.Config{}, "npc")
+		other.buy("npc", 1, 5, 5)
+		warned(other, "FormerKinds", 0)
+		fresh := run(orm.Config{FormerKinds: map[string]string{"npc": "npc"}}, "npc")
+		fresh.buy("npc", 42, 5, 5)
+		warned(fresh, "FormerKinds", 0)
+		all := run(orm.Config{}, "npc", "player", "hero", "pet")
+		all.buy("pet", 42, 5, 5)
+		warned(all, "FormerKinds", 0)
+	})
+}
+
+// TestFormerKindTaken: two kinds never have the same documents.
+func TestFormerKindTaken(t *testing.T) {
+	db := openDB(t, ormtest.NewMemory(), orm.Config{FormerKinds: map[string]string{"hero": "player"}})
+	h := &hero{owner: newOwner(42, 1, 1)}
+	h.doc.Use(db)
+	if err := h.doc.Load(t.Context(), h); !errors.Is(err, orm.ErrConfig) {
 		t.Errorf("another kind of the old name: got %v, want ErrConfig", err)
 	}
-
-	fresh := run(orm.Config{FormerKinds: map[string]string{"npc": "npc"}}, "npc", "player")
-	sum, err = fresh("npc", 42, 5)
-	want(sum, err, 5)
-	both := run(orm.Config{}, "npc", "player", "pet")
-	sum, err = both("npc", 42, 5)
-	want(sum, err, 10)
-	sum, err = both("pet", 42, 5) // all that have documents are there
-	want(sum, err, 5)
 }
 
 // TestRenamedNode: its name is in the keys of local actors.

@@ -39,6 +39,8 @@ type unit struct {
 	alone bool
 	// failed is why Deactivate could not save, nil if it could.
 	failed error
+	// mail sends and takes in durable messages, nil if no document has an Outbox.
+	mail *mailer
 
 	// told is when somebody was told last that the documents cannot be saved. Any
 	// goroutine.
@@ -56,6 +58,8 @@ type unit struct {
 	// pending is sent until its outcome is known, for the loader of a successor. Any
 	// goroutine.
 	pending atomic.Pointer[job]
+	// parcel has the letters in the last write. Any goroutine.
+	parcel atomic.Pointer[parcel]
 	// listed: in DB.touched or taken from it to be flushed. Any goroutine.
 	listed    atomic.Bool
 	touchedAt time.Time // guarded by DB.touched
@@ -174,6 +178,9 @@ func (u *unit) settle() error {
 // changed: the group goes together or not at all. over is a write on its way whose
 // outcome the group must not depend on, or nil: then it has all that over writes.
 func (u *unit) collect(since time.Time, over *job) (*job, error) {
+	if u.mail != nil {
+		u.mail.tidy()
+	}
 	var dirty []*binding
 	for _, b := range u.docs {
 		if b.changed() || over != nil && over.has(b) {
@@ -208,6 +215,9 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 		b.exists = j.group[i].Data != nil
 		b.remove = b.remove && !b.exists
 		b.stale = false
+	}
+	if u.mail != nil {
+		u.mail.pack(j)
 	}
 	j.fences = u.takeFences()
 	if over != nil {
@@ -280,8 +290,21 @@ func (u *unit) sendInstead(j *job) {
 	u.db.queue.follow(was, j)
 }
 
+// flushNow sends what has changed if nothing is in the way. Else the flusher does.
+func (u *unit) flushNow() {
+	if u.ended.Load() || !u.settled() || u.fencing() || u.db.full() || u.settle() != nil {
+		return
+	}
+	if j, err := u.collect(time.Now(), nil); err == nil && j != nil {
+		u.send(j, true)
+	}
+}
+
 // save makes every document of the owner durable. It blocks on the database.
 func (u *unit) save(ctx context.Context) error {
+	if u.mail != nil {
+		u.mail.saves++
+	}
 	if replaced, err := u.overtake(); err != nil {
 		_ = u.await(ctx) // what was sent is still good
 		return err
@@ -353,6 +376,9 @@ func (u *unit) Deactivate(ctx context.Context) error {
 		return nil
 	}
 	err := u.save(ctx)
+	if err == nil && u.mail != nil {
+		err = u.mail.leave(ctx)
+	}
 	if err == nil || errors.Is(err, ErrFenced) {
 		return nil
 	}
@@ -369,6 +395,9 @@ func (u *unit) Deactivate(ctx context.Context) error {
 func (u *unit) InstanceEnded() {
 	if u.failed != nil && !u.ended.Load() && (u.settled() && u.settle() != nil || u.changed()) {
 		u.db.lost.add(u, u.failed)
+	}
+	if u.mail != nil {
+		u.mail.close()
 	}
 	u.docs = nil
 	u.end()
@@ -388,6 +417,10 @@ func (u *unit) end() {
 // written is called when the outcome of j is known.
 func (u *unit) written(j *job) {
 	last := u.pending.CompareAndSwap(j, nil)
+	if p := u.parcel.Load(); p != nil && p.job == j && j.err == nil {
+		p.courier.add(p.letters)
+		u.parcel.CompareAndSwap(p, nil)
+	}
 	if u.gone.Load() {
 		if last && j.err != nil && !errors.Is(j.err, ErrFenced) && !errors.Is(j.err, ErrClosed) {
 			u.db.lost.add(u, j.err)

@@ -14,7 +14,7 @@ const tellEvery = time.Minute
 // tell says that the documents of u cannot be saved, and why, unless that was said not
 // long ago. Any goroutine may call it.
 func (u *unit) tell(err error) {
-	now := time.Now().UnixNano()
+	now := max(1, int64(time.Since(u.db.begun))) // the time of day may be set
 	last := u.told.Load()
 	if last != 0 && now-last < int64(tellEvery) || !u.told.CompareAndSwap(last, now) {
 		return

@@ -18,7 +18,8 @@ const (
 	lookupTimeout = 30 * time.Second
 
 	// lookupPatience is how long a dial waits for the look-up of a name whose addresses
-	// are known from an earlier one.
+	// are known from an earlier one. Only one waits in vain: after that, none does until a
+	// look-up was quick again.
 	lookupPatience = 250 * time.Millisecond
 
 	// dialNext is how long a dial waits for one address before it tries the next one, too.
@@ -37,6 +38,7 @@ type names struct {
 
 	mu    sync.Mutex
 	known map[string]*lookup // the newest one of each name
+	slow  bool               // the last look-up, of any name, has taken longer than lookupPatience
 }
 
 // lookup is a question for the addresses of one name.
@@ -59,12 +61,15 @@ func newNames(e *Endpoint) *names {
 
 // find returns the addresses of host.
 func (n *names) find(ctx context.Context, host string) ([]netip.Addr, error) {
-	l := n.ask(host)
+	l, slow := n.ask(host)
 	if l == nil {
 		return nil, ErrClosed
 	}
 	var patience <-chan time.Time
 	if l.old != nil {
+		if slow {
+			return l.old, nil
+		}
 		t := time.NewTimer(max(time.Until(l.since.Add(lookupPatience)), time.Nanosecond))
 		defer t.Stop()
 		patience = t.C
@@ -73,32 +78,40 @@ func (n *names) find(ctx context.Context, host string) ([]netip.Addr, error) {
 	case <-l.ended:
 		return l.addrs, l.err
 	case <-patience:
+		n.took(lookupPatience + 1)
 		return l.old, nil
 	case <-ctx.Done():
 		return nil, fmt.Errorf("look up %s: no nameserver has answered yet: %w", host, ctx.Err())
 	}
 }
 
-// ask joins the look-up of host that is under way, or begins one. It returns nil when
-// the endpoint is closed.
-func (n *names) ask(host string) *lookup {
+// took notes how long a look-up has taken.
+func (n *names) took(d time.Duration) {
+	n.mu.Lock()
+	n.slow = d > lookupPatience
+	n.mu.Unlock()
+}
+
+// ask joins the look-up of host that is under way, or begins one, and says whether the
+// last ones were slow. It returns nil when the endpoint is closed.
+func (n *names) ask(host string) (l *lookup, slow bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	l := &lookup{since: time.Now(), ended: make(chan struct{})}
+	l = &lookup{since: time.Now(), ended: make(chan struct{})}
 	if last := n.known[host]; last != nil {
 		select {
 		case <-last.ended:
 			l.old = last.addrs
 		default:
-			return last
+			return last, n.slow
 		}
 	}
 	if !n.spawn() {
-		return nil
+		return nil, false
 	}
 	n.known[host] = l
 	go n.run(host, l)
-	return l
+	return l, n.slow
 }
 
 func (n *names) run(host string, l *lookup) {
@@ -107,6 +120,7 @@ func (n *names) run(host string, l *lookup) {
 	ctx, cancel := context.WithTimeout(n.ctx, lookupTimeout)
 	defer cancel()
 	l.addrs, l.err = n.lookup(ctx, "ip", host)
+	n.took(time.Since(l.since))
 	var dns *net.DNSError
 	switch {
 	case l.err == nil && len(l.addrs) == 0:

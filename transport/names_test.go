@@ -72,12 +72,19 @@ func TestNamesOutliveDials(t *testing.T) {
 		expect("still", one, time.Nanosecond)
 		time.Sleep(r.after)
 		synctest.Wait()
+		expect("with the next look-up", two, 0)
+		time.Sleep(r.after)
+		synctest.Wait()
 		r.after = time.Millisecond
 		expect("all nameservers are back", two, r.after)
+		time.Sleep(r.after)
+		synctest.Wait()
+		r.addrs = one
+		expect("the node has moved back", one, r.after)
 
 		synctest.Wait()
 		r.addrs, r.err = nil, &net.DNSError{Err: "server misbehaving", IsTemporary: true}
-		expect("no nameserver knows anything", two, r.after)
+		expect("no nameserver knows anything", one, r.after)
 		synctest.Wait()
 		r.err = &net.DNSError{Err: "no such host", IsNotFound: true}
 		if _, _, err := find(time.Second); !errors.Is(err, r.err) {

@@ -5,6 +5,7 @@ package wire
 import (
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -114,4 +115,71 @@ func AppendMessage(b []byte, num int32, m proto.Message) []byte {
 		return AppendRefused(b[:before], num)
 	}
 	return Close(out, start)
+}
+
+// The functions below append a field with its tag, which has one byte.
+
+// PutVarint appends a number.
+func PutVarint(b []byte, tag byte, v uint64) []byte {
+	n := len(b)
+	if cap(b)-n < 9 || v >= 1<<56 {
+		return AppendVarint(append(b, tag), v)
+	}
+	to := (*[9]byte)(b[n : n+9]) // one check for all that follows
+	to[0] = tag
+	if v < 0x80 {
+		to[1] = byte(v)
+		return b[:n+2]
+	}
+	size := uint(9*bits.Len64(v)+64) / 64 // a seventh, rounded up
+	v = v&0x000000000fffffff | v&0x00fffffff0000000<<4
+	v = v&0x00003fff00003fff | v&0x0fffc0000fffc000<<2
+	v = v&0x007f007f007f007f | v&0x3f803f803f803f80<<1
+	binary.LittleEndian.PutUint64(to[1:], v|0x8080808080808080&(1<<((8*size-8)&63)-1))
+	return b[:n+1+int(size)]
+}
+
+// PutFixed32 appends four bytes.
+func PutFixed32(b []byte, tag byte, v uint32) []byte {
+	return append(b, tag, byte(v), byte(v>>8), byte(v>>16), byte(v>>24))
+}
+
+// PutFixed64 appends eight bytes.
+func PutFixed64(b []byte, tag byte, v uint64) []byte {
+	return append(b, tag, byte(v), byte(v>>8), byte(v>>16), byte(v>>24), byte(v>>32), byte(v>>40), byte(v>>48), byte(v>>56))
+}
+
+// PutString appends a text.
+func PutString(b []byte, tag byte, s string) []byte {
+	if n := len(b); len(s) < 0x80 && cap(b)-n >= len(s)+2 {
+		b = b[:n+2+len(s)]
+		b[n], b[n+1] = tag, byte(len(s))
+		copy(b[n+2:], s)
+		return b
+	}
+	return AppendString(append(b, tag), s)
+}
+
+// PutBytes appends bytes.
+func PutBytes(b []byte, tag byte, s []byte) []byte { return AppendBytes(append(b, tag), s) }
+
+// PutNumbers appends a list of varints, or nothing if it is empty.
+func PutNumbers[S ~[]E, E Signed | Unsigned](b []byte, tag byte, s S) []byte {
+	if len(s) == 0 {
+		return b
+	}
+	start := len(b) + 1
+	b = append(b, tag, 0)
+	for _, v := range s {
+		b = AppendVarint(b, uint64(v))
+	}
+	return Close(b, start)
+}
+
+// PutClose is Close for a message behind a tag. If it is empty, the tag goes, too.
+func PutClose(b []byte, start int) []byte {
+	if len(b) == start+1 {
+		return b[:start-1]
+	}
+	return Close(b, start)
 }

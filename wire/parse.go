@@ -20,6 +20,11 @@ func Varint(b []byte) (uint64, int) {
 	if len(b) > 0 && b[0] < 0x80 {
 		return uint64(b[0]), 1
 	}
+	return VarintAt(b, 0)
+}
+
+// varint reads any varint, byte by byte.
+func varint(b []byte) (uint64, int) {
 	var v uint64
 	for i := 0; i < len(b) && i < 10; i++ {
 		c := b[i]
@@ -40,7 +45,7 @@ func Varint(b []byte) (uint64, int) {
 // Tag reads a field's number and wire type, still combined.
 func Tag(b []byte) (uint64, int) {
 	v, n := Varint(b)
-	if num := v >> 3; n > 0 && (num == 0 || num > uint64(protowire.MaxValidNumber)) {
+	if num := v >> 3; n > 0 && (num == 0 || num > maxNumber) {
 		return 0, badTag
 	}
 	return v, n
@@ -102,9 +107,15 @@ func String(b []byte) (string, int) {
 // ZigZag undoes AppendZigZag.
 func ZigZag(v uint64) int64 { return int64(v>>1) ^ -int64(v&1) }
 
+const maxNumber = uint64(protowire.MaxValidNumber)
+
 // Skip reads the value of an unknown field with that tag.
 func Skip(b []byte, tag uint64) int {
-	if tag&7 == refusedType {
+	switch tag & 7 {
+	case 0:
+		_, n := Varint(b)
+		return n
+	case refusedType:
 		return badTag
 	}
 	return protowire.ConsumeFieldValue(protowire.Number(tag>>3), protowire.Type(tag&7), b)
@@ -125,7 +136,14 @@ func CountVarints(b []byte) int {
 // up to the first field with another tag or error. All must be
 // length-delimited.
 func CountFields(b []byte, tag uint64) int {
-	for count := 0; ; count++ {
+	count, i := 0, 0
+	for i+1 < len(b) && uint64(b[i]) == tag && b[i+1] < 0x80 { // most often all
+		if i += 2 + int(b[i+1]); i > len(b) {
+			return count
+		}
+		count++
+	}
+	for b = b[i:]; ; count++ {
 		got, n := Varint(b)
 		if n < 0 || got != tag {
 			return count

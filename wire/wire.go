@@ -85,6 +85,10 @@ func Error(n int) error {
 		return ErrTag
 	case badUTF8:
 		return ErrUTF8
+	case badRange:
+		return ErrRange
+	case badLength:
+		return ErrLength
 	}
 	return fmt.Errorf("%w: %w", ErrTag, protowire.ParseError(n))
 }
@@ -95,6 +99,9 @@ const (
 	badVarint
 	badTag
 	badUTF8
+	badRange
+	badLength
+	badType // a known field has another wire type
 )
 
 // WrongType returns the error for a known field that arrived with tag's wire

@@ -46,7 +46,7 @@ func nodes() []string {
 
 // raftNodes is the simulation of the metastore with the real raft.
 func raftNodes() []string {
-	return []string{"./internal/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "4m", "-sim.seeds", "60"}
+	return []string{"./internal/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "200s", "-sim.seeds", "60"}
 }
 
 // listed are 17 rules without which an invariant of docs/reliability.md breaks.
@@ -75,7 +75,7 @@ var listed = []mutant{
 		{"internal/metastore/store.go", "FreelistType:   bbolt.FreelistMapType,\n\t\t},", "FreelistType:   bbolt.FreelistMapType,\n\t\t},\n\t\tNoSync: true,"},
 	}, check: []string{"./internal/metastore", "-run", "TestPowerCut"}, anyFailure: true},
 	{name: "continue-after-fsync-error", layer: "L0", edits: []edit{
-		{"internal/metastore/store.go", "err := do()\n\tif err != nil {", "err := do()\n\tif err != nil && w.fail == nil {"},
+		{"internal/metastore/store.go", "w.pace.end(begun)\n\tif err != nil {", "w.pace.end(begun)\n\tif err != nil && w.fail == nil {"},
 	}, check: []string{"./internal/metastore", "-run", "TestDiskError", "-timeout", "60s"}, anyFailure: true},
 	{name: "gateway-ignores-epochs", layer: "L0", edits: []edit{
 		{"gate/push.go", "if !g.fences.admit(p.From, p.Fence) {", "if false {"},

@@ -299,10 +299,10 @@ func transferInvokeRun(ctx context.Context, self any, args *transferRunArgs, rep
 
 func accountWithdrawAppendArgs(b []byte, m *accountWithdrawArgs) []byte {
 	if m.Transfer != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Transfer))
+		b = wire.PutVarint(b, 0x8, uint64(m.Transfer))
 	}
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
 	}
 	return b
 }
@@ -312,44 +312,19 @@ func accountWithdrawParseArgs(b []byte, m *accountWithdrawArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Transfer
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountWithdrawArgs.Transfer", wire.Error(n))
-			}
 			m.Transfer = int64(v)
-			b = b[n:]
 		case 0x10: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountWithdrawArgs.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("accountWithdrawArgs.Transfer", wire.WrongType(tag))
-			case 2:
-				return wire.InField("accountWithdrawArgs.Amount", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("accountWithdrawArgs 1:Transfer 2:Amount", tag, i)
 		}
 	}
 	return nil
@@ -364,20 +339,15 @@ func accountWithdrawParseReply(b []byte, m *accountWithdrawReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("accountWithdrawReply", tag, i)
 		}
 	}
 	return nil
@@ -385,10 +355,10 @@ func accountWithdrawParseReply(b []byte, m *accountWithdrawReply) error {
 
 func accountDepositAppendArgs(b []byte, m *accountDepositArgs) []byte {
 	if m.Transfer != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Transfer))
+		b = wire.PutVarint(b, 0x8, uint64(m.Transfer))
 	}
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
 	}
 	return b
 }
@@ -398,44 +368,19 @@ func accountDepositParseArgs(b []byte, m *accountDepositArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Transfer
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountDepositArgs.Transfer", wire.Error(n))
-			}
 			m.Transfer = int64(v)
-			b = b[n:]
 		case 0x10: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountDepositArgs.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("accountDepositArgs.Transfer", wire.WrongType(tag))
-			case 2:
-				return wire.InField("accountDepositArgs.Amount", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("accountDepositArgs 1:Transfer 2:Amount", tag, i)
 		}
 	}
 	return nil
@@ -450,20 +395,15 @@ func accountDepositParseReply(b []byte, m *accountDepositReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("accountDepositReply", tag, i)
 		}
 	}
 	return nil
@@ -471,10 +411,10 @@ func accountDepositParseReply(b []byte, m *accountDepositReply) error {
 
 func accountRefundAppendArgs(b []byte, m *accountRefundArgs) []byte {
 	if m.Transfer != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Transfer))
+		b = wire.PutVarint(b, 0x8, uint64(m.Transfer))
 	}
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
 	}
 	return b
 }
@@ -484,44 +424,19 @@ func accountRefundParseArgs(b []byte, m *accountRefundArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Transfer
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountRefundArgs.Transfer", wire.Error(n))
-			}
 			m.Transfer = int64(v)
-			b = b[n:]
 		case 0x10: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountRefundArgs.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("accountRefundArgs.Transfer", wire.WrongType(tag))
-			case 2:
-				return wire.InField("accountRefundArgs.Amount", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("accountRefundArgs 1:Transfer 2:Amount", tag, i)
 		}
 	}
 	return nil
@@ -536,20 +451,15 @@ func accountRefundParseReply(b []byte, m *accountRefundReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("accountRefundReply", tag, i)
 		}
 	}
 	return nil
@@ -564,20 +474,15 @@ func accountBalanceParseArgs(b []byte, m *accountBalanceArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("accountBalanceArgs", tag, i)
 		}
 	}
 	return nil
@@ -585,7 +490,7 @@ func accountBalanceParseArgs(b []byte, m *accountBalanceArgs) error {
 
 func accountBalanceAppendReply(b []byte, m *accountBalanceReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -595,33 +500,17 @@ func accountBalanceParseReply(b []byte, m *accountBalanceReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("accountBalanceReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("accountBalanceReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("accountBalanceReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -629,13 +518,13 @@ func accountBalanceParseReply(b []byte, m *accountBalanceReply) error {
 
 func transferRunAppendArgs(b []byte, m *transferRunArgs) []byte {
 	if m.From != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.From))
+		b = wire.PutVarint(b, 0x8, uint64(m.From))
 	}
 	if m.To != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.To))
+		b = wire.PutVarint(b, 0x10, uint64(m.To))
 	}
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x18, uint64(m.Amount))
 	}
 	return b
 }
@@ -645,55 +534,21 @@ func transferRunParseArgs(b []byte, m *transferRunArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // From
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("transferRunArgs.From", wire.Error(n))
-			}
 			m.From = int64(v)
-			b = b[n:]
 		case 0x10: // To
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("transferRunArgs.To", wire.Error(n))
-			}
 			m.To = int64(v)
-			b = b[n:]
 		case 0x18: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("transferRunArgs.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("transferRunArgs.From", wire.WrongType(tag))
-			case 2:
-				return wire.InField("transferRunArgs.To", wire.WrongType(tag))
-			case 3:
-				return wire.InField("transferRunArgs.Amount", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("transferRunArgs 1:From 2:To 3:Amount", tag, i)
 		}
 	}
 	return nil
@@ -701,7 +556,7 @@ func transferRunParseArgs(b []byte, m *transferRunArgs) error {
 
 func transferRunAppendReply(b []byte, m *transferRunReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -711,36 +566,20 @@ func transferRunParseReply(b []byte, m *transferRunReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("transferRunReply.R0", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("transferRunReply.R0", wire.ErrRange)
-			}
 			m.R0 = State(v)
-			b = b[n:]
+			if uint64(m.R0) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("transferRunReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("transferRunReply 1:R0", tag, i)
 		}
 	}
 	return nil

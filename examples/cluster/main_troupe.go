@@ -92,7 +92,7 @@ func counterInvokeAdd(ctx context.Context, self any, args *counterAddArgs, reply
 
 func counterAddAppendArgs(b []byte, m *counterAddArgs) []byte {
 	if m.D != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.D))
+		b = wire.PutVarint(b, 0x8, uint64(m.D))
 	}
 	return b
 }
@@ -102,33 +102,17 @@ func counterAddParseArgs(b []byte, m *counterAddArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // D
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("counterAddArgs.D", wire.Error(n))
-			}
 			m.D = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterAddArgs.D", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("counterAddArgs 1:D", tag, i)
 		}
 	}
 	return nil
@@ -136,10 +120,10 @@ func counterAddParseArgs(b []byte, m *counterAddArgs) error {
 
 func counterAddAppendReply(b []byte, m *counterAddReply) []byte {
 	if m.Sum != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Sum))
+		b = wire.PutVarint(b, 0x8, uint64(m.Sum))
 	}
 	if m.Home != "" {
-		b = wire.AppendString(append(b, 0x12), m.Home)
+		b = wire.PutString(b, 0x12, m.Home)
 	}
 	return b
 }
@@ -149,42 +133,19 @@ func counterAddParseReply(b []byte, m *counterAddReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Sum
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("counterAddReply.Sum", wire.Error(n))
-			}
 			m.Sum = int64(v)
-			b = b[n:]
 		case 0x12: // Home
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("counterAddReply.Home", wire.Error(n))
-			}
-			m.Home = v
-			b = b[n:]
+			m.Home, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterAddReply.Sum", wire.WrongType(tag))
-			case 2:
-				return wire.InField("counterAddReply.Home", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("counterAddReply 1:Sum 2:Home", tag, i)
 		}
 	}
 	return nil

@@ -178,20 +178,15 @@ func greeterGreetParseArgs(b []byte, m *greeterGreetArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("greeterGreetArgs", tag, i)
 		}
 	}
 	return nil
@@ -199,10 +194,10 @@ func greeterGreetParseArgs(b []byte, m *greeterGreetArgs) error {
 
 func greeterGreetAppendReply(b []byte, m *greeterGreetReply) []byte {
 	if m.R0 != "" {
-		b = wire.AppendString(append(b, 0xa), m.R0)
+		b = wire.PutString(b, 0xa, m.R0)
 	}
 	if m.R1 != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.R1))
+		b = wire.PutVarint(b, 0x10, uint64(m.R1))
 	}
 	return b
 }
@@ -212,45 +207,22 @@ func greeterGreetParseReply(b []byte, m *greeterGreetReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("greeterGreetReply.R0", wire.Error(n))
-			}
-			m.R0 = v
-			b = b[n:]
+			m.R0, i = wire.StringAt(b, i)
 		case 0x10: // R1
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("greeterGreetReply.R1", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("greeterGreetReply.R1", wire.ErrRange)
-			}
 			m.R1 = int(v)
-			b = b[n:]
+			if uint64(m.R1) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("greeterGreetReply.R0", wire.WrongType(tag))
-			case 2:
-				return wire.InField("greeterGreetReply.R1", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("greeterGreetReply 1:R0 2:R1", tag, i)
 		}
 	}
 	return nil
@@ -268,35 +240,24 @@ func greeterRemindAfterParseArgs(b []byte, m *greeterRemindAfterArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Delay
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("greeterRemindAfterArgs.Delay", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Delay)
+				if err != nil {
+					return wire.InField("greeterRemindAfterArgs.Delay", err)
+				}
+				m.Delay = v
 			}
-			v, err := wire.Duration(content, m.Delay)
-			if err != nil {
-				return wire.InField("greeterRemindAfterArgs.Delay", err)
-			}
-			m.Delay = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("greeterRemindAfterArgs.Delay", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("greeterRemindAfterArgs 1:Delay", tag, i)
 		}
 	}
 	return nil
@@ -311,20 +272,15 @@ func greeterRemindAfterParseReply(b []byte, m *greeterRemindAfterReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("greeterRemindAfterReply", tag, i)
 		}
 	}
 	return nil
@@ -339,20 +295,15 @@ func greeterStumbleParseArgs(b []byte, m *greeterStumbleArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("greeterStumbleArgs", tag, i)
 		}
 	}
 	return nil
@@ -367,20 +318,15 @@ func greeterStumbleParseReply(b []byte, m *greeterStumbleReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("greeterStumbleReply", tag, i)
 		}
 	}
 	return nil

@@ -297,7 +297,7 @@ func veteranInvokeEarn(ctx context.Context, self any, args *veteranEarnArgs, _ *
 
 func playerFindAppendArgs(b []byte, m *playerFindArgs) []byte {
 	if m.Item != "" {
-		b = wire.AppendString(append(b, 0xa), m.Item)
+		b = wire.PutString(b, 0xa, m.Item)
 	}
 	return b
 }
@@ -307,31 +307,17 @@ func playerFindParseArgs(b []byte, m *playerFindArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Item
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerFindArgs.Item", wire.Error(n))
-			}
-			m.Item = v
-			b = b[n:]
+			m.Item, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerFindArgs.Item", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFindArgs 1:Item", tag, i)
 		}
 	}
 	return nil
@@ -346,20 +332,15 @@ func playerFindParseReply(b []byte, m *playerFindReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFindReply", tag, i)
 		}
 	}
 	return nil
@@ -367,10 +348,10 @@ func playerFindParseReply(b []byte, m *playerFindReply) error {
 
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Item != "" {
-		b = wire.AppendString(append(b, 0xa), m.Item)
+		b = wire.PutString(b, 0xa, m.Item)
 	}
 	if m.Price != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Price))
+		b = wire.PutVarint(b, 0x10, uint64(m.Price))
 	}
 	return b
 }
@@ -380,42 +361,19 @@ func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Item
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerBuyArgs.Item", wire.Error(n))
-			}
-			m.Item = v
-			b = b[n:]
+			m.Item, i = wire.StringAt(b, i)
 		case 0x10: // Price
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerBuyArgs.Price", wire.Error(n))
-			}
 			m.Price = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerBuyArgs.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerBuyArgs.Price", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyArgs 1:Item 2:Price", tag, i)
 		}
 	}
 	return nil
@@ -423,7 +381,7 @@ func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
 
 func playerBuyAppendReply(b []byte, m *playerBuyReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -433,33 +391,17 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerBuyReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerBuyReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -467,13 +409,13 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 
 func playerEnchantAppendArgs(b []byte, m *playerEnchantArgs) []byte {
 	if m.Item != "" {
-		b = wire.AppendString(append(b, 0xa), m.Item)
+		b = wire.PutString(b, 0xa, m.Item)
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if v := math.Float64bits(m.Power); v != 0 {
-		b = wire.AppendFixed64(append(b, 0x19), v)
+		b = wire.PutFixed64(b, 0x19, v)
 	}
 	return b
 }
@@ -483,49 +425,21 @@ func playerEnchantParseArgs(b []byte, m *playerEnchantArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Item
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerEnchantArgs.Item", wire.Error(n))
-			}
-			m.Item = v
-			b = b[n:]
+			m.Item, i = wire.StringAt(b, i)
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerEnchantArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x19: // Power
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("playerEnchantArgs.Power", wire.Error(n))
-			}
-			m.Power = math.Float64frombits(v)
-			b = b[n:]
+			m.Power, i = wire.Float64At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerEnchantArgs.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerEnchantArgs.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerEnchantArgs.Power", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnchantArgs 1:Item 2:Name 3:Power", tag, i)
 		}
 	}
 	return nil
@@ -540,20 +454,15 @@ func playerEnchantParseReply(b []byte, m *playerEnchantReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnchantReply", tag, i)
 		}
 	}
 	return nil
@@ -568,20 +477,15 @@ func playerShowParseArgs(b []byte, m *playerShowArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerShowArgs", tag, i)
 		}
 	}
 	return nil
@@ -592,11 +496,7 @@ func playerShowAppendReply(b []byte, m *playerShowReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendInventory(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -606,33 +506,22 @@ func playerShowParseReply(b []byte, m *playerShowReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerShowReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseInventory(content, &m.R0, 2); err != nil {
+					return wire.InField("playerShowReply.R0", err)
+				}
 			}
-			if err := troupeParseInventory(content, &m.R0, 2); err != nil {
-				return wire.InField("playerShowReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerShowReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerShowReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -640,10 +529,10 @@ func playerShowParseReply(b []byte, m *playerShowReply) error {
 
 func veteranEarnAppendArgs(b []byte, m *veteranEarnArgs) []byte {
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
 	}
 	for i := range m.Items {
-		b = wire.AppendString(append(b, 0x12), m.Items[i])
+		b = wire.PutString(b, 0x12, m.Items[i])
 	}
 	return b
 }
@@ -653,50 +542,22 @@ func veteranEarnParseArgs(b []byte, m *veteranEarnArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("veteranEarnArgs.Gold", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("veteranEarnArgs.Gold", wire.ErrRange)
-			}
 			m.Gold = int(v)
-			b = b[n:]
+			if uint64(m.Gold) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Items
-			if len(m.Items) == cap(m.Items) {
-				m.Items = slices.Grow(m.Items, wire.CountFields(whole, tag))
-			}
-			m.Items = append(m.Items, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("veteranEarnArgs.Items", wire.Error(n))
-			}
-			m.Items[len(m.Items)-1] = v
-			b = b[n:]
+			m.Items, i = wire.Strings(m.Items, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("veteranEarnArgs.Gold", wire.WrongType(tag))
-			case 2:
-				return wire.InField("veteranEarnArgs.Items", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("veteranEarnArgs 1:Gold 2:Items", tag, i)
 		}
 	}
 	return nil
@@ -711,20 +572,15 @@ func veteranEarnParseReply(b []byte, m *veteranEarnReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("veteranEarnReply", tag, i)
 		}
 	}
 	return nil
@@ -732,10 +588,10 @@ func veteranEarnParseReply(b []byte, m *veteranEarnReply) error {
 
 func troupeAppendEnchantment(b []byte, m *Enchantment, _ int) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if v := math.Float64bits(m.Power); v != 0 {
-		b = wire.AppendFixed64(append(b, 0x11), v)
+		b = wire.PutFixed64(b, 0x11, v)
 	}
 	return b
 }
@@ -744,40 +600,19 @@ func troupeParseEnchantment(b []byte, m *Enchantment, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Enchantment.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x11: // Power
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Enchantment.Power", wire.Error(n))
-			}
-			m.Power = math.Float64frombits(v)
-			b = b[n:]
+			m.Power, i = wire.Float64At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Enchantment.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Enchantment.Power", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Enchantment 1:Name 2:Power", tag, i)
 		}
 	}
 	return nil
@@ -785,10 +620,10 @@ func troupeParseEnchantment(b []byte, m *Enchantment, depth int) error {
 
 func troupeAppendEquipment(b []byte, m *Equipment, _ int) []byte {
 	if m.Head != "" {
-		b = wire.AppendString(append(b, 0xa), m.Head)
+		b = wire.PutString(b, 0xa, m.Head)
 	}
 	if m.Hand != "" {
-		b = wire.AppendString(append(b, 0x12), m.Hand)
+		b = wire.PutString(b, 0x12, m.Hand)
 	}
 	return b
 }
@@ -797,40 +632,19 @@ func troupeParseEquipment(b []byte, m *Equipment, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Head
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Equipment.Head", wire.Error(n))
-			}
-			m.Head = v
-			b = b[n:]
+			m.Head, i = wire.StringAt(b, i)
 		case 0x12: // Hand
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Equipment.Hand", wire.Error(n))
-			}
-			m.Hand = v
-			b = b[n:]
+			m.Hand, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Equipment.Head", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Equipment.Hand", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Equipment 1:Head 2:Hand", tag, i)
 		}
 	}
 	return nil
@@ -838,7 +652,7 @@ func troupeParseEquipment(b []byte, m *Equipment, depth int) error {
 
 func troupeAppendInventory(b []byte, m *Inventory, depth int) []byte {
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
 	}
 	if len(m.Bag) > 0 {
 		if depth >= wire.MaxDepth {
@@ -854,7 +668,7 @@ func troupeAppendInventory(b []byte, m *Inventory, depth int) []byte {
 				elem := m.Bag[key]
 				entry := len(b) + 1
 				b = append(b, 0x12, 0)
-				b = wire.AppendString(append(b, 0xa), key)
+				b = wire.PutString(b, 0xa, key)
 				if depth+1 >= wire.MaxDepth {
 					b = wire.AppendRefused(b, 2)
 				} else {
@@ -878,7 +692,7 @@ func troupeAppendInventory(b []byte, m *Inventory, depth int) []byte {
 		}
 	}
 	for i := range m.Notes {
-		b = wire.AppendString(append(b, 0x22), m.Notes[i])
+		b = wire.PutString(b, 0x22, m.Notes[i])
 	}
 	return b
 }
@@ -887,112 +701,64 @@ func troupeParseInventory(b []byte, m *Inventory, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Inventory.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x12: // Bag
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Inventory.Bag", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Inventory.Bag", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Inventory.Bag", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key string
 			var elem Stack
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Inventory.Bag", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, _, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Inventory.Bag", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Inventory.Bag", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseStack(content, &elem, depth+2); err != nil {
+							return wire.InField("Inventory.Bag", err)
+						}
 					}
-					if err := troupeParseStack(content, &elem, depth+2); err != nil {
-						return wire.InField("Inventory.Bag", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Inventory.Bag", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Inventory.Bag", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Inventory.Bag", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Bag == nil {
 				m.Bag = make(map[string]Stack)
 			}
 			m.Bag[key] = elem
 		case 0x1a: // Worn
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Inventory.Worn", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Worn == nil {
+					m.Worn = new(Equipment)
+				}
+				if err := troupeParseEquipment(content, m.Worn, depth+1); err != nil {
+					return wire.InField("Inventory.Worn", err)
+				}
 			}
-			if m.Worn == nil {
-				m.Worn = new(Equipment)
-			}
-			if err := troupeParseEquipment(content, m.Worn, depth+1); err != nil {
-				return wire.InField("Inventory.Worn", err)
-			}
-			b = b[n:]
 		case 0x22: // Notes
-			if len(m.Notes) == cap(m.Notes) {
-				m.Notes = slices.Grow(m.Notes, wire.CountFields(whole, tag))
-			}
-			m.Notes = append(m.Notes, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Inventory.Notes", wire.Error(n))
-			}
-			m.Notes[len(m.Notes)-1] = v
-			b = b[n:]
+			m.Notes, i = wire.Strings(m.Notes, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Inventory.Gold", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Inventory.Bag", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Inventory.Worn", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Inventory.Notes", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Inventory 1:Gold 2:Bag 3:Worn 4:Notes", tag, i)
 		}
 	}
 	return nil
@@ -1000,7 +766,7 @@ func troupeParseInventory(b []byte, m *Inventory, depth int) error {
 
 func troupeAppendStack(b []byte, m *Stack, depth int) []byte {
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Count))
+		b = wire.PutVarint(b, 0x8, uint64(m.Count))
 	}
 	for i := range m.Enchantments {
 		if depth >= wire.MaxDepth {
@@ -1019,52 +785,32 @@ func troupeParseStack(b []byte, m *Stack, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stack.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stack.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Enchantments
-			if len(m.Enchantments) == cap(m.Enchantments) {
-				m.Enchantments = slices.Grow(m.Enchantments, wire.CountFields(whole, tag))
+			n := len(m.Enchantments)
+			if n == cap(m.Enchantments) {
+				m.Enchantments = append(m.Enchantments, make([]Enchantment, wire.CountAt(b, i, tag))...)
 			}
-			m.Enchantments = append(m.Enchantments, Enchantment{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Stack.Enchantments", wire.Error(n))
+			m.Enchantments = m.Enchantments[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseEnchantment(content, &m.Enchantments[n], depth+1); err != nil {
+					return wire.InField("Stack.Enchantments", err)
+				}
 			}
-			if err := troupeParseEnchantment(content, &m.Enchantments[len(m.Enchantments)-1], depth+1); err != nil {
-				return wire.InField("Stack.Enchantments", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Stack.Count", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Stack.Enchantments", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Stack 1:Count 2:Enchantments", tag, i)
 		}
 	}
 	return nil

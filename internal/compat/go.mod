@@ -11,9 +11,9 @@ replace (
 require (
 	github.com/go-sql-driver/mysql v1.10.1
 	github.com/jackc/pgx/v5 v5.12.0
-	github.com/troupe-go/troupe v0.0.0-20261223173546-ef6ee28ba219
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261223173546-ef6ee28ba219
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261223173546-ef6ee28ba219
+	github.com/troupe-go/troupe v0.0.0-20261223173548-30d02bfd7e0d
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261223173548-30d02bfd7e0d
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261223173548-30d02bfd7e0d
 )
 
 require (
@@ -32,10 +32,10 @@ require (
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
 	github.com/mattn/go-colorable v0.1.12 // indirect
-	github.com/mattn/go-isatty v0.0.14 // indirect
+	github.com/mattn/go-isatty v0.0.24 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
 	golang.org/x/sync v0.22.0 // indirect
-	golang.org/x/sys v0.45.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
 	golang.org/x/text v0.41.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 )

@@ -25,8 +25,8 @@ func findWithin(seeds uint64, rules Rules) (seed uint64, violation string) {
 // TestRulesLeftOut: without any one rule of the hosts, a few seeds are enough to
 // find a violation of what that rule is for.
 func TestRulesLeftOut(t *testing.T) {
-	if raceEnabled {
-		t.Skip("a run has one goroutine: run it without the race detector")
+	if raceEnabled || testing.Short() {
+		t.Skip("20 s of one processor, without the race detector: a run has one goroutine")
 	}
 	for name, c := range map[string]struct {
 		rules Rules

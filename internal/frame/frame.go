@@ -49,6 +49,9 @@ const (
 	ReplyFailed  byte = 1 // code user text: the handler, or what stopped it
 	ReplyRefused byte = 2 // code user text: the handler did not run
 	ReplyMoved   byte = 3 // not the owner; try again with what was known when the log was at epoch
+	// ReplyLater has milliseconds as a varint: the node is late, and has not looked at the call;
+	// ask it again after that. It came with version 2.
+	ReplyLater byte = 4
 )
 
 // MaxChain bounds the actors that a call chain may have between nodes.
@@ -265,7 +268,7 @@ func ParseReply(b []byte, p *Reply) error {
 	p.Call = r.Uint64()
 	p.Epoch = r.Uvarint()
 	p.Rest = r.Rest
-	if r.Bad || p.Status > ReplyMoved {
+	if r.Bad || p.Status > ReplyLater {
 		return ErrMalformed
 	}
 	return nil

@@ -45,6 +45,7 @@ func FuzzMessageFrame(f *testing.F) {
 func FuzzReplyFrame(f *testing.F) {
 	f.Add((&Reply{Status: ReplyOK, Call: 1 << 33, Epoch: 7}).AppendHead(nil)[1:])
 	f.Add(append((&Reply{Status: ReplyFailed, Call: 1}).AppendHead(nil)[1:], "text"...))
+	f.Add(append((&Reply{Status: ReplyLater, Call: 1}).AppendHead(nil)[1:], 50))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var p Reply
 		if ParseReply(b, &p) != nil {

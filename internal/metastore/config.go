@@ -63,7 +63,7 @@ type Config struct {
 	// Bootstrap.Servers.
 	Seeds []string
 	// FindSeeds, if set, is asked for more of them when none that is known
-	// names a leader, every 2 s at most. It may block until its context ends.
+	// names a leader, every 2 s at most. It may block until its context ends: nobody waits for it.
 	FindSeeds func(ctx context.Context) []string
 
 	// Stream and Peers connect nodes. Both may be nil for a node alone. The node
@@ -80,7 +80,8 @@ type Config struct {
 	// Defaults to 5 s.
 	ProposeTimeout time.Duration
 	// ElectionTimeout is Raft's heartbeat and election timeout, and the leader
-	// lease. Defaults to 500 ms.
+	// lease. Defaults to 500 ms: with a fifth of a TTL of 5 s, a leader whose disk hangs is
+	// replaced too late (TestDiskHang).
 	ElectionTimeout time.Duration
 	// SnapshotEvery is after how many log entries a snapshot is taken.
 	// Defaults to 8192. TrailingLogs entries are kept behind it. Defaults to

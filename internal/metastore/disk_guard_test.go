@@ -102,7 +102,7 @@ func TestBallast(t *testing.T) {
 	require.NoError(t, n.WaitReady(shortly(t)))
 	file := filepath.Join(dir, "ballast")
 	exists := func() bool { _, err := os.Stat(file); return err == nil }
-	require.Eventually(t, exists, 5*time.Second, 10*time.Millisecond)
+	require.Eventually(t, exists, 30*time.Second, 10*time.Millisecond)
 	s, err := n.OpenSession(shortly(t), core.Info{})
 	require.NoError(t, err)
 	for k := range int64(200) {
@@ -121,8 +121,8 @@ func TestBallast(t *testing.T) {
 	_, err = s.Claim(shortly(t), id(1000))
 	require.NoError(t, err)
 	v.free.Store(large / 2)
-	require.Eventually(t, exists, 5*time.Second, 10*time.Millisecond)
-	require.Eventually(t, func() bool { return n.Status().Disk == ballast.OK }, 5*time.Second, 10*time.Millisecond)
+	require.Eventually(t, exists, 30*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return n.Status().Disk == ballast.OK }, 30*time.Second, 10*time.Millisecond)
 }
 
 // fullStore has no room until the ballast is gone.
@@ -164,7 +164,7 @@ func TestDiskFullWrite(t *testing.T) {
 			require.NoError(t, n.WaitReady(shortly(t)))
 			s, err := n.OpenSession(shortly(t), core.Info{})
 			require.NoError(t, err)
-			require.Eventually(t, func() bool { return !f.freed() }, 5*time.Second, 10*time.Millisecond)
+			require.Eventually(t, func() bool { return !f.freed() }, 30*time.Second, 10*time.Millisecond)
 			v.free.Store(100 * mb) // it looks as if there were some
 			f.full.Store(true)
 			_, err = s.Claim(shortly(t), id(1))

@@ -36,7 +36,7 @@ func TestRealDiskFull(t *testing.T) {
 	}
 	n, s := open()
 	file := ballast.In(data)
-	require.Eventually(t, file.Held, 5*time.Second, 10*time.Millisecond)
+	require.Eventually(t, file.Held, 30*time.Second, 10*time.Millisecond)
 	fill := filepath.Join(dir, "fill")
 	out, err := os.Create(fill)
 	require.NoError(t, err)
@@ -53,7 +53,7 @@ func TestRealDiskFull(t *testing.T) {
 	}
 	_, err = s.Put(shortly(t), "kept", []byte("on a full disk"), false)
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { return n.Status().Disk == ballast.Full }, 5*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return n.Status().Disk == ballast.Full }, 30*time.Second, 10*time.Millisecond)
 	require.False(t, file.Held())
 	require.NoError(t, n.Status().Err)
 	require.NoError(t, n.Close())

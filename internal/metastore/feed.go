@@ -155,7 +155,7 @@ func (n *Node) runFeed(ctx context.Context) {
 			}
 			n.log.Debug("feed", "voter", addr, "err", err)
 		}
-		n.findSeeds(ctx)
+		n.findSeeds()
 		sleep(ctx, 4*tickEvery)
 	}
 }

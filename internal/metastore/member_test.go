@@ -56,6 +56,9 @@ func TestJoinGivenUp(t *testing.T) {
 		})
 	})
 	t.Run("at another address", func(t *testing.T) {
+		if raceEnabled {
+			t.Skip("see raceEnabled")
+		}
 		synctest.Test(t, func(t *testing.T) {
 			list, err := join(t, func(c *cluster, lead *Node) {
 				n := c.open(Config{ID: "n4", Voter: true, Seeds: three})

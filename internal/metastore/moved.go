@@ -61,7 +61,7 @@ const searchEvery = time.Second
 func (n *Node) search(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, searchEvery)
 	defer cancel()
-	n.findSeeds(ctx)
+	n.findSeeds()
 	known := make(map[string]string)
 	for _, v := range n.Voters() {
 		known[v.ID] = v.Addr

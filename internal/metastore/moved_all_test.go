@@ -26,7 +26,7 @@ func TestAllVotersMove(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c, come := movable(t)
+				c, come := movable(t, 0)
 				for name := range addresses(c.nodes["n1"]) {
 					c.stop(name)
 				}
@@ -51,4 +51,24 @@ func TestAllVotersMove(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestAllVotersMoveWithDeadNameserver: the first of two nameservers is dead, so each search
+// takes longer than a request may.
+func TestAllVotersMoveWithDeadNameserver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, come := movable(t, 5*time.Second)
+		for name := range addresses(c.nodes["n1"]) {
+			c.stop(name)
+		}
+		begun := time.Now()
+		var joined []chan error
+		for name, addr := range map[string]string{"n1": "a1", "n2": "a2", "n3": "a3"} {
+			joined = append(joined, come(name, addr))
+		}
+		for _, j := range joined {
+			require.NoError(t, <-j)
+		}
+		t.Log("all are back after", time.Since(begun))
+	})
 }

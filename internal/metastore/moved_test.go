@@ -12,8 +12,8 @@ import (
 )
 
 // movable starts three voters that keep what they know. come starts one at an address, and
-// makes that known as a troupe.Node does.
-func movable(t *testing.T) (c *cluster, come func(name, addr string) chan error) {
+// makes that known as a troupe.Node does. A search for seeds takes as long as searching says.
+func movable(t *testing.T, searching time.Duration) (c *cluster, come func(name, addr string) chan error) {
 	c = &cluster{t: t, net: newMemNet(), nodes: map[string]*Node{}}
 	t.Cleanup(c.close)
 	b := &Bootstrap{Cluster: testCluster, Servers: []Server{{"n1", "n1"}, {"n2", "n2"}, {"n3", "n3"}}}
@@ -21,7 +21,12 @@ func movable(t *testing.T) (c *cluster, come func(name, addr string) chan error)
 	come = func(name, addr string) chan error {
 		n := c.open(Config{
 			ID: name, Addr: addr, Voter: true, Bootstrap: b, Memory: kept[name],
-			FindSeeds: func(context.Context) []string { return []string{"a1", "a2", "a3", "n1", "n2", "n3"} },
+			FindSeeds: func(ctx context.Context) []string {
+				if sleep(ctx, searching); ctx.Err() != nil {
+					return nil
+				}
+				return []string{"a1", "a2", "a3", "n1", "n2", "n3"}
+			},
 		})
 		joined := make(chan error, 1)
 		go func() {
@@ -78,7 +83,7 @@ func TestLoneVoterMoves(t *testing.T) {
 // TestVoterMoves: one of the first voters comes back at another address.
 func TestVoterMoves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, come := movable(t)
+		c, come := movable(t, 0)
 		for i, leads := range []bool{false, true} {
 			name := c.leader("")
 			if !leads {

@@ -45,13 +45,15 @@ type Node struct {
 	end      func()
 	snaps    feedSnapshots
 	disk     *diskGuard    // nil: nothing to guard
+	pace     *writePace    // of a voter's log
 	changing chan struct{} // held by a change of the voters
 
+	found atomic.Pointer[[]string] // by Config.FindSeeds
+	seek  chan struct{}            // wakes the search for them
+
 	// Followers of the feed only.
-	found    atomic.Pointer[[]string] // by Config.FindSeeds
-	lookedAt atomic.Int64             // for them; by Config.Clock
-	fedAt    atomic.Int64             // when the feed last answered with a healthy voter behind it
-	seeking  sync.Mutex               // held by a request that asks who leads instead of a silent leader
+	fedAt   atomic.Int64 // when the feed last answered with a healthy voter behind it
+	seeking sync.Mutex   // held by a request that asks who leads instead of a silent leader
 
 	hint    atomic.Pointer[string] // address of the last known leader
 	fault   atomic.Pointer[error]
@@ -78,7 +80,7 @@ func Open(cfg Config) (*Node, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	n := &Node{cfg: cfg, log: cfg.Logger, changing: make(chan struct{}, 1), replica: newReplica(cfg.Formats, cfg.FeedEntries, cfg.FeedBytes)}
+	n := &Node{cfg: cfg, log: cfg.Logger, changing: make(chan struct{}, 1), seek: make(chan struct{}, 1), replica: newReplica(cfg.Formats, cfg.FeedEntries, cfg.FeedBytes)}
 	n.cluster.Store(&core.ClusterID{})
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.bridge = newLogBridge(cfg.Logger)
@@ -104,6 +106,9 @@ func Open(cfg Config) (*Node, error) {
 	}
 	if cfg.Peers != nil {
 		n.wg.Go(func() { n.runContact(n.ctx) })
+	}
+	if cfg.FindSeeds != nil {
+		n.wg.Go(func() { n.runSeeds(n.ctx) })
 	}
 	return n, nil
 }
@@ -219,7 +224,8 @@ func (n *Node) openRaft(logger hclog.Logger) error {
 	if err := n.openTransport(logger); err != nil {
 		return err
 	}
-	logs := watchedStore{n.stores.log, new(atomic.Pointer[error]), n.fatal}
+	n.pace = &writePace{clock: n.cfg.Clock}
+	logs := watchedStore{n.stores.log, new(atomic.Pointer[error]), n.fatal, n.pace}
 	has, err := raft.HasExistingState(logs, logs, n.stores.snaps)
 	if err != nil {
 		return fmt.Errorf("metastore: read log: %w", err)

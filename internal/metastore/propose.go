@@ -187,30 +187,14 @@ func (n *Node) findLeader(ctx context.Context, silent string) {
 		})
 	}
 	asked.Wait()
-	if !found.Load() && ctx.Err() == nil {
-		n.findSeeds(ctx)
+	if !found.Load() {
+		n.findSeeds()
 	}
 }
 
 // hearsay is how long the leader itself has to answer once another voter has named
 // one.
 const hearsay = 20 * time.Millisecond
-
-// findSeedsEvery is the time between two searches for seeds.
-const findSeedsEvery = 2 * time.Second
-
-// findSeeds asks for more addresses, since no voter that is known answers.
-func (n *Node) findSeeds(ctx context.Context) {
-	if n.cfg.FindSeeds == nil {
-		return
-	}
-	now, last := n.cfg.Clock(), n.lookedAt.Load()
-	if last != 0 && now-last < int64(findSeedsEvery) || !n.lookedAt.CompareAndSwap(last, max(now, 1)) {
-		return
-	}
-	found := n.cfg.FindSeeds(ctx)
-	n.found.Store(&found)
-}
 
 // voters returns where voters may be reached: the members that say so, those of the
 // configuration, and the seeds.

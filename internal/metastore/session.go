@@ -173,13 +173,20 @@ func (s *Session) runHolder(ctx context.Context) {
 	}
 }
 
+// renew sends a renewal. After a quarter of the TTL without an answer the holder sends the same
+// one again, and this attempt goes on beside it: on a busy machine its answer is on the way.
+// Whichever is answered first counts, from the begin of the first.
 func (s *Session) renew(ctx context.Context, r core.Renewal) {
-	ctx, cancel := context.WithTimeout(ctx, s.n.cfg.TTL/4)
+	ctx, cancel := context.WithTimeout(ctx, s.n.cfg.TTL)
 	defer cancel()
+	again := time.AfterFunc(s.n.cfg.TTL/4, func() { s.step(core.RenewFailed{Seq: r.Seq}) })
 	code, err := s.n.renew(ctx, r)
+	first := again.Stop()
 	if err != nil {
 		s.n.log.Debug("renewal failed", "session", s.epoch, "seq", r.Seq, "err", err)
-		s.step(core.RenewFailed{Seq: r.Seq})
+		if first {
+			s.step(core.RenewFailed{Seq: r.Seq})
+		}
 		return
 	}
 	if s.step(core.Renewed{Seq: r.Seq, Code: code}).Fence {

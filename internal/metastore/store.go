@@ -143,13 +143,16 @@ type watchedStore struct {
 	logStore
 	failed *atomic.Pointer[error]
 	fail   func(error)
+	pace   *writePace
 }
 
 func (w watchedStore) write(op string, do func() error) error {
 	if p := w.failed.Load(); p != nil {
 		return *p
 	}
+	begun := w.pace.begin()
 	err := do()
+	w.pace.end(begun)
 	if err != nil {
 		err = fmt.Errorf("%w: %s: %w", ErrStore, op, err)
 		w.failed.CompareAndSwap(nil, &err)

@@ -97,6 +97,8 @@ type Status struct {
 	// OK and 0 where nobody looks.
 	Disk     ballast.State
 	DiskFree int64
+	// DiskWrite is the longest write to a voter's log in the last seconds.
+	DiskWrite time.Duration
 }
 
 // Status returns the current picture.
@@ -105,6 +107,9 @@ func (n *Node) Status() Status {
 	st.Leader, st.Leading = n.leader()
 	if n.disk != nil {
 		st.Disk, st.DiskFree = n.disk.State(), n.disk.free.Load()
+	}
+	if n.pace != nil {
+		st.DiskWrite = n.pace.worst()
 	}
 	if p := n.fault.Load(); p != nil {
 		st.Err = *p

@@ -23,10 +23,24 @@ func (s *Sight) Apply(x unsafe.Pointer, changes []byte) error {
 	return r.err
 }
 
+// ApplyRecord is Apply for changes that end with a zero byte or, if one is true, after their
+// first field. It returns what is behind them. The changes before may have got lost: then the
+// value is wrong, and no error is returned for that.
+func (s *Sight) ApplyRecord(x unsafe.Pointer, b []byte, one bool) (rest []byte, err error) {
+	r := reader{b: b, ends: true}
+	if !one {
+		r.members(s.root, x, 0)
+	} else if tag, ok := r.next(0); ok {
+		r.field(s.root, x, tag)
+	}
+	return r.b, r.err
+}
+
 // A reader reads changes. After an error, all that it returns is zero and b is empty.
 type reader struct {
-	b   []byte
-	err error
+	b    []byte
+	ends bool // the outermost fields end with a zero byte, not with b
+	err  error
 }
 
 func (r *reader) fail(format string, args ...any) {
@@ -60,7 +74,7 @@ func (r *reader) bytes(n uint64) []byte {
 // tag that ends it; 0: the end of the bytes.
 func (r *reader) next(end uint64) (tag uint64, ok bool) {
 	if len(r.b) == 0 {
-		if end != 0 {
+		if end != 0 || r.ends {
 			r.fail("a group does not end")
 		}
 		return 0, false
@@ -103,11 +117,16 @@ func (r *reader) members(v *value, x unsafe.Pointer, end uint64) {
 		if !ok {
 			return
 		}
-		if m := v.member(tag >> 3); m != nil && m.v.takes(tag) {
-			r.value(m.v, tag, at(x, m.offset))
-		} else {
-			r.skip(tag, 0)
-		}
+		r.field(v, x, tag)
+	}
+}
+
+// field reads the field of the struct at x that a tag is of.
+func (r *reader) field(v *value, x unsafe.Pointer, tag uint64) {
+	if m := v.member(tag >> 3); m != nil && m.v.takes(tag) {
+		r.value(m.v, tag, at(x, m.offset))
+	} else {
+		r.skip(tag, 0)
 	}
 }
 
@@ -161,6 +180,8 @@ func (r *reader) plain(v *value, x unsafe.Pointer) {
 		}
 	case kindSteps:
 		reflect.NewAt(v.plan.Type, x).Elem().SetFloat(float64(unzigzag(r.uvarint())) / v.steps)
+	case kindPack:
+		r.unpack(v, x)
 	case kindText:
 		*(*string)(x) = string(r.bytes(r.uvarint()))
 	case kindTime:
@@ -170,6 +191,22 @@ func (r *reader) plain(v *value, x unsafe.Pointer) {
 		}
 	case kindBytes:
 		reflect.NewAt(v.plan.Type, x).Elem().SetBytes([]byte(string(r.bytes(r.uvarint()))))
+	}
+}
+
+func (r *reader) unpack(v *value, x unsafe.Pointer) {
+	size := uint64(4)
+	if v.wire() == wire64 {
+		size = 8
+	}
+	b := r.bytes(size)
+	for i := 0; i < v.plan.Len && len(b) > 2*i; i++ {
+		f := float64(binary.LittleEndian.Uint16(b[2*i:])) / v.steps
+		if e := at(x, uintptr(i)*v.plan.Elem.Size); v.plan.Elem.Size == 4 {
+			*(*float32)(e) = float32(f)
+		} else {
+			*(*float64)(e) = f
+		}
 	}
 }
 
@@ -219,20 +256,12 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 		case !ok:
 			return
 		case tag == fieldLength && v.kind == kindSlice:
-			n := r.uvarint()
-			if n > uint64(list.Len()) {
-				r.fail("a list of %d is cut to %d", list.Len(), n)
-				return
-			}
-			list.Slice(int(n), list.Len()).Clear()
-			list.SetLen(int(n))
+			n := r.place(list.Len())
+			list.Slice(n, list.Len()).Clear()
+			list.SetLen(n)
+			i = min(i, n)
 		case tag == fieldIndex:
-			n := r.uvarint()
-			if n > uint64(list.Len()) {
-				r.fail("index %d of %d", n, list.Len())
-				return
-			}
-			i = int(n)
+			i = r.place(list.Len())
 		case tag>>3 == fieldValue>>3 && v.elem.takes(tag):
 			if i == list.Len() {
 				if v.kind == kindArray {
@@ -247,6 +276,16 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 			r.skip(tag, 0)
 		}
 	}
+}
+
+// place reads where in a list of n elements something is. Records may come without the ones
+// before them, and then mean the end.
+func (r *reader) place(n int) int {
+	i := r.uvarint()
+	if i > uint64(n) && !r.ends {
+		r.fail("place %d in a list of %d", i, n)
+	}
+	return int(min(i, uint64(n)))
 }
 
 func (r *reader) entries(v *value, end uint64, m reflect.Value) {

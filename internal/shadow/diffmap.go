@@ -115,15 +115,17 @@ func (fastMapOf[K, V]) diff(b []byte, v *value, x, y unsafe.Pointer, starts *[]i
 		}
 		(*shadow)[k] = e
 		mark(starts, b)
-		b = v.key.plain(b, fieldKey, unsafe.Pointer(&k))
-		b = v.elem.plain(b, fieldValue, unsafe.Pointer(&e))
+		key, elem := k, e // these escape: only what differs allocates
+		b = v.key.plain(b, fieldKey, unsafe.Pointer(&key))
+		b = v.elem.plain(b, fieldValue, unsafe.Pointer(&elem))
 	}
 	if len(live) != len(*shadow) {
 		for k := range *shadow {
 			if _, ok := live[k]; !ok {
 				delete(*shadow, k)
 				mark(starts, b)
-				b = v.key.plain(b, fieldGone, unsafe.Pointer(&k))
+				key := k
+				b = v.key.plain(b, fieldGone, unsafe.Pointer(&key))
 			}
 		}
 	}

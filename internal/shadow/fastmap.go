@@ -12,6 +12,7 @@ type fastMap interface {
 	equal(a, b unsafe.Pointer) bool
 	copy(dst, src unsafe.Pointer)
 	diff(b []byte, v *value, x, y unsafe.Pointer, starts *[]int) []byte
+	differing(x, y unsafe.Pointer, fn func(key, now, was unsafe.Pointer))
 }
 
 type fastMapOf[K, V comparable] struct{}

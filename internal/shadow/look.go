@@ -6,44 +6,63 @@ import (
 	"encoding/binary"
 	"iter"
 	"math/bits"
+	"strings"
+	"unicode/utf8"
 	"unsafe"
 )
 
-// A Look is what one walk over a value found. It is reused: the zero value is ready for
-// Begin.
+// A Look is what one walk over a value found. It is reused, with the same Sight: the zero
+// value is ready for Begin.
 type Look struct {
 	// Stored: a field that differed is also stored, not only shown.
 	Stored bool
+	// Clamped is how many floats with `step` or `pack` did not fit, or were NaN.
+	Clamped int
 
+	begun   bool
+	again   bool // last has something
 	want    Audience
 	player  string // for whom entries of `each` maps are written as well; "": Each
 	found   []uint64
+	last    []uint64 // what the walk before had found
 	count   int
-	out     [audiences]written
+	out     [outs]written
+	joined  []byte
 	each    map[string]*written
 	scratch []byte
 	starts  []int
-	largest int
-	spot    *spot // the one that wrote most
 }
 
-// written is what an audience gets: fields, in groups that are left open until the next
-// field needs another.
+// Fields are written once, by who sees them: the owner alone, all, or a team.
+const outs = 3
+
+func outOf(who Audience) uint8 { return uint8(max(0, bits.Len8(uint8(who))-1)) }
+
+// written are fields, in groups that are left open until the next field needs another.
 type written struct {
 	b  []byte
-	at int // the open group
+	at int32 // the open group
 }
 
 // Begin forgets the last walk. The next one writes for the audiences in want; entries of
 // `each` maps go to Each, or with player to those audiences, if they are that player's.
 // See PlayerID and PlayerName.
 func (l *Look) Begin(want Audience, player string) {
-	l.Stored, l.want, l.player, l.count, l.largest, l.spot = false, want, player, 0, 0, nil
+	l.want, l.player = want, player
+	l.again = l.count > 0
+	if l.begun && !l.again {
+		return // nothing was written
+	}
+	l.begun, l.Stored, l.Clamped, l.count = true, false, 0, 0
+	l.found, l.last = l.last, l.found
 	clear(l.found)
 	for i := range l.out {
-		l.out[i] = written{l.out[i].b[:0], -1}
+		w := &l.out[i]
+		w.b, w.at = w.b[:0], -1
 	}
-	clear(l.each)
+	if len(l.each) > 0 {
+		clear(l.each)
+	}
 }
 
 // PlayerID returns the key of an actor's id for Begin and Each.
@@ -67,8 +86,26 @@ func (l *Look) Changed(spots []int) bool {
 	return false
 }
 
-// For returns what was written for one audience. It is valid until Begin.
-func (l *Look) For(who Audience) []byte { return l.out[bits.TrailingZeros8(uint8(who))].b }
+// For returns what was written for one audience. It is valid until the next For or Begin.
+func (l *Look) For(who Audience) []byte {
+	if l.count == 0 {
+		return nil // most often, and inlined
+	}
+	return l.join(who)
+}
+
+func (l *Look) join(who Audience) []byte {
+	own := l.out[outOf(who)].b
+	if who != Owner || len(l.out[outOf(All)].b) == 0 {
+		return own
+	}
+	all := l.out[outOf(All)].b
+	if len(own) == 0 {
+		return all
+	}
+	l.joined = append(append(l.joined[:0], own...), all...)
+	return l.joined
+}
 
 // Each returns what was written for single players besides, by PlayerID or PlayerName. It
 // is valid until Begin.
@@ -82,118 +119,335 @@ func (l *Look) Each() iter.Seq2[string, []byte] {
 	}
 }
 
-// Largest returns the path of the field that took the most bytes.
-func (l *Look) Largest() string {
-	if l.spot == nil {
-		return ""
-	}
-	return l.spot.path
-}
-
 // Diff writes what differs between the live value and its shadow, and takes the shadow
 // along. shadow is zero or was written by Diff, or by Copy of a Plan of the type. Unchanged
 // or changed numbers allocate nothing.
 func (s *Sight) Diff(l *Look, live, shadow unsafe.Pointer) {
+	if l.again {
+		s.again(l, live, shadow)
+	}
 	for i := range s.runs {
 		r := &s.runs[i]
 		if r.deep {
-			s.spot(l, r.from, live, shadow)
+			s.fields(l, r.from, r.to, live, shadow)
+		} else if !sameBytes(at(live, r.offset), at(shadow, r.offset), r.size) {
+			s.scan(l, r, live, shadow)
+		}
+	}
+	if l.count > 0 {
+		s.finish(l)
+	}
+}
+
+// again looks at what has changed last time, which often does again: then nothing is left to be
+// searched for.
+func (s *Sight) again(l *Look, live, shadow unsafe.Pointer) {
+	for i, found := range l.last {
+		for found &= s.shallow[i]; found != 0; {
+			from := bits.TrailingZeros64(found)
+			n := bits.TrailingZeros64(^(found >> from)) // neighbours
+			s.fields(l, i*64+from, i*64+from+n, live, shadow)
+			found &^= (1<<n - 1) << from
+		}
+	}
+}
+
+// finish closes the groups that are open.
+func (s *Sight) finish(l *Look) {
+	for i := range l.out {
+		if w := &l.out[i]; w.at >= 0 {
+			s.enter(w, -1)
+		}
+	}
+	if len(l.each) > 0 { // to begin to iterate takes longer than all of the above
+		for _, w := range l.each {
+			s.enter(w, -1)
+		}
+	}
+}
+
+// Sizes returns how many bytes each field takes for a client that has seen nothing. blank is
+// a zero value, and is none afterwards.
+func (s *Sight) Sizes(live, blank unsafe.Pointer, want Audience, player string) map[string]int {
+	sizes := make(map[string]int)
+	var l Look
+	for i := range s.spots {
+		l.Begin(want, player)
+		s.fields(&l, i, i+1, live, blank)
+		s.finish(&l)
+		size := len(l.For(want))
+		for _, entry := range l.Each() {
+			size += len(entry)
+		}
+		if size > 0 {
+			sizes[s.details[i].Path] = size
+		}
+	}
+	return sizes
+}
+
+// Append is Diff for one audience that sees all fields of a Flat sight: it appends what
+// differs and returns how many fields did.
+func (s *Sight) Append(b []byte, live, shadow unsafe.Pointer) (out []byte, n int) {
+	for i := range s.runs {
+		r := &s.runs[i]
+		// The first field is most often a place, and tells without a call.
+		if x, y := at(live, r.offset), at(shadow, r.offset); !r.deep &&
+			(r.size < 8 || *(*[8]byte)(x) == *(*[8]byte)(y)) && sameBytes(x, y, r.size) {
 			continue
 		}
-		if s.sameMemory(r.from, r.to, live, shadow) {
-			continue
-		}
-		for from := r.from; from < r.to; from += chunkSpots {
-			to := min(from+chunkSpots, r.to)
-			if s.sameMemory(from, to, live, shadow) {
+		for j := r.from; j < r.to; j++ {
+			t := &s.spots[j]
+			x, y := at(live, t.offset), at(shadow, t.offset)
+			if t.per > 0 { // places change all the time
+				place, before := (*[2]float32)(x), (*[2]float32)(y)
+				now := packPlace(place, t.per)
+				if now == packPlace(before, t.per) {
+					continue
+				}
+				*before = *place
+				b = append(b, byte(t.front), byte(now), byte(now>>8), byte(now>>16), byte(now>>24))
+			} else if t.width > 0 {
+				now := word(x, t.width)
+				if now == word(y, t.width) {
+					continue
+				}
+				setWord(y, t.width, now)
+				b = t.appendWord(b, now)
+			} else if !t.same(x, y) {
+				b = t.v.diff(b, t.front&^7, x, y)
+			} else {
 				continue
 			}
-			for j := from; j < to; j++ {
-				s.spot(l, j, live, shadow)
+			n++
+			// Most often that was all. No pointer may point behind the value.
+			if from, end := t.end(), r.offset+r.size; from == end || sameBytes(at(live, from), at(shadow, from), end-from) {
+				break
 			}
 		}
 	}
-	if l.count == 0 {
-		return
-	}
-	for i := range l.out {
-		s.enter(&l.out[i], -1)
-	}
-	for _, w := range l.each {
-		s.enter(w, -1)
-	}
+	return b, n
 }
 
-// chunkSpots is how many fields of a run that differs are looked at one by one, or passed
-// over as memory.
-const chunkSpots = 8
+// chunkBytes are compared as one block first.
+const chunkBytes = 128
 
-// sameMemory compares the spots from..to of a run as one block.
-func (s *Sight) sameMemory(from, to int, live, shadow unsafe.Pointer) bool {
-	first, last := &s.spots[from], &s.spots[to-1]
-	return sameBytes(at(live, first.offset), at(shadow, first.offset), last.offset+last.size-first.offset)
-}
-
-func (s *Sight) spot(l *Look, i int, live, shadow unsafe.Pointer) {
-	t := &s.spots[i]
-	x, y := at(live, t.offset), at(shadow, t.offset)
-	if t.size == 8 && t.v.kind < kindText {
-		if *(*uint64)(x) == *(*uint64)(y) {
-			return
+// scan finds the spots of a run that differ, by the words that do. A spot that was looked at
+// is equal then, or past.
+func (s *Sight) scan(l *Look, r *run, live, shadow unsafe.Pointer) {
+	next, end, first := r.from, r.offset+r.size, true
+	for from := r.offset; from < end; {
+		to := min(from+chunkBytes, end)
+		if sameBytes(at(live, from), at(shadow, from), to-from) {
+			from = to
+			continue
 		}
-	}
-	if !same(t, x, y) {
-		s.note(l, i)
-		s.write(l, t, x, y)
+		for w := from &^ 7; w < to; w += 8 {
+			if w+8 <= s.size && *(*uint64)(at(live, w)) == *(*uint64)(at(shadow, w)) {
+				continue
+			}
+			for next = max(next, int(s.first[w/8])); next < r.to && s.spots[next].offset < w+8; next++ {
+				s.fields(l, next, next+1, live, shadow)
+			}
+			if rest := w + 8; first && rest < end { // most often that was all
+				if first = false; sameBytes(at(live, rest), at(shadow, rest), end-rest) {
+					return
+				}
+			}
+		}
+		from = to
 	}
 }
 
-// same reports whether a field is unchanged for those who see it.
-func same(t *spot, x, y unsafe.Pointer) bool {
-	switch t.v.kind {
-	case kindText, kindTime:
+// fields looks at some of the fields, which are neighbours. Numbers are most of what changes.
+func (s *Sight) fields(l *Look, i, end int, live, shadow unsafe.Pointer) {
+	if len(l.found) == 0 {
+		l.found = make([]uint64, len(s.shallow))
+	}
+	var w *written // b is what it will have
+	var b []byte
+	for ; i < end; i++ {
+		t := &s.spots[i]
+		x, y := at(live, t.offset), at(shadow, t.offset)
+		var now uint64
+		switch t.width {
+		case 4:
+			v := *(*uint32)(x)
+			if v == *(*uint32)(y) {
+				continue
+			}
+			*(*uint32)(y), now = v, uint64(v)
+		case 8:
+			v := *(*uint64)(x)
+			if v == *(*uint64)(y) {
+				continue
+			}
+			*(*uint64)(y), now = v, v
+		case 1:
+			v := *(*uint8)(x)
+			if v == *(*uint8)(y) {
+				continue
+			}
+			*(*uint8)(y), now = v, uint64(v)
+		case 2:
+			v := *(*uint16)(x)
+			if v == *(*uint16)(y) {
+				continue
+			}
+			*(*uint16)(y), now = v, uint64(v)
+		default:
+			if t.kind == kindMap && !t.each && t.who&l.want != 0 {
+				if w != nil {
+					w.b, w = b, nil
+				}
+				if s.writeMap(l, t, x, y) {
+					l.note(i, t)
+				}
+				continue
+			}
+			if t.same(x, y) {
+				continue
+			}
+			if w != nil {
+				w.b, w = b, nil
+			}
+			l.note(i, t)
+			s.write(l, t, x, y)
+			continue
+		}
+		l.note(i, t)
+		if t.who&l.want == 0 {
+			continue
+		}
+		if to := &l.out[t.to]; w != to {
+			if w != nil {
+				w.b = b
+			}
+			w, b = to, to.b
+		}
+		if w.at != t.group {
+			w.b = b
+			s.enter(w, t.group)
+			b = w.b
+		}
+		b = t.appendWord(b, now)
+	}
+	if w != nil {
+		w.b = b
+	}
+}
+
+func (l *Look) note(i int, t *spot) {
+	l.found[i/64] |= 1 << (i % 64)
+	l.count++
+	l.Stored = l.Stored || t.stored
+}
+
+// textHeader is a string as the runtime lays it out.
+type textHeader struct {
+	data unsafe.Pointer
+	n    int
+}
+
+// same reports whether a field that is no number is unchanged for those who see it.
+func (t *spot) same(x, y unsafe.Pointer) bool {
+	switch t.kind {
+	case kindText:
+		if *(*textHeader)(x) == *(*textHeader)(y) {
+			return true
+		}
+		if *(*string)(x) != *(*string)(y) {
+			return false
+		}
+		*(*string)(y) = *(*string)(x) // so that the memory is equal next time
+		return true
+	case kindTime:
 		if !t.v.plan.Equal(x, y) {
 			return false
 		}
-		t.v.plan.Copy(y, x) // so that the memory is equal next time
+		t.v.plan.Copy(y, x)
 		return true
 	case kindSteps:
 		return t.v.toSteps(x) == t.v.toSteps(y)
+	case kindPack:
+		return t.v.pack(x) == t.v.pack(y)
 	}
 	return t.v.plan.Equal(x, y)
 }
 
-func (s *Sight) note(l *Look, i int) {
-	if l.found == nil {
-		l.found = make([]uint64, (len(s.spots)+63)/64)
-	}
-	l.found[i/64] |= 1 << (i % 64)
-	l.count++
-	l.Stored = l.Stored || s.spots[i].stored
-}
-
-// write writes one field for those who see it.
+// write writes a field that is no number for those who see it.
 func (s *Sight) write(l *Look, t *spot, x, y unsafe.Pointer) {
 	if t.each {
 		s.writeEach(l, t, x, y)
 		return
 	}
-	who := t.who & l.want
-	if who == 0 {
+	if t.who&l.want == 0 {
 		t.v.plan.Copy(y, x)
 		return
 	}
-	l.scratch = t.v.diff(l.scratch[:0], t.tag, x, y)
-	l.measure(t, len(l.scratch))
-	for ; who != 0; who &= who - 1 {
-		s.add(&l.out[bits.TrailingZeros8(uint8(who))], t.group, l.scratch)
+	w := &l.out[t.to]
+	if w.at != t.group {
+		s.enter(w, t.group)
 	}
+	if t.kind == kindText {
+		*(*string)(y) = *(*string)(x)
+		w.b = appendText(appendTag(w.b, t.front), *(*string)(x))
+		return
+	}
+	if (t.kind == kindSteps || t.kind == kindPack) && t.v.clamps(x) {
+		l.Clamped++
+	}
+	w.b = t.v.diff(w.b, t.front&^7, x, y)
 }
 
-func (l *Look) measure(t *spot, n int) {
-	if n > l.largest {
-		l.largest, l.spot = n, t
+// writeMap is same and write in one walk over a map, which is what takes long. It reports whether
+// something differed.
+func (s *Sight) writeMap(l *Look, t *spot, x, y unsafe.Pointer) bool {
+	now, was := *(*unsafe.Pointer)(x) != nil, *(*unsafe.Pointer)(y) != nil
+	if !now && !was {
+		return false
 	}
+	w := &l.out[t.to]
+	size, at := len(w.b), w.at
+	if at != t.group {
+		s.enter(w, t.group)
+	}
+	w.b = appendTag(w.b, t.front&^7|wireOpen)
+	start := len(w.b)
+	w.b = t.v.plan.maps.diff(w.b, t.v, x, y, nil)
+	if len(w.b) == start && now == was {
+		w.b, w.at = w.b[:size], at
+		return false
+	}
+	w.b = appendTag(w.b, t.front&^7|wireClose)
+	return true
+}
+
+// appendText appends the length and the text, with U+FFFD for what is not UTF-8.
+func appendText(b []byte, s string) []byte {
+	if !isASCII(s) && !utf8.ValidString(s) {
+		s = strings.ToValidUTF8(s, "\uFFFD")
+	}
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
+
+// isASCII reports whether a text has ASCII only, which most have.
+func isASCII(s string) bool {
+	const high = 0x8080808080808080
+	n, p := len(s), unsafe.Pointer(unsafe.StringData(s))
+	if n < 8 {
+		for i := range n {
+			if s[i] >= 0x80 {
+				return false
+			}
+		}
+		return true
+	}
+	found := *(*uint64)(at(p, uintptr(n-8)))
+	for i := 0; i < n-8; i += 8 {
+		found |= *(*uint64)(at(p, uintptr(i)))
+	}
+	return found&high == 0
 }
 
 // writeEach gives each player the own entry of a map.
@@ -214,14 +468,8 @@ func (s *Sight) writeEach(l *Look, t *spot, x, y unsafe.Pointer) {
 				l.each[string(player)] = w
 			}
 			s.addEntry(w, t, entry)
-			continue
-		}
-		if string(player) != l.player {
-			continue
-		}
-		l.measure(t, len(entry))
-		for who := l.want; who != 0; who &= who - 1 {
-			s.addEntry(&l.out[bits.TrailingZeros8(uint8(who))], t, entry)
+		} else if string(player) == l.player {
+			s.addEntry(&l.out[outOf(l.want)], t, entry)
 		}
 	}
 }
@@ -238,25 +486,32 @@ func playerOf(entry []byte) []byte {
 
 func (s *Sight) addEntry(w *written, t *spot, entry []byte) {
 	s.enter(w, t.group)
-	w.b = append(binary.AppendUvarint(w.b, t.tag|wireOpen), entry...)
-	w.b = binary.AppendUvarint(w.b, t.tag|wireClose)
-}
-
-func (s *Sight) add(w *written, group int, field []byte) {
-	s.enter(w, group)
-	w.b = append(w.b, field...)
+	w.b = append(appendTag(w.b, t.front), entry...)
+	w.b = appendTag(w.b, t.front&^7|wireClose)
 }
 
 // enter closes and opens groups until w is in the given one.
-func (s *Sight) enter(w *written, to int) {
+func (s *Sight) enter(w *written, to int32) {
 	for w.at != to {
 		if w.at >= 0 && (to < 0 || s.groups[w.at].depth >= s.groups[to].depth) {
-			w.b = binary.AppendUvarint(w.b, s.groups[w.at].tag|wireClose)
+			w.b = appendTag(w.b, s.groups[w.at].tag|wireClose)
 			w.at = s.groups[w.at].parent
 			continue
 		}
-		s.enter(w, s.groups[to].parent)
-		w.b = binary.AppendUvarint(w.b, s.groups[to].tag|wireOpen)
+		if parent := s.groups[to].parent; w.at != parent {
+			s.enter(w, parent)
+		}
+		w.b = appendTag(w.b, s.groups[to].tag|wireOpen)
 		w.at = to
 	}
+}
+
+// Differs reports whether Diff would find one of these fields; see Spots.
+func (s *Sight) Differs(spots []int, live, shadow unsafe.Pointer) bool {
+	for _, i := range spots {
+		if t := &s.spots[i]; !t.same(at(live, t.offset), at(shadow, t.offset)) {
+			return true
+		}
+	}
+	return false
 }

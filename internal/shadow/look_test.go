@@ -196,6 +196,26 @@ func scramble(t *rapid.T, v reflect.Value, depth int) {
 	}
 }
 
+// TestShadowsAreRestored: what a shadow is a copy of can be read from it.
+func TestShadowsAreRestored(t *testing.T) {
+	stored, err := Compile(reflect.TypeFor[hero](), func(string) []byte { return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		live, shadow := reflect.ValueOf(new(hero)).Elem(), new(hero)
+		for range 10 {
+			scramble(rt, live, 0)
+			stored.Copy(unsafe.Pointer(shadow), live.Addr().UnsafePointer())
+			want := live.Interface().(hero)
+			want.Wait, want.Roles = 0, nil // not stored
+			if got := stored.restored(unsafe.Pointer(shadow)); !alike(got, reflect.ValueOf(&want).Elem()) {
+				rt.Fatalf("got %+v\nwant %+v", got, want)
+			}
+		}
+	})
+}
+
 // TestMirrorsEqualSource edits a hero at random, looks at random, lets watchers join at
 // random, and saves in between as the orm does. After each look, every mirror is what its
 // client may see.
@@ -216,8 +236,21 @@ func TestMirrorsEqualSource(t *testing.T) {
 		var watchers []*watcher
 		var l Look
 		look := func() {
+			differ := map[int]bool{}
+			s.Differences(unsafe.Pointer(live), unsafe.Pointer(shadow), func(d Difference) {
+				differ[d.Field] = true
+				if k := d.After.Kind(); d.Before.Kind() == k && k != reflect.Slice && k != reflect.Map && alike(d.Before, d.After) {
+					rt.Fatalf("%s is reported, and is the same: %v", d.Path, d.After)
+				}
+			})
 			l.Begin(Owner|All, "")
 			s.Diff(&l, unsafe.Pointer(live), unsafe.Pointer(shadow))
+			for i, d := range s.Details() {
+				changed := l.Changed([]int{i})
+				if differ[i] && !changed || changed && !differ[i] && s.spots[i].kind < kindStruct {
+					rt.Fatalf("%s: changed %t, reported %t", d.Path, changed, differ[i])
+				}
+			}
 			for _, w := range watchers {
 				who := All
 				if w.owner {
@@ -270,7 +303,7 @@ func TestMirrorsEqualSource(t *testing.T) {
 			}
 			l.Begin(Owner|All, "")
 			if s.Diff(&l, unsafe.Pointer(live), unsafe.Pointer(shadow)); l.Count() > 0 {
-				rt.Fatalf("a second look finds %d changes, as in %s", l.Count(), l.Largest())
+				rt.Fatalf("a second look finds %d changes", l.Count())
 			}
 		}
 	})

@@ -3,11 +3,14 @@
 package shadow
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/show"
 )
 
 // An Audience is who sees a field.
@@ -17,40 +20,56 @@ type Audience uint8
 const (
 	Owner Audience = 1 << iota // the client of the player whose data it is
 	All                        // the others to whom it is shown
+	Team                       // in a space: those of the entity's team
 )
-
-const audiences = 2
 
 // A Sight is what of a struct is shown, and to whom: its fields with a `live` tag,
 // compiled. It is made once per type and only read afterwards.
 type Sight struct {
-	root   *value
-	spots  []spot // nested structs are flattened; neighbours in memory are neighbours here
-	runs   []run
-	groups []group
+	root    *value
+	spots   []spot // nested structs are flattened; neighbours in memory are neighbours here
+	details []Detail
+	shallow []uint64 // the spots that memory alone can tell apart, as bits
+	runs    []run
+	groups  []group
+	size    uintptr // of the struct
+	first   []int32 // by word of it: the first spot that ends behind its begin
 }
 
-// A spot is a field that is shown. Its structs do not count: their fields are spots.
+// A spot is a field that is shown or audited. Its structs do not count: their fields are spots.
 type spot struct {
-	offset, size uintptr
-	path         string
-	tag          uint64 // number << 3
-	v            *value
-	group        int // in Sight.groups, -1: none
-	who          Audience
-	each         bool // a map of which each player sees the own entry
-	stored       bool
+	offset uintptr
+	front  uint64 // the tag with the wire type of plain values
+	v      *value
+	group  int32 // in Sight.groups, -1: none
+	kind   kind
+	width  uint8 // of a number, in bytes; 0: it is none
+	who    Audience
+	to     uint8 // in Look.out
+	each   bool  // a map of which each player sees the own entry
+	stored bool
+	size   uintptr
+	per    float32 // steps of a place, 2 packed floats with a tag of one byte; 0: it is none
+}
+
+// A Detail describes a field that is shown or audited, for people. A secret one has none.
+type Detail struct {
+	Path    string // "Gold", or "Place.X" in a struct
+	Who     string // "all", "owner", "each", "team" or "nobody"
+	Audited bool
+	Secret  bool // for no eyes but those of Who
 }
 
 // A run is a range of spots that is compared as one block of memory, or one deep spot.
 type run struct {
-	from, to int
-	deep     bool
+	from, to     int
+	offset, size uintptr
+	deep         bool
 }
 
 // A group is a struct inside the struct, on the wire.
 type group struct {
-	parent, depth int
+	parent, depth int32
 	tag           uint64
 }
 
@@ -59,6 +78,7 @@ type member struct {
 	number uint64
 	offset uintptr
 	name   string
+	secret bool
 	v      *value
 }
 
@@ -82,7 +102,7 @@ func CompileSight(t reflect.Type) (*Sight, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(root.members) == 0 {
+	if len(c.sight.spots) == 0 {
 		return nil, &TypeError{Problem: fmt.Sprintf("%s shows nothing: tag its fields, as in `live:\"owner\"`", t)}
 	}
 	for _, p := range c.plans.seen {
@@ -90,6 +110,13 @@ func CompileSight(t reflect.Type) (*Sight, error) {
 	}
 	c.sight.root = root
 	c.sight.findRuns()
+	c.sight.size = t.Size()
+	for i, w := int32(0), uintptr(0); w < t.Size(); w += 8 {
+		for int(i) < len(c.sight.spots) && c.sight.spots[i].end() <= w {
+			i++
+		}
+		c.sight.first = append(c.sight.first, i)
+	}
 	return c.sight, nil
 }
 
@@ -97,16 +124,17 @@ func CompileSight(t reflect.Type) (*Sight, error) {
 type place struct {
 	offset uintptr
 	path   string
-	group  int
-	who    Audience
+	group  int32
+	tag    liveTag
 	stored bool
+	secret bool
 }
 
 // shown compiles the fields of a struct that lies in the whole by value.
 func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
-		tag, err := parseLive(sf.Tag.Get("live"), in.who)
+		tag, err := parseLive(sf.Tag.Get("live"), in.tag)
 		if err != nil {
 			return c.plans.fail(path, err.Error())
 		}
@@ -117,10 +145,13 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 		if err != nil {
 			return c.plans.fail(path, err.Error())
 		}
-		at := place{in.offset + sf.Offset, path, in.group, tag.who, in.stored && !opt.skip}
-		m := member{number: number, offset: sf.Offset, name: sf.Name}
+		at := place{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.skip, in.secret || show.Secret(sf.Tag)}
+		m := member{number: number, offset: sf.Offset, name: sf.Name, secret: at.secret}
 		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && !tag.each {
-			at.group = len(c.sight.groups)
+			if tag.steps != 0 || tag.pack {
+				return c.plans.fail(path, "step and pack are for floats")
+			}
+			at.group = int32(len(c.sight.groups))
 			g := group{parent: in.group, tag: number << 3}
 			if in.group >= 0 {
 				g.depth = c.sight.groups[in.group].depth + 1
@@ -131,21 +162,47 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 			}
 			return err
 		}
-		if tag.who == 0 && !tag.each {
+		if tag.who == 0 && !tag.each && !tag.audit {
 			return nil
 		}
 		if m.v, err = c.spotValue(sf.Type, tag, path); err != nil {
 			return err
 		}
-		v.members = append(v.members, m)
-		c.sight.spots = append(c.sight.spots, spot{
-			offset: at.offset, size: sf.Type.Size(), path: strings.TrimPrefix(path, "."), tag: number << 3, v: m.v,
-			group: at.group, who: tag.who, each: tag.each, stored: at.stored,
-		})
+		if tag.who != 0 || tag.each {
+			v.members = append(v.members, m)
+		}
+		c.spot(sf.Type, at, number, m.v)
 		return nil
 	})
 	return v, err
 }
+
+func (c *sightCompiler) spot(t reflect.Type, in place, number uint64, v *value) {
+	s := spot{
+		offset: in.offset, size: t.Size(), front: number<<3 | v.wire(), v: v, group: in.group, kind: v.kind,
+		who: in.tag.who, to: outOf(in.tag.who), each: in.tag.each, stored: in.stored,
+	}
+	if v.kind <= kindFloat {
+		s.width = uint8(s.size)
+	} else if v.kind == kindPack && s.size == 8 && v.plan.Len == 2 && s.front < 0x80 {
+		s.per = float32(v.steps)
+	}
+	who := "nobody"
+	switch {
+	case s.each:
+		who = "each"
+	case s.who&All != 0:
+		who = "all"
+	case s.who == Owner:
+		who = "owner"
+	case s.who == Team:
+		who = "team"
+	}
+	c.sight.spots = append(c.sight.spots, s)
+	c.sight.details = append(c.sight.details, Detail{strings.TrimPrefix(in.path, "."), who, in.tag.audit, in.secret})
+}
+
+func (t *spot) end() uintptr { return t.offset + t.size }
 
 func (c *sightCompiler) spotValue(t reflect.Type, tag liveTag, path string) (*value, error) {
 	v, err := c.value(t, path)
@@ -154,6 +211,12 @@ func (c *sightCompiler) spotValue(t reflect.Type, tag liveTag, path string) (*va
 		return nil, err
 	case tag.each && (v.kind != kindMap || !isPlayerID(t.Key())):
 		return nil, c.plans.fail(path, "each is for maps from player to value: their keys are int64 or strings, as the ids of actors")
+	case tag.pack:
+		elem := v.elem
+		if v.kind != kindArray || elem.kind != kindFloat || v.plan.Len < 2 || v.plan.Len > 4 {
+			return nil, c.plans.fail(path, "pack is for arrays of 2 to 4 floats")
+		}
+		v.kind, v.steps = kindPack, cmp.Or(tag.steps, 1)
 	case tag.steps != 0 && v.kind != kindFloat:
 		return nil, c.plans.fail(path, "step is for floats")
 	case tag.steps != 0:
@@ -188,7 +251,7 @@ func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 			if opt, _ := parseTag(sf.Tag.Get("orm")); opt.skip {
 				return nil
 			}
-			m := member{number: number, offset: sf.Offset, name: sf.Name}
+			m := member{number: number, offset: sf.Offset, name: sf.Name, secret: show.Secret(sf.Tag)}
 			m.v, err = c.value(sf.Type, path)
 			v.members = append(v.members, m)
 			return err
@@ -212,11 +275,15 @@ func eachNumbered(t reflect.Type, path string, fn func(sf reflect.StructField, n
 	for i := range t.NumField() {
 		sf := t.Field(i)
 		tag := sf.Tag.Get("troupe")
+		at := path + "." + sf.Name
 		if !sf.IsExported() || tag == "-" {
+			if wantsLive(sf) {
+				return &TypeError{Path: strings.TrimPrefix(at, "."), Problem: "has a live tag, but clients cannot know it: export it, without `troupe:\"-\"`"}
+			}
 			continue
 		}
 		place++
-		number, at := place, path+"."+sf.Name
+		number := place
 		if text, _, _ := strings.Cut(tag, ","); text != "" {
 			n, err := strconv.ParseUint(text, 10, 29)
 			if err != nil || n == 0 {
@@ -235,75 +302,51 @@ func eachNumbered(t reflect.Type, path string, fn func(sf reflect.StructField, n
 	return nil
 }
 
-// liveTag is what a field's `live:"..."` tag says.
-type liveTag struct {
-	who    Audience
-	hidden bool // with all that it holds
-	each   bool
-	steps  float64 // per 1
+// Shows reports whether there are fields for one of these audiences alone.
+func (s *Sight) Shows(who Audience) bool {
+	return slices.ContainsFunc(s.spots, func(t spot) bool { return t.who != 0 && t.who&^who == 0 })
 }
 
-// parseLive reads a tag. Without one, a field is for those who see the struct around it.
-func parseLive(tag string, around Audience) (liveTag, error) {
-	out := liveTag{who: around}
-	if tag == "" {
-		return out, nil
-	}
-	for _, part := range strings.Split(tag, ",") {
-		step, isStep := strings.CutPrefix(part, "step=")
-		switch {
-		case part == "all":
-			out.who = Owner | All
-		case part == "owner":
-			out.who = Owner
-		case part == "each":
-			out.who, out.each = 0, true
-		case part == "-":
-			out.who, out.hidden = 0, true
-		case isStep:
-			var err error
-			if out.steps, err = parseStep(step); err != nil {
-				return out, err
-			}
-		default:
-			return out, fmt.Errorf("unknown option %q in the live tag: known are all, owner, each, -, step=", part)
+// Flat reports whether there are no structs inside, and no fields for a part of these
+// audiences or for single players.
+func (s *Sight) Flat(who Audience) bool {
+	return !slices.ContainsFunc(s.spots, func(t spot) bool { return t.group >= 0 || t.each || t.who&who != who })
+}
+
+// Suits returns a *TypeError for a field whose tag has no meaning where only these audiences
+// are, and, without single, neither players who see something of their own nor audits.
+func (s *Sight) Suits(where string, who Audience, single bool) error {
+	for i := range s.spots {
+		t, d := &s.spots[i], &s.details[i]
+		if t.who&who == 0 && !(single && (t.each || d.Audited)) || d.Audited && !single {
+			return &TypeError{Path: d.Path, Problem: "its live tag has no meaning in a " + where}
 		}
 	}
-	if around != 0 && out.who&^around != 0 {
-		return out, fmt.Errorf("the tag shows more than that of the struct around it, which may only be narrowed")
-	}
-	return out, nil
+	return nil
 }
 
-// parseStep reads "0.5" or "1/32" and returns how many steps 1 has.
-func parseStep(s string) (float64, error) {
-	num, den, isRatio := strings.Cut(s, "/")
-	if !isRatio {
-		den = "1"
-	}
-	a, errA := strconv.ParseFloat(num, 64)
-	b, errB := strconv.ParseFloat(den, 64)
-	if steps := b / a; errA == nil && errB == nil && steps > 0 && !math.IsInf(steps, 0) {
-		return steps, nil
-	}
-	return 0, fmt.Errorf("step=%s is no positive number or ratio, such as 0.5 or 1/32", s)
-}
+// Details describes the fields, by the numbers of Spots.
+func (s *Sight) Details() []Detail { return s.details }
 
 // findRuns puts neighbours that memory alone can tell apart into runs. Fields that are not
 // shown may lie in the padding between two of them: then the run is looked at more often.
 func (s *Sight) findRuns() {
+	s.shallow = make([]uint64, (len(s.spots)+63)/64)
 	for i := range s.spots {
 		t := &s.spots[i]
-		deep := t.v.kind >= kindStruct || t.v.kind == kindBytes
+		deep := t.kind >= kindStruct || t.kind == kindBytes
+		if !deep {
+			s.shallow[i/64] |= 1 << (i % 64)
+		}
 		if last := len(s.runs) - 1; last >= 0 && !deep && !s.runs[last].deep {
 			before := &s.spots[i-1]
 			align := uintptr(t.v.plan.Type.Align())
-			if (before.offset+before.size+align-1)&^(align-1) == t.offset {
-				s.runs[last].to = i + 1
+			if (before.end()+align-1)&^(align-1) == t.offset {
+				s.runs[last].to, s.runs[last].size = i+1, t.end()-s.runs[last].offset
 				continue
 			}
 		}
-		s.runs = append(s.runs, run{from: i, to: i + 1, deep: deep})
+		s.runs = append(s.runs, run{from: i, to: i + 1, offset: t.offset, size: t.size, deep: deep})
 	}
 }
 
@@ -312,7 +355,7 @@ func (s *Sight) findRuns() {
 func (s *Sight) Spots(offset, size uintptr) []int {
 	var out []int
 	for i := range s.spots {
-		if t := &s.spots[i]; t.offset < offset+size && offset < t.offset+t.size {
+		if t := &s.spots[i]; t.offset < offset+size && offset < t.end() {
 			out = append(out, i)
 		}
 	}

@@ -4,10 +4,15 @@ package shadow
 
 import (
 	"errors"
+	"fmt"
+	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/show"
 )
 
 // TestNumbersAllocateNothing: the usual looks make no garbage.
@@ -36,6 +41,10 @@ func TestNumbersAllocateNothing(t *testing.T) {
 	if got := len(l.For(Owner)); l.Count() != 3 || got > 30 {
 		t.Errorf("3 numbers: %d fields in %d bytes", l.Count(), got)
 	}
+}
+
+type ring2 struct {
+	A int `live:"all"`
 }
 
 // TestRefusedTypes: what cannot be shown is an error that names the field.
@@ -81,6 +90,13 @@ func TestRefusedTypes(t *testing.T) {
 			} `live:"owner"`
 		}{}, "A.B: the tag shows more"},
 		{struct {
+			a int `live:"all"`
+		}{}, "a: has a live tag, but clients cannot know it"},
+		{struct {
+			ring2
+			B int `live:"all"`
+		}{}, "ring2: has a live tag, but clients cannot know it"},
+		{struct {
 			A int `live:"all" troupe:"2"`
 			B int `live:"all"`
 		}{}, "B: has the same number as A, 2"},
@@ -90,6 +106,34 @@ func TestRefusedTypes(t *testing.T) {
 		var bad *TypeError
 		if !errors.As(err, &bad) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%T: got %v, want %q", c.typ, err, c.want)
+		}
+	}
+}
+
+// TestTags compiles fields that have each form of tag. The generator has the same list.
+func TestTags(t *testing.T) {
+	list, err := os.ReadFile("testdata/tags.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	types := map[string]reflect.Type{}
+	for _, v := range []any{int32(0), float32(0), 0.0, [2]float32{}, [5]float32{}, [2]int32{}, map[int64]int32{}, map[string]int32{}, map[int32]int32{}} {
+		types[reflect.TypeOf(v).String()] = reflect.TypeOf(v)
+	}
+	for line := range strings.Lines(string(list)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		typ, rest, _ := strings.Cut(strings.TrimRight(line, "\n"), "\t")
+		tag, want, wrong := strings.Cut(rest, "\t")
+		field := reflect.StructField{Name: "A", Type: types[typ], Tag: reflect.StructTag(fmt.Sprintf("live:%q", tag))}
+		other := reflect.StructField{Name: "B", Type: types["int32"], Tag: `live:"all"`}
+		if field.Type == nil {
+			t.Fatalf("unknown type %s", typ)
+		}
+		_, err := CompileSight(reflect.StructOf([]reflect.StructField{field, other}))
+		if wrong != (err != nil) || wrong && !strings.HasPrefix(err.Error(), "A: "+want) {
+			t.Errorf("%s `%s`: got %v, want %q", typ, tag, err, want)
 		}
 	}
 }
@@ -135,6 +179,88 @@ func TestVersions(t *testing.T) {
 	}
 }
 
+// TestDifferences: people see which value of which entry was changed, and no secret.
+func TestDifferences(t *testing.T) {
+	type item struct {
+		Count int32
+		Note  string `troupe:",secret"`
+		Marks map[string]uint8
+	}
+	type purse struct {
+		Gold  int64              `live:"owner,audit"`
+		Flags struct{ Ban bool } `live:"audit"`
+		Token string             `live:"owner" troupe:",secret"`
+		Bag   map[int32]int32    `live:"owner"`
+		Items map[string]item    `live:"all"`
+		List  []int16            `live:"owner"`
+		Best  *item              `live:"all"`
+	}
+	s := sightOf[purse](t)
+	var live, shadow purse
+	var l Look
+	take := func() (out []string) {
+		s.Differences(unsafe.Pointer(&live), unsafe.Pointer(&shadow), func(d Difference) {
+			text := func(v reflect.Value) string { return string(show.Value(v, 100)) }
+			out = append(out, fmt.Sprintf("%s %s %s %s", s.Details()[d.Field].Who, d.Path, text(d.Before), text(d.After)))
+		})
+		l.Begin(Owner|All, "")
+		s.Diff(&l, unsafe.Pointer(&live), unsafe.Pointer(&shadow))
+		slices.Sort(out)
+		return out
+	}
+	steps := []struct {
+		edit func()
+		want []string
+	}{
+		{func() { live.Gold, live.Flags.Ban, live.Token = 5, true, "hush" }, []string{"nobody Flags.Ban false true", "owner Gold 0 5"}},
+		{func() {
+			live.Bag = map[int32]int32{7: 1, 8: 2}
+			live.Items = map[string]item{"axe": {Count: 1, Note: "hush", Marks: map[string]uint8{"a": 1}}}
+		}, []string{`all Items["axe"] null {"Count":1,"Marks":{"a":1}}`, "owner Bag[7] null 1", "owner Bag[8] null 2"}},
+		{func() {
+			live.Bag[7] = 3
+			delete(live.Bag, 8)
+			live.Items["axe"] = item{Count: 2, Note: "hush hush", Marks: map[string]uint8{"a": 2}}
+		}, []string{`all Items["axe"].Count 1 2`, `all Items["axe"].Marks["a"] 1 2`, "owner Bag[7] 1 3", "owner Bag[8] 2 null"}},
+		{
+			func() { live.List, live.Best, live.Items = []int16{4, 5}, &item{Count: 1}, nil },
+			[]string{"all Best null {\"Count\":1,\"Marks\":{}}", `all Items["axe"] {"Count":2,"Marks":{"a":2}} null`, "owner List[0] null 4", "owner List[1] null 5"},
+		},
+		{func() { live.List, live.Best.Count = live.List[:1], 2 }, []string{"all Best.Count 1 2", "owner List[1] 5 null"}},
+		{func() {}, nil},
+	}
+	for i, step := range steps {
+		step.edit()
+		if got := take(); !slices.Equal(got, step.want) {
+			t.Errorf("step %d:\n got %q\nwant %q", i, got, step.want)
+		}
+	}
+}
+
+// TestBadText: what is not UTF-8 is shown with U+FFFD, in keys, too.
+func TestBadText(t *testing.T) {
+	type told struct {
+		Name string           `live:"all"`
+		Bag  map[string]int32 `live:"all"`
+	}
+	s := sightOf[told](t)
+	live, shadow := told{Name: "an ancient \xff sword", Bag: map[string]int32{"a\xc3": 1}}, told{}
+	var l Look
+	l.Begin(All, "")
+	s.Diff(&l, unsafe.Pointer(&live), unsafe.Pointer(&shadow))
+	var seen told
+	if err := s.Apply(unsafe.Pointer(&seen), l.For(All)); err != nil {
+		t.Fatal(err)
+	}
+	if want := (told{"an ancient \uFFFD sword", map[string]int32{"a\uFFFD": 1}}); !reflect.DeepEqual(seen, want) {
+		t.Errorf("got %q, want %q", seen, want)
+	}
+	l.Begin(All, "")
+	if s.Diff(&l, unsafe.Pointer(&live), unsafe.Pointer(&shadow)); l.Count() > 0 {
+		t.Error("it is shown again")
+	}
+}
+
 // FuzzApply: no bytes make a mirror panic or take much more memory than they have.
 func FuzzApply(f *testing.F) {
 	s := sightOf[hero](f)
@@ -146,6 +272,7 @@ func FuzzApply(f *testing.F) {
 	l.Begin(Owner, PlayerID(3))
 	s.Diff(&l, unsafe.Pointer(&full), unsafe.Pointer(new(hero)))
 	f.Add(l.For(Owner))
+	f.Add([]byte("\xbb\x01\x180\x180\b\x01\x18")) // a list gets shorter between two of its elements
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var h hero
 		if err := s.Apply(unsafe.Pointer(&h), b); err != nil && !errors.Is(err, ErrWire) {

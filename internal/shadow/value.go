@@ -5,9 +5,7 @@ package shadow
 import (
 	"encoding/binary"
 	"math"
-	"strings"
 	"time"
-	"unicode/utf8"
 	"unsafe"
 )
 
@@ -21,7 +19,7 @@ import (
 type value struct {
 	plan    *Plan
 	kind    kind
-	steps   float64  // kindSteps: per 1
+	steps   float64  // kindSteps, kindPack: per 1
 	members []member // kindStruct
 	key     *value   // kindMap
 	elem    *value   // kindArray, kindSlice, kindMap, kindPointer
@@ -35,6 +33,7 @@ const (
 	kindInt
 	kindFloat
 	kindSteps // a float as a whole number of steps
+	kindPack  // 2 to 4 floats, each as 16 bits of steps from 0
 	kindText
 	kindTime
 	kindBytes
@@ -75,15 +74,33 @@ func (v *value) wire() uint64 {
 			return wire32
 		}
 		return wire64
+	case kindPack:
+		if v.plan.Len == 2 {
+			return wire32
+		}
+		return wire64
 	case kindText, kindBytes:
 		return wireBytes
+	case kindStruct, kindArray, kindSlice, kindMap, kindPointer: // but a nil one is a varint
+		return wireOpen
 	}
 	return wireVarint
 }
 
+// appendTag appends a tag, which has one byte in most cases.
+func appendTag(b []byte, tag uint64) []byte {
+	if tag < 0x80 {
+		return append(b, byte(tag))
+	}
+	return binary.AppendUvarint(b, tag)
+}
+
 // plain appends the value at x, which is no collection, with its tag.
 func (v *value) plain(b []byte, tag uint64, x unsafe.Pointer) []byte {
-	b = binary.AppendUvarint(b, tag|v.wire())
+	if v.kind == kindPack {
+		return v.appendPack(b, tag, v.pack(x))
+	}
+	b = appendTag(b, tag|v.wire())
 	switch v.kind {
 	case kindBool, kindUint:
 		return binary.AppendUvarint(b, v.plan.Bits(x))
@@ -97,11 +114,7 @@ func (v *value) plain(b []byte, tag uint64, x unsafe.Pointer) []byte {
 	case kindSteps:
 		return binary.AppendVarint(b, v.toSteps(x))
 	case kindText:
-		s := *(*string)(x)
-		if !utf8.ValidString(s) {
-			s = strings.ToValidUTF8(s, "\uFFFD")
-		}
-		return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+		return appendText(b, *(*string)(x))
 	case kindTime:
 		t := (*time.Time)(x)
 		if t.IsZero() {
@@ -127,6 +140,61 @@ func (v *value) toSteps(x unsafe.Pointer) int64 {
 	return int64(min(max(f, -maxSteps), maxSteps))
 }
 
+// clamps reports whether toSteps or pack cannot keep the floats at x, apart from rounding.
+func (v *value) clamps(x unsafe.Pointer) bool {
+	if v.kind == kindSteps {
+		f, _ := v.plan.Float(x)
+		return !(math.Abs(f*v.steps) <= maxSteps)
+	}
+	for i := range v.plan.Len {
+		f, _ := v.plan.Elem.Float(at(x, uintptr(i)*v.plan.Elem.Size))
+		if f *= v.steps; !(f > -0.5 && f < math.MaxUint16+0.5) {
+			return true
+		}
+	}
+	return false
+}
+
+// pack returns the floats of the array at x as steps of 16 bits, the first one lowest. What
+// is out of range is the closest that fits, and NaN 0.
+func (v *value) pack(x unsafe.Pointer) (packed uint64) {
+	if v.plan.Size == 8 && v.plan.Len == 2 {
+		return uint64(packPlace((*[2]float32)(x), float32(v.steps)))
+	}
+	for i := range v.plan.Len {
+		f, _ := v.plan.Elem.Float(at(x, uintptr(i)*v.plan.Elem.Size))
+		f = f*v.steps + 0.5
+		if !(f >= 1) { // NaN, too
+			continue
+		}
+		packed |= uint64(min(f, math.MaxUint16)) << (16 * i)
+	}
+	return packed
+}
+
+func packPlace(place *[2]float32, per float32) uint32 {
+	return pack16(place[0]*per) | pack16(place[1]*per)<<16
+}
+
+func pack16(f float32) uint32 {
+	switch f += 0.5; {
+	case f >= math.MaxUint16:
+		return math.MaxUint16
+	case f >= 1:
+		return uint32(f)
+	}
+	return 0 // NaN, too
+}
+
+// appendPack appends what pack has returned, with its tag.
+func (v *value) appendPack(b []byte, tag, packed uint64) []byte {
+	b = appendTag(b, tag|v.wire())
+	if v.plan.Len == 2 {
+		return binary.LittleEndian.AppendUint32(b, uint32(packed))
+	}
+	return binary.LittleEndian.AppendUint64(b, packed)
+}
+
 // diff appends what changes the value at y, a shadow, into the live one at x, and takes
 // the shadow along. The two differ. The tag is the field's number << 3.
 func (v *value) diff(b []byte, tag uint64, x, y unsafe.Pointer) []byte {
@@ -136,9 +204,9 @@ func (v *value) diff(b []byte, tag uint64, x, y unsafe.Pointer) []byte {
 	}
 	if v.kind == kindPointer && *(*unsafe.Pointer)(x) == nil {
 		*(*unsafe.Pointer)(y) = nil
-		return append(binary.AppendUvarint(b, tag|wireVarint), 0)
+		return append(appendTag(b, tag|wireVarint), 0)
 	}
-	b = binary.AppendUvarint(b, tag|wireOpen)
+	b = appendTag(b, tag|wireOpen)
 	switch v.kind {
 	case kindStruct:
 		b = v.diffMembers(b, x, y)
@@ -151,7 +219,7 @@ func (v *value) diff(b []byte, tag uint64, x, y unsafe.Pointer) []byte {
 	case kindMap:
 		b = v.plan.maps.diff(b, v, x, y, nil)
 	}
-	return binary.AppendUvarint(b, tag|wireClose)
+	return appendTag(b, tag|wireClose)
 }
 
 func (v *value) diffMembers(b []byte, x, y unsafe.Pointer) []byte {

@@ -4,7 +4,6 @@ package sim
 
 import (
 	"context"
-	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
@@ -448,20 +447,15 @@ func deskServeParseArgs(b []byte, m *deskServeArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("deskServeArgs", tag, i)
 		}
 	}
 	return nil
@@ -469,7 +463,7 @@ func deskServeParseArgs(b []byte, m *deskServeArgs) error {
 
 func deskServeAppendReply(b []byte, m *deskServeReply) []byte {
 	if m.R0 != "" {
-		b = wire.AppendString(append(b, 0xa), m.R0)
+		b = wire.PutString(b, 0xa, m.R0)
 	}
 	return b
 }
@@ -479,31 +473,17 @@ func deskServeParseReply(b []byte, m *deskServeReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("deskServeReply.R0", wire.Error(n))
-			}
-			m.R0 = v
-			b = b[n:]
+			m.R0, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("deskServeReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("deskServeReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -511,13 +491,13 @@ func deskServeParseReply(b []byte, m *deskServeReply) error {
 
 func deskHearAppendArgs(b []byte, m *deskHearArgs) []byte {
 	if m.From != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.From))
+		b = wire.PutVarint(b, 0x8, uint64(m.From))
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Epoch)
+		b = wire.PutVarint(b, 0x10, m.Epoch)
 	}
 	if m.Said != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Said))
+		b = wire.PutVarint(b, 0x18, uint64(m.Said))
 	}
 	return b
 }
@@ -527,55 +507,21 @@ func deskHearParseArgs(b []byte, m *deskHearArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // From
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("deskHearArgs.From", wire.Error(n))
-			}
 			m.From = int64(v)
-			b = b[n:]
 		case 0x10: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("deskHearArgs.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		case 0x18: // Said
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("deskHearArgs.Said", wire.Error(n))
-			}
 			m.Said = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("deskHearArgs.From", wire.WrongType(tag))
-			case 2:
-				return wire.InField("deskHearArgs.Epoch", wire.WrongType(tag))
-			case 3:
-				return wire.InField("deskHearArgs.Said", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("deskHearArgs 1:From 2:Epoch 3:Said", tag, i)
 		}
 	}
 	return nil
@@ -590,20 +536,15 @@ func deskHearParseReply(b []byte, m *deskHearReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("deskHearReply", tag, i)
 		}
 	}
 	return nil
@@ -611,7 +552,7 @@ func deskHearParseReply(b []byte, m *deskHearReply) error {
 
 func entityAppendAppendArgs(b []byte, m *entityAppendArgs) []byte {
 	if m.Op != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Op))
+		b = wire.PutVarint(b, 0x8, uint64(m.Op))
 	}
 	return b
 }
@@ -621,33 +562,17 @@ func entityAppendParseArgs(b []byte, m *entityAppendArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Op
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("entityAppendArgs.Op", wire.Error(n))
-			}
 			m.Op = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityAppendArgs.Op", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityAppendArgs 1:Op", tag, i)
 		}
 	}
 	return nil
@@ -658,11 +583,7 @@ func entityAppendAppendReply(b []byte, m *entityAppendReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendPlaced(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -672,33 +593,22 @@ func entityAppendParseReply(b []byte, m *entityAppendReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("entityAppendReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
+					return wire.InField("entityAppendReply.R0", err)
+				}
 			}
-			if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
-				return wire.InField("entityAppendReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityAppendReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityAppendReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -706,7 +616,7 @@ func entityAppendParseReply(b []byte, m *entityAppendReply) error {
 
 func entityNoteAppendArgs(b []byte, m *entityNoteArgs) []byte {
 	if m.Op != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Op))
+		b = wire.PutVarint(b, 0x8, uint64(m.Op))
 	}
 	return b
 }
@@ -716,33 +626,17 @@ func entityNoteParseArgs(b []byte, m *entityNoteArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Op
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("entityNoteArgs.Op", wire.Error(n))
-			}
 			m.Op = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityNoteArgs.Op", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityNoteArgs 1:Op", tag, i)
 		}
 	}
 	return nil
@@ -753,11 +647,7 @@ func entityNoteAppendReply(b []byte, m *entityNoteReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendPlaced(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -767,33 +657,22 @@ func entityNoteParseReply(b []byte, m *entityNoteReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("entityNoteReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
+					return wire.InField("entityNoteReply.R0", err)
+				}
 			}
-			if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
-				return wire.InField("entityNoteReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityNoteReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityNoteReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -808,34 +687,22 @@ func entityReadParseArgs(b []byte, m *entityReadArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("entityReadArgs", tag, i)
 		}
 	}
 	return nil
 }
 
 func entityReadAppendReply(b []byte, m *entityReadReply) []byte {
-	if len(m.R0) > 0 {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		for _, v := range m.R0 {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0xa, m.R0)
 	return b
 }
 
@@ -844,52 +711,17 @@ func entityReadParseReply(b []byte, m *entityReadReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
-		case 0xa: // R0, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("entityReadReply.R0", wire.Error(size))
-			}
-			m.R0 = slices.Grow(m.R0, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.R0 = append(m.R0, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("entityReadReply.R0", wire.Error(n))
-				}
-				m.R0[len(m.R0)-1] = int64(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x8: // R0
-			m.R0 = append(m.R0, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("entityReadReply.R0", wire.Error(n))
-			}
-			m.R0[len(m.R0)-1] = int64(v)
-			b = b[n:]
+		case 0xa, 0x8: // R0
+			m.R0, i = wire.Numbers(m.R0, b, i, tag, v)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityReadReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityReadReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -904,34 +736,22 @@ func entityNotesParseArgs(b []byte, m *entityNotesArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("entityNotesArgs", tag, i)
 		}
 	}
 	return nil
 }
 
 func entityNotesAppendReply(b []byte, m *entityNotesReply) []byte {
-	if len(m.R0) > 0 {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		for _, v := range m.R0 {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0xa, m.R0)
 	return b
 }
 
@@ -940,52 +760,17 @@ func entityNotesParseReply(b []byte, m *entityNotesReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
-		case 0xa: // R0, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("entityNotesReply.R0", wire.Error(size))
-			}
-			m.R0 = slices.Grow(m.R0, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.R0 = append(m.R0, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("entityNotesReply.R0", wire.Error(n))
-				}
-				m.R0[len(m.R0)-1] = int64(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x8: // R0
-			m.R0 = append(m.R0, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("entityNotesReply.R0", wire.Error(n))
-			}
-			m.R0[len(m.R0)-1] = int64(v)
-			b = b[n:]
+		case 0xa, 0x8: // R0
+			m.R0, i = wire.Numbers(m.R0, b, i, tag, v)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityNotesReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityNotesReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -993,13 +778,13 @@ func entityNotesParseReply(b []byte, m *entityNotesReply) error {
 
 func witnessHearAppendArgs(b []byte, m *witnessHearArgs) []byte {
 	if m.Entity != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Entity))
+		b = wire.PutVarint(b, 0x8, uint64(m.Entity))
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Epoch)
+		b = wire.PutVarint(b, 0x10, m.Epoch)
 	}
 	if m.Said != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Said))
+		b = wire.PutVarint(b, 0x18, uint64(m.Said))
 	}
 	return b
 }
@@ -1009,55 +794,21 @@ func witnessHearParseArgs(b []byte, m *witnessHearArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Entity
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("witnessHearArgs.Entity", wire.Error(n))
-			}
 			m.Entity = int64(v)
-			b = b[n:]
 		case 0x10: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("witnessHearArgs.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		case 0x18: // Said
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("witnessHearArgs.Said", wire.Error(n))
-			}
 			m.Said = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("witnessHearArgs.Entity", wire.WrongType(tag))
-			case 2:
-				return wire.InField("witnessHearArgs.Epoch", wire.WrongType(tag))
-			case 3:
-				return wire.InField("witnessHearArgs.Said", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("witnessHearArgs 1:Entity 2:Epoch 3:Said", tag, i)
 		}
 	}
 	return nil
@@ -1072,20 +823,15 @@ func witnessHearParseReply(b []byte, m *witnessHearReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("witnessHearReply", tag, i)
 		}
 	}
 	return nil
@@ -1093,13 +839,13 @@ func witnessHearParseReply(b []byte, m *witnessHearReply) error {
 
 func troupeAppendPlaced(b []byte, m *Placed, _ int) []byte {
 	if m.Position != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Position))
+		b = wire.PutVarint(b, 0x8, uint64(m.Position))
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Epoch)
+		b = wire.PutVarint(b, 0x10, m.Epoch)
 	}
 	if m.Load != 0 {
-		b = wire.AppendVarint(append(b, 0x18), m.Load)
+		b = wire.PutVarint(b, 0x18, m.Load)
 	}
 	return b
 }
@@ -1108,58 +854,24 @@ func troupeParsePlaced(b []byte, m *Placed, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Position
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Position", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Placed.Position", wire.ErrRange)
-			}
 			m.Position = int(v)
-			b = b[n:]
+			if uint64(m.Position) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		case 0x18: // Load
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Load", wire.Error(n))
-			}
 			m.Load = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Placed.Position", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Placed.Epoch", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Placed.Load", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Placed 1:Position 2:Epoch 3:Load", tag, i)
 		}
 	}
 	return nil

@@ -5,6 +5,7 @@ package wire
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -121,7 +122,8 @@ func (m *message) index() {
 	}
 }
 
-// parseTag reads `troupe:"3,fixed"`. A missing number is the field's place.
+// parseTag reads `troupe:"3,fixed"`. A missing number is the field's place. "secret" is for
+// internal/show, and nothing to the encoding.
 func parseTag(tag string, place int) (num protowire.Number, option string, err error) {
 	text, option, _ := strings.Cut(tag, ",")
 	n := place
@@ -135,11 +137,12 @@ func parseTag(tag string, place int) (num protowire.Number, option string, err e
 	if n > int(protowire.MaxValidNumber) || !num.IsValid() || reserved {
 		return 0, "", fmt.Errorf("field number %d is not between 1 and %d, or reserved by protobuf", n, protowire.MaxValidNumber)
 	}
-	switch option {
+	options := slices.DeleteFunc(strings.Split(option, ","), func(o string) bool { return o == "secret" })
+	switch option = strings.Join(options, ","); option {
 	case "", "fixed", "zigzag":
 		return num, option, nil
 	}
-	return 0, "", fmt.Errorf("unknown option %q in tag; known are fixed and zigzag", option)
+	return 0, "", fmt.Errorf("unknown option %q in tag; known are fixed, zigzag and secret", option)
 }
 
 func (c *compiler) field(t reflect.Type, num protowire.Number, option, path string) (field, error) {

@@ -62,7 +62,7 @@ func Open(path string, opts Options) (*Store, error) {
 		opts.MaxFences = 100_000
 	}
 	db, err := openFile(path, opts.LockTimeout, addressSpace())
-	if errors.Is(err, syscall.ENOMEM) { // a limit of the process
+	if errors.Is(err, syscall.ENOMEM) || errors.Is(err, syscall.EINVAL) { // a limit of the process, of an emulator
 		db, err = openFile(path, opts.LockTimeout, 0)
 	}
 	if errors.Is(err, bolterrors.ErrTimeout) {

@@ -3,8 +3,11 @@
 package bolt
 
 import (
+	"fmt"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -62,4 +65,67 @@ func TestIndexWasAway(t *testing.T) {
 	save(with, []any{level})
 	migrate(with, true)
 	find("after Reindex")
+}
+
+// TestRefillBesideSaves: while all documents are looked at, others are saved.
+func TestRefillBesideSaves(t *testing.T) {
+	s, ctx := openPath(t, filepath.Join(t.TempDir(), "docs.db"), Options{}), t.Context()
+	table := ormtest.Table()
+	table.Columns = table.Columns[:1]
+	if err := s.Migrate(ctx, []*orm.Table{table}); err != nil {
+		t.Fatal(err)
+	}
+	save := func(keys ...string) {
+		var groups []orm.Group
+		for _, key := range keys {
+			row, err := s.LoadFence(ctx, table, key, orm.FirstToken(orm.Fence{Generation: 1, Epoch: 1}, 0))
+			if err != nil {
+				t.Error(err)
+			}
+			row.Token.Seq++
+			groups = append(groups, orm.Group{{Table: table, Key: key, Token: row.Token, Schema: 1, Data: []byte("{}"), Index: []any{int64(1)}}})
+		}
+		if _, err := s.Save(ctx, groups); err != nil {
+			t.Error(err)
+		}
+	}
+	var keys []string
+	for i := range 10 * refillPage {
+		keys = append(keys, fmt.Sprintf("a/%d", 100_000+i))
+	}
+	save(keys...)
+
+	again, seen, saved := *table, 0, make(chan struct{})
+	var during atomic.Bool
+	again.Refill = true
+	again.Extract = func(int, []byte) ([]any, error) {
+		if seen == 0 {
+			go func() {
+				defer close(saved)
+				save("b/1")
+			}()
+		}
+		if seen++; seen%refillPage == 1 {
+			time.Sleep(2 * time.Millisecond) // who has waited for 1 ms is next, see sync.Mutex
+		}
+		if seen == len(keys) {
+			select {
+			case <-saved:
+				during.Store(true)
+			default:
+			}
+		}
+		return []any{int64(2)}, nil
+	}
+	if err := s.Migrate(ctx, []*orm.Table{&again}); err != nil {
+		t.Fatal(err)
+	}
+	<-saved
+	if !during.Load() {
+		t.Error("a save has waited for all documents")
+	}
+	rows, err := s.Find(ctx, table, orm.Query{Where: []orm.Condition{{Column: table.Columns[0].Name, Op: orm.Eq, Value: int64(2)}}, Limit: 1 << 20})
+	if err != nil || len(rows) < len(keys) {
+		t.Errorf("got %d documents with the new value, %v, want %d", len(rows), err, len(keys))
+	}
 }

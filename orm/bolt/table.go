@@ -40,31 +40,47 @@ func indexBucket(name, col string) []byte { return []byte("ix:" + name + ":" + c
 
 // Migrate implements orm.Store.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
-	s.saving.Lock()
-	defer s.saving.Unlock()
 	for _, t := range tables {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		tab := &table{name: t.Name, rows: rowsBucket(t.Name), ids: make(map[string]uint64)}
-		if err := s.db.Update(func(tx *bbolt.Tx) error { return tab.create(tx, t) }); err != nil {
+		if err := s.migrate(ctx, t); err != nil {
 			return fmt.Errorf("orm/bolt: table %s: %w", t.Name, err)
 		}
-		s.mu.Lock()
-		s.names[t.Name] = tab
-		s.mu.Unlock()
 	}
 	return nil
 }
 
-// create makes the missing buckets and fills new indexes.
-func (tab *table) create(tx *bbolt.Tx, t *orm.Table) error {
-	if _, err := tx.CreateBucketIfNotExists(tab.rows); err != nil {
+func (s *Store) migrate(ctx context.Context, t *orm.Table) error {
+	tab := &table{name: t.Name, rows: rowsBucket(t.Name), ids: make(map[string]uint64)}
+	filled := false
+	s.saving.Lock()
+	err := s.db.Update(func(tx *bbolt.Tx) (err error) {
+		filled, err = tab.create(tx, t)
 		return err
+	})
+	s.saving.Unlock()
+	if err != nil {
+		return err
+	}
+	s.mu.Lock()
+	s.names[t.Name] = tab
+	s.mu.Unlock()
+	if !t.Refill || filled {
+		return nil
+	}
+	return s.refill(ctx, tab, t)
+}
+
+// create makes the missing buckets and fills new indexes. It reports whether it has filled
+// all of them.
+func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
+	if _, err := tx.CreateBucketIfNotExists(tab.rows); err != nil {
+		return false, err
 	}
 	cols, err := tx.CreateBucketIfNotExists(columnsBucket(t.Name))
 	if err != nil {
-		return err
+		return false, err
 	}
 	missing := false
 	for _, c := range t.Columns {
@@ -73,16 +89,16 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) error {
 		if is == nil {
 			missing = true
 			if id, err = cols.NextSequence(); err != nil {
-				return err
+				return false, err
 			}
 			if _, err := tx.CreateBucketIfNotExists(indexBucket(t.Name, c.Name)); err != nil {
-				return err
+				return false, err
 			}
 		}
 		tab.ids[c.Name] = id
 		if n < len(is) {
 			if there := orm.ColumnKind(is[n]); there != c.Kind {
-				return c.OtherKind(t.Name, there)
+				return false, c.OtherKind(t.Name, there)
 			}
 			if n+1 == len(is) {
 				continue
@@ -91,17 +107,17 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) error {
 		}
 		// New, or back, or of a file from before the kind was kept.
 		if err := cols.Put([]byte(c.Name), append(binary.AppendUvarint(nil, id), byte(c.Kind))); err != nil {
-			return err
+			return false, err
 		}
 	}
 	if err := markUnused(cols, t); err != nil {
-		return err
+		return false, err
 	}
 	bound, err := tab.bind(t)
-	if err != nil || !missing && !t.Refill {
-		return err
+	if err != nil || !missing {
+		return false, err
 	}
-	return bound.reindex(tx, t)
+	return true, bound.reindex(tx, t)
 }
 
 // markUnused marks the columns that t does not have. Saves leave their indexes as they

@@ -5,10 +5,10 @@ go 1.26.0
 require (
 	github.com/go-sql-driver/mysql v1.10.1
 	github.com/jackc/pgx/v5 v5.12.0
-	github.com/troupe-go/troupe v0.0.0-20261223173546-ef6ee28ba219
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261223173546-ef6ee28ba219
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261223173546-ef6ee28ba219
-	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20261223173546-ef6ee28ba219
+	github.com/troupe-go/troupe v0.0.0-20261223173548-30d02bfd7e0d
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261223173548-30d02bfd7e0d
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261223173548-30d02bfd7e0d
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20261223173548-30d02bfd7e0d
 	go.etcd.io/bbolt v1.5.0
 	gorm.io/driver/mysql v1.6.0
 	gorm.io/driver/postgres v1.6.0
@@ -39,7 +39,7 @@ require (
 	github.com/ncruces/go-strftime v1.0.0 // indirect
 	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
 	golang.org/x/sync v0.23.0 // indirect
-	golang.org/x/sys v0.48.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
 	golang.org/x/text v0.41.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 	modernc.org/libc v1.77.1 // indirect

@@ -113,7 +113,7 @@ func MySQLLoads(ctx context.Context, dsn string) (*Loads, error) {
 func newLoads(ctx context.Context, store orm.Store) (*Loads, []string, error) {
 	typ := PlayerType()
 	l := &Loads{}
-	db, err := orm.Open(ctx, store, orm.Config{Types: []*orm.Type{typ}, FormerKinds: sharedTable})
+	db, err := orm.Open(ctx, store, orm.Config{Types: []*orm.Type{typ}})
 	if err != nil {
 		return nil, nil, errors.Join(err, store.Close())
 	}

@@ -37,17 +37,12 @@ type Troupe struct {
 	db   *orm.DB
 }
 
-// sharedTable says that the kinds of saves and of loads are no former names of each
-// other: their documents lie in one table.
-var sharedTable = map[string]string{"player": "player", "load": "load"}
-
 // PlayerType is the document type, for stores that are cleaned up afterwards.
 func PlayerType() *orm.Type { return orm.Document[Player]("ormbench_player") }
 
 // NewTroupe starts a node over store.
 func NewTroupe(ctx context.Context, name string, store orm.Store, cfg orm.Config) (*Troupe, error) {
 	cfg.Types = []*orm.Type{PlayerType()}
-	cfg.FormerKinds = sharedTable
 	db, err := orm.Open(ctx, store, cfg)
 	if err != nil {
 		return nil, err

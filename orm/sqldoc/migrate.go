@@ -60,6 +60,17 @@ func (c changes) none() bool {
 	return !c.table && len(c.columns) == 0 && len(c.unindexed) == 0 && !c.refill
 }
 
+// onlyRefill reports whether all of list have what they need, and are only to be filled anew.
+func (m *Migrator) onlyRefill(ctx context.Context, list []*Statements) (bool, error) {
+	for _, s := range list {
+		todo, err := m.look(ctx, s)
+		if err != nil || todo.table || len(todo.columns) > 0 || len(todo.unindexed) > 0 {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
 // Outdated returns those of list that Migrate would change. It changes nothing.
 func (m *Migrator) Outdated(ctx context.Context, list []*Statements) (outdated []*Statements, err error) {
 	for _, s := range list {
@@ -199,27 +210,32 @@ func (m *Migrator) fill(ctx context.Context, s *Statements) error {
 	}
 	q := orm.Query{Limit: fillPage}
 	for {
-		query, args, err := s.Find(q)
-		if err != nil {
+		if more, err := m.fillPage(ctx, s, &q); err != nil || !more {
 			return err
 		}
-		var rows []orm.Row
-		err = m.Scan(ctx, func(read func(...any) error) error {
-			row, err := ReadRow(read)
-			rows = append(rows, row)
-			return err
-		}, query, args...)
-		if err != nil {
-			return err
-		}
-		if err := m.fillRows(ctx, s, rows); err != nil {
-			return err
-		}
-		if len(rows) < q.Limit {
-			return nil
-		}
-		q.After = &orm.Position{Key: rows[len(rows)-1].Key}
 	}
+}
+
+// fillPage fills the columns of the documents that q finds, and moves q behind them.
+func (m *Migrator) fillPage(ctx context.Context, s *Statements, q *orm.Query) (more bool, err error) {
+	query, args, err := s.Find(*q)
+	if err != nil {
+		return false, err
+	}
+	var rows []orm.Row
+	err = m.Scan(ctx, func(read func(...any) error) error {
+		row, err := ReadRow(read)
+		rows = append(rows, row)
+		return err
+	}, query, args...)
+	if err != nil {
+		return false, err
+	}
+	if err := m.fillRows(ctx, s, rows); err != nil || len(rows) < q.Limit {
+		return false, err
+	}
+	q.After = &orm.Position{Key: rows[len(rows)-1].Key}
+	return true, nil
 }
 
 func (m *Migrator) fillRows(ctx context.Context, s *Statements, rows []orm.Row) error {

@@ -121,11 +121,45 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	}
 	defer conn.Close() // it goes back to the pool
 	m := s.migrator(conn)
-	if list, err = m.Outdated(ctx, list); err == nil && len(list) > 0 {
+	refill := false
+	if list, err = m.Outdated(ctx, list); err == nil && s.d.LockBegins {
+		refill, err = m.onlyRefill(ctx, list)
+	}
+	switch {
+	case err != nil || len(list) == 0:
+	case refill:
+		_ = conn.Close() // it is the only one: others need it, too
+		err = s.refill(ctx, list)
+	default:
 		err = s.migrate(ctx, conn, m, list)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.d.Name, err)
+	}
+	return nil
+}
+
+// refill fills the columns of tables in a database in the same process: a page at a time,
+// between the loads and saves of others.
+func (s *Store) refill(ctx context.Context, list []*Statements) error {
+	for _, st := range list {
+		if st.Table.Extract == nil {
+			continue
+		}
+		q := orm.Query{Limit: fillPage}
+		for more := true; more; {
+			conn, err := s.db.Conn(ctx)
+			if err != nil {
+				return err
+			}
+			m := s.migrator(conn)
+			m.Retry, m.Begin = s.d.Retry, "BEGIN IMMEDIATE"
+			more, err = m.fillPage(ctx, st, &q)
+			_ = conn.Close()
+			if err != nil {
+				return fmt.Errorf("fill columns of %s: %w", st.Name, err)
+			}
+		}
 	}
 	return nil
 }

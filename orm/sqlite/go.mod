@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/sqlite
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261223173546-ef6ee28ba219
+	github.com/troupe-go/troupe v0.0.0-20261223173548-30d02bfd7e0d
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
 )
@@ -26,7 +26,7 @@ require (
 	github.com/ncruces/go-strftime v1.0.0 // indirect
 	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
-	golang.org/x/sys v0.48.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 	modernc.org/libc v1.77.1 // indirect
 	modernc.org/mathutil v1.7.1 // indirect

@@ -56,6 +56,14 @@ func (n *Network) pairLocked(r route) (a, b *conn) {
 	return a, b
 }
 
+// Pipe returns the two ends of a connection that, as TCP does, keeps what nobody has read yet.
+// Both ends of net.Pipe may wait for each other for ever: with locks held, in a bubble of
+// testing/synctest, no deadline would end that.
+func Pipe() (a, b net.Conn) {
+	n := New(0)
+	return n.pairLocked(route{"pipe", "pipe"})
+}
+
 // update changes the pipe and wakes whoever waits for it.
 func (p *pipe) update(f func()) {
 	p.mu.Lock()

@@ -18,7 +18,7 @@ import (
 // the format that it came with, or a later one.
 const (
 	FormatOldest  = 1
-	FormatCurrent = 1
+	FormatCurrent = 2
 )
 
 // ErrFormat is wrapped by the errors about a log entry or a snapshot whose

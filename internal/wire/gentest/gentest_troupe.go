@@ -784,16 +784,9 @@ func worldInvokeTime(ctx context.Context, self any, _ *worldTimeArgs, reply *wor
 }
 
 func gameTravelAppendArgs(b []byte, m *gameTravelArgs) []byte {
-	if len(m.Route) > 0 {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		for _, v := range m.Route {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0xa, m.Route)
 	if m.Caller != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Caller))
+		b = wire.PutVarint(b, 0x10, uint64(m.Caller))
 	}
 	return b
 }
@@ -803,69 +796,19 @@ func gameTravelParseArgs(b []byte, m *gameTravelArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
-		case 0xa: // Route, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("gameTravelArgs.Route", wire.Error(size))
-			}
-			m.Route = slices.Grow(m.Route, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Route = append(m.Route, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("gameTravelArgs.Route", wire.Error(n))
-				}
-				if int64(int32(v)) != int64(v) {
-					return wire.InField("gameTravelArgs.Route", wire.ErrRange)
-				}
-				m.Route[len(m.Route)-1] = int32(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x8: // Route
-			m.Route = append(m.Route, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameTravelArgs.Route", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gameTravelArgs.Route", wire.ErrRange)
-			}
-			m.Route[len(m.Route)-1] = int32(v)
-			b = b[n:]
+		case 0xa, 0x8: // Route
+			m.Route, i = wire.Numbers(m.Route, b, i, tag, v)
 		case 0x10: // Caller
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameTravelArgs.Caller", wire.Error(n))
-			}
 			m.Caller = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameTravelArgs.Route", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameTravelArgs.Caller", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gameTravelArgs 1:Route 2:Caller", tag, i)
 		}
 	}
 	return nil
@@ -880,20 +823,15 @@ func gameTravelParseReply(b []byte, m *gameTravelReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gameTravelReply", tag, i)
 		}
 	}
 	return nil
@@ -904,21 +842,13 @@ func gameRouteAppendArgs(b []byte, m *gameRouteArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTask(b, &m.Task, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
 		b = troupeAppendArray(b, &m.All, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -928,44 +858,29 @@ func gameRouteParseArgs(b []byte, m *gameRouteArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Task
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameRouteArgs.Task", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTask(content, &m.Task, 2); err != nil {
+					return wire.InField("gameRouteArgs.Task", err)
+				}
 			}
-			if err := troupeParseTask(content, &m.Task, 2); err != nil {
-				return wire.InField("gameRouteArgs.Task", err)
-			}
-			b = b[n:]
 		case 0x12: // All
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameRouteArgs.All", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseArray(content, &m.All, 2); err != nil {
+					return wire.InField("gameRouteArgs.All", err)
+				}
 			}
-			if err := troupeParseArray(content, &m.All, 2); err != nil {
-				return wire.InField("gameRouteArgs.All", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameRouteArgs.Task", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameRouteArgs.All", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gameRouteArgs 1:Task 2:All", tag, i)
 		}
 	}
 	return nil
@@ -976,11 +891,7 @@ func gameRouteAppendReply(b []byte, m *gameRouteReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendMap(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -990,33 +901,22 @@ func gameRouteParseReply(b []byte, m *gameRouteReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameRouteReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseMap(content, &m.R0, 2); err != nil {
+					return wire.InField("gameRouteReply.R0", err)
+				}
 			}
-			if err := troupeParseMap(content, &m.R0, 2); err != nil {
-				return wire.InField("gameRouteReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameRouteReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameRouteReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1027,11 +927,7 @@ func gameEchoAppendArgs(b []byte, m *gameEchoArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendEverything(b, &m.All, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -1041,33 +937,22 @@ func gameEchoParseArgs(b []byte, m *gameEchoArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // All
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameEchoArgs.All", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseEverything(content, &m.All, 2); err != nil {
+					return wire.InField("gameEchoArgs.All", err)
+				}
 			}
-			if err := troupeParseEverything(content, &m.All, 2); err != nil {
-				return wire.InField("gameEchoArgs.All", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameEchoArgs.All", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameEchoArgs 1:All", tag, i)
 		}
 	}
 	return nil
@@ -1078,11 +963,7 @@ func gameEchoAppendReply(b []byte, m *gameEchoReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendEverything(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -1092,33 +973,22 @@ func gameEchoParseReply(b []byte, m *gameEchoReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameEchoReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseEverything(content, &m.R0, 2); err != nil {
+					return wire.InField("gameEchoReply.R0", err)
+				}
 			}
-			if err := troupeParseEverything(content, &m.R0, 2); err != nil {
-				return wire.InField("gameEchoReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameEchoReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameEchoReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1142,47 +1012,27 @@ func gameEchoPtrParseArgs(b []byte, m *gameEchoPtrArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // All
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameEchoPtrArgs.All", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.All == nil {
+					m.All = new(Everything)
+				}
+				if err := troupeParseEverything(content, m.All, 2); err != nil {
+					return wire.InField("gameEchoPtrArgs.All", err)
+				}
 			}
-			if m.All == nil {
-				m.All = new(Everything)
-			}
-			if err := troupeParseEverything(content, m.All, 2); err != nil {
-				return wire.InField("gameEchoPtrArgs.All", err)
-			}
-			b = b[n:]
 		case 0x10: // Ok
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameEchoPtrArgs.Ok", wire.Error(n))
-			}
 			m.Ok = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameEchoPtrArgs.All", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameEchoPtrArgs.Ok", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gameEchoPtrArgs 1:All 2:Ok", tag, i)
 		}
 	}
 	return nil
@@ -1196,7 +1046,7 @@ func gameEchoPtrAppendReply(b []byte, m *gameEchoPtrReply) []byte {
 		b = wire.Close(b, start)
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	return b
 }
@@ -1206,50 +1056,30 @@ func gameEchoPtrParseReply(b []byte, m *gameEchoPtrReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Out
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameEchoPtrReply.Out", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Out == nil {
+					m.Out = new(Everything)
+				}
+				if err := troupeParseEverything(content, m.Out, 2); err != nil {
+					return wire.InField("gameEchoPtrReply.Out", err)
+				}
 			}
-			if m.Out == nil {
-				m.Out = new(Everything)
-			}
-			if err := troupeParseEverything(content, m.Out, 2); err != nil {
-				return wire.InField("gameEchoPtrReply.Out", err)
-			}
-			b = b[n:]
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameEchoPtrReply.Count", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("gameEchoPtrReply.Count", wire.ErrRange)
-			}
 			m.Count = int(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameEchoPtrReply.Out", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameEchoPtrReply.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gameEchoPtrReply 1:Out 2:Count", tag, i)
 		}
 	}
 	return nil
@@ -1257,20 +1087,16 @@ func gameEchoPtrParseReply(b []byte, m *gameEchoPtrReply) error {
 
 func gameCastAppendArgs(b []byte, m *gameCastArgs) []byte {
 	if m.Target != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Target))
+		b = wire.PutVarint(b, 0x8, uint64(m.Target))
 	}
 	if m.Spell != "" {
-		b = wire.AppendString(append(b, 0x12), m.Spell)
+		b = wire.PutString(b, 0x12, m.Spell)
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x1a, 0)
 		b = troupeAppendPosition(b, &m.At, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	for i := range m.Hits {
 		start := len(b) + 1
@@ -1286,69 +1112,38 @@ func gameCastParseArgs(b []byte, m *gameCastArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Target
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameCastArgs.Target", wire.Error(n))
-			}
 			m.Target = int64(v)
-			b = b[n:]
 		case 0x12: // Spell
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gameCastArgs.Spell", wire.Error(n))
-			}
-			m.Spell = v
-			b = b[n:]
+			m.Spell, i = wire.StringAt(b, i)
 		case 0x1a: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameCastArgs.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePosition(content, &m.At, 2); err != nil {
+					return wire.InField("gameCastArgs.At", err)
+				}
 			}
-			if err := troupeParsePosition(content, &m.At, 2); err != nil {
-				return wire.InField("gameCastArgs.At", err)
-			}
-			b = b[n:]
 		case 0x22: // Hits
-			if len(m.Hits) == cap(m.Hits) {
-				m.Hits = slices.Grow(m.Hits, wire.CountFields(whole, tag))
+			n := len(m.Hits)
+			if n == cap(m.Hits) {
+				m.Hits = append(m.Hits, make([]Stats, wire.CountAt(b, i, tag))...)
 			}
-			m.Hits = append(m.Hits, Stats{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameCastArgs.Hits", wire.Error(n))
+			m.Hits = m.Hits[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStats(content, &m.Hits[n], 2); err != nil {
+					return wire.InField("gameCastArgs.Hits", err)
+				}
 			}
-			if err := troupeParseStats(content, &m.Hits[len(m.Hits)-1], 2); err != nil {
-				return wire.InField("gameCastArgs.Hits", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameCastArgs.Target", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameCastArgs.Spell", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gameCastArgs.At", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gameCastArgs.Hits", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gameCastArgs 1:Target 2:Spell 3:At 4:Hits", tag, i)
 		}
 	}
 	return nil
@@ -1356,7 +1151,7 @@ func gameCastParseArgs(b []byte, m *gameCastArgs) error {
 
 func gameCastAppendReply(b []byte, m *gameCastReply) []byte {
 	if m.Damage != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Damage))
+		b = wire.PutVarint(b, 0x8, uint64(m.Damage))
 	}
 	return b
 }
@@ -1366,33 +1161,17 @@ func gameCastParseReply(b []byte, m *gameCastReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Damage
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameCastReply.Damage", wire.Error(n))
-			}
 			m.Damage = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameCastReply.Damage", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameCastReply 1:Damage", tag, i)
 		}
 	}
 	return nil
@@ -1400,7 +1179,7 @@ func gameCastParseReply(b []byte, m *gameCastReply) error {
 
 func gameSayAppendArgs(b []byte, m *gameSayArgs) []byte {
 	for i := range m.Words {
-		b = wire.AppendString(append(b, 0xa), m.Words[i])
+		b = wire.PutString(b, 0xa, m.Words[i])
 	}
 	return b
 }
@@ -1410,36 +1189,17 @@ func gameSayParseArgs(b []byte, m *gameSayArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Words
-			if len(m.Words) == cap(m.Words) {
-				m.Words = slices.Grow(m.Words, wire.CountFields(whole, tag))
-			}
-			m.Words = append(m.Words, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gameSayArgs.Words", wire.Error(n))
-			}
-			m.Words[len(m.Words)-1] = v
-			b = b[n:]
+			m.Words, i = wire.Strings(m.Words, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameSayArgs.Words", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameSayArgs 1:Words", tag, i)
 		}
 	}
 	return nil
@@ -1454,20 +1214,15 @@ func gameSayParseReply(b []byte, m *gameSayReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gameSayReply", tag, i)
 		}
 	}
 	return nil
@@ -1482,20 +1237,15 @@ func gamePingParseArgs(b []byte, m *gamePingArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gamePingArgs", tag, i)
 		}
 	}
 	return nil
@@ -1510,20 +1260,15 @@ func gamePingParseReply(b []byte, m *gamePingReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gamePingReply", tag, i)
 		}
 	}
 	return nil
@@ -1531,22 +1276,22 @@ func gamePingParseReply(b []byte, m *gamePingReply) error {
 
 func gameOddAppendArgs(b []byte, m *gameOddArgs) []byte {
 	if m.R != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R))
+		b = wire.PutVarint(b, 0x8, uint64(m.R))
 	}
 	if m.Troupe != "" {
-		b = wire.AppendString(append(b, 0x12), m.Troupe)
+		b = wire.PutString(b, 0x12, m.Troupe)
 	}
 	if m.A2 != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.A2))
+		b = wire.PutVarint(b, 0x18, uint64(m.A2))
 	}
 	if m.Err != "" {
-		b = wire.AppendString(append(b, 0x22), string(m.Err))
+		b = wire.PutString(b, 0x22, string(m.Err))
 	}
 	for i := range m.Args {
-		b = wire.AppendString(append(b, 0x2a), string(m.Args[i]))
+		b = wire.PutString(b, 0x2a, string(m.Args[i]))
 	}
 	if len(m.String) > 0 {
-		b = wire.AppendBytes(append(b, 0x32), m.String)
+		b = wire.PutBytes(b, 0x32, m.String)
 	}
 	return b
 }
@@ -1556,88 +1301,31 @@ func gameOddParseArgs(b []byte, m *gameOddArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameOddArgs.R", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("gameOddArgs.R", wire.ErrRange)
-			}
 			m.R = int(v)
-			b = b[n:]
+			if uint64(m.R) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Troupe
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gameOddArgs.Troupe", wire.Error(n))
-			}
-			m.Troupe = v
-			b = b[n:]
+			m.Troupe, i = wire.StringAt(b, i)
 		case 0x18: // A2
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gameOddArgs.A2", wire.Error(n))
-			}
 			m.A2 = int64(v)
-			b = b[n:]
 		case 0x22: // Err
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gameOddArgs.Err", wire.Error(n))
-			}
-			m.Err = Title(v)
-			b = b[n:]
+			v, next := wire.StringAt(b, i)
+			m.Err, i = Title(v), next
 		case 0x2a: // Args
-			if len(m.Args) == cap(m.Args) {
-				m.Args = slices.Grow(m.Args, wire.CountFields(whole, tag))
-			}
-			m.Args = append(m.Args, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gameOddArgs.Args", wire.Error(n))
-			}
-			m.Args[len(m.Args)-1] = Title(v)
-			b = b[n:]
+			m.Args, i = wire.Strings(m.Args, b, i, tag)
 		case 0x32: // String
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameOddArgs.String", wire.Error(n))
-			}
-			m.String = wire.Clone(content)
-			b = b[n:]
+			m.String, i = wire.CloneAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameOddArgs.R", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameOddArgs.Troupe", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gameOddArgs.A2", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gameOddArgs.Err", wire.WrongType(tag))
-			case 5:
-				return wire.InField("gameOddArgs.Args", wire.WrongType(tag))
-			case 6:
-				return wire.InField("gameOddArgs.String", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 6)
+		}
+		if i < 0 {
+			return wire.Refused("gameOddArgs 1:R 2:Troupe 3:A2 4:Err 5:Args 6:String", tag, i)
 		}
 	}
 	return nil
@@ -1648,11 +1336,7 @@ func gameOddAppendReply(b []byte, m *gameOddReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTree(b, &m.Reply, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -1662,33 +1346,22 @@ func gameOddParseReply(b []byte, m *gameOddReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Reply
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameOddReply.Reply", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTree(content, &m.Reply, 2); err != nil {
+					return wire.InField("gameOddReply.Reply", err)
+				}
 			}
-			if err := troupeParseTree(content, &m.Reply, 2); err != nil {
-				return wire.InField("gameOddReply.Reply", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameOddReply.Reply", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("gameOddReply 1:Reply", tag, i)
 		}
 	}
 	return nil
@@ -1699,11 +1372,7 @@ func gameTreesAppendArgs(b []byte, m *gameTreesArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTree(b, &m.Tree, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	if len(m.ByName) > 0 {
 		var room [16]string
@@ -1716,7 +1385,7 @@ func gameTreesAppendArgs(b []byte, m *gameTreesArgs) []byte {
 			elem := m.ByName[key]
 			entry := len(b) + 1
 			b = append(b, 0x12, 0)
-			b = wire.AppendString(append(b, 0xa), key)
+			b = wire.PutString(b, 0xa, key)
 			start := len(b) + 1
 			b = append(b, 0x12, 0)
 			b = troupeAppendTree(b, &elem, 3)
@@ -1742,100 +1411,69 @@ func gameTreesParseArgs(b []byte, m *gameTreesArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Tree
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameTreesArgs.Tree", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTree(content, &m.Tree, 2); err != nil {
+					return wire.InField("gameTreesArgs.Tree", err)
+				}
 			}
-			if err := troupeParseTree(content, &m.Tree, 2); err != nil {
-				return wire.InField("gameTreesArgs.Tree", err)
-			}
-			b = b[n:]
 		case 0x12: // ByName
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("gameTreesArgs.ByName", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("gameTreesArgs.ByName", wire.Error(next))
 			}
-			b = b[size:]
 			var key string
 			var elem Tree
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("gameTreesArgs.ByName", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, _, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("gameTreesArgs.ByName", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("gameTreesArgs.ByName", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseTree(content, &elem, 3); err != nil {
+							return wire.InField("gameTreesArgs.ByName", err)
+						}
 					}
-					if err := troupeParseTree(content, &elem, 3); err != nil {
-						return wire.InField("gameTreesArgs.ByName", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("gameTreesArgs.ByName", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("gameTreesArgs.ByName", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("gameTreesArgs.ByName", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.ByName == nil {
 				m.ByName = make(map[string]Tree)
 			}
 			m.ByName[key] = elem
 		case 0x1a: // List
-			if len(m.List) == cap(m.List) {
-				m.List = slices.Grow(m.List, wire.CountFields(whole, tag))
+			n := len(m.List)
+			if n == cap(m.List) {
+				m.List = append(m.List, make([]*Tree, wire.CountAt(b, i, tag))...)
 			}
-			m.List = append(m.List, nil)
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gameTreesArgs.List", wire.Error(n))
+			m.List = m.List[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.List[n] == nil {
+					m.List[n] = new(Tree)
+				}
+				if err := troupeParseTree(content, m.List[n], 2); err != nil {
+					return wire.InField("gameTreesArgs.List", err)
+				}
 			}
-			if m.List[len(m.List)-1] == nil {
-				m.List[len(m.List)-1] = new(Tree)
-			}
-			if err := troupeParseTree(content, m.List[len(m.List)-1], 2); err != nil {
-				return wire.InField("gameTreesArgs.List", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gameTreesArgs.Tree", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gameTreesArgs.ByName", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gameTreesArgs.List", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("gameTreesArgs 1:Tree 2:ByName 3:List", tag, i)
 		}
 	}
 	return nil
@@ -1850,20 +1488,15 @@ func gameTreesParseReply(b []byte, m *gameTreesReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("gameTreesReply", tag, i)
 		}
 	}
 	return nil
@@ -1871,7 +1504,7 @@ func gameTreesParseReply(b []byte, m *gameTreesReply) error {
 
 func hasherHashAppendArgs(b []byte, m *hasherHashArgs) []byte {
 	if len(m.Data) > 0 {
-		b = wire.AppendBytes(append(b, 0xa), m.Data)
+		b = wire.PutBytes(b, 0xa, m.Data)
 	}
 	return b
 }
@@ -1881,31 +1514,17 @@ func hasherHashParseArgs(b []byte, m *hasherHashArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Data
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("hasherHashArgs.Data", wire.Error(n))
-			}
-			m.Data = wire.Clone(content)
-			b = b[n:]
+			m.Data, i = wire.CloneAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("hasherHashArgs.Data", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("hasherHashArgs 1:Data", tag, i)
 		}
 	}
 	return nil
@@ -1923,34 +1542,17 @@ func hasherHashParseReply(b []byte, m *hasherHashReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("hasherHashReply.R0", wire.Error(n))
-			}
-			if len(content) != len(m.R0) {
-				return wire.InField("hasherHashReply.R0", wire.ErrLength)
-			}
-			copy(m.R0[:], content)
-			b = b[n:]
+			i = wire.CopyAt(m.R0[:], b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("hasherHashReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("hasherHashReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1958,16 +1560,9 @@ func hasherHashParseReply(b []byte, m *hasherHashReply) error {
 
 func chatJoinAppendArgs(b []byte, m *chatJoinArgs) []byte {
 	if m.Room != "" {
-		b = wire.AppendString(append(b, 0xa), string(m.Room))
+		b = wire.PutString(b, 0xa, string(m.Room))
 	}
-	if len(m.Ids) > 0 {
-		start := len(b) + 1
-		b = append(b, 0x12, 0)
-		for _, v := range m.Ids {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0x12, m.Ids)
 	if len(m.Set) > 0 {
 		var room [16]int64
 		keys := room[:0]
@@ -1979,7 +1574,7 @@ func chatJoinAppendArgs(b []byte, m *chatJoinArgs) []byte {
 			elem := m.Set[key]
 			entry := len(b) + 1
 			b = append(b, 0x1a, 0)
-			b = wire.AppendVarint(append(b, 0x8), uint64(key))
+			b = wire.PutVarint(b, 0x8, uint64(key))
 			b = wire.AppendBool(append(b, 0x10), elem)
 			b = wire.Close(b, entry)
 		}
@@ -1992,111 +1587,47 @@ func chatJoinParseArgs(b []byte, m *chatJoinArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Room
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("chatJoinArgs.Room", wire.Error(n))
-			}
-			m.Room = Title(v)
-			b = b[n:]
-		case 0x12: // Ids, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("chatJoinArgs.Ids", wire.Error(size))
-			}
-			m.Ids = slices.Grow(m.Ids, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Ids = append(m.Ids, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("chatJoinArgs.Ids", wire.Error(n))
-				}
-				m.Ids[len(m.Ids)-1] = int64(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x10: // Ids
-			m.Ids = append(m.Ids, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("chatJoinArgs.Ids", wire.Error(n))
-			}
-			m.Ids[len(m.Ids)-1] = int64(v)
-			b = b[n:]
+			v, next := wire.StringAt(b, i)
+			m.Room, i = Title(v), next
+		case 0x12, 0x10: // Ids
+			m.Ids, i = wire.Numbers(m.Ids, b, i, tag, v)
 		case 0x1a: // Set
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("chatJoinArgs.Set", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("chatJoinArgs.Set", wire.Error(next))
 			}
-			b = b[size:]
 			var key int64
 			var elem bool
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("chatJoinArgs.Set", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("chatJoinArgs.Set", wire.Error(n))
-					}
 					key = int64(v)
-					entry = entry[n:]
 				case 0x10:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("chatJoinArgs.Set", wire.Error(n))
-					}
 					elem = v != 0
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("chatJoinArgs.Set", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("chatJoinArgs.Set", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("chatJoinArgs.Set", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Set == nil {
 				m.Set = make(map[int64]bool)
 			}
 			m.Set[key] = elem
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("chatJoinArgs.Room", wire.WrongType(tag))
-			case 2:
-				return wire.InField("chatJoinArgs.Ids", wire.WrongType(tag))
-			case 3:
-				return wire.InField("chatJoinArgs.Set", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("chatJoinArgs 1:Room 2:Ids 3:Set", tag, i)
 		}
 	}
 	return nil
@@ -2104,7 +1635,7 @@ func chatJoinParseArgs(b []byte, m *chatJoinArgs) error {
 
 func chatJoinAppendReply(b []byte, m *chatJoinReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -2114,36 +1645,20 @@ func chatJoinParseReply(b []byte, m *chatJoinReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("chatJoinReply.R0", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("chatJoinReply.R0", wire.ErrRange)
-			}
 			m.R0 = int(v)
-			b = b[n:]
+			if uint64(m.R0) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("chatJoinReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("chatJoinReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -2161,36 +1676,25 @@ func workerWorkParseArgs(b []byte, m *workerWorkArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // D
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("workerWorkArgs.D", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.D == nil {
+					m.D = new(durationpb.Duration)
+				}
+				if err := wire.Message(content, m.D, 1); err != nil {
+					return wire.InField("workerWorkArgs.D", err)
+				}
 			}
-			if m.D == nil {
-				m.D = new(durationpb.Duration)
-			}
-			if err := wire.Message(content, m.D, 1); err != nil {
-				return wire.InField("workerWorkArgs.D", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("workerWorkArgs.D", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("workerWorkArgs 1:D", tag, i)
 		}
 	}
 	return nil
@@ -2205,20 +1709,15 @@ func workerWorkParseReply(b []byte, m *workerWorkReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("workerWorkReply", tag, i)
 		}
 	}
 	return nil
@@ -2233,20 +1732,15 @@ func worldTimeParseArgs(b []byte, m *worldTimeArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("worldTimeArgs", tag, i)
 		}
 	}
 	return nil
@@ -2267,78 +1761,42 @@ func worldTimeParseReply(b []byte, m *worldTimeReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Now
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("worldTimeReply.Now", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.Now)
+				if err != nil {
+					return wire.InField("worldTimeReply.Now", err)
+				}
+				m.Now = v
 			}
-			v, err := wire.Time(content, m.Now)
-			if err != nil {
-				return wire.InField("worldTimeReply.Now", err)
-			}
-			m.Now = v
-			b = b[n:]
 		case 0x12: // Since
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("worldTimeReply.Since", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Since)
+				if err != nil {
+					return wire.InField("worldTimeReply.Since", err)
+				}
+				m.Since = v
 			}
-			v, err := wire.Duration(content, m.Since)
-			if err != nil {
-				return wire.InField("worldTimeReply.Since", err)
-			}
-			m.Since = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("worldTimeReply.Now", wire.WrongType(tag))
-			case 2:
-				return wire.InField("worldTimeReply.Since", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("worldTimeReply 1:Now 2:Since", tag, i)
 		}
 	}
 	return nil
 }
 
 func troupeAppendArray(b []byte, m *Array, _ int) []byte {
-	if len(m.Wire) > 0 {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		for _, v := range m.Wire {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
-	if len(m.Array) > 0 {
-		start := len(b) + 1
-		b = append(b, 0x12, 0)
-		for _, v := range m.Array {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
-	if len(m.TimeSpan) > 0 {
-		start := len(b) + 1
-		b = append(b, 0x1a, 0)
-		for _, v := range m.TimeSpan {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0xa, m.Wire)
+	b = wire.PutNumbers(b, 0x12, m.Array)
+	b = wire.PutNumbers(b, 0x1a, m.TimeSpan)
 	return b
 }
 
@@ -2346,130 +1804,21 @@ func troupeParseArray(b []byte, m *Array, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
-		case 0xa: // Wire, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Array.Wire", wire.Error(size))
-			}
-			m.Wire = slices.Grow(m.Wire, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Wire = append(m.Wire, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Array.Wire", wire.Error(n))
-				}
-				if int64(int32(v)) != int64(v) {
-					return wire.InField("Array.Wire", wire.ErrRange)
-				}
-				m.Wire[len(m.Wire)-1] = int32(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x8: // Wire
-			m.Wire = append(m.Wire, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Array.Wire", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Array.Wire", wire.ErrRange)
-			}
-			m.Wire[len(m.Wire)-1] = int32(v)
-			b = b[n:]
-		case 0x12: // Array, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Array.Array", wire.Error(size))
-			}
-			m.Array = slices.Grow(m.Array, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Array = append(m.Array, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Array.Array", wire.Error(n))
-				}
-				if int64(int32(v)) != int64(v) {
-					return wire.InField("Array.Array", wire.ErrRange)
-				}
-				m.Array[len(m.Array)-1] = int32(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x10: // Array
-			m.Array = append(m.Array, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Array.Array", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Array.Array", wire.ErrRange)
-			}
-			m.Array[len(m.Array)-1] = int32(v)
-			b = b[n:]
-		case 0x1a: // TimeSpan, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Array.TimeSpan", wire.Error(size))
-			}
-			m.TimeSpan = slices.Grow(m.TimeSpan, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.TimeSpan = append(m.TimeSpan, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Array.TimeSpan", wire.Error(n))
-				}
-				if int64(int32(v)) != int64(v) {
-					return wire.InField("Array.TimeSpan", wire.ErrRange)
-				}
-				m.TimeSpan[len(m.TimeSpan)-1] = int32(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x18: // TimeSpan
-			m.TimeSpan = append(m.TimeSpan, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Array.TimeSpan", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Array.TimeSpan", wire.ErrRange)
-			}
-			m.TimeSpan[len(m.TimeSpan)-1] = int32(v)
-			b = b[n:]
+		case 0xa, 0x8: // Wire
+			m.Wire, i = wire.Numbers(m.Wire, b, i, tag, v)
+		case 0x12, 0x10: // Array
+			m.Array, i = wire.Numbers(m.Array, b, i, tag, v)
+		case 0x1a, 0x18: // TimeSpan
+			m.TimeSpan, i = wire.Numbers(m.TimeSpan, b, i, tag, v)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Array.Wire", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Array.Array", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Array.TimeSpan", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Array 1:Wire 2:Array 3:TimeSpan", tag, i)
 		}
 	}
 	return nil
@@ -2477,7 +1826,7 @@ func troupeParseArray(b []byte, m *Array, depth int) error {
 
 func troupeAppendBase(b []byte, m *Base, _ int) []byte {
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Level))
+		b = wire.PutVarint(b, 0x8, uint64(m.Level))
 	}
 	return b
 }
@@ -2486,36 +1835,20 @@ func troupeParseBase(b []byte, m *Base, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Base.Level", wire.Error(n))
-			}
-			if int64(int16(v)) != int64(v) {
-				return wire.InField("Base.Level", wire.ErrRange)
-			}
 			m.Level = Level(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Base.Level", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Base 1:Level", tag, i)
 		}
 	}
 	return nil
@@ -2523,7 +1856,7 @@ func troupeParseBase(b []byte, m *Base, depth int) error {
 
 func troupeAppendDate(b []byte, m *Date, _ int) []byte {
 	if m.Year != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Year))
+		b = wire.PutVarint(b, 0x8, uint64(m.Year))
 	}
 	return b
 }
@@ -2532,36 +1865,20 @@ func troupeParseDate(b []byte, m *Date, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Year
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Date.Year", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Date.Year", wire.ErrRange)
-			}
 			m.Year = int32(v)
-			b = b[n:]
+			if uint64(m.Year) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Date.Year", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Date 1:Year", tag, i)
 		}
 	}
 	return nil
@@ -2569,7 +1886,7 @@ func troupeParseDate(b []byte, m *Date, depth int) error {
 
 func troupeAppendDuration(b []byte, m *Duration, _ int) []byte {
 	if m.Days != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Days))
+		b = wire.PutVarint(b, 0x8, uint64(m.Days))
 	}
 	return b
 }
@@ -2578,36 +1895,20 @@ func troupeParseDuration(b []byte, m *Duration, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Days
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Duration.Days", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Duration.Days", wire.ErrRange)
-			}
 			m.Days = int32(v)
-			b = b[n:]
+			if uint64(m.Days) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Duration.Days", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Duration 1:Days", tag, i)
 		}
 	}
 	return nil
@@ -2621,20 +1922,15 @@ func troupeParseEmpty(b []byte, _ *Empty, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("Empty", tag, i)
 		}
 	}
 	return nil
@@ -2642,7 +1938,7 @@ func troupeParseEmpty(b []byte, _ *Empty, depth int) error {
 
 func troupeAppendEntry(b []byte, m *Entry, _ int) []byte {
 	if m.Line != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Line))
+		b = wire.PutVarint(b, 0x8, uint64(m.Line))
 	}
 	return b
 }
@@ -2651,36 +1947,20 @@ func troupeParseEntry(b []byte, m *Entry, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Line
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Entry.Line", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Entry.Line", wire.ErrRange)
-			}
 			m.Line = int32(v)
-			b = b[n:]
+			if uint64(m.Line) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Entry.Line", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Entry 1:Line", tag, i)
 		}
 	}
 	return nil
@@ -2691,46 +1971,46 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 		b = append(b, 0x8, 1)
 	}
 	if m.I8 != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.I8))
+		b = wire.PutVarint(b, 0x10, uint64(m.I8))
 	}
 	if m.I16 != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.I16))
+		b = wire.PutVarint(b, 0x18, uint64(m.I16))
 	}
 	if m.I32 != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.I32))
+		b = wire.PutVarint(b, 0x20, uint64(m.I32))
 	}
 	if m.I64 != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.I64))
+		b = wire.PutVarint(b, 0x28, uint64(m.I64))
 	}
 	if m.Int != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Int))
+		b = wire.PutVarint(b, 0x30, uint64(m.Int))
 	}
 	if m.U8 != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.U8))
+		b = wire.PutVarint(b, 0x38, uint64(m.U8))
 	}
 	if m.U16 != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.U16))
+		b = wire.PutVarint(b, 0x40, uint64(m.U16))
 	}
 	if m.U32 != 0 {
-		b = wire.AppendVarint(append(b, 0x48), uint64(m.U32))
+		b = wire.PutVarint(b, 0x48, uint64(m.U32))
 	}
 	if m.U64 != 0 {
-		b = wire.AppendVarint(append(b, 0x50), m.U64)
+		b = wire.PutVarint(b, 0x50, m.U64)
 	}
 	if m.Uint != 0 {
-		b = wire.AppendVarint(append(b, 0x58), uint64(m.Uint))
+		b = wire.PutVarint(b, 0x58, uint64(m.Uint))
 	}
 	if v := math.Float32bits(m.F32); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x65), v)
+		b = wire.PutFixed32(b, 0x65, v)
 	}
 	if v := math.Float64bits(m.F64); v != 0 {
-		b = wire.AppendFixed64(append(b, 0x69), v)
+		b = wire.PutFixed64(b, 0x69, v)
 	}
 	if m.String != "" {
-		b = wire.AppendString(append(b, 0x72), m.String)
+		b = wire.PutString(b, 0x72, m.String)
 	}
 	if len(m.Bytes) > 0 {
-		b = wire.AppendBytes(append(b, 0x7a), m.Bytes)
+		b = wire.PutBytes(b, 0x7a, m.Bytes)
 	}
 	if m.Digest != (Digest{}) {
 		b = wire.AppendBytes(append(b, 0x82, 0x1), m.Digest[:])
@@ -3075,8 +2355,8 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapIntString[key]
 				entry := len(b) + 2
 				b = append(b, 0xc2, 0x3e, 0)
-				b = wire.AppendVarint(append(b, 0x8), uint64(key))
-				b = wire.AppendString(append(b, 0x12), elem)
+				b = wire.PutVarint(b, 0x8, uint64(key))
+				b = wire.PutString(b, 0x12, elem)
 				b = wire.Close(b, entry)
 			}
 		}
@@ -3095,8 +2375,8 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapStringInt[key]
 				entry := len(b) + 2
 				b = append(b, 0xca, 0x3e, 0)
-				b = wire.AppendString(append(b, 0xa), key)
-				b = wire.AppendVarint(append(b, 0x10), uint64(elem))
+				b = wire.PutString(b, 0xa, key)
+				b = wire.PutVarint(b, 0x10, uint64(elem))
 				b = wire.Close(b, entry)
 			}
 		}
@@ -3147,7 +2427,7 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapPtr[key]
 				entry := len(b) + 2
 				b = append(b, 0xda, 0x3e, 0)
-				b = wire.AppendVarint(append(b, 0x8), uint64(key))
+				b = wire.PutVarint(b, 0x8, uint64(key))
 				if elem == nil {
 					b = append(b, 0x12, 0)
 				} else {
@@ -3178,7 +2458,7 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapTime[key]
 				entry := len(b) + 2
 				b = append(b, 0xe2, 0x3e, 0)
-				b = wire.AppendString(append(b, 0xa), string(key))
+				b = wire.PutString(b, 0xa, string(key))
 				b = wire.AppendTime(append(b, 0x12), elem)
 				b = wire.Close(b, entry)
 			}
@@ -3198,7 +2478,7 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapProto[key]
 				entry := len(b) + 2
 				b = append(b, 0xea, 0x3e, 0)
-				b = wire.AppendString(append(b, 0xa), key)
+				b = wire.PutString(b, 0xa, key)
 				b = wire.AppendMessage(b, 2, elem)
 				b = wire.Close(b, entry)
 			}
@@ -3218,8 +2498,8 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapBytes[key]
 				entry := len(b) + 2
 				b = append(b, 0xf2, 0x3e, 0)
-				b = wire.AppendVarint(append(b, 0x8), uint64(key))
-				b = wire.AppendBytes(append(b, 0x12), elem)
+				b = wire.PutVarint(b, 0x8, uint64(key))
+				b = wire.PutBytes(b, 0x12, elem)
 				b = wire.Close(b, entry)
 			}
 		}
@@ -3238,7 +2518,7 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapFloat[key]
 				entry := len(b) + 2
 				b = append(b, 0xfa, 0x3e, 0)
-				b = wire.AppendVarint(append(b, 0x8), key)
+				b = wire.PutVarint(b, 0x8, key)
 				b = wire.AppendFloat32(append(b, 0x15), elem)
 				b = wire.Close(b, entry)
 			}
@@ -3258,7 +2538,7 @@ func troupeAppendEverything(b []byte, m *Everything, depth int) []byte {
 				elem := m.MapDigest[key]
 				entry := len(b) + 2
 				b = append(b, 0x82, 0x3f, 0)
-				b = wire.AppendVarint(append(b, 0x8), uint64(key))
+				b = wire.PutVarint(b, 0x8, uint64(key))
 				b = wire.AppendBytes(append(b, 0x12), elem[:])
 				b = wire.Close(b, entry)
 			}
@@ -3303,1683 +2583,832 @@ func troupeParseEverything(b []byte, m *Everything, depth int) error {
 	var filled74 int
 	var filled75 int
 	var filled76 int
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Bool
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Bool", wire.Error(n))
-			}
 			m.Bool = v != 0
-			b = b[n:]
 		case 0x10: // I8
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.I8", wire.Error(n))
-			}
-			if int64(int8(v)) != int64(v) {
-				return wire.InField("Everything.I8", wire.ErrRange)
-			}
 			m.I8 = int8(v)
-			b = b[n:]
+			if uint64(m.I8) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // I16
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.I16", wire.Error(n))
-			}
-			if int64(int16(v)) != int64(v) {
-				return wire.InField("Everything.I16", wire.ErrRange)
-			}
 			m.I16 = int16(v)
-			b = b[n:]
+			if uint64(m.I16) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // I32
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.I32", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Everything.I32", wire.ErrRange)
-			}
 			m.I32 = int32(v)
-			b = b[n:]
+			if uint64(m.I32) != v {
+				i = wire.BadRange
+			}
 		case 0x28: // I64
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.I64", wire.Error(n))
-			}
 			m.I64 = int64(v)
-			b = b[n:]
 		case 0x30: // Int
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Int", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Everything.Int", wire.ErrRange)
-			}
 			m.Int = int(v)
-			b = b[n:]
+			if uint64(m.Int) != v {
+				i = wire.BadRange
+			}
 		case 0x38: // U8
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.U8", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Everything.U8", wire.ErrRange)
-			}
 			m.U8 = uint8(v)
-			b = b[n:]
+			if uint64(m.U8) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // U16
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.U16", wire.Error(n))
-			}
-			if uint64(uint16(v)) != v {
-				return wire.InField("Everything.U16", wire.ErrRange)
-			}
 			m.U16 = uint16(v)
-			b = b[n:]
+			if uint64(m.U16) != v {
+				i = wire.BadRange
+			}
 		case 0x48: // U32
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.U32", wire.Error(n))
-			}
-			if uint64(uint32(v)) != v {
-				return wire.InField("Everything.U32", wire.ErrRange)
-			}
 			m.U32 = uint32(v)
-			b = b[n:]
+			if uint64(m.U32) != v {
+				i = wire.BadRange
+			}
 		case 0x50: // U64
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.U64", wire.Error(n))
-			}
 			m.U64 = v
-			b = b[n:]
 		case 0x58: // Uint
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Uint", wire.Error(n))
-			}
-			if uint64(uint(v)) != v {
-				return wire.InField("Everything.Uint", wire.ErrRange)
-			}
 			m.Uint = uint(v)
-			b = b[n:]
+			if uint64(m.Uint) != v {
+				i = wire.BadRange
+			}
 		case 0x65: // F32
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Everything.F32", wire.Error(n))
-			}
-			m.F32 = math.Float32frombits(v)
-			b = b[n:]
+			m.F32, i = wire.Float32At(b, i)
 		case 0x69: // F64
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Everything.F64", wire.Error(n))
-			}
-			m.F64 = math.Float64frombits(v)
-			b = b[n:]
+			m.F64, i = wire.Float64At(b, i)
 		case 0x72: // String
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Everything.String", wire.Error(n))
-			}
-			m.String = v
-			b = b[n:]
+			m.String, i = wire.StringAt(b, i)
 		case 0x7a: // Bytes
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Bytes", wire.Error(n))
-			}
-			m.Bytes = wire.Clone(content)
-			b = b[n:]
+			m.Bytes, i = wire.CloneAt(b, i)
 		case 0x82: // Digest
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Digest", wire.Error(n))
-			}
-			if len(content) != len(m.Digest) {
-				return wire.InField("Everything.Digest", wire.ErrLength)
-			}
-			copy(m.Digest[:], content)
-			b = b[n:]
+			i = wire.CopyAt(m.Digest[:], b, i)
 		case 0x8a: // Time
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Time", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.Time)
+				if err != nil {
+					return wire.InField("Everything.Time", err)
+				}
+				m.Time = v
 			}
-			v, err := wire.Time(content, m.Time)
-			if err != nil {
-				return wire.InField("Everything.Time", err)
-			}
-			m.Time = v
-			b = b[n:]
 		case 0x92: // Dur
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Dur", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Dur)
+				if err != nil {
+					return wire.InField("Everything.Dur", err)
+				}
+				m.Dur = v
 			}
-			v, err := wire.Duration(content, m.Dur)
-			if err != nil {
-				return wire.InField("Everything.Dur", err)
-			}
-			m.Dur = v
-			b = b[n:]
 		case 0x98: // Color
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Color", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Everything.Color", wire.ErrRange)
-			}
 			m.Color = Color(v)
-			b = b[n:]
+			if uint64(m.Color) != v {
+				i = wire.BadRange
+			}
 		case 0xa2: // Title
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Everything.Title", wire.Error(n))
-			}
-			m.Title = Title(v)
-			b = b[n:]
+			v, next := wire.StringAt(b, i)
+			m.Title, i = Title(v), next
 		case 0xaa: // Secret
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Secret", wire.Error(n))
-			}
-			m.Secret = wire.Clone(content)
-			b = b[n:]
+			m.Secret, i = wire.CloneAt(b, i)
 		case 0xb5: // Speed
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Everything.Speed", wire.Error(n))
-			}
-			m.Speed = Speed(math.Float32frombits(v))
-			b = b[n:]
+			v, next := wire.Float32At(b, i)
+			m.Speed, i = Speed(v), next
 		case 0xb8: // Flag
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Flag", wire.Error(n))
-			}
 			m.Flag = v != 0
-			b = b[n:]
 		case 0xc2: // Item
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Item", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseItem(content, &m.Item, depth+1); err != nil {
+					return wire.InField("Everything.Item", err)
+				}
 			}
-			if err := troupeParseItem(content, &m.Item, depth+1); err != nil {
-				return wire.InField("Everything.Item", err)
-			}
-			b = b[n:]
 		case 0xca: // Ptr
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Ptr", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Ptr == nil {
+					m.Ptr = new(Item)
+				}
+				if err := troupeParseItem(content, m.Ptr, depth+1); err != nil {
+					return wire.InField("Everything.Ptr", err)
+				}
 			}
-			if m.Ptr == nil {
-				m.Ptr = new(Item)
-			}
-			if err := troupeParseItem(content, m.Ptr, depth+1); err != nil {
-				return wire.InField("Everything.Ptr", err)
-			}
-			b = b[n:]
 		case 0xd2: // Proto
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Proto", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Proto == nil {
+					m.Proto = new(durationpb.Duration)
+				}
+				if err := wire.Message(content, m.Proto, depth); err != nil {
+					return wire.InField("Everything.Proto", err)
+				}
 			}
-			if m.Proto == nil {
-				m.Proto = new(durationpb.Duration)
-			}
-			if err := wire.Message(content, m.Proto, depth); err != nil {
-				return wire.InField("Everything.Proto", err)
-			}
-			b = b[n:]
 		case 0xda: // Base
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Base", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseBase(content, &m.Base, depth+1); err != nil {
+					return wire.InField("Everything.Base", err)
+				}
 			}
-			if err := troupeParseBase(content, &m.Base, depth+1); err != nil {
-				return wire.InField("Everything.Base", err)
-			}
-			b = b[n:]
 		case 0xe2: // Ref
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Ref", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsetroupeRef(content, &m.Ref, depth+1); err != nil {
+					return wire.InField("Everything.Ref", err)
+				}
 			}
-			if err := troupeParsetroupeRef(content, &m.Ref, depth+1); err != nil {
-				return wire.InField("Everything.Ref", err)
-			}
-			b = b[n:]
 		case 0xea: // Empty
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Empty", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseEmpty(content, &m.Empty, depth+1); err != nil {
+					return wire.InField("Everything.Empty", err)
+				}
 			}
-			if err := troupeParseEmpty(content, &m.Empty, depth+1); err != nil {
-				return wire.InField("Everything.Empty", err)
-			}
-			b = b[n:]
 		case 0xf0: // ZigZag
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.ZigZag", wire.Error(n))
+			m.ZigZag = int32(wire.ZigZag(v))
+			if int64(m.ZigZag) != wire.ZigZag(v) {
+				i = wire.BadRange
 			}
-			num := wire.ZigZag(v)
-			if int64(int32(num)) != num {
-				return wire.InField("Everything.ZigZag", wire.ErrRange)
-			}
-			m.ZigZag = int32(num)
-			b = b[n:]
 		case 0xf9: // Fixed
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Everything.Fixed", wire.Error(n))
-			}
-			m.Fixed = int64(v)
-			b = b[n:]
+			v, next := wire.Fixed64At(b, i)
+			m.Fixed, i = int64(v), next
 		case 0x105: // Fixed32
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Everything.Fixed32", wire.Error(n))
-			}
-			m.Fixed32 = v
-			b = b[n:]
+			v, next := wire.Fixed32At(b, i)
+			m.Fixed32, i = v, next
 		case 0x108: // ZigZag64
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.ZigZag64", wire.Error(n))
-			}
 			m.ZigZag64 = wire.ZigZag(v)
-			b = b[n:]
 		case 0x111: // FixedInt
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Everything.FixedInt", wire.Error(n))
+			v, next := wire.Fixed64At(b, i)
+			m.FixedInt, i = int(v), next
+			if uint64(m.FixedInt) != v {
+				i = wire.BadRange
 			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Everything.FixedInt", wire.ErrRange)
-			}
-			m.FixedInt = int(v)
-			b = b[n:]
 		case 0x140: // OptBool
 			if m.OptBool == nil {
 				m.OptBool = new(bool)
 			}
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.OptBool", wire.Error(n))
-			}
 			*m.OptBool = v != 0
-			b = b[n:]
 		case 0x148: // OptInt
 			if m.OptInt == nil {
 				m.OptInt = new(int)
 			}
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.OptInt", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Everything.OptInt", wire.ErrRange)
-			}
 			*m.OptInt = int(v)
-			b = b[n:]
+			if uint64(*m.OptInt) != v {
+				i = wire.BadRange
+			}
 		case 0x152: // OptString
 			if m.OptString == nil {
 				m.OptString = new(string)
 			}
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Everything.OptString", wire.Error(n))
-			}
-			*m.OptString = v
-			b = b[n:]
+			*m.OptString, i = wire.StringAt(b, i)
 		case 0x15a: // OptTime
 			if m.OptTime == nil {
 				m.OptTime = new(time.Time)
 			}
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.OptTime", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, *m.OptTime)
+				if err != nil {
+					return wire.InField("Everything.OptTime", err)
+				}
+				*m.OptTime = v
 			}
-			v, err := wire.Time(content, *m.OptTime)
-			if err != nil {
-				return wire.InField("Everything.OptTime", err)
-			}
-			*m.OptTime = v
-			b = b[n:]
 		case 0x162: // OptDur
 			if m.OptDur == nil {
 				m.OptDur = new(time.Duration)
 			}
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.OptDur", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, *m.OptDur)
+				if err != nil {
+					return wire.InField("Everything.OptDur", err)
+				}
+				*m.OptDur = v
 			}
-			v, err := wire.Duration(content, *m.OptDur)
-			if err != nil {
-				return wire.InField("Everything.OptDur", err)
-			}
-			*m.OptDur = v
-			b = b[n:]
 		case 0x16d: // OptFloat
 			if m.OptFloat == nil {
 				m.OptFloat = new(float32)
 			}
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Everything.OptFloat", wire.Error(n))
-			}
-			*m.OptFloat = math.Float32frombits(v)
-			b = b[n:]
+			*m.OptFloat, i = wire.Float32At(b, i)
 		case 0x172: // OptDigest
 			if m.OptDigest == nil {
 				m.OptDigest = new(Digest)
 			}
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.OptDigest", wire.Error(n))
-			}
-			if len(content) != len(*m.OptDigest) {
-				return wire.InField("Everything.OptDigest", wire.ErrLength)
-			}
-			copy((*m.OptDigest)[:], content)
-			b = b[n:]
+			i = wire.CopyAt((*m.OptDigest)[:], b, i)
 		case 0x178: // OptColor
 			if m.OptColor == nil {
 				m.OptColor = new(Color)
 			}
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.OptColor", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Everything.OptColor", wire.ErrRange)
-			}
 			*m.OptColor = Color(v)
-			b = b[n:]
+			if uint64(*m.OptColor) != v {
+				i = wire.BadRange
+			}
 		case 0x180: // OptZig
 			if m.OptZig == nil {
 				m.OptZig = new(int64)
 			}
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.OptZig", wire.Error(n))
-			}
 			*m.OptZig = wire.ZigZag(v)
-			b = b[n:]
-		case 0x192: // Bools, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Bools", wire.Error(size))
-			}
-			m.Bools = slices.Grow(m.Bools, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Bools = append(m.Bools, false)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Everything.Bools", wire.Error(n))
-				}
-				m.Bools[len(m.Bools)-1] = v != 0
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x190: // Bools
-			m.Bools = append(m.Bools, false)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Bools", wire.Error(n))
-			}
-			m.Bools[len(m.Bools)-1] = v != 0
-			b = b[n:]
-		case 0x19a: // Ints, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Ints", wire.Error(size))
-			}
-			m.Ints = slices.Grow(m.Ints, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Ints = append(m.Ints, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Everything.Ints", wire.Error(n))
-				}
-				if int64(int32(v)) != int64(v) {
-					return wire.InField("Everything.Ints", wire.ErrRange)
-				}
-				m.Ints[len(m.Ints)-1] = int32(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x198: // Ints
-			m.Ints = append(m.Ints, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Ints", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Everything.Ints", wire.ErrRange)
-			}
-			m.Ints[len(m.Ints)-1] = int32(v)
-			b = b[n:]
-		case 0x1a2: // Zags, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Zags", wire.Error(size))
-			}
-			m.Zags = slices.Grow(m.Zags, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Zags = append(m.Zags, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Everything.Zags", wire.Error(n))
-				}
-				m.Zags[len(m.Zags)-1] = wire.ZigZag(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x1a0: // Zags
-			m.Zags = append(m.Zags, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Zags", wire.Error(n))
-			}
-			m.Zags[len(m.Zags)-1] = wire.ZigZag(v)
-			b = b[n:]
-		case 0x1aa: // Fixeds, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Fixeds", wire.Error(size))
-			}
-			m.Fixeds = slices.Grow(m.Fixeds, len(packed)/8)
-			for len(packed) > 0 {
-				m.Fixeds = append(m.Fixeds, 0)
-				v, n := wire.Fixed64(packed)
-				if n < 0 {
-					return wire.InField("Everything.Fixeds", wire.Error(n))
-				}
-				m.Fixeds[len(m.Fixeds)-1] = v
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x1a9: // Fixeds
-			m.Fixeds = append(m.Fixeds, 0)
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Everything.Fixeds", wire.Error(n))
-			}
-			m.Fixeds[len(m.Fixeds)-1] = v
-			b = b[n:]
-		case 0x1b2: // Floats, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Floats", wire.Error(size))
-			}
-			m.Floats = slices.Grow(m.Floats, len(packed)/4)
-			for len(packed) > 0 {
-				m.Floats = append(m.Floats, 0)
-				v, n := wire.Fixed32(packed)
-				if n < 0 {
-					return wire.InField("Everything.Floats", wire.Error(n))
-				}
-				m.Floats[len(m.Floats)-1] = math.Float32frombits(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x1b5: // Floats
-			m.Floats = append(m.Floats, 0)
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Everything.Floats", wire.Error(n))
-			}
-			m.Floats[len(m.Floats)-1] = math.Float32frombits(v)
-			b = b[n:]
+		case 0x192, 0x190: // Bools
+			m.Bools, i = wire.Bools(m.Bools, b, i, tag, v)
+		case 0x19a, 0x198: // Ints
+			m.Ints, i = wire.Numbers(m.Ints, b, i, tag, v)
+		case 0x1a2, 0x1a0: // Zags
+			m.Zags, i = wire.ZigZags(m.Zags, b, i, tag, v)
+		case 0x1aa, 0x1a9: // Fixeds
+			m.Fixeds, i = wire.Fixed64s(m.Fixeds, b, i, tag)
+		case 0x1b2, 0x1b5: // Floats
+			m.Floats, i = wire.Float32s(m.Floats, b, i, tag)
 		case 0x1ba: // Strings
-			if len(m.Strings) == cap(m.Strings) {
-				m.Strings = slices.Grow(m.Strings, wire.CountFields(whole, tag))
-			}
-			m.Strings = append(m.Strings, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Everything.Strings", wire.Error(n))
-			}
-			m.Strings[len(m.Strings)-1] = v
-			b = b[n:]
+			m.Strings, i = wire.Strings(m.Strings, b, i, tag)
 		case 0x1c2: // Blobs
-			if len(m.Blobs) == cap(m.Blobs) {
-				m.Blobs = slices.Grow(m.Blobs, wire.CountFields(whole, tag))
+			n := len(m.Blobs)
+			if n == cap(m.Blobs) {
+				m.Blobs = append(m.Blobs, make([][]byte, wire.CountAt(b, i, tag))...)
 			}
-			m.Blobs = append(m.Blobs, nil)
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Blobs", wire.Error(n))
-			}
-			m.Blobs[len(m.Blobs)-1] = wire.Clone(content)
-			b = b[n:]
+			m.Blobs = m.Blobs[:n+1]
+			m.Blobs[n], i = wire.CloneAt(b, i)
 		case 0x1ca: // Times
-			if len(m.Times) == cap(m.Times) {
-				m.Times = slices.Grow(m.Times, wire.CountFields(whole, tag))
+			n := len(m.Times)
+			if n == cap(m.Times) {
+				m.Times = append(m.Times, make([]time.Time, wire.CountAt(b, i, tag))...)
 			}
-			m.Times = append(m.Times, time.Time{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Times", wire.Error(n))
+			m.Times = m.Times[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.Times[n])
+				if err != nil {
+					return wire.InField("Everything.Times", err)
+				}
+				m.Times[n] = v
 			}
-			v, err := wire.Time(content, m.Times[len(m.Times)-1])
-			if err != nil {
-				return wire.InField("Everything.Times", err)
-			}
-			m.Times[len(m.Times)-1] = v
-			b = b[n:]
 		case 0x1d2: // Durs
-			if len(m.Durs) == cap(m.Durs) {
-				m.Durs = slices.Grow(m.Durs, wire.CountFields(whole, tag))
+			n := len(m.Durs)
+			if n == cap(m.Durs) {
+				m.Durs = append(m.Durs, make([]time.Duration, wire.CountAt(b, i, tag))...)
 			}
-			m.Durs = append(m.Durs, 0)
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Durs", wire.Error(n))
+			m.Durs = m.Durs[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Durs[n])
+				if err != nil {
+					return wire.InField("Everything.Durs", err)
+				}
+				m.Durs[n] = v
 			}
-			v, err := wire.Duration(content, m.Durs[len(m.Durs)-1])
-			if err != nil {
-				return wire.InField("Everything.Durs", err)
-			}
-			m.Durs[len(m.Durs)-1] = v
-			b = b[n:]
 		case 0x1da: // Items
-			if len(m.Items) == cap(m.Items) {
-				m.Items = slices.Grow(m.Items, wire.CountFields(whole, tag))
+			n := len(m.Items)
+			if n == cap(m.Items) {
+				m.Items = append(m.Items, make([]Item, wire.CountAt(b, i, tag))...)
 			}
-			m.Items = append(m.Items, Item{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Items", wire.Error(n))
+			m.Items = m.Items[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseItem(content, &m.Items[n], depth+1); err != nil {
+					return wire.InField("Everything.Items", err)
+				}
 			}
-			if err := troupeParseItem(content, &m.Items[len(m.Items)-1], depth+1); err != nil {
-				return wire.InField("Everything.Items", err)
-			}
-			b = b[n:]
 		case 0x1e2: // Ptrs
-			if len(m.Ptrs) == cap(m.Ptrs) {
-				m.Ptrs = slices.Grow(m.Ptrs, wire.CountFields(whole, tag))
+			n := len(m.Ptrs)
+			if n == cap(m.Ptrs) {
+				m.Ptrs = append(m.Ptrs, make([]*Item, wire.CountAt(b, i, tag))...)
 			}
-			m.Ptrs = append(m.Ptrs, nil)
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Ptrs", wire.Error(n))
+			m.Ptrs = m.Ptrs[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Ptrs[n] == nil {
+					m.Ptrs[n] = new(Item)
+				}
+				if err := troupeParseItem(content, m.Ptrs[n], depth+1); err != nil {
+					return wire.InField("Everything.Ptrs", err)
+				}
 			}
-			if m.Ptrs[len(m.Ptrs)-1] == nil {
-				m.Ptrs[len(m.Ptrs)-1] = new(Item)
-			}
-			if err := troupeParseItem(content, m.Ptrs[len(m.Ptrs)-1], depth+1); err != nil {
-				return wire.InField("Everything.Ptrs", err)
-			}
-			b = b[n:]
 		case 0x1ea: // Protos
-			if len(m.Protos) == cap(m.Protos) {
-				m.Protos = slices.Grow(m.Protos, wire.CountFields(whole, tag))
+			n := len(m.Protos)
+			if n == cap(m.Protos) {
+				m.Protos = append(m.Protos, make([]*durationpb.Duration, wire.CountAt(b, i, tag))...)
 			}
-			m.Protos = append(m.Protos, nil)
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Protos", wire.Error(n))
-			}
-			if m.Protos[len(m.Protos)-1] == nil {
-				m.Protos[len(m.Protos)-1] = new(durationpb.Duration)
-			}
-			if err := wire.Message(content, m.Protos[len(m.Protos)-1], depth); err != nil {
-				return wire.InField("Everything.Protos", err)
-			}
-			b = b[n:]
-		case 0x1f2: // Colors, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Colors", wire.Error(size))
-			}
-			m.Colors = slices.Grow(m.Colors, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Colors = append(m.Colors, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Everything.Colors", wire.Error(n))
+			m.Protos = m.Protos[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Protos[n] == nil {
+					m.Protos[n] = new(durationpb.Duration)
 				}
-				if uint64(uint8(v)) != v {
-					return wire.InField("Everything.Colors", wire.ErrRange)
+				if err := wire.Message(content, m.Protos[n], depth); err != nil {
+					return wire.InField("Everything.Protos", err)
 				}
-				m.Colors[len(m.Colors)-1] = Color(v)
-				packed = packed[n:]
 			}
-			b = b[size:]
-		case 0x1f0: // Colors
-			m.Colors = append(m.Colors, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Colors", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Everything.Colors", wire.ErrRange)
-			}
-			m.Colors[len(m.Colors)-1] = Color(v)
-			b = b[n:]
+		case 0x1f2, 0x1f0: // Colors
+			m.Colors, i = wire.Numbers(m.Colors, b, i, tag, v)
 		case 0x1fa: // Digests
-			if len(m.Digests) == cap(m.Digests) {
-				m.Digests = slices.Grow(m.Digests, wire.CountFields(whole, tag))
+			n := len(m.Digests)
+			if n == cap(m.Digests) {
+				m.Digests = append(m.Digests, make([]Digest, wire.CountAt(b, i, tag))...)
 			}
-			m.Digests = append(m.Digests, Digest{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Digests", wire.Error(n))
-			}
-			if len(content) != len(m.Digests[len(m.Digests)-1]) {
-				return wire.InField("Everything.Digests", wire.ErrLength)
-			}
-			copy(m.Digests[len(m.Digests)-1][:], content)
-			b = b[n:]
+			m.Digests = m.Digests[:n+1]
+			i = wire.CopyAt(m.Digests[n][:], b, i)
 		case 0x202: // Titles
-			if len(m.Titles) == cap(m.Titles) {
-				m.Titles = slices.Grow(m.Titles, wire.CountFields(whole, tag))
-			}
-			m.Titles = append(m.Titles, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Everything.Titles", wire.Error(n))
-			}
-			m.Titles[len(m.Titles)-1] = Title(v)
-			b = b[n:]
-		case 0x20a: // Flags, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Flags", wire.Error(size))
-			}
-			m.Flags = slices.Grow(m.Flags, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Flags = append(m.Flags, false)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Everything.Flags", wire.Error(n))
-				}
-				m.Flags[len(m.Flags)-1] = v != 0
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x208: // Flags
-			m.Flags = append(m.Flags, false)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.Flags", wire.Error(n))
-			}
-			m.Flags[len(m.Flags)-1] = v != 0
-			b = b[n:]
-		case 0x212: // Doubles, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.Doubles", wire.Error(size))
-			}
-			m.Doubles = slices.Grow(m.Doubles, len(packed)/8)
-			for len(packed) > 0 {
-				m.Doubles = append(m.Doubles, 0)
-				v, n := wire.Fixed64(packed)
-				if n < 0 {
-					return wire.InField("Everything.Doubles", wire.Error(n))
-				}
-				m.Doubles[len(m.Doubles)-1] = math.Float64frombits(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x211: // Doubles
-			m.Doubles = append(m.Doubles, 0)
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Everything.Doubles", wire.Error(n))
-			}
-			m.Doubles[len(m.Doubles)-1] = math.Float64frombits(v)
-			b = b[n:]
+			m.Titles, i = wire.Strings(m.Titles, b, i, tag)
+		case 0x20a, 0x208: // Flags
+			m.Flags, i = wire.Bools(m.Flags, b, i, tag, v)
+		case 0x212, 0x211: // Doubles
+			m.Doubles, i = wire.Float64s(m.Doubles, b, i, tag)
 		case 0x232: // ArrInt, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.ArrInt", wire.Error(size))
-			}
-			for len(packed) > 0 {
+			packed, next := wire.BytesAt(b, i)
+			for b, i := packed, 0; i < len(b); {
 				if filled70 == len(m.ArrInt) {
 					return wire.InField("Everything.ArrInt", wire.ErrLength)
 				}
+				v, next := wire.VarintAt(b, i)
+				i = next
+				m.ArrInt[filled70] = int16(v)
+				if uint64(m.ArrInt[filled70]) != v {
+					i = wire.BadRange
+				}
+				if i < 0 {
+					return wire.InField("Everything.ArrInt", wire.Error(i))
+				}
 				filled70++
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Everything.ArrInt", wire.Error(n))
-				}
-				if int64(int16(v)) != int64(v) {
-					return wire.InField("Everything.ArrInt", wire.ErrRange)
-				}
-				m.ArrInt[filled70-1] = int16(v)
-				packed = packed[n:]
 			}
-			b = b[size:]
+			i = next
 		case 0x230: // ArrInt
 			if filled70 == len(m.ArrInt) {
 				return wire.InField("Everything.ArrInt", wire.ErrLength)
 			}
 			filled70++
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Everything.ArrInt", wire.Error(n))
-			}
-			if int64(int16(v)) != int64(v) {
-				return wire.InField("Everything.ArrInt", wire.ErrRange)
-			}
 			m.ArrInt[filled70-1] = int16(v)
-			b = b[n:]
+			if uint64(m.ArrInt[filled70-1]) != v {
+				i = wire.BadRange
+			}
 		case 0x23a: // ArrString
 			if filled71 == len(m.ArrString) {
 				return wire.InField("Everything.ArrString", wire.ErrLength)
 			}
 			filled71++
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Everything.ArrString", wire.Error(n))
-			}
-			m.ArrString[filled71-1] = v
-			b = b[n:]
+			m.ArrString[filled71-1], i = wire.StringAt(b, i)
 		case 0x242: // ArrItem
 			if filled72 == len(m.ArrItem) {
 				return wire.InField("Everything.ArrItem", wire.ErrLength)
 			}
 			filled72++
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.ArrItem", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseItem(content, &m.ArrItem[filled72-1], depth+1); err != nil {
+					return wire.InField("Everything.ArrItem", err)
+				}
 			}
-			if err := troupeParseItem(content, &m.ArrItem[filled72-1], depth+1); err != nil {
-				return wire.InField("Everything.ArrItem", err)
-			}
-			b = b[n:]
 		case 0x24a: // ArrFloat, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.ArrFloat", wire.Error(size))
-			}
-			for len(packed) > 0 {
+			packed, next := wire.BytesAt(b, i)
+			for b, i := packed, 0; i < len(b); {
 				if filled73 == len(m.ArrFloat) {
 					return wire.InField("Everything.ArrFloat", wire.ErrLength)
 				}
-				filled73++
-				v, n := wire.Fixed64(packed)
-				if n < 0 {
-					return wire.InField("Everything.ArrFloat", wire.Error(n))
+				m.ArrFloat[filled73], i = wire.Float64At(b, i)
+				if i < 0 {
+					return wire.InField("Everything.ArrFloat", wire.Error(i))
 				}
-				m.ArrFloat[filled73-1] = math.Float64frombits(v)
-				packed = packed[n:]
+				filled73++
 			}
-			b = b[size:]
+			i = next
 		case 0x249: // ArrFloat
 			if filled73 == len(m.ArrFloat) {
 				return wire.InField("Everything.ArrFloat", wire.ErrLength)
 			}
 			filled73++
-			v, n := wire.Fixed64(b)
-			if n < 0 {
-				return wire.InField("Everything.ArrFloat", wire.Error(n))
-			}
-			m.ArrFloat[filled73-1] = math.Float64frombits(v)
-			b = b[n:]
+			m.ArrFloat[filled73-1], i = wire.Float64At(b, i)
 		case 0x252: // ArrSpeed, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.ArrSpeed", wire.Error(size))
-			}
-			for len(packed) > 0 {
+			packed, next := wire.BytesAt(b, i)
+			for b, i := packed, 0; i < len(b); {
 				if filled74 == len(m.ArrSpeed) {
 					return wire.InField("Everything.ArrSpeed", wire.ErrLength)
 				}
-				filled74++
-				v, n := wire.Fixed32(packed)
-				if n < 0 {
-					return wire.InField("Everything.ArrSpeed", wire.Error(n))
+				v, next := wire.Float32At(b, i)
+				m.ArrSpeed[filled74], i = Speed(v), next
+				if i < 0 {
+					return wire.InField("Everything.ArrSpeed", wire.Error(i))
 				}
-				m.ArrSpeed[filled74-1] = Speed(math.Float32frombits(v))
-				packed = packed[n:]
+				filled74++
 			}
-			b = b[size:]
+			i = next
 		case 0x255: // ArrSpeed
 			if filled74 == len(m.ArrSpeed) {
 				return wire.InField("Everything.ArrSpeed", wire.ErrLength)
 			}
 			filled74++
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Everything.ArrSpeed", wire.Error(n))
-			}
-			m.ArrSpeed[filled74-1] = Speed(math.Float32frombits(v))
-			b = b[n:]
+			v, next := wire.Float32At(b, i)
+			m.ArrSpeed[filled74-1], i = Speed(v), next
 		case 0x25a: // ArrPtr
 			if filled75 == len(m.ArrPtr) {
 				return wire.InField("Everything.ArrPtr", wire.ErrLength)
 			}
 			filled75++
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.ArrPtr", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.ArrPtr[filled75-1] == nil {
+					m.ArrPtr[filled75-1] = new(Item)
+				}
+				if err := troupeParseItem(content, m.ArrPtr[filled75-1], depth+1); err != nil {
+					return wire.InField("Everything.ArrPtr", err)
+				}
 			}
-			if m.ArrPtr[filled75-1] == nil {
-				m.ArrPtr[filled75-1] = new(Item)
-			}
-			if err := troupeParseItem(content, m.ArrPtr[filled75-1], depth+1); err != nil {
-				return wire.InField("Everything.ArrPtr", err)
-			}
-			b = b[n:]
 		case 0x262: // ArrTime
 			if filled76 == len(m.ArrTime) {
 				return wire.InField("Everything.ArrTime", wire.ErrLength)
 			}
 			filled76++
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.ArrTime", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.ArrTime[filled76-1])
+				if err != nil {
+					return wire.InField("Everything.ArrTime", err)
+				}
+				m.ArrTime[filled76-1] = v
 			}
-			v, err := wire.Time(content, m.ArrTime[filled76-1])
-			if err != nil {
-				return wire.InField("Everything.ArrTime", err)
-			}
-			m.ArrTime[filled76-1] = v
-			b = b[n:]
 		case 0x322: // Tree
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Tree", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTree(content, &m.Tree, depth+1); err != nil {
+					return wire.InField("Everything.Tree", err)
+				}
 			}
-			if err := troupeParseTree(content, &m.Tree, depth+1); err != nil {
-				return wire.InField("Everything.Tree", err)
-			}
-			b = b[n:]
 		case 0x32a: // Dynamic
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Dynamic", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Dynamic == nil {
+					m.Dynamic = new(structpb.Value)
+				}
+				if err := wire.Message(content, m.Dynamic, depth); err != nil {
+					return wire.InField("Everything.Dynamic", err)
+				}
 			}
-			if m.Dynamic == nil {
-				m.Dynamic = new(structpb.Value)
-			}
-			if err := wire.Message(content, m.Dynamic, depth); err != nil {
-				return wire.InField("Everything.Dynamic", err)
-			}
-			b = b[n:]
 		case 0x332: // Pair
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Pair", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePairint32string(content, &m.Pair, depth+1); err != nil {
+					return wire.InField("Everything.Pair", err)
+				}
 			}
-			if err := troupeParsePairint32string(content, &m.Pair, depth+1); err != nil {
-				return wire.InField("Everything.Pair", err)
-			}
-			b = b[n:]
 		case 0x33a: // Anon
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Everything.Anon", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStruct(content, &m.Anon, depth+1); err != nil {
+					return wire.InField("Everything.Anon", err)
+				}
 			}
-			if err := troupeParseStruct(content, &m.Anon, depth+1); err != nil {
-				return wire.InField("Everything.Anon", err)
-			}
-			b = b[n:]
 		case 0x1f42: // MapIntString
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapIntString", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapIntString", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapIntString", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key int32
 			var elem string
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapIntString", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapIntString", wire.Error(n))
-					}
-					if int64(int32(v)) != int64(v) {
-						return wire.InField("Everything.MapIntString", wire.ErrRange)
-					}
 					key = int32(v)
-					entry = entry[n:]
+					if uint64(key) != v {
+						i = wire.BadRange
+					}
 				case 0x12:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapIntString", wire.Error(n))
-					}
-					elem = v
-					entry = entry[n:]
+					elem, i = wire.StringAt(b, i)
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapIntString", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapIntString", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapIntString", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapIntString == nil {
 				m.MapIntString = make(map[int32]string)
 			}
 			m.MapIntString[key] = elem
 		case 0x1f4a: // MapStringInt
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapStringInt", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapStringInt", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapStringInt", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key string
 			var elem int64
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapStringInt", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapStringInt", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x10:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapStringInt", wire.Error(n))
-					}
 					elem = int64(v)
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapStringInt", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapStringInt", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapStringInt", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapStringInt == nil {
 				m.MapStringInt = make(map[string]int64)
 			}
 			m.MapStringInt[key] = elem
 		case 0x1f52: // MapBool
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapBool", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapBool", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapBool", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key bool
 			var elem Item
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapBool", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapBool", wire.Error(n))
-					}
 					key = v != 0
-					entry = entry[n:]
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapBool", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseItem(content, &elem, depth+2); err != nil {
+							return wire.InField("Everything.MapBool", err)
+						}
 					}
-					if err := troupeParseItem(content, &elem, depth+2); err != nil {
-						return wire.InField("Everything.MapBool", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapBool", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapBool", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapBool", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapBool == nil {
 				m.MapBool = make(map[bool]Item)
 			}
 			m.MapBool[key] = elem
 		case 0x1f5a: // MapPtr
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapPtr", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapPtr", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapPtr", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key uint16
 			elem := new(Item)
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapPtr", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapPtr", wire.Error(n))
-					}
-					if uint64(uint16(v)) != v {
-						return wire.InField("Everything.MapPtr", wire.ErrRange)
-					}
 					key = uint16(v)
-					entry = entry[n:]
+					if uint64(key) != v {
+						i = wire.BadRange
+					}
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapPtr", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if elem == nil {
+							elem = new(Item)
+						}
+						if err := troupeParseItem(content, elem, depth+2); err != nil {
+							return wire.InField("Everything.MapPtr", err)
+						}
 					}
-					if err := troupeParseItem(content, elem, depth+2); err != nil {
-						return wire.InField("Everything.MapPtr", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapPtr", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapPtr", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapPtr", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapPtr == nil {
 				m.MapPtr = make(map[uint16]*Item)
 			}
 			m.MapPtr[key] = elem
 		case 0x1f62: // MapTime
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapTime", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapTime", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapTime", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key Title
 			var elem time.Time
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapTime", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, _, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapTime", wire.Error(n))
-					}
-					key = Title(v)
-					entry = entry[n:]
+					v, next := wire.StringAt(b, i)
+					key, i = Title(v), next
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapTime", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						v, err := wire.Time(content, elem)
+						if err != nil {
+							return wire.InField("Everything.MapTime", err)
+						}
+						elem = v
 					}
-					v, err := wire.Time(content, elem)
-					if err != nil {
-						return wire.InField("Everything.MapTime", err)
-					}
-					elem = v
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapTime", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapTime", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapTime", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapTime == nil {
 				m.MapTime = make(map[Title]time.Time)
 			}
 			m.MapTime[key] = elem
 		case 0x1f6a: // MapProto
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapProto", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapProto", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapProto", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key string
 			elem := new(durationpb.Duration)
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapProto", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, _, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapProto", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapProto", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if elem == nil {
+							elem = new(durationpb.Duration)
+						}
+						if err := wire.Message(content, elem, depth+1); err != nil {
+							return wire.InField("Everything.MapProto", err)
+						}
 					}
-					if elem == nil {
-						elem = new(durationpb.Duration)
-					}
-					if err := wire.Message(content, elem, depth+1); err != nil {
-						return wire.InField("Everything.MapProto", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapProto", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapProto", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapProto", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapProto == nil {
 				m.MapProto = make(map[string]*durationpb.Duration)
 			}
 			m.MapProto[key] = elem
 		case 0x1f72: // MapBytes
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapBytes", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapBytes", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapBytes", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key int64
 			var elem []byte
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapBytes", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapBytes", wire.Error(n))
-					}
 					key = int64(v)
-					entry = entry[n:]
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapBytes", wire.Error(n))
-					}
-					elem = wire.Clone(content)
-					entry = entry[n:]
+					elem, i = wire.CloneAt(b, i)
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapBytes", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapBytes", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapBytes", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapBytes == nil {
 				m.MapBytes = make(map[int64][]byte)
 			}
 			m.MapBytes[key] = elem
 		case 0x1f7a: // MapFloat
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapFloat", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapFloat", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapFloat", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key uint64
 			var elem float32
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapFloat", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapFloat", wire.Error(n))
-					}
 					key = v
-					entry = entry[n:]
 				case 0x15:
-					v, n := wire.Fixed32(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapFloat", wire.Error(n))
-					}
-					elem = math.Float32frombits(v)
-					entry = entry[n:]
+					elem, i = wire.Float32At(b, i)
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapFloat", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapFloat", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapFloat", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapFloat == nil {
 				m.MapFloat = make(map[uint64]float32)
 			}
 			m.MapFloat[key] = elem
 		case 0x1f82: // MapDigest
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapDigest", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapDigest", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapDigest", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key Level
 			var elem Digest
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapDigest", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapDigest", wire.Error(n))
-					}
-					if int64(int16(v)) != int64(v) {
-						return wire.InField("Everything.MapDigest", wire.ErrRange)
-					}
 					key = Level(v)
-					entry = entry[n:]
+					if uint64(key) != v {
+						i = wire.BadRange
+					}
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapDigest", wire.Error(n))
-					}
-					if len(content) != len(elem) {
-						return wire.InField("Everything.MapDigest", wire.ErrLength)
-					}
-					copy(elem[:], content)
-					entry = entry[n:]
+					i = wire.CopyAt(elem[:], b, i)
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapDigest", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapDigest", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapDigest", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapDigest == nil {
 				m.MapDigest = make(map[Level]Digest)
 			}
 			m.MapDigest[key] = elem
 		case 0x1f8a: // MapDur
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Everything.MapDur", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Everything.MapDur", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Everything.MapDur", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key Flag
 			var elem time.Duration
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Everything.MapDur", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Everything.MapDur", wire.Error(n))
-					}
 					key = v != 0
-					entry = entry[n:]
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Everything.MapDur", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						v, err := wire.Duration(content, elem)
+						if err != nil {
+							return wire.InField("Everything.MapDur", err)
+						}
+						elem = v
 					}
-					v, err := wire.Duration(content, elem)
-					if err != nil {
-						return wire.InField("Everything.MapDur", err)
-					}
-					elem = v
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Everything.MapDur", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Everything.MapDur", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Everything.MapDur", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.MapDur == nil {
 				m.MapDur = make(map[Flag]time.Duration)
 			}
 			m.MapDur[key] = elem
 		default:
 			switch tag >> 3 {
-			case 1:
-				return wire.InField("Everything.Bool", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Everything.I8", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Everything.I16", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Everything.I32", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Everything.I64", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Everything.Int", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Everything.U8", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Everything.U16", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Everything.U32", wire.WrongType(tag))
-			case 10:
-				return wire.InField("Everything.U64", wire.WrongType(tag))
-			case 11:
-				return wire.InField("Everything.Uint", wire.WrongType(tag))
-			case 12:
-				return wire.InField("Everything.F32", wire.WrongType(tag))
-			case 13:
-				return wire.InField("Everything.F64", wire.WrongType(tag))
-			case 14:
-				return wire.InField("Everything.String", wire.WrongType(tag))
-			case 15:
-				return wire.InField("Everything.Bytes", wire.WrongType(tag))
-			case 16:
-				return wire.InField("Everything.Digest", wire.WrongType(tag))
-			case 17:
-				return wire.InField("Everything.Time", wire.WrongType(tag))
-			case 18:
-				return wire.InField("Everything.Dur", wire.WrongType(tag))
-			case 19:
-				return wire.InField("Everything.Color", wire.WrongType(tag))
-			case 20:
-				return wire.InField("Everything.Title", wire.WrongType(tag))
-			case 21:
-				return wire.InField("Everything.Secret", wire.WrongType(tag))
-			case 22:
-				return wire.InField("Everything.Speed", wire.WrongType(tag))
-			case 23:
-				return wire.InField("Everything.Flag", wire.WrongType(tag))
-			case 24:
-				return wire.InField("Everything.Item", wire.WrongType(tag))
-			case 25:
-				return wire.InField("Everything.Ptr", wire.WrongType(tag))
-			case 26:
-				return wire.InField("Everything.Proto", wire.WrongType(tag))
-			case 27:
-				return wire.InField("Everything.Base", wire.WrongType(tag))
-			case 28:
-				return wire.InField("Everything.Ref", wire.WrongType(tag))
-			case 29:
-				return wire.InField("Everything.Empty", wire.WrongType(tag))
-			case 30:
-				return wire.InField("Everything.ZigZag", wire.WrongType(tag))
-			case 31:
-				return wire.InField("Everything.Fixed", wire.WrongType(tag))
-			case 32:
-				return wire.InField("Everything.Fixed32", wire.WrongType(tag))
-			case 33:
-				return wire.InField("Everything.ZigZag64", wire.WrongType(tag))
-			case 34:
-				return wire.InField("Everything.FixedInt", wire.WrongType(tag))
-			case 40:
-				return wire.InField("Everything.OptBool", wire.WrongType(tag))
-			case 41:
-				return wire.InField("Everything.OptInt", wire.WrongType(tag))
-			case 42:
-				return wire.InField("Everything.OptString", wire.WrongType(tag))
-			case 43:
-				return wire.InField("Everything.OptTime", wire.WrongType(tag))
-			case 44:
-				return wire.InField("Everything.OptDur", wire.WrongType(tag))
-			case 45:
-				return wire.InField("Everything.OptFloat", wire.WrongType(tag))
-			case 46:
-				return wire.InField("Everything.OptDigest", wire.WrongType(tag))
-			case 47:
-				return wire.InField("Everything.OptColor", wire.WrongType(tag))
-			case 48:
-				return wire.InField("Everything.OptZig", wire.WrongType(tag))
-			case 50:
-				return wire.InField("Everything.Bools", wire.WrongType(tag))
-			case 51:
-				return wire.InField("Everything.Ints", wire.WrongType(tag))
-			case 52:
-				return wire.InField("Everything.Zags", wire.WrongType(tag))
-			case 53:
-				return wire.InField("Everything.Fixeds", wire.WrongType(tag))
-			case 54:
-				return wire.InField("Everything.Floats", wire.WrongType(tag))
-			case 55:
-				return wire.InField("Everything.Strings", wire.WrongType(tag))
-			case 56:
-				return wire.InField("Everything.Blobs", wire.WrongType(tag))
-			case 57:
-				return wire.InField("Everything.Times", wire.WrongType(tag))
-			case 58:
-				return wire.InField("Everything.Durs", wire.WrongType(tag))
-			case 59:
-				return wire.InField("Everything.Items", wire.WrongType(tag))
-			case 60:
-				return wire.InField("Everything.Ptrs", wire.WrongType(tag))
-			case 61:
-				return wire.InField("Everything.Protos", wire.WrongType(tag))
-			case 62:
-				return wire.InField("Everything.Colors", wire.WrongType(tag))
-			case 63:
-				return wire.InField("Everything.Digests", wire.WrongType(tag))
-			case 64:
-				return wire.InField("Everything.Titles", wire.WrongType(tag))
-			case 65:
-				return wire.InField("Everything.Flags", wire.WrongType(tag))
-			case 66:
-				return wire.InField("Everything.Doubles", wire.WrongType(tag))
-			case 70:
-				return wire.InField("Everything.ArrInt", wire.WrongType(tag))
-			case 71:
-				return wire.InField("Everything.ArrString", wire.WrongType(tag))
-			case 72:
-				return wire.InField("Everything.ArrItem", wire.WrongType(tag))
-			case 73:
-				return wire.InField("Everything.ArrFloat", wire.WrongType(tag))
-			case 74:
-				return wire.InField("Everything.ArrSpeed", wire.WrongType(tag))
-			case 75:
-				return wire.InField("Everything.ArrPtr", wire.WrongType(tag))
-			case 76:
-				return wire.InField("Everything.ArrTime", wire.WrongType(tag))
-			case 100:
-				return wire.InField("Everything.Tree", wire.WrongType(tag))
-			case 101:
-				return wire.InField("Everything.Dynamic", wire.WrongType(tag))
-			case 102:
-				return wire.InField("Everything.Pair", wire.WrongType(tag))
-			case 103:
-				return wire.InField("Everything.Anon", wire.WrongType(tag))
-			case 1000:
-				return wire.InField("Everything.MapIntString", wire.WrongType(tag))
-			case 1001:
-				return wire.InField("Everything.MapStringInt", wire.WrongType(tag))
-			case 1002:
-				return wire.InField("Everything.MapBool", wire.WrongType(tag))
-			case 1003:
-				return wire.InField("Everything.MapPtr", wire.WrongType(tag))
-			case 1004:
-				return wire.InField("Everything.MapTime", wire.WrongType(tag))
-			case 1005:
-				return wire.InField("Everything.MapProto", wire.WrongType(tag))
-			case 1006:
-				return wire.InField("Everything.MapBytes", wire.WrongType(tag))
-			case 1007:
-				return wire.InField("Everything.MapFloat", wire.WrongType(tag))
-			case 1008:
-				return wire.InField("Everything.MapDigest", wire.WrongType(tag))
-			case 1009:
-				return wire.InField("Everything.MapDur", wire.WrongType(tag))
+			case 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 40, 41, 42, 43, 44, 45, 46, 47, 48, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 70, 71, 72, 73, 74, 75, 76, 100, 101, 102, 103, 1000, 1001, 1002, 1003, 1004, 1005, 1006, 1007, 1008, 1009:
+				i = wire.BadType
+			default:
+				i = wire.SkipAt(b, i, tag, 0)
 			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+		}
+		if i < 0 {
+			return wire.Refused("Everything 1:Bool 2:I8 3:I16 4:I32 5:I64 6:Int 7:U8 8:U16 9:U32 10:U64 11:Uint 12:F32 13:F64 14:String 15:Bytes 16:Digest 17:Time 18:Dur 19:Color 20:Title 21:Secret 22:Speed 23:Flag 24:Item 25:Ptr 26:Proto 27:Base 28:Ref 29:Empty 30:ZigZag 31:Fixed 32:Fixed32 33:ZigZag64 34:FixedInt 40:OptBool 41:OptInt 42:OptString 43:OptTime 44:OptDur 45:OptFloat 46:OptDigest 47:OptColor 48:OptZig 50:Bools 51:Ints 52:Zags 53:Fixeds 54:Floats 55:Strings 56:Blobs 57:Times 58:Durs 59:Items 60:Ptrs 61:Protos 62:Colors 63:Digests 64:Titles 65:Flags 66:Doubles 70:ArrInt 71:ArrString 72:ArrItem 73:ArrFloat 74:ArrSpeed 75:ArrPtr 76:ArrTime 100:Tree 101:Dynamic 102:Pair 103:Anon 1000:MapIntString 1001:MapStringInt 1002:MapBool 1003:MapPtr 1004:MapTime 1005:MapProto 1006:MapBytes 1007:MapFloat 1008:MapDigest 1009:MapDur", tag, i)
 		}
 	}
 	return nil
@@ -4987,7 +3416,7 @@ func troupeParseEverything(b []byte, m *Everything, depth int) error {
 
 func troupeAppendGameClient(b []byte, m *GameClient, _ int) []byte {
 	if m.N != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.N))
+		b = wire.PutVarint(b, 0x8, uint64(m.N))
 	}
 	return b
 }
@@ -4996,36 +3425,20 @@ func troupeParseGameClient(b []byte, m *GameClient, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // N
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("GameClient.N", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("GameClient.N", wire.ErrRange)
-			}
 			m.N = int32(v)
-			b = b[n:]
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("GameClient.N", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("GameClient 1:N", tag, i)
 		}
 	}
 	return nil
@@ -5033,7 +3446,7 @@ func troupeParseGameClient(b []byte, m *GameClient, depth int) error {
 
 func troupeAppendGameTravelArgs(b []byte, m *GameTravelArgs, _ int) []byte {
 	if m.N != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.N))
+		b = wire.PutVarint(b, 0x8, uint64(m.N))
 	}
 	return b
 }
@@ -5042,36 +3455,20 @@ func troupeParseGameTravelArgs(b []byte, m *GameTravelArgs, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // N
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("GameTravelArgs.N", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("GameTravelArgs.N", wire.ErrRange)
-			}
 			m.N = int32(v)
-			b = b[n:]
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("GameTravelArgs.N", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("GameTravelArgs 1:N", tag, i)
 		}
 	}
 	return nil
@@ -5079,10 +3476,10 @@ func troupeParseGameTravelArgs(b []byte, m *GameTravelArgs, depth int) error {
 
 func troupeAppendItem(b []byte, m *Item, _ int) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Price != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Price))
+		b = wire.PutVarint(b, 0x10, uint64(m.Price))
 	}
 	return b
 }
@@ -5091,42 +3488,19 @@ func troupeParseItem(b []byte, m *Item, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Item.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Price
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Item.Price", wire.Error(n))
-			}
 			m.Price = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Item.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Item.Price", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Item 1:Name 2:Price", tag, i)
 		}
 	}
 	return nil
@@ -5150,36 +3524,25 @@ func troupeParseList(b []byte, m *List, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Next
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("List.Next", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Next == nil {
+					m.Next = new(List)
+				}
+				if err := troupeParseList(content, m.Next, depth+1); err != nil {
+					return wire.InField("List.Next", err)
+				}
 			}
-			if m.Next == nil {
-				m.Next = new(List)
-			}
-			if err := troupeParseList(content, m.Next, depth+1); err != nil {
-				return wire.InField("List.Next", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("List.Next", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("List 1:Next", tag, i)
 		}
 	}
 	return nil
@@ -5206,49 +3569,29 @@ func troupeParseMap(b []byte, m *Map, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Wide
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Map.Wide", wire.Error(n))
-			}
 			m.Wide = v != 0
-			b = b[n:]
 		case 0x12: // Tiles
-			if len(m.Tiles) == cap(m.Tiles) {
-				m.Tiles = slices.Grow(m.Tiles, wire.CountFields(whole, tag))
+			n := len(m.Tiles)
+			if n == cap(m.Tiles) {
+				m.Tiles = append(m.Tiles, make([]List, wire.CountAt(b, i, tag))...)
 			}
-			m.Tiles = append(m.Tiles, List{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Map.Tiles", wire.Error(n))
+			m.Tiles = m.Tiles[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseList(content, &m.Tiles[n], depth+1); err != nil {
+					return wire.InField("Map.Tiles", err)
+				}
 			}
-			if err := troupeParseList(content, &m.Tiles[len(m.Tiles)-1], depth+1); err != nil {
-				return wire.InField("Map.Tiles", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Map.Wide", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Map.Tiles", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Map 1:Wide 2:Tiles", tag, i)
 		}
 	}
 	return nil
@@ -5256,10 +3599,10 @@ func troupeParseMap(b []byte, m *Map, depth int) error {
 
 func troupeAppendPairint32string(b []byte, m *Pair[int32, string], _ int) []byte {
 	if m.First != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.First))
+		b = wire.PutVarint(b, 0x8, uint64(m.First))
 	}
 	if m.Second != "" {
-		b = wire.AppendString(append(b, 0x12), m.Second)
+		b = wire.PutString(b, 0x12, m.Second)
 	}
 	return b
 }
@@ -5268,45 +3611,22 @@ func troupeParsePairint32string(b []byte, m *Pair[int32, string], depth int) err
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // First
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Pairint32string.First", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Pairint32string.First", wire.ErrRange)
-			}
 			m.First = int32(v)
-			b = b[n:]
+			if uint64(m.First) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Second
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Pairint32string.Second", wire.Error(n))
-			}
-			m.Second = v
-			b = b[n:]
+			m.Second, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Pairint32string.First", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Pairint32string.Second", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Pairint32string 1:First 2:Second", tag, i)
 		}
 	}
 	return nil
@@ -5328,13 +3648,13 @@ func (m *Position) ParseWire(b []byte) error {
 
 func troupeAppendPosition(b []byte, m *Position, _ int) []byte {
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0xd), v)
+		b = wire.PutFixed32(b, 0xd, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x15), v)
+		b = wire.PutFixed32(b, 0x15, v)
 	}
 	if v := math.Float32bits(m.Z); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x1d), v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	return b
 }
@@ -5343,49 +3663,21 @@ func troupeParsePosition(b []byte, m *Position, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xd: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Position.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x15: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Position.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		case 0x1d: // Z
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Position.Z", wire.Error(n))
-			}
-			m.Z = math.Float32frombits(v)
-			b = b[n:]
+			m.Z, i = wire.Float32At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Position.X", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Position.Y", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Position.Z", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Position 1:X 2:Y 3:Z", tag, i)
 		}
 	}
 	return nil
@@ -5408,63 +3700,42 @@ func troupeParseRoute(b []byte, m *Route, depth int) error {
 		return wire.ErrDepth
 	}
 	var filled1 int
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Stops, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Route.Stops", wire.Error(size))
-			}
-			for len(packed) > 0 {
+			packed, next := wire.BytesAt(b, i)
+			for b, i := packed, 0; i < len(b); {
 				if filled1 == len(m.Stops) {
 					return wire.InField("Route.Stops", wire.ErrLength)
 				}
+				v, next := wire.VarintAt(b, i)
+				i = next
+				m.Stops[filled1] = int32(v)
+				if uint64(m.Stops[filled1]) != v {
+					i = wire.BadRange
+				}
+				if i < 0 {
+					return wire.InField("Route.Stops", wire.Error(i))
+				}
 				filled1++
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Route.Stops", wire.Error(n))
-				}
-				if int64(int32(v)) != int64(v) {
-					return wire.InField("Route.Stops", wire.ErrRange)
-				}
-				m.Stops[filled1-1] = int32(v)
-				packed = packed[n:]
 			}
-			b = b[size:]
+			i = next
 		case 0x8: // Stops
 			if filled1 == len(m.Stops) {
 				return wire.InField("Route.Stops", wire.ErrLength)
 			}
 			filled1++
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Route.Stops", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Route.Stops", wire.ErrRange)
-			}
 			m.Stops[filled1-1] = int32(v)
-			b = b[n:]
+			if uint64(m.Stops[filled1-1]) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Route.Stops", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Route 1:Stops", tag, i)
 		}
 	}
 	return nil
@@ -5472,13 +3743,13 @@ func troupeParseRoute(b []byte, m *Route, depth int) error {
 
 func troupeAppendStats(b []byte, m *Stats, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Level))
+		b = wire.PutVarint(b, 0x10, uint64(m.Level))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Count))
+		b = wire.PutVarint(b, 0x18, uint64(m.Count))
 	}
 	if m.Bound {
 		b = append(b, 0x20, 1)
@@ -5490,72 +3761,29 @@ func troupeParseStats(b []byte, m *Stats, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stats.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x10: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stats.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stats.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stats.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stats.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Bound
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stats.Bound", wire.Error(n))
-			}
 			m.Bound = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Stats.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Stats.Level", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Stats.Count", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Stats.Bound", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Stats 1:ID 2:Level 3:Count 4:Bound", tag, i)
 		}
 	}
 	return nil
@@ -5566,10 +3794,10 @@ func troupeAppendStruct(b []byte, m *struct {
 	Y int32
 }, _ int) []byte {
 	if m.X != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.X))
+		b = wire.PutVarint(b, 0x8, uint64(m.X))
 	}
 	if m.Y != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Y))
+		b = wire.PutVarint(b, 0x10, uint64(m.Y))
 	}
 	return b
 }
@@ -5581,50 +3809,25 @@ func troupeParseStruct(b []byte, m *struct {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // X
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Struct.X", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Struct.X", wire.ErrRange)
-			}
 			m.X = int32(v)
-			b = b[n:]
+			if uint64(m.X) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Y
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Struct.Y", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Struct.Y", wire.ErrRange)
-			}
 			m.Y = int32(v)
-			b = b[n:]
+			if uint64(m.Y) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Struct.X", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Struct.Y", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Struct 1:X 2:Y", tag, i)
 		}
 	}
 	return nil
@@ -5645,7 +3848,7 @@ func troupeAppendTask(b []byte, m *Task, depth int) []byte {
 				elem := m.Steps[key]
 				entry := len(b) + 1
 				b = append(b, 0xa, 0)
-				b = wire.AppendString(append(b, 0xa), key)
+				b = wire.PutString(b, 0xa, key)
 				if depth+1 >= wire.MaxDepth {
 					b = wire.AppendRefused(b, 2)
 				} else {
@@ -5668,11 +3871,7 @@ func troupeAppendTask(b []byte, m *Task, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0x1a, 0)
 			b = troupeAppendDate(b, &m.Until, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Left != 0 {
@@ -5685,11 +3884,7 @@ func troupeAppendTask(b []byte, m *Task, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0x2a, 0)
 			b = troupeAppendTime(b, &m.At, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	{
@@ -5699,11 +3894,7 @@ func troupeAppendTask(b []byte, m *Task, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0x32, 0)
 			b = troupeAppendDuration(b, &m.Each, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	for i := range m.By {
@@ -5723,11 +3914,7 @@ func troupeAppendTask(b []byte, m *Task, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0x42, 0)
 			b = troupeAppendGameTravelArgs(b, &m.Args, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	{
@@ -5737,11 +3924,7 @@ func troupeAppendTask(b []byte, m *Task, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0x4a, 0)
 			b = troupeAppendGameClient(b, &m.Calls, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	return b
@@ -5751,170 +3934,115 @@ func troupeParseTask(b []byte, m *Task, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Steps
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Task.Steps", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Task.Steps", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Task.Steps", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key string
 			var elem Entry
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Task.Steps", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, _, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Task.Steps", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Task.Steps", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseEntry(content, &elem, depth+2); err != nil {
+							return wire.InField("Task.Steps", err)
+						}
 					}
-					if err := troupeParseEntry(content, &elem, depth+2); err != nil {
-						return wire.InField("Task.Steps", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Task.Steps", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Task.Steps", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Task.Steps", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Steps == nil {
 				m.Steps = make(map[string]Entry)
 			}
 			m.Steps[key] = elem
 		case 0x12: // Due
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.Due", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.Due)
+				if err != nil {
+					return wire.InField("Task.Due", err)
+				}
+				m.Due = v
 			}
-			v, err := wire.Time(content, m.Due)
-			if err != nil {
-				return wire.InField("Task.Due", err)
-			}
-			m.Due = v
-			b = b[n:]
 		case 0x1a: // Until
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.Until", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseDate(content, &m.Until, depth+1); err != nil {
+					return wire.InField("Task.Until", err)
+				}
 			}
-			if err := troupeParseDate(content, &m.Until, depth+1); err != nil {
-				return wire.InField("Task.Until", err)
-			}
-			b = b[n:]
 		case 0x22: // Left
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.Left", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Left)
+				if err != nil {
+					return wire.InField("Task.Left", err)
+				}
+				m.Left = v
 			}
-			v, err := wire.Duration(content, m.Left)
-			if err != nil {
-				return wire.InField("Task.Left", err)
-			}
-			m.Left = v
-			b = b[n:]
 		case 0x2a: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTime(content, &m.At, depth+1); err != nil {
+					return wire.InField("Task.At", err)
+				}
 			}
-			if err := troupeParseTime(content, &m.At, depth+1); err != nil {
-				return wire.InField("Task.At", err)
-			}
-			b = b[n:]
 		case 0x32: // Each
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.Each", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseDuration(content, &m.Each, depth+1); err != nil {
+					return wire.InField("Task.Each", err)
+				}
 			}
-			if err := troupeParseDuration(content, &m.Each, depth+1); err != nil {
-				return wire.InField("Task.Each", err)
-			}
-			b = b[n:]
 		case 0x3a: // By
-			if len(m.By) == cap(m.By) {
-				m.By = slices.Grow(m.By, wire.CountFields(whole, tag))
+			n := len(m.By)
+			if n == cap(m.By) {
+				m.By = append(m.By, make([]Route, wire.CountAt(b, i, tag))...)
 			}
-			m.By = append(m.By, Route{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.By", wire.Error(n))
+			m.By = m.By[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseRoute(content, &m.By[n], depth+1); err != nil {
+					return wire.InField("Task.By", err)
+				}
 			}
-			if err := troupeParseRoute(content, &m.By[len(m.By)-1], depth+1); err != nil {
-				return wire.InField("Task.By", err)
-			}
-			b = b[n:]
 		case 0x42: // Args
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.Args", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGameTravelArgs(content, &m.Args, depth+1); err != nil {
+					return wire.InField("Task.Args", err)
+				}
 			}
-			if err := troupeParseGameTravelArgs(content, &m.Args, depth+1); err != nil {
-				return wire.InField("Task.Args", err)
-			}
-			b = b[n:]
 		case 0x4a: // Calls
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Task.Calls", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGameClient(content, &m.Calls, depth+1); err != nil {
+					return wire.InField("Task.Calls", err)
+				}
 			}
-			if err := troupeParseGameClient(content, &m.Calls, depth+1); err != nil {
-				return wire.InField("Task.Calls", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Task.Steps", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Task.Due", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Task.Until", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Task.Left", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Task.At", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Task.Each", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Task.By", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Task.Args", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Task.Calls", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 9)
+		}
+		if i < 0 {
+			return wire.Refused("Task 1:Steps 2:Due 3:Until 4:Left 5:At 6:Each 7:By 8:Args 9:Calls", tag, i)
 		}
 	}
 	return nil
@@ -5922,7 +4050,7 @@ func troupeParseTask(b []byte, m *Task, depth int) error {
 
 func troupeAppendTime(b []byte, m *Time, _ int) []byte {
 	if m.Hour != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Hour))
+		b = wire.PutVarint(b, 0x8, uint64(m.Hour))
 	}
 	return b
 }
@@ -5931,36 +4059,20 @@ func troupeParseTime(b []byte, m *Time, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Hour
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Time.Hour", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Time.Hour", wire.ErrRange)
-			}
 			m.Hour = int32(v)
-			b = b[n:]
+			if uint64(m.Hour) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Time.Hour", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Time 1:Hour", tag, i)
 		}
 	}
 	return nil
@@ -5968,7 +4080,7 @@ func troupeParseTime(b []byte, m *Time, depth int) error {
 
 func troupeAppendTree(b []byte, m *Tree, depth int) []byte {
 	if m.Value != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Value))
+		b = wire.PutVarint(b, 0x8, uint64(m.Value))
 	}
 	if m.Left != nil {
 		if depth >= wire.MaxDepth {
@@ -6004,7 +4116,7 @@ func troupeAppendTree(b []byte, m *Tree, depth int) []byte {
 				elem := m.Named[key]
 				entry := len(b) + 1
 				b = append(b, 0x22, 0)
-				b = wire.AppendString(append(b, 0xa), key)
+				b = wire.PutString(b, 0xa, key)
 				if elem == nil {
 					b = append(b, 0x12, 0)
 				} else {
@@ -6035,7 +4147,7 @@ func troupeAppendTree(b []byte, m *Tree, depth int) []byte {
 				elem := m.Byte[key]
 				entry := len(b) + 1
 				b = append(b, 0x2a, 0)
-				b = wire.AppendVarint(append(b, 0x8), uint64(key))
+				b = wire.PutVarint(b, 0x8, uint64(key))
 				if depth+1 >= wire.MaxDepth {
 					b = wire.AppendRefused(b, 2)
 				} else {
@@ -6055,173 +4167,118 @@ func troupeParseTree(b []byte, m *Tree, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Value
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Tree.Value", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Tree.Value", wire.ErrRange)
-			}
 			m.Value = int(v)
-			b = b[n:]
+			if uint64(m.Value) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Left
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Tree.Left", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if m.Left == nil {
+					m.Left = new(Tree)
+				}
+				if err := troupeParseTree(content, m.Left, depth+1); err != nil {
+					return wire.InField("Tree.Left", err)
+				}
 			}
-			if m.Left == nil {
-				m.Left = new(Tree)
-			}
-			if err := troupeParseTree(content, m.Left, depth+1); err != nil {
-				return wire.InField("Tree.Left", err)
-			}
-			b = b[n:]
 		case 0x1a: // Kids
-			if len(m.Kids) == cap(m.Kids) {
-				m.Kids = slices.Grow(m.Kids, wire.CountFields(whole, tag))
+			n := len(m.Kids)
+			if n == cap(m.Kids) {
+				m.Kids = append(m.Kids, make([]Tree, wire.CountAt(b, i, tag))...)
 			}
-			m.Kids = append(m.Kids, Tree{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Tree.Kids", wire.Error(n))
+			m.Kids = m.Kids[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTree(content, &m.Kids[n], depth+1); err != nil {
+					return wire.InField("Tree.Kids", err)
+				}
 			}
-			if err := troupeParseTree(content, &m.Kids[len(m.Kids)-1], depth+1); err != nil {
-				return wire.InField("Tree.Kids", err)
-			}
-			b = b[n:]
 		case 0x22: // Named
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Tree.Named", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Tree.Named", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Tree.Named", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key string
 			elem := new(Tree)
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Tree.Named", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, _, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0xa:
-					v, n := wire.String(entry)
-					if n < 0 {
-						return wire.InField("Tree.Named", wire.Error(n))
-					}
-					key = v
-					entry = entry[n:]
+					key, i = wire.StringAt(b, i)
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Tree.Named", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if elem == nil {
+							elem = new(Tree)
+						}
+						if err := troupeParseTree(content, elem, depth+2); err != nil {
+							return wire.InField("Tree.Named", err)
+						}
 					}
-					if err := troupeParseTree(content, elem, depth+2); err != nil {
-						return wire.InField("Tree.Named", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Tree.Named", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Tree.Named", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Tree.Named", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Named == nil {
 				m.Named = make(map[string]*Tree)
 			}
 			m.Named[key] = elem
 		case 0x2a: // Byte
-			entry, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Tree.Byte", wire.Error(size))
+			entry, next := wire.BytesAt(b, i)
+			if next < 0 {
+				return wire.InField("Tree.Byte", wire.Error(next))
 			}
 			if depth >= wire.MaxDepth {
 				return wire.InField("Tree.Byte", wire.ErrDepth)
 			}
-			b = b[size:]
 			var key uint8
 			var elem Tree
-			for len(entry) > 0 {
-				tag, n := wire.Tag(entry)
-				if n < 0 {
-					return wire.InField("Tree.Byte", wire.Error(n))
-				}
-				entry = entry[n:]
+			for b, i := entry, 0; i < len(b); {
+				tag, v, next := wire.Next(b, i)
+				i = next
 				switch tag {
 				case 0x8:
-					var v uint64
-					if len(entry) > 0 && entry[0] < 0x80 {
-						v, n = uint64(entry[0]), 1
-					} else if v, n = wire.Varint(entry); n < 0 {
-						return wire.InField("Tree.Byte", wire.Error(n))
-					}
-					if uint64(uint8(v)) != v {
-						return wire.InField("Tree.Byte", wire.ErrRange)
-					}
 					key = uint8(v)
-					entry = entry[n:]
+					if uint64(key) != v {
+						i = wire.BadRange
+					}
 				case 0x12:
-					content, n := wire.Bytes(entry)
-					if n < 0 {
-						return wire.InField("Tree.Byte", wire.Error(n))
+					content, next := wire.BytesAt(b, i)
+					if i = next; i >= 0 {
+						if err := troupeParseTree(content, &elem, depth+2); err != nil {
+							return wire.InField("Tree.Byte", err)
+						}
 					}
-					if err := troupeParseTree(content, &elem, depth+2); err != nil {
-						return wire.InField("Tree.Byte", err)
-					}
-					entry = entry[n:]
 				default:
-					if tag>>3 <= 2 {
-						return wire.InField("Tree.Byte", wire.WrongType(tag))
-					}
-					n = wire.Skip(entry, tag)
-					if n < 0 {
-						return wire.InField("Tree.Byte", wire.Error(n))
-					}
-					entry = entry[n:]
+					i = wire.SkipAt(b, i, tag, 2)
+				}
+				if i < 0 {
+					return wire.InField("Tree.Byte", wire.Cause(tag, i))
 				}
 			}
+			i = next
 			if m.Byte == nil {
 				m.Byte = make(map[uint8]Tree)
 			}
 			m.Byte[key] = elem
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Tree.Value", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Tree.Left", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Tree.Kids", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Tree.Named", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Tree.Byte", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Tree 1:Value 2:Left 3:Kids 4:Named 5:Byte", tag, i)
 		}
 	}
 	return nil
@@ -6229,16 +4286,16 @@ func troupeParseTree(b []byte, m *Tree, depth int) error {
 
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
-		b = wire.AppendString(append(b, 0xa), m.Kind)
+		b = wire.PutString(b, 0xa, m.Kind)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x12), m.Node)
+		b = wire.PutString(b, 0x12, m.Node)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.ID))
+		b = wire.PutVarint(b, 0x18, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x22), m.Name)
+		b = wire.PutString(b, 0x22, m.Name)
 	}
 	return b
 }
@@ -6247,60 +4304,23 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Kind
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Kind", wire.Error(n))
-			}
-			m.Kind = v
-			b = b[n:]
+			m.Kind, i = wire.StringAt(b, i)
 		case 0x12: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x18: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("troupeRef.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x22: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("troupeRef.Kind", wire.WrongType(tag))
-			case 2:
-				return wire.InField("troupeRef.Node", wire.WrongType(tag))
-			case 3:
-				return wire.InField("troupeRef.ID", wire.WrongType(tag))
-			case 4:
-				return wire.InField("troupeRef.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

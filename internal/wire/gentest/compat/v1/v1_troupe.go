@@ -4,7 +4,6 @@ package v1
 
 import (
 	"context"
-	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
@@ -96,14 +95,10 @@ func bankMoveAppendArgs(b []byte, m *bankMoveArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTransfer(b, &m.T, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	for i := range m.Tags {
-		b = wire.AppendString(append(b, 0x12), m.Tags[i])
+		b = wire.PutString(b, 0x12, m.Tags[i])
 	}
 	return b
 }
@@ -113,47 +108,24 @@ func bankMoveParseArgs(b []byte, m *bankMoveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // T
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("bankMoveArgs.T", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTransfer(content, &m.T, 2); err != nil {
+					return wire.InField("bankMoveArgs.T", err)
+				}
 			}
-			if err := troupeParseTransfer(content, &m.T, 2); err != nil {
-				return wire.InField("bankMoveArgs.T", err)
-			}
-			b = b[n:]
 		case 0x12: // Tags
-			if len(m.Tags) == cap(m.Tags) {
-				m.Tags = slices.Grow(m.Tags, wire.CountFields(whole, tag))
-			}
-			m.Tags = append(m.Tags, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("bankMoveArgs.Tags", wire.Error(n))
-			}
-			m.Tags[len(m.Tags)-1] = v
-			b = b[n:]
+			m.Tags, i = wire.Strings(m.Tags, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("bankMoveArgs.T", wire.WrongType(tag))
-			case 2:
-				return wire.InField("bankMoveArgs.Tags", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("bankMoveArgs 1:T 2:Tags", tag, i)
 		}
 	}
 	return nil
@@ -164,11 +136,7 @@ func bankMoveAppendReply(b []byte, m *bankMoveReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTransfer(b, &m.Done, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -178,33 +146,22 @@ func bankMoveParseReply(b []byte, m *bankMoveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Done
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("bankMoveReply.Done", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTransfer(content, &m.Done, 2); err != nil {
+					return wire.InField("bankMoveReply.Done", err)
+				}
 			}
-			if err := troupeParseTransfer(content, &m.Done, 2); err != nil {
-				return wire.InField("bankMoveReply.Done", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("bankMoveReply.Done", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("bankMoveReply 1:Done", tag, i)
 		}
 	}
 	return nil
@@ -212,10 +169,10 @@ func bankMoveParseReply(b []byte, m *bankMoveReply) error {
 
 func troupeAppendTransfer(b []byte, m *Transfer, _ int) []byte {
 	if m.To != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.To))
+		b = wire.PutVarint(b, 0x8, uint64(m.To))
 	}
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
 	}
 	return b
 }
@@ -224,44 +181,19 @@ func troupeParseTransfer(b []byte, m *Transfer, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // To
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Transfer.To", wire.Error(n))
-			}
 			m.To = int64(v)
-			b = b[n:]
 		case 0x10: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Transfer.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Transfer.To", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Transfer.Amount", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Transfer 1:To 2:Amount", tag, i)
 		}
 	}
 	return nil

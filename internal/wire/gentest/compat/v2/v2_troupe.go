@@ -4,7 +4,6 @@ package v2
 
 import (
 	"context"
-	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
@@ -140,20 +139,15 @@ func bankAuditParseArgs(b []byte, m *bankAuditArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("bankAuditArgs", tag, i)
 		}
 	}
 	return nil
@@ -168,20 +162,15 @@ func bankAuditParseReply(b []byte, m *bankAuditReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("bankAuditReply", tag, i)
 		}
 	}
 	return nil
@@ -192,14 +181,10 @@ func bankMoveAppendArgs(b []byte, m *bankMoveArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTransfer(b, &m.T, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	for i := range m.Labels {
-		b = wire.AppendString(append(b, 0x12), m.Labels[i])
+		b = wire.PutString(b, 0x12, m.Labels[i])
 	}
 	if m.Dry {
 		b = append(b, 0x18, 1)
@@ -212,58 +197,26 @@ func bankMoveParseArgs(b []byte, m *bankMoveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // T
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("bankMoveArgs.T", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTransfer(content, &m.T, 2); err != nil {
+					return wire.InField("bankMoveArgs.T", err)
+				}
 			}
-			if err := troupeParseTransfer(content, &m.T, 2); err != nil {
-				return wire.InField("bankMoveArgs.T", err)
-			}
-			b = b[n:]
 		case 0x12: // Labels
-			if len(m.Labels) == cap(m.Labels) {
-				m.Labels = slices.Grow(m.Labels, wire.CountFields(whole, tag))
-			}
-			m.Labels = append(m.Labels, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("bankMoveArgs.Labels", wire.Error(n))
-			}
-			m.Labels[len(m.Labels)-1] = v
-			b = b[n:]
+			m.Labels, i = wire.Strings(m.Labels, b, i, tag)
 		case 0x18: // Dry
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("bankMoveArgs.Dry", wire.Error(n))
-			}
 			m.Dry = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("bankMoveArgs.T", wire.WrongType(tag))
-			case 2:
-				return wire.InField("bankMoveArgs.Labels", wire.WrongType(tag))
-			case 3:
-				return wire.InField("bankMoveArgs.Dry", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("bankMoveArgs 1:T 2:Labels 3:Dry", tag, i)
 		}
 	}
 	return nil
@@ -274,14 +227,10 @@ func bankMoveAppendReply(b []byte, m *bankMoveReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTransfer(b, &m.Done, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	if m.Fee != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Fee))
+		b = wire.PutVarint(b, 0x10, uint64(m.Fee))
 	}
 	return b
 }
@@ -291,44 +240,24 @@ func bankMoveParseReply(b []byte, m *bankMoveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Done
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("bankMoveReply.Done", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTransfer(content, &m.Done, 2); err != nil {
+					return wire.InField("bankMoveReply.Done", err)
+				}
 			}
-			if err := troupeParseTransfer(content, &m.Done, 2); err != nil {
-				return wire.InField("bankMoveReply.Done", err)
-			}
-			b = b[n:]
 		case 0x10: // Fee
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("bankMoveReply.Fee", wire.Error(n))
-			}
 			m.Fee = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("bankMoveReply.Done", wire.WrongType(tag))
-			case 2:
-				return wire.InField("bankMoveReply.Fee", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("bankMoveReply 1:Done 2:Fee", tag, i)
 		}
 	}
 	return nil
@@ -336,7 +265,7 @@ func bankMoveParseReply(b []byte, m *bankMoveReply) error {
 
 func troupeAppendPart(b []byte, m *Part, _ int) []byte {
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x8, uint64(m.Amount))
 	}
 	return b
 }
@@ -345,33 +274,17 @@ func troupeParsePart(b []byte, m *Part, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Part.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Part.Amount", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("Part 1:Amount", tag, i)
 		}
 	}
 	return nil
@@ -379,13 +292,13 @@ func troupeParsePart(b []byte, m *Part, depth int) error {
 
 func troupeAppendTransfer(b []byte, m *Transfer, depth int) []byte {
 	if m.Receiver != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Receiver))
+		b = wire.PutVarint(b, 0x8, uint64(m.Receiver))
 	}
 	if m.Amount != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Amount))
+		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
 	}
 	if m.Note != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Note)
+		b = wire.PutString(b, 0x1a, m.Note)
 	}
 	for i := range m.Parts {
 		if depth >= wire.MaxDepth {
@@ -404,69 +317,33 @@ func troupeParseTransfer(b []byte, m *Transfer, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Receiver
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Transfer.Receiver", wire.Error(n))
-			}
 			m.Receiver = int64(v)
-			b = b[n:]
 		case 0x10: // Amount
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Transfer.Amount", wire.Error(n))
-			}
 			m.Amount = int64(v)
-			b = b[n:]
 		case 0x1a: // Note
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Transfer.Note", wire.Error(n))
-			}
-			m.Note = v
-			b = b[n:]
+			m.Note, i = wire.StringAt(b, i)
 		case 0x22: // Parts
-			if len(m.Parts) == cap(m.Parts) {
-				m.Parts = slices.Grow(m.Parts, wire.CountFields(whole, tag))
+			n := len(m.Parts)
+			if n == cap(m.Parts) {
+				m.Parts = append(m.Parts, make([]Part, wire.CountAt(b, i, tag))...)
 			}
-			m.Parts = append(m.Parts, Part{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Transfer.Parts", wire.Error(n))
+			m.Parts = m.Parts[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePart(content, &m.Parts[n], depth+1); err != nil {
+					return wire.InField("Transfer.Parts", err)
+				}
 			}
-			if err := troupeParsePart(content, &m.Parts[len(m.Parts)-1], depth+1); err != nil {
-				return wire.InField("Transfer.Parts", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Transfer.Receiver", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Transfer.Amount", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Transfer.Note", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Transfer.Parts", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Transfer 1:Receiver 2:Amount 3:Note 4:Parts", tag, i)
 		}
 	}
 	return nil

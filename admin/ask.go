@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: MIT
+
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Bounds of questions. A node answers one at a time.
+const (
+	// Patience is how long a node has for an answer.
+	Patience = 400 * time.Millisecond
+	// MaxAnswer is how many bytes of JSON an answer may have: nodes cut their lists.
+	MaxAnswer = 64 << 10
+	// MaxResult is the same for those who wait longer than Patience, such as for a profile.
+	MaxResult = 640 << 10
+)
+
+// ErrNowhere: the actor is not active on any node, so nobody can be asked about it.
+var ErrNowhere = errors.New("admin: the actor is not active anywhere")
+
+// errUnasked and errStill come from the node that was asked, as text.
+var (
+	errUnasked = errors.New("this node does not know the question: it may have another build")
+	errStill   = errors.New("this node is still busy with the last question of this name")
+)
+
+const kindName = "admin"
+
+// Question is what another node wants to know.
+type Question struct {
+	// Ref is the actor that the question is about. Zero: the node itself.
+	Ref  troupe.Ref
+	body []byte
+}
+
+// Read stores what was asked with in v, a pointer.
+func (q Question) Read(v any) error {
+	if err := json.Unmarshal(q.body, v); err != nil {
+		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	}
+	return nil
+}
+
+// answerer is a function that was given to Answer.
+type answerer struct {
+	fn   func(ctx context.Context, q Question) (any, error)
+	busy chan struct{} // capacity 1: full while fn runs
+}
+
+// Answer makes this node answer the questions of that name, from any node: with what fn
+// returns, as JSON. fn is called on a goroutine of its own, one call at a time, and should
+// return when its context ends, after Patience: its answer is lost then, and until it does
+// the question is refused. A second function for a name replaces the first.
+func (d *Desk) Answer(name string, fn func(ctx context.Context, q Question) (any, error)) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.answers[name] = &answerer{fn: fn, busy: make(chan struct{}, 1)}
+}
+
+// asked is a question on its way.
+type asked struct {
+	Name string
+	Ref  troupe.Ref
+	Body []byte
+	Act  bool // whoever asks has time, see MaxResult
+}
+
+// teller answers the questions of all desks, its own node's included.
+type teller struct {
+	troupe.Actor
+}
+
+// Ask is its handler.
+func (t *teller) Ask(ctx context.Context, q asked) ([]byte, error) {
+	d := Of(t)
+	d.mu.RLock()
+	a := d.answers[q.Name]
+	d.mu.RUnlock()
+	if a == nil {
+		return nil, fmt.Errorf("%q: %w", q.Name, errUnasked)
+	}
+	select {
+	case a.busy <- struct{}{}:
+	default:
+		return nil, fmt.Errorf("%q: %w", q.Name, errStill)
+	}
+	type outcome struct {
+		answer []byte
+		err    error
+	}
+	out := make(chan outcome, 1)
+	until, _ := ctx.Deadline()
+	err := troupe.Go(t, func(ctx context.Context) (struct{}, error) {
+		ctx, cancel := context.WithDeadline(ctx, until)
+		defer cancel()
+		answer, err := d.answer(ctx, a, q)
+		<-a.busy // first: whoever has the answer may ask again at once
+		out <- outcome{answer, err}
+		return struct{}{}, nil
+	}, func(struct{}, error) {})
+	if err != nil {
+		<-a.busy
+		return nil, err
+	}
+	select {
+	case o := <-out:
+		return o.answer, o.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (d *Desk) answer(ctx context.Context, a *answerer, q asked) (b []byte, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			d.log.Error("admin: panic in an answer", "question", q.Name, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			err = fmt.Errorf("%w: %v", troupe.ErrPanic, v)
+		}
+	}()
+	v, err := a.fn(ctx, Question{Ref: q.Ref, body: q.Body})
+	if err != nil {
+		return nil, err
+	}
+	most := MaxAnswer
+	if q.Act {
+		most = MaxResult
+	}
+	if b, err = json.Marshal(v); err == nil && len(b) > most {
+		err = fmt.Errorf("%w: an answer to %q of %d bytes, the limit is %d", troupe.ErrTooLarge, q.Name, len(b), most)
+	}
+	return b, err
+}
+
+// An Answer is that of one node.
+type Answer struct {
+	Node string
+	// Err says why there is none: the node was silent, does not know the question, or has
+	// failed.
+	Err error
+	// Took is how long the answer was on its way, there and back.
+	Took time.Duration
+	body []byte
+}
+
+// Read stores the answer in v, a pointer, or returns Err.
+func (a Answer) Read(v any) error {
+	if a.Err != nil {
+		return a.Err
+	}
+	if err := json.Unmarshal(a.body, v); err != nil {
+		return fmt.Errorf("admin: the answer of %s: %w", a.Node, err)
+	}
+	return nil
+}
+
+// Silent returns the names of the nodes that did not answer.
+func Silent(answers []Answer) []string {
+	silent := []string{}
+	for _, a := range answers {
+		if a.Err != nil {
+			silent = append(silent, a.Node)
+		}
+	}
+	return silent
+}
+
+// The members of each node's pool. Acts take their time: they do not hold up questions, nor,
+// mostly, each other.
+const (
+	forQuestions = 0
+	tellers      = 4
+)
+
+func forAct(name string) int64 { return 1 + troupe.ShardOfName(name, tellers-1) }
+
+// askNode asks one node, until ctx has its deadline, or for Patience if it has none.
+func (d *Desk) askNode(ctx context.Context, node string, q asked) Answer {
+	q.Act = true
+	to := troupe.Ref{Kind: kindName, Node: node, ID: forAct(q.Name)}
+	if _, ok := ctx.Deadline(); !ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, Patience)
+		defer cancel()
+		to.ID, q.Act = forQuestions, false
+	}
+	a, begun := Answer{Node: node}, time.Now()
+	a.Err = troupe.CallFrom(ctx, d.node.WhileDraining(), to, "Ask", &a.body, q)
+	a.Took = time.Since(begun)
+	var call *troupe.CallError
+	if errors.As(a.Err, &call) {
+		a.Err = call.Err // people want to know why, not by which message
+	}
+	return a
+}
+
+// AskNode asks one node, and stores the answer in answer, a pointer. It waits for Patience, or,
+// for acts that may take longer, until the deadline of ctx if that has one.
+func (d *Desk) AskNode(ctx context.Context, node, name string, question, answer any) error {
+	body, err := json.Marshal(question)
+	if err != nil {
+		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	}
+	return d.askNode(ctx, node, asked{Name: name, Body: body}).Read(answer)
+}
+
+// Ask is AskNode for the node on which ref is active. It stores the answer in answer, a pointer.
+// question is sent as JSON. ErrNowhere says that ref is not active.
+func (d *Desk) Ask(ctx context.Context, ref troupe.Ref, name string, question, answer any) error {
+	body, err := json.Marshal(question)
+	if err != nil {
+		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	}
+	for before := ""; ; {
+		node, ok := d.node.Inspect().Where(ref)
+		if !ok {
+			return fmt.Errorf("%w: %v", ErrNowhere, ref)
+		}
+		a := d.askNode(ctx, node, asked{Name: name, Ref: ref, Body: body})
+		if a.Err == nil || node == before || ctx.Err() != nil {
+			return a.Read(answer)
+		}
+		if now, _ := d.node.Inspect().Where(ref); now == node {
+			return a.Err
+		}
+		before = node // it has moved meanwhile
+	}
+}
+
+// AskAll asks all nodes at the same time, and returns their answers ordered by name, those of
+// the silent ones, too. It takes Patience at most. Those who ask the same within a second
+// (two, if there are more than 16 nodes) share the answers, until somebody acts through Do.
+func (d *Desk) AskAll(ctx context.Context, name string, question any) ([]Answer, error) {
+	body, err := json.Marshal(question)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	}
+	r, mine := d.sharing.join(name+"\x00"+string(body), time.Now())
+	if mine {
+		r.answers = d.askEach(context.WithoutCancel(ctx), asked{Name: name, Body: body})
+		close(r.done)
+	}
+	select {
+	case <-r.done:
+		return slices.Clone(r.answers), nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (d *Desk) askEach(ctx context.Context, q asked) []Answer {
+	nodes := []string{d.node.Name()}
+	if members := d.node.Members(); len(members) > 0 {
+		nodes = nodes[:0]
+		for _, m := range members {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	slices.SortFunc(nodes, strings.Compare)
+	answers := make([]Answer, len(nodes))
+	var all sync.WaitGroup
+	for i, node := range nodes {
+		all.Go(func() { answers[i] = d.askNode(ctx, node, q) })
+	}
+	all.Wait()
+	d.sharing.sized(len(nodes))
+	return answers
+}
+
+// forget makes the next questions go to the nodes: somebody has changed something.
+func (d *Desk) forget() { d.sharing.forget() }
+
+// sharing lets all who look at the same time share one round of questions.
+type sharing struct {
+	mu     sync.Mutex
+	rounds map[string]*round
+	fresh  time.Duration
+}
+
+// round is one question to all nodes. answers may be read once done is closed.
+type round struct {
+	begun   time.Time
+	done    chan struct{}
+	answers []Answer
+}
+
+const (
+	freshFew, freshMany = time.Second, 2 * time.Second
+	fewNodes            = 16
+)
+
+// join returns the present round for a question. If it is mine, the caller has to fill it.
+func (s *sharing) join(question string, now time.Time) (r *round, mine bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	fresh := max(s.fresh, freshFew)
+	for q, old := range s.rounds {
+		if now.Sub(old.begun) >= fresh {
+			delete(s.rounds, q)
+		}
+	}
+	if r = s.rounds[question]; r != nil {
+		return r, false
+	}
+	if s.rounds == nil {
+		s.rounds = make(map[string]*round)
+	}
+	r = &round{begun: now, done: make(chan struct{})}
+	s.rounds[question] = r
+	return r, true
+}
+
+func (s *sharing) sized(nodes int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.fresh = freshFew; nodes > fewNodes {
+		s.fresh = freshMany
+	}
+}
+
+func (s *sharing) forget() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	clear(s.rounds)
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: MIT
+
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"runtime/debug"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Entry is a line of the audit. Each act has two: one before it, and one that says how it
+// went.
+type Entry struct {
+	// ID is the same in both entries of an act, and grows on a node.
+	ID   uint64    `json:"id"`
+	At   time.Time `json:"at"`
+	Node string    `json:"node"` // that serves the page
+	User string    `json:"user"`
+	Act
+	// Done is set in the second entry, which has the outcome, or the error.
+	Done    bool          `json:"done"`
+	Outcome string        `json:"outcome,omitempty"`
+	Error   string        `json:"error,omitempty"`
+	Took    time.Duration `json:"took,omitempty"` // in nanoseconds
+}
+
+// auditPatience is how long an entry may take when whoever wanted the act has gone.
+const auditPatience = 10 * time.Second
+
+// logged is the default audit.
+func logged(log *slog.Logger) func(context.Context, Entry) error {
+	return func(_ context.Context, e Entry) error {
+		about := []any{"id", e.ID, "user", e.User, "do", e.Do, "why", e.Why}
+		if !e.Ref.IsZero() {
+			about = append(about, "actor", e.Ref.String())
+		}
+		if e.Method != "" {
+			about = append(about, "method", e.Method)
+		}
+		if e.Detail != "" {
+			about = append(about, "detail", e.Detail)
+		}
+		switch {
+		case e.Error != "":
+			log.Info("admin: an act has failed", append(about, "err", e.Error)...)
+		case e.Done:
+			log.Info("admin: an act is done", append(about, "outcome", e.Outcome, "took", e.Took)...)
+		default:
+			log.Info("admin: somebody acts", about...)
+		}
+		return nil
+	}
+}
+
+// Check asks whether the user of r has a right, and returns the user's name. It is for what
+// is only read; see Do for the rest.
+func (d *Desk) Check(r *http.Request, act Act) (user string, err error) {
+	if who, ok := r.Context().Value(socketUser{}).(string); ok {
+		return who, nil // the system has let him open the socket
+	}
+	if d.cfg.Allow == nil {
+		return "local", byDefault(r, act.Right, d.cfg.Dev)
+	}
+	user, err = d.cfg.Allow(r, act)
+	switch {
+	case err == nil && user == "":
+		err = fmt.Errorf("%w: Config.Allow names nobody", ErrDenied)
+	case err != nil && !errors.Is(err, ErrLogin) && !errors.Is(err, ErrDenied):
+		err = fmt.Errorf("%w: %w", ErrDenied, err)
+	}
+	return user, err
+}
+
+// Do does act for the user of r: it asks whether he may, writes the audit, calls fn, and
+// writes the audit again with the outcome that fn returns, which must have no secrets. The
+// context of fn is that of the request.
+//
+// ErrDenied, ErrLogin, ErrReason and ErrAudit say that fn was not called. With ErrReason, the
+// act has none and the node is not for development; looking needs none.
+func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcome string, err error)) error {
+	if v, ok := r.Context().Value(visited{}).(*visit); ok {
+		v.asked = true
+	}
+	user, err := d.Check(r, act)
+	if err != nil {
+		return err
+	}
+	if act.Why = strings.TrimSpace(act.Why); act.Why == "" && act.Right >= Change && !d.cfg.Dev {
+		return ErrReason
+	}
+	e := Entry{ID: d.acts.Add(1), At: time.Now(), Node: d.node.Name(), User: user, Act: act}
+	if err := d.cfg.Audit(r.Context(), e); err != nil {
+		d.log.Error("admin: the audit cannot be written, nothing was done", "user", user, "do", act.Do, "err", err)
+		return fmt.Errorf("%w: %w", ErrAudit, err)
+	}
+	outcome, err := d.protect(r.Context(), fn)
+	d.forget()
+	e.At, e.Done, e.Outcome, e.Took = time.Now(), true, outcome, time.Since(e.At)
+	if err != nil {
+		e.Error = err.Error()
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), auditPatience)
+	defer cancel()
+	if failed := d.cfg.Audit(ctx, e); failed != nil {
+		d.log.Error("admin: an act is done, but its outcome is not in the audit", "id", e.ID, "user", user, "do", act.Do, "err", failed)
+	}
+	return err
+}
+
+// protect turns a panic of fn into an error, so that the audit has an end.
+func (d *Desk) protect(ctx context.Context, fn func(ctx context.Context) (string, error)) (outcome string, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			d.log.Error("admin: panic in an act", "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			err = fmt.Errorf("%w: %v", troupe.ErrPanic, v)
+		}
+	}()
+	return fn(ctx)
+}

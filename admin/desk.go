@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: MIT
+
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"html"
+	"log/slog"
+	"mime"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Config configures a Desk. The zero Config lets people at the machine itself look.
+type Config struct {
+	// Allow says whether the user of a request may do something, and who he is, for the
+	// audit: it is the studio's login, or Token. It is asked for each request and each act,
+	// by any goroutine. ErrLogin makes browsers ask for a password; any other error is an
+	// ErrDenied, with its text. Nil: see the package.
+	Allow func(r *http.Request, act Act) (user string, err error)
+	// Audit gets an Entry before each act and one after it, and must have written it when it
+	// returns. If it fails before, nothing is done. Defaults to the log.
+	Audit func(ctx context.Context, e Entry) error
+	// Label is shown on all pages, so that nobody takes one cluster for another:
+	// "production".
+	Label string
+	// Dev is for a machine of one's own: without Allow, whoever is there may do everything,
+	// and no act needs a reason.
+	Dev bool
+	// Logger defaults to the node's.
+	Logger *slog.Logger
+}
+
+// Desk serves the pages that were mounted on it. All its methods may be called by any
+// goroutine.
+type Desk struct {
+	node   *troupe.Node
+	cfg    Config
+	log    *slog.Logger
+	origin *http.CrossOriginProtection
+	acts   atomic.Uint64
+
+	mu      sync.RWMutex
+	pages   map[string]http.Handler
+	answers map[string]*answerer
+
+	sharing sharing
+}
+
+// Join makes the desk of a node, before its Start. It registers a pool named "admin", which
+// answers the desks of other nodes.
+func Join(node *troupe.Node, cfg Config) (*Desk, error) {
+	if node == nil {
+		return nil, fmt.Errorf("%w: no node", ErrConfig)
+	}
+	if len(cfg.Label) > 40 || strings.ContainsFunc(cfg.Label, isControl) {
+		return nil, fmt.Errorf("%w: Label %.60q: want a few words", ErrConfig, cfg.Label)
+	}
+	d := &Desk{
+		node: node, cfg: cfg, log: cfg.Logger, origin: http.NewCrossOriginProtection(),
+		pages: make(map[string]http.Handler), answers: make(map[string]*answerer),
+	}
+	if d.log == nil {
+		d.log = node.Logger()
+	}
+	if d.cfg.Audit == nil {
+		d.cfg.Audit = logged(d.log)
+	}
+	if err := node.Register(troupe.Pool[teller](kindName, troupe.Size(tellers))); err != nil {
+		return nil, fmt.Errorf("admin: join: %w", err)
+	}
+	troupe.Provide(node, d)
+	return d, nil
+}
+
+func isControl(r rune) bool { return r < ' ' || r == 0x7f }
+
+// Of returns the desk of a node, or of the node of an actor; nil if it has none.
+func Of(from troupe.Caller) *Desk {
+	d, _ := troupe.Service[*Desk](from)
+	return d
+}
+
+// Node returns the node of the desk.
+func (d *Desk) Node() *troupe.Node { return d.node }
+
+var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+
+// Mount serves page under NAME/, or, with an empty name, under all that no other page has.
+// It sees paths without the name. Like http.ServeMux it panics when the name is taken or is
+// none: lower-case letters, digits and '-'; not "api", which the page without a name keeps.
+func (d *Desk) Mount(name string, page http.Handler) {
+	if name != "" && !pageName.MatchString(name) || name == "api" {
+		panic(fmt.Sprintf("admin: %q is no name for a page", name))
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.pages[name] != nil {
+		panic(fmt.Sprintf("admin: there is a page %q already", name))
+	}
+	d.pages[name] = page
+}
+
+// Pages returns the names of what is mounted, in order.
+func (d *Desk) Pages() []string {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	names := make([]string, 0, len(d.pages))
+	for name := range d.pages {
+		if name != "" {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// policy lets pages load what the desk itself serves, and nothing else.
+const policy = "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+// visit notes whether a page has asked for the right to do what it did.
+type visit struct{ asked bool }
+
+type visited struct{} // key of *visit in contexts
+
+// ServeHTTP implements http.Handler.
+func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h := w.Header()
+	h.Set("Content-Security-Policy", policy)
+	h.Set("X-Frame-Options", "DENY")
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("Cross-Origin-Resource-Policy", "same-origin")
+	h.Set("Cross-Origin-Opener-Policy", "same-origin")
+	h.Set("Cache-Control", "no-cache")
+	if err := d.origin.Check(r); err != nil {
+		WriteError(w, fmt.Errorf("%w: the request comes from a page of another site", ErrDenied))
+		return
+	}
+	looks := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if !looks && isForm(r.Header.Get("Content-Type")) {
+		// Any site can make a browser send these without asking, if the browser is old.
+		WriteError(w, fmt.Errorf("%w: send JSON, with its Content-Type", errForm))
+		return
+	}
+	if _, err := d.Check(r, Act{Right: Look}); err != nil {
+		WriteError(w, err)
+		return
+	}
+	name, rest, page := d.find(r.URL.Path)
+	switch {
+	case name == "desk.json":
+		WriteJSON(w, d.about(r))
+		return
+	case page == nil:
+		d.list(w, r)
+		return
+	case rest == "" && name != "":
+		h.Set("Location", name+"/") // relative: the desk does not know its own path
+		w.WriteHeader(http.StatusFound)
+		return
+	}
+	v := new(visit)
+	inner := r.WithContext(context.WithValue(r.Context(), visited{}, v))
+	at := *r.URL
+	at.Path = rest
+	if name != "" {
+		at.RawPath = strings.TrimPrefix(r.URL.EscapedPath(), "/"+name)
+	}
+	inner.URL = &at
+	page.ServeHTTP(w, inner)
+	if !looks && !v.asked {
+		d.log.Error("admin: a page acts without Desk.Do: nobody was asked and the audit has nothing", "page", name, "path", rest)
+	}
+}
+
+// find returns the page for a path, its name, and the path that it sees: "" if a slash is
+// missing.
+func (d *Desk) find(path string) (name, rest string, page http.Handler) {
+	path = strings.TrimPrefix(path, "/")
+	if path == "desk.json" {
+		return path, "", nil
+	}
+	name, rest, slash := strings.Cut(path, "/")
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	if page = d.pages[name]; page != nil && name != "" {
+		if slash {
+			rest = "/" + rest
+		}
+		return name, rest, page
+	}
+	return "", "/" + path, d.pages[""]
+}
+
+// About is what pages know of the desk: GET desk.json.
+type About struct {
+	Node  string   `json:"node"`
+	Label string   `json:"label"`
+	User  string   `json:"user"`
+	May   []Right  `json:"may"`
+	Why   bool     `json:"why"` // acts need a reason
+	Pages []string `json:"pages"`
+	// Console: there is a page without a name.
+	Console bool `json:"console"`
+}
+
+func (d *Desk) about(r *http.Request) About {
+	a := About{Node: d.node.Name(), Label: d.cfg.Label, Why: !d.cfg.Dev, Pages: d.Pages()}
+	for right := Look; right <= Operate; right++ {
+		if user, err := d.Check(r, Act{Right: right}); err == nil {
+			a.User, a.May = user, append(a.May, right)
+		}
+	}
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	a.Console = d.pages[""] != nil
+	return a
+}
+
+// list is the first page while nothing else is.
+func (d *Desk) list(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path != "/" && r.URL.Path != "" {
+		WriteError(w, fmt.Errorf("%w: no page %q", errNotFound, r.URL.Path))
+		return
+	}
+	var b strings.Builder
+	b.WriteString("<!doctype html><meta charset=utf-8><meta name=viewport content='width=device-width'><title>" +
+		html.EscapeString(d.node.Name()+" "+d.cfg.Label) + "</title><h1>" + html.EscapeString(d.node.Name()+" "+d.cfg.Label) + "</h1><ul>")
+	for _, name := range d.Pages() {
+		b.WriteString("<li><a href='" + name + "/'>" + name + "</a>")
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	fmt.Fprint(w, b.String()+"</ul>")
+}
+
+var (
+	errForm     = errors.New("admin: forms are not taken")
+	errNotFound = errors.New("admin: not found")
+)
+
+// isForm reports whether browsers send this type to other sites without asking them.
+func isForm(contentType string) bool {
+	t, _, err := mime.ParseMediaType(contentType)
+	return err != nil || t == "text/plain" || t == "multipart/form-data" || t == "application/x-www-form-urlencoded"
+}
+
+// WriteJSON answers with v.
+func WriteJSON(w http.ResponseWriter, v any) {
+	b, err := json.Marshal(v)
+	if err != nil {
+		WriteError(w, err)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_, _ = w.Write(append(b, '\n')) // the client has gone
+}
+
+// statuses are tried in order.
+var statuses = []struct {
+	err    error
+	status int
+}{
+	{ErrLogin, http.StatusUnauthorized},
+	{ErrDenied, http.StatusForbidden},
+	{troupe.ErrAccess, http.StatusForbidden},
+	{ErrReason, http.StatusBadRequest},
+	{ErrAudit, http.StatusServiceUnavailable},
+	{errForm, http.StatusUnsupportedMediaType},
+	{errNotFound, http.StatusNotFound},
+	{ErrNowhere, http.StatusNotFound},
+	{troupe.ErrNoActor, http.StatusNotFound},
+	{troupe.ErrUnknownKind, http.StatusNotFound},
+	{troupe.ErrUnknownMethod, http.StatusNotFound},
+	{troupe.ErrBadArguments, http.StatusBadRequest},
+	{troupe.ErrTooLarge, http.StatusRequestEntityTooLarge},
+	{troupe.ErrMailboxFull, http.StatusServiceUnavailable},
+	{troupe.ErrBusy, http.StatusServiceUnavailable},
+	{troupe.ErrStopped, http.StatusServiceUnavailable},
+	{troupe.ErrUnreachable, http.StatusBadGateway},
+	{troupe.ErrTimeout, http.StatusGatewayTimeout},
+	{context.DeadlineExceeded, http.StatusGatewayTimeout},
+}
+
+// Refusal is the JSON of an error.
+type Refusal struct {
+	Error string `json:"error"`
+}
+
+// WriteError answers with a Refusal and the status that fits err; 422 for errors of a game's
+// own handlers, and others that are nobody's fault but the request's.
+func WriteError(w http.ResponseWriter, err error) {
+	status := http.StatusUnprocessableEntity
+	for _, s := range statuses {
+		if errors.Is(err, s.err) {
+			status = s.status
+			break
+		}
+	}
+	if status == http.StatusUnauthorized {
+		w.Header().Set("WWW-Authenticate", `Basic realm="admin", charset="UTF-8"`)
+	}
+	b, _ := json.Marshal(Refusal{err.Error()}) // a string
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	_, _ = w.Write(append(b, '\n'))
+}

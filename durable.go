@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: MIT
+
+package troupe
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+)
+
+// Durable messages survive crashes of their sender, their receiver and the whole cluster, and
+// take effect once. A message is a Letter in the sender's documents, saved with the state that
+// it was sent with. From there a Carrier takes it, off the turn, and hands it over to its
+// target, whose documents remember with one Mark what they have taken in.
+//
+// The numbers are used in code and tests.
+//
+//   - Q1: a letter exists if and only if the state that it was sent with was saved.
+//   - Q2: its effect is in the receiver's documents exactly once.
+//   - Q3: letters of one sender to one actor are taken in in the order sent.
+//   - Q4: an actor in trouble holds up its own letters only.
+//   - Q5: a letter is taken in, or somebody who can act is told why not.
+//   - Q6: without the carrier, letters wait in their senders' documents, within bounds.
+
+var (
+	// ErrNoOutbox: the sender of a durable message is no actor, or has no document with an
+	// orm.Outbox. Nothing was sent.
+	ErrNoOutbox error = &sentinel{code: 31, text: "troupe: no outbox: durable messages need an actor with a document that has an orm.Outbox"}
+	// ErrOutboxFull: too many durable messages wait in the sender's documents, because the
+	// queue is not there or many are for later. Nothing was sent.
+	ErrOutboxFull error = &sentinel{code: 32, text: "troupe: outbox full"}
+)
+
+// Mark is a place among all letters that a Carrier has stored. The zero Mark is before the
+// first one.
+type Mark struct {
+	// Era grows when the carrier has lost what it had stored, and counts anew.
+	Era uint64 `troupe:"1"`
+	Seq uint64 `troupe:"2"`
+}
+
+// Less orders marks as their letters were stored.
+func (m Mark) Less(o Mark) bool { return m.Era < o.Era || m.Era == o.Era && m.Seq < o.Seq }
+
+// Letter is a durable message in its sender's documents.
+type Letter struct {
+	// Number counts the letters of one sender from 1. 0: it waits for its time.
+	Number uint64
+	// To is zero for an event, which is for whoever listens.
+	To     Ref
+	Method string // or the name of the event
+	// Args are the handler's arguments as they cross nodes, or an event as JSON. They are never
+	// changed.
+	Args []byte
+	// At is when it was sent, or is to be: microseconds since 1970.
+	At int64
+}
+
+// Carrier brings durable messages from the documents of their senders to their targets, to
+// which it gives them with DeliverLetters. Provide one to each node as a Carrier. Package mq has
+// one; troupetest has one in memory.
+type Carrier interface {
+	// Carry stores letters of one sender, which are in its documents for good, in order. last
+	// is where the sender's last letter lies as far as its documents know. They may be behind:
+	// an answer was lost, or the sender has crashed, and this call may come late, from a
+	// sender that has a successor. So letters must be appended only if the last one there is
+	// last; if it is another one, letters up to its number are stored already.
+	//
+	// Carry returns the number of the sender's last letter that is stored, and where it lies, also
+	// with an error, which makes the sender call again later. That may be a letter of a successor,
+	// behind all of letters. It blocks, and is called once at a time for an activation.
+	Carry(ctx context.Context, from Ref, last Mark, letters []Letter) (number uint64, at Mark, err error)
+}
+
+// Arrival is a letter as its target gets it.
+type Arrival struct {
+	At Mark `troupe:"1"`
+	// From says who has sent it, for people.
+	From   string `troupe:"2"`
+	Method string `troupe:"3"`
+	Args   []byte `troupe:"4"`
+	// JSON: Args is an object with a member for each parameter, by its name.
+	JSON bool `troupe:"5"`
+	// Skip: it was given up, and only the mark moves.
+	Skip bool `troupe:"6"`
+}
+
+// Taken says what became of arrivals.
+type Taken struct {
+	// Done: everything up to there is in the target's documents, and they are saved.
+	Done Mark `troupe:"1"`
+	// Failed is why the letter behind Done was not taken in, empty if all were.
+	Failed string `troupe:"2"`
+	// Hopeless: it fails each time, because its arguments are not those of the handler.
+	Hopeless bool `troupe:"3"`
+}
+
+// Postbox is what the documents of an actor do for durable messages. Attachments that can do
+// that have a method Postbox() Postbox, which returns nil if they have no outbox. All methods
+// belong to the actor's turn.
+type Postbox interface {
+	// Post puts a letter without a number into the outbox. It leaves after the save that it is
+	// in (Q1), and not before its time.
+	Post(l Letter) error
+	// Withdraw removes the letters that wait for their time and match, and returns how many.
+	Withdraw(match func(*Letter) bool) int
+	// Take calls handle for each of the arrivals that are new, in order, until one fails, and
+	// saves what they did with the Mark of the last one (Q2). An error means that nothing is
+	// known to be saved.
+	Take(ctx context.Context, letters []Arrival, handle func(*Arrival) error) (Taken, error)
+}
+
+// PostDurable sends a durable message: the core of generated Durable methods. It belongs to the
+// sender's turn and does not block. The message leaves when the sender's documents are saved,
+// and not before at; the zero time is now.
+//
+// Errors: ErrNoOutbox, ErrOutboxFull, ErrTooLarge, and those of messages that cannot be sent at
+// all. Nothing has changed then.
+func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) error {
+	l, box, err := letterFor(&h, m, &args)
+	if err == nil {
+		if at.IsZero() {
+			at = time.Now()
+		}
+		l.At = at.UnixMicro()
+		err = box.Post(l)
+	}
+	if err != nil {
+		return &CallError{To: h.ref, Method: m.Name, Err: err}
+	}
+	return nil
+}
+
+// PublishDurable tells whoever listens, in this cluster or outside, what has happened: a struct, or
+// whatever else encoding/json takes. Like a durable message it leaves when the documents of the
+// actor from are saved, and never without them. name is letters, digits, '-' and '_'. See mq.Work.
+func PublishDurable(from ActorHolder, name string, event any) error {
+	base := from.actorBase()
+	box := postboxOf(base.cell)
+	if box == nil {
+		return fmt.Errorf("publish %s: %w", name, ErrNoOutbox)
+	}
+	if name == "" || strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") != "" {
+		return fmt.Errorf("publish %q: %w: a name has letters, digits, '-' and '_'", name, ErrBadArguments)
+	}
+	data, err := json.Marshal(event)
+	if err != nil {
+		return fmt.Errorf("publish %s: %w: %w", name, ErrEncoding, err)
+	}
+	if err := box.Post(Letter{Method: name, Args: data, At: time.Now().UnixMicro()}); err != nil {
+		return fmt.Errorf("publish %s: %w", name, err)
+	}
+	return nil
+}
+
+type postboxKey struct{}
+
+// WithPostbox returns a context whose references, see Handle.With, send durable messages through
+// box: for senders that are no actors. mq.Queue.As makes such contexts.
+func WithPostbox(ctx context.Context, box Postbox) context.Context {
+	return context.WithValue(ctx, postboxKey{}, box)
+}
+
+// WithdrawDurable takes back what the sender has sent for later, with the same arguments to the
+// same handler of the same actor, and has not left yet. It returns how many messages that were:
+// none if it is too late. Like the message, that is for good when the documents are saved.
+func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
+	l, box, err := letterFor(&h, m, &args)
+	if err != nil {
+		return 0 // and so it was not sent
+	}
+	return box.Withdraw(func(o *Letter) bool {
+		return o.To == l.To && o.Method == l.Method && bytes.Equal(o.Args, l.Args)
+	})
+}
+
+// letterFor returns a letter without a time, and the outbox for it.
+func letterFor[A, R any](h *Handle, m *Method[A, R], args *A) (Letter, Postbox, error) {
+	box := postboxOf(h.from)
+	if box == nil && h.ctx != nil {
+		box, _ = h.ctx.Value(postboxKey{}).(Postbox)
+	}
+	switch {
+	case h.kind == nil:
+		return Letter{}, nil, h.nowhere()
+	case h.ref.Node != "" || !h.kind.outlives():
+		return Letter{}, nil, fmt.Errorf("%w: %s actors end with their node: durable messages are for virtual actors, stubs and singletons",
+			ErrNoActor, classNames[h.kind.class])
+	case box == nil:
+		return Letter{}, nil, ErrNoOutbox
+	}
+	if err := m.untyped().prepare(); err != nil {
+		return Letter{}, nil, err
+	}
+	l := Letter{To: h.ref, Method: m.Name}
+	if m.AppendArgs != nil {
+		l.Args = m.AppendArgs(nil, args)
+		return l, box, nil
+	}
+	var err error
+	l.Args, err = m.core.codecs.args.append(nil, reflect.ValueOf(args).Elem())
+	return l, box, err
+}
+
+// outlives reports whether actors of the kind are found again when their node is gone.
+func (k *kind) outlives() bool { return k.class == classVirtual || k.class == classStub }
+
+// postboxOf returns the first outbox of an actor's attachments, or nil.
+func postboxOf(c *cell) Postbox {
+	if c == nil {
+		return nil
+	}
+	x := c.ext.Load()
+	if x == nil {
+		return nil
+	}
+	for _, a := range x.attachments {
+		if has, ok := a.(interface{ Postbox() Postbox }); ok {
+			if box := has.Postbox(); box != nil {
+				return box
+			}
+		}
+	}
+	return nil
+}
+
+// DeliverLetters gives letters to their target, for carriers: those of one target in the order of
+// their marks, all that came before them being taken in or given up. It returns when they are
+// in the target's documents. Letters that come again are skipped, so after an error, or from
+// two carriers at once, they may be given again. No letters only wake the target, which then
+// sends what is due.
+func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival) (Taken, error) {
+	return Invoke(ctx, HandleOf(from, to), takeMethod, takeArgs{letters})
+}
+
+type takeArgs struct {
+	Letters []Arrival `troupe:"1"`
+}
+
+// takeMethod is a handler that every kind has. Its number is between those that generated code
+// gives and those that are made from names.
+var takeMethod = &Method[takeArgs, Taken]{
+	MethodInfo: MethodInfo{Name: "durable", Number: 1<<16 - 1},
+	Invoke:     takeIn,
+}
+
+// takeIn runs on the target's turn.
+func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
+	c := self.(ActorHolder).actorBase().cell
+	box := postboxOf(c)
+	if box == nil {
+		if len(args.Letters) == 0 {
+			return nil
+		}
+		return fmt.Errorf("%w: %v", ErrNoOutbox, c.ref())
+	}
+	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error { return c.kind.open(ctx, self, a) })
+	*reply = taken
+	return err
+}
+
+// errHopeless marks errors of letters that no try mends.
+var errHopeless = errors.New("arguments")
+
+// Hopeless reports whether a letter that failed with err will fail each time. For Postbox.Take.
+func Hopeless(err error) bool { return errors.Is(err, errHopeless) }
+
+// open runs the handler that a letter is for.
+func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
+	if a.Skip {
+		return nil
+	}
+	m, ok := k.byName[a.Method]
+	if !ok {
+		return k.unknownMethod(a.Method) // this node may be older than the sender's
+	}
+	if !m.Info().Durable {
+		return fmt.Errorf("%w: %s.%s takes no durable messages: mark it //troupe:durable", ErrAccess, k.name, a.Method)
+	}
+	var e envelope
+	var err error
+	if a.JSON {
+		e, err = namedArgs(m, a.Args)
+	} else {
+		e, err = m.decodeArgs(a.Args)
+	}
+	if err != nil {
+		return &hopeless{err}
+	}
+	reply, err := m.invoke(ctx, self, &e, nil)
+	m.putReply(reply)
+	return err
+}
+
+type hopeless struct{ err error }
+
+func (h *hopeless) Error() string { return h.err.Error() }
+
+func (h *hopeless) Unwrap() []error { return []error{h.err, errHopeless} }
+
+// namedArgs reads arguments from a JSON object: a member for each parameter, whatever the
+// case of its letters; those that are missing are zero. The object may be the only parameter
+// itself, if that is a struct.
+func namedArgs(m erased, data []byte) (envelope, error) {
+	names, types := m.Info().ArgNames, m.ArgsType()
+	bad := func(err error) (envelope, error) {
+		return envelope{}, fmt.Errorf("%w: %s: %w", ErrBadArguments, m.Info().Name, err)
+	}
+	members := make(map[string]json.RawMessage)
+	data = bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))
+	if len(bytes.TrimSpace(data)) > 0 {
+		if err := json.Unmarshal(data, &members); err != nil {
+			return bad(err)
+		}
+	}
+	args := make([]any, types.NumField())
+	found := 0
+	for i := range args {
+		args[i] = reflect.Zero(types.Field(i).Type).Interface()
+		for name, value := range members {
+			if i >= len(names) || !strings.EqualFold(name, names[i]) {
+				continue
+			}
+			if found++; string(value) != "null" {
+				args[i] = Text(value)
+			}
+		}
+	}
+	if found == 0 && len(args) == 1 && len(members) > 0 && types.Field(0).Type.Kind() == reflect.Struct {
+		args[0], found = Text(data), len(members)
+	}
+	if found < len(members) {
+		return bad(fmt.Errorf("members that are no parameters, which are %q: %s", names, data))
+	}
+	return m.setArgs(args)
+}

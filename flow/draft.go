@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Errors of Save.
+var (
+	// ErrNoDir: charts have no folder to be saved to.
+	ErrNoDir = errors.New("flow: charts are those of the build: set Config.Dir to save them")
+	// ErrName: a chart's file cannot have that name.
+	ErrName = errors.New("flow: a chart is named like quest/wolves: letters, digits, - and _, in folders")
+)
+
+// Texts returns the files of all charts by the charts' names, as people have left them: those
+// of Config.Dir take the place of the others.
+func (c *Charts) Texts() map[string][]byte {
+	files, _ := c.files()
+	return files
+}
+
+// Dir returns the folder that charts are saved to; "" if there is none.
+func (c *Charts) Dir() string { return c.cfg.Dir }
+
+// Palettes returns what charts may call, and the choices of Config.Lists by their types.
+func (c *Charts) Palettes() (palettes []Palette, lists map[string][]Choice) {
+	lists = make(map[string][]Choice, len(c.cfg.Lists))
+	for _, l := range c.cfg.Lists {
+		lists[l.Type] = l.Choices()
+	}
+	return slices.Clone(c.cfg.Palettes), lists
+}
+
+// drafted returns the charts as they are with drafts in the place of their files.
+func (c *Charts) drafted(drafts map[string][]byte) (map[string]*Source, []Problem) {
+	files, problems := c.files()
+	maps.Copy(files, drafts)
+	return c.parse(files, problems)
+}
+
+// Check returns what is wrong, and what looks wrong, in all charts, with drafts in the place of
+// their files.
+func (c *Charts) Check(drafts map[string][]byte) []Problem {
+	_, problems := c.build(c.drafted(drafts))
+	return problems
+}
+
+// Saved says what became of a chart that somebody wanted to save.
+type Saved struct {
+	// Text is the chart in its canonical form, merged with what others have saved meanwhile.
+	Text []byte
+	// Twice are the boxes that others have changed meanwhile, too, in another way. Then nothing
+	// was written: Text has them as the caller wants them, and Base is the present file.
+	Twice []string
+	Base  []byte
+}
+
+var chartName = regexp.MustCompile(`^[\pL\pN_-]+(/[\pL\pN_-]+)*$`)
+
+const maxName = 120 // bytes of a chart's name
+
+// Save writes a chart into Config.Dir, and makes it run: runs go on with it at their next step.
+// base is the text that its writer began with, nil for a new chart. If the file has changed
+// since, both changes are merged by the ids of their boxes. An [Errors] says why the chart
+// cannot run; nothing is written then. If there is a Text beside it, the chart is written, and
+// mistakes of others keep all from being loaded.
+func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
+	if c.cfg.Dir == "" {
+		return Saved{}, ErrNoDir
+	}
+	if !chartName.MatchString(chart) || len(chart) > maxName {
+		return Saved{}, fmt.Errorf("%w: %q", ErrName, chart)
+	}
+	c.saving.Lock()
+	defer c.saving.Unlock()
+	ours, err := Parse(text)
+	if err != nil {
+		return Saved{}, Errors{{Chart: chart, Text: err.Error()}}
+	}
+	ours.Chart = chart
+	if err := c.runs(ours); err != nil {
+		return Saved{}, err
+	}
+	files := c.Texts()
+	if present, ok := files[chart]; ok {
+		theirs, err := Parse(present)
+		if err == nil {
+			s, err := c.join(ours, theirs, present, base)
+			if err != nil || s.Twice != nil {
+				return s, err
+			}
+			ours, _ = Parse(s.Text) // comes from Format
+		}
+	} else if other := nearestFold(chart, slices.Collect(maps.Keys(files))); other != "" {
+		return Saved{}, fmt.Errorf("%w: %q differs from %q in capital letters only", ErrName, chart, other)
+	}
+	if err := c.runs(ours); err != nil { // as it is merged
+		return Saved{}, err
+	}
+	next := Format(ours)
+	if err := c.write(chart+".json", next); err != nil {
+		return Saved{}, err
+	}
+	return Saved{Text: next}, c.Reload()
+}
+
+// runs says why a chart cannot run beside the others.
+func (c *Charts) runs(s *Source) error {
+	text := Format(s)
+	if len(text) > MaxBytes {
+		return Errors{{Chart: s.Chart, Text: fmt.Sprintf("the chart has %d bytes, at most %d are allowed", len(text), MaxBytes)}}
+	}
+	present := c.Check(nil) // another chart with mistakes must not keep this one from being mended
+	wrong := slices.DeleteFunc(c.Check(map[string][]byte{s.Chart: text}), func(p Problem) bool {
+		return p.Warning || p.Chart != s.Chart && slices.Contains(present, p)
+	})
+	if len(wrong) > 0 {
+		return Errors(wrong)
+	}
+	return nil
+}
+
+// join merges what a writer wants with what others have saved since he began.
+func (c *Charts) join(ours, theirs *Source, present, base []byte) (Saved, error) {
+	began := &Source{Chart: ours.Chart, Root: &Box{}}
+	if len(base) > 0 {
+		var err error
+		if began, err = Parse(base); err != nil {
+			return Saved{}, fmt.Errorf("%w: what the change is based on: %w", ErrCharts, err)
+		}
+	}
+	theirs.Chart, began.Chart = ours.Chart, ours.Chart
+	merged, twice := Merge(began, ours, theirs)
+	s := Saved{Text: Format(merged), Twice: twice}
+	if twice != nil {
+		s.Base = present
+	}
+	return s, nil
+}
+
+func nearestFold(name string, names []string) string {
+	for _, n := range names {
+		if strings.EqualFold(n, name) {
+			return n
+		}
+	}
+	return ""
+}
+
+// SaveTry writes a try beside its chart, as quest/wolves.NAME.try.json, or without a name. It is
+// played before, and not written if the chart does something else.
+func (c *Charts) SaveTry(name string, text []byte) (file string, err error) {
+	if c.cfg.Dir == "" {
+		return "", ErrNoDir
+	}
+	text, chart, err := formatTry(text)
+	if err != nil {
+		return "", err
+	}
+	file = chart
+	if name != "" {
+		file += "." + name
+	}
+	if !chartName.MatchString(chart) || name != "" && (!chartName.MatchString(name) || strings.Contains(name, "/")) || len(file) > maxName {
+		return "", fmt.Errorf("%w: %q", ErrName, file)
+	}
+	if err := c.Try(text); err != nil {
+		return "", err
+	}
+	c.saving.Lock()
+	defer c.saving.Unlock()
+	return file + ".try.json", c.write(file+".try.json", text)
+}
+
+// write replaces a file of Config.Dir at once: whoever reads it sees the old or the new one.
+func (c *Charts) write(file string, text []byte) error {
+	if err := os.MkdirAll(c.cfg.Dir, 0o755); err != nil {
+		return fmt.Errorf("flow: save: %w", err)
+	}
+	dir, err := os.OpenRoot(c.cfg.Dir) // links do not lead out of it
+	if err != nil {
+		return fmt.Errorf("flow: save: %w", err)
+	}
+	defer dir.Close()
+	if old, err := dir.ReadFile(file); err == nil && bytes.Equal(old, text) {
+		return nil
+	}
+	if folder := path.Dir(file); folder != "." {
+		if err := dir.MkdirAll(folder, 0o755); err != nil {
+			return fmt.Errorf("flow: save: %w", err)
+		}
+	}
+	draft := path.Join(path.Dir(file), "."+path.Base(file)+".new")
+	if err = dir.WriteFile(draft, text, 0o644); err == nil {
+		err = dir.Rename(draft, file)
+	}
+	if err != nil {
+		_ = dir.Remove(draft) // it may not be there
+		return fmt.Errorf("flow: save: %w", err)
+	}
+	return nil
+}

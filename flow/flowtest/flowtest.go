@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: MIT
+
+// Package flowtest checks a game's charts in its tests, and plays the tries that lie beside
+// them:
+//
+//	func TestCharts(t *testing.T) {
+//		flowtest.Run(t, flow.Config{Palettes: []flow.Palette{game.ChartPalette()}, Files: content.Charts()})
+//	}
+//
+// A try is a file such as quest/wolves.try.json; flow.Charts.Try says what is in it.
+package flowtest
+
+import (
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/troupe-go/troupe/flow"
+)
+
+// Run opens the charts of cfg, as the game does, and plays every try, each as a test of its own
+// that has the name of the file. Warnings are in the test's log, unless cfg has a Logger.
+func Run(t *testing.T, cfg flow.Config) {
+	t.Helper()
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.NewTextHandler(t.Output(), nil))
+	}
+	charts, err := flow.Open(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	folders := []fs.FS{cfg.Files}
+	if cfg.Dir != "" {
+		if _, err := os.Stat(cfg.Dir); err == nil {
+			folders = append(folders, os.DirFS(filepath.Clean(cfg.Dir)))
+		}
+	}
+	for _, folder := range folders {
+		if folder == nil {
+			continue
+		}
+		err := fs.WalkDir(folder, ".", func(file string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() || !strings.HasSuffix(file, ".try.json") {
+				return err
+			}
+			text, err := fs.ReadFile(folder, file)
+			if err == nil {
+				t.Run(file, func(t *testing.T) {
+					if err := charts.Try(text); err != nil {
+						t.Error(err)
+					}
+				})
+			}
+			return err
+		})
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Merge joins two charts that both come from base. Boxes are told apart by their ids, so it does
+// not matter where they stand. twice are the boxes that both have changed, in different ways: the
+// merged chart has them as in ours. If the two cannot be joined in one tree, it is ours alone,
+// and twice has all that theirs has changed.
+func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
+	m := merger{base: plant(base), ours: plant(ours), theirs: plant(theirs), alive: map[string]*sapling{}, twice: map[string]bool{}}
+	if m.base.same(m.theirs) && bytes.Equal(head(base), head(theirs)) {
+		return ours, nil
+	}
+	unique := len(m.base) == base.Root.count() && len(m.ours) == ours.Root.count() && len(m.theirs) == theirs.Root.count()
+	for id := range m.ours {
+		m.decide(id)
+	}
+	for id := range m.theirs {
+		m.decide(id)
+	}
+	for _, id := range slices.Sorted(maps.Keys(m.alive)) {
+		m.revive(m.alive[id].parent)
+	}
+	root, ok := m.grow()
+	if !ok || !unique {
+		for id, t := range m.theirs {
+			if b := m.base[id]; b == nil || b.shell != t.shell || b.parent != t.parent {
+				m.twice[id] = true
+			}
+		}
+		m.twice[ours.Root.ID] = true
+		return ours, slices.Sorted(maps.Keys(m.twice))
+	}
+	merged = &Source{
+		Chart: ours.Chart, Self: choose(base.Self, ours.Self, theirs.Self), Note: choose(base.Note, ours.Note, theirs.Note), Root: root,
+		Vars: mergeNamed(base.Vars, ours.Vars, theirs.Vars), Moved: mergeNamed(base.Moved, ours.Moved, theirs.Moved),
+	}
+	if len(m.twice) > 0 {
+		twice = slices.Sorted(maps.Keys(m.twice))
+	}
+	return merged, twice
+}
+
+// head is what a chart has besides its boxes.
+func head(s *Source) []byte {
+	return Format(&Source{Self: s.Self, Note: s.Note, Vars: s.Vars, Moved: s.Moved, Root: &Box{}})
+}
+
+func choose[T comparable](base, ours, theirs T) T {
+	if ours == base {
+		return theirs
+	}
+	return ours
+}
+
+func mergeNamed(base, ours, theirs []Named) []Named {
+	find := func(list []Named, name string) (n Named) {
+		if i := slices.IndexFunc(list, func(n Named) bool { return n.Name == name }); i >= 0 {
+			n = list[i]
+		}
+		return n
+	}
+	var merged []Named
+	for _, n := range slices.Concat(ours, theirs) {
+		n = choose(find(base, n.Name), find(ours, n.Name), find(theirs, n.Name))
+		if n.Name != "" && find(merged, n.Name).Name == "" {
+			merged = append(merged, n)
+		}
+	}
+	slices.SortFunc(merged, func(a, b Named) int { return strings.Compare(a.Name, b.Name) })
+	return merged
+}
+
+// sapling is a box without those in it, which it names.
+type sapling struct {
+	box    *Box
+	shell  string // its text without those in it
+	parent string
+	kids   []string
+}
+
+type trees map[string]*sapling
+
+func plant(s *Source) trees {
+	t := trees{}
+	var add func(b *Box, parent string)
+	add = func(b *Box, parent string) {
+		bare := *b
+		bare.setChildren(nil)
+		w := &writer{}
+		w.box(&bare, 0)
+		p := &sapling{box: b, shell: b.what() + w.String(), parent: parent}
+		t[b.ID] = p
+		for _, child := range b.children() {
+			p.kids = append(p.kids, child.ID)
+			add(child, b.ID)
+		}
+	}
+	add(s.Root, "")
+	return t
+}
+
+func (t trees) same(other trees) bool {
+	return maps.EqualFunc(t, other, func(a, b *sapling) bool { return a.shell == b.shell && slices.Equal(a.kids, b.kids) })
+}
+
+// count returns the number of boxes, with those that are off.
+func (b *Box) count() int {
+	n := 1
+	for _, child := range b.children() {
+		n += child.count()
+	}
+	return n
+}
+
+// setChildren puts other boxes into b. It reports whether they fit.
+func (b *Box) setChildren(kids []*Box) bool {
+	if b.Repeat != nil {
+		b.Repeat = nil
+		if len(kids) == 1 {
+			b.Repeat = kids[0]
+		}
+		return len(kids) == 1
+	}
+	for _, list := range [...]*[]*Box{&b.Steps, &b.First, &b.All, &b.Race, &b.Pick} {
+		if *list != nil {
+			*list = append([]*Box{}, kids...)
+			return true
+		}
+	}
+	return len(kids) == 0
+}
+
+type merger struct {
+	base, ours, theirs trees
+	alive              trees
+	twice              map[string]bool
+}
+
+// decide says what becomes of a box.
+func (m *merger) decide(id string) {
+	b, o, t := m.base[id], m.ours[id], m.theirs[id]
+	switch {
+	case m.alive[id] != nil:
+	case o == nil && b != nil: // ours has taken it away
+		if t.shell != b.shell {
+			m.alive[id], m.twice[id] = t, true
+		}
+	case t == nil && b != nil:
+		if o.shell != b.shell {
+			m.alive[id], m.twice[id] = o, true
+		}
+	case o == nil:
+		m.alive[id] = t
+	case t == nil:
+		m.alive[id] = o
+	default:
+		was := sapling{}
+		if b != nil {
+			was = *b
+		}
+		next := *o
+		if o.shell == was.shell {
+			next.box = t.box
+		} else if t.shell != was.shell && t.shell != o.shell {
+			m.twice[id] = true
+		}
+		if next.parent = choose(was.parent, o.parent, t.parent); o.parent != was.parent && t.parent != was.parent && o.parent != t.parent {
+			m.twice[id] = true
+		}
+		m.alive[id] = &next
+	}
+}
+
+// revive keeps a box that one side has taken away, because the other has put something into it.
+func (m *merger) revive(id string) {
+	for id != "" && m.alive[id] == nil {
+		if m.alive[id] = m.ours[id]; m.alive[id] == nil {
+			m.alive[id] = m.theirs[id]
+		}
+		if m.twice[id] = true; m.alive[id] == nil {
+			return // grow finds out
+		}
+		id = m.alive[id].parent
+	}
+}
+
+// grow makes a tree of what is alive.
+func (m *merger) grow() (*Box, bool) {
+	kids := map[string][]string{}
+	for id, s := range m.alive {
+		kids[s.parent] = append(kids[s.parent], id)
+	}
+	if len(kids[""]) != 1 {
+		return nil, false
+	}
+	placed := 0
+	var build func(id string) (*Box, bool)
+	build = func(id string) (*Box, bool) {
+		placed++
+		b := *m.alive[id].box
+		inside := make([]*Box, 0, len(kids[id]))
+		for _, kid := range m.order(id, kids[id]) {
+			child, ok := build(kid)
+			if !ok {
+				return nil, false
+			}
+			inside = append(inside, child)
+		}
+		return &b, b.setChildren(inside)
+	}
+	root, ok := build(kids[""][0])
+	return root, ok && placed == len(m.alive)
+}
+
+// order puts the boxes in a box in order: as the side has them that has moved some, with those of
+// the other side behind their neighbours there.
+func (m *merger) order(parent string, kids []string) []string {
+	of := func(t trees) (list []string) {
+		if t[parent] != nil {
+			for _, id := range t[parent].kids {
+				if slices.Contains(kids, id) {
+					list = append(list, id)
+				}
+			}
+		}
+		return list
+	}
+	first, second := of(m.ours), of(m.theirs)
+	common := func(list []string) []string {
+		return slices.DeleteFunc(slices.Clone(list), func(id string) bool {
+			return !slices.Contains(first, id) || !slices.Contains(second, id) || m.base[id] == nil
+		})
+	}
+	if slices.Equal(common(first), common(of(m.base))) {
+		first, second = second, first
+	}
+	list := slices.Clone(first)
+	slices.Sort(kids) // those that neither side has there
+	for i, id := range slices.Concat(second, kids) {
+		if slices.Contains(list, id) {
+			continue
+		}
+		at := 0
+		if i >= len(second) {
+			at = len(list)
+		}
+		for j := i - 1; j >= 0 && i < len(second); j-- {
+			if k := slices.Index(list, second[j]); k >= 0 {
+				at = k + 1
+				break
+			}
+		}
+		list = slices.Insert(list, at, id)
+	}
+	return list
+}

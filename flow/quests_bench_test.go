@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+)
+
+// still is an actor whose timers never fire.
+type still struct{ owner }
+
+func (still) After(time.Duration, func(context.Context)) troupe.Timer { return troupe.Timer{} }
+
+// BenchmarkQuests is a second of 2,000 players who each do something 10 times and have 10 quests that
+// wait: what those add to their turns, and the steps in which questions are asked again.
+func BenchmarkQuests(b *testing.B) {
+	for _, wait := range []struct{ name, root string }{
+		{"for an event", `{"id": "r", "steps": [{"id": "o", "on": "slain", "within": "7d"}]}`},
+		{"until a question says yes", `{"id": "r", "steps": [{"id": "u", "until": [{"ask": "health", "above": 5}]}]}`},
+	} {
+		b.Run(wait.name, func(b *testing.B) {
+			const players, quests, acts = 2000, 10, 10
+			var files []string
+			for i := range quests {
+				files = append(files, fmt.Sprint("quest", i), wait.root)
+			}
+			c, err := open(files...)
+			require.NoError(b, err)
+			now := time.Now()
+			all := make([]*Runs[beast], players)
+			for i := range all {
+				r := &Runs[beast]{self: new(beast), owner: still{}, wall: time.Now, charts: c, states: new([]State)}
+				for _, name := range c.Names() {
+					run, err := Begin[beast](c, name)
+					require.NoError(b, err)
+					run.run.keep = true
+					run.Step(r.self, now)
+					*r.states = append(*r.states, run.run.save())
+					r.list = append(r.list, &item[beast]{run: run, post: (*c.entries.Load())[name].posts.add(troupe.ID("player", int64(i)), &State{})})
+				}
+				r.news()
+				r.plan(now, false)
+				all[i] = r
+			}
+			b.ReportAllocs()
+			for b.Loop() {
+				now = now.Add(time.Second)
+				for _, r := range all {
+					for act := range acts {
+						(*turns[beast])(r).TurnEnd()
+						if r.asks && act%5%2 == 1 { // askPause
+							r.due, r.asked = 0, 0
+							for _, it := range r.list {
+								r.settle(it, now, nil)
+							}
+						}
+					}
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/1e9*100, "%core")
+		})
+	}
+}

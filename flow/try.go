@@ -1,0 +1,494 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// ErrTry: a chart did something else than its try says.
+var ErrTry = errors.New("flow: a chart does something else than its try says")
+
+const (
+	stepPause = 100    // ms between steps of a chart that wants to go on at once
+	maxSteps  = 1e5    // between two entries of a try
+	tryStart  = 1.7e12 // ms since 1970: a Tuesday evening in November 2023
+)
+
+// Try plays a chart without the game, in virtual time, and compares what it does. text is a
+// file such as quest/wolves.try.json: what the game's functions answer, what happens, and what
+// is expected then. Package flowtest plays all that lie beside the charts.
+//
+//	{
+//	  "chart": "quest/wolves", "note": "four wolves are not enough",
+//	  "course": [
+//	    {"did": ["notice"], "runs": ["hu7t"]},
+//	    {"wait": "1h", "on": "Slain", "with": {"monster": "Wolf"}, "times": 4, "runs": ["hu7t"]},
+//	    {"wait": "7d", "did": ["notice"]}
+//	  ]
+//	}
+//
+// An entry lets time pass, changes answers, such as {"seesPrey": true, "health": 20,
+// "chase": "3s", "bite": "fail"}, and tells an event, in this order. did are the
+// actions that have begun since the last did, runs the ids of the boxes that wait or act now.
+// Without an answer, a question says no, and an action is done at once.
+//
+// The error is ErrTry, or says what is wrong with the file.
+func (c *Charts) Try(text []byte) error {
+	_, err := c.Play(text, nil)
+	return err
+}
+
+// Scene is what a chart has done in one entry of a try.
+type Scene struct {
+	At    time.Duration // since the try began
+	Did   []string      // the actions that have begun in it
+	Runs  []string      // ids of the boxes that wait or act at its end
+	Next  time.Duration // until something is due; 0 if nothing is
+	Boxes []Visit       // what became of those that were looked at, in the order of the chart
+	Ended Status        // Running until the chart ends
+}
+
+// Visit is what became of a box.
+type Visit struct {
+	Box    string
+	Status Status
+}
+
+// Play is Try for those who want to see what happens: the first scene is how the chart begins, and
+// each entry of the course adds one. drafts are texts in the place of files, or nil. After an
+// error, the scenes before it are there.
+func (c *Charts) Play(text []byte, drafts map[string][]byte) ([]Scene, error) {
+	play, err := readTry(text)
+	if err != nil {
+		return nil, err
+	}
+	t, err := c.trial(play.chart, drafts)
+	if err != nil {
+		return nil, err
+	}
+	if play.answers != nil {
+		if err := t.answer(play.answers); err != nil {
+			return nil, err
+		}
+	}
+	t.settle(nil, nil)
+	scenes := []Scene{t.scene()}
+	for _, entry := range play.course.vals {
+		if err := t.entry(entry); err != nil {
+			return scenes, err
+		}
+		scenes = append(scenes, t.scene())
+	}
+	return scenes, nil
+}
+
+// try is the text of one.
+type try struct {
+	chart, note     string
+	answers, course *value
+}
+
+func readTry(text []byte) (t try, err error) {
+	v, err := readJSON(text)
+	if err != nil {
+		return t, err
+	}
+	err = v.each(func(key string, v *value) (err error) {
+		switch key {
+		case "chart":
+			t.chart, err = v.string()
+		case "note":
+			t.note, err = v.string()
+		case "answers":
+			t.answers = v
+		case "course":
+			t.course = v
+		default:
+			err = unknown(v, key, "a try", []string{"chart", "note", "answers", "course"})
+		}
+		return err
+	})
+	if err == nil && (t.course == nil || t.course.kind != '[') {
+		err = fmt.Errorf("line %d: a try has a course, a list in [...]", v.line)
+	}
+	return t, err
+}
+
+// formatTry writes a try with an entry on each line.
+func formatTry(text []byte) (formatted []byte, chart string, err error) {
+	t, err := readTry(text)
+	if err != nil {
+		return nil, "", err
+	}
+	w := &writer{}
+	w.WriteString("{\n  ")
+	w.key("chart", t.chart)
+	if t.note != "" {
+		w.WriteString(", ")
+		w.key("note", t.note)
+	}
+	if t.answers != nil {
+		w.WriteString(",\n  \"answers\": ")
+		w.value(t.answers)
+	}
+	w.WriteString(",\n  \"course\": [")
+	for i, entry := range t.course.vals {
+		w.WriteString([]string{"\n    ", ",\n    "}[min(i, 1)])
+		w.value(entry)
+	}
+	w.WriteString("\n  ]\n}\n")
+	return w.Bytes(), t.chart, nil
+}
+
+// value writes what was read, on one line.
+func (w *writer) value(v *value) {
+	switch v.kind {
+	case '{', '[':
+		w.WriteByte(v.kind)
+		for i, inner := range v.vals {
+			if i > 0 {
+				w.WriteString(", ")
+			}
+			if v.kind == '{' {
+				w.quoted(v.keys[i])
+				w.WriteString(": ")
+			}
+			w.value(inner)
+		}
+		w.WriteByte(v.kind + 2)
+	case '"':
+		w.quoted(v.text)
+	case 'n':
+		w.WriteString("null")
+	default:
+		w.WriteString(v.text)
+	}
+}
+
+// trial is a chart whose functions answer as a try says.
+type trial struct {
+	run     run
+	funcs   map[string]*Func
+	events  map[string]*Event
+	lists   map[string][]Choice
+	answers map[string]answer
+	now     int64
+	ends    map[int32]int64 // of actions that run, by their boxes
+	wake    int64           // the earliest of them that was asked in a step
+	did     []string
+	begun   []string          // as did, since the last scene
+	seen    map[string]Status // since then
+	steps   int               // in which time has passed
+	ended   Status            // Running until the chart ends
+}
+
+// answer is what a function says: a value, or how an action ends, and after how many ms.
+type answer struct {
+	value  Value
+	takes  int64
+	failed bool
+}
+
+// trial builds a chart with functions that answer, and begins it.
+func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
+	sources, problems := c.drafted(drafts)
+	if sources[chart] == nil {
+		return nil, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
+	}
+	t := &trial{now: tryStart, answers: map[string]answer{}, ends: map[int32]int64{}, seen: map[string]Status{}, ended: Running}
+	palettes := make([]Palette, 0, len(c.cfg.Palettes))
+	for _, p := range c.cfg.Palettes {
+		p.Funcs, p.Events = slices.Clone(p.Funcs), slices.Clone(p.Events)
+		for i := range p.Funcs {
+			t.takeOver(&p.Funcs[i])
+		}
+		for i := range p.Events {
+			p.Events[i].Field = func(event any, i int) Value { return event.([]Value)[i] } //nolint:forcetypeassert // see tell
+		}
+		palettes = append(palettes, p)
+	}
+	b := newBuilder(palettes, c.cfg.Lists, c.cfg.Zone, sources)
+	p := b.build(chart)
+	problems = slices.DeleteFunc(append(problems, b.problems...), func(p Problem) bool { return p.Warning || p.Chart != chart })
+	if len(problems) > 0 {
+		return nil, Errors(problems)
+	}
+	t.funcs, t.events, t.lists = b.funcs[p.self], b.events, b.lists
+	t.run = p.begin()
+	t.run.seed = 1 // the same course each time
+	return t, nil
+}
+
+// A trial is the eye of its run.
+func (t *trial) visited(o *op, s Status) { t.seen[o.id] = s }
+func (t *trial) asked(*op, *cond, Value) {}
+func (t *trial) acts(*op, []Value)       {}
+
+func (t *trial) takeOver(f *Func) {
+	name := f.Name
+	switch {
+	case f.Ask != nil:
+		f.Ask = func(any, *Turn) bool { return t.answers[name].value.bits != 0 }
+	case f.Get != nil:
+		f.Get = func(any, *Turn) Value { return t.answers[name].value }
+	default:
+		f.Do = func(_ any, turn *Turn) Status { return t.act(name, turn) }
+	}
+}
+
+func (t *trial) act(name string, turn *Turn) Status {
+	if turn.Stopping() {
+		return Done
+	}
+	a := t.answers[name]
+	if turn.First() {
+		t.did, t.begun = append(t.did, name), append(t.begun, name)
+		t.ends[turn.op] = t.now + a.takes
+	}
+	if end := t.ends[turn.op]; t.now < end {
+		t.wake = min(t.wake, end)
+		return Running
+	}
+	if a.failed {
+		return Failed
+	}
+	return Done
+}
+
+// answer reads what functions say from now on.
+func (t *trial) answer(v *value) error {
+	list, err := named(v)
+	if err != nil {
+		return err
+	}
+	for _, n := range list {
+		f := t.funcs[n.Name]
+		if f == nil {
+			names := make([]string, 0, len(t.funcs))
+			for name := range t.funcs {
+				names = append(names, name)
+			}
+			return fmt.Errorf("line %d: no function %q%s", v.line, n.Name, hint(n.Name, names))
+		}
+		var a answer
+		switch {
+		case f.Ask != nil:
+			a.value, err = Bool.read(n.Arg)
+		case f.Get != nil:
+			a.value, err = f.Result.read(n.Arg)
+		default:
+			a, err = readOutcome(n.Arg.Text)
+		}
+		if err != nil {
+			return fmt.Errorf("line %d: %s %w", v.line, n.Name, err)
+		}
+		t.answers[f.Name] = a
+	}
+	return nil
+}
+
+// readOutcome reads how an action ends: "done", "fail", "3s", "3s fail".
+func readOutcome(text string) (a answer, err error) {
+	words := strings.Fields(strings.ToLower(text))
+	if n := len(words); n > 0 && (words[n-1] == "fail" || words[n-1] == "done") {
+		a.failed = words[n-1] == "fail"
+		words = words[:n-1]
+	}
+	if len(words) > 0 {
+		var d time.Duration
+		if d, err = parseDuration(strings.Join(words, "")); err != nil {
+			err = fmt.Errorf(`is %q: an action ends with "done", "fail", "3s" or "3s fail"`, text)
+		}
+		a.takes = d.Milliseconds()
+	}
+	return a, err
+}
+
+// entry plays an entry of the course and compares.
+func (t *trial) entry(v *value) error {
+	var wait time.Duration
+	var answers, did, runs *value
+	var event, ended string
+	var with []Named
+	times := 1.0
+	err := v.each(func(key string, v *value) (err error) {
+		switch key {
+		case "note":
+			_, err = v.string()
+		case "wait":
+			if wait, err = parseDuration(v.text); err != nil {
+				err = fmt.Errorf("line %d: wait is %w", v.line, err)
+			}
+		case "answers":
+			answers = v
+		case "on":
+			event, err = v.string()
+		case "with":
+			with, err = named(v)
+		case "times":
+			if times, err = v.number(); err == nil && (times < 1 || times > maxSteps || times != float64(int(times))) {
+				err = fmt.Errorf("line %d: times is %s, a whole number from 1 on is expected", v.line, v.text)
+			}
+		case "did":
+			did = v
+		case "runs":
+			runs = v
+		case "ended":
+			ended, err = v.string()
+		default:
+			err = unknown(v, key, "an entry", []string{"note", "wait", "answers", "on", "with", "times", "did", "runs", "ended"})
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if event == "" && with != nil {
+		return fmt.Errorf("line %d: with belongs to an event, and there is no on", v.line)
+	}
+	if err := t.pass(wait.Milliseconds()); err != nil {
+		return fmt.Errorf("line %d: %w", v.line, err)
+	}
+	if answers != nil {
+		if err := t.answer(answers); err != nil {
+			return err
+		}
+		t.settle(nil, nil)
+	}
+	if event != "" {
+		if err := t.tell(event, with, int(times)); err != nil {
+			return fmt.Errorf("line %d: %w", v.line, err)
+		}
+	}
+	return t.compare(did, runs, ended, v.line)
+}
+
+// tell tells the chart of an event.
+func (t *trial) tell(name string, with []Named, times int) error {
+	e := t.events[name]
+	if e == nil {
+		names := make([]string, 0, len(t.events))
+		for n := range t.events {
+			names = append(names, n)
+		}
+		return fmt.Errorf("no event %q%s", name, hint(name, names))
+	}
+	fields := make([]Value, len(e.Fields))
+	for _, n := range with {
+		i := slices.IndexFunc(e.Fields, func(p Param) bool { return strings.EqualFold(p.Name, n.Name) })
+		if i < 0 {
+			return fmt.Errorf("%s has no field %q", name, n.Name)
+		}
+		var err error
+		if fields[i], err = e.Fields[i].value(n.Arg, t.lists); err != nil {
+			return fmt.Errorf("%s %w", n.Name, err)
+		}
+	}
+	for range times {
+		t.settle(e, fields)
+	}
+	return nil
+}
+
+// settle steps the chart while it wants to go on at once, as Runs does.
+func (t *trial) settle(e *Event, fields []Value) {
+	for n := 0; t.ended == Running && n < maxSettle; n++ {
+		t.wake = never
+		if t.ended = t.run.stepBefore(t, t, t.now, e, fields); min(t.run.wake, t.wake) > t.now {
+			break
+		}
+		e = nil
+	}
+}
+
+// pass lets time pass: the chart is stepped whenever something is due.
+func (t *trial) pass(ms int64) error {
+	end := t.now + ms
+	for n := 0; t.ended == Running; n++ {
+		next := min(t.run.wake, t.wake)
+		if next <= t.now {
+			next = t.now + stepPause
+		}
+		if next > end {
+			break
+		}
+		if t.steps++; n >= maxSteps || t.steps >= 10*maxSteps {
+			return fmt.Errorf("the chart has not come to rest after %d steps", n)
+		}
+		t.now = next
+		t.settle(nil, nil)
+	}
+	t.now = end
+	return nil
+}
+
+func (t *trial) compare(did, runs *value, ended string, line int) error {
+	differs := func(what string, got, want []string) error {
+		if slices.Equal(got, want) {
+			return nil
+		}
+		return fmt.Errorf("%w: line %d: %s [%s], not [%s]", ErrTry, line, what, strings.Join(got, ", "), strings.Join(want, ", "))
+	}
+	if did != nil {
+		got := t.did
+		t.did = nil
+		if err := differs("it did", got, did.words()); err != nil {
+			return err
+		}
+	}
+	if runs != nil {
+		if err := differs("it is in", t.at(), runs.words()); err != nil {
+			return err
+		}
+	}
+	if ended != "" && ended != t.ended.String() {
+		return fmt.Errorf("%w: line %d: it is %v, not %s", ErrTry, line, t.ended, ended)
+	}
+	return nil
+}
+
+// scene tells what has happened since the last one.
+func (t *trial) scene() Scene {
+	s := Scene{At: time.Duration(t.now-tryStart) * time.Millisecond, Did: t.begun, Runs: t.at(), Ended: t.ended}
+	if next := min(t.run.wake, t.wake); t.ended == Running && next != never {
+		s.Next = time.Duration(max(next-t.now, stepPause)) * time.Millisecond
+	}
+	for i := range t.run.p.ops {
+		if id := t.run.p.ops[i].id; t.seen[id] != 0 {
+			s.Boxes = append(s.Boxes, Visit{id, t.seen[id]})
+		}
+	}
+	t.begun = nil
+	clear(t.seen)
+	return s
+}
+
+// at returns the boxes that wait or act now.
+func (t *trial) at() (ids []string) {
+	for i := range t.run.p.ops {
+		switch o := &t.run.p.ops[i]; o.kind {
+		case kindDo, kindWait, kindUntil, kindOn:
+			if t.run.cells[o.cell] != 0 {
+				ids = append(ids, o.id)
+			}
+		}
+	}
+	return ids
+}
+
+// words returns the texts of a list, or the one text that stands for a list of one.
+func (v *value) words() []string {
+	if v.kind != '[' {
+		return []string{v.text}
+	}
+	list := make([]string, 0, len(v.vals))
+	for _, inner := range v.vals {
+		list = append(list, inner.text)
+	}
+	return list
+}

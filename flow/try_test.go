@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// TestTry plays a monster's chart: actions that take time, questions whose answers change, and
+// a step that has to wait for the next one (C1).
+func TestTry(t *testing.T) {
+	c, err := open("wolf", common, "busy", `{"id": "r", "repeat": {"id": "a", "do": "a"}}`)
+	require.NoError(t, err)
+	for _, text := range []string{
+		`{"chart": "wolf", "answers": {"wander": "2s", "chase": "1s"}, "course": [
+			{"did": ["wander"], "runs": ["t6vs"]},
+			{"wait": "2s", "runs": "e1jg"},
+			{"answers": {"seesPrey": "yes"}, "did": ["chase"], "runs": ["c7ty"]},
+			{"wait": "1s", "did": ["bite"], "runs": ["z9rk"]},
+			{"answers": {"ledAway": true, "goHome": "1h"}, "runs": ["p8x2"]},
+			{"wait": "1h", "answers": {"ledAway": false}, "ended": "done"}]}`,
+		`{"chart": "wolf", "answers": {"wander": "2s fail"}, "course": [{"wait": "1.9s", "runs": ["t6vs"]}, {"wait": "1s", "ended": "failed"}]}`,
+		`{"chart": "busy", "course": [{"wait": "1s"}]}`,
+	} {
+		require.NoError(t, c.Try([]byte(text)), text)
+	}
+}
+
+// TestWrongTries: what differs, and what cannot be read, is told with its line.
+func TestWrongTries(t *testing.T) {
+	c, err := open("wolf", common, "busy", `{"id": "r", "repeat": {"id": "a", "do": "a"}}`)
+	require.NoError(t, err)
+	for _, x := range []struct{ course, want string }{
+		{`{"did": ["bite"]}`, "it did [wander], not [bite]"},
+		{`{"runs": []}`, "it is in [e1jg], not []"},
+		{`{"ended": "done"}`, "it is running, not done"},
+		{"\n{\"wait\": \"soon\"}", `line 2: wait is "soon"`},
+		{`{"on": "slein"}`, `no event "slein"; did you mean "slain"?`},
+		{`{"on": "slain", "with": {"who": 1}}`, `slain has no field "who"`},
+		{`{"on": "slain", "with": {"monster": "x"}}`, `monster is "x", a whole number is expected`},
+		{`{"with": {"monster": 1}}`, "there is no on"},
+		{`{"answers": {"seesPray": true}}`, `no function "seesPray"; did you mean "seesPrey"?`},
+		{`{"answers": {"bite": "soon"}}`, `an action ends with "done", "fail", "3s" or "3s fail"`},
+		{`{"times": 0.5}`, "times is 0.5"},
+		{`{"dit": []}`, `an entry has no field "dit"; did you mean "did"?`},
+	} {
+		require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf", "course": [`+x.course+`]}`)), x.want)
+	}
+	require.ErrorIs(t, c.Try([]byte(`{"chart": "wolf", "course": [{"did": []}]}`)), ErrTry)
+	require.ErrorIs(t, c.Try([]byte(`{"chart": "wulf", "course": []}`)), ErrNoChart)
+	require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf"}`)), "a try has a course")
+	require.ErrorContains(t, c.Try([]byte(`{"chart": "busy", "course": [{"wait": "7d"}]}`)), "has not come to rest")
+}

@@ -1,0 +1,496 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Census says where the runs of a chart are.
+type Census struct {
+	// Charts is another number for each Charts: nodes of one process may share them.
+	Charts uint64
+	Runs   int
+	Held   int            // runs of saved state whose box or chart is gone: they stand still (C6)
+	In     map[string]int // how many runs are in a box
+	// Reached are the boxes that began, or went on, since somebody looks.
+	Reached []string
+	Some    []Sight // some of the runs
+}
+
+// Sight is one run.
+type Sight struct {
+	Run     string // stays with it, on other nodes, too
+	Chart   string
+	Version string     // that it runs on; "" for one that waits in its actor's state
+	Of      troupe.Ref // the actor whose state it is in; zero for a thing in an actor
+	Name    string     // what that thing says of itself: its String method
+	In      []string   // the boxes that run
+	Held    bool
+}
+
+// Film is what a run did since somebody watches it.
+type Film struct {
+	Sight
+	Here bool // the run is on this node
+	// Cuts are the changes, the newest last. Each has its number.
+	Cuts []Cut
+	// Told are the last answers of questions, and the arguments of actions when they were called last.
+	Told []Told
+	Hold Hold
+}
+
+// Hold stops a run that somebody watches, and not its actor: its steps are left out, with the events
+// that came then. It ends ten seconds after the last Watch.
+type Hold struct {
+	Paused bool
+	Steps  int    // to do all the same
+	At     string // a box: pause after the step in which it begins; "" is none
+}
+
+// Told is a value that a chart was given.
+type Told struct {
+	Number int // counted with those of the cuts
+	Box    string
+	Name   string // of the question or the variable, or of the argument
+	Asked  bool   // it is an answer
+	Value  string // as a chart writes it
+}
+
+// Cut is a change in a run: a box has begun to run, or has ended.
+type Cut struct {
+	Number int
+	At     time.Time
+	Box    string
+	Status Status // Stopped: something else took over, or time was up
+}
+
+// Stopped is the status of a box in a Cut that ran and was stopped.
+const Stopped Status = 4
+
+const (
+	lookFor   = 10 * time.Second // after somebody has looked, his question is forgotten
+	someRuns  = 50               // in a Census
+	maxFilms  = 20               // of a chart at a time
+	maxCuts   = 500
+	roundTime = time.Second // of a census: runs that did not step in it are not counted
+)
+
+// lookout is there while somebody looks at a chart.
+type lookout struct {
+	round atomic.Uint32
+	until atomic.Int64 // in ms
+	films atomic.Pointer[map[uint64]*film]
+
+	mu      sync.Mutex // for what follows
+	began   time.Time  // the round
+	now     Census
+	last    Census // of the round before
+	reached map[string]bool
+}
+
+// watched returns the lookout of a chart, and keeps it for a while.
+func (e *entry) watched(now time.Time) *lookout {
+	l := &lookout{reached: map[string]bool{}}
+	l.round.Store(1)
+	l.films.Store(&map[uint64]*film{})
+	if !e.look.CompareAndSwap(nil, l) {
+		if there := e.look.Load(); there != nil {
+			l = there
+		}
+	}
+	l.until.Store(now.Add(lookFor).UnixMilli())
+	return l
+}
+
+// over reports whether nobody has looked for lookFor. The clock may have been ahead when somebody did.
+func over(until, now int64) bool {
+	return now > until || until > now+lookFor.Milliseconds()+slack
+}
+
+// step is run.step while somebody looks.
+func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Status {
+	if until := l.until.Load(); over(until, now) && over(until, time.Now().UnixMilli()) { // now may be a virtual time
+		r.from.look.CompareAndSwap(l, nil)
+		return r.step(self, now, event, what)
+	}
+	f, round := (*l.films.Load())[r.seed], l.round.Load()
+	count := r.counted != round
+	if f == nil && !count {
+		return r.step(self, now, event, what)
+	}
+	g := &gaze{film: f}
+	if f != nil {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		if f.p != r.p { // its boxes are others now
+			f.p = r.p
+			clear(f.told)
+		}
+		if f.hold.Paused && !over(f.until.Load(), time.Now().UnixMilli()) {
+			if f.hold.Steps == 0 {
+				return Running
+			}
+			f.hold.Steps--
+		}
+	}
+	s := r.stepBefore(g, self, now, event, what)
+	if f != nil {
+		f.cut(r, self)
+	}
+	if r.counted = round; count {
+		l.count(r, self, g.reached)
+	}
+	return s
+}
+
+// gaze is the eye of one step.
+type gaze struct {
+	film    *film // nil if nobody watches the run
+	reached []string
+}
+
+func (g *gaze) visited(o *op, s Status) {
+	if s != Failed {
+		g.reached = append(g.reached, o.id)
+	}
+	if g.film != nil {
+		g.film.seen[o.id] = s
+	}
+}
+
+func (g *gaze) asked(o *op, c *cond, v Value) {
+	if g.film != nil {
+		g.film.tell(toldKey{of: c}, Told{Box: o.id, Name: c.name, Asked: true}, c.typ, v)
+	}
+}
+
+func (g *gaze) acts(o *op, args []Value) {
+	for i, v := range args {
+		if p := &o.call.fn.Params[i]; g.film != nil {
+			g.film.tell(toldKey{of: o, arg: i}, Told{Box: o.id, Name: p.Name}, p.Type, v)
+		}
+	}
+}
+
+// count notes where a run is.
+func (l *lookout) count(r *run, self any, reached []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, box := range reached {
+		l.reached[box] = true
+	}
+	if r.keep {
+		return // those are counted by their posts, which do not have to step
+	}
+	l.now.Runs++
+	for i := range r.p.ops {
+		if o := &r.p.ops[i]; r.cells[o.cell] != 0 {
+			l.now.In[o.id]++
+		}
+	}
+	if len(l.now.Some) < someRuns {
+		l.now.Some = append(l.now.Some, r.sight(self))
+	}
+}
+
+func (r *run) sight(self any) Sight {
+	s := Sight{Run: strconv.FormatUint(r.seed, 36), Chart: r.p.chart, Version: r.p.version, In: r.in()}
+	if named, ok := self.(fmt.Stringer); ok {
+		s.Name = named.String()
+	}
+	return s
+}
+
+// in returns the boxes that run.
+func (r *run) in() []string {
+	var ids []string
+	for i := range r.p.ops {
+		if o := &r.p.ops[i]; r.cells[o.cell] != 0 {
+			ids = append(ids, o.id)
+		}
+	}
+	return ids
+}
+
+// film is a run that somebody watches.
+type film struct {
+	until atomic.Int64
+
+	mu     sync.Mutex // held during its steps
+	p      *program
+	sight  Sight
+	seen   map[string]Status // in the present step
+	status map[string]Status // of the boxes that ran
+	cuts   []Cut
+	told   map[toldKey]*told
+	next   int
+	hold   Hold
+}
+
+// toldKey is a question, or an argument of an action.
+type toldKey struct {
+	of  any // *cond or *op
+	arg int
+}
+
+type told struct {
+	Told
+	value Value
+}
+
+// tell notes a value, if it is another one than before.
+func (f *film) tell(key toldKey, t Told, typ Type, v Value) {
+	old := f.told[key]
+	if old != nil && old.value == v {
+		return
+	}
+	f.next++
+	t.Number, t.Value = f.next, typ.text(v)
+	f.told[key] = &told{t, v}
+}
+
+// cut notes what a step has changed.
+func (f *film) cut(r *run, self any) {
+	now := time.Now()
+	f.sight = r.sight(self)
+	add := func(box string, s Status) {
+		if len(f.cuts) == maxCuts {
+			f.cuts = slices.Delete(f.cuts, 0, 1)
+		}
+		f.next++
+		f.cuts = append(f.cuts, Cut{f.next, now, box, s})
+	}
+	for i := range r.p.ops {
+		o := &r.p.ops[i]
+		s, was := f.seen[o.id], f.status[o.id]
+		if s == 0 && was == Running && r.cells[o.cell] == 0 {
+			s = Stopped
+		}
+		if s == 0 || s == was || s == Failed && was == 0 { // one that was only asked is no news
+			continue
+		}
+		add(o.id, s)
+		f.hold.Paused = f.hold.Paused || o.id == f.hold.At && s != Stopped && was != Running
+		if f.status[o.id] = s; s != Running {
+			delete(f.status, o.id)
+		}
+	}
+	clear(f.seen)
+}
+
+// post is where a run of an actor's state can be seen from outside.
+type post struct {
+	posts *posts
+	chart string
+	of    troupe.Ref
+	seed  uint64
+	at    atomic.Pointer[string] // State.Boxes
+	held  atomic.Bool
+}
+
+// tell says where the run is now.
+func (p *post) tell(boxes string) { p.at.Store(&boxes) }
+
+// remove takes the post away; p may be nil.
+func (p *post) remove() {
+	if p != nil {
+		p.posts.mu.Lock()
+		defer p.posts.mu.Unlock()
+		delete(p.posts.all, p)
+	}
+}
+
+// posts are those of a chart.
+type posts struct {
+	mu  sync.Mutex
+	all map[*post]struct{}
+}
+
+func (p *posts) add(of troupe.Ref, s *State) *post {
+	one := &post{posts: p, chart: s.Chart, of: of, seed: s.Seed}
+	one.tell(s.Boxes)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.all == nil {
+		p.all = make(map[*post]struct{})
+	}
+	p.all[one] = struct{}{}
+	return one
+}
+
+func (p *posts) list() []*post {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Collect(maps.Keys(p.all))
+}
+
+// sight describes the run of a post.
+func (p *post) sight() Sight {
+	s := Sight{Run: strconv.FormatUint(p.seed, 36), Chart: p.chart, Of: p.of, Held: p.held.Load()}
+	if text := p.at.Load(); text != nil && *text != "" {
+		if root, _, err := parseState(*text, 0); err == nil {
+			s.In = root.ids(nil)
+		}
+	}
+	return s
+}
+
+func (s *saved) ids(list []string) []string {
+	list = append(list, s.id)
+	for i := range s.boxes {
+		list = s.boxes[i].ids(list)
+	}
+	return list
+}
+
+// Census counts the runs of a chart in this process: those in the state of active actors, and
+// things in actors that have stepped lately. The first call begins to look, so things are
+// counted from the second one on, a second later. It costs the runs next to nothing.
+func (c *Charts) Census(chart string) (Census, error) {
+	e := (*c.entries.Load())[chart]
+	if e == nil {
+		all := Census{Charts: c.number, In: map[string]int{}}
+		all.add(c.gone.list(), chart)
+		if all.Runs > 0 {
+			return all, nil
+		}
+		return Census{}, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
+	}
+	now := time.Now()
+	l := e.watched(now)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if now.Sub(l.began) >= roundTime {
+		l.last, l.now, l.began = l.now, Census{In: map[string]int{}}, now
+		l.round.Add(1)
+	}
+	all := l.last
+	all.Charts, all.In, all.Some = c.number, maps.Clone(all.In), slices.Clone(all.Some)
+	if all.In == nil {
+		all.In = map[string]int{}
+	}
+	for _, id := range all.add(e.posts.list(), chart) {
+		l.reached[id] = true
+	}
+	all.Reached = slices.Sorted(maps.Keys(l.reached))
+	return all, nil
+}
+
+// add counts the posts of a chart, and returns the boxes that their runs are in.
+func (c *Census) add(list []*post, chart string) (in []string) {
+	for _, p := range list {
+		if p.chart != chart {
+			continue
+		}
+		s := p.sight()
+		c.Runs++
+		if s.Held {
+			c.Held++
+		}
+		for _, id := range s.In {
+			c.In[id]++
+		}
+		if in = append(in, s.In...); len(c.Some) < someRuns {
+			c.Some = append(c.Some, s)
+		}
+	}
+	return in
+}
+
+// Runs returns the runs in the state of an actor that is active in this process.
+func (c *Charts) Runs(of troupe.Ref) []Sight {
+	list := c.gone.list()
+	for _, name := range c.Names() {
+		list = append(list, (*c.entries.Load())[name].posts.list()...)
+	}
+	var all []Sight
+	for _, p := range list {
+		if p.of.Kind == of.Kind && p.of.ID == of.ID && p.of.Name == of.Name {
+			all = append(all, p.sight())
+		}
+	}
+	return all
+}
+
+// Watch returns what a run did, and what it was told, since the number after. The first call begins to
+// watch; the run is watched while somebody goes on asking.
+func (c *Charts) Watch(chart, run string, after int) (Film, error) {
+	e := (*c.entries.Load())[chart]
+	seed, err := strconv.ParseUint(run, 36, 64)
+	if e == nil || err != nil {
+		return Film{}, fmt.Errorf("%w: %q, run %q", ErrNoChart, chart, run)
+	}
+	f, err := e.watched(time.Now()).film(seed)
+	if err != nil {
+		return Film{}, err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	film := Film{Sight: f.sight, Here: f.sight.Run != "", Hold: f.hold}
+	for _, p := range e.posts.list() {
+		if p.seed == seed { // it may not step for days
+			version := film.Version
+			film.Sight, film.Here = p.sight(), true
+			film.Version = version
+		}
+	}
+	for _, cut := range f.cuts {
+		if cut.Number > after {
+			film.Cuts = append(film.Cuts, cut)
+		}
+	}
+	for _, t := range f.told {
+		if t.Number > after {
+			film.Told = append(film.Told, t.Told)
+		}
+	}
+	slices.SortFunc(film.Told, func(a, b Told) int { return a.Number - b.Number })
+	return film, nil
+}
+
+// Control holds a run that is watched, or lets it go on.
+func (c *Charts) Control(chart, run string, hold Hold) error {
+	if _, err := c.Watch(chart, run, 0); err != nil {
+		return err
+	}
+	seed, _ := strconv.ParseUint(run, 36, 64) // Watch has read it
+	f, err := (*c.entries.Load())[chart].watched(time.Now()).film(seed)
+	if err != nil {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.hold = hold
+	return nil
+}
+
+// ErrWatched: too many people watch the runs of a chart.
+var ErrWatched = fmt.Errorf("flow: %d runs of the chart are watched already", maxFilms)
+
+func (l *lookout) film(seed uint64) (*film, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := time.Now()
+	films := maps.Clone(*l.films.Load())
+	maps.DeleteFunc(films, func(_ uint64, f *film) bool { return over(f.until.Load(), now.UnixMilli()) })
+	f := films[seed]
+	if f == nil {
+		if len(films) >= maxFilms {
+			return nil, ErrWatched
+		}
+		f = &film{seen: map[string]Status{}, status: map[string]Status{}, told: map[toldKey]*told{}}
+		films[seed] = f
+	}
+	f.until.Store(now.Add(lookFor).UnixMilli())
+	l.films.Store(&films)
+	return f, nil
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MIT
+
+package postman
+
+import "github.com/troupe-go/troupe"
+
+// Arrived returns how many of letters, which are about to be stored, are there already. last is
+// what the stream has as the last letter of their sender: its number and time are enough.
+//
+// Letters of one sender are told apart by both, because numbers can come again: the sender's
+// documents were deleted, or restored from a backup that is older than the stream.
+func Arrived(letters []troupe.Letter, last troupe.Letter) int {
+	for i := range letters {
+		l := &letters[i]
+		if l.Number == last.Number {
+			if l.At == last.At {
+				return i + 1
+			}
+			return 0
+		}
+	}
+	if n := len(letters); n > 0 && letters[n-1].Number < last.Number && letters[n-1].At <= last.At {
+		return n // a successor has sent them, and more
+	}
+	return 0
+}

@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: MIT
+
+package postman_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
+)
+
+const era = 7
+
+// office is a stream, and actors that take letters in as those of package orm do.
+type office struct {
+	t      *testing.T
+	stream []postman.Letter
+	sent   []time.Time
+	take   func(ctx context.Context, to troupe.Ref, l troupe.Arrival) error // nil: taken in
+
+	mu     sync.Mutex
+	in     map[troupe.Ref]uint64
+	took   map[troupe.Ref][]uint64
+	delays map[troupe.Ref][]time.Duration
+	turns  map[troupe.Ref]chan struct{} // actors do one thing at a time
+	dead   []string
+}
+
+func newOffice(t *testing.T) *office {
+	return &office{t: t, in: make(map[troupe.Ref]uint64), took: make(map[troupe.Ref][]uint64), delays: make(map[troupe.Ref][]time.Duration), turns: make(map[troupe.Ref]chan struct{})}
+}
+
+func (o *office) turn(of troupe.Ref) chan struct{} {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.turns[of] == nil {
+		o.turns[of] = make(chan struct{}, 1)
+	}
+	return o.turns[of]
+}
+
+// write appends a letter to the stream.
+func (o *office) write(to troupe.Ref) postman.Letter {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	l := postman.Letter{To: to, Arrival: troupe.Arrival{At: troupe.Mark{Era: era, Seq: uint64(len(o.stream) + 1)}, Method: "M"}}
+	o.stream, o.sent = append(o.stream, l), append(o.sent, time.Now())
+	return l
+}
+
+func (o *office) handOver(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (taken troupe.Taken, err error) {
+	turn := o.turn(to)
+	turn <- struct{}{}
+	defer func() { <-turn }()
+	for _, l := range letters {
+		o.mu.Lock()
+		old := l.At.Seq <= o.in[to]
+		o.mu.Unlock()
+		if !old && !l.Skip && o.take != nil {
+			if err := o.take(ctx, to, l); errors.Is(err, troupe.ErrPanic) || errors.Is(err, troupe.ErrUnreachable) || ctx.Err() != nil {
+				return troupe.Taken{}, err
+			} else if err != nil {
+				taken.Failed = err.Error()
+				return taken, nil
+			}
+		}
+		o.mu.Lock()
+		if !old {
+			o.in[to] = l.At.Seq
+			if !l.Skip {
+				o.took[to] = append(o.took[to], l.At.Seq)
+				o.delays[to] = append(o.delays[to], time.Since(o.sent[l.At.Seq-1]))
+			}
+		}
+		o.mu.Unlock()
+		taken.Done = l.At
+	}
+	return taken, nil
+}
+
+func (o *office) fetch(_ context.Context, to troupe.Ref, from, _ uint64, limit int) (found []postman.Letter, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for i := int(from) - 1; i < len(o.stream) && len(found) < limit; i++ {
+		if o.stream[i].To == to {
+			found = append(found, o.stream[i])
+		}
+	}
+	return found, nil
+}
+
+func (o *office) bury(_ context.Context, l postman.Letter, why string, tries int) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.dead = append(o.dead, fmt.Sprintf("%v %d: %s after %d", l.To, l.At.Seq, why, tries))
+	return nil
+}
+
+func (o *office) hire(floor uint64, places []postman.Place) *postman.Postman {
+	return postman.New(postman.Config{
+		HandOver: o.handOver, Fetch: o.fetch, Bury: o.bury, Logger: slog.New(slog.DiscardHandler),
+		Tries: 15, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: 24 * time.Hour,
+	}, era, floor, places)
+}
+
+func actor(n int) troupe.Ref { return troupe.ID("actor", int64(n)) }
+
+// TestOthersDoNotWait: an actor that always fails, one that does not answer, one whose handler
+// panics, one that cannot be activated and a hub with 10,000 letters delay nobody else (Q4).
+func TestOthersDoNotWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffice(t)
+		hub, failing, silent, crashing, dead := actor(-1), actor(-2), actor(-3), actor(-4), actor(-5)
+		o.take = func(ctx context.Context, to troupe.Ref, _ troupe.Arrival) error {
+			switch to {
+			case hub:
+				time.Sleep(time.Millisecond)
+			case failing:
+				return errors.New("never")
+			case crashing:
+				return troupe.ErrPanic
+			case dead:
+				return troupe.ErrUnreachable
+			case silent:
+				<-ctx.Done()
+				return ctx.Err()
+			}
+			return nil
+		}
+		p := o.hire(0, nil)
+		defer p.Close()
+		const others, rounds = 100, 50
+		for range rounds {
+			for i := range others {
+				for range 50 / (1 + i) { // half of all are for those in trouble
+					for _, to := range []troupe.Ref{hub, failing, silent, crashing, dead} {
+						if err := p.Add(t.Context(), o.write(to)); err != nil {
+							t.Fatal(err)
+						}
+					}
+				}
+				if err := p.Add(t.Context(), o.write(actor(i))); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(10 * time.Millisecond)
+		}
+		synctest.Wait()
+		o.mu.Lock()
+		defer o.mu.Unlock()
+		for i := range others {
+			if got := o.delays[actor(i)]; len(got) != rounds || slices.Max(got) > 0 {
+				t.Errorf("actor %d got %d of %d letters, the slowest after %v", i, len(got), rounds, slices.Max(got))
+			}
+		}
+		if len(p.Troubles()) != 5 {
+			t.Errorf("in trouble: %+v", p.Troubles())
+		}
+	})
+}
+
+// TestGivesUp: a letter is buried after 15 failures, the next one has its turn, and what comes
+// again is skipped by its target.
+func TestGivesUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffice(t)
+		o.take = func(_ context.Context, to troupe.Ref, l troupe.Arrival) error {
+			switch {
+			case l.At.Seq == 2 && to == actor(1):
+				return errors.New("no")
+			case l.At.Seq == 4:
+				return troupe.ErrPanic
+			case to == actor(2):
+				return troupe.ErrUnreachable
+			}
+			return nil
+		}
+		p := o.hire(0, nil)
+		for _, to := range []int{1, 1, 1, 1, 1, 2} {
+			_ = p.Add(t.Context(), o.write(actor(to)))
+		}
+		time.Sleep(23 * time.Hour)
+		synctest.Wait()
+		want := []string{"actor/1 2: no after 15", "actor/1 4: troupe: handler panicked after 15"}
+		if !slices.Equal(o.dead, want) || !slices.Equal(o.took[actor(1)], []uint64{1, 3, 5}) {
+			t.Errorf("dead: %q, taken in: %v", o.dead, o.took[actor(1)])
+		}
+		if floor, places := p.State(); floor != 6 || !slices.Equal(places, []postman.Place{{To: actor(2), Next: 6}}) {
+			t.Errorf("floor %d, places %v", floor, places)
+		}
+		time.Sleep(2 * time.Hour)
+		synctest.Wait()
+		if len(o.dead) != 3 {
+			t.Errorf("dead: %q", o.dead)
+		}
+		p.Close()
+		p = o.hire(0, nil) // which has forgotten everything
+		for _, l := range o.stream[:5] {
+			_ = p.Add(t.Context(), l)
+		}
+		time.Sleep(time.Hour)
+		synctest.Wait()
+		if len(o.dead) != 3 || len(o.took[actor(1)]) != 3 {
+			t.Errorf("again: dead %q, taken in %v", o.dead, o.took[actor(1)])
+		}
+		p.Close()
+	})
+}
+
+// TestSuccessors: postmen are replaced at any moment, sometimes two at once; all letters are
+// taken in once and in order, although targets fail, panic and cannot be reached for a while.
+func TestSuccessors(t *testing.T) {
+	for seed := range uint64(10) {
+		synctest.Test(t, func(t *testing.T) {
+			random, plan := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
+			var mu sync.Mutex
+			o := newOffice(t)
+			trouble := true
+			o.take = func(context.Context, troupe.Ref, troupe.Arrival) error {
+				mu.Lock()
+				n := random.IntN(40)
+				mu.Unlock()
+				time.Sleep(time.Duration(n) * 10 * time.Millisecond)
+				if trouble && n < 4 {
+					return []error{errors.New("no"), troupe.ErrPanic, troupe.ErrUnreachable, troupe.ErrTimeout}[n]
+				}
+				return nil
+			}
+			floor, places, next := uint64(0), []postman.Place(nil), 0
+			want := make(map[troupe.Ref][]uint64)
+			var before *postman.Postman
+			for range 10 {
+				p := o.hire(floor, places)
+				for next = int(floor); next < len(o.stream); next++ {
+					_ = p.Add(t.Context(), o.stream[next])
+				}
+				for range plan.IntN(400) {
+					l := o.write(actor(plan.IntN(5)))
+					want[l.To] = append(want[l.To], l.At.Seq)
+					_ = p.Add(t.Context(), l)
+				}
+				time.Sleep(time.Duration(plan.IntN(3000)) * time.Millisecond)
+				floor, places = p.State()
+				if before != nil {
+					before.Close()
+				}
+				before = p // it goes on beside its successor for a while
+			}
+			before.Close()
+			trouble = false
+			p := o.hire(floor, places)
+			for _, l := range o.stream[floor:] {
+				_ = p.Add(t.Context(), l)
+			}
+			time.Sleep(time.Hour)
+			synctest.Wait()
+			if floor, places := p.State(); floor != uint64(len(o.stream)) || len(places) != 0 {
+				t.Errorf("seed %d: floor %d of %d, places %v", seed, floor, len(o.stream), places)
+			}
+			p.Close()
+			for to, letters := range want {
+				if !slices.Equal(o.took[to], letters) {
+					t.Errorf("seed %d: %v took in %v, want %v", seed, to, o.took[to], letters)
+				}
+			}
+			if len(o.dead) != 0 {
+				t.Errorf("seed %d: dead %q", seed, o.dead)
+			}
+		})
+	}
+}
+
+// TestArrived: letters of one sender are told apart by number and time.
+func TestArrived(t *testing.T) {
+	letter := func(number uint64, at int64) troupe.Letter { return troupe.Letter{Number: number, At: at} }
+	sent := []troupe.Letter{letter(5, 50), letter(6, 60)}
+	for _, c := range []struct {
+		name string
+		last troupe.Letter
+		want int
+	}{
+		{"none of them", letter(4, 40), 0},
+		{"the first", letter(5, 50), 1},
+		{"both", letter(6, 60), 2},
+		{"both, and a successor's", letter(7, 70), 2},
+		{"another one with that number, before a backup was restored", letter(5, 20), 0},
+		{"more than the backup knows", letter(900, 20), 0},
+		{"the first letter of all", troupe.Letter{}, 0},
+	} {
+		if got := postman.Arrived(sent, c.last); got != c.want {
+			t.Errorf("%s: got %d, want %d", c.name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: MIT
+
+package space
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/troupe-go/troupe/internal/shadow"
+)
+
+// An Area is the state of a zone and of what its watchers have seen. T is a struct that is
+// shown, K names watchers. It is used by one goroutine at a time.
+type Area[T any, K comparable] struct {
+	sight *shadow.Sight
+	grid  grid
+	at    func(*T) (x, y float32)
+	team  func(*T) int64 // nil: there are no teams
+	flat  bool           // all is for everybody, and can be written at once
+
+	tick     uint64
+	entities []*entity[T, K] // by handle - 1
+	resting  []resting       // handles, oldest first
+	count    int
+	private  []*entity[T, K] // those that not all may see
+	cells    []cell[T, K]
+	touched  []int // cells with records
+	watchers map[K]*watcher[T, K]
+	due      []*watcher[T, K] // have to get something of their own
+	groups   []group
+	byKey    map[groupKey]int // index in groups
+	unused   []int            // groups without watchers
+	teams    map[int64]int    // watchers
+
+	look    shadow.Look
+	used    bool // look has changes
+	scratch T
+	frame   []byte
+}
+
+// An entity is something that can be seen.
+type entity[T any, K comparable] struct {
+	live     *T
+	shadow   T
+	handle   int32
+	cell     int // -1: not shown yet
+	team     int64
+	gone     bool // removed since the last tick
+	again    bool // it has to be shown anew
+	events   []byte
+	watchers []*watcher[T, K]
+	only     *private[K] // nil: for everybody
+}
+
+type cell[T any, K comparable] struct {
+	members []*entity[T, K] // by handle
+	now     sections        // of this tick
+	whole   sections        // all that is in the cell
+	wholeAt uint64          // the tick when it was
+	touched bool
+}
+
+// resting is a handle that is not used again while frames may be on their way that name it.
+type resting struct {
+	handle int32
+	since  uint64
+}
+
+// restTicks is for how many ticks.
+const restTicks = 100
+
+// New makes an area over a square from 0, 0 to size, size. at returns the place of an entity,
+// and team, which may be nil, its team; 0: none. They are called in each tick.
+func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen int, at func(*T) (x, y float32), team func(*T) int64) (*Area[T, K], error) {
+	g, err := newGrid(size, cellSize, seen)
+	if err != nil {
+		return nil, err
+	}
+	return &Area[T, K]{
+		sight: sight, grid: g, at: at, team: team, flat: sight.Flat(shadow.All), used: true,
+		cells: make([]cell[T, K], g.side*g.side), watchers: make(map[K]*watcher[T, K]), teams: make(map[int64]int), byKey: make(map[groupKey]int),
+	}, nil
+}
+
+// Add puts an entity into the area and returns its handle, 1 or more; 0 if there are
+// MaxEntities. It is shown from the next tick on.
+func (a *Area[T, K]) Add(live *T) int32 {
+	e := &entity[T, K]{live: live, cell: -1}
+	if len(a.resting) > 0 && a.tick-a.resting[0].since > restTicks {
+		e.handle = a.resting[0].handle
+		a.resting = a.resting[1:]
+		a.entities[e.handle-1] = e
+	} else if len(a.entities) == MaxEntities {
+		return 0
+	} else {
+		a.entities = append(a.entities, e)
+		e.handle = int32(len(a.entities))
+	}
+	a.count++
+	return e.handle
+}
+
+// Remove takes an entity out. Those who watch from it have to be taken out before; see
+// Watchers.
+func (a *Area[T, K]) Remove(handle int32) {
+	if e := a.find(handle); e != nil {
+		e.gone = true
+		a.count--
+	}
+}
+
+func (a *Area[T, K]) find(handle int32) *entity[T, K] {
+	if handle < 1 || int(handle) > len(a.entities) {
+		return nil
+	}
+	if e := a.entities[handle-1]; e != nil && !e.gone {
+		return e
+	}
+	return nil
+}
+
+// Get returns the entity of a handle, or nil.
+func (a *Area[T, K]) Get(handle int32) *T {
+	if e := a.find(handle); e != nil {
+		return e.live
+	}
+	return nil
+}
+
+// Len returns how many entities there are.
+func (a *Area[T, K]) Len() int { return a.count }
+
+// Near returns the entities that a watcher at a place would see, as of the last tick.
+func (a *Area[T, K]) Near(x, y float32) iter.Seq2[int32, *T] {
+	return func(yield func(int32, *T) bool) {
+		var room [9]int
+		for _, c := range a.grid.block(room[:0], a.grid.cell(x, y)) {
+			for _, e := range a.cells[c].members {
+				if !e.gone && !yield(e.handle, e.live) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Emit shows an event of an entity in the next tick. data is copied.
+func (a *Area[T, K]) Emit(handle int32, event int32, data []byte) {
+	if e := a.find(handle); e != nil {
+		e.events = appendEvent(e.events, event, data)
+	}
+}
+
+// Tick compares every entity and tells out what the watchers do not know yet. head is what
+// all frames of changes begin with.
+func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
+	a.tick++
+	for _, c := range a.touched {
+		a.cells[c].now.reset()
+		a.cells[c].touched = false
+	}
+	a.touched = a.touched[:0]
+	for _, e := range a.entities {
+		if e != nil {
+			a.compare(e, head, out)
+		}
+	}
+	a.arrivals(head, out)
+	a.share(head, out)
+	a.confide(head, out)
+}
+
+// now returns the records of a cell to write to.
+func (a *Area[T, K]) now(i int) *sections {
+	c := &a.cells[i]
+	if !c.touched {
+		c.touched = true
+		a.touched = append(a.touched, i)
+	}
+	return &c.now
+}
+
+// records returns where to write what is new of an entity.
+func (a *Area[T, K]) records(e *entity[T, K]) *sections {
+	if e.only != nil {
+		return &e.only.now
+	}
+	return a.now(e.cell)
+}
+
+// compare writes what has happened to one entity since the last tick.
+func (a *Area[T, K]) compare(e *entity[T, K], head []byte, out Out[K]) {
+	if e.gone {
+		a.leave(e, head, out)
+		return
+	}
+	to := a.grid.cell(a.at(e.live))
+	team := int64(0)
+	if a.team != nil {
+		team = a.team(e.live)
+	}
+	if to != e.cell || team != e.team || e.again {
+		a.move(e, to, team)
+		return
+	}
+	if a.flat && e.only == nil {
+		a.append(e)
+		return
+	}
+	a.diff(e.live, &e.shadow)
+	n := a.look.Count()
+	if n == 0 && len(e.events) == 0 {
+		return
+	}
+	s := a.records(e)
+	if n > 0 {
+		if all := a.look.For(shadow.All); len(all) > 0 {
+			s.all.change(e.handle, n, all)
+		}
+		if own := a.look.For(shadow.Team); len(own) > 0 && a.present(team) {
+			s.team(team).change(e.handle, n, own)
+		}
+	}
+	a.happened(s, e)
+}
+
+// append is the rest of compare for most types: it writes into the cell's records at once.
+func (a *Area[T, K]) append(e *entity[T, K]) {
+	r := &a.cells[e.cell].now.all
+	start := len(r.b)
+	b, n := a.sight.Append(appendStep(r.b, e.handle-r.last, Changed), pointer(e.live), pointer(&e.shadow))
+	switch {
+	case n == 0 && len(e.events) == 0:
+		return
+	case n == 1:
+		b[start] |= One
+	default:
+		b = append(b, 0)
+	}
+	r.b, r.last = b, e.handle
+	a.happened(a.now(e.cell), e)
+}
+
+// diff looks for changes and takes the shadow along.
+func (a *Area[T, K]) diff(live, before *T) {
+	if a.used {
+		want := shadow.All
+		if a.team != nil {
+			want |= shadow.Team
+		}
+		a.look.Begin(want, "")
+	}
+	a.sight.Diff(&a.look, pointer(live), pointer(before))
+	a.used = a.look.Count() > 0
+}
+
+// write writes an entity in full. before becomes its shadow.
+func (a *Area[T, K]) write(s *sections, e *entity[T, K], before *T) {
+	var zero T
+	*before = zero
+	a.diff(e.live, before)
+	s.all.enter(e.handle, a.look.For(shadow.All))
+	if own := a.look.For(shadow.Team); len(own) > 0 && e.team != 0 { // somebody may join the team in this tick
+		s.team(e.team).change(e.handle, 2, own)
+	}
+}
+
+// present reports whether somebody watches for a team.
+func (a *Area[T, K]) present(team int64) bool { return team != 0 && a.teams[team] > 0 }
+
+// move brings an entity into a cell or team, or back to everybody's sight.
+func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
+	if e.cell != to {
+		a.unlink(e)
+		members := &a.cells[to].members
+		i, _ := slices.BinarySearchFunc(*members, e.handle, byHandle)
+		*members = slices.Insert(*members, i, e)
+	}
+	if e.cell >= 0 && (e.only == nil && e.cell != to || e.only != nil && e.again) {
+		a.now(e.cell).all.open(e.handle, Left)
+	}
+	e.cell, e.team, e.again = to, team, false
+	for _, w := range e.watchers {
+		a.owe(w)
+	}
+	s := a.records(e)
+	a.write(s, e, &e.shadow)
+	a.happened(s, e)
+}
+
+// happened writes the events of an entity. confide needs those of a private one again.
+func (a *Area[T, K]) happened(s *sections, e *entity[T, K]) {
+	s.all.events(e.handle, e.events)
+	if e.only == nil {
+		e.events = e.events[:0]
+	}
+}
+
+func byHandle[T any, K comparable](e *entity[T, K], handle int32) int {
+	return cmp.Compare(e.handle, handle)
+}
+
+func (a *Area[T, K]) unlink(e *entity[T, K]) {
+	if e.cell < 0 {
+		return
+	}
+	members := &a.cells[e.cell].members
+	if i, ok := slices.BinarySearchFunc(*members, e.handle, byHandle); ok {
+		*members = slices.Delete(*members, i, i+1)
+	}
+}
+
+// leave ends an entity that was removed.
+func (a *Area[T, K]) leave(e *entity[T, K], head []byte, out Out[K]) {
+	a.unlink(e)
+	a.entities[e.handle-1] = nil
+	a.resting = append(a.resting, resting{e.handle, a.tick})
+	if e.only != nil {
+		a.withdraw(e, head, out)
+	}
+	if e.cell < 0 || e.only != nil && !e.again {
+		return
+	}
+	r := &a.now(e.cell).all
+	r.events(e.handle, e.events)
+	r.open(e.handle, Left)
+}

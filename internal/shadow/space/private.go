@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MIT
+
+package space
+
+import (
+	"encoding/binary"
+	"slices"
+	"unsafe"
+)
+
+// private is who may see an entity that is not for everybody.
+type private[K comparable] struct {
+	may   []K
+	shown map[K]int // in which cell each of them sees it
+	now   sections  // of this tick
+}
+
+// Only shows an entity to these watchers only, and to those who watch from it.
+func (a *Area[T, K]) Only(handle int32, who ...K) {
+	e := a.find(handle)
+	if e == nil {
+		return
+	}
+	if e.only == nil {
+		e.only = &private[K]{shown: make(map[K]int)}
+		e.again = e.cell >= 0
+		a.private = append(a.private, e)
+	}
+	e.only.may = slices.Clone(who)
+}
+
+// Everybody ends Only.
+func (a *Area[T, K]) Everybody(handle int32) {
+	e := a.find(handle)
+	if e == nil || e.only == nil {
+		return
+	}
+	a.private = slices.DeleteFunc(a.private, func(other *entity[T, K]) bool { return other == e })
+	// One that has not been hidden yet is still shown, which to say again does no harm.
+	e.only, e.again = nil, true
+}
+
+// confide tells of private entities those who may see them.
+func (a *Area[T, K]) confide(head []byte, out Out[K]) {
+	for _, e := range a.private {
+		p := e.only
+		if e.cell < 0 {
+			continue
+		}
+		for _, k := range p.may {
+			a.confideTo(k, e, head, out)
+		}
+		for _, w := range e.watchers {
+			if !slices.Contains(p.may, w.key) {
+				a.confideTo(w.key, e, head, out)
+			}
+		}
+		for k, cell := range p.shown {
+			if !a.mayWatch(e, k) {
+				a.hide(k, e, cell, nil, head, out)
+			}
+		}
+		p.now.reset()
+		e.events = e.events[:0]
+	}
+}
+
+func (a *Area[T, K]) mayWatch(e *entity[T, K], who K) bool {
+	w := a.watchers[who]
+	return w != nil && w.seen >= 0 && a.grid.sees(w.seen, e.cell) && (w.e == e || slices.Contains(e.only.may, who))
+}
+
+func (a *Area[T, K]) confideTo(who K, e *entity[T, K], head []byte, out Out[K]) {
+	if !a.mayWatch(e, who) {
+		return
+	}
+	p, w := e.only, a.watchers[who]
+	s := &p.now
+	if _, knows := p.shown[who]; !knows {
+		s = new(sections)
+		a.write(s, e, &a.scratch)
+		s.all.events(e.handle, e.events)
+	}
+	p.shown[who] = e.cell
+	if s.room(w.team) > 0 {
+		frame := binary.AppendUvarint(append([]byte(nil), head...), uint64(w.seen))
+		out.Changes(who, s.append(frame, e.cell, w.team))
+	}
+}
+
+// withdraw tells those who see a private entity that it is gone.
+func (a *Area[T, K]) withdraw(e *entity[T, K], head []byte, out Out[K]) {
+	a.private = slices.DeleteFunc(a.private, func(other *entity[T, K]) bool { return other == e })
+	for k, cell := range e.only.shown {
+		a.hide(k, e, cell, e.events, head, out)
+	}
+}
+
+func (a *Area[T, K]) hide(who K, e *entity[T, K], cell int, events, head []byte, out Out[K]) {
+	delete(e.only.shown, who)
+	w := a.watchers[who]
+	if w == nil || w.seen < 0 {
+		return
+	}
+	var r records
+	r.events(e.handle, events)
+	r.open(e.handle, Left)
+	frame := binary.AppendUvarint(append([]byte(nil), head...), uint64(w.seen))
+	out.Changes(who, appendSection(frame, cell, r.b))
+}
+
+func pointer[T any](p *T) unsafe.Pointer { return unsafe.Pointer(p) }

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: MIT
+
+package space
+
+import "encoding/binary"
+
+// What a record says, in its two lowest bits; see the package's documentation.
+const (
+	Changed = 0
+	One     = 1
+	Entered = 2
+	Left    = 3
+)
+
+// MaxEntities bounds handles.
+const MaxEntities = 1 << 20
+
+// records are those of one cell and audience, with ascending handles.
+type records struct {
+	b    []byte
+	last int32 // handle of the last record
+}
+
+func (r *records) reset() { r.b, r.last = r.b[:0], 0 }
+
+func (r *records) open(handle int32, what uint64) {
+	r.b = appendStep(r.b, handle-r.last, what)
+	r.last = handle
+}
+
+// appendStep begins a record, so many handles behind the last one.
+func appendStep(b []byte, handles int32, what uint64) []byte {
+	step := uint64(handles)<<2 | what
+	if step < 0x80 {
+		return append(b, byte(step))
+	}
+	return binary.AppendUvarint(b, step)
+}
+
+// change says that n fields differ.
+func (r *records) change(handle int32, n int, fields []byte) {
+	if n == 1 {
+		r.open(handle, One)
+		r.b = append(r.b, fields...)
+		return
+	}
+	r.open(handle, Changed)
+	r.b = append(append(r.b, fields...), 0)
+}
+
+func (r *records) enter(handle int32, fields []byte) {
+	r.open(handle, Entered)
+	r.b = append(append(r.b, fields...), 0)
+}
+
+// events appends what appendEvent has made, behind the entity's record.
+func (r *records) events(handle int32, events []byte) {
+	if len(events) == 0 {
+		return
+	}
+	if r.last != handle {
+		r.change(handle, 0, nil)
+	}
+	r.b = append(r.b, events...)
+}
+
+func appendEvent(b []byte, event int32, data []byte) []byte {
+	b = binary.AppendUvarint(append(b, 0), uint64(uint32(event)))
+	return append(binary.AppendUvarint(b, uint64(len(data))), data...)
+}
+
+// sections are the records of one cell, by audience.
+type sections struct {
+	all   records
+	teams []teamRecords
+}
+
+type teamRecords struct {
+	id int64
+	records
+}
+
+func (s *sections) reset() {
+	s.all.reset()
+	s.teams = s.teams[:0]
+}
+
+// team returns the records of a team. The pointer is good until the next call.
+func (s *sections) team(id int64) *records {
+	for i := range s.teams {
+		if s.teams[i].id == id {
+			return &s.teams[i].records
+		}
+	}
+	if len(s.teams) == cap(s.teams) {
+		s.teams = append(s.teams, teamRecords{})
+	} else {
+		s.teams = s.teams[:len(s.teams)+1] // with the buffer that it had
+	}
+	t := &s.teams[len(s.teams)-1]
+	t.id = id
+	t.reset()
+	return &t.records
+}
+
+// of returns what a team sees besides, or nil.
+func (s *sections) of(team int64) []byte {
+	for i := range s.teams {
+		if s.teams[i].id == team {
+			return s.teams[i].b
+		}
+	}
+	return nil
+}
+
+// room is enough for what append adds for a team.
+func (s *sections) room(team int64) int {
+	n := len(s.all.b) + len(s.of(team))
+	if n == 0 {
+		return 0
+	}
+	return n + 4*binary.MaxVarintLen32
+}
+
+// append appends the sections of a cell for a team.
+func (s *sections) append(b []byte, cell int, team int64) []byte {
+	b = appendSection(b, cell, s.all.b)
+	if len(s.teams) == 0 {
+		return b
+	}
+	return appendSection(b, cell, s.of(team))
+}
+
+func appendSection(b []byte, cell int, records []byte) []byte {
+	if len(records) == 0 {
+		return b
+	}
+	b = binary.AppendUvarint(b, uint64(cell))
+	return append(binary.AppendUvarint(b, uint64(len(records))), records...)
+}

@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: MIT
+
+// Package show writes values for people who look into a running program: as JSON, without
+// fields that are secret, and within a size.
+package show
+
+import (
+	"cmp"
+	"encoding"
+	"encoding/json"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+	"unsafe"
+)
+
+const (
+	maxText  = 1 << 10 // bytes of one string
+	maxDepth = 16
+	exact    = 1 << 53 // integers up to here are exact in every reader of JSON
+)
+
+// Secret reports whether a field has the tag `troupe:",secret"`.
+func Secret(tag reflect.StructTag) bool {
+	_, options, _ := strings.Cut(tag.Get("troupe"), ",")
+	return slices.Contains(strings.Split(options, ","), "secret")
+}
+
+// JSON writes the value at v, a pointer, in about room bytes: what does not fit is cut, and
+// lists say how much. Fields that are secret or not exported are left out, integers beyond
+// 53 bits are text. It reads memory that others may not write meanwhile.
+func JSON(v any, room int) json.RawMessage {
+	return Value(reflect.ValueOf(v), room)
+}
+
+// Value is JSON for a value of package reflect, which may be of a field that is not exported
+// if it is addressable.
+func Value(v reflect.Value, room int) json.RawMessage {
+	w := writer{room: room}
+	w.value(v, 0)
+	return w.b
+}
+
+type writer struct {
+	b    []byte
+	room int
+}
+
+func (w *writer) full() bool { return len(w.b) >= w.room }
+
+func (w *writer) text(s string) {
+	if len(s) > maxText {
+		cut := maxText
+		for cut > 0 && !utf8.RuneStart(s[cut]) {
+			cut--
+		}
+		s = s[:cut] + "…"
+	}
+	b, _ := json.Marshal(s) // invalid UTF-8 is replaced
+	w.b = append(w.b, b...)
+}
+
+func (w *writer) raw(s string) { w.b = append(w.b, s...) }
+
+// Open makes a value usable that was reached by a field that is not exported.
+func Open(v reflect.Value) reflect.Value {
+	if v.CanInterface() || !v.CanAddr() {
+		return v
+	}
+	return reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem()
+}
+
+func (w *writer) value(v reflect.Value, depth int) {
+	if !v.IsValid() || depth > maxDepth {
+		w.raw("null")
+		return
+	}
+	v = Open(v)
+	if w.known(v) {
+		return
+	}
+	switch v.Kind() {
+	case reflect.Bool:
+		w.raw(strconv.FormatBool(v.Bool()))
+	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+		w.integer(strconv.FormatInt(v.Int(), 10), v.Int() > exact || v.Int() < -exact)
+	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64, reflect.Uintptr:
+		w.integer(strconv.FormatUint(v.Uint(), 10), v.Uint() > exact)
+	case reflect.Float32, reflect.Float64:
+		f := v.Float()
+		w.integer(strconv.FormatFloat(f, 'g', -1, v.Type().Bits()), math.IsNaN(f) || math.IsInf(f, 0))
+	case reflect.Complex64, reflect.Complex128:
+		w.text(fmt.Sprint(v.Complex()))
+	case reflect.String:
+		w.text(v.String())
+	case reflect.Pointer, reflect.Interface:
+		if v.IsNil() {
+			w.raw("null")
+			return
+		}
+		w.value(v.Elem(), depth+1)
+	case reflect.Struct:
+		w.fields(v, depth)
+	case reflect.Map:
+		w.entries(v, depth)
+	case reflect.Slice, reflect.Array:
+		w.elements(v, depth)
+	default: // functions and channels
+		w.raw("null")
+	}
+}
+
+func (w *writer) integer(s string, asText bool) {
+	if asText {
+		s = `"` + s + `"`
+	}
+	w.raw(s)
+}
+
+// known writes types that have a form of their own, unless it could have secrets in it.
+func (w *writer) known(v reflect.Value) bool {
+	if !v.CanInterface() || v.Kind() == reflect.Pointer && v.IsNil() {
+		return false
+	}
+	switch x := v.Interface().(type) {
+	case time.Time:
+		if x.IsZero() {
+			w.raw("null")
+		} else {
+			w.text(x.UTC().Format(time.RFC3339Nano))
+		}
+		return true
+	case time.Duration:
+		w.text(x.String())
+		return true
+	case encoding.TextMarshaler:
+		if v.Kind() == reflect.Struct && hasSecrets(v.Type(), 0) {
+			return false
+		}
+		if b, err := x.MarshalText(); err == nil {
+			w.text(string(b))
+			return true
+		}
+	}
+	return false
+}
+
+func hasSecrets(t reflect.Type, depth int) bool {
+	if t.Kind() != reflect.Struct || depth > maxDepth {
+		return false
+	}
+	for i := range t.NumField() {
+		if f := t.Field(i); Secret(f.Tag) || hasSecrets(f.Type, depth+1) {
+			return true
+		}
+	}
+	return false
+}
+
+func (w *writer) fields(v reflect.Value, depth int) {
+	t := v.Type()
+	w.raw("{")
+	first := true
+	for i := range t.NumField() {
+		f := t.Field(i)
+		if !f.IsExported() || Secret(f.Tag) {
+			continue
+		}
+		if !first {
+			w.raw(",")
+		}
+		if first = false; w.full() {
+			w.raw(`"…":"more fields"`)
+			break
+		}
+		w.text(f.Name)
+		w.raw(":")
+		w.value(v.Field(i), depth+1)
+	}
+	w.raw("}")
+}
+
+func (w *writer) entries(v reflect.Value, depth int) {
+	type entry struct {
+		name string
+		key  reflect.Value
+	}
+	entries := make([]entry, 0, v.Len())
+	for _, k := range v.MapKeys() {
+		entries = append(entries, entry{nameOf(k), k})
+	}
+	slices.SortFunc(entries, func(a, b entry) int {
+		if a.key.CanInt() && b.key.CanInt() {
+			return cmp.Compare(a.key.Int(), b.key.Int())
+		}
+		return strings.Compare(a.name, b.name)
+	})
+	w.raw("{")
+	for i, e := range entries {
+		if i > 0 {
+			w.raw(",")
+		}
+		if w.full() {
+			w.raw(fmt.Sprintf(`"…":"%d more"`, len(entries)-i))
+			break
+		}
+		w.text(e.name)
+		w.raw(":")
+		w.value(v.MapIndex(e.key), depth+1)
+	}
+	w.raw("}")
+}
+
+func nameOf(k reflect.Value) string {
+	switch {
+	case k.Kind() == reflect.String:
+		return k.String()
+	case k.CanInt():
+		return strconv.FormatInt(k.Int(), 10)
+	case k.CanUint():
+		return strconv.FormatUint(k.Uint(), 10)
+	}
+	return string(Value(k, maxText))
+}
+
+func (w *writer) elements(v reflect.Value, depth int) {
+	if v.Kind() == reflect.Slice && v.IsNil() {
+		w.raw("[]")
+		return
+	}
+	if v.Type().Elem().Kind() == reflect.Uint8 {
+		b := make([]byte, min(v.Len(), maxText))
+		for i := range b {
+			b[i] = byte(v.Index(i).Uint())
+		}
+		if len(b) == v.Len() && utf8.Valid(b) && !strings.ContainsFunc(string(b), func(r rune) bool { return r < ' ' }) {
+			w.text(string(b))
+		} else {
+			w.text(strconv.Itoa(v.Len()) + " bytes")
+		}
+		return
+	}
+	w.raw("[")
+	for i := range v.Len() {
+		if i > 0 {
+			w.raw(",")
+		}
+		if w.full() {
+			w.text(fmt.Sprintf("… %d more", v.Len()-i))
+			break
+		}
+		w.value(v.Index(i), depth+1)
+	}
+	w.raw("]")
+}

@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: MIT
+
+package troupe
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"time"
+)
+
+// Lookout finds the actors of a node that take the most time. While nobody looks that costs them
+// nothing: a mailbox that has a consumer belongs to an actor that runs, and who walks past all
+// mailboxes at random moments meets an actor as often as it runs. Those it has met are measured
+// from then on, as long as it looks. Slow, busy and stuck ones show up alike. It belongs to one
+// goroutine.
+type Lookout struct {
+	node  *Node
+	met   []met
+	kinds []crowd
+	next  time.Duration // node time of the next lists of kinds
+	found Running
+
+	looked time.Duration // for how long, in all
+	until  time.Duration // the node time up to which that is counted
+}
+
+// crowd is all actors that a kind had a moment ago. To walk through a list is three times as fast
+// as to make it.
+type crowd struct {
+	kind  string
+	cells []*cell
+}
+
+// Running is how many actors of each kind a Lookout has found running, added up over all its walks
+// through the mailboxes. Divided by their number it is how many run at a time, and divided by the
+// messages a second, the time that one takes.
+type Running struct {
+	Walks int64
+	Kinds map[string]int64
+}
+
+// met is what a Lookout knows of an actor. Its times count only while somebody looks.
+type met struct {
+	cell  *cell
+	since time.Duration // of Lookout.looked
+	ran   time.Duration // without what watch has counted
+	watch *stopwatch
+	from  int64 // what watch showed when this look began
+	// blind: the turn under way is older than that. As long as it lasts, walks count.
+	blind bool
+	busy  time.Duration // node time since when each walk has found it running; 0: the last one did not
+}
+
+const (
+	lookoutKeeps  = 100                   // actors that are measured
+	lookoutPause  = 40 * time.Millisecond // between walks, on average
+	lookoutShare  = 500                   // walks take one part in so many of the time
+	lookoutBefore = 5 * time.Second       // in which the walks count for an actor that they did not find
+	lookoutForget = 30 * time.Second      // after which what was before counts half
+	listLeast     = time.Second           // between lists
+)
+
+// Lookout returns a Lookout that has seen nothing yet.
+func (i Inspector) Lookout() *Lookout {
+	return &Lookout{node: i.node, found: Running{Kinds: make(map[string]int64)}}
+}
+
+// Running returns what all walks since the beginning have found.
+func (l *Lookout) Running() Running { return Running{l.found.Walks, maps.Clone(l.found.Kinds)} }
+
+// Busy is an actor that takes time.
+type Busy struct {
+	Ref Ref `json:"ref"`
+	// Share is the part of the time in which it was running, from 0 to 1.
+	Share float64 `json:"share"`
+	// For is how long it was running at each look: an actor with long turns, one whose
+	// mailbox never is empty, or one that is stuck.
+	For    time.Duration `json:"for"` // in nanoseconds
+	Queued int           `json:"queued"`
+}
+
+// Look looks for a while, or until ctx ends, on the caller's goroutine. It takes less than 1% of
+// a core. After 5 s the shares are right within some points of 100.
+func (l *Lookout) Look(ctx context.Context, d time.Duration) {
+	pause := time.NewTimer(time.Hour) // never one that is due: see Reset
+	defer pause.Stop()
+	l.until = l.now()
+	l.watch(l.met)
+	defer func() {
+		l.count()
+		l.unwatch(l.met)
+	}()
+	every := lookoutPause
+	for end := l.until + d; l.until < end; {
+		pause.Reset(every/2 + rand.N(every)) // never in step with a game's ticks
+		select {
+		case <-ctx.Done():
+			return
+		case <-pause.C:
+		}
+		if begun := l.now(); begun >= l.next {
+			l.gather()
+			l.next = begun + max(listLeast, 8*lookoutShare*(l.now()-begun))
+		}
+		before := l.until
+		l.count()
+		l.walk(l.until - before)
+		every = max(lookoutPause, lookoutShare*(l.now()-l.until))
+	}
+}
+
+func (l *Lookout) now() time.Duration { return time.Duration(l.node.now()) }
+
+// gather lists all actors.
+func (l *Lookout) gather() {
+	kinds := l.node.sortedKinds()
+	l.kinds = slices.Grow(l.kinds, len(kinds))[:len(kinds)]
+	for i, k := range kinds {
+		all := l.kinds[i].cells
+		clear(all)
+		all = all[:0]
+		k.registry.each(func(c *cell) { all = append(all, c) })
+		l.kinds[i] = crowd{k.name, all}
+	}
+}
+
+// count adds the time since it was called last.
+func (l *Lookout) count() {
+	now := l.now()
+	passed := now - l.until
+	l.until, l.looked = now, l.looked+passed
+	l.met = slices.DeleteFunc(l.met, func(m met) bool {
+		gone := m.cell.sys.Load() == &laneClosed
+		if gone {
+			l.unwatch([]met{m})
+		}
+		return gone
+	})
+	for i := range l.met {
+		m := &l.met[i]
+		shown := m.watch.read(int64(now))
+		running := isRunning(m.cell)
+		m.blind = m.blind && running && shown == m.from
+		if m.blind {
+			m.ran += passed
+		}
+		m.ran, m.from = m.ran+time.Duration(shown-m.from), shown
+		if !running {
+			m.busy = 0
+		} else if m.busy == 0 {
+			m.busy = now
+		}
+		if window := l.looked - m.since; window > lookoutForget {
+			m.since += window / 2
+			m.ran /= 2
+		}
+	}
+}
+
+// walk finds candidates. The last one was passed ago.
+func (l *Lookout) walk(passed time.Duration) {
+	l.found.Walks++
+	known := len(l.met)
+	for _, k := range l.kinds {
+		running := int64(0)
+		for _, c := range k.cells {
+			if !isRunning(c) {
+				continue
+			}
+			running++
+			if !slices.ContainsFunc(l.met[:known], func(m met) bool { return m.cell == c }) {
+				// The walks before did not find it running.
+				l.met = append(l.met, met{cell: c, since: max(0, l.looked-lookoutBefore), ran: passed, busy: l.until})
+			}
+		}
+		l.found.Kinds[k.kind] += running
+	}
+	l.watch(l.met[known:])
+	if len(l.met) > lookoutKeeps {
+		l.order()
+		l.unwatch(l.met[lookoutKeeps:])
+		clear(l.met[lookoutKeeps:])
+		l.met = l.met[:lookoutKeeps]
+	}
+}
+
+// isRunning reports whether an actor of this node has a consumer. Any goroutine may call it.
+func isRunning(c *cell) bool {
+	return !c.quiet() && c.held.Load() == 0 && c.where.Load() != whereRemote && c.sys.Load() != &laneClosed
+}
+
+// order puts the busiest first. The first moments of an actor count little, but who is new comes
+// before those that hardly ever run.
+func (l *Lookout) order() {
+	weight := func(m met) float64 {
+		return float64(m.ran+lookoutPause) / float64(l.looked-m.since+20*lookoutPause)
+	}
+	slices.SortFunc(l.met, func(a, b met) int { return cmp.Compare(weight(b), weight(a)) })
+}
+
+// Busiest returns the n actors with the greatest shares, those that were never found running
+// left out.
+func (l *Lookout) Busiest(n int) []Busy {
+	busy := []Busy{}
+	l.order()
+	for _, m := range l.met {
+		if len(busy) >= n || m.ran == 0 {
+			break
+		}
+		b := Busy{Ref: m.cell.ref(), Share: min(1, m.ran.Seconds()/(l.looked-m.since).Seconds()), Queued: m.cell.depth()}
+		if m.busy != 0 {
+			b.For = l.now() - m.busy
+		}
+		busy = append(busy, b)
+	}
+	return busy
+}
+
+// stopwatch adds up for how long an actor runs, in nanoseconds. While it runs, it shows the sum
+// less the node time at which it began, which is negative. Only the actor's consumer writes it.
+type stopwatch struct {
+	sum   atomic.Int64
+	users int // Lookouts that look; under sampler.mu
+}
+
+func (w *stopwatch) read(now int64) int64 {
+	sum := w.sum.Load()
+	if sum < 0 {
+		sum += now
+	}
+	return sum
+}
+
+// begin returns what end has to be given.
+func (w *stopwatch) begin(now int64) (mark int64) {
+	mark = w.read(now) - now
+	w.sum.Store(mark)
+	return mark
+}
+
+// end may come late, when the actor has its next consumer: then that one has counted this run.
+func (w *stopwatch) end(mark, now int64) { w.sum.CompareAndSwap(mark, mark+now) }
+
+// watch begins to measure some actors.
+func (l *Lookout) watch(some []met) {
+	if len(some) == 0 {
+		return
+	}
+	s := &l.node.sampler
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := make(map[*cell]*stopwatch)
+	maps.Copy(all, *s.watches.Load())
+	for i := range some {
+		m := &some[i]
+		if w := all[m.cell]; w != nil {
+			m.watch = w
+		} else if m.watch == nil {
+			m.watch = &stopwatch{}
+		}
+		all[m.cell] = m.watch
+		m.watch.users++
+		m.from = m.watch.read(int64(l.until))
+		m.blind = m.watch.sum.Load() >= 0
+	}
+	s.watch(all)
+}
+
+// unwatch ends what watch has begun.
+func (l *Lookout) unwatch(some []met) {
+	if len(some) == 0 {
+		return
+	}
+	s := &l.node.sampler
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := maps.Clone(*s.watches.Load())
+	for _, m := range some {
+		if m.watch.users--; m.watch.users == 0 {
+			delete(all, m.cell)
+		}
+	}
+	s.watch(all)
+}

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: MIT
+
+package rollout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Option says who gets a version, and who applies it.
+type Option func(*request) error
+
+// First begins with that node, instead of any.
+func First(node string) Option { return func(q *request) error { q.First = node; return nil } }
+
+// Share gives a version to that part of all actors, from 0 to 1, until it is applied further.
+func Share(part float64) Option {
+	return func(q *request) error { q.Share = part; return checkShare(part) }
+}
+
+// Only gives a version to these actors, such as testers, besides those of Share: at most 1,000.
+func Only(refs ...troupe.Ref) Option {
+	return func(q *request) error {
+		q.Only = append(q.Only, refs...)
+		const most = 1000
+		if len(refs) == 0 || len(q.Only) > most {
+			return fmt.Errorf("%w: Only has %d actors, want 1 to %d", ErrConfig, len(q.Only), most)
+		}
+		return nil
+	}
+}
+
+// AtOnce gives a version to everybody.
+func AtOnce() Option { return func(q *request) error { q.Once = true; return nil } }
+
+// By names who acts, for Status.
+func By(user string) Option { return func(q *request) error { q.By = user; return nil } }
+
+func newRequest(why string, options []Option) (*request, error) {
+	q := &request{Why: why}
+	var errs []error
+	for _, o := range options {
+		errs = append(errs, o(q))
+	}
+	ways := 0
+	for _, way := range []bool{q.First != "", q.Once, q.Share > 0 || len(q.Only) > 0} {
+		if way {
+			ways++
+		}
+	}
+	if ways > 1 {
+		errs = append(errs, fmt.Errorf("%w: First, AtOnce, and Share or Only exclude each other", ErrConfig))
+	}
+	return q, errors.Join(errs...)
+}
+
+// readyTime is how long nodes have to prepare a version, and to take it.
+const readyTime = 10 * time.Second
+
+// Apply makes files the version of all nodes, in the way that the options say. No files: nobody
+// has a version any more. It returns when the nodes that can be reached and have the version
+// first go by it; those that cannot be reached follow later. To apply what everybody has
+// already does nothing.
+//
+// Errors: ErrRefused, ErrConfig, troupe.ErrTooLarge; others are those of reaching the actor that
+// keeps the set, or of its database: then nobody knows, and Apply may be repeated.
+func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, options ...Option) error {
+	q, err := newRequest(why, options)
+	if err == nil {
+		err = checkFiles(files)
+	}
+	if err == nil && s.hooks.whole && (q.Share > 0 || len(q.Only) > 0) {
+		err = fmt.Errorf("%w: %s are for whole nodes, not for some actors", ErrConfig, s.name)
+	}
+	if err != nil {
+		return err
+	}
+	ctx, cancel := withLimit(ctx)
+	defer cancel()
+	if err := s.update(ctx); err != nil { // a keeper that has forgotten hears what was before
+		return fmt.Errorf("rollout: apply %s: %w", s.name, err)
+	}
+	packed := pack(files)
+	q.ID = idOf(packed)
+	for {
+		if q.ID != "" {
+			if err := s.offer(ctx, q, packed); err != nil {
+				return fmt.Errorf("rollout: apply %s: %w", s.name, err)
+			}
+		}
+		if err := s.change(ctx, q); !errors.Is(err, errMissing) || ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+// Undo takes the last version back, from everybody at once: the one before is active again. While
+// a version is being tried, that one goes.
+func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
+	q, err := newRequest(why, options)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := withLimit(ctx)
+	defer cancel()
+	if err := s.update(ctx); err != nil {
+		return fmt.Errorf("rollout: undo %s: %w", s.name, err)
+	}
+	q.Undo = true
+	return s.change(ctx, q)
+}
+
+// withLimit bounds what waits for other nodes: large files take their time.
+func withLimit(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, ok := ctx.Deadline(); ok {
+		return context.WithCancel(ctx)
+	}
+	const limit = time.Minute
+	return context.WithTimeout(ctx, limit)
+}
+
+// offer brings a version to the keeper and asks all nodes whether they can take it.
+func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
+	if err := s.put(ctx, q.ID, packed); err != nil {
+		return err
+	}
+	type said struct {
+		node string
+		ready
+		err error
+	}
+	answers := each(ctx, s.node, func(ctx context.Context, node string, to troupe.Ref) said {
+		a := said{node: node}
+		a.err = troupe.CallFrom(ctx, s.node, to, "Ready", &a.ready, s.name, q.ID)
+		return a
+	})
+	q.Ready = nil
+	var refused, others []string
+	for _, a := range answers {
+		switch {
+		case errors.Is(a.err, troupe.ErrUnknownKind) || a.err == nil && !a.Joined:
+		case a.err != nil:
+			s.node.Logger().Warn("rollout: a node is silent, and follows later", "set", s.name, "node", a.node, "err", a.err)
+		case a.Other:
+			others = append(others, a.node+": "+a.Refused)
+		case a.Refused != "":
+			refused = append(refused, a.node+": "+a.Refused)
+		default:
+			q.Ready = append(q.Ready, joined{a.node, a.Group})
+		}
+	}
+	if len(refused) == 0 && len(q.Ready) == 0 {
+		refused = others
+	}
+	if len(refused) > 0 {
+		return fmt.Errorf("%w: %s", ErrRefused, strings.Join(refused, "; "))
+	}
+	if len(q.Ready) == 0 {
+		return fmt.Errorf("%w: no node has answered", troupe.ErrUnreachable)
+	}
+	return nil
+}
+
+// change has the keeper act, and waits until the nodes go by it.
+func (s *Set) change(ctx context.Context, q *request) error {
+	var done outcome
+	err := s.ask(ctx, "Change", &done, *q)
+	switch {
+	case err != nil:
+		return fmt.Errorf("rollout: %s: %w", s.name, err)
+	case done.Missing:
+		return errMissing
+	case done.Nothing:
+		return ErrNothing
+	case done.Error != "":
+		return fmt.Errorf("%w: %s", ErrConfig, done.Error)
+	}
+	var failed []string
+	for _, r := range each(ctx, s.node, func(ctx context.Context, _ string, to troupe.Ref) report {
+		var r report
+		_ = troupe.CallFrom(ctx, s.node, to, "Follow", &r, s.name) // who is silent follows later
+		return r
+	}) {
+		if r.Failed && r.Missing != "" {
+			failed = append(failed, r.Node+": "+r.Missing)
+		}
+	}
+	if len(failed) > 0 && q.Undo {
+		return fmt.Errorf("rollout: %s: taken back, but nodes keep it until they restart: %s", s.name, strings.Join(failed, "; "))
+	}
+	if len(failed) > 0 {
+		why := strings.Join(failed, "; ")
+		return errors.Join(fmt.Errorf("%w: %s", ErrRefused, why),
+			s.ask(ctx, "Halt", nil, harm{issue{q.ID, done.Seq}, s.node.Name(), why}))
+	}
+	return nil
+}
+
+// each calls ask for the heralds of all nodes at the same time.
+func each[T any](ctx context.Context, node *troupe.Node, ask func(ctx context.Context, node string, to troupe.Ref) T) []T {
+	nodes := []string{node.Name()}
+	if members := node.Members(); len(members) > 0 {
+		nodes = nodes[:0]
+		for _, m := range members {
+			nodes = append(nodes, m.Name)
+		}
+		slices.Sort(nodes)
+	}
+	ctx, cancel := context.WithTimeout(ctx, readyTime)
+	defer cancel()
+	answers := make([]T, len(nodes))
+	var all sync.WaitGroup
+	for i, name := range nodes {
+		to := troupe.Ref{Kind: kindHerald, Node: name, ID: 1 + time.Now().UnixNano()%(heralds-1)}
+		all.Go(func() { answers[i] = ask(ctx, name, to) })
+	}
+	all.Wait()
+	return answers
+}
+
+// Status is what is known of a set.
+type Status struct {
+	Set string `json:"set"`
+	// Active is the version of everybody but those who try another one. Empty: none.
+	Active string `json:"active"`
+	// Trying is the version that some have, and To says who.
+	Trying string `json:"trying,omitempty"`
+	To     string `json:"to,omitempty"`
+	// Nodes are those with the set that live, by name.
+	Nodes []NodeStatus `json:"nodes"`
+	// Versions are those whose files are kept, the last one applied at the end.
+	Versions []string `json:"versions"`
+	// Acts are the last 1,000, the newest first.
+	Acts []Act `json:"acts"`
+}
+
+// NodeStatus is what a node has last said of itself.
+type NodeStatus struct {
+	Node string `json:"node"`
+	// Active is the version of the node itself. Missing says why that is not the one that it
+	// should have.
+	Active  string    `json:"active"`
+	Missing string    `json:"missing,omitempty"`
+	Heard   time.Time `json:"heard"`
+}
+
+// Status asks the actor that keeps the set.
+func (s *Set) Status(ctx context.Context) (Status, error) {
+	var status Status
+	err := s.ask(ctx, "Tell", &status)
+	return status, err
+}

@@ -1,0 +1,559 @@
+// SPDX-License-Identifier: MIT
+
+package rollout
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	kindKeeper = "rollout"       // one for each set
+	kindHerald = "rollout.node"  // a pool: some on each node
+	topic      = "rollout.moved" // changed, from keepers to heralds
+
+	// partBytes is how much of a version travels, or is stored, at a time.
+	partBytes = 256 << 10
+)
+
+// changed says that a set has.
+type changed struct{ Set string }
+
+// keeper is the one in the cluster that knows what is active in a set. Its key is the set's
+// name.
+type keeper struct {
+	troupe.Actor
+	doc orm.Doc[record]
+	db  *orm.DB // nil: everything is in memory
+
+	packed map[string][]byte   // files of versions: all without a database, those of late with one
+	used   time.Time           // when somebody brought or wanted files last
+	coming map[string][][]byte // parts of versions that are on their way here
+	heard  map[string]heard    // what nodes have reported
+}
+
+// heard is a report and when it came.
+type heard struct {
+	report
+	at time.Time
+}
+
+// report is what a node says of itself. It is open to nodes that are gates only, too: they run
+// the same code and need the same files.
+type report struct {
+	Set    string
+	Node   string
+	Group  string
+	Seq    uint64 // of the record that it goes by
+	Active string // its version
+	// Born tells the lives of a node apart. As is the issue of Active, if the node has a Switch;
+	// Young: it has it for less than a minute, or is about to take it.
+	Born  string
+	As    issue
+	Young bool
+	// Missing says why it has not the version that it should have. Failed: it could not switch.
+	Missing string
+	Failed  bool
+}
+
+// GateCall implements troupe.GateCall.
+func (report) GateCall() {}
+
+// order is what a node needs of a record.
+type order struct {
+	Seq        uint64
+	Base, Next issue
+	Reach      reach
+	Before     []issue
+	// Killed are versions with which the node has died, which it had better leave alone.
+	Killed []issue
+}
+
+// answer to a report. Same: nothing has changed. Forgotten: the keeper knows less than the node,
+// and wants to hear it.
+type answer struct {
+	Same, Forgotten bool
+	Order           order
+}
+
+// piece is a part of a version's files.
+type piece struct {
+	ID   string
+	N    int
+	Of   int
+	Data []byte
+}
+
+// GateCall implements troupe.GateCall.
+func (piece) GateCall() {}
+
+// upload is a piece on its way to the keeper, which gates may not send.
+type upload piece
+
+// PartData is a document with a part of a version's files.
+type PartData struct {
+	// Of is the set and the version.
+	Of   string `orm:"index"`
+	N    int
+	Data []byte
+}
+
+// Documents returns the document types of this package, for orm.Config.Types.
+func Documents() []*orm.Type {
+	return []*orm.Type{orm.Document[record]("rollout"), orm.Document[PartData]("rollout_part")}
+}
+
+// OnActivate reads what is active.
+func (k *keeper) OnActivate(ctx context.Context) error {
+	k.packed, k.coming, k.heard = make(map[string][]byte), make(map[string][][]byte), make(map[string]heard)
+	if db, ok := troupe.Service[*orm.DB](k); ok {
+		k.db = db
+		if err := k.doc.Load(ctx, k); err != nil {
+			return err
+		}
+	}
+	k.doc.Data.Set = k.Key()
+	if _, err := k.Every(time.Second, k.tick); err != nil {
+		return err
+	}
+	k.Attach(unwatch(k.Node().WatchMembers(func(e troupe.MemberEvent) {
+		if e.Member.Draining {
+			_ = k.Do(func(ctx context.Context) { k.leaves(ctx, e.Member.Name) }) // or this one has ended
+		}
+	})))
+	for _, m := range k.Node().Members() {
+		if m.Draining { // since before this keeper began
+			k.leaves(ctx, m.Name)
+		}
+	}
+	return troupe.Publish(k, topic, changed{k.Key()}) // so that all report
+}
+
+// unwatch ends with the keeper.
+type unwatch func()
+
+func (unwatch) TurnEnd()                         {}
+func (unwatch) Deactivate(context.Context) error { return nil }
+func (u unwatch) InstanceEnded()                 { u() }
+
+// OnDeactivate notes that this node, if it stops, does so in order.
+func (k *keeper) OnDeactivate(context.Context) error {
+	k.doc.Data.end(k.Node().Name(), true)
+	return nil
+}
+
+// leaves notes that a node stops in order.
+func (k *keeper) leaves(ctx context.Context, node string) {
+	before := len(k.doc.Data.Taken)
+	if k.doc.Data.end(node, true); k.db != nil && len(k.doc.Data.Taken) != before {
+		if err := k.doc.Save(ctx); err != nil {
+			k.Logger().Warn("rollout: a node may start without its version, since that it stops in order cannot be saved", "node", node, "err", err)
+		}
+	}
+}
+
+// Take notes what a node is about to switch to. When it returns, that is durable.
+func (k *keeper) Take(ctx context.Context, r report) error {
+	k.doc.Data.hear(r.Node, r.Born, r.As, true, time.Now())
+	if k.db == nil {
+		return nil
+	}
+	return k.doc.Save(ctx)
+}
+
+// Look takes a node's report and says what is to be active.
+func (k *keeper) Look(_ context.Context, r report) (answer, error) {
+	k.heard[r.Node] = heard{r, time.Now()}
+	d := &k.doc.Data
+	d.hear(r.Node, r.Born, r.As, r.Young, time.Now())
+	switch {
+	case r.Seq == d.Seq:
+		return answer{Same: true}, nil
+	case r.Seq > d.Seq && k.db == nil:
+		return answer{Forgotten: true}, nil
+	}
+	before := d.Before
+	const most = 8
+	if len(before) > most {
+		before = before[len(before)-most:]
+	}
+	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(before), d.killed(r.Node)}}, nil
+}
+
+// Knows reports whether the files of a version are here.
+func (k *keeper) Knows(_ context.Context, id string) (bool, error) {
+	return k.packed[id] != nil || k.doc.Data.keeps(id), nil
+}
+
+// Put takes a part of a version, which has to be applied soon.
+func (k *keeper) Put(_ context.Context, p upload) error {
+	const most = MaxBytes/partBytes + 2
+	if p.Of < 1 || p.Of > most || p.N < 0 || p.N >= p.Of || len(p.Data) > partBytes {
+		return fmt.Errorf("%w: part %d of %d", troupe.ErrBadArguments, p.N, p.Of)
+	}
+	parts := k.coming[p.ID]
+	if len(parts) != p.Of {
+		const few = 4
+		if len(k.coming) >= few { // somebody has left them half done
+			clear(k.coming)
+		}
+		parts = make([][]byte, p.Of)
+		k.coming[p.ID] = parts
+	}
+	parts[p.N] = p.Data
+	if slices.ContainsFunc(parts, func(b []byte) bool { return b == nil }) {
+		return nil
+	}
+	delete(k.coming, p.ID)
+	packed := bytes.Join(parts, nil)
+	if idOf(packed) != p.ID {
+		return fmt.Errorf("%w: the parts are not version %s", troupe.ErrBadArguments, p.ID)
+	}
+	k.packed[p.ID], k.used = packed, time.Now()
+	return nil
+}
+
+// Part returns a part of a version.
+func (k *keeper) Part(ctx context.Context, p piece) (piece, error) {
+	k.used = time.Now()
+	packed := k.packed[p.ID]
+	if packed == nil && k.db != nil && k.doc.Data.keeps(p.ID) {
+		var err error
+		if packed, err = readParts(ctx, k.db, k.Key(), p.ID); err != nil {
+			return p, err
+		}
+		k.packed[p.ID] = packed // the others ask soon; tick forgets it
+	}
+	if packed == nil {
+		return p, fmt.Errorf("%w: version %s is not kept any more", troupe.ErrNoActor, p.ID)
+	}
+	all := slices.Collect(slices.Chunk(packed, partBytes))
+	if p.N < 0 || p.N >= len(all) {
+		return p, troupe.ErrBadArguments
+	}
+	return piece{p.ID, p.N, len(all), all[p.N]}, nil
+}
+
+// outcome is what became of a request. With anything but Seq, nothing has changed.
+type outcome struct {
+	Seq     uint64
+	Error   string // the request cannot be
+	Nothing bool   // there was nothing to undo
+	Missing bool   // the files are not here: the keeper has moved since
+}
+
+var errMissing = errors.New("the files are not here")
+
+// Change applies or undoes.
+func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
+	err := k.commit(ctx, func(r record) (record, error) {
+		if q.Undo {
+			return r.undo(q.By, q.Why, time.Now())
+		}
+		packed := k.packed[q.ID]
+		if q.ID != "" && packed == nil && !r.keeps(q.ID) {
+			return r, errMissing
+		}
+		size := int64(len(packed))
+		for _, kept := range r.Kept {
+			if kept.ID == q.ID {
+				size = kept.Bytes
+			}
+		}
+		for _, n := range q.Ready {
+			if _, ok := k.heard[n.Node]; !ok {
+				k.heard[n.Node] = heard{report{Node: n.Node, Group: n.Group}, time.Now()}
+			}
+		}
+		return r.apply(&q, size, time.Now())
+	})
+	switch {
+	case errors.Is(err, errNothing):
+		return outcome{Nothing: true}, nil
+	case errors.Is(err, errMissing):
+		return outcome{Missing: true}, nil
+	case errors.Is(err, ErrConfig):
+		return outcome{Error: strings.TrimPrefix(err.Error(), ErrConfig.Error()+": ")}, nil
+	}
+	return outcome{Seq: k.doc.Data.Seq}, err
+}
+
+// harm is a version that does harm on a node.
+type harm struct {
+	Issue     issue
+	Node, Why string
+}
+
+// Halt takes a version back everywhere.
+func (k *keeper) Halt(ctx context.Context, h harm) error {
+	return k.commit(ctx, func(r record) (record, error) { return r.halt(h.Issue, h.Node, h.Why, time.Now()), nil })
+}
+
+// Remind takes what a node goes by, if that is newer: a keeper without a database has
+// forgotten it when its node ended. The node has Put the files before.
+func (k *keeper) Remind(_ context.Context, o order) error {
+	d := &k.doc.Data
+	if k.db != nil || o.Seq <= d.Seq {
+		return nil
+	}
+	*d = record{Set: d.Set, Seq: o.Seq, Base: o.Base, Next: o.Next, Reach: o.Reach}
+	for _, v := range append(o.Before, o.Base, o.Next) {
+		if packed := k.packed[v.ID]; packed != nil && !d.keeps(v.ID) {
+			d.Kept = append(d.Kept, kept{v.ID, int64(len(packed))})
+		}
+	}
+	for _, v := range o.Before {
+		if v.ID == "" || d.keeps(v.ID) {
+			d.Before = append(d.Before, v)
+		}
+	}
+	return troupe.Publish(k, topic, changed{k.Key()})
+}
+
+// Tell returns what is known of the set.
+func (k *keeper) Tell(context.Context) (Status, error) {
+	d := &k.doc.Data
+	s := Status{Set: d.Set, Active: d.Base.ID, Trying: d.Next.ID, To: d.Reach.String(), Acts: slices.Clone(d.Acts)}
+	if len(d.Reach.Nodes) > 0 {
+		s.To = strings.Join(d.Reach.Nodes, ", ")
+	}
+	slices.Reverse(s.Acts)
+	for _, v := range d.Kept {
+		s.Versions = append(s.Versions, v.ID)
+	}
+	for _, name := range k.there() {
+		h := k.heard[name.Node]
+		s.Nodes = append(s.Nodes, NodeStatus{Node: h.Node, Active: h.Active, Missing: h.Missing, Heard: h.at})
+	}
+	return s, nil
+}
+
+// commit makes a change durable, with the files that it needs, and tells all nodes.
+func (k *keeper) commit(ctx context.Context, change func(record) (record, error)) error {
+	was := k.doc.Data
+	now, err := change(was)
+	if err != nil || now.Seq == was.Seq {
+		return err
+	}
+	gone := now.trim()
+	if k.db != nil {
+		for _, v := range now.Kept {
+			if packed := k.packed[v.ID]; packed != nil && !was.keeps(v.ID) {
+				if err := k.write(ctx, v.ID, packed); err != nil {
+					return err
+				}
+			}
+		}
+		k.doc.Data = now
+		if err := k.doc.Save(ctx); err != nil {
+			k.doc.Data = was
+			return err
+		}
+	}
+	k.doc.Data = now
+	for _, id := range gone {
+		delete(k.packed, id)
+		if k.db != nil {
+			if err := k.erase(ctx, id); err != nil {
+				k.Logger().Warn("rollout: an old version stays in the database", "version", id, "err", err)
+			}
+		}
+	}
+	return troupe.Publish(k, topic, changed{k.Key()})
+}
+
+// tick brings a version to more nodes.
+func (k *keeper) tick(ctx context.Context) {
+	now := time.Now()
+	if k.db != nil && now.Sub(k.used) > probation {
+		clear(k.packed)
+	}
+	nodes := k.there()
+	if v, died := k.doc.Data.deadly(); v.ID != "" {
+		if err := k.Halt(ctx, harm{v, "rollout", "nodes died within a minute of taking it: " + died}); err != nil {
+			k.Logger().Warn("rollout: a version that kills nodes could not be taken back yet", "version", v.ID, "err", err)
+		}
+		return
+	}
+	target := k.doc.Data.Next
+	for _, n := range nodes {
+		if h := k.heard[n.Node]; h.Failed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) && h.Seq == k.doc.Data.Seq {
+			if err := k.Halt(ctx, harm{target, n.Node, h.Missing}); err != nil {
+				k.Logger().Warn("rollout: a version that fails could not be taken back yet", "version", target.ID, "err", err)
+			}
+			return
+		}
+	}
+	settled := func(node string) bool { return k.heard[node].Seq == k.doc.Data.Seq }
+	next := k.doc.Data.spread(nodes, settled, now)
+	if next.Seq == k.doc.Data.Seq {
+		k.doc.Data.Reach.Since = next.Reach.Since
+		return
+	}
+	if err := k.commit(ctx, func(record) (record, error) { return next, nil }); err != nil {
+		k.Logger().Warn("rollout: a version does not spread, since that cannot be saved", "version", target.ID, "err", err)
+	}
+}
+
+// silentAfter is when a node that does not report is forgotten, if there is no cluster to say
+// that it has gone.
+const silentAfter = time.Minute
+
+// there returns the nodes that have the set and live, by name.
+func (k *keeper) there() []joined {
+	members := make(map[string]bool)
+	for _, m := range k.Node().Members() {
+		members[m.Name] = true
+	}
+	for _, t := range k.doc.Data.Taken { // also by who died together with the keeper before this one
+		if !t.Died && len(members) > 0 && !members[t.Node] {
+			k.doc.Data.end(t.Node, false)
+		}
+	}
+	var nodes []joined
+	for name, h := range k.heard {
+		if len(members) > 0 && !members[name] || time.Since(h.at) > silentAfter {
+			k.doc.Data.end(name, false)
+			delete(k.heard, name)
+			continue
+		}
+		nodes = append(nodes, joined{name, h.Group})
+	}
+	slices.SortFunc(nodes, func(a, b joined) int { return strings.Compare(a.Node, b.Node) })
+	return nodes
+}
+
+func partKey(set, id string, n int) string { return fmt.Sprintf("%s/%s/%04d", set, id, n) }
+
+// write stores the files of a version. A few parts go together: a group may not be too large
+// for the database.
+func (k *keeper) write(ctx context.Context, id string, packed []byte) error {
+	const together = 8
+	n := 0
+	for group := range slices.Chunk(slices.Collect(slices.Chunk(packed, partBytes)), together) {
+		docs := make([]orm.Doc[PartData], len(group))
+		for i, data := range group {
+			if err := docs[i].LoadKey(ctx, k, partKey(k.Key(), id, n)); err != nil {
+				return err
+			}
+			docs[i].Data = PartData{Of: k.Key() + "/" + id, N: n, Data: data}
+			n++
+		}
+		for i := range docs {
+			if err := docs[i].Release(ctx); err != nil { // the first one saves all
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// erase removes the files of a version.
+func (k *keeper) erase(ctx context.Context, id string) error {
+	for n := 0; ; n++ {
+		doc := new(orm.Doc[PartData])
+		if err := doc.LoadKey(ctx, k, partKey(k.Key(), id, n)); err != nil {
+			return err
+		}
+		there := doc.Exists()
+		if there {
+			if err := doc.Delete(ctx); err != nil {
+				return err
+			}
+		}
+		if err := doc.Release(ctx); err != nil {
+			return err
+		}
+		if !there {
+			return nil
+		}
+	}
+}
+
+// readParts reads the files of a version from the database.
+func readParts(ctx context.Context, db *orm.DB, set, id string) ([]byte, error) {
+	var packed []byte
+	var from *orm.Position
+	for {
+		page, err := orm.Find[PartData](ctx, db, orm.Where("Of", orm.Eq, set+"/"+id), orm.Limit(16), orm.After(from))
+		if err != nil {
+			return nil, err
+		}
+		for _, part := range page.Items {
+			packed = append(packed, part.Data.Data...)
+		}
+		if from = page.Next; from == nil {
+			return packed, nil
+		}
+	}
+}
+
+// herald is how a node hears of changes, and answers those who apply something.
+type herald struct{ troupe.Actor }
+
+// heralds is how many of them a node has: the first hears, the others answer.
+const heralds = 5
+
+// OnActivate subscribes the first of them.
+func (h *herald) OnActivate(context.Context) error {
+	if h.ID() != 0 {
+		return nil
+	}
+	_, err := troupe.Subscribe(h, topic, func(_ context.Context, m changed) {
+		if s := h.set(m.Set); s != nil {
+			s.look()
+		}
+	})
+	return err
+}
+
+func (h *herald) set(name string) *Set {
+	all, _ := troupe.Service[*sets](h)
+	return all.of(name)
+}
+
+// Listen brings the first one to life.
+func (h *herald) Listen(context.Context) error { return nil }
+
+// ready says whether a node can take a version.
+type ready struct {
+	Joined  bool
+	Group   string
+	Refused string // why not
+	Other   bool   // it is not meant for this node, which hinders nobody
+}
+
+// Ready prepares a version, whose files the keeper has.
+func (h *herald) Ready(ctx context.Context, set, id string) (ready, error) {
+	s := h.set(set)
+	if s == nil {
+		return ready{}, nil
+	}
+	r := ready{Joined: true, Group: s.hooks.group}
+	if _, err := s.obtain(ctx, id); err != nil {
+		var refusal *refusal
+		if !errors.As(err, &refusal) {
+			return r, err
+		}
+		r.Refused, r.Other = refusal.Error(), errors.Is(err, ErrElsewhere)
+	}
+	return r, nil
+}
+
+// Follow returns when this node goes by what the keeper knows.
+func (h *herald) Follow(ctx context.Context, set string) (report, error) {
+	s := h.set(set)
+	if s == nil {
+		return report{}, nil
+	}
+	err := s.update(ctx)
+	return s.report(), err
+}

@@ -1,0 +1,665 @@
+// SPDX-License-Identifier: MIT
+
+package rollout
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// The errors of this package.
+var (
+	// ErrConfig: a name or an option that cannot be.
+	ErrConfig = errors.New("rollout: bad configuration")
+	// ErrRefused: nodes cannot take the version. The text has their reasons; nothing changed.
+	ErrRefused = errors.New("rollout: refused")
+	// ErrNothing: there is nothing to undo.
+	ErrNothing = errors.New("rollout: nothing is applied")
+	// ErrElsewhere: a Prepare wraps it for a version that is meant for other nodes, such as
+	// those of another build. This one goes by the version before, and hinders nobody.
+	ErrElsewhere = errors.New("not for this node")
+)
+
+// Set is a node's part in a set of files that has the same versions on all nodes. Any goroutine
+// may call its methods.
+type Set struct {
+	node  *troupe.Node
+	name  string
+	hooks hooks
+	db    *orm.DB // nil: none
+
+	plan atomic.Pointer[plan]
+	poke chan struct{} // somebody has said that something changed
+	busy chan struct{} // held by who updates: guards the fields below
+
+	versions map[string]*Version // those at hand
+	refused  map[issue]string    // that did harm here, or could not be switched to
+	failed   bool                // the last switch did
+	missing  string              // why the version that should be active is not
+	harms    []harm              // that the keeper does not know yet
+	switched time.Time           // when the node's version changed last
+
+	born string // no other life of the node has this one
+
+	watch watch // of the goroutine run
+}
+
+// plan is what a node goes by. It does not change.
+type plan struct {
+	order order
+	// base is for everybody, next for those whom the order gives it; nil: none, or not here.
+	base, next   *Version
+	baseAs, asOf issue // the issues of base and next
+	here         bool  // next is that of the whole node
+	salt         uint64
+	only         map[troupe.Ref]struct{}
+}
+
+// own returns the version of the node itself.
+func (p *plan) own() (*Version, issue) {
+	if p.here {
+		return p.next, p.asOf
+	}
+	return p.base, p.baseAs
+}
+
+type hooks struct {
+	prepare func(context.Context, map[string][]byte) (any, error)
+	change  func(context.Context, *Version) error
+	blame   func(troupe.Fault, *Version) bool
+	group   string
+	whole   bool
+}
+
+// Hook is what a node does with versions; see Join.
+type Hook func(*hooks)
+
+// Prepare is called with the files of a version before it can become active on this node: fn
+// checks them and returns what For is to bring as Version.Value. An error refuses the version
+// everywhere, see also ErrElsewhere. fn may be called again for the same files, and not at the
+// same time.
+func Prepare(fn func(ctx context.Context, files map[string][]byte) (any, error)) Hook {
+	return func(h *hooks) { h.prepare = fn }
+}
+
+// Switch is called when the version of this node changes, with nil when there is none any more,
+// and has to return when it is in force. After an error, the node keeps the version before.
+// Versions for some actors only do not concern it.
+func Switch(fn func(ctx context.Context, v *Version) error) Hook {
+	return func(h *hooks) { h.change = fn }
+}
+
+// Blame is asked about each new warning and error of the node (see troupe.Inspector.Faults), and
+// reports whether v is to blame. With 3 of them in a minute, v is taken back. It is called about
+// once a second while a version is active.
+func Blame(fn func(f troupe.Fault, v *Version) bool) Hook { return func(h *hooks) { h.blame = fn } }
+
+// WholeNodes refuses Share and Only: a node has one version.
+func WholeNodes() Hook { return func(h *hooks) { h.whole = true } }
+
+// Group names nodes that can only change together, such as those of one process.
+func Group(name string) Hook { return func(h *hooks) { h.group = name } }
+
+// sets are those of a node.
+type sets struct {
+	mu   sync.Mutex
+	list map[string]*Set
+}
+
+func (s *sets) of(name string) *Set {
+	if s == nil {
+		return nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.list[name]
+}
+
+var setName = regexp.MustCompile(`^[a-z][a-z0-9_.-]{0,39}$`)
+
+// Join makes a node take part in the set of that name, before its Start. With a database (see
+// the package) it reads what is active there, which may block for up to 15 s.
+func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
+	if node == nil {
+		return nil, fmt.Errorf("%w: no node", ErrConfig)
+	}
+	if !setName.MatchString(name) {
+		return nil, fmt.Errorf("%w: a set named %.60q: want lower-case letters, digits, '-', '.' and '_'", ErrConfig, name)
+	}
+	all, ok := troupe.Service[*sets](node)
+	if !ok {
+		if err := node.Register(
+			troupe.Virtual[keeper](kindKeeper, troupe.IdleAfter(-1), troupe.PlaceBy(troupe.PlaceLocal)), // it moves with its node's end only
+			troupe.Pool[herald](kindHerald, troupe.Size(heralds)),
+		); err != nil {
+			return nil, fmt.Errorf("rollout: join: %w", err)
+		}
+		all = &sets{list: make(map[string]*Set)}
+		troupe.Provide(node, all)
+	}
+	s := &Set{
+		node: node, name: name, poke: make(chan struct{}, 1), busy: make(chan struct{}, 1),
+		versions: make(map[string]*Version), refused: make(map[issue]string), born: rand.Text(),
+	}
+	for _, h := range hook {
+		h(&s.hooks)
+	}
+	s.plan.Store(new(plan))
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.list[name] != nil {
+		return nil, fmt.Errorf("%w: node %s has joined the set %s already", ErrConfig, node.Name(), name)
+	}
+	if db, ok := troupe.Service[*orm.DB](node); ok {
+		s.db = db
+		if err := s.begin(); err != nil {
+			return nil, fmt.Errorf("rollout: join %s: %w", name, err)
+		}
+	}
+	all.list[name] = s
+	go s.run(node.Inspect().Context())
+	return s, nil
+}
+
+// begin reads from the database what is active.
+func (s *Set) begin() error {
+	const limit = 15 * time.Second
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	page, err := orm.Find[record](ctx, s.db, orm.Where("Set", orm.Eq, s.name))
+	if errors.Is(err, orm.ErrUnknownType) {
+		return fmt.Errorf("%w: add rollout.Documents() to orm.Config.Types", err)
+	}
+	if err != nil || len(page.Items) == 0 {
+		return err
+	}
+	r := &page.Items[0].Data
+	r.end(s.node.Name(), false) // what is still noted there was not outlived
+	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.killed(s.node.Name())})
+}
+
+// For returns the version that an actor goes by, or nil if none was applied. It costs a load,
+// and a hash while a version is tried with a share of the actors.
+func (s *Set) For(ref troupe.Ref) *Version {
+	p := s.plan.Load()
+	if p.next == nil {
+		return p.base
+	}
+	if p.here || p.order.Reach.Share > 0 && p.order.Reach.has(ref, p.salt) {
+		return p.next
+	}
+	if _, ok := p.only[ref]; ok {
+		return p.next
+	}
+	return p.base
+}
+
+// Active returns the version of the node itself, or nil if there is none.
+func (s *Set) Active() *Version {
+	v, _ := s.plan.Load().own()
+	return v
+}
+
+// Version returns a version that was applied once, for what goes on by it. The last 64 MiB of
+// them are kept. It blocks if the files are not at hand.
+func (s *Set) Version(ctx context.Context, id string) (*Version, error) { return s.obtain(ctx, id) }
+
+// Files returns the files of a version that was applied once, also if this node cannot take it.
+func (s *Set) Files(ctx context.Context, id string) (map[string][]byte, error) {
+	packed, err := s.fetch(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return unpack(id, packed)
+}
+
+// look makes run ask the keeper soon.
+func (s *Set) look() {
+	select {
+	case s.poke <- struct{}{}:
+	default:
+	}
+}
+
+const (
+	lookEvery  = 10 * time.Second
+	againAfter = time.Second            // something went wrong
+	startEvery = 100 * time.Millisecond // until the node has started
+)
+
+// run asks the keeper what is active, until the node ends.
+func (s *Set) run(ctx context.Context) {
+	var last time.Time // of the last update that went well
+	listens, pause := false, time.Duration(0)
+	for {
+		timer := time.NewTimer(pause)
+		select {
+		case <-ctx.Done():
+			timer.Stop()
+			return
+		case <-s.poke:
+			timer.Stop()
+			last = time.Time{}
+		case <-timer.C:
+		}
+		if !listens {
+			self := troupe.Ref{Kind: kindHerald, Node: s.node.Name()}
+			// Before Start the program may still register kinds, which a call would read.
+			if pause = startEvery; s.node.Health().State == "new" || troupe.CallFrom(ctx, s.node, self, "Listen", nil) != nil {
+				continue
+			}
+			listens = true
+		}
+		s.judge(ctx)
+		pause = againAfter
+		if time.Since(last) >= lookEvery-againAfter/2 {
+			if s.update(ctx) == nil {
+				last = time.Now()
+			}
+		} else if s.hooks.blame == nil || s.Active() == nil && s.plan.Load().next == nil {
+			pause = lookEvery - time.Since(last)
+		}
+	}
+}
+
+func (s *Set) keeper() troupe.Ref { return troupe.Name(kindKeeper, s.name) }
+
+// ask calls the keeper.
+func (s *Set) ask(ctx context.Context, method string, result any, args ...any) error {
+	return troupe.CallFrom(ctx, s.node.WhileDraining(), s.keeper(), method, result, args...)
+}
+
+func (s *Set) lock(ctx context.Context) error {
+	select {
+	case s.busy <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (s *Set) unlock() { <-s.busy }
+
+// update makes the node go by what the keeper knows.
+func (s *Set) update(ctx context.Context) error {
+	if err := s.lock(ctx); err != nil {
+		return err
+	}
+	defer s.unlock()
+	for {
+		for len(s.harms) > 0 {
+			if err := s.ask(ctx, "Halt", nil, s.harms[0]); err != nil && !errors.Is(err, troupe.ErrAccess) {
+				return err
+			}
+			s.harms = s.harms[1:]
+		}
+		var a answer
+		err := s.ask(ctx, "Look", &a, s.reportLocked())
+		switch {
+		case err != nil || a.Same:
+			return err
+		case a.Forgotten:
+			if err = s.remind(ctx); errors.Is(err, troupe.ErrAccess) {
+				return nil // a gate is not believed; other nodes will tell
+			}
+		default:
+			err = s.adopt(ctx, a.Order)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func (s *Set) report() report {
+	s.busy <- struct{}{}
+	defer s.unlock()
+	return s.reportLocked()
+}
+
+func (s *Set) reportLocked() report {
+	p := s.plan.Load()
+	r := report{Set: s.name, Node: s.node.Name(), Group: s.hooks.group, Seq: p.order.Seq, Missing: s.missing, Failed: s.failed}
+	if v, as := p.own(); v != nil {
+		r.Active = v.ID
+		if s.hooks.change != nil {
+			r.As, r.Young = as, time.Since(s.switched) < probation
+		}
+	}
+	r.Born = s.born
+	return r
+}
+
+// adopt makes an order that of the node. Its errors are those of getting files: it is to be
+// called again then.
+func (s *Set) adopt(ctx context.Context, o order) error {
+	s.failed = false
+	for _, v := range o.Killed {
+		s.refused[v] = "this node has died within a minute of taking it"
+	}
+	for {
+		p, err := s.planFor(ctx, o)
+		if err != nil {
+			return err
+		}
+		was, _ := s.plan.Load().own()
+		v, as := p.own()
+		if v == was || v != nil && was != nil && v.ID == was.ID || s.hooks.change == nil {
+			s.plan.Store(p)
+			break
+		}
+		if v != nil {
+			r := s.reportLocked()
+			r.As = as
+			_ = s.ask(ctx, "Take", nil, r) // or nobody can be told, as before Start
+		}
+		err = s.guard("Switch", func() error { return s.hooks.change(ctx, v) })
+		if err == nil {
+			s.switched = time.Now()
+			s.plan.Store(p)
+			break
+		}
+		s.node.Logger().Error("rollout: a node could not switch", "set", s.name, "version", as.ID, "err", err)
+		s.failed = true
+		if v == nil {
+			s.missing = err.Error()
+			s.plan.Store(p)
+			break
+		}
+		s.refused[as] = err.Error()
+	}
+	s.tidy()
+	return nil
+}
+
+// planFor finds the versions of an order, the newest that this node can take.
+func (s *Set) planFor(ctx context.Context, o order) (*plan, error) {
+	p := &plan{order: o}
+	s.missing = ""
+	get := func(v issue) (*Version, error) {
+		why, bad := s.refused[v]
+		if !bad {
+			found, err := s.obtainLocked(ctx, v.ID)
+			var refusal *refusal
+			if !errors.As(err, &refusal) {
+				return found, err
+			}
+			why = refusal.Error()
+		}
+		if s.missing == "" {
+			s.missing = v.ID + ": " + why
+		}
+		return nil, nil
+	}
+	var err error
+	p.here = slices.Contains(o.Reach.Nodes, s.node.Name())
+	if o.Next.ID != "" && (p.here || o.Reach.Share > 0 || len(o.Reach.Only) > 0) {
+		if p.next, err = get(o.Next); err != nil {
+			return nil, err
+		}
+		p.asOf, p.here = o.Next, p.here && p.next != nil
+		p.salt = saltOf(o.Next.ID)
+		p.only = make(map[troupe.Ref]struct{}, len(o.Reach.Only))
+		for _, ref := range o.Reach.Only {
+			p.only[ref] = struct{}{}
+		}
+	}
+	for _, v := range append([]issue{o.Base}, backwards(o.Before)...) {
+		if v.ID == "" {
+			break
+		}
+		if p.base, err = get(v); err != nil {
+			return nil, err
+		}
+		if p.base != nil {
+			p.baseAs = v
+			break
+		}
+	}
+	return p, nil
+}
+
+func backwards(list []issue) []issue {
+	list = slices.Clone(list)
+	slices.Reverse(list)
+	return list
+}
+
+// tidy forgets versions that nobody needs soon. The one before stays, for a keeper that forgets.
+func (s *Set) tidy() {
+	o := &s.plan.Load().order
+	needed := []issue{o.Base, o.Next}
+	if last := len(o.Before) - 1; last >= 0 {
+		needed = append(needed, o.Before[last])
+	}
+	for id := range s.versions {
+		if !slices.ContainsFunc(needed, func(v issue) bool { return v.ID == id }) {
+			delete(s.versions, id)
+		}
+	}
+	for v := range s.refused {
+		if v != o.Base && v != o.Next && !slices.Contains(o.Before, v) {
+			delete(s.refused, v)
+		}
+	}
+}
+
+// refusal is why Prepare does not take a version.
+type refusal struct{ error }
+
+func (r *refusal) Unwrap() error { return r.error }
+
+func (s *Set) obtain(ctx context.Context, id string) (*Version, error) {
+	if err := s.lock(ctx); err != nil {
+		return nil, err
+	}
+	defer s.unlock()
+	return s.obtainLocked(ctx, id)
+}
+
+// obtainLocked returns a version, prepared. A *refusal says that this node cannot take it.
+func (s *Set) obtainLocked(ctx context.Context, id string) (*Version, error) {
+	if v := s.versions[id]; v != nil {
+		return v, nil
+	}
+	packed, err := s.fetch(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	files, err := unpack(id, packed)
+	if err != nil {
+		return nil, err
+	}
+	v := &Version{ID: id, Files: files}
+	if err := s.prepare(ctx, v); err != nil {
+		return nil, err
+	}
+	s.versions[id] = v
+	return v, nil
+}
+
+func (s *Set) prepare(ctx context.Context, v *Version) error {
+	if s.hooks.prepare == nil {
+		return nil
+	}
+	err := s.guard("Prepare", func() (err error) {
+		v.Value, err = s.hooks.prepare(ctx, v.Files)
+		return err
+	})
+	if err != nil && ctx.Err() == nil {
+		return &refusal{err}
+	}
+	return err
+}
+
+// fetch gets the files of a version, from the keeper or the database.
+func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
+	var packed []byte
+	for n, of := 0, 1; n < of; n++ {
+		var p piece
+		err := s.ask(ctx, "Part", &p, piece{ID: id, N: n})
+		if err != nil && s.db != nil {
+			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is away
+		}
+		if err != nil {
+			return nil, fmt.Errorf("the files of version %s: %w", id, err)
+		}
+		packed, of = append(packed, p.Data...), p.Of
+	}
+	return packed, nil
+}
+
+// remind tells a keeper without a database what it has forgotten.
+func (s *Set) remind(ctx context.Context) error {
+	o := s.plan.Load().order
+	for _, v := range append([]issue{o.Base, o.Next}, o.Before...) {
+		if known := s.versions[v.ID]; known != nil {
+			if err := s.put(ctx, v.ID, pack(known.Files)); err != nil {
+				return err
+			}
+		}
+	}
+	return s.ask(ctx, "Remind", nil, o)
+}
+
+// put brings the files of a version to the keeper, unless it has them.
+func (s *Set) put(ctx context.Context, id string, packed []byte) error {
+	var known bool
+	if err := s.ask(ctx, "Knows", &known, id); err != nil || known {
+		return err
+	}
+	parts := slices.Collect(slices.Chunk(packed, partBytes))
+	for n, data := range parts {
+		if err := s.ask(ctx, "Put", nil, upload{id, n, len(parts), data}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// guard makes an error of a panic in a hook.
+func (s *Set) guard(hook string, fn func() error) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			s.node.Logger().Error("rollout: panic", "set", s.name, "in", hook, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			err = fmt.Errorf("panic in %s: %v", hook, v)
+		}
+	}()
+	return fn()
+}
+
+const (
+	haltAfter  = 3
+	haltWithin = time.Minute
+)
+
+// watch is what run remembers of faults.
+type watch struct {
+	last   time.Time // of the newest fault that was judged
+	same   int       // how many had that time
+	blamed map[issue][]time.Time
+}
+
+// judge looks at what has gone wrong since the last time, and takes a version back that does harm.
+func (s *Set) judge(ctx context.Context) {
+	if s.hooks.blame == nil {
+		return
+	}
+	p := s.plan.Load()
+	suspects := []struct {
+		v  *Version
+		as issue
+	}{{p.next, p.asOf}, {p.base, p.baseAs}}
+	for _, f := range s.watch.fresh(s.node.Inspect().Faults()) {
+		for _, suspect := range suspects {
+			guilty := false
+			if suspect.v != nil {
+				_ = s.guard("Blame", func() error { guilty = s.hooks.blame(f, suspect.v); return nil })
+			}
+			if !guilty {
+				continue
+			}
+			if s.watch.count(suspect.as, f.At) {
+				s.halt(ctx, suspect.as, fmt.Sprintf("%d errors within a minute, the last one: %s", haltAfter, describe(f)))
+				return
+			}
+			break
+		}
+	}
+}
+
+// describe returns a fault as one reads it.
+func describe(f troupe.Fault) string {
+	const most = 4 << 10
+	var b strings.Builder
+	b.WriteString(f.Text)
+	for _, key := range []string{"actor", "box", "cause", "panic", "err", "stack"} {
+		if text := f.About[key]; text != "" {
+			b.WriteString(", " + key + ": " + text)
+		}
+	}
+	return strings.ToValidUTF8(b.String()[:min(b.Len(), most)], "")
+}
+
+// fresh returns the faults that are new, the oldest first.
+func (w *watch) fresh(faults []troupe.Fault) (fresh []troupe.Fault) {
+	same := w.same
+	slices.Reverse(faults)
+	for _, f := range faults {
+		switch {
+		case f.At.Before(w.last):
+			continue
+		case f.At.Equal(w.last):
+			if same--; same >= 0 {
+				continue
+			}
+			w.same++
+		default:
+			w.last, w.same, same = f.At, 1, 0
+		}
+		fresh = append(fresh, f)
+	}
+	return fresh
+}
+
+// count reports whether a version has done harm too often.
+func (w *watch) count(v issue, at time.Time) bool {
+	if w.blamed == nil {
+		w.blamed = make(map[issue][]time.Time)
+	}
+	times := slices.DeleteFunc(append(w.blamed[v], at), func(t time.Time) bool { return at.Sub(t) > haltWithin })
+	w.blamed[v] = times
+	if len(times) < haltAfter {
+		return false
+	}
+	delete(w.blamed, v)
+	return true
+}
+
+// halt takes a version back here, at once, and has the keeper take it back everywhere.
+func (s *Set) halt(ctx context.Context, v issue, why string) {
+	if s.lock(ctx) != nil {
+		return
+	}
+	s.node.Logger().Error("rollout: a version is taken back", "set", s.name, "version", v.ID, "why", why)
+	s.refused[v] = why
+	s.harms = append(s.harms, harm{v, s.node.Name(), why})
+	if err := s.adopt(ctx, s.plan.Load().order); err != nil {
+		s.node.Logger().Error("rollout: the version before is not at hand", "set", s.name, "err", err)
+	}
+	s.unlock()
+	_ = s.update(ctx) // or within a second: run tries again
+	s.look()
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: MIT
+
+package certs
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"fmt"
+	"net"
+	"net/url"
+	"time"
+
+	"github.com/troupe-go/troupe/transport"
+)
+
+// IssueProgram is Issue for a program that is no node of the cluster, such as one that sends
+// durable messages to its actors. name is what its rights are given to. Nodes refuse to be
+// joined with such a certificate.
+func (ca *CA) IssueProgram(name string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
+	tmpl, err := template(name, valid)
+	if err != nil {
+		return nil, nil, err
+	}
+	tmpl.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	return ca.sign(tmpl)
+}
+
+// IssueAt is Issue for a node to which programs connect, by one of the hosts: names and IP
+// addresses. Nodes need no hosts to know each other.
+func (ca *CA) IssueAt(nodeID string, roles, hosts []string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
+	id := transport.Peer{ClusterID: ca.clusterID, NodeID: nodeID, Roles: roles, Incarnation: 1}
+	if err := id.Validate(); err != nil {
+		return nil, nil, fmt.Errorf("certs: %w", err)
+	}
+	tmpl, err := template(nodeID, valid)
+	if err != nil {
+		return nil, nil, err
+	}
+	tmpl.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
+	tmpl.URIs = []*url.URL{transport.IdentityURI(id)}
+	for _, host := range hosts {
+		if ip := net.ParseIP(host); ip != nil {
+			tmpl.IPAddresses = append(tmpl.IPAddresses, ip)
+		} else {
+			tmpl.DNSNames = append(tmpl.DNSNames, host)
+		}
+	}
+	return ca.sign(tmpl)
+}
+
+// sign makes a key, and a certificate for it that ends with the authority at the latest.
+func (ca *CA) sign(tmpl *x509.Certificate) (certPEM, keyPEM []byte, err error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, nil, fmt.Errorf("certs: %w", err)
+	}
+	if tmpl.NotAfter.After(ca.cert.NotAfter) {
+		tmpl.NotAfter = ca.cert.NotAfter
+	}
+	tmpl.KeyUsage = x509.KeyUsageDigitalSignature
+	der, err := x509.CreateCertificate(rand.Reader, tmpl, ca.cert, key.Public(), ca.key)
+	if err != nil {
+		return nil, nil, fmt.Errorf("certs: %w", err)
+	}
+	return encode(der, key)
+}
