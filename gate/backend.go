@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"math/rand/v2"
 
 	"github.com/troupe-go/troupe"
 )
@@ -62,6 +63,9 @@ const (
 	// Missed: the client has lost pushes, because it read too slowly, and reads again. It
 	// was told so; see Presence.Missed.
 	Missed Change = 8
+	// Skipped: the client has lost volatile pushes only, because it read too slowly, and
+	// reads again. Who shows it something by these has to show everything again.
+	Skipped Change = 9
 )
 
 // SessionEvent tells the cluster about a session.
@@ -105,7 +109,7 @@ type Peers interface {
 	// Forward passes pushes on to the gate that the sessions moved to. It does
 	// not block.
 	Forward(gate string, ids []uint64, p Push) error
-	// Elsewhere returns the best other gate, or false when there is none.
+	// Elsewhere returns another gate with room, or false when there is none.
 	Elsewhere() (Info, bool)
 }
 
@@ -138,4 +142,32 @@ func LeastLoaded(gates []Info, not string) (best Info, ok bool) {
 		}
 	}
 	return best, ok
+}
+
+// spread is LeastLoaded for many who ask before the gates can say how many have come, as after
+// one has died: they are spread over the gates, most to those with the fewest sessions.
+func spread(gates []Info, not string) (chosen Info, ok bool) {
+	var open []Info
+	sum := 0
+	for _, g := range gates {
+		if !g.Draining && g.Name != not {
+			open = append(open, g)
+			sum += int(g.Sessions)
+		}
+	}
+	if len(open) == 0 {
+		return chosen, false
+	}
+	full := sum/len(open)*11/10 + 10
+	total := 0
+	for _, g := range open {
+		total += max(0, full-int(g.Sessions))
+	}
+	at := rand.N(total) // somebody is at or below the average
+	for _, g := range open {
+		if at -= max(0, full-int(g.Sessions)); at < 0 {
+			return g, true
+		}
+	}
+	return chosen, false
 }

@@ -195,7 +195,7 @@ func TestPushesToASessionOnItsWay(t *testing.T) {
 		require.Equal(t, i >= maxArrivalPushes, err != nil)
 	}
 	require.NoError(t, g.admit(s))
-	g.arrived(s.id, s)
+	g.arrived(s.id, s, "")
 	last := s.out.window[len(s.out.window)-1]
 	require.Equal(t, frame.KindLost, last.kind)
 	require.Equal(t, []byte{3}, last.body)

@@ -35,6 +35,12 @@ func topicOf(gate string) string { return "gate.to." + gate }
 type Cluster struct {
 	node  *troupe.Node
 	codec *wire.Codec // of gateMessage
+	begun time.Time
+	// begunAt is the time of day then, in milliseconds since 1970.
+	begunAt int64
+
+	trails   trails
+	arrivals allArrivals
 
 	// stays are the members' sessions by name, nil before the first change.
 	stays atomic.Pointer[map[string]uint64]
@@ -70,7 +76,11 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gate: join: %w", err)
 	}
-	c := &Cluster{node: node, codec: codec, heard: make(map[string]heardInfo), calls: make(map[uint64]chan releaseReply)}
+	c := &Cluster{
+		node: node, codec: codec, begun: time.Now(), begunAt: time.Now().UnixMilli(),
+		heard: make(map[string]heardInfo), calls: make(map[uint64]chan releaseReply),
+	}
+	c.trails.init()
 	hear := troupe.Pool[hearActor](kindHear, troupe.Size(1), troupe.MailboxLimit(1<<16), troupe.MailboxBytes(64<<20))
 	if err := node.Register(hear); err != nil {
 		return nil, fmt.Errorf("gate: join: %w", err)
@@ -92,6 +102,13 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 	cfg.Backend = NewNodeBackend(c.node)
 	cfg.Peers = &nodePeers{c}
 	cfg.announce, cfg.alone = c.announce, c.alone
+	cfg.line = func() time.Duration {
+		h := c.node.Health()
+		if h.Full {
+			return max(h.Line, longLine+1)
+		}
+		return h.Line
+	}
 	g, err := New(cfg)
 	if err != nil {
 		return nil, err
@@ -153,7 +170,10 @@ func (c *Cluster) noteMembers() {
 	for _, m := range c.node.Members() {
 		stays[m.Name] = m.Session
 	}
-	c.stays.Store(&stays)
+	was := c.stays.Swap(&stays)
+	if _, in := stays[c.node.Name()]; in && (was == nil || (*was)[c.node.Name()] == 0) && c.local() != nil {
+		_ = c.Listen() // or at the next announcement; clients may be here before that
+	}
 }
 
 // stayOf returns the number of a member's present stay in the cluster.

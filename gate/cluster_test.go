@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -32,6 +33,12 @@ func startCluster(t *testing.T) *clusterWorld { return startClusterOf(t, troupet
 
 // startClusterOf starts a cluster whose gates may have limits of their own.
 func startClusterOf(t *testing.T, cfg troupetest.Config, limits ...Limits) *clusterWorld {
+	w := startClusterAtOnce(t, cfg, limits...)
+	time.Sleep(3 * time.Second) // virtual: the gates hear of each other
+	return w
+}
+
+func startClusterAtOnce(t *testing.T, cfg troupetest.Config, limits ...Limits) *clusterWorld {
 	limits = append(limits, Limits{})
 	limits[0].MessagesPerSecond = -1
 	w := &clusterWorld{t: t, gates: map[string]*Gate{}, joins: map[string]*Cluster{}}
@@ -51,7 +58,6 @@ func startClusterOf(t *testing.T, cfg troupetest.Config, limits ...Limits) *clus
 			require.NoError(t, g.Stop(context.Background()))
 		}
 	})
-	time.Sleep(3 * time.Second) // virtual: the gates hear of each other
 	return w
 }
 
@@ -60,7 +66,7 @@ func (w *clusterWorld) dial(_ context.Context, addr string) (net.Conn, error) {
 	if g == nil {
 		return nil, errors.New("connection refused")
 	}
-	near, far := net.Pipe()
+	near, far := memory.Pipe()
 	go g.ServeConn(far)
 	return near, nil
 }

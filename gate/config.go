@@ -26,7 +26,8 @@ type Config struct {
 	// key: tokens then die with the process and no other gate takes them.
 	Keys *Keys
 	// Authenticate turns a hello into an identity. Defaults to a login token
-	// signed by Keys. It may block until ctx ends.
+	// signed by Keys. It may block until ctx ends. The client is shown an error as that
+	// of a handler, see NewNodeBackend, and comes back after one without a text for it.
 	Authenticate func(ctx context.Context, r AuthRequest) (Identity, error)
 	// Authorize is asked before each request, after the method was found to be
 	// AccessClient. Defaults to allowing. An error refuses the request; a
@@ -71,6 +72,9 @@ type Config struct {
 	announce func(Info)
 	// alone is asked every infoInterval whether the node is cut off from the cluster.
 	alone func() bool
+	// line is asked every infoInterval how long requests wait because the node has more to
+	// do than it can.
+	line func() time.Duration
 }
 
 // AuthRequest is what a client says about itself when it logs in. Every string

@@ -21,8 +21,9 @@
 // and pushes through it; a zone keeps a Group and reaches all its players with
 // one message per gate.
 //
-// An idle session costs one goroutine and about 7 KiB over TCP, 10 KiB over
-// WebSocket; a writer and a worker run while there is something to do.
+// An idle session costs 3 to 4 KiB, and no goroutine where the gate runs on Linux without
+// TLS; elsewhere it has one, and 2 KiB more. A writer and a worker run while there is something
+// to do.
 //
 // What a client gets is numbered, kept until it is acknowledged, and sent again
 // after a reconnect, also at another gate: exactly once and in order, or the

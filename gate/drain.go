@@ -17,22 +17,33 @@ const (
 	drainStep     = 100
 )
 
+// drainAlone is how long Drain looks for another gate in a cluster of several nodes: the
+// others say every infoInterval that they are there.
+const drainAlone = infoFresh
+
 // Drain sends every client to another gate: new logins are refused as busy, so that
 // their clients ask the login endpoint again, and each connected client gets a
 // goodbye "move", reconnects there with its resume token and continues; nothing is
 // lost and no request fails.
 //
-// It returns when no session is left, or with ctx's error. Sessions whose
-// client stays away, and all of them when there is no other gate, remain until
-// Stop. The gate keeps serving releases until Stop.
+// It returns when no session is left, or with ctx's error. Sessions whose client stays away
+// remain until Stop. So do all of them when there is no other gate, which takes some seconds to
+// be sure of if the cluster has other nodes: then it returns nil, and Stop tells the clients to
+// come back. The gate keeps serving releases until Stop.
 func (g *Gate) Drain(ctx context.Context) error {
 	g.draining.Store(true)
 	g.announce()
 	tick := time.NewTicker(drainInterval)
 	defer tick.Stop()
+	since := time.Now() // when there was another gate last
 	for {
 		all := g.snapshot()
 		if len(all) == 0 {
+			return nil
+		}
+		if g.others() {
+			since = time.Now()
+		} else if g.single() || time.Since(since) > drainAlone {
 			return nil
 		}
 		budget := max(drainStep, len(all)/drainSteps)
@@ -49,6 +60,21 @@ func (g *Gate) Drain(ctx context.Context) error {
 		case <-tick.C:
 		}
 	}
+}
+
+// single reports whether there is no other node that could have a gate.
+func (g *Gate) single() bool {
+	p, ok := g.cfg.Peers.(*nodePeers)
+	return g.cfg.Peers == nil || ok && len(p.c.node.Members()) <= 1
+}
+
+// others reports whether there is another gate for clients.
+func (g *Gate) others() bool {
+	if g.cfg.Peers == nil {
+		return false
+	}
+	_, ok := g.cfg.Peers.Elsewhere()
+	return ok
 }
 
 // sendAway parts with a connected client, if there is a gate for it; its

@@ -5,6 +5,7 @@ package gate
 import (
 	"io"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,7 +13,8 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// FuzzToken: no input panics; what verifies is what was signed.
+// FuzzToken: no input panics; what verifies is what was signed. A token from a file may have line
+// ends.
 func FuzzToken(f *testing.F) {
 	now := time.Unix(1_800_000_000, 0)
 	c := Claims{Purpose: PurposeLogin, Expires: now.Add(time.Hour), Player: player7, Device: "dev"}
@@ -20,7 +22,7 @@ func FuzzToken(f *testing.F) {
 	f.Add(signed, []byte{1, 2, 3})
 	f.Add("t1.k1.AAAA.AAAA", []byte{})
 	f.Fuzz(func(t *testing.T, token string, payload []byte) {
-		if _, err := testKeys.Verify(token, PurposeLogin, now); err == nil && token != signed {
+		if _, err := testKeys.Verify(token, PurposeLogin, now); err == nil && strings.NewReplacer("\r", "", "\n", "").Replace(token) != signed {
 			t.Fatalf("accepted %q", token)
 		}
 		if c, ok := parseClaims(payload); ok { // as if an attacker had the key

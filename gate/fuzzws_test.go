@@ -4,10 +4,11 @@ package gate
 
 import (
 	"bufio"
+	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -59,8 +60,7 @@ func streamOf(data []byte, handle func(net.Conn)) {
 
 // FuzzWSFrame sends arbitrary bytes through an open WebSocket.
 //
-// Differential: what the websocket package takes for messages, the header
-// counter sees as fragments that end as many messages of as many bytes. And the
+// Differential: the websocket package finds the same bytes in the same messages. And the
 // gate itself neither panics nor hangs, whether the client has logged in or not.
 func FuzzWSFrame(f *testing.F) {
 	message := func(final bool, opcode byte, payload []byte) []byte {
@@ -99,77 +99,45 @@ func FuzzWSFrame(f *testing.F) {
 
 // sameMessages reads data with the websocket package and with wsFrames.
 func sameMessages(t *testing.T, data []byte) {
-	var want []int // sizes of whole messages
-	whole := false // the package read to the end of data without complaint
+	var want []byte // all whole messages
+	whole := false  // the package read to the end of data without complaint
 	streamOf(data, func(server net.Conn) {
 		ws, err := websocket.Accept(&hijacked{httptest.NewRecorder(), server}, upgrade(t), &websocket.AcceptOptions{Subprotocols: []string{Subprotocol}})
 		require.NoError(t, err)
 		defer func() { _ = ws.CloseNow() }()
 		ws.SetReadLimit(-1)
 		for {
-			_, message, err := ws.Read(context.Background())
+			kind, message, err := ws.Read(context.Background())
 			if err != nil {
 				whole = errors.Is(err, io.EOF)
 				return
 			}
-			want = append(want, len(message))
+			if kind == websocket.MessageText {
+				return // the gate ends there
+			}
+			want = append(want, message...)
 		}
 	})
-	got, all, inside := countMessages(data)
-	if inside && len(want) == len(got)+1 {
-		want = want[:len(got)] // Read takes the end of the stream for that of the message
-	}
-	if !all {
-		want, whole = want[:min(len(want), len(got))], false
-	}
-	if len(got) < len(want) || whole && len(got) != len(want) {
-		t.Fatalf("%d messages, the websocket package has %d", len(got), len(want))
-	}
-	for i, size := range want {
-		if got[i] != size {
-			t.Fatalf("message %d has %d bytes, the websocket package says %d", i, got[i], size)
+	for _, piece := range []int{1, 7, 1 << 20} { // however the bytes arrive
+		f := wsFrames{limits: &Limits{}, now: time.Now, most: math.MaxInt}
+		var got []byte
+		var err error
+		for rest := bytes.Clone(data); len(rest) > 0 && err == nil; {
+			p := rest[:min(piece, len(rest))]
+			rest = rest[len(p):]
+			var n int
+			n, err = f.decode(p)
+			got = append(got, p[:n]...)
 		}
-	}
-}
-
-// countMessages returns the sizes of the whole messages that wsFrames finds;
-// whether it came to the end: it refuses too many fragments, and what reserved
-// bits say is not its business; and whether that is inside a message.
-func countMessages(data []byte) (sizes []int, all, inside bool) {
-	f := wsFrames{limits: &Limits{}, now: time.Now}
-	size, final, inMessage := 0, false, false
-	end := func() {
-		if inMessage && final && f.skip == 0 {
-			sizes, size, inMessage = append(sizes, size), 0, false
+		n := min(len(got), len(want))
+		require.Equal(t, string(want[:n]), string(got[:n])) // one may be nil
+		switch {
+		case err == nil:
+			require.GreaterOrEqual(t, len(got), len(want), "in pieces of %d", piece)
+			require.True(t, !whole || f.inside || f.have > 0 || f.left > 0 || len(got) == len(want), "in pieces of %d", piece)
+		case whole:
+			var told *goodbyeError
+			require.ErrorAs(t, err, &told, "only our own limits refuse what the package takes")
 		}
-	}
-	for i := range data {
-		header := f.skip == 0
-		if header && f.have == 0 && data[i]&0x70 != 0 {
-			return sizes, false, inMessage
-		}
-		if f.scan(data[i:i+1]) != nil {
-			return sizes, false, inMessage
-		}
-		if header && f.have == 0 { // a header is complete
-			if opcode := f.header[0] & 0x0f; opcode < 8 {
-				size, final, inMessage = size+lengthOf(f.header[:]), f.header[0]&0x80 != 0, true
-			} else {
-				inMessage = inMessage && !final
-			}
-		}
-		end()
-	}
-	return sizes, true, inMessage
-}
-
-func lengthOf(header []byte) int {
-	switch n := header[1] & 0x7f; n {
-	case 126:
-		return int(binary.BigEndian.Uint16(header[2:]))
-	case 127:
-		return int(binary.BigEndian.Uint64(header[2:]))
-	default:
-		return int(n)
 	}
 }

@@ -32,15 +32,21 @@ type Gate struct {
 	draining atomic.Bool
 	stopped  atomic.Bool
 	alone    atomic.Bool  // cut off from the cluster
+	line     atomic.Int64 // how long requests wait, in nanoseconds
 	open     atomic.Int64 // accepted connections
 	pending  atomic.Int64 // connections that have not logged in
 	inflight atomic.Int64 // requests in the backend
 	expected atomic.Int64 // len(arriving), to look without the lock
 	behind   atomic.Int64 // bytes of all sessions' backlogs
 	writers  writerPool
+	readers  readerPool
+	patrol   patrol
+	buffers  sync.Pool // *[]byte, for readers that write
 
 	ips      ipTable
 	refusals refusalLog
+	later    appointments
+	ceiling  ceiling
 	fences   fenceTable
 
 	// mu guards the tables below. It is never held together with a session's
@@ -73,6 +79,8 @@ func New(cfg Config) (*Gate, error) {
 		conns:     make(map[transport]struct{}),
 	}
 	g.writers.init(g)
+	g.readers.init(g)
+	g.patrol.readers = &g.readers
 	if g.cfg.Authenticate == nil {
 		g.cfg.Authenticate = g.verifyLogin
 	}
@@ -121,6 +129,7 @@ func (g *Gate) Stop(ctx context.Context) error {
 		}
 		g.cancel()
 		g.writers.end()
+		g.readers.end()
 	}
 	return g.awaitGoroutines(ctx)
 }
@@ -199,8 +208,14 @@ func (g *Gate) runUpkeep() {
 			for _, s := range g.snapshot() {
 				s.upkeep(now)
 			}
+			g.readers.upkeep()
 			g.forgetMoved(now)
 			g.checkAlone()
+			if g.cfg.line != nil {
+				line := g.cfg.line()
+				g.line.Store(int64(line))
+				g.ceiling.note(time.Since(g.begun), line > longLine, g.Sessions())
+			}
 			g.announce()
 			g.ips.forget(now, g.cfg.Limits)
 		}
@@ -267,6 +282,9 @@ func (g *Gate) untrack(c transport) {
 
 // remoteIP returns the address that per-IP limits count, without the port.
 func remoteIP(addr net.Addr) string {
+	if tcp, ok := addr.(*net.TCPAddr); ok && tcp.IP.To4() != nil {
+		return tcp.IP.String()
+	}
 	host, _, err := net.SplitHostPort(addr.String())
 	if err != nil {
 		return addr.String()

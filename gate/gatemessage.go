@@ -11,7 +11,8 @@ import (
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
-// gateMessage is what a gate is told by other nodes; one field is set.
+// gateMessage is what a gate is told by other nodes; one field is set, besides Sender and
+// Number, which trails are made of.
 type gateMessage struct {
 	Deliver *deliverArgs  `troupe:"1"`
 	End     *endArgs      `troupe:"2"`
@@ -20,6 +21,8 @@ type gateMessage struct {
 	Follow  *followArgs   `troupe:"5"`
 	Batch   *batchArgs    `troupe:"6"`
 	Missed  *missedArgs   `troupe:"7"`
+	Sender  uint64        `troupe:"8"`
+	Number  uint64        `troupe:"9"`
 }
 
 type deliverArgs struct {
@@ -58,6 +61,8 @@ type releaseReply struct {
 	Call  uint64       `troupe:"1"`
 	OK    bool         `troupe:"2"`
 	State SessionState `troupe:"3"`
+	// Busy: the session is still at its gate.
+	Busy bool `troupe:"4"`
 }
 
 // packet carries an encoded gateMessage through a topic.
@@ -76,11 +81,25 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 	if gate == c.node.Name() {
 		return c.handle(m)
 	}
-	if !c.member(gate) {
+	stay, ok := c.stayOf(gate)
+	if !ok {
 		return ErrNoSession
 	}
+	if c.trails.number(gate, stay, m) {
+		c.askLater(gate)
+	}
 	body := c.codec.Append(nil, reflect.ValueOf(m).Elem())
-	return troupe.Publish(from, topicOf(gate), packet{body})
+	reached, err := troupe.PublishCounted(from, topicOf(gate), packet{body})
+	if err == nil && reached == 0 { // as before this node has heard what a new one listens to
+		to := troupe.HandleOf(from, troupe.Ref{Kind: kindHear, Node: gate})
+		if troupe.Post(to, packetMethod, packet{body}) != nil {
+			err = errDeaf
+		}
+	}
+	if err != nil {
+		c.trails.refused(gate, m.Number)
+	}
+	return err
 }
 
 // hearPacket handles a message from another node.
@@ -88,6 +107,7 @@ func (c *Cluster) hearPacket(p packet) {
 	var m gateMessage
 	err := c.codec.Parse(p.Body, reflect.ValueOf(&m).Elem())
 	if err == nil {
+		c.arrivals.note(&m)
 		err = c.handle(&m)
 	}
 	if err != nil && !errors.Is(err, ErrNoSession) && !errors.Is(err, ErrStale) && !errors.Is(err, ErrSlow) {
@@ -165,10 +185,10 @@ func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 // hold up the pushes behind it.
 func (c *Cluster) release(g *Gate, call releaseCall) {
 	g.goUnlessStopped(func() {
-		ctx, cancel := context.WithTimeout(g.ctx, releaseTimeout)
+		ctx, cancel := context.WithTimeout(g.ctx, releaseTimeout*3/4) // the other gate waits for the answer
 		defer cancel()
 		state, err := g.Release(ctx, call.Request)
-		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state}
+		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Busy: errors.Is(err, errBusy)}
 		if err := c.tell(c.speaker(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
 			g.lose(SessionRef{Gate: state.Gate, ID: state.ID}, state.Identity)
 			c.node.Logger().Warn("gate: session lost on its way", "player", state.Identity.Player, "to", call.From, "error", err)
@@ -228,7 +248,26 @@ var hasMethod = &troupe.Method[hasArgs, hasReply]{
 	},
 }
 
-var hearMethods = []troupe.AnyMethod{wakeMethod, hasMethod}
+// GateCall implements troupe.GateCall.
+func (packet) GateCall() {}
+
+func (a *hearActor) take(p packet) {
+	if c, ok := troupe.Service[*Cluster](a); ok {
+		c.hearPacket(p)
+	}
+}
+
+// packetMethod is for what topicOf does not bring yet. It names no hearActor, since what that
+// does in the end may send one.
+var packetMethod = &troupe.Method[packet, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Packet", Number: 4},
+	Invoke: func(_ context.Context, self any, p *packet, _ *struct{}) error {
+		self.(interface{ take(p packet) }).take(*p)
+		return nil
+	},
+}
+
+var hearMethods = []troupe.AnyMethod{wakeMethod, hasMethod, missingMethod, packetMethod}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*hearActor) TroupeMethods() []troupe.AnyMethod { return hearMethods }

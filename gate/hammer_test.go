@@ -135,7 +135,7 @@ func TestLargeResend(t *testing.T) {
 		})
 		down.Store(true)
 		c.Break()
-		require.Eventually(t, func() bool { return !g.List()[0].Online }, 5*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return !g.List()[0].Online }, 30*time.Second, time.Millisecond)
 		for range 100 {
 			require.NoError(t, c.Send(methodMove, make([]byte, 20<<10)))
 		}

@@ -24,9 +24,8 @@ func (g *Gate) serve(conn transport, begun time.Time) {
 	l := &link{g: g, conn: conn, reader: frame.Reader{Src: conn, MaxBytes: maxHelloBytes}}
 	err := g.greet(l, begun)
 	if err == nil {
-		// A fresh goroutine: the stack that verified tokens and called the
-		// backend is larger than an idle session should keep.
-		g.wg.Go(l.run)
+		l.begin()
+		l.writeHere()
 		return
 	}
 	var bye *goodbyeError
@@ -95,6 +94,14 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		// another. Without a time of ours the client comes back as soon as it likes.
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
 	}
+	wait := time.Duration(g.line.Load())
+	if g.cfg.line != nil {
+		wait = max(wait, g.cfg.line()) // at this moment: hundreds may come in a second
+	}
+	if now := time.Since(g.begun); wait > longLine || !g.ceiling.allows(now, g.Sessions()) { // those who play come first
+		back := g.later.next(now, max(wait, longLine))
+		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: "the server is full, please wait", RetryMillis: uint64(back.Milliseconds())}}
+	}
 	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
 	if err != nil {
 		return loginError(err)
@@ -113,11 +120,14 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		return loginError(err)
 	}
 	g.succeed(s)
-	if err := s.attach(l, false, 0); err != nil {
+	if err := s.attach(l, 0, 0); err != nil {
 		return s.farewell() // a later login, or Stop, was faster
 	}
 	return nil
 }
+
+// longLine is for how long requests may wait before nobody else is let in.
+const longLine = time.Second
 
 // authenticate runs the hook and survives its panic.
 func (g *Gate) authenticate(ctx context.Context, r AuthRequest) (who Identity, err error) {
@@ -128,6 +138,7 @@ func (g *Gate) authenticate(ctx context.Context, r AuthRequest) (who Identity, e
 		}
 	}()
 	who, err = g.cfg.Authenticate(ctx, r)
+	err = gameError(err)
 	if err == nil && who.Player.Kind == "" {
 		err = fmt.Errorf("%w: Authenticate returned no player", ErrConfig)
 	}
@@ -165,6 +176,9 @@ func loginError(err error) error {
 		bye.Text = cut(status.Text, frame.MaxTextBytes)
 	default: // the backend is in trouble, not the client
 		bye.Reason, bye.RetryMillis = frame.ReasonBusy, 1000
+		if call := (*troupe.CallError)(nil); errors.As(err, &call) && call.After > 0 {
+			bye.RetryMillis = uint64(call.After.Milliseconds())
+		}
 	}
 	return fmt.Errorf("%w (%w)", &goodbyeError{bye}, err)
 }
@@ -216,6 +230,7 @@ func (g *Gate) succeed(s *session) {
 		return
 	}
 	g.players[s.who.Player] = s
+	s.placed.Store(true)
 	g.mu.Unlock()
 	if old != nil && old != s {
 		old.end(frame.Goodbye{Reason: frame.ReasonReplaced})
@@ -242,6 +257,7 @@ func (g *Gate) fillPlace(s *session) {
 	defer g.mu.Unlock()
 	if g.sessions[s.id] == s && g.players[s.who.Player] == nil {
 		g.players[s.who.Player] = s
+		s.placed.Store(true)
 	}
 }
 

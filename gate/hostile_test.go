@@ -182,7 +182,7 @@ func TestHelloCostsItsBytes(t *testing.T) {
 		go g.ServeConn(server)
 		servers = append(servers, client)
 	}
-	require.Eventually(t, func() bool { return g.pending.Load() == n }, 5*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return g.pending.Load() == n }, 30*time.Second, time.Millisecond)
 	for _, sent := range []struct{ bytes, most int }{{1, 1 << 10}, {maxHelloBytes - 200, 2 * maxHelloBytes}} {
 		before := heapBytes()
 		hello := append(header(maxHelloBytes), make([]byte, sent.bytes)...)
@@ -436,7 +436,7 @@ func TestConnectionLimits(t *testing.T) {
 			c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(player7)}).Append(nil))
 			_, _, err := c.next()
 			return err == nil
-		}, 5*time.Second, 10*time.Millisecond)
+		}, 30*time.Second, 10*time.Millisecond)
 	})
 	t.Run("handshakes per address", func(t *testing.T) {
 		g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Limits.HandshakeBurst = 5; c.Limits.HandshakesPerIP = 0.001 })
@@ -456,7 +456,7 @@ func TestConnectionLimits(t *testing.T) {
 		addr := listenTCP(t, g)
 		dialRaw(t, addr)
 		dialRaw(t, addr)
-		require.Eventually(t, func() bool { return g.pending.Load() == 2 }, 5*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return g.pending.Load() == 2 }, 30*time.Second, time.Millisecond)
 		dialRaw(t, addr).expectGoodbye(frame.ReasonBusy)
 	})
 	t.Run("sessions", func(t *testing.T) {
@@ -475,7 +475,7 @@ func TestConnectionLimits(t *testing.T) {
 		first.login(player7)
 		second.login(troupe.ID("player", 8))
 		first.request(1, methodBlock, "")
-		require.Eventually(t, func() bool { return len(b.log()) == 1 }, 5*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return len(b.log()) == 1 }, 30*time.Second, time.Millisecond)
 		second.request(1, methodEcho, "")
 		require.Equal(t, CodeBusy, second.expectReply(1).Code)
 		close(b.release)

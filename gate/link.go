@@ -8,10 +8,14 @@ import (
 	"math"
 	"net"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
+
+// manyFrames in a row come from a client that has more to say than others can wait for.
+const manyFrames = 64
 
 // writeBatchBytes is how much one write to a connection may coalesce.
 const writeBatchBytes = 16 << 10
@@ -22,6 +26,9 @@ type transport interface {
 	io.Reader
 	// Write sends p, which ends on a frame boundary.
 	Write(p []byte) (int, error)
+	// TryWrite sends p, which is short, if that is possible without waiting. Otherwise it
+	// sends nothing. It costs little of the goroutine's stack.
+	TryWrite(p []byte) bool
 	SetReadDeadline(t time.Time) error
 	SetWriteDeadline(t time.Time) error
 	// CloseWrite ends the writing half, so that the peer can read the rest.
@@ -30,15 +37,37 @@ type transport interface {
 	RemoteAddr() net.Addr
 	// Name is "tcp" or "websocket".
 	Name() string
+	// metered is what it reads from, nil if that is not from a listener of the gate or some
+	// of it was read already.
+	metered() *meteredConn
 }
 
-// A link is one connection of a session. Its reader goroutine owns it and
-// closes it at the end.
+// A watchedConn can be read without a goroutine that waits: then Read returns errNothing.
+type watchedConn interface {
+	// watch has the link run when there is something to read. It reports false where that
+	// needs a goroutine.
+	watch(l *link) bool
+	// park ends a run after errNothing, unless there is more to read by now.
+	park() bool
+	// wasLate reports whether the read deadline was reached while nobody read.
+	wasLate() bool
+	// wait makes Read wait again.
+	wait()
+	// tryWrite returns how many bytes the kernel took at once.
+	tryWrite(p []byte) int
+}
+
+// errNothing is what Read returns instead of waiting.
+var errNothing = errors.New("gate: nothing to read")
+
+// A link is one connection of a session. Who reads it closes it at the end.
 type link struct {
-	g      *Gate
-	conn   transport
-	reader frame.Reader
-	rate   bucket // frames; owned by the reader
+	g    *Gate
+	conn transport
+	// watched is conn where no goroutine waits for it, or nil.
+	watched watchedConn
+	reader  frame.Reader
+	rate    bucket // frames; owned by the reader
 
 	// deadline is the read deadline in force, so that a busy connection does
 	// not set it for every frame. Owned by the reader.
@@ -50,47 +79,96 @@ type link struct {
 
 	s *session // set once by session.attach
 
+	// absences is odd while the reader is away. It changes under s.mu.
+	absences atomic.Uint32
+
 	// Guarded by s.mu.
 	writing bool   // a writer runs, or may not run any more
 	closing bool   // the goodbye is on its way
 	final   []byte // the goodbye
 }
 
-// run reads frames until the connection ends. It is the goroutine of an idle
-// session.
+// begin has the link read from now on. It counts in g.wg.
+func (l *link) begin() {
+	l.g.wg.Add(1)
+	l.reader.BeforeRead = l.setDeadline
+	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
+	if m := l.conn.metered(); m != nil && !l.reader.Begun() {
+		if w, ok := m.Conn.(watchedConn); ok {
+			l.setDeadline(false)
+			if l.watched = w; w.watch(l) {
+				return
+			}
+			l.watched = nil
+		}
+	}
+	// A fresh goroutine: the stack that verified tokens and called the backend is larger than
+	// an idle session should keep.
+	go l.run()
+}
+
+// run reads frames until the connection is silent or ends, or another goroutine reads on.
+//
+// Where a session has a goroutine, what it does while it is idle, which is to wait and to
+// answer pings, fits into a stack of 2 KiB, and Go never makes a larger one that small again:
+// keep the frames of these functions short.
 func (l *link) run() {
-	reason := l.readFrames()
+	for n := 1; ; n++ {
+		if n%manyFrames == 0 && l.watched != nil {
+			l.g.readers.cover() // others want to be read, too
+		}
+		payload, err := l.reader.Next()
+		if err == nil {
+			l.completes = false // the next frame has its own time
+			if frame.Kind(payload[0]) == frame.KindPing {
+				err = l.ping(payload[1:])
+			} else {
+				err = l.handle(payload)
+			}
+		}
+		if err == errNothing { //nolint:errorlint // it comes as it is, and all the time
+			if l.watched.park() {
+				return
+			}
+		} else if err != nil {
+			l.stop(err)
+			return
+		}
+	}
+}
+
+// stop ends the connection for that reason, unless another goroutine reads on.
+func (l *link) stop(err error) {
+	if errors.Is(err, errRelieved) {
+		return
+	}
+	defer l.g.wg.Done()
+	if l.watched != nil {
+		l.g.readers.cover()
+		defer l.g.readers.part()
+	}
+	reason := l.farewell(err)
 	l.s.detach(l, reason)
 	_ = l.conn.Close()
 	l.g.untrack(l.conn)
 	l.g.metrics.Disconnected(l.conn.Name(), reason)
 }
 
-func (l *link) readFrames() (reason string) {
-	l.reader.BeforeRead = l.setDeadline
-	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
-	for {
-		payload, err := l.reader.Next()
-		if err == nil {
-			l.completes = false // the next frame has its own time
-			err = l.handle(payload)
-		}
-		var bye *goodbyeError
-		switch {
-		case err == nil:
-		case errors.Is(err, errDetached):
-			l.discard()
-			return "session ended"
-		case errors.As(err, &bye):
-			return l.part(bye.Goodbye)
-		case errors.Is(err, frame.ErrTooLarge), errors.Is(err, frame.ErrEmpty), errors.Is(err, frame.ErrMalformed):
-			return l.part(frame.Goodbye{Reason: frame.ReasonProtocol, Text: err.Error()})
-		case errors.Is(err, os.ErrDeadlineExceeded) && !l.leaving():
-			return l.part(frame.Goodbye{Reason: frame.ReasonTimeout})
-		default:
-			return "connection lost"
-		}
+// farewell tells the client, if it can be told, and returns why the connection ends.
+func (l *link) farewell(err error) string {
+	var bye *goodbyeError
+	switch {
+	case errors.Is(err, errDetached):
+		l.discard()
+		return "session ended"
+	case errors.As(err, &bye):
+		return l.part(bye.Goodbye)
+	case errors.Is(err, frame.ErrTooLarge), errors.Is(err, frame.ErrEmpty), errors.Is(err, frame.ErrMalformed):
+		return l.part(frame.Goodbye{Reason: frame.ReasonProtocol, Text: err.Error()})
+	case errors.Is(err, os.ErrDeadlineExceeded) && !l.leaving():
+		return l.part(frame.Goodbye{Reason: frame.ReasonTimeout})
 	}
+	return "connection lost"
 }
 
 // setDeadline runs before every read.
@@ -101,8 +179,8 @@ func (l *link) setDeadline(partial bool) {
 		limit = t.Frame
 	}
 	switch {
-	case l.leaving(): // the goodbye has set its own
-		return
+	case l.leaving(), l.watched != nil && l.watched.wasLate():
+		return // the goodbye has set its own, and a deadline that was reached holds
 	case limit < 0:
 		_ = l.conn.SetReadDeadline(time.Time{})
 		return
@@ -151,6 +229,9 @@ func (s *session) detachQuietlyLocked(l *link, bye frame.Goodbye) {
 
 // discard reads until the other side closes, or Linger after the goodbye.
 func (l *link) discard() {
+	if l.watched != nil {
+		l.watched.wait()
+	}
 	_ = l.conn.SetReadDeadline(time.Now().Add(l.g.cfg.Timeouts.Linger))
 	var scratch [256]byte
 	for budget := 64 << 10; budget > 0; {

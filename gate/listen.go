@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -23,12 +25,17 @@ const (
 //
 // Running out of file descriptors is not "for good": accepting goes on as soon
 // as some are free.
-func (g *Gate) ServeTCP(l net.Listener) error {
+func (g *Gate) ServeTCP(l net.Listener) error { return g.accept(l, g.serveTCP) }
+
+// accept gives each client of l to serve, on a goroutine of its own.
+func (g *Gate) accept(l net.Listener, serve func(net.Conn)) error {
 	limited, err := g.listen(l)
 	if err != nil {
 		return err
 	}
 	defer limited.Close()
+	greeters := greeterPool{g: g, serve: serve, next: make(chan net.Conn)}
+	defer close(greeters.next)
 	for {
 		conn, err := limited.Accept()
 		if err != nil {
@@ -37,7 +44,44 @@ func (g *Gate) ServeTCP(l net.Listener) error {
 			}
 			return err
 		}
-		g.wg.Go(func() { g.serveTCP(conn) })
+		greeters.give(conn)
+	}
+}
+
+// A greeterPool has a goroutine for each connection of a listener that has no session yet. Some
+// stay for the next ones: a login is deep, and a new goroutine's stack would be copied three
+// times on the way.
+type greeterPool struct {
+	g     *Gate
+	serve func(net.Conn)
+	next  chan net.Conn // closed: those that have stayed end
+	spare atomic.Int32
+}
+
+const spareGreeters = 16
+
+// give never waits. It owns conn.
+func (p *greeterPool) give(conn net.Conn) {
+	select {
+	case p.next <- conn:
+	default:
+		if p.g.enter() {
+			go p.run(conn)
+		} else {
+			_ = conn.Close()
+		}
+	}
+}
+
+func (p *greeterPool) run(conn net.Conn) {
+	defer p.g.wg.Done()
+	for conn != nil {
+		p.serve(conn)
+		conn = nil
+		if p.spare.Add(1) <= spareGreeters {
+			conn = <-p.next
+		}
+		p.spare.Add(-1)
 	}
 }
 
@@ -86,6 +130,17 @@ func (g *Gate) start(c transport, begun time.Time) {
 type streamConn struct{ net.Conn }
 
 func (c *streamConn) Name() string { return transportTCP }
+
+func (c *streamConn) metered() *meteredConn {
+	m, _ := c.Conn.(*meteredConn)
+	return m
+}
+
+// TryWrite needs a connection of our own listener, without TLS.
+func (c *streamConn) TryWrite(p []byte) bool {
+	m, ok := c.Conn.(*meteredConn)
+	return ok && m.tryWrite(p)
+}
 
 func (c *streamConn) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
@@ -147,17 +202,28 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			_ = conn.Close()
 			continue
 		}
-		ip := remoteIP(conn.RemoteAddr())
-		if !l.g.ips.enter(ip, time.Now(), l.g.cfg.Limits) {
+		ip := ""
+		if lim := &l.g.cfg.Limits; lim.ConnsPerIP >= 0 || lim.HandshakesPerIP > 0 {
+			ip = remoteIP(conn.RemoteAddr())
+		}
+		if ip != "" && !l.g.ips.enter(ip, time.Now(), l.g.cfg.Limits) {
 			l.g.refused("address", "too many connections from one address, see Limits.ConnsPerIP and HandshakesPerIP, which a proxy or load balancer needs larger or off (-1)", "address", ip)
 			_ = conn.Close()
 			continue
 		}
 		l.g.open.Add(1)
-		// Not Write: a client that reads nothing for a while, as in the background of a
-		// phone, is not gone.
-		setUserTimeout(conn, l.g.cfg.Timeouts.Idle)
-		return &meteredConn{Conn: conn, g: l.g, ip: ip}, nil
+		m := &meteredConn{Conn: l.g.readers.pollable(conn), g: l.g, ip: ip}
+		if tcp, ok := conn.(syscall.Conn); ok { // or what wraps one
+			if m.raw, err = tcp.SyscallConn(); err == nil {
+				// Not Write: a client that reads nothing for a while, as in the background of a
+				// phone, is not gone.
+				setUserTimeout(m.raw, l.g.cfg.Timeouts.Idle)
+			}
+			if _, ok := m.Conn.(watchedConn); ok {
+				m.raw = nil // which keeps the connection of package net
+			}
+		}
+		return m, nil
 	}
 }
 
@@ -183,19 +249,37 @@ func (l *limitedListener) Close() error {
 type meteredConn struct {
 	net.Conn
 	g     *Gate
-	ip    string
-	rate  bucket // owned by the reading goroutine
+	raw   syscall.RawConn // nil: there is none, or a watchedConn
+	ip    string          // empty: addresses are not counted
+	rate  bucket          // owned by the reading goroutine
 	close sync.Once
 }
 
 // Read reads, then pauses as long as the byte rate is exceeded.
 func (c *meteredConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
+	if n == 0 {
+		return 0, err
+	}
 	lim := &c.g.cfg.Limits
 	if pause := c.rate.take(time.Now(), float64(n), lim.BytesPerSecond, lim.ByteBurst); pause > 0 && err == nil {
 		err = c.g.pause(pause)
 	}
 	return n, err
+}
+
+// tryWrite is transport.TryWrite.
+func (c *meteredConn) tryWrite(p []byte) bool {
+	n := 0
+	if w, ok := c.Conn.(watchedConn); ok {
+		n = w.tryWrite(p)
+	} else if _, plain := c.Conn.(*net.TCPConn); plain && c.raw != nil { // what wraps one may change the bytes
+		n = tryWrite(c.raw, p)
+	}
+	if n > 0 && n < len(p) {
+		_, _ = c.Conn.Write(p[n:]) // if it fails, so does reading
+	}
+	return n > 0
 }
 
 // CloseWrite ends the writing half.
@@ -209,7 +293,9 @@ func (c *meteredConn) CloseWrite() error {
 // Close closes the connection and gives its address free.
 func (c *meteredConn) Close() error {
 	c.close.Do(func() {
-		c.g.ips.leave(c.ip)
+		if c.ip != "" {
+			c.g.ips.leave(c.ip)
+		}
 		c.g.open.Add(-1)
 	})
 	return c.Conn.Close()

@@ -10,15 +10,19 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
+	"strconv"
 	"time"
+
+	"github.com/troupe-go/troupe"
 )
 
 // LoginConfig describes the HTTP login endpoint.
 type LoginConfig struct {
 	// Authenticate checks the request's credentials (a password, a platform's
 	// ticket) and says who it is. Required. The body is cut at 4 KiB. An error
-	// that is a *StatusError is shown to the client with status 403 (CodeBusy: 503);
-	// any other is a 500 without text.
+	// that is a *StatusError is shown to the client with status 403 (CodeBusy: 503),
+	// and so is the game's text of a troupe.Coder, also from an actor that was called;
+	// any other is a 500 without text, or a 503 for troupe.ErrBusy.
 	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
 	// Gates returns the gates to choose from. Required.
 	Gates func(ctx context.Context) ([]Info, error)
@@ -44,8 +48,8 @@ type LoginReply struct {
 	Gate    Info  `json:"gate"`
 }
 
-// LoginHandler returns an endpoint for POST that answers with the least loaded
-// gate and a signed token. It is not mounted anywhere. Rate limits and TLS are
+// LoginHandler returns an endpoint for POST that answers with a gate, mostly one with
+// fewer sessions than others, and a signed token. It is not mounted anywhere. Rate limits and TLS are
 // those of the server it is mounted on.
 func LoginHandler(cfg LoginConfig) (http.Handler, error) {
 	if cfg.Authenticate == nil || cfg.Gates == nil || cfg.Keys == nil {
@@ -96,13 +100,13 @@ func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 	}()
 	who, err := h.cfg.Authenticate(r.Context(), r)
 	if err != nil {
-		return reply, err
+		return reply, gameError(err)
 	}
 	gates, err := h.cfg.Gates(r.Context())
 	if err != nil {
 		return reply, err
 	}
-	best, ok := LeastLoaded(gates, "")
+	best, ok := spread(gates, "")
 	if !ok {
 		return reply, &StatusError{Code: CodeBusy, Text: "no gate is open"}
 	}
@@ -139,10 +143,14 @@ func referee(gates []Info) (first Info) {
 func (h *loginHandler) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	var status *StatusError
 	code, text := http.StatusInternalServerError, "internal error"
+	call := (*troupe.CallError)(nil)
 	switch {
 	case errors.As(err, &status) && status.Code == CodeBusy:
 		code, text = http.StatusServiceUnavailable, status.Text
 		w.Header().Set("Retry-After", "1")
+	case errors.Is(err, troupe.ErrBusy) && errors.As(err, &call):
+		code, text = http.StatusServiceUnavailable, errBusy.Text
+		w.Header().Set("Retry-After", strconv.Itoa(int(call.After/time.Second)+1))
 	case errors.As(err, &status) && status.Code != CodeInternal:
 		code, text = http.StatusForbidden, status.Text
 	default:

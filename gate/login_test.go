@@ -22,7 +22,7 @@ func TestLoginEndpoint(t *testing.T) {
 	b := newFakeBackend()
 	g := newTestGate(t, b, nil)
 	g.cfg.TCPAddr = listenTCP(t, g)
-	gates := []Info{{Name: "full", Sessions: 10}, {Name: "drains", Draining: true}}
+	gates := []Info{{Name: "full", Sessions: 1000}, {Name: "drains", Draining: true}}
 	h, err := LoginHandler(LoginConfig{
 		Keys:   testKeys,
 		Logger: quietLog(),
@@ -139,6 +139,25 @@ func TestLeastLoaded(t *testing.T) {
 	require.Equal(t, "a", best.Name)
 	best, _ = LeastLoaded(all, "a")
 	require.Equal(t, "b", best.Name)
+}
+
+// TestLoginsAreSpread: all ask at once, and the gates have not counted anybody yet.
+func TestLoginsAreSpread(t *testing.T) {
+	gates := []Info{{Name: "a", Sessions: 5000}, {Name: "b", Sessions: 5000}, {Name: "new", Sessions: 4000}, {Name: "away", Draining: true}}
+	got := make(map[string]int)
+	for range 10_000 {
+		g, ok := spread(gates, "")
+		require.True(t, ok)
+		got[g.Name]++
+	}
+	require.Len(t, got, 3)
+	require.Greater(t, got["new"], 2*got["a"])
+	require.Greater(t, got["a"], 500)
+	require.Greater(t, got["b"], 500)
+	_, ok := spread(gates[3:], "")
+	require.False(t, ok)
+	_, ok = spread(gates[:1], "a")
+	require.False(t, ok)
 }
 
 // TestRefusedLogins: the backend's word and the auth hook's.

@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -25,6 +26,17 @@ func (g *Gate) movedTo(id uint64) (gate string, ok bool) {
 	return to.gate, ok && g.cfg.Peers != nil
 }
 
+// locate returns a session that is here, what is known of one that is on its way here, and where
+// one went that has left.
+func (g *Gate) locate(id uint64) (s *session, coming *arrival, to string) {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	if s = g.sessions[id]; s == nil && g.cfg.Peers != nil {
+		to = g.moved[id].gate
+	}
+	return s, g.arriving[id], to
+}
+
 func (g *Gate) forgetMoved(now time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -41,20 +53,24 @@ type arrival struct {
 	pushes  []Push
 	lost    uint64        // further ones, for which there was no room
 	bye     frame.Goodbye // comes after them
+	over    chan struct{} // closed when the session has come, or will not
 }
+
+// errMoving: the session is on its way to another gate.
+var errMoving = errors.New("gate: the session is moving")
 
 // maxArrivalPushes bounds the pushes that wait for one session. The session is
 // then told how many were lost.
 const maxArrivalPushes = 1024
 
 // expect announces that a player's session is being fetched, and keeps room for it:
-// when its gate has given it up it has to find its place. The error is ErrReload if
-// it is being fetched already.
+// when its gate has given it up it has to find its place. The error is errBusy if there is
+// none, and errMoving if it is being fetched already, or has come.
 func (g *Gate) expect(id uint64, player troupe.Ref) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.arriving[id] != nil {
-		return ErrReload
+	if g.arriving[id] != nil || g.sessions[id] != nil {
+		return errMoving
 	}
 	if err := g.roomLocked(player); err != nil {
 		return err
@@ -63,7 +79,7 @@ func (g *Gate) expect(id uint64, player troupe.Ref) error {
 		g.arriving = make(map[uint64]*arrival)
 	}
 	g.entered++
-	g.arriving[id] = &arrival{entered: g.entered}
+	g.arriving[id] = &arrival{entered: g.entered, over: make(chan struct{})}
 	g.expected.Add(1)
 	return nil
 }
@@ -117,31 +133,51 @@ func (g *Gate) postponeEnd(id uint64, bye frame.Goodbye) bool {
 	return a != nil
 }
 
-// arrived passes on what waited, in order, until nothing waits; s is nil when
-// the session did not come.
-func (g *Gate) arrived(id uint64, s *session) {
-	for {
+// returnRounds bounds how often pushes that come meanwhile are sent after a session that did not
+// come: two gates may each take the other for its holder when it is lost.
+const returnRounds = 8
+
+// arrived passes on what waited, in order, until nothing waits. s is nil when the session did not
+// come; what waited then goes to its holder, if that has kept it.
+func (g *Gate) arrived(id uint64, s *session, holder string) {
+	for round := 0; ; round++ {
 		g.mu.Lock()
 		a := g.arriving[id]
 		waiting, lost := a.pushes, a.lost
 		a.pushes, a.lost = nil, 0
-		if len(waiting) == 0 && lost == 0 || s == nil {
+		if len(waiting) == 0 && lost == 0 || s == nil && (holder == "" || round == returnRounds) {
 			delete(g.arriving, id)
+			close(a.over)
 			g.expected.Add(-1)
 			g.mu.Unlock()
-			if s != nil && a.bye.Reason != 0 {
-				s.mu.Lock()
-				s.bye = a.bye
-				s.mu.Unlock()
-			}
+			g.arrivedEnd(id, s, holder, a.bye)
 			return
 		}
 		g.mu.Unlock()
 		for _, p := range waiting {
-			_ = s.push(p, encodePush(p)) // counted and decided like any other
+			if s != nil {
+				_ = s.push(p, encodePush(p)) // counted and decided like any other
+			} else if err := g.cfg.Peers.Forward(holder, []uint64{id}, p); err != nil {
+				g.metrics.Dropped(p.Event, "gone")
+			}
 		}
-		if lost > 0 {
+		if lost > 0 && s != nil {
 			s.miss(lost)
 		}
+	}
+}
+
+// arrivedEnd passes on the end that was ordered for a session on its way, if there was one.
+func (g *Gate) arrivedEnd(id uint64, s *session, holder string, bye frame.Goodbye) {
+	switch peers, ok := g.cfg.Peers.(interface {
+		end(gate string, id uint64, bye frame.Goodbye)
+	}); {
+	case bye.Reason == 0:
+	case s != nil:
+		s.mu.Lock()
+		s.bye = bye
+		s.mu.Unlock()
+	case ok && holder != "":
+		peers.end(holder, id, bye)
 	}
 }

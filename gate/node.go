@@ -108,6 +108,19 @@ func outcome(err error) (cause error, inner bool) {
 	return cause, errors.As(cause, &call) || innerCall.MatchString(cause.Error())
 }
 
+// gameError turns the error of a login hook that is the game's own word, such as "wrong
+// password" of an actor that keeps the accounts, into what the client is told.
+func gameError(err error) error {
+	var status *StatusError
+	if err == nil || errors.As(err, &status) || errors.Is(err, ErrDuplicate) {
+		return err
+	}
+	if told := clientError(err); errors.As(told, &status) && status.Code == uint32(troupe.CodeUser) {
+		return status
+	}
+	return err
+}
+
 // clientError turns an error of the node into what a client may know of it: the code and the
 // text of the game, whichever actor they come from, without the names of actors and methods.
 func clientError(err error) error {
@@ -121,6 +134,8 @@ func clientError(err error) error {
 	}
 	code, user, _ := troupe.EncodeError(cause)
 	switch {
+	case errors.Is(cause, troupe.ErrBusy):
+		return errBusy
 	case code == troupe.CodeUser && user != 0:
 		return &StatusError{Code: uint32(code), User: user, Text: innerCall.ReplaceAllString(text, "")}
 	case inner:

@@ -31,6 +31,10 @@ type textReply struct {
 	R0 string
 }
 
+type numberReply struct {
+	R0 int64
+}
+
 type sessionArgs struct {
 	A0 SessionEvent
 }
@@ -109,6 +113,14 @@ var nodePlayerMethods = []troupe.AnyMethod{
 			if p := self.(*nodePlayer); p.client.Online() {
 				r.R0 = p.client.Session().Gate
 			}
+			return nil
+		},
+	},
+	&troupe.Method[struct{}, numberReply]{
+		MethodInfo: troupe.MethodInfo{Name: "Viewer", Number: 12},
+		Invoke: func(_ context.Context, self any, _ *struct{}, r *numberReply) error {
+			p := self.(*nodePlayer)
+			r.R0 = int64(p.client.Viewer(p).Number)
 			return nil
 		},
 	},

@@ -25,14 +25,14 @@ import "github.com/troupe-go/troupe/gate/internal/frame"
 //
 // An outbox decides and starts nothing. It is guarded by the session's lock.
 type outbox struct {
-	next        uint64 // sequence number of the next sequenced entry; starts at 1
-	acked       uint64 // highest acknowledged
-	window      []entry
-	queue       []entry
 	windowBytes int
 	queueBytes  int
 	largest     int
 	lost        uint64 // pushes dropped since the last Lost frame
+	next        uint64 // sequence number of the next sequenced entry; starts at 1
+	acked       uint64 // highest acknowledged
+	window      []entry
+	queue       []entry
 }
 
 // An entry is one frame without its header. body is shared between sessions
@@ -147,12 +147,15 @@ func (o *outbox) resume(last uint64) bool {
 	return true
 }
 
-// dropFront removes n entries and lets go of the array when it is empty, so
-// that an idle session holds none.
+// dropFront removes n entries and lets go of the array when it is empty, so that an idle
+// session holds none but a small one, which the next frame needs.
 func dropFront(list []entry, n int) []entry {
-	if n == len(list) {
+	clear(list[:n])
+	if n < len(list) {
+		return list[n:]
+	}
+	if cap(list) > 2 {
 		return nil
 	}
-	clear(list[:n])
-	return list[n:]
+	return list[:0]
 }

@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"bytes"
 	"fmt"
 	"testing"
 
@@ -22,7 +23,7 @@ func TestOutboxModel(t *testing.T) {
 		var lastSeq uint64
 		attached := true
 		receive := func(n int) {
-			r := frame.Reader{Src: &earlyReader{early: wire[:n]}, MaxBytes: 1 << 20}
+			r := frame.Reader{Src: bytes.NewReader(wire[:n]), MaxBytes: 1 << 20}
 			used := 0
 			for {
 				payload, err := r.Next()

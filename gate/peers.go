@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 // releaseTimeout bounds the wait for another gate to give a session up: a
@@ -50,6 +51,9 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 	for {
 		select {
 		case reply := <-replies:
+			if reply.Busy {
+				return SessionState{}, errBusy
+			}
 			if !reply.OK {
 				return SessionState{}, ErrReload
 			}
@@ -117,8 +121,16 @@ func (p *nodePeers) Forward(gate string, ids []uint64, push Push) error {
 	return p.c.tell(p.c.speaker(), gate, &gateMessage{Deliver: &deliverArgs{Sessions: ids, Push: push}})
 }
 
+// end passes on an order to end a session.
+func (p *nodePeers) end(gate string, id uint64, bye frame.Goodbye) {
+	order := &endArgs{Session: id, Replaced: bye.Reason == frame.ReasonReplaced, Text: bye.Text}
+	if err := p.c.tell(p.c.speaker(), gate, &gateMessage{End: order}); err != nil {
+		p.c.node.Logger().Warn("gate: the order to end a session is lost", "gate", gate, "error", err)
+	}
+}
+
 // Elsewhere implements Peers.
 func (p *nodePeers) Elsewhere() (Info, bool) {
 	all, _ := p.c.Gates(context.Background())
-	return LeastLoaded(all, p.c.node.Name())
+	return spread(all, p.c.node.Name())
 }

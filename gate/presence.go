@@ -3,6 +3,8 @@
 package gate
 
 import (
+	"context"
+	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -30,23 +32,25 @@ type Presence struct {
 	// that answer, for half a second at most.
 	RefuseSecond bool
 
-	session SessionRef
-	looking bool  // a timer will look whether the session was heard of
-	heard   bool  // since the last look
-	silence int   // looks in a row that found that it was not
-	issued  int64 // of the session's login
-	online  bool
-	asked   time.Time // when the gates were asked for the session
-	waiting []Push
-	missed  uint64    // pushes that waited in vain, of which the client has to be told
-	settles time.Time // until when pushes wait after a move; zero: they do not
-	misses  int       // Missed events
-	viewer  uint64    // the number of the last Viewer
+	session  SessionRef
+	looking  bool  // a timer will look whether the session was heard of
+	heard    bool  // since the last look
+	silence  int   // looks in a row that found that it was not
+	issued   int64 // of the session's login
+	online   bool
+	asked    time.Time // when the gates were asked for the session
+	waiting  []Push
+	missed   uint64    // pushes that waited in vain, of which the client has to be told
+	settles  time.Time // until when pushes wait after a move; zero: they do not
+	settling bool      // a timer will look whether they still do
+	misses   int       // Missed events
+	viewer   uint64    // the number of the last Viewer
 }
 
 // While the gates are asked, pushes wait for findTimeout, and while those
 // before them are under way by a former gate for settleTimeout: that gate may
-// die. At most maxWaitingPushes wait.
+// die. So do those to a gate that this node has not heard of yet. At most
+// maxWaitingPushes wait.
 const (
 	findTimeout      = 2 * time.Second
 	settleTimeout    = time.Second
@@ -142,13 +146,33 @@ func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	case former.ID == s.ID && former.Gate != s.Gate:
 		// The former gate passes on what it gets, and this behind it.
 		if tellGate(from, former.Gate, &gateMessage{Follow: &followArgs{Session: s.ID}}) == nil {
-			p.settles = time.Now().Add(settleTimeout)
+			p.holdBack(from, settleTimeout)
 			return
 		}
 	case time.Now().Before(p.settles):
 		return
 	}
 	p.settle(from)
+}
+
+// holdBack makes pushes wait for d at most, whether there is another one by then or not.
+func (p *Presence) holdBack(from troupe.Caller, d time.Duration) {
+	p.settles = time.Now().Add(d)
+	a, ok := from.(timed)
+	if !ok || p.settling {
+		return
+	}
+	p.settling = true
+	a.After(d, func(context.Context) {
+		p.settling = false
+		switch left := time.Until(p.settles); {
+		case p.settles.IsZero(): // they do not wait any more
+		case left > 0:
+			p.holdBack(a, left)
+		default:
+			p.settle(a)
+		}
+	})
 }
 
 // settle sends what waited. Whoever pushed it was told that it is under way: so the client
@@ -224,7 +248,12 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 			}
 			p.settle(from)
 		}
-		return push(from, p.session.Gate, []uint64{p.session.ID}, w)
+		err := push(from, p.session.Gate, []uint64{p.session.ID}, w)
+		if errors.Is(err, errDeaf) {
+			p.holdBack(from, settleTimeout)
+			p.waiting, err = append(p.waiting, w), nil
+		}
+		return err
 	}
 	p.Find(from)
 	if time.Since(p.asked) > findTimeout {

@@ -72,30 +72,16 @@ func (g *Gate) Deliver(p Push, ids ...uint64) (taken int, err error) {
 	body := encodePush(p)
 	var elsewhere map[string][]uint64
 	for _, id := range ids {
-		if expected, e := g.postpone(id, p); expected {
-			if e == nil {
-				taken++
-			} else if err == nil {
-				err = e
+		to, e := g.deliver(id, p, body)
+		switch {
+		case to != "":
+			if elsewhere == nil {
+				elsewhere = make(map[string][]uint64)
 			}
-			continue
-		}
-		e := ErrNoSession
-		if s := g.find(id); s != nil {
-			e = s.push(p, body)
-		}
-		if errors.Is(e, ErrNoSession) {
-			if to, ok := g.movedTo(id); ok {
-				if elsewhere == nil {
-					elsewhere = make(map[string][]uint64)
-				}
-				elsewhere[to] = append(elsewhere[to], id)
-				continue
-			}
-		}
-		if e == nil {
+			elsewhere[to] = append(elsewhere[to], id)
+		case e == nil:
 			taken++
-		} else if err == nil && !errors.Is(e, errOffline) {
+		case err == nil && !errors.Is(e, errOffline):
 			err = e
 		}
 	}
@@ -107,6 +93,27 @@ func (g *Gate) Deliver(p Push, ids ...uint64) (taken int, err error) {
 		}
 	}
 	return taken, err
+}
+
+// deliver gives a push to a session that is here or on its way here. If that went to another
+// gate, its name is returned.
+func (g *Gate) deliver(id uint64, p Push, body []byte) (to string, err error) {
+	for {
+		if expected, err := g.postpone(id, p); expected {
+			return "", err
+		}
+		s, _, to := g.locate(id)
+		if s == nil {
+			if to == "" {
+				return "", ErrNoSession
+			}
+			return to, nil
+		}
+		if err := s.push(p, body); !errors.Is(err, ErrNoSession) {
+			return "", err
+		}
+		g.remove(s) // it has closed, and may be elsewhere
+	}
 }
 
 func encodePush(p Push) []byte {
@@ -173,9 +180,9 @@ func (s *session) offer(p Push, body []byte) (err error) {
 	defer s.mu.Unlock()
 	defer func() {
 		if err == nil {
-			s.stats.Pushes++
+			s.stats.pushes++
 		} else {
-			s.stats.Dropped++
+			s.stats.dropped++
 		}
 	}()
 	if s.state == sessionClosed {
@@ -193,6 +200,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 			return errOffline
 		}
 		if over(s.out.queueBytes, half(lim.QueueBytes)) {
+			s.skipped = true
 			return ErrSlow
 		}
 		s.out.enqueue(entry{kind: frame.KindPush, body: body})

@@ -60,14 +60,6 @@ func (g *Gate) explain(level slog.Level, reason, hint string, args ...any) {
 	}
 }
 
-// tlsErrors logs what net/http says about connections that never become a request.
-type tlsErrors struct{ g *Gate }
-
-func (t tlsErrors) Write(line []byte) (int, error) {
-	t.g.explain(slog.LevelInfo, "http", "no HTTP request", "error", quote(strings.TrimSpace(string(line))))
-	return len(line), nil
-}
-
 // originAllowed reports whether a page of that origin is among patterns: hosts, or origins with
 // their scheme, with * as in path.Match. Pages without a host, as in some apps, have the
 // origin "null" or "file://".

@@ -19,9 +19,6 @@ func (l *link) handle(payload []byte) error {
 	if err != nil {
 		return err
 	}
-	if !l.s.received(l) {
-		return errDetached
-	}
 	if err := l.throttle(); err != nil {
 		return err
 	}
@@ -38,15 +35,11 @@ func (l *link) handle(payload []byte) error {
 			return err
 		}
 		return l.ack(a.Seq)
-	case frame.KindPing:
-		p, err := frame.ParsePing(body)
-		if err != nil {
-			return err
-		}
-		l.s.pong(l, p.Stamp)
-		return l.ack(p.Ack)
 	case frame.KindGoodbye:
 		if _, err := frame.ParseGoodbye(body); err != nil {
+			return err
+		}
+		if err := l.ack(0); err != nil {
 			return err
 		}
 		l.s.finish(l)
@@ -56,11 +49,34 @@ func (l *link) handle(payload []byte) error {
 }
 
 func (l *link) ack(seq uint64) error {
-	if !l.s.ack(l, seq) {
-		return protocolError("acknowledged a number that was never sent")
+	l.s.mu.Lock()
+	defer l.s.mu.Unlock()
+	return l.heardLocked(seq)
+}
+
+// heardLocked is called for every frame. The client has the token of this connection, so older
+// ones are used up; and what the gate has sent up to seq, 0 if it does not say, which is
+// forgotten. The error is errDetached when l is not the session's connection any more.
+func (l *link) heardLocked(seq uint64) error {
+	s := l.s
+	if s.link != l {
+		return errDetached
+	}
+	s.serial = s.issued
+	if seq == 0 {
+		return nil
+	}
+	ok := s.out.ack(seq)
+	s.measureLocked()
+	s.reportLostLocked()
+	s.wakeLocked()
+	if !ok {
+		return errAckedTooMuch
 	}
 	return nil
 }
+
+var errAckedTooMuch = protocolError("acknowledged a number that was never sent")
 
 // throttle counts a frame and waits, or ends the connection, over the rate.
 func (l *link) throttle() error {
@@ -77,6 +93,7 @@ func (l *link) throttle() error {
 
 // pause waits, unless the gate stops first.
 func (g *Gate) pause(d time.Duration) error {
+	g.readers.cover()
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -90,14 +107,12 @@ func (g *Gate) pause(d time.Duration) error {
 // request accepts r: from here on it is executed exactly once, whatever
 // happens to the connection, unless the session ends first.
 func (l *link) request(r frame.Request) error {
-	if r.Ack != 0 {
-		if err := l.ack(r.Ack); err != nil {
-			return err
-		}
-	}
 	s := l.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := l.heardLocked(r.Ack); err != nil {
+		return err
+	}
 	if r.Seq <= s.lastRequest {
 		return nil // sent again after a resume: its reply is in the window or coming
 	}
@@ -106,6 +121,7 @@ func (l *link) request(r frame.Request) error {
 	}
 	lim := &s.g.cfg.Limits
 	for s.link == l && (over(len(s.inbox)+1, lim.InboxRequests) || len(s.inbox) > 0 && over(s.inboxBytes+len(r.Args), lim.InboxBytes)) {
+		s.g.readers.cover()
 		s.moved.Wait()
 	}
 	if s.link != l || s.state != sessionOpen {
@@ -113,9 +129,8 @@ func (l *link) request(r frame.Request) error {
 	}
 	s.lastRequest = r.Seq
 	r.Args = append([]byte(nil), r.Args...)
-	if !s.running && r.Flags&frame.FlagOneWay != 0 {
-		s.runInlineLocked(r)
-		return nil
+	if !s.running {
+		return l.executeHereLocked(r)
 	}
 	s.inbox = append(s.inbox, r)
 	s.inboxBytes += len(r.Args)
@@ -124,18 +139,6 @@ func (l *link) request(r frame.Request) error {
 }
 
 func over(n, limit int) bool { return limit >= 0 && n > limit }
-
-// runInlineLocked executes a one-way request on the reader's goroutine: it
-// does not block and this saves a goroutine per move of every player.
-func (s *session) runInlineLocked(r frame.Request) {
-	s.running = true
-	s.mu.Unlock()
-	s.execute(r)
-	s.mu.Lock()
-	s.running = false
-	s.moved.Broadcast()
-	s.workLocked()
-}
 
 // workLocked starts a worker if there is work and none runs.
 func (s *session) workLocked() {
@@ -163,36 +166,59 @@ func (s *session) runRequests() {
 		s.inboxBytes -= len(r.Args)
 		s.moved.Broadcast()
 		s.mu.Unlock()
-		s.execute(r)
+		if body := s.execute(r, false); body != nil {
+			s.reply(body)
+		}
 	}
 }
 
-// execute runs one request and queues its reply.
-func (s *session) execute(r frame.Request) {
+// execute runs one request and returns the body of its reply, nil if it wants none. here:
+// another goroutine relieves this one if it takes long.
+func (s *session) execute(r frame.Request, here bool) []byte {
 	start, bytesIn := time.Now(), len(r.Args)
-	target, info, data, err := s.perform(r)
+	target, info, data, err := s.perform(r, here)
+	if len(data) > MaxPushBytes { // no client takes it: it would lose its connection again and again
+		s.g.log.Warn("gate: a reply is too large for clients", "target", target, "method", info.Name, "bytes", len(data), "most", MaxPushBytes)
+		data, err = nil, errLargeReply
+	}
 	status := s.g.statusOf(err)
 	if err != nil && status == errInternal {
 		s.g.log.Warn("request failed", "player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
 	}
-	s.g.metrics.Request(target.Kind, info.Name, status.Code, time.Since(start), bytesIn, len(data))
+	took := time.Since(start)
+	if here {
+		s.g.readers.took(took)
+	}
+	s.g.metrics.Request(target.Kind, info.Name, status.Code, took, bytesIn, len(data))
 	s.count(status, target)
 	if r.Flags&frame.FlagOneWay != 0 {
-		return
+		return nil
 	}
 	reply := frame.Reply{Request: r.Seq, Code: status.Code, User: status.User, Text: cut(status.Text, frame.MaxTextBytes), Data: data}
-	body := reply.AppendBody(make([]byte, 0, len(data)+len(reply.Text)+24))
+	return reply.AppendBody(make([]byte, 0, len(data)+len(reply.Text)+24))
+}
+
+// reply queues the body of a reply.
+func (s *session) reply(body []byte) {
 	s.mu.Lock()
-	full := s.fullLocked()
-	if !full && s.state != sessionClosed {
-		s.out.add(frame.KindReply, body, s.link != nil)
-		s.measureLocked()
-		s.wakeLocked()
-	}
+	ok := s.replyLocked(body)
+	s.wakeLocked()
 	s.mu.Unlock()
-	if full {
+	if !ok {
 		s.g.tooSlow(s)
 	}
+}
+
+// replyLocked reports whether there was room. The caller wakes a writer, or writes itself.
+func (s *session) replyLocked(body []byte) bool {
+	if s.fullLocked() {
+		return false
+	}
+	if s.state != sessionClosed {
+		s.out.add(frame.KindReply, body, s.link != nil)
+		s.measureLocked()
+	}
+	return true
 }
 
 // count keeps the session's own numbers. When the player's actor may have been
@@ -200,11 +226,11 @@ func (s *session) execute(r frame.Request) {
 func (s *session) count(status *StatusError, target troupe.Ref) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.stats.Requests++
+	s.stats.requests++
 	if status.Code == CodeOK {
 		return
 	}
-	s.stats.Failed++
+	s.stats.failed++
 	trouble := status.Code > uint32(troupe.CodeUser) && status.Code < 1000 || status.Code == CodeUnknown
 	if trouble && target == s.who.Player {
 		s.announce = time.Time{}
@@ -213,10 +239,12 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 
 // perform decides whether the client may do this and does it. A panic in a
 // hook or the backend costs this request only.
-func (s *session) perform(r frame.Request) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
+func (s *session) perform(r frame.Request, here bool) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
 	g := s.g
 	ctx := g.ctx
-	if r.Flags != frame.FlagOneWay || g.cfg.Authorize != nil { // something may wait
+	node, direct := g.cfg.Backend.(*nodeBackend)
+	direct = direct && here && r.Flags == 0 && g.cfg.Authorize == nil
+	if !direct && (r.Flags != frame.FlagOneWay || g.cfg.Authorize != nil) { // something may wait
 		var cancel context.CancelFunc
 		ctx, cancel = within(ctx, g.cfg.Timeouts.Call)
 		defer cancel()
@@ -253,7 +281,11 @@ func (s *session) perform(r frame.Request) (target troupe.Ref, info troupe.Metho
 	if r.Flags&frame.FlagOneWay != 0 {
 		return target, info, nil, g.cfg.Backend.Send(target, info.Number, r.Args)
 	}
-	data, err = g.cfg.Backend.Call(ctx, target, info.Number, r.Args)
+	if direct {
+		data, err = node.callHere(ctx, g.cfg.Timeouts.Call, target, info.Number, r.Args)
+	} else {
+		data, err = g.cfg.Backend.Call(ctx, target, info.Number, r.Args)
+	}
 	return target, info, data, err
 }
 

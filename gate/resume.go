@@ -79,24 +79,30 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonDenied}}
 	}
 	change := Online
-	s := g.find(c.Session)
+	s, holder, err := g.claim(ctx, ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: hello.Device})
 	switch {
+	case err != nil:
+		return loginError(err)
 	case s != nil:
-		if !s.redeem(c.Serial, hello.Device) {
-			return &goodbyeError{frame.Goodbye{Reason: frame.ReasonDenied}}
-		}
 		if g.draining.Load() && !s.online() {
 			// Draining: the client was sent away and came back; send it again.
 			if bye := g.elsewhere(l.conn.Name(), frame.ReasonBusy); bye.Reason == frame.ReasonMove {
 				return &goodbyeError{bye}
 			}
 		}
-	case g.holder(c) == g.cfg.Name || g.cfg.Peers == nil:
+	case holder == "" && c.Gate == g.cfg.Name || g.cfg.Peers == nil:
 		return reload
 	case g.draining.Load():
 		return &goodbyeError{g.elsewhere(l.conn.Name(), frame.ReasonBusy)}
 	default:
-		if s, err = g.fetch(ctx, c); err != nil {
+		if holder == "" {
+			holder = c.Gate
+		}
+		s, err = g.fetch(ctx, c, holder)
+		if errors.Is(err, errMoving) {
+			return g.resume(ctx, l, hello)
+		}
+		if err != nil {
 			g.log.Debug("session not fetched", "player", c.Player, "from", c.Gate, "error", err)
 			if errors.Is(err, errBusy) || errors.Is(err, ErrDuplicate) {
 				return loginError(err) // it stays where it is
@@ -105,7 +111,17 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		}
 		change = Moved
 	}
-	if err := s.attach(l, true, hello.LastSeq); err != nil {
+	err = s.attach(l, c.Serial, hello.LastSeq)
+	switch {
+	case errors.Is(err, errMoving):
+		return g.resume(ctx, l, hello)
+	case errors.Is(err, ErrToken):
+		if change == Moved {
+			g.tell(s, Moved, "")
+			g.tell(s, s.presence(), "")
+		}
+		return loginError(err)
+	case err != nil:
 		if change == Moved {
 			g.tell(s, Moved, "") // so that the player's actor knows what ends
 		}
@@ -117,26 +133,56 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 	return nil
 }
 
-// holder returns the gate that has the session as far as is known here: the
-// one in the token, unless it left from here since.
-func (g *Gate) holder(c Claims) string {
-	if to, ok := g.movedTo(c.Session); ok {
-		return to
+// claim returns the session that a resume token names if it is at this gate, or where it went.
+// One that is on its way from here or to here is waited for, since its client may have lost the
+// connection with which it asked for that. The error is ErrToken, or errBusy when ctx ends first.
+func (g *Gate) claim(ctx context.Context, r ReleaseRequest) (s *session, to string, err error) {
+	for ctx.Err() == nil {
+		s, coming, to := g.locate(r.Session)
+		if coming != nil {
+			select {
+			case <-coming.over:
+			case <-ctx.Done():
+			}
+			continue
+		}
+		if s == nil {
+			return nil, to, nil
+		}
+		if err := s.redeem(ctx, r.Serial, r.Device); !errors.Is(err, errMoving) {
+			return s, "", err
+		}
+		if ctx.Err() == nil { // it has closed, and is about to be removed
+			g.remove(s)
+		}
 	}
-	return c.Gate
+	return nil, "", errBusy
 }
 
-// redeem checks a resume token against the session (R3).
-func (s *session) redeem(serial uint64, device string) bool {
+// redeem checks a resume token against the session (R3), once that is not on its way to another
+// gate any more. The error is ErrToken, or errMoving if the session is not here.
+func (s *session) redeem(ctx context.Context, serial uint64, device string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.state != sessionOpen || s.who.Device != device || serial == 0 {
-		return false
+	if s.state == sessionFrozen {
+		defer s.wakeAfter(ctx)()
+		for s.state == sessionFrozen && ctx.Err() == nil {
+			s.moved.Wait()
+		}
 	}
-	if serial == s.issued {
-		s.serial = serial
+	switch {
+	case s.state != sessionOpen:
+		return errMoving
+	case s.who.Device != device || serial == 0 || serial < s.serial || serial > s.issued:
+		return ErrToken
 	}
-	return serial == s.serial
+	s.serial = serial
+	return nil
+}
+
+// wakeAfter wakes those who wait for the session when ctx ends.
+func (s *session) wakeAfter(ctx context.Context) (stop func() bool) {
+	return context.AfterFunc(ctx, func() { s.mu.Lock(); s.moved.Broadcast(); s.mu.Unlock() })
 }
 
 func (s *session) online() bool {
@@ -155,16 +201,17 @@ func (s *session) presence() Change {
 
 // fetch takes a session over from the gate that holds it. Pushes forwarded
 // meanwhile wait and follow the window that comes with the session.
-func (g *Gate) fetch(ctx context.Context, c Claims) (*session, error) {
+func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, error) {
 	if err := g.expect(c.Session, c.Player); err != nil {
 		return nil, err
 	}
 	var s *session
-	defer func() { g.arrived(c.Session, s) }()
-	state, err := g.cfg.Peers.Release(ctx, g.holder(c), ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: c.Device, To: g.cfg.Name})
+	defer func() { g.arrived(c.Session, s, holder) }()
+	state, err := g.cfg.Peers.Release(ctx, holder, ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: c.Device, To: g.cfg.Name})
 	if err != nil {
 		return nil, err
 	}
+	holder = "" // whatever comes now, it has given the session up
 	restored, err := restore(g, state)
 	if err == nil && (restored.id != c.Session || restored.who.Player != c.Player) {
 		err = ErrReload
@@ -188,43 +235,53 @@ func (g *Gate) fetch(ctx context.Context, c Claims) (*session, error) {
 
 // Release gives a session up to another gate: no further request is begun, the
 // running one finishes, and the state is returned. Pushes that still arrive
-// are forwarded for a minute. It blocks for at most Timeouts.Call.
+// are forwarded for a minute. It blocks for at most Timeouts.Call, and while the
+// session is on its way here.
 //
-// ErrReload when there is no such session, ErrToken when the token was used.
+// ErrReload when there is no such session, ErrToken when the token was used. After any
+// other error the session is still here.
 func (g *Gate) Release(ctx context.Context, r ReleaseRequest) (SessionState, error) {
-	s := g.find(r.Session)
-	if s == nil {
-		if to, ok := g.movedTo(r.Session); ok && to != r.To {
-			return g.cfg.Peers.Release(ctx, to, r)
+	for {
+		s, to, err := g.claim(ctx, r)
+		if err != nil {
+			return SessionState{}, err
 		}
-		return SessionState{}, ErrReload
+		if s == nil {
+			if to != "" && to != r.To {
+				return g.cfg.Peers.Release(ctx, to, r)
+			}
+			return SessionState{}, ErrReload
+		}
+		state, err := s.release(ctx, r.To)
+		if !errors.Is(err, errMoving) {
+			return state, err
+		}
 	}
-	if !s.redeem(r.Serial, r.Device) {
-		return SessionState{}, ErrToken
-	}
-	return s.release(ctx, r.To)
 }
 
 func (s *session) release(ctx context.Context, to string) (SessionState, error) {
 	s.mu.Lock()
 	if s.state != sessionOpen {
 		s.mu.Unlock()
-		return SessionState{}, ErrReload
+		return SessionState{}, errMoving
 	}
 	s.state = sessionFrozen
-	stop := context.AfterFunc(ctx, func() { s.mu.Lock(); s.moved.Broadcast(); s.mu.Unlock() })
+	stop := s.wakeAfter(ctx)
 	for s.running && s.state == sessionFrozen && ctx.Err() == nil {
 		s.moved.Wait() // the running request is bounded by Timeouts.Call
 	}
 	stop()
-	if s.state != sessionFrozen || s.running {
-		if s.state == sessionFrozen {
-			s.state = sessionOpen // nobody took it: go on
-			s.workLocked()
-		}
+	if s.state != sessionFrozen {
+		s.mu.Unlock()
+		return SessionState{}, ErrReload
+	}
+	if s.running { // nobody took it: go on
+		s.state = sessionOpen
+		s.workLocked()
+		s.moved.Broadcast()
 		s.mu.Unlock()
 		s.endIfOrdered()
-		return SessionState{}, ErrReload
+		return SessionState{}, errBusy
 	}
 	s.mu.Unlock()
 	// The note comes before the state is taken: a push finds the session, or

@@ -36,6 +36,7 @@ type resumeModel struct {
 	unsent           []frame.Request // asked while disconnected or not known to be accepted
 	reloads, resumes int
 	overflowed       bool
+	ghosts           int // connections that ended right after their hello, which may still be read
 }
 
 func (m *resumeModel) dial(gate string) {
@@ -82,6 +83,10 @@ func (m *resumeModel) sync(ack uint64) {
 	_, _ = m.conn.Write(ping.Append(nil)) // the gate reads whether we do or not
 	for {
 		kind, body, err := m.conn.next()
+		if m.haunted(kind, body, err) {
+			m.resume(m.at)
+			return
+		}
 		require.NoError(m.t, err)
 		switch kind {
 		case frame.KindPush:
@@ -104,6 +109,20 @@ func (m *resumeModel) sync(ack uint64) {
 	}
 }
 
+// haunted reports whether a connection ended because an older one of the client, which was gone,
+// has got the session.
+func (m *resumeModel) haunted(kind frame.Kind, body []byte, err error) bool {
+	if err == nil {
+		bye, wrong := frame.ParseGoodbye(body)
+		if kind != frame.KindGoodbye || wrong != nil || bye.Reason != frame.ReasonMove {
+			return false
+		}
+	}
+	m.ghosts--
+	require.GreaterOrEqual(m.t, m.ghosts, 0, "%q, %v", body, err)
+	return true
+}
+
 func (m *resumeModel) sequenced(seq uint64) {
 	require.Equal(m.t, m.lastSeq+1, seq, "R1: consecutive")
 	m.lastSeq = seq
@@ -122,7 +141,10 @@ func (m *resumeModel) resume(gate string) {
 	hello := resumeHello(m.w, m.lastSeq)
 	m.conn.send(hello.Append(nil))
 	kind, body, err := m.conn.next()
-	require.NoError(m.t, err)
+	if m.haunted(kind, body, err) {
+		m.resume(gate)
+		return
+	}
 	if kind == frame.KindGoodbye {
 		bye, err := frame.ParseGoodbye(body)
 		require.NoError(m.t, err)
@@ -206,6 +228,14 @@ func TestResumeModel(t *testing.T) {
 				if s := m.gates[name].find(m.id); s != nil {
 					m.at = name
 				}
+			},
+			"gone before the welcome": func(t *rapid.T) {
+				m.cut()
+				m.dial(gate.Draw(t, "gate"))
+				hello := resumeHello(m.w, m.lastSeq)
+				m.conn.send(hello.Append(nil))
+				m.cut()
+				m.ghosts++
 			},
 		})
 		m.resume(gate.Draw(t, "last"))

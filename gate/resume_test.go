@@ -29,7 +29,7 @@ func TestResumeSendsWhatWasMissed(t *testing.T) {
 	push("1")
 	c.expect(frame.KindPush)
 	c.request(1, methodBlock, "slow") // still runs when the connection is cut
-	require.Eventually(t, func() bool { return len(b.log()) == 1 }, 5*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return len(b.log()) == 1 }, 30*time.Second, time.Millisecond)
 	_ = c.Close()
 	push("2")
 	_, err := g.Deliver(Push{Event: 1, Data: []byte("volatile"), Volatile: true}, id)

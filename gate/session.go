@@ -4,6 +4,7 @@ package gate
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
@@ -21,9 +22,9 @@ import (
 //	                      |
 //	                      +--- release (another gate resumes it) --> closed, moved
 //
-// An idle session has one goroutine, its connection's reader. A writer runs
-// while there is something to write, and a worker while requests are waiting
-// for the backend.
+// The goroutine that reads the session's connection, its own or one of the readerPool, executes
+// its requests and writes their replies; see executeHereLocked. A writer runs while there are
+// pushes to write, and a worker while requests wait for one that takes long.
 //
 // Requests of a session run one after the other, in the order sent (promise
 // P1), so that pipelined requests cannot overtake each other on their way.
@@ -33,19 +34,27 @@ type session struct {
 	// entered orders the sessions of a gate by their logins. Guarded by g.mu.
 	entered uint64
 
-	// mu guards everything below. Nothing is called out to with it held.
-	mu    sync.Mutex
-	moved sync.Cond // signals: inbox has room, worker stopped, link or state changed
-	who   Identity
-	state sessionState
-	link  *link // nil while offline
-	out   outbox
-	// behind is what out has over the limits.
-	behind backlog
+	// placed says that g.players has had the session. Written with g.mu held.
+	placed atomic.Bool
+
+	// mu guards everything below. Nothing is called out to with it held. What upkeep looks at
+	// comes first: it goes through all sessions.
+	mu       sync.Mutex
+	state    sessionState
+	missed   bool      // a Lost frame went out: the player's actor hears of it when there is room again
+	skipped  bool      // the same for volatile pushes that were dropped
+	link     *link     // nil while offline
+	expires  time.Time // when an offline session ends
+	announce time.Time // when the next Alive event is due
+	behind   backlog   // what out has over the limits
+	out      outbox
+	moved    sync.Cond // signals: inbox has room, worker stopped, link or state changed
+	who      Identity
 
 	inbox       []frame.Request // accepted, not yet begun
 	inboxBytes  int
-	running     bool   // a worker, or the reader itself, executes a request
+	running     bool   // a worker, or a reader itself, executes a request
+	doing       doing  // what a reader executes
 	lastRequest uint64 // highest accepted request number: the deduplication point
 
 	// serial is in the resume token that is good now; issued is in the newest
@@ -58,12 +67,9 @@ type session struct {
 	// ordered on the way here, and comes after attach.
 	bye frame.Goodbye
 
-	missed   bool  // a Lost frame went out: the player's actor hears of it when there is room again
-	fence    Fence // highest fence of the player's own pushes
-	routed   bucket
-	expires  time.Time // when an offline session ends
-	announce time.Time // when the next Alive event is due
-	stats    SessionStats
+	fence  Fence // highest fence of the player's own pushes
+	routed bucket
+	stats  tally
 }
 
 type sessionState uint8
@@ -85,19 +91,30 @@ func newSession(g *Gate, id uint64, who Identity) *session {
 func (s *session) ref() SessionRef { return SessionRef{Gate: s.g.cfg.Name, ID: s.id} }
 
 // attach makes l the session's connection, replacing one that may still be
-// there, and sends the welcome followed by what the client missed after last.
-// It returns ErrReload when the window does not reach back that far.
-func (s *session) attach(l *link, resumed bool, last uint64) error {
+// there, and queues the welcome followed by what the client missed after last.
+// serial is that of the resume token, 0 for a login. Errors: ErrReload when the window does not
+// reach back that far, errMoving when the session goes to another gate, or has gone, and ErrToken
+// when the client has gone on by a later connection since.
+func (s *session) attach(l *link, serial, last uint64) error {
 	s.mu.Lock()
-	if s.state != sessionOpen || !s.out.resume(last) {
+	var err error
+	switch {
+	case s.state == sessionFrozen, s.state == sessionClosed && s.bye.Reason == 0:
+		err = errMoving
+	case serial != 0 && serial < s.serial:
+		err = ErrToken
+	case s.state != sessionOpen || !s.out.resume(last):
+		err = ErrReload
+	}
+	if err != nil {
 		s.mu.Unlock()
-		return ErrReload
+		return err
 	}
 	old := s.link
-	s.attachLocked(l, resumed)
+	s.attachLocked(l, serial != 0)
 	s.mu.Unlock()
 	if old != nil {
-		// A WebSocket's Close waits for the running read, which may be pausing.
+		// Over TLS, Close may wait for a client that does not read.
 		s.g.wg.Go(func() { _ = old.conn.Close() })
 	}
 	return nil
@@ -105,8 +122,8 @@ func (s *session) attach(l *link, resumed bool, last uint64) error {
 
 func (s *session) attachLocked(l *link, resumed bool) {
 	s.link, l.s = l, s
-	s.stats.Transport, s.stats.Remote = l.conn.Name(), l.conn.RemoteAddr().String()
-	s.stats.Connections++
+	s.stats.transport, s.stats.remote = l.conn.Name(), l.conn.RemoteAddr()
+	s.stats.connections++
 	s.moved.Broadcast()
 	s.issued++
 	welcome := frame.Welcome{
@@ -122,7 +139,7 @@ func (s *session) attachLocked(l *link, resumed bool) {
 	s.out.queueBytes += first.cost()
 	s.measureLocked()
 	s.behind.restart(time.Now()) // it could not read before
-	s.wakeLocked()
+	l.writing = true             // Gate.serve writes
 }
 
 func (s *session) resumeTokenLocked() string {
@@ -205,6 +222,7 @@ func (s *session) farewell() error {
 func (s *session) finish(l *link) {
 	s.mu.Lock()
 	for s.link == l && (s.running || len(s.inbox) > 0) {
+		s.g.readers.cover()
 		s.moved.Wait()
 	}
 	current := s.link == l
@@ -231,46 +249,6 @@ func (s *session) wakeLocked() {
 	}
 }
 
-// received is called for every frame of l: the client has the token of this
-// connection, so older ones are used up. It reports whether l is still the
-// session's connection.
-func (s *session) received(l *link) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.link != l {
-		return false
-	}
-	s.serial = s.issued
-	return true
-}
-
-// ack forgets what the client has. It reports false for a number the gate
-// never sent.
-func (s *session) ack(l *link, seq uint64) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.link != l {
-		return true
-	}
-	ok := s.out.ack(seq)
-	s.measureLocked()
-	s.reportLostLocked()
-	s.wakeLocked()
-	return ok
-}
-
-// pong answers a ping; the answer is neither sequenced nor kept.
-func (s *session) pong(l *link, stamp uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.link != l || over(s.out.queueBytes, s.g.cfg.Limits.QueueBytes) {
-		return // gone, or so slow that a pong would not help
-	}
-	pong := frame.Pong{Stamp: stamp, LastRequest: s.lastRequest}
-	s.out.enqueue(entry{raw: true, body: pong.Append(nil)})
-	s.wakeLocked()
-}
-
 // upkeep ends an offline session whose time is over, repeats where an online one is, and
 // says so when its client has missed something.
 func (s *session) upkeep(now time.Time) {
@@ -280,18 +258,47 @@ func (s *session) upkeep(now time.Time) {
 	if due {
 		s.announce = now.Add(s.g.cfg.Timeouts.Announce)
 	}
-	missed := s.missed && s.state == sessionOpen && s.link != nil && !over(s.out.unread(), half(s.g.cfg.Limits.WindowBytes))
-	s.missed = s.missed && !missed
+	keepsUp := !s.missed && !s.skipped && s.behind.bytes == 0 && s.g.cfg.Limits.backlogWith(&s.out, 0) == 0
 	s.mu.Unlock()
-	if missed {
-		s.g.tell(s, Missed, "")
+	if !keepsUp {
+		s.tellMissed()
 	}
 	switch {
 	case expired:
 		s.end(frame.Goodbye{Reason: frame.ReasonTimeout})
 	case due:
-		s.g.fillPlace(s)
+		if !s.placed.Load() {
+			s.g.fillPlace(s)
+		}
 		s.g.tell(s, Alive, "")
 	}
-	s.checkBacklog()
+	if !keepsUp {
+		s.checkBacklog()
+	}
+}
+
+// tellMissed tells the player's actor that its client has lost pushes, once that reads again.
+// An actor whose mailbox is full is told the next time.
+func (s *session) tellMissed() {
+	lim := &s.g.cfg.Limits
+	s.mu.Lock()
+	missed, skipped := s.missed, s.skipped
+	reads := s.state == sessionOpen && s.link != nil && !over(s.out.unread(), half(lim.WindowBytes)) &&
+		!over(s.out.queueBytes, half(lim.QueueBytes)/2)
+	if reads {
+		s.missed, s.skipped = false, false
+	}
+	s.mu.Unlock()
+	if !reads || !missed && !skipped {
+		return
+	}
+	change := Skipped
+	if missed {
+		change = Missed
+	}
+	if err := s.g.notify(s.g.ctx, s, change, ""); err != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.missed, s.skipped = s.missed || missed, s.skipped || skipped
+	}
 }

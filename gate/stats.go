@@ -2,6 +2,8 @@
 
 package gate
 
+import "net"
+
 // SessionStats describes one session, for operators' pages.
 type SessionStats struct {
 	Session  SessionRef
@@ -30,11 +32,25 @@ func (g *Gate) List() []SessionStats {
 	return list
 }
 
+// A tally is what a session counts for SessionStats.
+type tally struct {
+	transport                         string
+	remote                            net.Addr
+	connections                       int
+	requests, failed, pushes, dropped uint64
+}
+
 func (s *session) describe() SessionStats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	d := s.stats
-	d.Session, d.Identity, d.Online = s.ref(), s.who, s.link != nil
-	d.WindowBytes, d.QueueBytes = s.out.windowBytes, s.out.queueBytes
+	d := SessionStats{
+		Session: s.ref(), Identity: s.who, Online: s.link != nil,
+		Transport: s.stats.transport, Connections: s.stats.connections,
+		Requests: s.stats.requests, Failed: s.stats.failed, Pushes: s.stats.pushes, Dropped: s.stats.dropped,
+		WindowBytes: s.out.windowBytes, QueueBytes: s.out.queueBytes,
+	}
+	if s.stats.remote != nil {
+		d.Remote = s.stats.remote.String()
+	}
 	return d
 }

@@ -49,6 +49,8 @@ var (
 	errNoRoute  = &StatusError{Code: CodeNoRoute, Text: "no such route"}
 	errInternal = &StatusError{Code: CodeInternal, Text: "internal error"}
 	errInDoubt  = &StatusError{Code: CodeUnknown, Text: "outcome unknown"}
+	// errLargeReply: the request has had its effect.
+	errLargeReply = &StatusError{Code: CodeUnknown, Text: "the reply is too large"}
 )
 
 // The user error numbers by which ErrDuplicate and errSilent cross nodes.
@@ -80,6 +82,9 @@ var (
 	// which shows within its node's lease. The client is told to try again.
 	errSilent    error = &troupe.UserError{Code: silentCode, Text: "gate: the gate of the player's session does not answer"}
 	errNotJoined       = errors.New("gate: the node has not joined; see Join")
+	// errDeaf: this node does not know yet that the gate's node hears it, as when that has
+	// just joined the cluster, or again.
+	errDeaf = fmt.Errorf("%w: its gate is not heard of yet", ErrNoSession)
 	// ErrConfig: a Config value is invalid; the text names it.
 	ErrConfig = errors.New("gate: bad configuration")
 )

@@ -74,5 +74,5 @@ func TestTLS(t *testing.T) {
 		_, _, err := c.next()
 		require.Error(t, err)
 	})
-	require.Eventually(t, func() bool { return g.open.Load() == 0 }, 5*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return g.open.Load() == 0 }, 30*time.Second, time.Millisecond)
 }

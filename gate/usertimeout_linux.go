@@ -3,7 +3,6 @@
 package gate
 
 import (
-	"net"
 	"syscall"
 	"time"
 )
@@ -16,13 +15,8 @@ const tcpUserTimeout = 0x12
 // acknowledge data for d, or takes none. Without it a peer behind a black hole lingers for
 // about 15 minutes. For a client that uses Multipath TCP the kernel has no such option: its
 // connection ends with Timeouts.Idle, and the kernel forgets it some 100 s later.
-func setUserTimeout(conn net.Conn, d time.Duration) {
-	tcp, ok := conn.(syscall.Conn) // a TCP connection, or what wraps one
-	if !ok || d <= 0 {
-		return
-	}
-	raw, err := tcp.SyscallConn()
-	if err != nil {
+func setUserTimeout(raw syscall.RawConn, d time.Duration) {
+	if d <= 0 {
 		return
 	}
 	_ = raw.Control(func(fd uintptr) {

@@ -27,7 +27,7 @@ func TestBlackholedClients(t *testing.T) {
 	accepted, err := limited.Accept()
 	require.NoError(t, err)
 	defer accepted.Close()
-	raw, err := accepted.(*meteredConn).Conn.(*net.TCPConn).SyscallConn()
+	raw, err := accepted.(*meteredConn).Conn.(*polledConn).tcp.SyscallConn()
 	require.NoError(t, err)
 	var millis int
 	require.NoError(t, raw.Control(func(fd uintptr) {

@@ -5,10 +5,10 @@
 package gate
 
 import (
-	"net"
+	"syscall"
 	"time"
 )
 
 // setUserTimeout exists on Linux only; elsewhere Timeouts.Write and Idle find
 // dead peers.
-func setUserTimeout(net.Conn, time.Duration) {}
+func setUserTimeout(syscall.RawConn, time.Duration) {}

@@ -39,8 +39,11 @@ func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	if !ok || p.session.IsZero() {
 		return Viewer{}
 	}
-	f := a.Fence()
-	p.viewer = max(p.viewer+1, uint64(time.Now().UnixMilli()))
+	f, now := a.Fence(), time.Now().UnixMilli()
+	if c, ok := troupe.Service[*Cluster](from); ok {
+		now = c.begunAt + time.Since(c.begun).Milliseconds() // it goes on when the clock is set back
+	}
+	p.viewer = max(p.viewer+1, uint64(now))
 	return Viewer{
 		Player: a.Ref(), Session: p.session,
 		Fence: Fence{Generation: f.Generation, Epoch: f.Epoch}, Number: p.viewer,
@@ -52,4 +55,6 @@ func (p *Presence) Missed() int { return p.misses }
 
 // Renews reports whether the client may have missed something after such a change, so that
 // others than the player's own actor have to show it everything again.
-func (c Change) Renews() bool { return c == Opened || c == Moved || c == Online || c == Missed }
+func (c Change) Renews() bool {
+	return c == Opened || c == Moved || c == Online || c == Missed || c == Skipped
+}

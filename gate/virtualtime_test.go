@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/transport/memory"
 )
 
 // Stories in virtual time: a real gate and a real client over pipes.
@@ -42,7 +43,7 @@ func (w *pipeWorld) dial(_ context.Context, addr string) (net.Conn, error) {
 	if g == nil {
 		return nil, errors.New("connection refused")
 	}
-	near, far := net.Pipe()
+	near, far := memory.Pipe()
 	go g.ServeConn(far)
 	return near, nil
 }
@@ -214,7 +215,7 @@ func TestKickBroadcastAndLimitsOfTheGoAPI(t *testing.T) {
 		require.EqualValues(t, 1, counters.ConnsTotal.Load())
 		require.EqualValues(t, 1, counters.Pushes.Load())
 		w.stop(t)
-		near, far := net.Pipe()
+		near, far := memory.Pipe()
 		g.ServeConn(far) // after Stop: closed
 		_, err = near.Read(make([]byte, 1))
 		require.Error(t, err)

@@ -3,64 +3,27 @@
 package gate
 
 import (
-	"bufio"
-	"context"
-	"crypto/tls"
+	"crypto/sha1" //nolint:gosec // the protocol's
+	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"io"
-	"log" //nolint:depguard // http.Server takes no other logger
 	"net"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
-	"github.com/coder/websocket"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 // Subprotocol is the WebSocket subprotocol that clients must offer.
 const Subprotocol = "troupe.v1"
 
-// wsBufferBytes is the size of the two buffers under a WebSocket; net/http
-// would leave 4 KiB each for as long as the connection lives.
-const wsBufferBytes = 512
-
-// maxHeaderBytes bounds the header of an upgrade. Browsers send all cookies of the domain
-// with it, and proxies add theirs; 64 KiB are twice what the usual ones let through.
-const maxHeaderBytes = 64 << 10
-
 // ServeWebSocket serves WebSocket clients, and nothing else, from l until Stop
 // or until l fails for good, and closes l. It blocks. Any path is accepted. What
 // ServeTCP says about TLS applies.
-func (g *Gate) ServeWebSocket(l net.Listener) error {
-	limited, err := g.listen(l)
-	if err != nil {
-		return err
-	}
-	defer limited.Close()
-	upgrade := max(g.cfg.Timeouts.Handshake, 0)
-	server := &http.Server{
-		Handler: g.WebSocketHandler(),
-		// Also for the rest of a request that is refused, which net/http reads. An
-		// upgrade clears both deadlines.
-		ReadTimeout:    upgrade,
-		WriteTimeout:   upgrade,
-		MaxHeaderBytes: maxHeaderBytes,
-		ErrorLog:       log.New(tlsErrors{g}, "", 0),
-		BaseContext:    func(net.Listener) context.Context { return g.ctx },
-	}
-	server.SetKeepAlivesEnabled(false) // nobody has a second request
-	defer server.Close()
-	var plain net.Listener = limited
-	if g.cfg.TLS != nil {
-		plain = tls.NewListener(limited, g.cfg.TLS)
-	}
-	err = server.Serve(plain)
-	if g.stopped.Load() || errors.Is(err, http.ErrServerClosed) {
-		return nil
-	}
-	return err
-}
+func (g *Gate) ServeWebSocket(l net.Listener) error { return g.accept(l, g.serveWebSocket) }
 
 // WebSocketHandler returns the handler that turns requests into sessions, to
 // be mounted on a server of the application. Limits per address and byte rates
@@ -68,31 +31,12 @@ func (g *Gate) ServeWebSocket(l net.Listener) error {
 func (g *Gate) WebSocketHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		begun := time.Now()
-		if origin := r.Header.Get("Origin"); !sameHost(r, origin) && !originAllowed(g.cfg.Origins, origin) {
-			g.refused("origin", "a page of another origin; add it to Config.Origins if it is yours", "origin", quote(origin), "host", quote(r.Host))
-			http.Error(w, "origin not allowed", http.StatusForbidden)
+		conn := g.openWebSocket(w, r)
+		if conn == nil {
 			return
 		}
-		small := &smallBuffers{ResponseWriter: w, limits: &g.cfg.Limits}
-		ws, err := websocket.Accept(small, r, &websocket.AcceptOptions{
-			Subprotocols:       []string{Subprotocol},
-			InsecureSkipVerify: true, // the origin was checked above
-			CompressionMode:    websocket.CompressionDisabled,
-		})
-		if err != nil {
-			g.refused("upgrade", "no WebSocket handshake; a proxy in front must pass on Upgrade and Connection", "remote", r.RemoteAddr, "error", quote(err.Error()))
-			return
-		}
-		if ws.Subprotocol() != Subprotocol {
-			g.refused("subprotocol", "it does not offer the subprotocol "+Subprotocol, "remote", r.RemoteAddr)
-			_ = ws.Close(websocket.StatusPolicyViolation, "subprotocol "+Subprotocol+" required")
-			return
-		}
-		// One frame may use up a message; several small ones may share it.
-		ws.SetReadLimit(int64(max(g.cfg.Limits.FrameBytes, maxHelloBytes)) + 4)
-		conn := &wsConn{ws: ws, net: small.conn}
 		if !g.enter() {
-			_ = ws.CloseNow()
+			_ = conn.Close()
 			return
 		}
 		// Not on this goroutine: net/http's is large and would stay.
@@ -101,6 +45,26 @@ func (g *Gate) WebSocketHandler() http.Handler {
 			g.start(conn, begun)
 		}()
 	})
+}
+
+// openWebSocket answers a request. It returns nil if the answer is no.
+func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request) *wsConn {
+	if origin := r.Header.Get("Origin"); !sameHost(r, origin) && !originAllowed(g.cfg.Origins, origin) {
+		g.refused("origin", "a page of another origin; add it to Config.Origins if it is yours", "origin", quote(origin), "host", quote(r.Host))
+		http.Error(w, "origin not allowed", http.StatusForbidden)
+		return nil
+	}
+	conn, err := g.upgrade(w, r)
+	if err != nil {
+		g.refused("upgrade", "no WebSocket handshake; a proxy in front must pass on Upgrade and Connection", "remote", r.RemoteAddr, "error", quote(err.Error()))
+		return nil
+	}
+	if !offers(r.Header, Subprotocol) {
+		g.refused("subprotocol", "it does not offer the subprotocol "+Subprotocol, "remote", r.RemoteAddr)
+		conn.refuse("subprotocol " + Subprotocol + " required")
+		return nil
+	}
+	return conn
 }
 
 // sameHost reports whether a request comes from no page, or from one of this host.
@@ -112,110 +76,74 @@ func sameHost(r *http.Request, origin string) bool {
 	return err == nil && u.Host != "" && strings.EqualFold(u.Host, r.Host)
 }
 
-// smallBuffers replaces the buffers of a hijacked connection.
-type smallBuffers struct {
-	http.ResponseWriter
-	limits *Limits
-	conn   net.Conn
-}
-
-// Hijack implements http.Hijacker. What the client has sent already is kept.
-func (s *smallBuffers) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	conn, rw, err := http.NewResponseController(s.ResponseWriter).Hijack()
+// upgrade answers the handshake of RFC 6455, section 4.2, and takes the connection over. With
+// an error it has answered the request otherwise.
+func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) {
+	key := r.Header.Get("Sec-WebSocket-Key")
+	nonce, err := base64.StdEncoding.DecodeString(strings.TrimSpace(key))
+	status, text := 0, ""
+	switch {
+	case r.Method != http.MethodGet:
+		status, text = http.StatusMethodNotAllowed, "a WebSocket begins with GET"
+		w.Header().Set("Allow", http.MethodGet)
+	case !lists(r.Header, "Connection", "upgrade") || !lists(r.Header, "Upgrade", "websocket"):
+		status, text = http.StatusUpgradeRequired, "this is for WebSockets"
+		w.Header().Set("Connection", "Upgrade")
+		w.Header().Set("Upgrade", "websocket")
+	case r.Header.Get("Sec-WebSocket-Version") != "13":
+		status, text = http.StatusBadRequest, "WebSocket version 13 required"
+		w.Header().Set("Sec-WebSocket-Version", "13")
+	case err != nil || len(nonce) != 16:
+		status, text = http.StatusBadRequest, "no valid Sec-WebSocket-Key"
+	}
+	if status != 0 {
+		http.Error(w, text, status)
+		return nil, errors.New(text)
+	}
+	sum := sha1.Sum([]byte(strings.TrimSpace(key) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")) //nolint:gosec // the protocol's
+	w.Header().Set("Connection", "Upgrade")
+	w.Header().Set("Upgrade", "websocket")
+	w.Header().Set("Sec-WebSocket-Accept", base64.StdEncoding.EncodeToString(sum[:]))
+	if offers(r.Header, Subprotocol) {
+		w.Header().Set("Sec-WebSocket-Protocol", Subprotocol)
+	}
+	w.WriteHeader(http.StatusSwitchingProtocols)
+	if late, ok := w.(interface{ WriteHeaderNow() }); ok { // gin keeps it until then
+		late.WriteHeaderNow()
+	}
+	raw, buffered, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	early, _ := rw.Reader.Peek(rw.Reader.Buffered())
-	counted := &frameConn{Conn: conn, frames: wsFrames{limits: s.limits, now: time.Now}}
-	if err := counted.frames.scan(early); err != nil {
-		_ = conn.Close()
-		return nil, nil, err
-	}
-	s.conn, conn = conn, counted
-	r := bufio.NewReaderSize(nil, max(wsBufferBytes, len(early)))
-	if len(early) > 0 {
-		r.Reset(&earlyReader{early: append([]byte(nil), early...)})
-		_, _ = r.Peek(len(early)) // the websocket package takes over what is buffered
-	} else {
-		r.Reset(conn)
-	}
-	return conn, bufio.NewReadWriter(r, bufio.NewWriterSize(conn, wsBufferBytes)), nil
+	early, _ := buffered.Reader.Peek(buffered.Reader.Buffered())
+	return &wsConn{
+		Conn: raw, patience: g.cfg.Timeouts.Write, linger: g.cfg.Timeouts.Linger, buffers: &g.buffers, early: append([]byte(nil), early...),
+		// One frame may use up a message; several small ones may share it.
+		frames: wsFrames{limits: &g.cfg.Limits, now: time.Now, most: max(g.cfg.Limits.FrameBytes, maxHelloBytes) + frame.HeaderBytes},
+	}, nil
 }
 
-// earlyReader returns bytes once.
-type earlyReader struct{ early []byte }
-
-func (e *earlyReader) Read(p []byte) (int, error) {
-	if len(e.early) == 0 {
-		return 0, io.EOF
-	}
-	n := copy(p, e.early)
-	e.early = e.early[n:]
-	return n, nil
-}
-
-// wsConn is a WebSocket as a transport: the payloads of its binary messages
-// are one stream of bytes. Message boundaries carry no meaning, but every
-// write is one message of whole frames.
-type wsConn struct {
-	ws  *websocket.Conn
-	net net.Conn // for deadlines, which need no goroutine or timer here
-	msg io.Reader
-}
-
-// Read returns bytes of the current message, waiting for the next one.
-func (c *wsConn) Read(p []byte) (int, error) {
-	for {
-		if c.msg == nil {
-			kind, msg, err := c.ws.Reader(context.Background())
-			if err != nil {
-				return 0, wsError(err)
-			}
-			if kind != websocket.MessageBinary {
-				return 0, errTextMessage
-			}
-			c.msg = msg
-		}
-		n, err := c.msg.Read(p)
-		if err == io.EOF {
-			c.msg, err = nil, nil
-			if n == 0 {
-				continue
+// lists reports whether a header that is a list has the word, in any letter case.
+func lists(h http.Header, name, word string) bool {
+	for _, line := range h.Values(name) {
+		for item := range strings.SplitSeq(line, ",") {
+			if strings.EqualFold(strings.TrimSpace(item), word) {
+				return true
 			}
 		}
-		return n, wsError(err)
 	}
+	return false
 }
 
-var errTextMessage = protocolError("binary messages only")
+func offers(h http.Header, protocol string) bool { return lists(h, "Sec-WebSocket-Protocol", protocol) }
 
-// wsError turns the error of an oversize message into the frame layer's.
-func wsError(err error) error {
-	if errors.Is(err, websocket.ErrMessageTooBig) {
-		return protocolError("message too large")
+// refuse closes a WebSocket that has just been opened.
+func (c *wsConn) refuse(reason string) {
+	b := binary.BigEndian.AppendUint16(wsHeader(nil, wsClose, 2+len(reason)), wsPolicy)
+	_ = c.SetWriteDeadline(time.Now().Add(time.Second))
+	if _, err := c.Conn.Write(append(b, reason...)); err == nil && c.CloseWrite() == nil {
+		_ = c.SetReadDeadline(time.Now().Add(time.Second)) // a reset would take the reason back
+		_, _ = io.CopyN(io.Discard, c.Conn, maxHelloBytes)
 	}
-	return err
+	_ = c.Close()
 }
-
-func (c *wsConn) Write(p []byte) (int, error) {
-	if err := c.ws.Write(context.Background(), websocket.MessageBinary, p); err != nil {
-		return 0, err
-	}
-	return len(p), nil
-}
-
-func (c *wsConn) SetReadDeadline(t time.Time) error  { return c.net.SetReadDeadline(t) }
-func (c *wsConn) SetWriteDeadline(t time.Time) error { return c.net.SetWriteDeadline(t) }
-
-// CloseWrite leaves the closing handshake to the client, which has just read a
-// goodbye.
-func (c *wsConn) CloseWrite() error {
-	if half, ok := c.net.(interface{ CloseWrite() error }); ok {
-		return half.CloseWrite()
-	}
-	return nil
-}
-
-func (c *wsConn) Close() error         { return c.ws.CloseNow() }
-func (c *wsConn) RemoteAddr() net.Addr { return c.net.RemoteAddr() }
-func (c *wsConn) Name() string         { return transportWebSocket }

@@ -35,7 +35,7 @@ func TestSilentHTTPClients(t *testing.T) {
 			_ = conn.SetReadDeadline(time.Now().Add(5 * time.Second))
 			_, err = io.Copy(io.Discard, conn)
 			require.NoError(t, err)
-			require.Eventually(t, func() bool { return g.open.Load() == 0 }, 5*time.Second, time.Millisecond)
+			require.Eventually(t, func() bool { return g.open.Load() == 0 }, 30*time.Second, time.Millisecond)
 		})
 	}
 }

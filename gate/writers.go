@@ -17,17 +17,16 @@ import (
 // stuckAfter there is one more, until the queue moves.
 //
 // Invariants: Q1 a link is in the queue or with one worker, never both (its
-// writing flag). Q2 while the queue is not empty there is a worker that is
-// awake, or the timer is set.
+// writing flag). Q2 for each link in the queue a worker is on its way, or the timer is set.
 type writerPool struct {
 	g *Gate
 
 	mu      sync.Mutex
 	wake    sync.Cond
 	queue   []*link
-	idle    int // workers that wait
+	idle    int // workers that wait and were not woken
 	workers int
-	taken   time.Time // when a worker last took a link
+	taken   time.Time // when a worker last took a link, or was called for one
 	timer   bool      // checkStuck will run
 	ended   bool      // idle workers leave
 }
@@ -47,6 +46,8 @@ func (p *writerPool) add(l *link) {
 	p.queue = append(p.queue, l)
 	switch {
 	case p.idle > 0:
+		p.idle-- // here, not when it wakes: the next link must not count on it
+		p.taken = time.Now()
 		p.wake.Signal()
 	case p.workers < runtime.GOMAXPROCS(0):
 		p.startLocked()
@@ -90,7 +91,6 @@ func (p *writerPool) run() {
 			}
 			p.idle++
 			p.wake.Wait()
-			p.idle--
 		}
 		l := p.queue[0]
 		p.queue[0] = nil
@@ -110,6 +110,6 @@ func (p *writerPool) run() {
 func (p *writerPool) end() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.ended = true
+	p.ended, p.idle = true, 0
 	p.wake.Broadcast()
 }

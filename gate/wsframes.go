@@ -4,65 +4,102 @@ package gate
 
 import (
 	"encoding/binary"
-	"net"
+	"errors"
+	"io"
+	"math/bits"
 	"time"
+	"unicode/utf8"
 )
 
-// The websocket package bounds the size of a message, not the number of its
-// fragments nor that of control frames: empty ones cost their sender two bytes
-// and us a look at each, and a pong. So the frame headers are counted as they
-// arrive.
+// Of RFC 6455, section 5.2.
+const (
+	wsFinal    = 0x80 // in the first byte of a header
+	wsReserved = 0x70
+	wsMasked   = 0x80 // in the second one
+
+	wsContinued = 0x0
+	wsText      = 0x1
+	wsBinary    = 0x2
+	wsClose     = 0x8
+	wsPing      = 0x9
+	wsPong      = 0xa
+
+	maxControlBytes = 125
+)
+
+// Why a WebSocket is closed: RFC 6455, section 7.4.1.
+const (
+	wsNormal        = 1000
+	wsProtocolError = 1002
+	wsNoStatus      = 1005
+	wsPolicy        = 1008
+)
 
 // maxFragments is how many fragments a WebSocket message may have: those of the
-// largest frame in pieces of 256 bytes.
+// largest frame in pieces of 256 bytes. Empty ones cost their sender two bytes and us a look
+// at each.
 const maxFragments = 256
 
-// frameConn is the connection under a WebSocket. Read belongs to one goroutine.
-type frameConn struct {
-	net.Conn
-	frames wsFrames
-}
+// errWSFrame: the client has sent what no client may send.
+var errWSFrame = errors.New("gate: malformed WebSocket frame")
 
-// Read fails with a goodbyeError when the client exceeds the bounds.
-func (c *frameConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	if e := c.frames.scan(p[:n]); e != nil {
-		return 0, e
-	}
-	return n, err
-}
-
-// wsFrames follows the frame headers (RFC 6455, 5.2) in a stream of bytes.
-// Whether they are valid is the websocket package's business.
+// wsFrames takes a client's frames (RFC 6455, section 5) out of a stream of bytes. It decides
+// and starts nothing.
 type wsFrames struct {
-	limits    *Limits
-	now       func() time.Time
+	limits *Limits
+	now    func() time.Time
+	most   int // bytes of a message
+
 	header    [14]byte
 	have      int    // bytes of header
-	skip      uint64 // bytes of payload still to come
+	left      uint64 // bytes of payload still to come
+	mask      uint32 // for the next bytes of payload, the first in its low byte
+	message   int    // bytes of the present message
 	fragments int    // of the present message
-	control   bucket
+	inside    bool   // a message has begun and goes on
+	control   []byte // payload of the present control frame
+	rate      bucket // of control frames
+
+	// answers are whole frames to be sent. The caller empties it.
+	answers []byte
 }
 
-func (f *wsFrames) scan(p []byte) error {
-	for len(p) > 0 {
-		if f.skip > 0 {
-			n := min(uint64(len(p)), f.skip)
-			p, f.skip = p[n:], f.skip-n
-			continue
+// decode replaces p by the payload of binary messages in it, which is never longer, and
+// returns its length. After an error, which is a goodbyeError where the client can be told,
+// there is nothing more to decode.
+func (f *wsFrames) decode(p []byte) (n int, err error) {
+	for i := 0; i < len(p); {
+		if f.left == 0 {
+			f.header[f.have] = p[i]
+			f.have++
+			i++
+			if f.have < 2 || f.have < f.headerBytes() {
+				continue
+			}
+			f.have = 0
+			if err := f.begin(); err != nil {
+				return n, err
+			}
+		} else {
+			piece := p[i : i+int(min(uint64(len(p)-i), f.left))]
+			i += len(piece)
+			f.left -= uint64(len(piece))
+			if f.isControl() {
+				at := len(f.control)
+				f.control = append(f.control, piece...)
+				f.unmask(f.control[at:])
+			} else {
+				f.unmask(p[n : n+copy(p[n:], piece)])
+				n += len(piece)
+			}
 		}
-		f.header[f.have] = p[0]
-		f.have++
-		p = p[1:]
-		if f.have < 2 || f.have < f.headerBytes() {
-			continue
-		}
-		f.have = 0
-		if err := f.count(); err != nil {
-			return err
+		if f.left == 0 && f.isControl() {
+			if err := f.obey(); err != nil {
+				return n, err
+			}
 		}
 	}
-	return nil
+	return n, nil
 }
 
 // headerBytes is the length of the header, from its second byte.
@@ -74,35 +111,103 @@ func (f *wsFrames) headerBytes() int {
 	case 127:
 		n += 8
 	}
-	if f.header[1]&0x80 != 0 {
-		n += 4 // mask
+	if f.header[1]&wsMasked != 0 {
+		n += 4
 	}
 	return n
 }
 
-// count takes a whole header into account.
-func (f *wsFrames) count() error {
-	switch length := f.header[1] & 0x7f; length {
+func (f *wsFrames) isControl() bool { return f.header[0]&0x8 != 0 }
+
+// begin takes a whole header into account.
+func (f *wsFrames) begin() error {
+	length, mask := uint64(f.header[1]&0x7f), f.header[2:]
+	switch length {
 	case 126:
-		f.skip = uint64(binary.BigEndian.Uint16(f.header[2:]))
+		length, mask = uint64(binary.BigEndian.Uint16(mask)), mask[2:]
 	case 127:
-		f.skip = binary.BigEndian.Uint64(f.header[2:])
-	default:
-		f.skip = uint64(length)
+		length, mask = binary.BigEndian.Uint64(mask), mask[8:]
 	}
-	final, opcode := f.header[0]&0x80 != 0, f.header[0]&0x0f
-	if opcode >= 8 {
-		if f.control.take(f.now(), 1, f.limits.MessagesPerSecond, f.limits.MessageBurst) > 0 {
+	final, opcode := f.header[0]&wsFinal != 0, f.header[0]&0xf
+	if f.header[0]&wsReserved != 0 || f.header[1]&wsMasked == 0 {
+		return f.refuse()
+	}
+	f.left, f.mask = length, binary.LittleEndian.Uint32(mask)
+	if f.isControl() {
+		f.control = f.control[:0]
+		if f.rate.take(f.now(), 1, f.limits.MessagesPerSecond, f.limits.MessageBurst) > 0 {
 			return protocolError("too many control frames")
 		}
+		if !final || length > maxControlBytes || opcode > wsPong {
+			return f.refuse()
+		}
 		return nil
+	}
+	switch {
+	case opcode == wsText:
+		return errTextMessage
+	case opcode > wsBinary || (opcode == wsContinued) != f.inside:
+		return f.refuse()
+	case !f.inside:
+		f.message, f.fragments = 0, 0
 	}
 	f.fragments++
 	if f.fragments > maxFragments {
 		return protocolError("message in too many fragments")
 	}
-	if final {
-		f.fragments = 0
+	if length > uint64(f.most-f.message) {
+		return protocolError("message too large")
+	}
+	f.message += int(length)
+	f.inside = !final
+	return nil
+}
+
+var errTextMessage = protocolError("binary messages only")
+
+// refuse closes the WebSocket, since what follows cannot be understood.
+func (f *wsFrames) refuse() error {
+	f.close(wsProtocolError)
+	return errWSFrame
+}
+
+func (f *wsFrames) close(code uint16) {
+	f.answers = binary.BigEndian.AppendUint16(wsHeader(f.answers, wsClose, 2), code)
+}
+
+// obey does what a whole control frame asks for.
+func (f *wsFrames) obey() error {
+	defer func() { f.header[0] = 0 }() // once
+	switch f.header[0] & 0xf {
+	case wsPing:
+		f.answers = append(wsHeader(f.answers, wsPong, len(f.control)), f.control...)
+	case wsClose:
+		switch {
+		case len(f.control) == 0:
+			f.answers = wsHeader(f.answers, wsClose, 0)
+		case len(f.control) == 1 || !mayClose(binary.BigEndian.Uint16(f.control)) || !utf8.Valid(f.control[2:]):
+			return f.refuse()
+		default:
+			f.close(binary.BigEndian.Uint16(f.control))
+		}
+		return io.EOF
 	}
 	return nil
+}
+
+// mayClose reports whether a closing frame may have that code.
+func mayClose(code uint16) bool {
+	return code >= wsNormal && code < 1015 && code != 1004 && code != wsNoStatus && code != 1006 || code >= 3000 && code < 5000
+}
+
+// unmask decodes the next bytes of payload.
+func (f *wsFrames) unmask(p []byte) {
+	wide := uint64(f.mask)<<32 | uint64(f.mask)
+	for ; len(p) >= 8; p = p[8:] {
+		binary.LittleEndian.PutUint64(p, binary.LittleEndian.Uint64(p)^wide)
+	}
+	for i := range p {
+		p[i] ^= byte(f.mask)
+		f.mask = bits.RotateLeft32(f.mask, -8)
+	}
 }

@@ -6,7 +6,9 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"io"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
@@ -41,7 +43,7 @@ func TestFragmentCount(t *testing.T) {
 		lengths := rapid.SampledFrom([]int{0, 1, 125, 126, 127, 1 << 16})
 		fragments := rapid.IntRange(1, maxFragments+1).Draw(t, "fragments")
 		limits := Limits{}.withDefaults()
-		f := wsFrames{limits: &limits, now: func() time.Time { return time.Unix(1, 0) }}
+		f := wsFrames{limits: &limits, now: func() time.Time { return time.Unix(1, 0) }, most: 1 << 30}
 		var stream []byte
 		for range rapid.IntRange(0, 3).Draw(t, "messages before") {
 			stream = appendWSFrame(stream, true, 2, lengths.Draw(t, "length"))
@@ -63,7 +65,7 @@ func TestFragmentCount(t *testing.T) {
 		var err error
 		for len(stream) > 0 && err == nil {
 			n := min(rapid.SampledFrom([]int{1, 2, 7, 512, 1 << 16}).Draw(t, "piece"), len(stream))
-			err = f.scan(stream[:n])
+			_, err = f.decode(stream[:n])
 			stream = stream[n:]
 		}
 		if (err != nil) != (fragments > maxFragments) {
@@ -132,4 +134,53 @@ func inFragments(message []byte, n int) []byte {
 		out = appendWSFrame(out, i == n-1, 0, 0)
 	}
 	return out
+}
+
+// TestWebSocketAnswers: what RFC 6455 wants to be said to a client's control frames, and to
+// frames that no client may send.
+func TestWebSocketAnswers(t *testing.T) {
+	frameOf := func(first byte, payload string) []byte {
+		b := append([]byte{first, 0x80 | byte(len(payload)), 1, 2, 3, 4}, payload...)
+		for i := range payload {
+			b[6+i] ^= byte(i%4 + 1)
+		}
+		return b
+	}
+	closed := func(code uint16) string {
+		return string(binary.BigEndian.AppendUint16([]byte{0x88, 2}, code))
+	}
+	for name, row := range map[string]struct {
+		in   []byte
+		data string
+		out  string
+		err  error
+	}{
+		"a message":                       {frameOf(0x82, "some bytes"), "some bytes", "", nil},
+		"in two fragments, with a ping":   {slices.Concat(frameOf(0x02, "some "), frameOf(0x89, "?"), frameOf(0x80, "bytes")), "some bytes", "\x8a\x01?", nil},
+		"two pings":                       {slices.Concat(frameOf(0x89, ""), frameOf(0x89, "again")), "", "\x8a\x00\x8a\x05again", nil},
+		"a pong that nobody asked for":    {frameOf(0x8a, "pong"), "", "", nil},
+		"a close":                         {frameOf(0x88, "\x03\xe8bye"), "", closed(1000), io.EOF},
+		"a close without a code":          {frameOf(0x88, ""), "", "\x88\x00", io.EOF},
+		"nothing counts after a close":    {slices.Concat(frameOf(0x88, ""), frameOf(0x82, "late")), "", "\x88\x00", io.EOF},
+		"a close with half a code":        {frameOf(0x88, "\x03"), "", closed(1002), errWSFrame},
+		"a code that is never sent":       {frameOf(0x88, "\x03\xed"), "", closed(1002), errWSFrame},
+		"a reason that is no text":        {frameOf(0x88, "\x03\xe8\xff"), "", closed(1002), errWSFrame},
+		"a continuation of nothing":       {frameOf(0x80, "x"), "", closed(1002), errWSFrame},
+		"a message inside a message":      {slices.Concat(frameOf(0x02, "a"), frameOf(0x82, "b")), "a", closed(1002), errWSFrame},
+		"a reserved bit":                  {frameOf(0xc2, "x"), "", closed(1002), errWSFrame},
+		"a reserved opcode":               {frameOf(0x83, "x"), "", closed(1002), errWSFrame},
+		"a reserved control opcode":       {frameOf(0x8b, "x"), "", closed(1002), errWSFrame},
+		"a ping in fragments":             {frameOf(0x09, "x"), "", closed(1002), errWSFrame},
+		"text, after some bytes":          {slices.Concat(frameOf(0x82, "some"), frameOf(0x81, "text")), "some", "", errTextMessage},
+		"a length of 2^63, after a while": {append([]byte{0x82, 0xff, 0x80}, make([]byte, 11)...), "", "", protocolError("message too large")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			limits := Limits{}.withDefaults()
+			f := wsFrames{limits: &limits, now: time.Now, most: 1 << 20}
+			n, err := f.decode(row.in)
+			require.Equal(t, row.err, err)
+			require.Equal(t, row.data, string(row.in[:n]))
+			require.Equal(t, row.out, string(f.answers))
+		})
+	}
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -151,7 +152,7 @@ func (c *Cluster) connect(_ context.Context, addr string) (net.Conn, error) {
 	if d == nil {
 		return nil, fmt.Errorf("gatetest: dial %s: connection refused", addr)
 	}
-	near, far := net.Pipe()
+	near, far := memory.Pipe()
 	conn := &tracked{Conn: near, gone: func(conn net.Conn) {
 		c.mu.Lock()
 		defer c.mu.Unlock()

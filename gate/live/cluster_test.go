@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -105,7 +106,7 @@ func testNodes(t *testing.T, rnd *rand.Rand) {
 			if dead[addr] {
 				return nil, errors.New("connection refused")
 			}
-			near, far := net.Pipe()
+			near, far := memory.Pipe()
 			go gates[addr].ServeConn(far)
 			conn = near
 			return near, nil

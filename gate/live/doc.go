@@ -29,7 +29,10 @@
 //	all       everybody to whom the value is shown
 //	owner     the client of live.Owner only
 //	each      a map by players' ids: each player sees the own entry only, as cards in hand
+//	team      in a Space, those of the same team
+//	audit     View.Audit hears of changes; alone it shows the field to nobody
 //	step=1/32 a float is sent as a whole number of steps; smaller changes are none
+//	pack=16   an array of 2 to 4 floats, as 16 bits of steps each
 //	-         nobody, not even fields inside
 //
 // Fields without a tag are for nobody, except in a struct with one, whose fields may only

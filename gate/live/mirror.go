@@ -19,6 +19,7 @@ type Mirror[T any] struct {
 
 	now   head // of the last push that counted; fence and number: of the last everything
 	shown bool
+	parts whole
 }
 
 // Shown reports whether there is something to see.
@@ -38,8 +39,8 @@ func (m *Mirror[T]) Take(event int32, data []byte) (changed bool, err error) {
 		return false, err
 	}
 	var h head
-	fields, err := h.parse(data)
-	if err != nil || h.view != typ.number {
+	fields, ok, err := m.parts.open(&h, typ.number, data)
+	if !ok {
 		return false, err
 	}
 	if h.what == sayEverything {

@@ -28,6 +28,8 @@ type hook struct {
 	fn      func(ctx context.Context)
 	spots   []int
 	pending bool // it will be called
+	rounds  int  // in a row in which it has changed its own field
+	warned  bool
 }
 
 // Owner names the player whose data it is: the client of p sees the fields for the owner,
@@ -36,8 +38,8 @@ func Owner(p *gate.Presence) Option { return func(o *options) { o.owner = p } }
 
 // On calls fn on a turn of its own after Show and after each change of a field, which
 // pointer points to: &p.doc.Data.Bag, or a struct with several. The field must have a live
-// tag. fn may assign fields; one that changes its own field each time is called for ever,
-// once per Every.
+// tag. fn may assign fields; one that changes its own field each time is called 8 times for
+// that, and the log says so.
 func On(pointer any, fn func(ctx context.Context)) Option {
 	return func(o *options) { o.hooks = append(o.hooks, hook{field: pointer, fn: fn}) }
 }

@@ -19,12 +19,71 @@ const Event = 127
 //	uvarint  seq: grows with the changes of the source
 //
 // and everything goes on with generation, epoch and number of the gate.Viewer. The rest
-// are fields, see internal/shadow.
+// are fields, see internal/shadow, or a space's frame, see internal/shadow/space. Several
+// frames of a space may have the same seq.
+//
+// A large push goes in parts, so that others need not wait for it and a gate has room:
+//
+//	uvarint  size of the whole push
+//	uvarint  where in it this part begins
+//	bytes
 const (
 	sayChanges    = 0 // since seq-1
 	sayEverything = 1 // from the zero value on
 	sayGone       = 2 // no more is shown
+	sayPart       = 3 // some bytes of a push
 )
+
+// maxPart is the most that one part has of a push, and a push that is not in parts.
+const maxPart = 16 << 10
+
+// inParts calls send with the push, or with its parts, until there is an error.
+func (h head) inParts(push []byte, send func([]byte) error) error {
+	if len(push) <= maxPart {
+		return send(push)
+	}
+	h.what = sayPart
+	for from := 0; from < len(push); from += maxPart {
+		to := min(from+maxPart, len(push))
+		part := h.append(make([]byte, 0, maxHeadBytes+to-from))
+		part = binary.AppendUvarint(binary.AppendUvarint(part, uint64(len(push))), uint64(from))
+		if err := send(append(part, push[from:to]...)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A whole puts the parts of large pushes together.
+type whole struct {
+	source, seq uint64
+	b           []byte
+}
+
+// open reads the front of a push for a view and returns what is behind it. It is false for
+// the pushes of others, and for a part behind which more have to come.
+func (w *whole) open(h *head, view uint64, push []byte) (rest []byte, ok bool, err error) {
+	rest, err = h.parse(push)
+	if err != nil || h.view != view || h.what != sayPart {
+		return rest, err == nil && h.view == view, err
+	}
+	f := numbers{b: rest}
+	size, from := f.next(), f.next()
+	if from == 0 {
+		w.source, w.seq, w.b = h.source, h.seq, w.b[:0]
+	}
+	if f.bad || h.source != w.source || h.seq != w.seq || from != uint64(len(w.b)) {
+		return nil, false, f.err() // the part before was lost
+	}
+	if w.b = append(w.b, f.b...); uint64(len(w.b)) < size {
+		return nil, false, nil
+	}
+	rest, err = h.parse(w.b)
+	if err == nil && (h.view != view || h.what == sayPart) {
+		err = errHead
+	}
+	return rest, err == nil, err
+}
 
 // head is the front of a push.
 type head struct {
@@ -43,7 +102,14 @@ func (h *head) with(fields ...[]byte) []byte {
 	for _, f := range fields {
 		size += len(f)
 	}
-	b := make([]byte, 0, size)
+	b := h.append(make([]byte, 0, size))
+	for _, f := range fields {
+		b = append(b, f...)
+	}
+	return b
+}
+
+func (h *head) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, h.view<<2|h.what)
 	b = binary.AppendUvarint(b, h.source)
 	b = binary.AppendUvarint(b, h.seq)
@@ -52,34 +118,54 @@ func (h *head) with(fields ...[]byte) []byte {
 		b = binary.AppendUvarint(b, h.fence.Epoch)
 		b = binary.AppendUvarint(b, h.number)
 	}
-	for _, f := range fields {
-		b = append(b, f...)
-	}
 	return b
 }
 
-// errHead is a push of Event that begins like no other.
+// errHead is a push of Event that is not as View and Space write them.
 var errHead = errors.New("live: not a push of a view")
 
 // parse reads the front of a push and returns the fields behind it.
 func (h *head) parse(b []byte) (fields []byte, err error) {
-	next := func() uint64 {
-		v, n := binary.Uvarint(b)
-		if n <= 0 {
-			err, b = errHead, nil
-			return 0
-		}
-		b = b[n:]
-		return v
-	}
-	first := next()
+	f := numbers{b: b}
+	first := f.next()
 	h.view, h.what = first>>2, first&3
-	h.source, h.seq = next(), next()
+	h.source, h.seq = f.next(), f.next()
 	if h.what == sayEverything {
-		h.fence, h.number = gate.Fence{Generation: next(), Epoch: next()}, next()
+		h.fence, h.number = gate.Fence{Generation: f.next(), Epoch: f.next()}, f.next()
 	}
-	if h.what > sayGone {
-		err = errHead
+	return f.b, f.err()
+}
+
+// numbers reads what consists of uvarints. When there are no more, all that it returns is
+// zero.
+type numbers struct {
+	b   []byte
+	bad bool
+}
+
+func (f *numbers) next() uint64 {
+	v, n := binary.Uvarint(f.b)
+	if n <= 0 {
+		f.b, f.bad = nil, true
+		return 0
 	}
-	return b, err
+	f.b = f.b[n:]
+	return v
+}
+
+func (f *numbers) take(n uint64) []byte {
+	if n > uint64(len(f.b)) {
+		f.b, f.bad = nil, true
+		return nil
+	}
+	out := f.b[:n]
+	f.b = f.b[n:]
+	return out
+}
+
+func (f *numbers) err() error {
+	if f.bad {
+		return errHead
+	}
+	return nil
 }

@@ -3,13 +3,16 @@
 package live_test
 
 import (
+	"context"
 	"maps"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/live"
 )
 
@@ -88,6 +91,7 @@ func TestLateSources(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		var pushes [2][][]byte // by table
 		e := w.eye(7)
+		settle() // the player's sheet comes first
 		for i, id := range []int64{1, 2} {
 			before := len(e.all())
 			w.player(7, func(p *player) {
@@ -120,5 +124,59 @@ func TestLateSources(t *testing.T) {
 			}
 			require.Equal(t, hands{Turn: 22}, m.State)
 		}
+	})
+}
+
+// TestCrashBetweenLookAndSave: what a client has seen of an actor that panics before it is
+// saved is taken back to what was saved.
+func TestCrashBetweenLookAndSave(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		e := w.eye(7)
+		var err error
+		w.player(7, func(p *player) {
+			p.doc.Data.Gold = 5
+			err = p.doc.Save(t.Context())
+		})
+		require.NoError(t, err)
+		settle()
+		w.player(7, func(p *player) { p.doc.Data.Gold, p.doc.Data.Bag = 9, map[int32]int32{1: 1} })
+		synctest.Wait()
+		require.EqualValues(t, 9, e.my().Gold)
+		require.Error(t, w.node.Call(t.Context(), troupe.ID("player", 7), "Edit", nil, func(*player) { panic("lost") }))
+		w.player(7, func(*player) {})
+		settle()
+		require.EqualValues(t, 5, e.my().Gold)
+		require.Empty(t, e.my().Bag)
+		require.NoError(t, e.Close())
+	})
+}
+
+// guest is a player who sits at table 1, as docs/live.md has it.
+type guest struct {
+	troupe.Actor
+	client gate.Presence
+}
+
+func (g *guest) Session(_ context.Context, e gate.SessionEvent) error {
+	if err := g.client.Handle(g, e); err != nil || !e.Change.Renews() {
+		return err
+	}
+	viewer := g.client.Viewer(g)
+	return g.Node().Send(troupe.ID("table", 1), "Edit", func(t *table) { t.view.Add(viewer) })
+}
+
+// TestRoomsBeginAgain: those who watch a room see it also after it has left the memory, or failed.
+func TestRoomsBeginAgain(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		e := w.dial(troupe.ID("guest", 7))
+		for i, end := range []func(t *table){func(t *table) { t.Passivate() }, func(*table) { panic("failed") }, func(*table) {}} {
+			settle()
+			turn := int32(i + 1)
+			w.table(func(t *table) { t.state.Data.Turn = turn })
+			settle()
+			require.Equal(t, turn, e.hand().Turn)
+			_ = w.node.Call(t.Context(), troupe.ID("table", 1), "Edit", nil, end)
+		}
+		require.NoError(t, e.Close())
 	})
 }

@@ -55,7 +55,16 @@ type shown struct {
 	sight  *shadow.Sight
 	number uint64
 	err    error
+	blanks sync.Pool // of *blank
 }
+
+// A blank is what everything is compared with for a client that comes: a zero value.
+type blank struct {
+	look shadow.Look
+	zero reflect.Value // pointer to it
+}
+
+func (s *shown) blank() *blank { return s.blanks.Get().(*blank) }
 
 // types keeps what was compiled, as encoding/json does: it depends on the type alone.
 var types sync.Map // reflect.Type -> *shown
@@ -70,7 +79,7 @@ func typeOf(t reflect.Type) (*shown, error) {
 }
 
 func compile(t reflect.Type) *shown {
-	s := new(shown)
+	s := &shown{blanks: sync.Pool{New: func() any { return &blank{zero: reflect.New(t)} }}}
 	if s.sight, s.err = shadow.CompileSight(t); s.err != nil {
 		s.err = fmt.Errorf("%w: %v: %w", ErrConfig, t, s.err)
 		return s

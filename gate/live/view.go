@@ -52,7 +52,11 @@ type View struct {
 	fresh  []troupe.Ref // those among guests who have to get everything
 	group  gate.Group   // the other guests
 
-	pace pace
+	since  time.Time // when it was shown
+	pace   pace
+	traced *trace // nil: nobody looks, and there is no audit
+	stats  Stats
+	warned bool // there was too much to show
 }
 
 // Show begins to show src. Call it in OnActivate, for a document after Load. Players are
@@ -71,6 +75,9 @@ func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 	if err != nil {
 		return err
 	}
+	if err := typ.sight.Suits("view", shadow.Owner|shadow.All, true); err != nil {
+		return fmt.Errorf("%w: %v: %w", ErrConfig, subject.Type, err)
+	}
 	o := options{every: 50 * time.Millisecond, maxBytes: 128 << 10}
 	for _, option := range opts {
 		option(&o)
@@ -85,6 +92,7 @@ func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 	v.source, v.seq = 1+uint64(rand.Uint32N(1<<21-1)), 0
 	v.player = keyOf(actor.Ref())
 	v.session, v.refused, v.guests, v.fresh, v.group = 0, false, make(map[troupe.Ref]gate.Viewer), nil, gate.Group{}
+	v.traced, v.stats, v.warned, v.since = nil, Stats{}, false, time.Now()
 	if o.owner != nil {
 		o.owner.Find(actor)
 	}
@@ -103,7 +111,8 @@ func keyOf(ref troupe.Ref) string {
 }
 
 // Add shows everything to a client at the end of this turn, and from then on what changes.
-// A client that was added before is shown everything again if the viewer is newer.
+// A client that was added before is shown everything again if the viewer is newer. When the
+// actor's instance ends, each player's actor hears of a change that Renews, to add it again.
 func (v *View) Add(who gate.Viewer) {
 	was, known := v.guests[who.Player]
 	if who.IsZero() || v.subject.Live == nil || known && !was.Before(who) {
@@ -123,7 +132,7 @@ func (v *View) Remove(player troupe.Ref) {
 	}
 	delete(v.guests, player)
 	v.group.Remove(was.Session)
-	v.check(was.Session.Push(v.actor, Event, v.gone()))
+	v.tell(was, v.gone())
 }
 
 // Len returns how many clients were added and not removed.
@@ -152,7 +161,7 @@ func (v *View) isNew() bool {
 }
 
 func (v *View) watched() bool {
-	return v.subject.Live != nil && (v.owner() != nil || len(v.guests) > 0 || len(v.options.hooks) > 0)
+	return v.subject.Live != nil && (v.owner() != nil || len(v.guests) > 0 || len(v.options.hooks) > 0 || v.traced != nil)
 }
 
 // TurnEnd implements troupe.Attachment.
@@ -180,6 +189,20 @@ func (v *View) Deactivate(context.Context) error {
 	return nil
 }
 
+// InstanceEnded implements troupe.Ender: the next instance of the actor does not know who was
+// added to this one. So their actors hear of a change that Renews, and add their clients again.
+func (v *View) InstanceEnded() {
+	if time.Since(v.since) < time.Second {
+		return // one that fails at once would be asked for ever
+	}
+	for player, who := range v.guests {
+		e := gate.SessionEvent{Change: gate.Skipped, Session: who.Session}
+		if err := v.actor.Node().Send(player, gate.SessionMethod, e); err != nil {
+			v.check(err)
+		}
+	}
+}
+
 // Look implements shadow.Watcher.
 func (v *View) Look() {
 	if v.watched() {
@@ -202,6 +225,7 @@ func (v *View) Gone() {
 // run looks at the data, tells those who have seen it before what changed, and shows
 // everything to the others.
 func (v *View) run(now time.Time) {
+	found := v.differences(now)
 	changed := v.changes()
 	if v.isNew() {
 		p := v.owner()
@@ -219,14 +243,18 @@ func (v *View) run(now time.Time) {
 			continue // added twice
 		}
 		data, ok := v.everything(who, shadow.All, keyOf(player))
-		v.check(who.Session.Push(v.actor, Event, data))
+		v.tell(who, data)
 		if !ok {
 			v.group.Remove(who.Session)
-			v.check(who.Session.Push(v.actor, Event, v.gone()))
+			v.tell(who, v.gone())
 		}
 	}
 	v.fresh = v.fresh[:0]
-	v.pace.looked(now, time.Since(now), changed, v.options.every)
+	took := time.Since(now)
+	v.stats.Looks++
+	v.stats.Time += took
+	v.pace.looked(now, took, changed, v.options.every)
+	v.report(found)
 }
 
 // changes takes the shadow along and pushes what differed. It reports whether anything did.
@@ -248,6 +276,7 @@ func (v *View) changes() bool {
 	if l.Stored && v.subject.Stale != nil {
 		v.subject.Stale()
 	}
+	v.stats.Clamped += uint64(l.Clamped)
 	v.seq++
 	h := v.head(sayChanges)
 	var own map[string][]byte
@@ -265,7 +294,7 @@ func (v *View) changes() bool {
 	}
 	for i := range v.options.hooks {
 		if hook := &v.options.hooks[i]; l.Changed(hook.spots) {
-			v.call(hook)
+			v.changed(hook)
 		}
 	}
 	return true
@@ -280,7 +309,7 @@ func (v *View) tellGuests(h *head, all []byte, own map[string][]byte) {
 		for player, who := range v.guests {
 			if b, ok := own[keyOf(player)]; ok && v.group.Has(who.Session) {
 				apart = true
-				v.check(who.Session.Push(v.actor, Event, h.with(all, b)))
+				v.tell(who, h.with(all, b))
 			} else if v.group.Has(who.Session) {
 				rest = append(rest, who.Session)
 			}
@@ -289,27 +318,58 @@ func (v *View) tellGuests(h *head, all []byte, own map[string][]byte) {
 	switch {
 	case len(all) == 0:
 	case apart:
-		v.check(gate.Multicast(v.actor, rest, gate.Push{Event: Event, Data: h.with(all)}))
+		data := h.with(all)
+		v.stats.Bytes += uint64(len(data) * len(rest))
+		v.check(h.inParts(data, func(b []byte) error {
+			return gate.Multicast(v.actor, rest, gate.Push{Event: Event, Data: b})
+		}))
 	default:
-		v.check(v.group.Push(v.actor, Event, h.with(all)))
+		data := h.with(all)
+		v.stats.Bytes += uint64(len(data) * v.group.Len())
+		v.check(h.inParts(data, func(b []byte) error { return v.group.Push(v.actor, Event, b) }))
 	}
+}
+
+// tell pushes to one guest.
+func (v *View) tell(who gate.Viewer, data []byte) {
+	v.stats.Bytes += uint64(len(data))
+	v.check(v.head(sayPart).inParts(data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
 }
 
 // everything returns the push that shows the whole to one client. If that is too large, it
 // is empty and ok false: it takes the place of what was shown before, and gone has to follow.
 func (v *View) everything(who gate.Viewer, audience shadow.Audience, player string) (data []byte, ok bool) {
-	l := &v.look
+	b := v.typ.blank()
+	defer v.typ.blanks.Put(b)
+	l := &b.look
 	l.Begin(audience, player)
-	v.typ.sight.Diff(l, v.subject.Live, reflect.New(v.subject.Type).UnsafePointer())
+	v.typ.sight.Diff(l, v.subject.Live, b.zero.UnsafePointer())
+	b.zero.Elem().SetZero()
 	fields := l.For(audience)
 	h := v.head(sayEverything)
 	h.fence, h.number = who.Fence, who.Number
-	if len(fields) > v.options.maxBytes {
-		v.log().Error("live: too much to show", "actor", v.actor.Ref(), "type", v.subject.Type.String(),
-			"bytes", len(fields), "limit", v.options.maxBytes, "largest", l.Largest())
-		return h.with(), false
+	ok = len(fields) <= v.options.maxBytes
+	if ok {
+		v.warned = false
+		return h.with(fields), true
 	}
-	return h.with(fields), true
+	if !v.warned { // once, however many come
+		v.warned = true
+		v.log().Error("live: too much to show", "actor", v.actor.Ref(), "type", v.subject.Type.String(),
+			"bytes", len(fields), "limit", v.options.maxBytes, "largest", v.largest(audience, player))
+	}
+	return h.with(), false
+}
+
+// largest returns the field that takes the most bytes for a client that comes.
+func (v *View) largest(audience shadow.Audience, player string) (path string) {
+	most := 0
+	for field, size := range v.typ.sight.Sizes(v.subject.Live, reflect.New(v.subject.Type).UnsafePointer(), audience, player) {
+		if size > most {
+			path, most = field, size
+		}
+	}
+	return path
 }
 
 func (v *View) head(what uint64) *head {
@@ -324,7 +384,9 @@ func (v *View) gone() []byte {
 
 // tellOwner pushes to the owner's client. If that fails, it gets everything again.
 func (v *View) tellOwner(p *gate.Presence, data []byte) {
-	if err := p.Push(v.actor, Event, data); err != nil {
+	v.stats.Bytes += uint64(len(data))
+	err := v.head(sayPart).inParts(data, func(b []byte) error { return p.Push(v.actor, Event, b) })
+	if err != nil {
 		v.session, v.failed = 0, time.Now()
 		v.check(err)
 	}
@@ -340,6 +402,23 @@ func (v *View) check(err error) {
 
 func (v *View) log() *slog.Logger { return v.actor.Node().Logger() }
 
+// maxRounds is how often a hook is called for what it has changed itself.
+const maxRounds = 8
+
+// changed calls a hook, unless it would never come to rest.
+func (v *View) changed(h *hook) {
+	if h.rounds < maxRounds {
+		v.call(h)
+		return
+	}
+	h.rounds = 0
+	if !h.warned {
+		h.warned = true
+		v.log().Error("live: a function of On changes its own field each time, and is not called for that any more",
+			"actor", v.actor.Ref(), "field", v.typ.sight.Details()[h.spots[0]].Path)
+	}
+}
+
 // call runs a hook on a turn of its own.
 func (v *View) call(h *hook) {
 	if h.pending {
@@ -349,6 +428,17 @@ func (v *View) call(h *hook) {
 	// An actor that is gone has nobody to tell.
 	_ = v.actor.Do(func(ctx context.Context) {
 		h.pending = false
+		before := v.differs(h)
 		h.fn(ctx)
+		if !before && v.differs(h) {
+			h.rounds++
+		} else {
+			h.rounds = 0
+		}
 	})
+}
+
+// differs reports whether the field of a hook has changed since the last look.
+func (v *View) differs(h *hook) bool {
+	return v.subject.Live != nil && v.typ.sight.Differs(h.spots, v.subject.Live, v.subject.Shadow)
 }

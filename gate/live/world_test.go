@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/transport/memory"
 	"go.uber.org/goleak"
 )
 
@@ -42,7 +43,8 @@ type player struct {
 	doc    orm.Doc[sheet]
 	client gate.Presence
 	view   live.View
-	bags   int // calls of the hook
+	bags   int   // calls of the hook
+	zone   int64 // which is shown to the client; 0: none
 }
 
 // counter counts runs of turns.
@@ -64,7 +66,14 @@ func (p *player) OnActivate(ctx context.Context) error {
 	}))
 }
 
-func (p *player) Session(_ context.Context, e gate.SessionEvent) error { return p.client.Handle(p, e) }
+func (p *player) Session(_ context.Context, e gate.SessionEvent) error {
+	err := p.client.Handle(p, e)
+	if p.zone != 0 && e.Change.Renews() {
+		viewer := p.client.Viewer(p)
+		return p.Node().Send(troupe.ID("zone", p.zone), "Edit", func(z *zone) { z.enter(viewer) })
+	}
+	return err
+}
 
 // Edit runs fn on the player's turn.
 func (p *player) Edit(_ context.Context, fn func(p *player)) error {
@@ -102,6 +111,7 @@ type world struct {
 	keys  *gate.Keys
 	store *ormtest.Memory
 	runs  counter // of players
+	log   journal // of the node
 }
 
 func run(t *testing.T, fn func(t *testing.T, w *world)) {
@@ -111,9 +121,10 @@ func run(t *testing.T, fn func(t *testing.T, w *world)) {
 		var err error
 		w.db, err = orm.Open(t.Context(), w.store, orm.Config{Types: []*orm.Type{orm.Document[sheet]("sheet")}, Logger: quiet})
 		require.NoError(t, err)
-		w.node, err = troupe.New(troupe.Config{Name: "n", Logger: quiet})
+		w.node, err = troupe.New(troupe.Config{Name: "n", Logger: w.log.logger()})
 		require.NoError(t, err)
-		require.NoError(t, w.node.Register(troupe.Virtual[player]("player"), troupe.Virtual[table]("table")))
+		require.NoError(t, w.node.Register(troupe.Virtual[player]("player"), troupe.Virtual[table]("table"), troupe.Virtual[zone]("zone"),
+			troupe.Virtual[keeper]("keeper"), troupe.Virtual[restless]("restless"), troupe.Virtual[guest]("guest")))
 		troupe.Provide(w.node, w.db)
 		troupe.Provide(w.node, &w.runs)
 		cluster, err := gate.Join(w.node)
@@ -147,6 +158,7 @@ type eye struct {
 	mu    sync.Mutex
 	sheet live.Mirror[sheet]
 	hands live.Mirror[hands]
+	near  live.SpaceMirror[creature]
 	data  [][]byte // all that was pushed
 	conn  net.Conn
 	stall atomic.Pointer[chan struct{}] // the client reads nothing until it is closed
@@ -183,17 +195,19 @@ func (e *eye) all() [][]byte {
 	return e.data
 }
 
-func (w *world) eye(id int64) *eye {
+func (w *world) eye(id int64) *eye { return w.dial(troupe.ID("player", id)) }
+
+func (w *world) dial(player troupe.Ref) *eye {
 	w.t.Helper()
 	e := new(eye)
 	var err error
 	e.Client, err = client.Dial(w.t.Context(), client.Config{
 		Login: func(context.Context) (client.Ticket, error) {
-			token := w.keys.Sign(gate.Claims{Purpose: gate.PurposeLogin, Expires: time.Now().Add(time.Minute), Player: troupe.ID("player", id)})
+			token := w.keys.Sign(gate.Claims{Purpose: gate.PurposeLogin, Expires: time.Now().Add(time.Minute), Player: player})
 			return client.Ticket{Addr: "pipe:1", Token: token}, nil
 		},
 		Dial: func(context.Context, string) (net.Conn, error) {
-			ours, theirs := net.Pipe()
+			ours, theirs := memory.Pipe()
 			go w.gate.ServeConn(theirs)
 			e.mu.Lock()
 			defer e.mu.Unlock()
@@ -209,8 +223,9 @@ func (w *world) eye(id int64) *eye {
 			e.data = append(e.data, p.Data)
 			_, errSheet := e.sheet.Take(p.Event, p.Data)
 			_, errHands := e.hands.Take(p.Event, p.Data)
-			if errSheet != nil || errHands != nil {
-				w.t.Errorf("push %x: %v, %v", p.Data, errSheet, errHands)
+			_, errNear := e.near.Take(p.Event, p.Data)
+			if errSheet != nil || errHands != nil || errNear != nil {
+				w.t.Errorf("push %x: %v, %v, %v", p.Data, errSheet, errHands, errNear)
 			}
 		},
 	})

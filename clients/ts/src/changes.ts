@@ -12,6 +12,7 @@ import { decodeText } from "./text.js";
 export type Shape =
   | "bool" | "uint" | "int" | "uint64" | "int64" | "float" | "double" | "string" | "bytes" | "time" | "duration"
   | { readonly steps: number }                          // a float, as a whole number of steps; steps per 1
+  | { readonly pack: number; readonly per: number }     // that many floats, as 16 bits of steps each; steps per 1
   | { readonly struct: readonly Member[] }
   | { readonly list: Shape; readonly length: number }   // length of an array; 0: it may grow
   | { readonly map: readonly [Shape, Shape] }
@@ -30,6 +31,7 @@ export function zero(shape: Shape): unknown {
     if ("struct" in shape) return Object.fromEntries(shape.struct.map(([, name, s]) => [name, zero(s)]));
     if ("list" in shape) return Array.from({ length: shape.length }, () => zero(shape.list));
     if ("map" in shape) return new Map();
+    if ("pack" in shape) return Array.from({ length: shape.pack }, () => 0);
     return "pointer" in shape ? undefined : 0;
   }
   switch (shape) {
@@ -44,7 +46,7 @@ export function zero(shape: Shape): unknown {
 
 /** wireOf returns the wire type of a field that is there. */
 function wireOf(shape: Shape): number {
-  if (typeof shape === "object") return "steps" in shape ? VARINT : OPEN;
+  if (typeof shape === "object") return "steps" in shape ? VARINT : !("pack" in shape) ? OPEN : shape.pack === 2 ? FIXED32 : FIXED64;
   switch (shape) {
     case "float": return FIXED32;
     case "double": return FIXED64;
@@ -59,13 +61,25 @@ function takes(shape: Shape, tag: number): boolean {
 
 /** Changes reads a push. Values are never changed in place: what differs is replaced. */
 export class Changes {
-  private at = 0;
+  /** at is how many bytes were read. */
+  at = 0;
   private readonly view: DataView;
 
   constructor(private readonly b: Uint8Array) { this.view = new DataView(b.buffer, b.byteOffset, b.byteLength); }
 
+  /** end reports whether all was read. */
+  get end(): boolean { return this.at >= this.b.length; }
+
+  /** bytes reads that many bytes, which are valid as long as the push. */
+  bytes(n: number): Uint8Array {
+    const from = this.take(n);
+    return this.b.subarray(from, this.at);
+  }
+
   /** number reads an unsigned number; above 2^53 it is not exact. */
   number(): number {
+    const first = this.b[this.at];
+    if (first !== undefined && first < 0x80) { this.at++; return first; }
     let v = 0, scale = 1;
     for (let i = 0; i < 10; i++) {
       const byte = this.b[this.at++];
@@ -76,6 +90,9 @@ export class Changes {
     }
     throw new Error("troupe: changes are cut off");
   }
+
+  /** rest reads all that is left. */
+  rest(): Uint8Array { return this.bytes(this.b.length - this.at); }
 
   /** big reads an unsigned number of 64 bits. */
   big(): bigint {
@@ -129,8 +146,61 @@ export class Changes {
     return now ?? old;
   }
 
+  /**
+   * record changes a struct in place, by fields up to a zero byte or by one field. It returns which
+   * of them differ now, as their bits.
+   */
+  record(fields: readonly Field[], state: Record<string, unknown>, one: boolean): number {
+    let bits = 0;
+    do {
+      const tag = this.number();
+      if (tag === 0) break;
+      let i = 0;
+      while (i < fields.length && fields[i]!.tag !== tag && fields[i]!.none !== tag) i++;
+      const field = fields[i];
+      if (field === undefined) { this.skip(tag); continue; }
+      const was = state[field.name];
+      const is = field.per > 0 ? this.place(field.per, was as readonly number[]) : this.value(field.shape, was, tag);
+      if (is !== was && !Object.is(is, was)) {
+        state[field.name] = is;
+        bits |= field.bit;
+      }
+    } while (!one);
+    return bits;
+  }
+
+  /**
+   * step reads the only field of a record if it is this one, which has two packed floats: nearly all records are steps.
+   * It returns the field's bit, 0 if nothing differs, and -1 if it is another field.
+   */
+  step(field: Field, state: Record<string, unknown>): number {
+    const { b, at } = this;
+    if (b[at] !== field.tag || at + 5 > b.length) return -1;
+    const { name, per } = field, old = state[name] as readonly number[];
+    const x = (b[at + 1]! | b[at + 2]! << 8) / per, y = (b[at + 3]! | b[at + 4]! << 8) / per;
+    this.at = at + 5;
+    if (x === old[0] && y === old[1]) return 0;
+    state[name] = [x, y];
+    return field.bit;
+  }
+
+  /** place reads two packed floats. */
+  private place(per: number, old: readonly number[]): readonly number[] {
+    const at = this.take(4), b = this.b;
+    const x = (b[at]! | b[at + 1]! << 8) / per, y = (b[at + 2]! | b[at + 3]! << 8) / per;
+    return x === old[0] && y === old[1] ? old : [x, y];
+  }
+
+  private pack(shape: { pack: number; per: number }, old: readonly number[]): readonly number[] {
+    if (shape.pack === 2) return this.place(shape.per, old);
+    const from = this.take(8), at = (i: number) => this.view.getUint16(from + 2 * i, true) / shape.per;
+    const now = Array.from({ length: shape.pack }, (_, i) => at(i));
+    return now.every((v, i) => v === old[i]) ? old : now;
+  }
+
   private value(shape: Shape, old: unknown, tag: number): unknown {
     if (typeof shape !== "object") return this.plain(shape);
+    if ("pack" in shape) return this.pack(shape, old as readonly number[]);
     if ("steps" in shape) return this.signed() / shape.steps;
     const end = tag + CLOSE - OPEN;
     if ("struct" in shape) return this.struct(shape.struct, old as Struct, end);
@@ -181,7 +251,7 @@ export class Changes {
 
   private map([key, elem]: readonly [Shape, Shape], old: ReadonlyMap<unknown, unknown>, end: number): ReadonlyMap<unknown, unknown> {
     const now = new Map(old), wire = wireOf(key);
-    let k: unknown;
+    let k = zero(key);
     for (let tag; (tag = this.next(end)) !== 0;) {
       if (tag === (1 << 3 | wire)) k = this.plain(key as Shape & string);
       else if (tag === (4 << 3 | wire)) now.delete(this.plain(key as Shape & string));
@@ -193,6 +263,29 @@ export class Changes {
 }
 
 function unzigzag(v: bigint): bigint { return BigInt.asIntN(64, v >> 1n ^ -(v & 1n)); }
+
+/** Field is a member as Changes.record looks for it. */
+export interface Field {
+  readonly name: string;
+  readonly shape: Shape;
+  readonly bit: number;
+  readonly tag: number;  // number and wire type
+  readonly none: number; // of a pointer without a value; -1: it is none
+  readonly per: number;  // of two packed floats; 0: it is something else
+}
+
+export function fieldsOf(members: readonly Member[]): readonly Field[] {
+  return members.map(([number, name, shape], i) => {
+    const object = typeof shape === "object";
+    return {
+      name, shape, bit: bitOf(i), tag: number * 8 + wireOf(shape), none: object && "pointer" in shape ? number * 8 : -1,
+      per: object && "pack" in shape && shape.pack === 2 ? shape.per : 0,
+    };
+  });
+}
+
+/** bitOf returns the bit of a struct's member; those from the 31st on share one. */
+export function bitOf(index: number): number { return 1 << Math.min(index, 30); }
 
 /** keep returns fresh with all parts of old that are equal, so that Object.is tells what differs. */
 export function keep(old: unknown, fresh: unknown): unknown {

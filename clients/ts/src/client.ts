@@ -15,7 +15,13 @@ export type State =
   | { state: "lossy"; lost: number }          // the gate dropped pushes: load your state again
   | { state: "ended"; why: string };          // closed, refused, or thrown out
 
-export interface PushEvent { event: number; data: Uint8Array; volatile: boolean }
+export interface PushEvent {
+  event: number; data: Uint8Array; volatile: boolean;
+  /** Which session of the client it belongs to: 1 is the first. Pushes of a former one never follow. */
+  session?: number;
+  /** Client.reload of the client that got it, for those who cannot make sense of it. */
+  reload?: (why: string) => void;
+}
 
 export interface Options {
   /**
@@ -69,6 +75,12 @@ const AWAKE = 5_000;
 /** How long a connection must hold, in milliseconds, to count as a success. */
 const LASTING = 5_000;
 
+/** How often a client may give its session up by itself in so many milliseconds. */
+const RELOADS = 3, RELOADS_IN = 60_000;
+
+/** The longest time of a timer, in milliseconds: one of more fires at once. */
+const LONGEST = 2 ** 31 - 1;
+
 /** guard runs a callback of the application. Its mistakes are not those of the connection. */
 function guard<T>(callback: ((value: T) => unknown) | undefined, value: T): void {
   try {
@@ -80,6 +92,20 @@ function guard<T>(callback: ((value: T) => unknown) | undefined, value: T): void
 export function mistake(err: unknown): void {
   if (typeof reportError === "function") reportError(err);
   else console.error(err);
+}
+
+/**
+ * steady returns a clock in milliseconds for how much time has passed. It goes on when somebody sets that of the
+ * device back. Not every engine has such a clock of its own.
+ */
+function steady(): () => number {
+  let last = Date.now(), passed = 0;
+  return () => {
+    const now = Date.now();
+    passed += Math.max(0, now - last);
+    last = now;
+    return passed;
+  };
 }
 
 /** bytesOf returns the data of a message, whatever view of it a WebSocket class has. */
@@ -109,6 +135,9 @@ export class Client {
   private url = "";
   private attempts = 0;
   private denied = false; // the last login token was
+  private moved = false; // sent here by another gate
+  private sessions = 0;
+  private reloads: number[] = []; // when the client gave its session up
   private trouble = ""; // as last reported
   private heartbeat = 15_000;
   private heard = 0;
@@ -120,6 +149,7 @@ export class Client {
   private awake: ReturnType<typeof setTimeout> | undefined;
   private retry: ReturnType<typeof setTimeout> | undefined;
   private readonly device: string;
+  private readonly now = steady();
   /** The last round trip in milliseconds, from a ping. */
   roundTrip = 0;
 
@@ -132,7 +162,7 @@ export class Client {
   call(method: number, args: Uint8Array, route?: Route): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const ms = this.options.callTimeout ?? 10_000;
-      const timer = setTimeout(() => reject(new InDoubtError("no reply in time")), ms);
+      const timer = setTimeout(() => reject(new InDoubtError("no reply in time")), Math.min(ms, LONGEST));
       this.submit(method, args, route, { resolve, reject, timer });
     });
   }
@@ -144,6 +174,20 @@ export class Client {
   close(): void {
     if (this.ready) this.write(encodeGoodbye(Reason.Bye));
     this.end("closed");
+  }
+
+  /**
+   * reload gives the session up and logs in again, so that the server shows everything anew: for a page that cannot
+   * make sense of what it was sent. It is reported as "reload". After three times in a minute the client ends with why.
+   */
+  reload(why: string): void {
+    if (this.ended) return;
+    const now = this.now();
+    this.reloads = [...this.reloads.filter((at) => now - at < RELOADS_IN), now];
+    if (this.ready) this.write(encodeGoodbye(Reason.Bye));
+    if (this.reloads.length > RELOADS) this.end(why);
+    else if (this.socket) this.drop(this.socket, { reason: Reason.Reload, text: why, addr: "", retry: 0 }, why);
+    else this.forget(); // it is connecting, or about to
   }
 
   /** break cuts the connection as a bad network would, for tests. */
@@ -200,7 +244,7 @@ export class Client {
     }
     socket.binaryType = "arraybuffer";
     this.socket = socket;
-    this.heard = Date.now();
+    this.heard = this.now();
     const splitter = new Splitter();
     let bye: Goodbye | undefined;
     const watchdog = setTimeout(() => this.drop(socket, bye, "no welcome"), 15_000);
@@ -213,7 +257,7 @@ export class Client {
     };
     socket.onmessage = (e: MessageEvent) => {
       if (this.socket !== socket) return;
-      this.heard = Date.now();
+      this.heard = this.now();
       try {
         for (const payload of splitter.push(bytesOf(e.data))) {
           if (this.socket !== socket) return; // a callback has closed the client
@@ -227,13 +271,16 @@ export class Client {
           this.handle(message, payload.length);
         }
         // Browsers hold back the timers of hidden pages, but not this.
-        if (this.ready && Date.now() - this.pinged >= this.heartbeat) this.ping();
+        if (this.ready && this.now() - this.pinged >= this.heartbeat) this.ping();
       } catch (err) {
-        this.drop(socket, bye, String(err));
+        // The gate would send the same again after a resume.
+        if (this.ready) this.reload(String(err));
+        else this.drop(socket, bye, String(err));
       }
     };
     socket.onclose = () => { clearTimeout(watchdog); this.drop(socket, bye, "connection lost"); };
-    socket.onerror = () => { /* onclose follows */ };
+    // onclose follows, except on Node.js 20 when there was no connection yet.
+    socket.onerror = () => { if (socket.readyState === 3) { clearTimeout(watchdog); this.drop(socket, bye, "connection lost"); } };
   }
 
   /** drop gives one connection up and decides what next, once per connection. */
@@ -245,7 +292,7 @@ export class Client {
     clearInterval(this.beat);
     clearTimeout(this.awake);
     socket.close();
-    if (was && Date.now() - this.since > LASTING) this.attempts = 0;
+    if (was && this.now() - this.since > LASTING) this.attempts = 0;
     if (bye) why = bye.text || reasonName(bye.reason);
     if (was) this.tell(why);
     this.again(bye, why);
@@ -264,7 +311,11 @@ export class Client {
     const ceiling = Math.min(max, min * 2 ** Math.min(this.attempts++, 16));
     let pause = ceiling / 2 + Math.random() * ceiling / 2;
     switch (bye?.reason) {
-      case Reason.Move: this.url = bye.addr; this.attempts = 0; pause = 0; break;
+      case Reason.Move:
+        this.url = bye.addr;
+        if (!this.moved) this.attempts = pause = 0; // two gates that end may send it to and fro
+        this.moved = true;
+        break;
       case Reason.Reload: this.forget(); pause = 0; break;
       case Reason.Protocol: this.forget(); break; // sending the same again would end the same way
       case Reason.Denied:
@@ -297,22 +348,26 @@ export class Client {
       case "welcome": return this.welcome(m.welcome);
       case "push":
         if (this.fresh(m.push.seq, size)) {
-          guard(this.options.onPush, { event: m.push.event, data: m.push.data, volatile: m.push.seq === 0 });
+          guard(this.options.onPush, {
+            event: m.push.event, data: m.push.data, volatile: m.push.seq === 0, session: this.sessions,
+            reload: (why) => this.reload(why),
+          });
         }
         return;
       case "reply": if (this.fresh(m.reply.seq, size)) this.reply(m.reply); return;
       case "lost": if (this.fresh(m.seq, size)) this.report({ state: "lossy", lost: m.count }); return;
       case "pong":
-        this.roundTrip = Math.max(0, Date.now() - m.stamp);
+        this.roundTrip = Math.max(0, this.now() - m.stamp);
         this.accepted(m.lastRequest);
     }
   }
 
   private welcome(w: Welcome) {
     this.token = w.token;
-    this.since = Date.now();
+    this.since = this.now();
     this.pinged = this.ticked = this.heard;
-    this.denied = false;
+    this.denied = this.moved = false;
+    if (!w.resumed) this.sessions++;
     this.trouble = "";
     this.maxFrame = w.maxFrame || this.maxFrame;
     this.heartbeat = w.heartbeat || this.heartbeat;
@@ -331,7 +386,7 @@ export class Client {
    * a long silence means nothing.
    */
   private tick() {
-    const socket = this.socket, now = Date.now(), unanswered = this.heard < this.pinged;
+    const socket = this.socket, now = this.now(), unanswered = this.heard < this.pinged;
     const slept = now - this.ticked > 2 * this.heartbeat;
     this.ticked = now;
     if (socket && unanswered && now - this.heard > 3 * this.heartbeat) return this.drop(socket, undefined, "silence");
@@ -343,7 +398,7 @@ export class Client {
     this.awake = setTimeout(() => { if (this.heard < asked) this.drop(socket, undefined, "silence"); }, AWAKE);
   }
 
-  private ping() { this.pinged = Date.now(); this.acking(); this.write(encodePing(Math.max(0, Date.now()), this.lastSeq)); }
+  private ping() { this.pinged = this.now(); this.acking(); this.write(encodePing(this.pinged, this.lastSeq)); }
 
   /** acking notes that the frame about to be written acknowledges everything. */
   private acking() { this.acked = this.lastSeq; this.unacked = 0; }

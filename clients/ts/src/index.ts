@@ -6,4 +6,8 @@ export { RefusedError } from "./login.js";
 export type { Answer, Ticket } from "./login.js";
 export type { Route } from "./frame.js";
 export { View, Views } from "./views.js";
+export type { Shown } from "./views.js";
+export { Space } from "./spaces.js";
+export type { Seen } from "./spaces.js";
 export type { Member, Shape } from "./changes.js";
+export type { Trace } from "./trace.js";

@@ -2,24 +2,50 @@
 
 import { Changes, keep, zero, type Member } from "./changes.js";
 import { mistake, type PushEvent } from "./client.js";
+import { differences, type Trace } from "./trace.js";
 
 /** The event of the pushes that views take. */
 const LIVE = 127;
 
-const CHANGES = 0, EVERYTHING = 1, GONE = 2;
+export const CHANGES = 0, EVERYTHING = 1, GONE = 2, PART = 3;
+
+/** Viewer orders those to whom the server shows everything: generation, epoch and number. */
+export type Viewer = readonly [bigint, bigint, bigint];
+
+export const NOBODY: Viewer = [0n, 0n, 0n];
+
+/** readViewer reads the viewer of a push of everything, or returns undefined if it is older than last. */
+export function readViewer(changes: Changes, last: Viewer): Viewer | undefined {
+  const now: Viewer = [changes.big(), changes.big(), changes.big()];
+  const differs = now.findIndex((v, i) => v !== last[i]);
+  return differs >= 0 && now[differs]! < last[differs]! ? undefined : now;
+}
+
+/** Shown is what Views gives pushes to: a View or a Space. */
+export interface Shown {
+  readonly number: number;
+  /**
+   * take applies a push whose first number was read; what is none of its source's changes nothing. Viewers are in
+   * order within one session of the client.
+   */
+  take(what: number, changes: Changes, session?: number): void;
+  /** picture returns what is shown now, which later pushes do not change. */
+  picture(): unknown;
+}
 
 /**
  * View is the state of one actor as the server shows it to this client; `troupe gen -ts` writes a
  * class for each type. It lives as long as the page: lost connections and new sessions change only
  * what differs.
  */
-export class View<T extends object> {
+export class View<T extends object> implements Shown {
   private readonly empty: T;
   private current: T;
   private readonly listeners = new Set<() => void>();
   private source = -1; // who shows it now; -1: nobody
   private seq = 0;
-  private order: [bigint, bigint, bigint] = [0n, 0n, 0n];
+  private viewer = NOBODY;
+  private session = 0;
 
   constructor(readonly number: number, private readonly shape: { readonly struct: readonly Member[] }) {
     this.empty = zero(shape) as T;
@@ -31,6 +57,8 @@ export class View<T extends object> {
 
   /** shown reports whether the server shows something. Otherwise state has its zero value. */
   get shown(): boolean { return this.source >= 0; }
+
+  picture(): unknown { return this.current; }
 
   /** subscribe calls listener after each change, and returns how to end that; for useSyncExternalStore. */
   readonly subscribe = (listener: () => void): (() => void) => {
@@ -51,15 +79,14 @@ export class View<T extends object> {
     });
   }
 
-  /** take applies a push whose first number was read; what is none of its source's changes nothing. */
-  take(what: number, changes: Changes): void {
+  take(what: number, changes: Changes, session = 0): void {
     const source = changes.number(), seq = changes.number();
     let from = this.current;
     if (what === EVERYTHING) {
-      const order: [bigint, bigint, bigint] = [changes.big(), changes.big(), changes.big()];
-      const differs = order.findIndex((v, i) => v !== this.order[i]);
-      if (differs >= 0 && order[differs]! < this.order[differs]!) return;
-      [this.order, this.source, from] = [order, source, this.empty];
+      if (session !== this.session) [this.session, this.viewer] = [session, NOBODY];
+      const viewer = readViewer(changes, this.viewer);
+      if (!viewer) return;
+      [this.viewer, this.source, from] = [viewer, source, this.empty];
     } else if (source !== this.source || seq <= this.seq) return;
     this.seq = seq;
     const before = this.current;
@@ -80,22 +107,73 @@ export class View<T extends object> {
   }
 }
 
-/** Views gives the pushes of a Client to the views they are for. */
-export class Views {
-  private readonly views = new Map<number, View<object>>();
+/** Whole puts large pushes together again, which come in parts. */
+class Whole {
+  private source = -1;
+  private seq = -1;
+  private parts: Uint8Array[] = [];
+  private length = 0;
 
-  constructor(...views: View<any>[]) {
-    for (const view of views) this.views.set(view.number, view);
+  /** add takes a part, and returns the whole push with the last one. */
+  add(changes: Changes): Uint8Array | undefined {
+    const source = changes.number(), seq = changes.number(), size = changes.number(), from = changes.number();
+    if (from === 0) [this.source, this.seq, this.parts, this.length] = [source, seq, [], 0];
+    if (source !== this.source || seq !== this.seq || from !== this.length) return undefined; // the begin was lost
+    const part = changes.rest().slice();
+    this.parts.push(part);
+    this.length += part.length;
+    if (this.length < size) return undefined;
+    const whole = new Uint8Array(this.length);
+    let at = 0;
+    for (const p of this.parts) { whole.set(p, at); at += p.length; }
+    this.parts = [];
+    return whole;
+  }
+}
+
+/** Views gives the pushes of a Client to the views and spaces they are for. */
+export class Views {
+  private readonly views = new Map<number, Shown>();
+  private readonly parts = new Map<number, Whole>();
+
+  /** trace, if it is set, hears of each value that changes: `views.trace = console.log` shows them in the browser. */
+  trace: Trace | undefined;
+
+  constructor(...views: Shown[]) {
+    for (const view of views) {
+      this.views.set(view.number, view);
+      this.parts.set(view.number, new Whole());
+    }
   }
 
   /**
-   * take applies a push and reports whether it was one for views. It throws if the push does not fit
-   * the view, which then keeps its state until the server shows everything again.
+   * take applies a push and reports whether it was one for views. If the push does not fit the view, the client logs
+   * in again, so that the server shows everything anew.
    */
   take(push: PushEvent): boolean {
     if (push.event !== LIVE) return false;
-    const changes = new Changes(push.data), first = changes.number();
-    this.views.get(Math.floor(first / 4))?.take(first % 4, changes);
+    try {
+      this.apply(push);
+    } catch (err) {
+      if (!push.reload) throw err;
+      push.reload(String(err));
+    }
     return true;
+  }
+
+  private apply(push: PushEvent): void {
+    let changes = new Changes(push.data), first = changes.number();
+    const number = Math.floor(first / 4);
+    if (first % 4 === PART) {
+      const whole = this.parts.get(number)?.add(changes);
+      if (!whole) return;
+      changes = new Changes(whole);
+      first = changes.number();
+    }
+    const view = this.views.get(number);
+    if (!view) return;
+    const { trace } = this, before = trace && view.picture();
+    view.take(first % 4, changes, push.session);
+    if (trace) differences(view.constructor.name, before, view.picture(), trace);
   }
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ACK, frame, goodbye, HELLO, PING, push, start, welcome, until } from "./fakes.mjs";
+import { ACK, frame, goodbye, GOODBYE, HELLO, PING, push, start, welcome, until } from "./fakes.mjs";
 
 test("acknowledges by bytes, too", async () => {
   const { client, sockets: [socket] } = await start();
@@ -65,5 +65,82 @@ test("survives timers that run once a minute", async (t) => {
   later(60_000);
   client.tick(); // the last ping had no answer
   assert.deepEqual(states, ["connected", "disconnected"]);
+  client.close();
+});
+
+test("notices a silent connection after the clock was set back", async (t) => {
+  const states = [];
+  const { client, sockets: [socket] } = await start({ onState: (s) => states.push(s.state) });
+  let now = Date.now();
+  t.mock.timers.enable({ apis: ["Date"], now });
+  socket.hear(welcome());
+  t.mock.timers.setTime(now -= 3_600_000);
+  for (let beat = 0; beat < 5; beat++) {
+    t.mock.timers.setTime(now += 15_000);
+    client.tick();
+  }
+  assert.deepEqual(states, ["connected", "disconnected"]);
+  client.close();
+});
+
+test("logs in again when it cannot make sense of what it gets, three times in a minute", async () => {
+  const states = [], seen = [];
+  const { client, sockets, counts } = await start({
+    onState: (s) => states.push(s.state === "ended" ? s : s.state),
+    onPush: (p) => { seen.push(p.session); p.reload("does not fit"); },
+  });
+  for (let i = 0; i < 4; i++) {
+    await until(() => sockets[i]?.sent.length === 1);
+    assert.equal(sockets[i].sent[0][7], 0, "a login, not a resume");
+    sockets[i].hear(welcome());
+    const call = client.call(1, new Uint8Array());
+    sockets[i].hear(push(1, [1]));
+    await assert.rejects(call, i < 3 ? /outcome unknown/ : /client ended: does not fit/);
+    assert.equal(sockets[i].kinds.at(-1), GOODBYE); // the gate need not keep the session
+  }
+  assert.deepEqual(seen, [1, 2, 3, 4]);
+  assert.equal(counts.logins, 4);
+  const again = ["connected", "disconnected", "reload"];
+  assert.deepEqual(states, [...again, ...again, ...again, "connected", { state: "ended", why: "does not fit" }]);
+});
+
+test("does not resume to get the same malformed frame again", async () => {
+  const { client, sockets, counts } = await start();
+  sockets[0].hear(welcome());
+  sockets[0].hear(frame(99, 1));
+  await until(() => sockets[1]?.sent.length === 1);
+  assert.equal(sockets[1].sent[0][7], 0, "a login, not a resume");
+  assert.equal(counts.logins, 2);
+  client.close();
+});
+
+test("pauses when gates send it to and fro", async () => {
+  const { client, sockets } = await start({ backoffMin: 50, backoffMax: 1000 });
+  const move = (to) => frame(6, 2, "", to, 0);
+  sockets[0].hear(welcome());
+  for (let i = 0; i < 4; i++) {
+    await until(() => sockets[i]?.sent.length > 0);
+    sockets[i].hear(move(`ws://${i}`));
+  }
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  assert.equal(sockets.length, 4);
+  client.close();
+});
+
+test("takes a timeout without an end", async () => {
+  const { client, sockets: [socket] } = await start({ callTimeout: Infinity });
+  socket.hear(welcome());
+  const call = client.call(1, new Uint8Array());
+  await new Promise((resolve) => setTimeout(resolve, 10));
+  socket.hear(frame(17, 1, 1, 0, new Uint8Array([7])));
+  assert.deepEqual(await call, new Uint8Array([7]));
+  client.close();
+});
+
+test("tries again when a handshake is refused, also where no close follows", async () => {
+  const { client, sockets } = await start();
+  sockets[0].readyState = 3;
+  sockets[0].onerror({});
+  await until(() => sockets[1]?.sent.length === 1);
   client.close();
 });

@@ -22,7 +22,7 @@ export const welcome = (heartbeat = 15000) => frame(16, 1, 0, 5, "resume-token",
 export const goodbye = (reason, retry = 0, text = "") => frame(6, reason, text, "", retry);
 export const push = (seq, bytes) => frame(18, seq, 1, new Uint8Array(bytes));
 
-export const HELLO = 1, ACK = 3, PING = 4;
+export const HELLO = 1, ACK = 3, PING = 4, GOODBYE = 6;
 
 /** A fake WebSocket class: sockets lists what was opened, each with the frames it was given. */
 export function fakes() {

@@ -67,6 +67,36 @@ test("listeners hear of real differences only", () => {
   assert.equal(heard.length, 2);
 });
 
+test("clients of another version see what they know", () => {
+  const gone = ["flag", "when", "parts", "best", "list"];
+  const older = sample.struct.filter(([, name]) => !gone.includes(name));
+  const newer = [[90, "fresh", "string"], [91, "more", { map: ["int", "int"] }], ...sample.struct];
+  for (const struct of [older, newer]) {
+    const view = new View(3, { struct }), views = new Views(view);
+    for (const step of recorded) {
+      views.take(push(step.push));
+      const want = plain(step.state);
+      for (const [number, name] of struct) {
+        assert.deepEqual(plain(view.state[name], name), number < 90 ? want[name] : plain(name === "fresh" ? "" : null), name);
+      }
+    }
+  }
+});
+
+test("a trace hears of each value that changes", () => {
+  class SampleView extends View {}
+  const views = new Views(new SampleView(3, sample)), heard = [];
+  views.take(push(recorded[0].push));
+  views.trace = (path, before, after) => heard.push([path, before, after]);
+  for (const step of recorded.slice(4, 8)) views.take(push(step.push));
+  assert.deepEqual(heard, [
+    ["SampleView.place.y", 0, -7],
+    ["SampleView.bag[-4]", undefined, 1n << 40n],
+    ["SampleView.parts[a]", undefined, { name: "axe", power: 0, marks: [1, 2, 3] }],
+    ["SampleView.parts[a].power", 0, 2], ["SampleView.parts[a].marks[1]", 2, 9], ["SampleView.parts[a].marks[2]", 3, undefined],
+  ]);
+});
+
 test("pushes that are cut off change nothing", () => {
   for (const step of recorded) {
     for (let n = 2; n < step.push.length; n += 2) {

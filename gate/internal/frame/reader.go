@@ -69,6 +69,9 @@ func (r *Reader) Next() ([]byte, error) {
 	}
 }
 
+// Begun reports whether some of the next frame was read already.
+func (r *Reader) Begun() bool { return r.end > r.start }
+
 // Buffered returns the number of bytes held, for tests of the memory bound.
 func (r *Reader) Buffered() int { return cap(r.buf) }
 

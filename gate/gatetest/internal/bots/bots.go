@@ -73,7 +73,7 @@ type Sum struct {
 
 func playerAddAppendArgs(b []byte, m *playerAddArgs) []byte {
 	if m.N != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.N))
+		b = wire.PutVarint(b, 0x8, uint64(m.N))
 	}
 	return b
 }
@@ -83,33 +83,17 @@ func playerAddParseReply(b []byte, m *playerAddReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Total
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerAddReply.Total", wire.Error(n))
-			}
 			m.Total = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerAddReply.Total", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerAddReply 1:Total", tag, i)
 		}
 	}
 	return nil
@@ -124,20 +108,15 @@ func playerForgetParseReply(b []byte, m *playerForgetReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerForgetReply", tag, i)
 		}
 	}
 	return nil
@@ -159,10 +138,10 @@ func (m *Sum) ParseWire(b []byte) error {
 
 func troupeAppendSum(b []byte, m *Sum, _ int) []byte {
 	if m.Total != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Total))
+		b = wire.PutVarint(b, 0x8, uint64(m.Total))
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x12), m.Node)
+		b = wire.PutString(b, 0x12, m.Node)
 	}
 	return b
 }
@@ -171,42 +150,19 @@ func troupeParseSum(b []byte, m *Sum, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Total
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sum.Total", wire.Error(n))
-			}
 			m.Total = int64(v)
-			b = b[n:]
 		case 0x12: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Sum.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Sum.Total", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Sum.Node", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Sum 1:Total 2:Node", tag, i)
 		}
 	}
 	return nil

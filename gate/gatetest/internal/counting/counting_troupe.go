@@ -174,11 +174,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -188,33 +184,22 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // E
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerSessionArgs.E", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+					return wire.InField("playerSessionArgs.E", err)
+				}
 			}
-			if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-				return wire.InField("playerSessionArgs.E", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSessionArgs.E", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSessionArgs 1:E", tag, i)
 		}
 	}
 	return nil
@@ -229,20 +214,15 @@ func playerSessionParseReply(b []byte, m *playerSessionReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -250,7 +230,7 @@ func playerSessionParseReply(b []byte, m *playerSessionReply) error {
 
 func playerAddAppendArgs(b []byte, m *playerAddArgs) []byte {
 	if m.N != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.N))
+		b = wire.PutVarint(b, 0x8, uint64(m.N))
 	}
 	return b
 }
@@ -260,33 +240,17 @@ func playerAddParseArgs(b []byte, m *playerAddArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // N
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerAddArgs.N", wire.Error(n))
-			}
 			m.N = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerAddArgs.N", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerAddArgs 1:N", tag, i)
 		}
 	}
 	return nil
@@ -294,7 +258,7 @@ func playerAddParseArgs(b []byte, m *playerAddArgs) error {
 
 func playerAddAppendReply(b []byte, m *playerAddReply) []byte {
 	if m.Total != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Total))
+		b = wire.PutVarint(b, 0x8, uint64(m.Total))
 	}
 	return b
 }
@@ -304,33 +268,17 @@ func playerAddParseReply(b []byte, m *playerAddReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Total
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerAddReply.Total", wire.Error(n))
-			}
 			m.Total = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerAddReply.Total", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerAddReply 1:Total", tag, i)
 		}
 	}
 	return nil
@@ -345,20 +293,15 @@ func playerForgetParseArgs(b []byte, m *playerForgetArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerForgetArgs", tag, i)
 		}
 	}
 	return nil
@@ -373,20 +316,15 @@ func playerForgetParseReply(b []byte, m *playerForgetReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerForgetReply", tag, i)
 		}
 	}
 	return nil
@@ -408,10 +346,10 @@ func (m *Sum) ParseWire(b []byte) error {
 
 func troupeAppendSum(b []byte, m *Sum, _ int) []byte {
 	if m.Total != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Total))
+		b = wire.PutVarint(b, 0x8, uint64(m.Total))
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x12), m.Node)
+		b = wire.PutString(b, 0x12, m.Node)
 	}
 	return b
 }
@@ -420,42 +358,19 @@ func troupeParseSum(b []byte, m *Sum, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Total
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Sum.Total", wire.Error(n))
-			}
 			m.Total = int64(v)
-			b = b[n:]
 		case 0x12: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Sum.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Sum.Total", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Sum.Node", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Sum 1:Total 2:Node", tag, i)
 		}
 	}
 	return nil
@@ -469,21 +384,17 @@ func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0xa, 0)
 			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Device != "" {
-		b = wire.AppendString(append(b, 0x12), m.Device)
+		b = wire.PutString(b, 0x12, m.Device)
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Level))
+		b = wire.PutVarint(b, 0x18, uint64(m.Level))
 	}
 	if m.Issued != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Issued))
+		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
 	}
 	return b
 }
@@ -492,67 +403,31 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Player
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateIdentity.Player", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
+					return wire.InField("gateIdentity.Player", err)
+				}
 			}
-			if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-				return wire.InField("gateIdentity.Player", err)
-			}
-			b = b[n:]
 		case 0x12: // Device
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateIdentity.Device", wire.Error(n))
-			}
-			m.Device = v
-			b = b[n:]
+			m.Device, i = wire.StringAt(b, i)
 		case 0x18: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateIdentity.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gateIdentity.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Issued
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateIdentity.Issued", wire.Error(n))
-			}
 			m.Issued = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateIdentity.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateIdentity.Device", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gateIdentity.Level", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gateIdentity.Issued", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued", tag, i)
 		}
 	}
 	return nil
@@ -560,7 +435,7 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 
 func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
 	if m.Change != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Change))
+		b = wire.PutVarint(b, 0x8, uint64(m.Change))
 	}
 	{
 		if depth >= wire.MaxDepth {
@@ -569,11 +444,7 @@ func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []b
 			start := len(b) + 1
 			b = append(b, 0x12, 0)
 			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	{
@@ -583,15 +454,11 @@ func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []b
 			start := len(b) + 1
 			b = append(b, 0x1a, 0)
 			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Reason != "" {
-		b = wire.AppendString(append(b, 0x22), m.Reason)
+		b = wire.PutString(b, 0x22, m.Reason)
 	}
 	return b
 }
@@ -600,67 +467,36 @@ func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) erro
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Change
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateSessionEvent.Change", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gateSessionEvent.Change", wire.ErrRange)
-			}
 			m.Change = gate.Change(v)
-			b = b[n:]
+			if uint64(m.Change) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Session
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Session", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
+					return wire.InField("gateSessionEvent.Session", err)
+				}
 			}
-			if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-				return wire.InField("gateSessionEvent.Session", err)
-			}
-			b = b[n:]
 		case 0x1a: // Identity
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Identity", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
+					return wire.InField("gateSessionEvent.Identity", err)
+				}
 			}
-			if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-				return wire.InField("gateSessionEvent.Identity", err)
-			}
-			b = b[n:]
 		case 0x22: // Reason
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Reason", wire.Error(n))
-			}
-			m.Reason = v
-			b = b[n:]
+			m.Reason, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateSessionEvent.Change", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateSessionEvent.Session", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gateSessionEvent.Identity", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gateSessionEvent.Reason", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
 		}
 	}
 	return nil
@@ -668,10 +504,10 @@ func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) erro
 
 func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
 	if m.Gate != "" {
-		b = wire.AppendString(append(b, 0xa), m.Gate)
+		b = wire.PutString(b, 0xa, m.Gate)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.ID)
+		b = wire.PutVarint(b, 0x10, m.ID)
 	}
 	return b
 }
@@ -680,42 +516,19 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Gate
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateSessionRef.Gate", wire.Error(n))
-			}
-			m.Gate = v
-			b = b[n:]
+			m.Gate, i = wire.StringAt(b, i)
 		case 0x10: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateSessionRef.ID", wire.Error(n))
-			}
 			m.ID = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateSessionRef.Gate", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateSessionRef.ID", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
 		}
 	}
 	return nil
@@ -723,16 +536,16 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
-		b = wire.AppendString(append(b, 0xa), m.Kind)
+		b = wire.PutString(b, 0xa, m.Kind)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x12), m.Node)
+		b = wire.PutString(b, 0x12, m.Node)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.ID))
+		b = wire.PutVarint(b, 0x18, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x22), m.Name)
+		b = wire.PutString(b, 0x22, m.Name)
 	}
 	return b
 }
@@ -741,60 +554,23 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Kind
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Kind", wire.Error(n))
-			}
-			m.Kind = v
-			b = b[n:]
+			m.Kind, i = wire.StringAt(b, i)
 		case 0x12: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x18: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("troupeRef.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x22: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("troupeRef.Kind", wire.WrongType(tag))
-			case 2:
-				return wire.InField("troupeRef.Node", wire.WrongType(tag))
-			case 3:
-				return wire.InField("troupeRef.ID", wire.WrongType(tag))
-			case 4:
-				return wire.InField("troupeRef.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

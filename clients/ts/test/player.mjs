@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MIT
+
+// Plays the part of a client in the conversations of gate/conversations, which has the
+// meaning of the lines: node player.mjs <folder of the client's build>.
+import { createInterface } from "node:readline";
+
+const { Client, InDoubtError, StatusError } = await import(new URL("index.js", process.argv[2]));
+
+const say = (...words) => console.log(words.join(" ").trimEnd());
+const hex = (b) => Buffer.from(b).toString("hex");
+const bytes = (s) => new Uint8Array(Buffer.from(s ?? "", "hex"));
+
+let client, hosts = [], answer;
+
+/** Mapped connects to the host that stands for the name of a gate. */
+class Mapped extends WebSocket {
+  constructor(url, protocol) {
+    const [, to] = hosts.find(([name]) => url.includes(name)) ?? [];
+    if (!to) throw new Error(`no gate ${url}`);
+    super(to, protocol);
+    // Node.js 20 does not say that a connection is closed which never was open.
+    this.addEventListener("error", () => { if (this.readyState !== 1) this.onclose?.(); });
+  }
+}
+
+function start(device, callTimeout, ...gates) {
+  hosts = gates.map((g) => g.split("="));
+  client = new Client({
+    login: () => new Promise((resolve) => { answer = resolve; say("login"); }),
+    device, client: "player", WebSocket: Mapped, backoffMin: 5, backoffMax: 50, callTimeout: Number(callTimeout),
+    onPush: (p) => say("push", p.event, hex(p.data)),
+    onState: (s) => say("state", s.state, s.gate ?? s.lost ?? (s.state === "ended" ? s.why : "")),
+  });
+}
+
+async function call(id, method, args) {
+  try {
+    say("reply", id, hex(await client.call(Number(method), bytes(args))));
+  } catch (err) {
+    if (err instanceof StatusError) say("status", id, err.code, err.user, err.text);
+    else say(err instanceof InDoubtError ? "doubt" : "closed", id);
+  }
+}
+
+const commands = {
+  start, call,
+  ticket: (url, token) => answer({ url, token }),
+  answer: (status, ...text) => answer({ status: Number(status), text: async () => text.join(" ") }),
+  send: (method, args) => client.send(Number(method), bytes(args)),
+  break: () => client.break(),
+  close: () => client.close(),
+};
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const [command, ...words] = line.split(" ");
+  commands[command](...words);
+}
+process.exit(0);

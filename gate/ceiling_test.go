@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
+)
+
+func TestCeiling(t *testing.T) {
+	const none = 100_000
+	for _, s := range []struct {
+		name     string
+		sessions int
+		seconds  string // F: full
+		most     int
+	}{
+		{"never full", 1000, "...", none},
+		{"full for moments", 1000, "F.F.F", none},
+		{"not because of its players", 100, "FFFF", none},
+		{"just was full", 1000, "FF", 1005},
+		{"keeps up", 1000, "FF........", 1080},
+		{"full again on the way up", 1000, "FF........F", 1005},
+		{"it is over", 1000, "FF................", none},
+	} {
+		var c ceiling
+		var now time.Duration
+		for _, second := range s.seconds {
+			now += time.Second
+			c.note(now, second == 'F', s.sessions)
+		}
+		most := 0
+		for most < none && c.allows(now, most) {
+			most++
+		}
+		require.Equal(t, s.most, most, s.name)
+	}
+}
+
+// TestLoginAtTheCeiling: who does not get in hears when to come back, and who is in can resume.
+func TestLoginAtTheCeiling(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), nil)
+	addr := listenTCP(t, g)
+	var welcome frame.Welcome
+	for id := range int64(ceilingFrom + 1) {
+		c := dialRaw(t, addr)
+		welcome = c.login(troupe.ID("player", 100+id))
+		_ = c.Close()
+	}
+	for range 2 {
+		g.ceiling.note(time.Hour, true, ceilingFrom) // however long this test takes, it has not risen
+	}
+	c := dialRaw(t, addr)
+	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: loginToken(player7)}).Append(nil))
+	require.GreaterOrEqual(t, c.expectGoodbye(frame.ReasonBusy).RetryMillis, uint64(1000))
+	dialRaw(t, addr).resume(welcome, 0)
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: MIT
+
+package live
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/internal/show"
+)
+
+// A Change is one value that is another than before.
+type Change struct {
+	At time.Time `json:"at"`
+	// Path is "Gold", "Pos.X" in a struct, and "Bag[7]" or "Quests[2].Count" in a collection.
+	Path string `json:"path"`
+	// Before and After are the values as JSON, long ones cut; null where there was or is none.
+	Before json.RawMessage `json:"before"`
+	After  json.RawMessage `json:"after"`
+	// Who sees the field: "all", "owner", "each" or "nobody".
+	Who string `json:"who"`
+}
+
+// Audit calls fn for each change of a field with `audit` in its live tag or, if the type has none,
+// of all that are shown; never of secret ones. It does so at the end of the turn that made the
+// change, or soon after: several assignments may be one Change. Those of the last turn before the
+// actor goes are not lost. fn must be quick, and may send messages.
+//
+// Call it after Show; a second call replaces the first, and nil ends it.
+func (v *View) Audit(fn func(Change)) {
+	if v.subject.Live == nil {
+		return // Show has failed, or was not called
+	}
+	v.trace(time.Now()).audit = fn
+}
+
+const (
+	tracedText    = 512              // bytes of a value
+	tracedChanges = 64               // that are kept for those who look
+	traceFor      = 15 * time.Second // after somebody has looked
+)
+
+// trace notes what changes in a view while somebody audits it, or looks.
+type trace struct {
+	audit  func(Change)
+	tagged bool      // only some fields are for the audit
+	until  time.Time // somebody looks
+	kept   []Change  // the newest last
+}
+
+// trace returns the trace of the view, which begins with the present values.
+func (v *View) trace(now time.Time) *trace {
+	if v.traced == nil {
+		v.run(now)
+		tagged := slices.ContainsFunc(v.typ.sight.Details(), func(d shadow.Detail) bool { return d.Audited })
+		v.traced = &trace{tagged: tagged}
+	}
+	return v.traced
+}
+
+// differences returns what has changed since the last look, for those who trace it. That has to
+// be before the next one, which takes the shadow along.
+func (v *View) differences(now time.Time) (found []Change) {
+	t := v.traced
+	if t == nil {
+		return nil
+	}
+	if t.audit == nil && now.After(t.until) {
+		v.traced = nil
+		return nil
+	}
+	details := v.typ.sight.Details()
+	v.typ.sight.Differences(v.subject.Live, v.subject.Shadow, func(d shadow.Difference) {
+		field := &details[d.Field]
+		c := Change{At: now, Path: d.Path, Before: show.Value(d.Before, tracedText), After: show.Value(d.After, tracedText), Who: field.Who}
+		if now.Before(t.until) {
+			if len(t.kept) == tracedChanges {
+				t.kept = slices.Delete(t.kept, 0, 1)
+			}
+			t.kept = append(t.kept, c)
+		}
+		if t.audit != nil && (field.Audited || !t.tagged) {
+			found = append(found, c)
+		}
+	})
+	return found
+}
+
+// report gives changes to the audit, which may call the view.
+func (v *View) report(found []Change) {
+	for _, c := range found {
+		if v.traced == nil || v.traced.audit == nil {
+			return
+		}
+		v.traced.audit(c)
+	}
+}
+
+// Stats is what a View has cost since Show.
+type Stats struct {
+	Viewers int           `json:"viewers"` // clients that see the data now
+	Looks   uint64        `json:"looks"`   // comparisons of the data
+	Time    time.Duration `json:"time"`    // that they took, with writing and handing over what changed
+	Bytes   uint64        `json:"bytes"`   // pushed, counted for each client
+	Clamped uint64        `json:"clamped"` // changes to floats that are NaN or out of range of their `step` or `pack`
+}
+
+// Stats returns what the view has cost.
+func (v *View) Stats() Stats {
+	s := v.stats
+	s.Viewers = v.group.Len()
+	if v.owner() != nil && v.session != 0 && !v.refused {
+		s.Viewers++
+	}
+	return s
+}
+
+// Picture is what a View shows, to whom, and what has changed since somebody looks.
+type Picture struct {
+	Type string `json:"type"`
+	// Owner: the player whose data it is has a client that sees it.
+	Owner bool `json:"owner"`
+	// Guests are the players to whom it is shown besides, the first 100 of Watching.
+	Guests   []string `json:"guests"`
+	Watching int      `json:"watching"`
+	// Changes are the last ones, the newest first.
+	Changes []Change `json:"changes"`
+	// Bytes is what each field takes for a client that comes.
+	Bytes map[string]int `json:"bytes"`
+	Stats Stats          `json:"stats"`
+}
+
+// pictureRoom is how many bytes the changes of a Picture may have.
+const pictureRoom = 40 << 10
+
+// picture describes the view on the actor's turn, and makes it note changes for a while.
+func (v *View) picture() Picture {
+	p := Picture{Owner: v.owner() != nil, Guests: []string{}, Watching: len(v.guests), Changes: []Change{}}
+	if v.subject.Live == nil {
+		return p
+	}
+	now := time.Now()
+	t := v.trace(now)
+	t.until = now.Add(traceFor)
+	p.Type, p.Stats = v.subject.Type.String(), v.Stats()
+	p.Bytes = v.typ.sight.Sizes(v.subject.Live, reflect.New(v.subject.Type).UnsafePointer(), shadow.Owner, "")
+	for player := range v.guests {
+		p.Guests = append(p.Guests, player.String())
+	}
+	slices.Sort(p.Guests)
+	p.Guests = p.Guests[:min(len(p.Guests), 100)]
+	room := pictureRoom
+	for _, c := range slices.Backward(t.kept) {
+		if room -= 150 + len(c.Path) + len(c.Before) + len(c.After); room < 0 {
+			break
+		}
+		p.Changes = append(p.Changes, c)
+	}
+	return p
+}

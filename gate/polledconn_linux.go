@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"errors"
+	"io"
+	"net"
+	"os"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// A polledConn is a TCP connection that a readerPool can watch. Before and after that it is
+// the connection of package net. Meanwhile Read does not wait: without anything to be read it
+// returns errNothing.
+//
+// The connection is taken from package net, whose own poller would wake up for it, too.
+type polledConn struct {
+	pool          *readerPool
+	link          *link // set by watch
+	local, remote net.Addr
+
+	// use is held to use tcp or fd, and alone to change them.
+	use    sync.RWMutex
+	tcp    *net.TCPConn // nil: it is watched, or closed
+	fd     int          // -1: it is not watched
+	closed bool
+
+	state atomic.Uint32 // connSilent, connRuns or connHeard
+
+	// Owned by who runs the link.
+	empty   bool // the last Read has taken everything
+	overdue bool // the run begins because readBy was reached
+
+	ends atomic.Bool // something came that may be no data: Read goes on until an error
+	late atomic.Bool // readBy is over
+
+	// mu guards what Read and Write would wait for.
+	mu      sync.Mutex
+	readBy  time.Time
+	writeBy time.Time
+	timer   *time.Timer
+	timerAt time.Time    // zero: it does not run
+	waits   *net.TCPConn // a Write that waits
+}
+
+const (
+	connSilent uint32 = iota // nobody runs the link
+	connRuns                 // somebody does
+	connHeard                // and something has arrived since
+)
+
+// pollable returns conn, as one that the pool can watch where that is possible.
+func (p *readerPool) pollable(conn net.Conn) net.Conn {
+	tcp, ok := conn.(*net.TCPConn)
+	if !ok || p.g.cfg.TLS != nil {
+		return conn
+	}
+	return &polledConn{pool: p, tcp: tcp, fd: -1, local: tcp.LocalAddr(), remote: tcp.RemoteAddr()}
+}
+
+// watch has l run when something arrives, in place of a goroutine.
+func (c *polledConn) watch(l *link) bool {
+	c.use.Lock()
+	defer c.use.Unlock()
+	if c.tcp == nil {
+		return false
+	}
+	fd, err := duplicate(c.tcp)
+	if err != nil {
+		return false
+	}
+	c.link = l
+	if !c.pool.watch(c, fd) {
+		_ = syscall.Close(fd)
+		return false
+	}
+	_ = c.tcp.Close() // fd stays open
+	c.tcp, c.fd = nil, fd
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.readBy.IsZero() {
+		c.setTimerLocked(c.readBy)
+	}
+	return true
+}
+
+func duplicate(tcp *net.TCPConn) (fd int, err error) {
+	raw, err := tcp.SyscallConn()
+	if err != nil {
+		return -1, err
+	}
+	if controlErr := raw.Control(func(old uintptr) { fd, err = duplicateFD(int(old)) }); controlErr != nil {
+		return -1, controlErr
+	}
+	return fd, err
+}
+
+func duplicateFD(old int) (int, error) {
+	fd, _, errno := syscall.Syscall(syscall.SYS_FCNTL, uintptr(old), syscall.F_DUPFD_CLOEXEC, 0)
+	if errno != 0 {
+		return -1, os.NewSyscallError("fcntl", errno)
+	}
+	return int(fd), nil
+}
+
+// arrived reports whether the caller has to have the link run. ends: it may be more than data.
+func (c *polledConn) arrived(ends bool) bool {
+	if ends {
+		c.ends.Store(true)
+	}
+	for {
+		switch c.state.Load() {
+		case connSilent:
+			if c.state.CompareAndSwap(connSilent, connRuns) {
+				return true
+			}
+		case connRuns:
+			if c.state.CompareAndSwap(connRuns, connHeard) {
+				return false
+			}
+		default:
+			return false
+		}
+	}
+}
+
+// park ends a run of the link after errNothing. It reports false when there is more to read.
+func (c *polledConn) park() bool {
+	c.empty, c.overdue = false, false // for the next run
+	if c.state.CompareAndSwap(connRuns, connSilent) {
+		return true
+	}
+	c.state.Store(connRuns)
+	return false
+}
+
+func (c *polledConn) wasLate() bool { return c.overdue }
+
+func (c *polledConn) Read(p []byte) (int, error) {
+	c.use.RLock()
+	switch {
+	case c.tcp != nil:
+		tcp := c.tcp
+		c.use.RUnlock()
+		return tcp.Read(p)
+	case c.closed:
+		c.use.RUnlock()
+		return 0, net.ErrClosed
+	case c.late.Load():
+		c.use.RUnlock()
+		return 0, os.ErrDeadlineExceeded
+	case c.empty && !c.ends.Load():
+		c.use.RUnlock()
+		return 0, errNothing
+	}
+	n, err := ignoringEINTR(syscall.Read, c.fd, p)
+	c.use.RUnlock()
+	if err == nil && n > 0 {
+		c.empty = n < len(p)
+		return n, nil
+	}
+	switch {
+	case err == nil:
+		return 0, io.EOF
+	case !errors.Is(err, syscall.EAGAIN):
+		return 0, os.NewSyscallError("read", err)
+	}
+	c.ends.Store(false)
+	return 0, errNothing
+}
+
+func ignoringEINTR(do func(int, []byte) (int, error), fd int, p []byte) (int, error) {
+	for {
+		if n, err := do(fd, p); err != syscall.EINTR { //nolint:errorlint // a bare number
+			return n, err
+		}
+	}
+}
+
+func (c *polledConn) Write(p []byte) (int, error) {
+	c.use.RLock()
+	if tcp := c.tcp; tcp != nil {
+		c.use.RUnlock()
+		return tcp.Write(p)
+	}
+	if c.closed {
+		c.use.RUnlock()
+		return 0, net.ErrClosed
+	}
+	done := 0
+	for done < len(p) {
+		n, err := ignoringEINTR(syscall.Write, c.fd, p[done:])
+		if errors.Is(err, syscall.EAGAIN) {
+			var tcp *net.TCPConn
+			if tcp, err = c.waiting(); err == nil {
+				c.use.RUnlock()
+				n, err = c.writeOn(tcp, p[done:])
+				return done + n, err
+			}
+		}
+		if err != nil {
+			c.use.RUnlock()
+			return done, os.NewSyscallError("write", err)
+		}
+		done += n
+	}
+	c.use.RUnlock()
+	return done, nil
+}
+
+// tryWrite returns how much of p the kernel took at once, 0 also after an error.
+func (c *polledConn) tryWrite(p []byte) int {
+	c.use.RLock()
+	defer c.use.RUnlock()
+	if c.fd < 0 {
+		return 0
+	}
+	n, _ := ignoringEINTR(syscall.Write, c.fd, p)
+	return max(n, 0)
+}
+
+// waiting returns the connection as one of package net, for a Write that has to wait.
+func (c *polledConn) waiting() (*net.TCPConn, error) {
+	fd, err := duplicateFD(c.fd)
+	if err != nil {
+		return nil, err
+	}
+	tcp, err := adopt(fd)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.waits = tcp
+	_ = tcp.SetWriteDeadline(c.writeBy)
+	return tcp, nil
+}
+
+func (c *polledConn) writeOn(tcp *net.TCPConn, p []byte) (int, error) {
+	c.pool.cover()
+	n, err := tcp.Write(p)
+	c.mu.Lock()
+	c.waits = nil
+	c.mu.Unlock()
+	_ = tcp.Close() // fd stays open
+	return n, err
+}
+
+// adopt gives a descriptor to package net.
+func adopt(fd int) (*net.TCPConn, error) {
+	f := os.NewFile(uintptr(fd), "")
+	defer f.Close()
+	conn, err := net.FileConn(f)
+	if err != nil {
+		return nil, err
+	}
+	return conn.(*net.TCPConn), nil
+}
+
+// wait makes Read wait again, for who has more time than a worker of the pool.
+func (c *polledConn) wait() {
+	c.use.Lock()
+	defer c.use.Unlock()
+	if c.fd < 0 {
+		return
+	}
+	c.pool.cover()
+	c.pool.forget(c.fd)
+	tcp, err := adopt(c.fd)
+	if c.fd = -1; err != nil {
+		c.closed = true
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.timer != nil {
+		c.timer.Stop()
+	}
+	c.tcp = tcp
+	_ = tcp.SetReadDeadline(c.readBy)
+	_ = tcp.SetWriteDeadline(c.writeBy)
+}
+
+func (c *polledConn) SetReadDeadline(t time.Time) error {
+	c.use.RLock()
+	defer c.use.RUnlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.readBy = t
+	if c.tcp != nil {
+		return c.tcp.SetReadDeadline(t)
+	}
+	c.late.Store(false)
+	if !t.IsZero() && (c.timerAt.IsZero() || t.Before(c.timerAt)) {
+		c.setTimerLocked(t)
+	}
+	return nil
+}
+
+func (c *polledConn) setTimerLocked(t time.Time) {
+	c.timerAt = t
+	if c.timer == nil {
+		c.timer = time.AfterFunc(time.Until(t), c.checkDeadline)
+	} else {
+		c.timer.Reset(time.Until(t))
+	}
+}
+
+// checkDeadline runs when the timer ends, which does so for an earlier deadline than the
+// present one, as a rule.
+func (c *polledConn) checkDeadline() {
+	c.mu.Lock()
+	c.timerAt = time.Time{}
+	over := false
+	if !c.readBy.IsZero() {
+		if over = !time.Now().Before(c.readBy); over {
+			c.late.Store(true)
+		} else {
+			c.setTimerLocked(c.readBy)
+		}
+	}
+	c.mu.Unlock()
+	if over && c.arrived(false) {
+		c.overdue = true
+		c.pool.add(c)
+	}
+}
+
+func (c *polledConn) SetWriteDeadline(t time.Time) error {
+	c.use.RLock()
+	defer c.use.RUnlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.writeBy = t
+	if c.tcp != nil {
+		return c.tcp.SetWriteDeadline(t)
+	}
+	if c.waits != nil {
+		return c.waits.SetWriteDeadline(t)
+	}
+	return nil
+}
+
+func (c *polledConn) SetDeadline(t time.Time) error {
+	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
+}
+
+// CloseWrite ends the writing half.
+func (c *polledConn) CloseWrite() error {
+	c.use.RLock()
+	defer c.use.RUnlock()
+	switch {
+	case c.tcp != nil:
+		return c.tcp.CloseWrite()
+	case c.closed:
+		return net.ErrClosed
+	}
+	return os.NewSyscallError("shutdown", syscall.Shutdown(c.fd, syscall.SHUT_WR))
+}
+
+// Close closes the connection. Who reads it gets an error, also when that has to be woken.
+func (c *polledConn) Close() error {
+	c.use.Lock()
+	tcp, fd := c.tcp, c.fd
+	c.tcp, c.fd, c.closed = nil, -1, true
+	if fd >= 0 {
+		c.pool.forget(fd)
+		_ = syscall.Close(fd)
+	}
+	c.use.Unlock()
+	c.mu.Lock()
+	if c.waits != nil {
+		_ = c.waits.Close()
+	}
+	if c.timer != nil {
+		c.timer.Stop()
+	}
+	c.mu.Unlock()
+	if fd >= 0 && c.arrived(true) {
+		c.pool.add(c)
+	}
+	if tcp != nil {
+		return tcp.Close()
+	}
+	return nil
+}
+
+func (c *polledConn) LocalAddr() net.Addr  { return c.local }
+func (c *polledConn) RemoteAddr() net.Addr { return c.remote }

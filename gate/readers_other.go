@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MIT
+
+//go:build !linux
+
+package gate
+
+import (
+	"net"
+	"time"
+)
+
+// A readerPool exists on Linux only. Elsewhere each connection has a goroutine that reads it.
+type readerPool struct{}
+
+func (*readerPool) init(*Gate)                      {}
+func (*readerPool) pollable(conn net.Conn) net.Conn { return conn }
+func (*readerPool) cover()                          {}
+func (*readerPool) coverTurn()                      {}
+func (*readerPool) took(time.Duration)              {}
+func (*readerPool) check()                          {}
+func (*readerPool) upkeep()                         {}
+func (*readerPool) part()                           {}
+func (*readerPool) end()                            {}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+
+//go:build unix
+
+package gate
+
+import (
+	"sync"
+	"syscall"
+)
+
+// An attempt is one write that does not wait. It is kept, since a function that the kernel's
+// file is given to is an allocation.
+type attempt struct {
+	data []byte
+	n    int
+	run  func(fd uintptr)
+}
+
+var attempts = sync.Pool{New: func() any {
+	a := new(attempt)
+	a.run = func(fd uintptr) { a.n, _ = syscall.Write(int(fd), a.data) }
+	return a
+}}
+
+// tryWrite returns how much of p the kernel took at once, 0 also after an error.
+func tryWrite(raw syscall.RawConn, p []byte) int {
+	a := attempts.Get().(*attempt)
+	a.data, a.n = p, 0
+	_ = raw.Control(a.run) // closed: the reader sees it
+	n := max(a.n, 0)
+	a.data = nil
+	attempts.Put(a)
+	return n
+}

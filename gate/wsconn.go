@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"sync"
+	"time"
+)
+
+// wsConn is a WebSocket as a transport: the payloads of its binary messages
+// are one stream of bytes. Message boundaries carry no meaning, but every
+// write is one message of whole frames.
+type wsConn struct {
+	net.Conn
+	patience time.Duration // for writing what control frames ask for
+	frames   wsFrames
+	linger   time.Duration // for the client to read why it ends
+	early    []byte        // what came with the handshake
+	buffers  *sync.Pool    // *[]byte
+	failed   error         // why nothing more can be decoded
+	told     bool          // Read has returned that
+
+	writing sync.Mutex // held during each write
+	ended   bool       // the closing frame is out: nothing may follow it. Guarded by writing
+	mu      sync.Mutex // guards answers
+	answers []byte     // frames that control frames asked for
+}
+
+// Read reads into p and takes the WebSocket's own bytes out of it. After an error it returns
+// them as they are, for who waits until the client closes.
+func (c *wsConn) Read(p []byte) (int, error) {
+	for c.failed == nil {
+		n, err := 0, error(nil)
+		if len(c.early) > 0 {
+			n = copy(p, c.early)
+			if c.early = c.early[n:]; len(c.early) == 0 {
+				c.early = nil
+			}
+		} else {
+			n, err = c.Conn.Read(p)
+		}
+		n, c.failed = c.frames.decode(p[:n])
+		if c.failed == nil && len(c.frames.answers) > 0 {
+			c.answer()
+		}
+		if n > 0 {
+			return n, nil // an error comes again, when this is done
+		}
+		if err != nil && c.failed == nil {
+			return 0, err
+		}
+	}
+	if c.told {
+		return c.Conn.Read(p)
+	}
+	c.told = true
+	if m := c.metered(); m != nil {
+		if w, ok := m.Conn.(watchedConn); ok {
+			w.wait() // for the client to read why it ends
+		}
+	}
+	if bye := (*goodbyeError)(nil); errors.As(c.failed, &bye) {
+		c.answer()
+	} else {
+		c.finish()
+	}
+	return 0, c.failed
+}
+
+// finish sends the closing frame, and waits until the client has closed its side: unread bytes
+// would make the kernel take the frame back.
+func (c *wsConn) finish() {
+	c.writing.Lock()
+	c.mu.Lock()
+	b := append(c.answers, c.frames.answers...)
+	c.answers, c.frames.answers = nil, nil
+	c.mu.Unlock()
+	if c.patience > 0 {
+		_ = c.SetWriteDeadline(time.Now().Add(c.patience))
+	}
+	_, err := c.Conn.Write(b)
+	c.ended = true
+	c.writing.Unlock()
+	if err == nil && c.linger > 0 && c.CloseWrite() == nil {
+		_ = c.SetReadDeadline(time.Now().Add(c.linger))
+		_, _ = io.CopyN(io.Discard, c.Conn, 64<<10)
+	}
+}
+
+// Write sends p as one message, with one write.
+func (c *wsConn) Write(p []byte) (int, error) {
+	c.writing.Lock()
+	if c.ended {
+		c.writing.Unlock()
+		return 0, net.ErrClosed
+	}
+	buf, _ := c.buffers.Get().(*[]byte)
+	if buf == nil {
+		buf = new([]byte)
+	}
+	b := append(wsHeader((*buf)[:0], wsBinary, len(p)), p...)
+	_, err := c.Conn.Write(b)
+	if *buf = b; cap(b) <= 2*writeBatchBytes {
+		c.buffers.Put(buf)
+	}
+	c.writing.Unlock()
+	c.sendAnswers()
+	if err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// TryWrite needs a connection of our own listener, without TLS.
+func (c *wsConn) TryWrite(p []byte) bool {
+	m, ok := c.Conn.(*meteredConn)
+	if !ok || !c.writing.TryLock() {
+		return false
+	}
+	ok = !c.ended && m.tryWrite(append(wsHeader(make([]byte, 0, 64), wsBinary, len(p)), p...))
+	c.writing.Unlock()
+	c.sendAnswers()
+	return ok
+}
+
+// answer sends what the frames read so far ask for. The reader does not wait for a message
+// that is being written: who writes it sends the answers after it.
+func (c *wsConn) answer() {
+	c.mu.Lock()
+	c.answers = append(c.answers, c.frames.answers...)
+	c.mu.Unlock()
+	c.frames.answers = c.frames.answers[:0]
+	c.sendAnswers()
+}
+
+// sendAnswers is called after each write, too, so that nobody's answer stays.
+func (c *wsConn) sendAnswers() {
+	for c.asked() && c.writing.TryLock() {
+		c.mu.Lock()
+		b := c.answers
+		c.answers = nil
+		c.mu.Unlock()
+		if c.patience > 0 {
+			_ = c.SetWriteDeadline(time.Now().Add(c.patience))
+		}
+		_, _ = c.Conn.Write(b) // if it fails, so does reading
+		c.writing.Unlock()
+	}
+}
+
+func (c *wsConn) asked() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.answers) > 0
+}
+
+// CloseWrite leaves the closing handshake to the client, which has just read a
+// goodbye.
+func (c *wsConn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return nil
+}
+
+func (c *wsConn) Name() string { return transportWebSocket }
+
+func (c *wsConn) metered() *meteredConn {
+	m, _ := c.Conn.(*meteredConn)
+	if len(c.early) > 0 {
+		return nil
+	}
+	return m
+}
+
+// wsHeader appends the header of a whole message or control frame of a server.
+func wsHeader(b []byte, opcode byte, length int) []byte {
+	b = append(b, wsFinal|opcode)
+	switch {
+	case length < 126:
+		return append(b, byte(length))
+	case length < 1<<16:
+		return binary.BigEndian.AppendUint16(append(b, 126), uint16(length))
+	}
+	return binary.BigEndian.AppendUint64(append(b, 127), uint64(length))
+}

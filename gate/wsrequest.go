@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// A listener for WebSockets reads one request from each connection. The server of net/http
+// would do that, too, for half as much processor time again as the rest of a login, and with
+// buffers of 8 KiB that do not come back from a connection that is taken over.
+
+// maxHeaderBytes bounds the header of an upgrade. Browsers send all cookies of the domain
+// with it, and proxies add theirs; 64 KiB are twice what the usual ones let through.
+const maxHeaderBytes = 64 << 10
+
+var requestReaders = sync.Pool{New: func() any { return bufio.NewReader(nil) }}
+
+// serveWebSocket owns conn.
+func (g *Gate) serveWebSocket(conn net.Conn) {
+	if ws := g.readRequest(conn); ws != nil {
+		g.start(ws, time.Now())
+	}
+}
+
+// readRequest returns the WebSocket that a client asks for, or closes its connection.
+func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
+	conn := plain
+	if limit := g.cfg.Timeouts.Handshake; limit > 0 {
+		_ = conn.SetDeadline(time.Now().Add(limit))
+	}
+	stop := context.AfterFunc(g.ctx, func() { _ = plain.Close() })
+	defer stop()
+	if g.cfg.TLS != nil {
+		t := tls.Server(conn, g.cfg.TLS)
+		if err := t.HandshakeContext(g.ctx); err != nil {
+			g.refused("tls", "no TLS handshake", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+			_ = conn.Close()
+			return nil
+		}
+		conn = t
+	}
+	limited := &io.LimitedReader{R: conn, N: maxHeaderBytes + 4<<10}
+	r := requestReaders.Get().(*bufio.Reader)
+	r.Reset(limited)
+	a := &httpAnswer{conn: conn, r: r, header: make(http.Header, 4)}
+	request, err := http.ReadRequest(r)
+	switch {
+	case err == nil:
+		request.RemoteAddr = conn.RemoteAddr().String()
+		ws = g.openWebSocket(a, request)
+	case limited.N <= 0:
+		http.Error(a, "the header is too large", http.StatusRequestHeaderFieldsTooLarge)
+	case errors.Is(err, io.EOF): // nothing came: a health check
+	default:
+		g.explain(slog.LevelInfo, "http", "no HTTP request", "error", quote(err.Error()))
+		http.Error(a, "no HTTP request", http.StatusBadRequest)
+	}
+	if !a.taken {
+		a.finish(g.cfg.Timeouts.Linger)
+	}
+	r.Reset(nil)
+	requestReaders.Put(r)
+	return ws
+}
+
+// httpAnswer answers the one request of a connection, or gives the connection away.
+type httpAnswer struct {
+	conn   net.Conn
+	r      *bufio.Reader
+	header http.Header
+	status int
+	body   bytes.Buffer
+	taken  bool
+}
+
+func (a *httpAnswer) Header() http.Header { return a.header }
+
+func (a *httpAnswer) Write(p []byte) (int, error) { return a.body.Write(p) }
+
+// WriteHeader sends the answer to an upgrade at once; others wait for their body.
+func (a *httpAnswer) WriteHeader(status int) {
+	if a.status = status; status == http.StatusSwitchingProtocols {
+		_ = a.send()
+	}
+}
+
+func (a *httpAnswer) send() error {
+	head := bytes.NewBuffer(make([]byte, 0, 256))
+	fmt.Fprintf(head, "HTTP/1.1 %d %s\r\n", a.status, http.StatusText(a.status))
+	_ = a.header.Write(head) // memory takes everything
+	head.WriteString("\r\n")
+	head.Write(a.body.Bytes())
+	_, err := a.conn.Write(head.Bytes())
+	return err
+}
+
+// Hijack gives the connection away. The reader is the caller's until openWebSocket returns.
+func (a *httpAnswer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	a.taken = true
+	return a.conn, &bufio.ReadWriter{Reader: a.r}, a.conn.SetDeadline(time.Time{})
+}
+
+// finish sends what the handler had to say, and lets the client read it.
+func (a *httpAnswer) finish(linger time.Duration) {
+	defer a.conn.Close()
+	if a.status == 0 {
+		return
+	}
+	a.header.Set("Connection", "close")
+	a.header.Set("Content-Length", fmt.Sprint(a.body.Len()))
+	half, ok := a.conn.(interface{ CloseWrite() error })
+	if a.send() != nil || !ok || half.CloseWrite() != nil || linger <= 0 {
+		return
+	}
+	_ = a.conn.SetReadDeadline(time.Now().Add(linger))
+	_, _ = io.CopyN(io.Discard, a.conn, 64<<10)
+}
