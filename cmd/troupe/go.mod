@@ -8,3 +8,7 @@ require (
 	golang.org/x/mod v0.39.0 // indirect
 	golang.org/x/sync v0.22.0 // indirect
 )
+
+require github.com/troupe-go/troupe v0.0.0-20261225053907-e8e6466abab2
+
+replace github.com/troupe-go/troupe => ../..

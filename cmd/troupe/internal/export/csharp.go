@@ -17,7 +17,7 @@ var csRuntime string
 // CSharp prints s as one C# 7.3 file without dependencies, for Unity.
 func CSharp(s *Surface) []byte {
 	p := &csPrinter{}
-	p.printf("%s\n\n%s\nnamespace %s\n{\n    using Troupe;\n", Header, csRuntime, model.Upper(s.Package)+"Client")
+	p.printf("%s\n\n%s%s\nnamespace %s\n{\n    using Troupe;\n", Header, csRuntime, csViewRuntime(s.Views), model.Upper(s.Package)+"Client")
 	for _, k := range s.Kinds {
 		p.client(k)
 	}
@@ -29,6 +29,9 @@ func CSharp(s *Surface) []byte {
 			p.message(m.Args)
 			p.message(m.Reply)
 		}
+	}
+	for _, v := range s.Views {
+		p.view(v)
 	}
 	p.printf("}\n")
 	return p.out.Bytes()
@@ -58,6 +61,9 @@ func csParam(name string) string {
 // csMembers are the methods of a message, and the classes whose members these use.
 var csMembers = wordSet("Encode Decode Write Merge Wire Array TimeSpan")
 
+// csObject are the members that every class has.
+var csObject = wordSet("Equals GetHashCode GetType MemberwiseClone ReferenceEquals ToString")
+
 // csField returns the name of a property. It must differ from its class and
 // from csMembers.
 func csField(class string) func(string) string {
@@ -78,11 +84,22 @@ func (p *csPrinter) doc(indent, text string) {
 	p.printf("%s/// <summary>%s</summary>\n", indent, strings.ReplaceAll(text, "\n", "\n"+indent+"/// "))
 }
 
+// csMethod returns the name of a method, which differs from that of its class.
+func csMethod(kind, name string) string {
+	if name == kind+"Client" {
+		return name + "_"
+	}
+	return name
+}
+
 func (p *csPrinter) client(k Kind) {
 	p.printf("\n")
 	p.doc("    ", fmt.Sprintf("Calls actors of kind %q. Without a route it is the player's own actor.", k.Name))
 	p.printf("    public sealed class %sClient\n    {\n        private readonly ICaller caller;\n        private readonly Route route;\n\n", k.Type)
 	p.printf("        public %sClient(ICaller caller, Route route = null)\n        {\n            this.caller = caller;\n            this.route = route;\n        }\n", k.Type)
+	p.printf("\n        /// <summary>Calls by the methods of a session, as in new %sClient(session.Call, session.Send).</summary>\n", k.Type)
+	p.printf("        public %sClient(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send, Route route = null)\n"+
+		"            : this(new SessionCaller(call, send), route) { }\n", k.Type)
 	for _, m := range k.Methods {
 		p.names = m.Args.names
 		params := unique(m.Args.Fields, csParam)
@@ -93,7 +110,7 @@ func (p *csPrinter) client(k Kind) {
 			literal = append(literal, fields[i]+" = "+params[i])
 		}
 		object := fmt.Sprintf("new %s { %s }", m.Args.Name, strings.Join(literal, ", "))
-		name := m.Name
+		name := csMethod(k.Type, m.Name)
 		p.printf("\n")
 		p.doc("        ", m.Doc)
 		result, replies := "Task", m.Reply.Fields
@@ -116,7 +133,7 @@ func (p *csPrinter) client(k Kind) {
 			p.printf("            return reply;\n")
 		}
 		p.printf("        }\n\n        /// <summary>The one-way form of %s: no reply, no error.</summary>\n", name)
-		p.printf("        public void Send%s(%s)\n        {\n            this.caller.Send(%d, %s.Encode(), this.route);\n        }\n", name, strings.Join(list, ", "), m.Number, object)
+		p.printf("        public void Send%s(%s)\n        {\n            this.caller.Send(%d, %s.Encode(), this.route);\n        }\n", m.Name, strings.Join(list, ", "), m.Number, object)
 	}
 	p.printf("    }\n")
 }
@@ -126,7 +143,11 @@ func (p *csPrinter) message(m Message) {
 	names := unique(m.Fields, csField(m.Name))
 	p.printf("\n    public sealed class %s : IMessage\n    {\n", m.Name)
 	for i, f := range m.Fields {
-		p.printf("        public %s %s%s;\n", p.fieldType(f), names[i], p.initializer(f))
+		hides := ""
+		if csObject[names[i]] {
+			hides = "new "
+		}
+		p.printf("        public %s%s %s%s;\n", hides, p.fieldType(f), names[i], p.initializer(f))
 	}
 	if len(m.Fields) > 0 {
 		p.printf("\n")

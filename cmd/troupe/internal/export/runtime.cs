@@ -23,6 +23,32 @@ namespace Troupe
         void Send(int method, byte[] args, Route route);
     }
 
+    /// <summary>Calls by the methods of a session.</summary>
+    internal sealed class SessionCaller : ICaller
+    {
+        private static readonly Route Own = new Route();
+        private readonly Func<int, byte[], string, long, string, Task<byte[]>> call;
+        private readonly Action<int, byte[], string, long, string> send;
+
+        internal SessionCaller(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send)
+        {
+            this.call = call;
+            this.send = send;
+        }
+
+        public Task<byte[]> Call(int method, byte[] args, Route route)
+        {
+            if (route == null) route = Own;
+            return call(method, args, route.Name, route.Id, route.Key);
+        }
+
+        public void Send(int method, byte[] args, Route route)
+        {
+            if (route == null) route = Own;
+            send(method, args, route.Name, route.Id, route.Key);
+        }
+    }
+
     /// <summary>What has an encoding.</summary>
     public interface IMessage
     {

@@ -7,6 +7,7 @@ package export
 import (
 	"fmt"
 	"go/types"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -111,6 +112,9 @@ func Clients(pkgs []*model.Package) (*Surface, error) {
 
 // addViews takes the views of all packages, whose numbers one client has to tell apart.
 func (s *Surface) addViews(pkgs []*model.Package, taken map[string]string) error {
+	if slices.ContainsFunc(pkgs, func(p *model.Package) bool { return len(p.Views) > 0 }) {
+		taken["View"], taken["Space"] = "@troupe/client", "@troupe/client" // imported beside views
+	}
 	numbers := make(map[int32]*model.View)
 	for _, p := range pkgs {
 		for _, v := range p.Views {
@@ -122,7 +126,13 @@ func (s *Surface) addViews(pkgs []*model.Package, taken map[string]string) error
 				return fmt.Errorf("%s: duplicate name: %s and %s both have a view %s", v.Pos, other, p.Path, v.Type)
 			}
 			numbers[v.Number] = v
+			if len(v.Members) == 0 {
+				continue // all of it is for an audit
+			}
 			taken[name+"View"], taken[name+"State"] = p.Path, p.Path
+			if v.Space {
+				taken[name+"Space"], taken[name+"Field"] = p.Path, p.Path
+			}
 			s.Views = append(s.Views, v)
 		}
 	}

@@ -4,17 +4,46 @@ package export
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
+// viewImport imports what the classes of views are made of.
+func viewImport(views []*model.View) string {
+	var classes []string
+	for _, class := range []string{"Space", "View"} {
+		if slices.ContainsFunc(views, func(v *model.View) bool { return v.Space == (class == "Space") }) {
+			classes = append(classes, class)
+		}
+	}
+	return fmt.Sprintf("import { %s } from \"@troupe/client\";\n", strings.Join(classes, ", "))
+}
+
 // view prints the state of a view, and the class that keeps it in a client.
 func (p *tsPrinter) view(v *model.View) {
 	name := model.Upper(v.Type)
+	if v.Space {
+		p.space(v, name)
+		return
+	}
 	p.printf("\n%sexport interface %sState %s\n", jsdoc("", v.Doc), name, viewState(v.Members, ""))
 	p.printf("\n/** %sView is what the server shows of a %s; give it to Views. */\n", name, v.Type)
 	p.printf("export class %sView extends View<%sState> {\n  constructor() {\n    super(%d, %s);\n  }\n}\n",
+		name, name, v.Number, viewShape(&model.Shown{Kind: model.ShownStruct, Members: v.Members}))
+}
+
+// space prints the same for many values of a type.
+func (p *tsPrinter) space(v *model.View, name string) {
+	p.printf("\n%sexport interface %sState %s\n", jsdoc("", v.Doc), name, viewState(v.Members, ""))
+	var bits []string
+	for i, member := range memberNames(v.Members) {
+		bits = append(bits, fmt.Sprintf("%s: %d", member, 1<<min(i, 30)))
+	}
+	p.printf("\n/** %sField has the bits that Space.onChange gives. */\nexport const %sField = { %s } as const;\n", name, name, strings.Join(bits, ", "))
+	p.printf("\n/** %sSpace is what the server shows of many %ss; give it to Views. */\n", name, v.Type)
+	p.printf("export class %sSpace extends Space<%sState> {\n  constructor() {\n    super(%d, %s);\n  }\n}\n",
 		name, name, v.Number, viewShape(&model.Shown{Kind: model.ShownStruct, Members: v.Members}))
 }
 
@@ -56,6 +85,8 @@ func viewType(s *model.Shown, indent string) string {
 		return viewState(s.Members, indent)
 	case model.ShownList:
 		return "ReadonlyArray<" + viewType(s.Elem, indent) + ">"
+	case model.ShownPack:
+		return "readonly [" + strings.Repeat("number, ", int(s.Len)-1) + "number]"
 	case model.ShownMap:
 		return "ReadonlyMap<" + viewType(s.Key, indent) + ", " + viewType(s.Elem, indent) + ">"
 	case model.ShownPointer:
@@ -69,6 +100,8 @@ func viewShape(s *model.Shown) string {
 	switch s.Kind {
 	case model.ShownSteps:
 		return fmt.Sprintf("{ steps: %v }", s.Steps)
+	case model.ShownPack:
+		return fmt.Sprintf("{ pack: %d, per: %v }", s.Len, s.Steps)
 	case model.ShownStruct:
 		parts := make([]string, len(s.Members))
 		for i, name := range memberNames(s.Members) {

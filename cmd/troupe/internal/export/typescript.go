@@ -34,7 +34,7 @@ func TypeScript(s *Surface) []byte {
 	}
 	head := Header + "\n\n"
 	if len(s.Views) > 0 {
-		head += "import { View } from \"@troupe/client\";\n"
+		head += viewImport(s.Views)
 	}
 	if len(s.Kinds)+len(s.Messages) > 0 {
 		head += usedParts(tsRuntime, p.out.String())

@@ -61,6 +61,7 @@ func sourcesOf(archive *txtar.Archive) (sources []txtar.File) {
 // TestRunningTwiceChangesNothing also covers that files are not touched when
 // their content stays.
 func TestRunningTwiceChangesNothing(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.mustGen("./...")
@@ -79,6 +80,7 @@ func TestRunningTwiceChangesNothing(t *testing.T) {
 // TestOrderOfGeneration: a package may use what is not yet generated in
 // another one, and a stale file does no harm.
 func TestOrderOfGeneration(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.write("quest/quest.go", `package quest

@@ -12,6 +12,7 @@ import (
 // TestHandlersOfAnotherPackage: the directives of a handler count wherever the type
 // is declared that an actor has it from.
 func TestHandlersOfAnotherPackage(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, parseArchive(t, "inherit.txtar").Files)
 	for _, pattern := range []string{"./game", "./..."} {

@@ -17,6 +17,7 @@ import (
 // lock; others are explained and leave the files alone. Loading packages runs the
 // go command, so all edits are made in copies that are loaded at once.
 func TestSchemaLock(t *testing.T) {
+	long(t)
 	t.Parallel()
 	const file, lockFile = "shop/shop.go", "shop/troupe.lock.json"
 	archive := parseArchive(t, "shop.txtar")
@@ -32,6 +33,7 @@ func TestSchemaLock(t *testing.T) {
 		{"rename a field", "Note  *string", "Remark *string", ""},
 		{"change access", "//troupe:system\n", "", ""},
 		{"move a method", "func (p *Player) Whisper(_ context.Context, text string) error { return nil }\n", "", "method player.Whisper was removed or renamed: callers with old code get ErrUnknownMethod for number 3"},
+		{"take no durable messages any more", "//troupe:durable\n", "", "method player.Whisper is no longer //troupe:durable; durable messages of before may be on their way"},
 		{"rename a method", ") Kick(", ") Expel(", "method player.Kick was removed or renamed"},
 		{"retype a parameter", "count uint32", "count uint64", "method player.Buy: parameter Count (number 2) was retyped from uint32 to uint64"},
 		{"narrow a parameter", "count uint32", "count uint8", "retyped from uint32 to uint32 (8 bits)"},
@@ -83,6 +85,7 @@ func TestSchemaLock(t *testing.T) {
 
 // TestAccept: an incompatible edit is written only when asked for.
 func TestAccept(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, parseArchive(t, "shop.txtar").Files)
 	w.replace("shop/shop.go", "count uint32", "count uint64")
@@ -95,6 +98,7 @@ func TestAccept(t *testing.T) {
 
 // TestNumbersAreNotReused: what was removed with -accept keeps its number.
 func TestNumbersAreNotReused(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.mustGen("./shop")
@@ -134,6 +138,7 @@ func TestNarrowedKeys(t *testing.T) {
 // TestNumbersFromTheLock: numbers that were written into the lock, such as those that a
 // cluster without generated code uses, count.
 func TestNumbersFromTheLock(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.mustGen("./shop")

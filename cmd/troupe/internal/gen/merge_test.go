@@ -12,6 +12,7 @@ import (
 // TestMergedBranches: two branches have given one number away, and git has merged their
 // locks. One of the two handlers gets another number.
 func TestMergedBranches(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.mustGen("./shop")

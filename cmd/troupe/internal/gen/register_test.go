@@ -42,6 +42,7 @@ func (d *Duel) Hit(ctx context.Context, n int) error { return nil }
 // TestRegisteredKinds: how a type is registered in its package says what references
 // it gets; a directive that says otherwise is a mistake.
 func TestRegisteredKinds(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "town.go", Data: []byte(registered)}})
 	w.mustGen(".")

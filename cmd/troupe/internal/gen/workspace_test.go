@@ -21,7 +21,7 @@ import (
 // TestMain sets what all workspaces need; a test that sets it could not run in
 // parallel with others.
 func TestMain(m *testing.M) {
-	err := errors.Join(os.Setenv("GOWORK", "off"), os.Setenv("GOFLAGS", "-mod=mod"))
+	err := errors.Join(os.Setenv("GOWORK", "off"), os.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -mod=mod"))
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -33,6 +33,15 @@ func TestMain(m *testing.M) {
 type workspace struct {
 	*testing.T
 	dir string
+}
+
+// long skips what generates again and again, for each time the go command compiles the
+// package: a second of processor time.
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("generates many times: run it without -short")
+	}
 }
 
 func newWorkspace(t *testing.T, files []txtar.File) workspace {

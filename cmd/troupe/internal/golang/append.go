@@ -36,7 +36,11 @@ func (e *emitter) appendSingle(f *model.Field, expr, depth string) {
 		return
 	case model.Float:
 		bits := e.im.use("math", "math") + fmt.Sprintf(".Float%dbits(%s)", v.Bits, as(v.Type, fmt.Sprintf("float%d", v.Bits), expr))
-		e.p("if v := %s; v != 0 {\nb = %s(append(b, %s), v)\n}", bits, e.wire(fmt.Sprintf("AppendFixed%d", v.Bits)), tagBytes(tag))
+		call := fmt.Sprintf("%s(append(b, %s), v)", e.wire(fmt.Sprintf("AppendFixed%d", v.Bits)), tagBytes(tag))
+		if tag < 0x80 {
+			call = fmt.Sprintf("%s(b, %#x, v)", e.wire(fmt.Sprintf("PutFixed%d", v.Bits)), tag)
+		}
+		e.p("if v := %s; v != 0 {\nb = %s\n}", bits, call)
 		return
 	case model.Struct:
 		e.p("{")
@@ -44,7 +48,11 @@ func (e *emitter) appendSingle(f *model.Field, expr, depth string) {
 			e.p("start := len(b) + %d", tagSize(tag))
 			e.p("b = append(b, %s, 0)", tagBytes(tag))
 			e.p("b = %s%s(b, &%s, %s)", appendPrefix, v.Msg.Name, expr, plusOne(depth))
-			e.p("if len(b) > start+1 {\nb = %s(b, start)\n} else {\nb = b[:start-%d]\n}", e.wire("Close"), tagSize(tag))
+			if tag < 0x80 {
+				e.p("b = %s(b, start)", e.wire("PutClose"))
+			} else {
+				e.p("if len(b) > start+1 {\nb = %s(b, start)\n} else {\nb = b[:start-%d]\n}", e.wire("Close"), tagSize(tag))
+			}
 		})
 		e.p("}")
 		return
@@ -82,6 +90,9 @@ func (e *emitter) guarded(num int32, depth string, emit func()) {
 func (e *emitter) appendElement(num int32, wireType int, v *model.Value, expr, depth string) {
 	tag := uint64(num)<<3 | uint64(wireType)
 	head := "append(b, " + tagBytes(tag) + ")"
+	if tag < 0x80 && e.put(tag, v, expr) {
+		return
+	}
 	switch v.Kind {
 	case model.String:
 		e.p("b = %s(%s, %s)", e.wire("AppendString"), head, as(v.Type, "string", expr))
@@ -111,6 +122,21 @@ func (e *emitter) appendElement(num int32, wireType int, v *model.Value, expr, d
 	default:
 		e.p("b = %s", e.number(v, head, expr))
 	}
+}
+
+// put prints appendElement for the values that one call appends with their tags.
+func (e *emitter) put(tag uint64, v *model.Value, expr string) bool {
+	switch v.Kind {
+	case model.String:
+		e.p("b = %s(b, %#x, %s)", e.wire("PutString"), tag, as(v.Type, "string", expr))
+	case model.Bytes:
+		e.p("b = %s(b, %#x, %s)", e.wire("PutBytes"), tag, expr)
+	case model.Int, model.Uint:
+		e.p("b = %s(b, %#x, %s)", e.wire("PutVarint"), tag, as(v.Type, "uint64", expr))
+	default:
+		return false
+	}
+	return true
 }
 
 // number returns the expression that appends the number expr to b.
@@ -144,6 +170,10 @@ func (e *emitter) appendList(f *model.Field, expr, depth string) {
 		e.p("for i := range %s {", expr)
 		e.appendElement(f.Num, v.WireType(), v, expr+"[i]", depth)
 		e.p("}")
+		return
+	}
+	if f.Shape == model.List && f.PackedTag() < 0x80 && (v.Kind == model.Int || v.Kind == model.Uint) {
+		e.p("b = %s(b, %#x, %s)", e.wire("PutNumbers"), f.PackedTag(), expr)
 		return
 	}
 	condition := fmt.Sprintf("len(%s) > 0", expr)

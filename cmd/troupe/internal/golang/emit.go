@@ -68,6 +68,7 @@ type kindView struct {
 	Lower   string // "player"
 	Ctx     string // name of package context
 	Troupe  string // name of package troupe
+	Time    string // name of package time, empty if no handler takes durable messages
 	Methods []*methodView
 }
 
@@ -83,6 +84,7 @@ type methodView struct {
 	Returns              string // "reply.R0, err"
 	Comment, SendComment string
 	ArgNames             string // "item", "count"
+	Secrets              string // those of them that are secret
 	AccessName           string // "AccessClient"
 	ArgStruct            string
 	ReplyStruct          string
@@ -90,6 +92,9 @@ type methodView struct {
 
 func newKindView(e *emitter, k *model.Kind, ctx, troupe string) *kindView {
 	v := &kindView{Kind: k, Lower: model.Lower(k.Type), Ctx: ctx, Troupe: troupe}
+	if slices.ContainsFunc(k.Methods, func(m *model.Method) bool { return m.Durable }) {
+		v.Time = e.im.use("time", "time")
+	}
 	for _, m := range k.Methods {
 		v.Methods = append(v.Methods, newMethodView(e, v, m))
 	}
@@ -98,6 +103,16 @@ func newKindView(e *emitter, k *model.Kind, ctx, troupe string) *kindView {
 
 // Broadcasts reports whether there is a reference to all actors of the kind.
 func (k *kindView) Broadcasts() bool { return k.Form == model.Stub || k.Form == model.Pool }
+
+// At returns the name of the method that sends durable messages later: handlers may have it.
+func (k *kindView) At() string {
+	for _, name := range []string{"At", "Later"} {
+		if !slices.ContainsFunc(k.Kind.Methods, func(m *model.Method) bool { return m.Name == name }) {
+			return name
+		}
+	}
+	return "DurableAt"
+}
 
 // Numbered returns the methods in order of their numbers.
 func (k *kindView) Numbered() []*methodView {
@@ -113,11 +128,15 @@ func newMethodView(e *emitter, k *kindView, m *model.Method) *methodView {
 		ArgStruct:   e.structBody(m.Args),
 		ReplyStruct: e.structBody(m.Reply),
 	}
-	taken := map[string]bool{"r": true, "ctx": true, "reply": true, "err": true, k.Ctx: true, k.Troupe: true}
+	taken := map[string]bool{"r": true, "ctx": true, "reply": true, "err": true, k.Ctx: true, k.Troupe: true, k.Time: true}
 	for _, other := range k.Kind.Methods {
 		taken[k.Lower+other.Name], taken[k.Lower+other.Name+"Args"] = true, true
 	}
-	var params, literal, from, assign, returns, results, names []string
+	var params, literal, from, assign, returns, results, names, secrets []string
+	for _, name := range m.Secret {
+		secrets = append(secrets, fmt.Sprintf("%q", name))
+	}
+	v.Secrets = strings.Join(secrets, ", ")
 	for i, f := range m.Args.Fields {
 		name := f.Param
 		if name == "" || name == "_" {

@@ -5,40 +5,55 @@ package golang
 import (
 	"fmt"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
 
+// Reading takes much of the memory in which generated code compiles. So what fields have in common
+// stands once in a message: the tag, a varint behind it, and what is done about a negative i, which
+// the functions of wire return for what they refuse.
+
 // parseLoop prints the loop that merges the fields in b into m.
 func (e *emitter) parseLoop(m *model.Message, name, depth string) {
-	needWhole := false
+	var known []string
+	numbers := false
+	fields := name
 	for _, f := range m.Fields {
 		if f.Shape == model.Array {
 			e.p("var filled%d int", f.Num)
 		}
-		needWhole = needWhole || f.Shape == model.List && !f.Elem.Numeric()
+		numbers = numbers || f.Shape != model.Mapping && isVarint(&f.Elem)
+		known = append(known, fmt.Sprint(f.Num))
+		fields += fmt.Sprintf(" %d:%s", f.Num, f.Name)
 	}
-	e.p("for len(b) > 0 {")
-	if needWhole {
-		e.p("whole := b")
-	}
-	e.p("tag, n := uint64(b[0]), 1")
-	e.p("if tag < 8 || tag >= 0x80 {\nif tag, n = %s(b); n < 0 {\nreturn %s(n)\n}\n}\nb = b[n:]", e.wire("Tag"), e.wire("Error"))
+	e.p("for i := 0; i < len(b); {")
+	e.parseTag(numbers)
 	e.p("switch tag {")
 	for _, f := range m.Fields {
-		e.parseField(f, name+"."+f.Name, depth)
+		e.parseField(f, target{path: name + "." + f.Name, depth: depth})
 	}
 	e.p("default:")
-	var cases []string
-	for _, f := range m.Fields {
-		cases = append(cases, fmt.Sprintf("case %d:\nreturn %s(%q, %s(tag))", f.Num, e.wire("InField"), name+"."+f.Name, e.wire("WrongType")))
+	if last := len(m.Fields); last == 0 || m.Fields[last-1].Num == int32(last) {
+		e.p("i = %s(b, i, tag, %d)\n}", e.wire("SkipAt"), last)
+	} else {
+		e.p("switch tag >> 3 {\ncase %s:\ni = %s", strings.Join(known, ", "), e.wire("BadType"))
+		e.p("default:\ni = %s(b, i, tag, 0)\n}\n}", e.wire("SkipAt"))
 	}
-	if len(cases) > 0 {
-		e.p("switch tag >> 3 {\n%s\n}", strings.Join(cases, "\n"))
-	}
-	e.p("if n = %s(b, tag); n < 0 {\nreturn %s(n)\n}\nb = b[n:]\n}\n}", e.wire("Skip"), e.wire("Error"))
+	e.p("if i < 0 {\nreturn %s(%q, tag, i)\n}\n}", e.wire("Refused"), fields)
 }
+
+// parseTag prints what reads a tag and, if there are such fields, the varint behind it.
+func (e *emitter) parseTag(numbers bool) {
+	v := "_"
+	if numbers {
+		v = "v"
+	}
+	e.p("tag, %s, next := %s(b, i)\ni = next", v, e.wire("Next"))
+}
+
+func isVarint(v *model.Value) bool { return v.Numeric() && v.WireType() == 0 }
 
 // target is where a parsed value goes.
 type target struct {
@@ -46,88 +61,105 @@ type target struct {
 	depth string
 }
 
-// check prints the return for a negative count.
-func (e *emitter) check(t target, n string) {
-	e.p("if %s < 0 {\nreturn %s(%q, %s(%s))\n}", n, e.wire("InField"), t.path, e.wire("Error"), n)
-}
-
 func (e *emitter) failIf(t target, condition, err string) {
 	e.p("if %s {\nreturn %s(%q, %s)\n}", condition, e.wire("InField"), t.path, err)
 }
 
 // parseField prints the cases of one field.
-func (e *emitter) parseField(f *model.Field, path, depth string) {
+func (e *emitter) parseField(f *model.Field, t target) {
 	expr := "m." + f.Name
-	t := target{path: path, depth: depth}
 	if f.Packed() {
+		if f.Shape == model.List {
+			e.p("case %#x, %#x: // %s", f.PackedTag(), f.Tag(), f.Name)
+			e.p("%s, i = %s", expr, e.numbers(&f.Elem, expr))
+			return
+		}
 		e.parsePacked(f, expr, t)
 	}
 	e.p("case %#x: // %s", f.Tag(), f.Name)
 	switch f.Shape {
 	case model.Single:
-		e.parseElement(&f.Elem, "b", expr, t)
+		e.parseElement(&f.Elem, expr, t)
 	case model.Optional:
 		e.p("if %s == nil {\n%s = new(%s)\n}", expr, expr, e.im.typeName(f.Elem.Type))
-		e.parseElement(&f.Elem, "b", "*"+expr, t)
+		e.parseElement(&f.Elem, "*"+expr, t)
 	case model.List:
 		e.parseListElement(f, expr, t)
 	case model.Array:
 		filled := fmt.Sprintf("filled%d", f.Num)
 		e.failIf(t, fmt.Sprintf("%s == len(%s)", filled, expr), e.wire("ErrLength"))
 		e.p("%s++", filled)
-		e.parseElement(&f.Elem, "b", fmt.Sprintf("%s[%s-1]", expr, filled), t)
+		e.parseElement(&f.Elem, fmt.Sprintf("%s[%s-1]", expr, filled), t)
 	case model.Mapping:
 		e.parseEntry(f, expr, t)
 	}
 }
 
-func (e *emitter) parseListElement(f *model.Field, expr string, t target) {
-	if !f.Elem.Numeric() {
-		// Malformed input counts 0, and append makes room itself. There is no max here,
-		// because packages have their own functions of that name.
-		e.p("if len(%s) == cap(%s) {", expr, expr)
-		e.p("%s = %s.Grow(%s, %s(whole, tag))\n}", expr, e.im.use("slices", "slices"), expr, e.wire("CountFields"))
-	}
-	e.p("%s = append(%s, %s)", expr, expr, e.zero(&f.Elem))
-	e.parseElement(&f.Elem, "b", fmt.Sprintf("%s[len(%s)-1]", expr, expr), t)
-}
-
-// zero returns the zero value of v as source.
-func (e *emitter) zero(v *model.Value) string {
+// numbers returns the call that reads a list of numbers, packed or not.
+func (e *emitter) numbers(v *model.Value, expr string) string {
+	name := ""
 	switch v.Kind {
 	case model.Bool:
-		return "false"
-	case model.String:
-		return `""`
-	case model.Bytes, model.Pointer, model.Proto:
-		return "nil"
-	case model.ByteArray, model.Time, model.Struct:
-		return e.im.typeName(v.Type) + "{}"
+		name = "Bools"
+	case model.Int, model.Uint:
+		name = "Numbers"
+	case model.ZigZag:
+		name = "ZigZags"
+	case model.FixedInt, model.FixedUint:
+		name = fmt.Sprintf("Fixed%ds", v.Bits)
+	case model.Float:
+		name = fmt.Sprintf("Float%ds", v.Bits)
 	}
-	return "0"
+	if isVarint(v) {
+		return fmt.Sprintf("%s(%s, b, i, tag, v)", e.wire(name), expr)
+	}
+	return fmt.Sprintf("%s(%s, b, i, tag)", e.wire(name), expr)
 }
 
-// parseElement prints the statements that merge one value of buf into expr and
-// move buf behind it.
-func (e *emitter) parseElement(v *model.Value, buf, expr string, t target) {
-	switch {
-	case v.Numeric():
-		e.parseNumber(v, buf, expr, t)
-		return
-	case v.Kind == model.String:
-		e.p("v, n := %s(%s)", e.wire("String"), buf)
-		e.check(t, "n")
-		e.p("%s = %s\n%s = %s[n:]", expr, e.to(v.Type, "string", "v"), buf, buf)
+func (e *emitter) parseListElement(f *model.Field, expr string, t target) {
+	if f.Elem.Kind == model.String {
+		e.p("%s, i = %s(%s, b, i, tag)", expr, e.wire("Strings"), expr)
 		return
 	}
-	e.p("content, n := %s(%s)", e.wire("Bytes"), buf)
-	e.check(t, "n")
+	// What lies behind the end of a list is zero: a list never gets shorter.
+	e.p("n := len(%s)", expr)
+	e.p("if n == cap(%s) {", expr)
+	e.p("%s = append(%s, make(%s, %s(b, i, tag))...)\n}", expr, expr, e.im.typeName(f.Type), e.wire("CountAt"))
+	e.p("%s = %s[:n+1]", expr, expr)
+	e.parseElement(&f.Elem, expr+"[n]", t)
+}
+
+// parseElement prints the statements that merge the value at b[i] into expr and move i behind it. A
+// varint was read already, and is v.
+func (e *emitter) parseElement(v *model.Value, expr string, t target) {
 	switch v.Kind {
+	case model.Bool, model.Int, model.Uint, model.ZigZag, model.FixedInt, model.FixedUint, model.Float:
+		e.parseNumber(v, expr)
+	case model.String:
+		e.read(v.Type, "string", expr, "StringAt")
 	case model.Bytes:
-		e.p("%s = %s(content)", expr, e.wire("Clone"))
+		e.p("%s, i = %s(b, i)", expr, e.wire("CloneAt"))
 	case model.ByteArray:
-		e.failIf(t, fmt.Sprintf("len(content) != len(%s)", expr), e.wire("ErrLength"))
-		e.p("copy(%s[:], content)", paren(expr))
+		e.p("i = %s(%s[:], b, i)", e.wire("CopyAt"), paren(expr))
+	default:
+		e.parseContent(v, expr, t)
+	}
+}
+
+// read prints the call of a function that returns a value of the basic type with that name.
+func (e *emitter) read(t types.Type, basic, expr, name string) {
+	if to := e.to(t, basic, "v"); to != "v" {
+		e.p("v, next := %s(b, i)\n%s, i = %s, next", e.wire(name), expr, to)
+		return
+	}
+	e.p("%s, i = %s(b, i)", expr, e.wire(name))
+}
+
+// parseContent is parseElement for what is a message on the wire.
+func (e *emitter) parseContent(v *model.Value, expr string, t target) {
+	e.p("content, next := %s(b, i)", e.wire("BytesAt"))
+	e.p("if i = next; i >= 0 {")
+	switch v.Kind {
 	case model.Time, model.Duration:
 		name := "Time"
 		if v.Kind == model.Duration {
@@ -144,15 +176,13 @@ func (e *emitter) parseElement(v *model.Value, buf, expr string, t target) {
 	case model.Proto:
 		elem := types.Unalias(v.Type).(*types.Pointer).Elem()
 		e.p("if %s == nil {\n%s = new(%s)\n}", expr, expr, e.im.typeName(elem))
-		e.p("if err := %s(content, %s, %s); err != nil {\nreturn %s(%q, err)\n}",
-			e.wire("Message"), expr, t.depth, e.wire("InField"), t.path)
+		e.failIf(t, fmt.Sprintf("err := %s(content, %s, %s); err != nil", e.wire("Message"), expr, t.depth), "err")
 	}
-	e.p("%s = %s[n:]", buf, buf)
+	e.p("}")
 }
 
 func (e *emitter) parseNested(m *model.Message, pointer string, t target) {
-	e.p("if err := %s%s(content, %s, %s); err != nil {\nreturn %s(%q, err)\n}",
-		parsePrefix, m.Name, pointer, plusOne(t.depth), e.wire("InField"), t.path)
+	e.failIf(t, fmt.Sprintf("err := %s%s(content, %s, %s); err != nil", parsePrefix, m.Name, pointer, plusOne(t.depth)), "err")
 }
 
 // paren protects a dereference from the operator behind it.
@@ -163,100 +193,59 @@ func paren(expr string) string {
 	return expr
 }
 
-// parseNumber prints the statements that read a number with all its checks.
-func (e *emitter) parseNumber(v *model.Value, buf, expr string, t target) {
-	switch v.WireType() {
-	case 0:
-		e.p("var v uint64")
-		e.p("if len(%s) > 0 && %s[0] < 0x80 {\nv, n = uint64(%s[0]), 1", buf, buf, buf)
-		e.p("} else if v, n = %s(%s); n < 0 {\nreturn %s(%q, %s(n))\n}", e.wire("Varint"), buf, e.wire("InField"), t.path, e.wire("Error"))
-		e.storeNumber(v, expr, t)
-		e.p("%s = %s[n:]", buf, buf)
-		return
-	case 1:
-		e.p("v, n := %s(%s)", e.wire("Fixed64"), buf)
-	default:
-		e.p("v, n := %s(%s)", e.wire("Fixed32"), buf)
-	}
-	e.check(t, "n")
-	e.storeNumber(v, expr, t)
-	e.p("%s = %s[n:]", buf, buf)
-}
-
-// storeNumber prints the conversion of the raw number v to expr.
-func (e *emitter) storeNumber(v *model.Value, expr string, t target) {
-	name := e.im.typeName(v.Type)
+// parseNumber prints the statements that store a number with all its checks.
+func (e *emitter) parseNumber(v *model.Value, expr string) {
 	basic := types.TypeString(v.Type.Underlying(), nil)
+	outOfRange := func(condition string) { e.p("if %s {\ni = %s\n}", condition, e.wire("BadRange")) }
 	switch v.Kind {
 	case model.Bool:
 		e.p("%s = v != 0", expr)
 	case model.Float:
-		e.p("%s = %s", expr, e.to(v.Type, basic, fmt.Sprintf("%s.Float%dfrombits(v)", e.im.use("math", "math"), v.Bits)))
+		e.read(v.Type, basic, expr, fmt.Sprintf("Float%dAt", v.Bits))
 	case model.FixedInt, model.FixedUint:
+		e.p("v, next := %s(b, i)", e.wire(fmt.Sprintf("Fixed%dAt", v.Bits)))
+		e.p("%s, i = %s, next", expr, e.to(v.Type, fmt.Sprintf("uint%d", v.Bits), "v"))
 		if basic == "int" || basic == "uint" {
-			e.failIf(t, fmt.Sprintf("%s64(%s(v)) != %s64(v)", basic, basic, basic), e.wire("ErrRange"))
+			outOfRange(fmt.Sprintf("uint64(%s) != v", expr))
 		}
-		e.p("%s = %s", expr, e.to(v.Type, fmt.Sprintf("uint%d", v.Bits), "v"))
 	case model.ZigZag:
-		if basic == "int64" {
-			e.p("%s = %s", expr, e.to(v.Type, "int64", e.wire("ZigZag")+"(v)"))
-			return
-		}
-		e.p("num := %s(v)", e.wire("ZigZag"))
-		e.failIf(t, fmt.Sprintf("int64(%s(num)) != num", basic), e.wire("ErrRange"))
-		e.p("%s = %s(num)", expr, name)
-	case model.Int:
+		e.p("%s = %s", expr, e.to(v.Type, "int64", e.wire("ZigZag")+"(v)"))
 		if basic != "int64" {
-			e.failIf(t, fmt.Sprintf("int64(%s(v)) != int64(v)", basic), e.wire("ErrRange"))
+			outOfRange(fmt.Sprintf("int64(%s) != %s(v)", expr, e.wire("ZigZag")))
 		}
-		e.p("%s = %s(v)", expr, name)
-	case model.Uint:
-		if basic != "uint64" {
-			e.failIf(t, fmt.Sprintf("uint64(%s(v)) != v", basic), e.wire("ErrRange"))
-		}
+	case model.Int, model.Uint:
 		e.p("%s = %s", expr, e.to(v.Type, "uint64", "v"))
+		if basic != "int64" && basic != "uint64" {
+			outOfRange(fmt.Sprintf("uint64(%s) != v", expr))
+		}
 	}
 }
 
-// parsePacked prints the case of a packed list or array.
+// parsePacked prints the case of a packed array.
 func (e *emitter) parsePacked(f *model.Field, expr string, t target) {
+	v, filled := &f.Elem, fmt.Sprintf("filled%d", f.Num)
 	e.p("case %#x: // %s, packed", f.PackedTag(), f.Name)
-	e.p("packed, size := %s(b)", e.wire("Bytes"))
-	e.check(t, "size")
-	v := &f.Elem
-	if f.Shape == model.List {
-		count := "len(packed)"
-		if v.WireType() == 0 {
-			count = e.wire("CountVarints") + "(packed)"
-		} else {
-			count += fmt.Sprintf("/%d", v.Bits/8)
-		}
-		e.p("%s = %s.Grow(%s, %s)", expr, e.im.use("slices", "slices"), expr, count)
+	e.p("packed, next := %s(b, i)", e.wire("BytesAt"))
+	e.p("for b, i := packed, 0; i < len(b); {")
+	e.failIf(t, fmt.Sprintf("%s == len(%s)", filled, expr), e.wire("ErrLength"))
+	if isVarint(v) {
+		e.p("v, next := %s(b, i)\ni = next", e.wire("VarintAt"))
 	}
-	e.p("for len(packed) > 0 {")
-	if f.Shape == model.List {
-		e.p("%s = append(%s, %s)", expr, expr, e.zero(v))
-		e.parseNumber(v, "packed", fmt.Sprintf("%s[len(%s)-1]", expr, expr), t)
-	} else {
-		filled := fmt.Sprintf("filled%d", f.Num)
-		e.failIf(t, fmt.Sprintf("%s == len(%s)", filled, expr), e.wire("ErrLength"))
-		e.p("%s++", filled)
-		e.parseNumber(v, "packed", fmt.Sprintf("%s[%s-1]", expr, filled), t)
-	}
-	e.p("}\nb = b[size:]")
+	e.parseNumber(v, fmt.Sprintf("%s[%s]", expr, filled))
+	e.failIf(t, "i < 0", e.wire("Error")+"(i)")
+	e.p("%s++\n}\ni = next", filled)
 }
 
 // parseEntry prints the statements that read one map entry.
 func (e *emitter) parseEntry(f *model.Field, expr string, t target) {
-	e.p("entry, size := %s(b)", e.wire("Bytes"))
-	e.check(t, "size")
+	e.p("entry, next := %s(b, i)", e.wire("BytesAt"))
+	e.failIf(t, "next < 0", e.wire("Error")+"(next)")
 	if !isConstant(t.depth) {
 		e.failIf(t, t.depth+" >= "+e.wire("MaxDepth"), e.wire("ErrDepth"))
 	}
-	e.p("b = b[size:]")
 	e.p("var key %s", e.im.typeName(f.Key.Type))
 	switch f.Elem.Kind {
-	case model.Pointer:
+	case model.Pointer: // never nil
 		e.p("elem := new(%s)", e.im.typeName(f.Elem.Msg.Type))
 	case model.Proto:
 		e.p("elem := new(%s)", e.im.typeName(types.Unalias(f.Elem.Type).(*types.Pointer).Elem()))
@@ -265,32 +254,17 @@ func (e *emitter) parseEntry(f *model.Field, expr string, t target) {
 	}
 	inner := t
 	inner.depth = plusOne(t.depth)
-	e.p("for len(entry) > 0 {")
-	e.p("tag, n := %s(entry)", e.wire("Tag"))
-	e.check(t, "n")
-	e.p("entry = entry[n:]\nswitch tag {")
-	e.p("case %#x:", 1<<3|f.Key.WireType())
-	e.parseElement(f.Key, "entry", "key", inner)
+	numbers := slices.ContainsFunc([]*model.Value{f.Key, &f.Elem}, isVarint)
+	e.p("for b, i := entry, 0; i < len(b); {")
+	e.parseTag(numbers)
+	e.p("switch tag {\ncase %#x:", 1<<3|f.Key.WireType())
+	e.parseElement(f.Key, "key", inner)
 	e.p("case %#x:", 2<<3|f.Elem.WireType())
-	e.parseMapValue(&f.Elem, inner)
+	e.parseElement(&f.Elem, "elem", inner)
 	e.p("default:")
-	e.failIf(t, "tag>>3 <= 2", e.wire("WrongType")+"(tag)")
-	e.p("n = %s(entry, tag)", e.wire("Skip"))
-	e.check(t, "n")
-	e.p("entry = entry[n:]\n}\n}")
+	e.p("i = %s(b, i, tag, 2)\n}", e.wire("SkipAt"))
+	e.failIf(t, "i < 0", e.wire("Cause")+"(tag, i)")
+	e.p("}\ni = next")
 	e.p("if %s == nil {\n%s = make(%s)\n}", expr, expr, e.im.typeName(f.Type))
 	e.p("%s[key] = elem", expr)
-}
-
-// parseMapValue is parseElement for elem, which is never a nil pointer.
-func (e *emitter) parseMapValue(v *model.Value, t target) {
-	switch v.Kind {
-	case model.Pointer:
-		e.p("content, n := %s(entry)", e.wire("Bytes"))
-		e.check(t, "n")
-		e.parseNested(v.Msg, "elem", t)
-		e.p("entry = entry[n:]")
-	default:
-		e.parseElement(v, "entry", "elem", t)
-	}
 }

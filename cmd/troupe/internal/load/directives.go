@@ -20,8 +20,11 @@ type directives struct {
 	max     int
 	level   int32
 	ignore  bool
+	durable bool
+	secret  []string // parameters
 	message bool
 	view    int32  // number of a view, 0: none
+	space   bool   // the view is of a space
 	doc     string // the comment without them
 }
 
@@ -54,6 +57,14 @@ func (d *directives) apply(name string, args []string) (err error) {
 	switch name {
 	case "ignore":
 		d.ignore = true
+	case "durable":
+		if d.durable = true; len(args) > 0 {
+			return fmt.Errorf("//troupe:durable takes nothing")
+		}
+	case "secret":
+		if d.secret = append(d.secret, args...); len(args) == 0 {
+			return fmt.Errorf("//troupe:secret needs the names of parameters")
+		}
 	case "message":
 		d.message = true
 		if len(args) == 1 && args[0] == "client" {
@@ -63,11 +74,12 @@ func (d *directives) apply(name string, args []string) (err error) {
 		}
 	case "live":
 		var number int64
-		if len(args) == 1 {
+		d.space = len(args) == 2 && args[1] == "space"
+		if len(args) == 1 || d.space {
 			number, err = strconv.ParseInt(args[0], 10, 29)
 		}
 		if err != nil || number <= 0 {
-			return fmt.Errorf("//troupe:live needs the number by which clients know the view, 1 or more")
+			return fmt.Errorf("//troupe:live needs the number by which clients know the view, 1 or more, and perhaps the word space")
 		}
 		d.view = int32(number)
 	case "client", "system":

@@ -3,13 +3,12 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"go/types"
 	"reflect"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
 )
@@ -18,12 +17,14 @@ import (
 // troupe's internal/shadow, which compiles the same type when the program runs.
 type viewScanner struct {
 	*scanner
-	pos  token.Position
-	open []types.Type // being described
+	pos    token.Position
+	space  bool
+	audits bool         // there are fields for an audit
+	open   []types.Type // being described
 }
 
 // view describes obj, which has the directive with a number.
-func (s *scanner) view(obj *types.TypeName, number int32, doc string) *model.View {
+func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 	pos := s.position(obj.Pos())
 	named := obj.Type().(*types.Named)
 	st, ok := named.Underlying().(*types.Struct)
@@ -38,13 +39,13 @@ func (s *scanner) view(obj *types.TypeName, number int32, doc string) *model.Vie
 		s.errs.add(pos, "%s: duplicate name: LiveView would be generated", obj.Name())
 		return nil
 	}
-	v := &viewScanner{scanner: s, pos: pos}
-	members := v.shown(st, obj.Name(), false)
-	if len(members) == 0 {
+	v := &viewScanner{scanner: s, pos: pos, space: d.space}
+	members := v.shown(st, obj.Name(), liveTag{})
+	if len(members) == 0 && !v.audits {
 		s.errs.add(pos, "%s shows nothing: tag its fields, as in `live:\"owner\"`", obj.Name())
 		return nil
 	}
-	return &model.View{Type: obj.Name(), Number: number, Members: members, Doc: doc, Pos: pos}
+	return &model.View{Type: obj.Name(), Number: d.view, Space: d.space, Members: members, Doc: d.doc, Pos: pos}
 }
 
 func (v *viewScanner) refuse(path, format string, args ...any) *model.Shown {
@@ -52,52 +53,80 @@ func (v *viewScanner) refuse(path, format string, args ...any) *model.Shown {
 	return nil
 }
 
-// shown describes the fields of a struct that is shown by value. all: the struct has a tag.
-func (v *viewScanner) shown(st *types.Struct, path string, all bool) (members []*model.Member) {
-	v.numbered(st, path, func(f *types.Var, num int32, tag reflect.StructTag, path string) {
-		options := strings.Split(tag.Get("live"), ",")
-		if slices.Contains(options, "-") {
+// shown describes the fields of a struct that is shown by value.
+func (v *viewScanner) shown(st *types.Struct, path string, around liveTag) (members []*model.Member) {
+	v.numbered(st, path, func(f *types.Var, num int32, text reflect.StructTag, path string) {
+		tag, err := parseLive(text.Get("live"), around)
+		if err != nil {
+			v.refuse(path, "%v", err)
 			return
 		}
-		tagged := all || tag.Get("live") != ""
+		if tag.who == "-" {
+			return
+		}
+		v.suits(tag, path)
 		m := &model.Member{Name: f.Name(), Num: num}
 		inner, isStruct := f.Type().Underlying().(*types.Struct)
-		if isStruct && !isNamed(f.Type(), "time", "Time") {
-			m.Shape = &model.Shown{Kind: model.ShownStruct, Members: v.shown(inner, path, tagged)}
+		if isStruct && !isNamed(f.Type(), "time", "Time") && tag.who != "each" {
+			if tag.steps != 0 || tag.pack {
+				v.refuse(path, "step and pack are for floats")
+			}
+			m.Shape = &model.Shown{Kind: model.ShownStruct, Type: typeName(f.Type()), Members: v.shown(inner, path, tag)}
 			if len(m.Shape.Members) > 0 {
 				members = append(members, m)
 			}
 			return
 		}
-		if !tagged {
+		if tag.who == "" && !tag.audit {
 			return
 		}
+		v.audits = v.audits || tag.audit
 		if m.Shape = v.value(f.Type(), path); m.Shape == nil {
 			return
 		}
-		for _, option := range options {
-			if step, ok := strings.CutPrefix(option, "step="); ok {
-				m.Shape = v.steps(m.Shape, step, path)
-			}
+		if tag.who == "each" && (m.Shape.Kind != model.ShownMap || m.Shape.Key.Kind != model.ShownText && !isInt64(f.Type())) {
+			v.refuse(path, "each is for maps from player to value: their keys are int64 or strings, as the ids of actors")
 		}
-		members = append(members, m)
+		if m.Shape = v.coarse(m.Shape, tag, path); m.Shape != nil && tag.who != "" {
+			members = append(members, m)
+		}
 	})
 	return members
 }
 
-func (v *viewScanner) steps(s *model.Shown, step, path string) *model.Shown {
-	num, den, isRatio := strings.Cut(step, "/")
-	if !isRatio {
-		den = "1"
+// suits refuses what has a meaning only in a space, or only elsewhere.
+func (v *viewScanner) suits(tag liveTag, path string) {
+	if v.space && (tag.who == "owner" || tag.who == "each" || tag.audit) || !v.space && tag.who == "team" {
+		v.refuse(path, "its live tag has no meaning here: team is for //troupe:live with the word space; owner, each and audit for those without")
 	}
-	a, errA := strconv.ParseFloat(num, 64)
-	b, errB := strconv.ParseFloat(den, 64)
-	if errA != nil || errB != nil || a <= 0 || b <= 0 || s.Kind != model.ShownFloat && s.Kind != model.ShownDouble {
-		v.refuse(path, "step=%s: a positive number or ratio, on a float", step)
-		return s
-	}
-	return &model.Shown{Kind: model.ShownSteps, Steps: b / a}
 }
+
+// isInt64 reports whether the keys of a map are int64; int has the same form in messages.
+func isInt64(t types.Type) bool {
+	m, ok := t.Underlying().(*types.Map)
+	if !ok {
+		return false
+	}
+	key, ok := m.Key().Underlying().(*types.Basic)
+	return ok && key.Kind() == types.Int64
+}
+
+// coarse takes step= and pack=16 into account.
+func (v *viewScanner) coarse(s *model.Shown, tag liveTag, path string) *model.Shown {
+	switch {
+	case tag.pack && (s.Kind != model.ShownList || s.Len < 2 || s.Len > 4 || !isFloat(s.Elem)):
+		return v.refuse(path, "pack is for arrays of 2 to 4 floats")
+	case tag.pack:
+		return &model.Shown{Kind: model.ShownPack, Steps: cmp.Or(tag.steps, 1), Len: s.Len}
+	case tag.steps != 0 && !isFloat(s):
+		return v.refuse(path, "step is for floats")
+	case tag.steps != 0:
+		return &model.Shown{Kind: model.ShownSteps, Steps: tag.steps}
+	}
+	return s
+}
+
+func isFloat(s *model.Shown) bool { return s.Kind == model.ShownFloat || s.Kind == model.ShownDouble }
 
 // numbered calls fn for the exported fields with their numbers.
 func (v *viewScanner) numbered(st *types.Struct, path string, fn func(f *types.Var, num int32, tag reflect.StructTag, path string)) {
@@ -106,6 +135,9 @@ func (v *viewScanner) numbered(st *types.Struct, path string, fn func(f *types.V
 	for i := range st.NumFields() {
 		f, tag := st.Field(i), reflect.StructTag(st.Tag(i))
 		if !f.Exported() || tag.Get("troupe") == "-" {
+			if wantsLive(f, tag) {
+				v.refuse(path+"."+f.Name(), "has a live tag, but clients cannot know it: export it, without `troupe:\"-\"`")
+			}
 			continue
 		}
 		place++
@@ -145,7 +177,7 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 		}
 		return out
 	case *types.Struct:
-		out.Kind = model.ShownStruct
+		out.Kind, out.Type = model.ShownStruct, typeName(t)
 		v.numbered(u, path, func(f *types.Var, num int32, tag reflect.StructTag, path string) {
 			if tag.Get("live") != "" {
 				v.refuse(path, "a live tag inside a map, slice, array or pointer: tag the field that holds it")
@@ -194,6 +226,14 @@ func shownBasic(b *types.Basic) model.ShownKind {
 		return model.ShownDouble
 	case types.String:
 		return model.ShownText
+	}
+	return ""
+}
+
+// typeName returns the name of a type without its package, "" if it has none.
+func typeName(t types.Type) string {
+	if named, ok := types.Unalias(t).(*types.Named); ok {
+		return named.Obj().Name()
 	}
 	return ""
 }

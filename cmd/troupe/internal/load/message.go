@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"reflect"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -107,7 +108,8 @@ func (s *scanner) messageName(t types.Type) string {
 // maxNumber is the largest field number of protobuf.
 const maxNumber = 1<<29 - 1
 
-// parseTag reads `troupe:"3,fixed"`. A missing number is the field's place.
+// parseTag reads `troupe:"3,fixed"`. A missing number is the field's place. "secret" is for
+// people who look (internal/show of troupe), and nothing to the encoding.
 func parseTag(tag string, place int32) (num int32, option string, err error) {
 	text, option, _ := strings.Cut(tag, ",")
 	n := int(place)
@@ -119,9 +121,10 @@ func parseTag(tag string, place int32) (num int32, option string, err error) {
 	if n < 1 || n > maxNumber || n >= 19000 && n <= 19999 {
 		return 0, "", fmt.Errorf("field number %d is not between 1 and %d, or reserved by protobuf", n, maxNumber)
 	}
-	switch option {
+	options := slices.DeleteFunc(strings.Split(option, ","), func(o string) bool { return o == "secret" })
+	switch option = strings.Join(options, ","); option {
 	case "", "fixed", "zigzag":
 		return int32(n), option, nil
 	}
-	return 0, "", fmt.Errorf("unknown option %q in tag; known are fixed and zigzag", option)
+	return 0, "", fmt.Errorf("unknown option %q in tag; known are fixed, zigzag and secret", option)
 }

@@ -13,7 +13,7 @@ import (
 // method describes a handler, or returns nil and reports why fn is none.
 func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	pos := s.position(fn.Pos())
-	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "ignore")
+	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "durable", "secret", "ignore")
 	if err != nil {
 		s.errs.add(pos, "%s.%s: %v", k.Type, fn.Name(), err)
 		return nil
@@ -27,10 +27,20 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 			k.Type, fn.Name(), why)
 		return nil
 	}
+	if d.durable {
+		if why := notDurable(k, fn); why != "" {
+			s.errs.add(pos, "%s.%s: //troupe:durable: %s", k.Type, fn.Name(), why)
+		}
+	}
+	for _, name := range d.secret {
+		if !hasParameter(sig, name) {
+			s.errs.add(pos, "%s.%s: //troupe:secret %s: there is no such parameter", k.Type, fn.Name(), name)
+		}
+	}
 	lower := model.Lower(k.Type) + fn.Name()
 	m := &model.Method{
-		Name: fn.Name(), Access: d.access, MaxBytes: d.max, Level: d.level, Variadic: sig.Variadic(),
-		Doc: d.doc, Pos: pos,
+		Name: fn.Name(), Access: d.access, MaxBytes: d.max, Level: d.level, Variadic: sig.Variadic(), Durable: d.durable,
+		Secret: d.secret, Doc: d.doc, Pos: pos,
 	}
 	where := k.Type + "." + fn.Name()
 	m.Args = s.tuple(lower+"Args", where, sig.Params(), 1, sig.Params().Len(), "A", pos)
@@ -47,6 +57,32 @@ func notHandler(sig *types.Signature) string {
 		return "the last result is not an error"
 	case sig.TypeParams().Len() > 0:
 		return "generic handlers are not supported"
+	}
+	return ""
+}
+
+// hasParameter reports whether a handler has a parameter of that name behind its context.
+func hasParameter(sig *types.Signature, name string) bool {
+	for i := 1; i < sig.Params().Len(); i++ {
+		if sig.Params().At(i).Name() == name {
+			return true
+		}
+	}
+	return false
+}
+
+// notDurable says why a handler cannot take durable messages.
+func notDurable(k *model.Kind, fn *types.Func) string {
+	switch {
+	case fn.Signature().Results().Len() > 1:
+		return "nobody waits for its results; answer with a durable message"
+	case k.Form == model.Pool || k.Form == model.Local:
+		return fmt.Sprintf("%s actors end with their node, and nobody would take what comes later", k.Form)
+	}
+	for _, prefix := range []string{"Durable", "Withdraw"} {
+		if other, _, _ := types.LookupFieldOrMethod(fn.Signature().Recv().Type(), true, fn.Pkg(), prefix+fn.Name()); other != nil {
+			return fmt.Sprintf("the generated reference has a method %s%s; rename one", prefix, fn.Name())
+		}
 	}
 	return ""
 }

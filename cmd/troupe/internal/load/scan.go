@@ -135,7 +135,7 @@ func (s *scanner) marked(p *model.Package, obj *types.TypeName) {
 		return
 	}
 	if d.view > 0 {
-		if v := s.view(obj, d.view, d.doc); v != nil {
+		if v := s.view(obj, d); v != nil {
 			p.Views = append(p.Views, v)
 		}
 	}

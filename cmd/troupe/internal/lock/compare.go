@@ -59,14 +59,21 @@ func (c *comparer) kind(name string, old, now *Kind) {
 		was, is := old.Methods[method], now.Methods[method]
 		where := name + "." + method
 		if is == nil {
-			c.add("method %s was removed or renamed: callers with old code get ErrUnknownMethod for number %d", where, was.Number)
+			c.add("method %s was removed or renamed: callers with old code get ErrUnknownMethod for number %d%s", where, was.Number, was.stored())
 			continue
 		}
+		if was.Durable && !is.Durable {
+			c.add("method %s is no longer //troupe:durable%s", where, was.stored())
+		}
+		before := len(c.found)
 		if is.Number != was.Number {
 			c.add("method %s was renumbered from %d to %d", where, was.Number, is.Number)
 		}
 		c.message("method "+where, "parameter", was.Args, is.Args)
 		c.message("method "+where, "result", was.Reply, is.Reply)
+		for i := range c.found[before:] {
+			c.found[before+i] += was.stored()
+		}
 	}
 	for _, method := range slices.Sorted(maps.Keys(now.Methods)) {
 		n := now.Methods[method].Number
@@ -78,6 +85,15 @@ func (c *comparer) kind(name string, old, now *Kind) {
 		}
 		numbers[n] = method
 	}
+}
+
+// stored ends the sentence about an edit of a method that takes durable messages: those with the
+// old arguments are there when no old code runs any more.
+func (m *Method) stored() string {
+	if !m.Durable {
+		return ""
+	}
+	return "; durable messages of before may be on their way, or wait for their time for months: keep it until they are through, beside a new one"
 }
 
 // message compares field by field. A field whose name turns up under another

@@ -44,10 +44,12 @@ type Kind struct {
 
 // Method is one handler.
 type Method struct {
-	Number int32    `json:"number"`
-	Access string   `json:"access"`
-	Args   *Message `json:"args"`
-	Reply  *Message `json:"reply"`
+	Number int32  `json:"number"`
+	Access string `json:"access"`
+	// Durable: messages with these arguments are stored.
+	Durable bool     `json:"durable,omitempty"`
+	Args    *Message `json:"args"`
+	Reply   *Message `json:"reply"`
 }
 
 // Message is the fields of a message by number.
@@ -159,7 +161,7 @@ func Of(p *model.Package, old *File) *File {
 				was = new(Method)
 			}
 			kind.Methods[m.Name] = &Method{
-				Number: m.Number, Access: string(m.Access),
+				Number: m.Number, Access: string(m.Access), Durable: m.Durable,
 				Args: messageOf(m.Args, was.Args), Reply: messageOf(m.Reply, was.Reply),
 			}
 		}

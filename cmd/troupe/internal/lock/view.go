@@ -14,6 +14,7 @@ import (
 // View is what clients know of a struct that is shown.
 type View struct {
 	Number int32 `json:"number"`
+	Space  bool  `json:"space,omitempty"`
 	// Fields are by their numbers from the outside in: "13.2" is field 2 of the struct, or
 	// of the elements, in field 13.
 	Fields map[string]Field `json:"fields"`
@@ -22,7 +23,7 @@ type View struct {
 }
 
 func viewOf(v *model.View, old *View) *View {
-	out := &View{Number: v.Number, Fields: make(map[string]Field)}
+	out := &View{Number: v.Number, Space: v.Space, Fields: make(map[string]Field)}
 	out.add("", v.Members)
 	if old != nil {
 		out.Retired = slices.Clone(old.Retired)
@@ -53,6 +54,8 @@ func typeOf(s *model.Shown) string {
 	switch s.Kind {
 	case model.ShownSteps:
 		return fmt.Sprintf("steps of 1/%v", s.Steps)
+	case model.ShownPack:
+		return fmt.Sprintf("%d packed steps of 1/%v", s.Len, s.Steps)
 	case model.ShownMap:
 		return fmt.Sprintf("map[%s]%s", typeOf(s.Key), typeOf(s.Elem))
 	case model.ShownPointer:
@@ -68,6 +71,9 @@ func typeOf(s *model.Shown) string {
 func (c *comparer) view(name string, old, now *View) {
 	if old.Number != now.Number {
 		c.add("view %s was renumbered from %d to %d: clients with old code see nothing", name, old.Number, now.Number)
+	}
+	if old.Space != now.Space {
+		c.add("view %s is not the same with and without the word space: give it another number and type", name)
 	}
 	parent := func(path string) string { return path[:strings.LastIndexByte(path, '.')+1] }
 	place := make(map[string]string)

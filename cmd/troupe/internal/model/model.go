@@ -62,6 +62,8 @@ type Method struct {
 	MaxBytes int
 	Level    int32 // the least rank of a client, 0 for any
 	Variadic bool
+	Durable  bool     // it takes durable messages
+	Secret   []string // parameters that are never shown
 	Args     *Message // a field per parameter, without the context
 	Reply    *Message // a field per result, without the error
 	Doc      string   // without directives

@@ -8,6 +8,7 @@ import "go/token"
 type View struct {
 	Type    string // the Go type: "PlayerData"
 	Number  int32  // by which clients know it
+	Space   bool   // clients see many of them, in a live.Space
 	Members []*Member
 	Doc     string
 	Pos     token.Position
@@ -35,6 +36,7 @@ const (
 	ShownFloat    ShownKind = "float"
 	ShownDouble   ShownKind = "double"
 	ShownSteps    ShownKind = "steps"
+	ShownPack     ShownKind = "pack"
 	ShownText     ShownKind = "string"
 	ShownBytes    ShownKind = "bytes"
 	ShownTime     ShownKind = "time"
@@ -48,8 +50,9 @@ const (
 // Shown is how one value of a view travels.
 type Shown struct {
 	Kind    ShownKind
-	Steps   float64   // of ShownSteps, per 1
-	Len     int64     // of a list that is an array
+	Type    string    // the name of a struct's Go type, "" if it has none
+	Steps   float64   // of ShownSteps and ShownPack, per 1
+	Len     int64     // of a list that is an array, and of ShownPack
 	Members []*Member // of a struct
 	Key     *Shown    // of a map
 	Elem    *Shown    // of a list, map or pointer

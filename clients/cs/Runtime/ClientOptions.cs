@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: MIT
+
+#nullable enable
+using System;
+using System.Threading.Tasks;
+
+namespace Troupe
+{
+    /// <summary>Describes a client. Login is required.</summary>
+    public sealed class ClientOptions
+    {
+        /// <summary>
+        /// Called for the first connection, when the session is gone, and when the gate cannot be reached. A
+        /// RefusedException ends the client; after any other error it tries again. See Ticket.Read.
+        /// </summary>
+        public Func<Task<Ticket>>? Login;
+
+        /// <summary>Called for each push, in order. It may call the client, but not wait for it.</summary>
+        public Action<Push>? OnPush;
+
+        /// <summary>Called when something has become of the session. It may call the client, but not wait for it.</summary>
+        public Action<ClientEvent>? OnState;
+
+        /// <summary>Names this device; a session can be resumed by the same one only. Defaults to a random name.</summary>
+        public string? Device;
+
+        /// <summary>Name and version of the application, for the server's log.</summary>
+        public string Name = "";
+
+        /// <summary>How long a call may take.</summary>
+        public TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
+
+        /// <summary>Bounds of the pause between attempts to connect.</summary>
+        public TimeSpan BackoffMin = TimeSpan.FromMilliseconds(100), BackoffMax = TimeSpan.FromSeconds(5);
+
+        /// <summary>Requests in flight.</summary>
+        public int MaxUnanswered = 1024;
+
+        /// <summary>Opens a connection to a gate, for platforms without sockets, proxies, and tests.</summary>
+        public Func<string, ITransport> Connect = Transport.Open;
+    }
+
+    /// <summary>What has become of a session.</summary>
+    public enum ClientState
+    {
+        /// <summary>A new session: the first, or after Reload.</summary>
+        Connected = 1,
+
+        /// <summary>The same session on another connection.</summary>
+        Resumed,
+
+        /// <summary>There is no connection, and the client tries again. Also when the first attempts fail, once for each new reason.</summary>
+        Disconnected,
+
+        /// <summary>The session is gone: load your state again.</summary>
+        Reload,
+
+        /// <summary>The gate dropped pushes: load your state again.</summary>
+        Lossy,
+
+        /// <summary>The client was closed, refused or thrown out.</summary>
+        Ended,
+    }
+
+    /// <summary>A change of state.</summary>
+    public readonly struct ClientEvent
+    {
+        public readonly ClientState State;
+
+        /// <summary>The gate's name when Connected or Resumed; the reason when Disconnected or Ended, with the server's words if it has some.</summary>
+        public readonly string Text;
+
+        /// <summary>How many pushes are missing when Lossy.</summary>
+        public readonly long Lost;
+
+        public ClientEvent(ClientState state, string text = "", long lost = 0)
+        {
+            State = state;
+            Text = text;
+            Lost = lost;
+        }
+
+        public override string ToString() => Text == "" ? State.ToString() : State + ": " + Text;
+    }
+
+    /// <summary>An event from the server.</summary>
+    public readonly struct Push
+    {
+        public readonly int Event;
+
+        /// <summary>Belongs to the receiver. A message of the server is read by its Decode.</summary>
+        public readonly byte[] Data;
+
+        /// <summary>Volatile pushes may be dropped on a slow connection; others arrive once and in order.</summary>
+        public readonly bool Volatile;
+
+        public Push(int number, byte[] data, bool isVolatile)
+        {
+            Event = number;
+            Data = data;
+            Volatile = isVolatile;
+        }
+    }
+}

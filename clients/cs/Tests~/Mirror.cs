@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: MIT
+
+using System;
+using System.Collections;
+using System.Linq;
+using System.Reflection;
+using System.Text;
+using TalkClient;
+
+namespace Troupe.Tests
+{
+    /// <summary>Shows what a view and a space have after pushes, as clients/ts/test/mirror.mjs.</summary>
+    internal static class Mirror
+    {
+        internal static int Run()
+        {
+            for (string line; (line = Console.ReadLine()) != null;)
+            {
+                var view = new SampleView();
+                var space = new BeastSpace();
+                var views = new Views(view, space);
+                try
+                {
+                    foreach (var push in line.Split(' ')) views.Take(127, Convert.FromHexString(push));
+                    var seen = space.All.Select(e => e.Key + ":" + Plain(e.Value.State)).OrderBy(e => e, StringComparer.Ordinal);
+                    Console.WriteLine(Plain(view.State) + "{" + string.Join(" ", seen) + "}");
+                }
+                catch (MalformedException) { Console.WriteLine("refused"); }
+            }
+            return 0;
+        }
+
+        /// <summary>Writes a value as the function of that name in gate/conversations does.</summary>
+        internal static string Plain(object v)
+        {
+            switch (v)
+            {
+                case null: return "-";
+                case bool b: return b ? "1" : "0";
+                case string s: return Hex(Encoding.UTF8.GetBytes(s));
+                case byte[] b: return Hex(b);
+                case float f: return Plain((double)f);
+                case double d: return double.IsNaN(d) ? "nan" : BitConverter.DoubleToInt64Bits(d).ToString("x16");
+                case Packed p: return "[" + Plain(p.X) + " " + Plain(p.Y) + "]";
+                case TimeSpan d: return ((long)d.TotalSeconds).ToString();
+                case DateTime at:
+                    var ms = (at - DateTime.UnixEpoch).TotalMilliseconds;
+                    return ms > -6e13 && ms < 2e14 ? ms.ToString() : "far";
+                case ShownStruct _:
+                    var fields = v.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.DeclaredOnly);
+                    return "(" + string.Join(" ", fields.OrderBy(f => f.MetadataToken).Select(f => Plain(f.GetValue(v)))) + ")";
+            }
+            if (!(v is IEnumerable items)) return v.ToString();
+            var parts = items.Cast<object>().Select(Entry).ToList();
+            if (!v.GetType().Name.StartsWith("ShownMap", StringComparison.Ordinal)) return "[" + string.Join(" ", parts) + "]";
+            parts.Sort(StringComparer.Ordinal);
+            return "{" + string.Join(" ", parts) + "}";
+        }
+
+        private static string Entry(object e)
+        {
+            var key = e?.GetType().GetProperty("Key");
+            return key == null ? Plain(e) : Plain(key.GetValue(e)) + ":" + Plain(e.GetType().GetProperty("Value").GetValue(e));
+        }
+
+        private static string Hex(byte[] data) => "x" + Convert.ToHexString(data).ToLowerInvariant();
+    }
+}

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: MIT
+
+// Package fix has the commands that make hot fixes and bring them to a running game.
+package fix
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/user"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/fixbuild"
+	"github.com/troupe-go/troupe/internal/fixfile"
+)
+
+// options are the flags of all commands, and the words between them.
+type options struct {
+	program, base, out, key string
+	to, why, first          string
+	once, json              bool
+	words                   []string
+}
+
+type command struct {
+	usage string
+	words int
+	run   func(ctx context.Context, o *options, out io.Writer) error
+}
+
+var commands = map[string]command{
+	"build":  {"troupe fix build -for ./server [-base COMMIT] [-o wolves.fix]", 0, makeFix},
+	"key":    {"troupe fix key release.key", 1, key},
+	"sign":   {`troupe fix sign wolves.fix -key release.key -why "wolves heal players"`, 1, sign},
+	"apply":  {"troupe fix apply wolves.fix [-first NODE | -at-once] [-why ...]", 1, apply},
+	"status": {"troupe fix status [-json]", 0, status},
+	"undo":   {`troupe fix undo -why "..."`, 0, undo},
+	"check":  {"troupe fix check ./server", 1, check},
+}
+
+var order = []string{"build", "key", "sign", "apply", "status", "undo", "check"}
+
+const help = `
+build compares the source with that of a program that runs and builds the difference, or says why
+the program has to start anew. key makes a key whose public half goes into hotfix.Config. apply,
+status, undo and check talk to the game: -to is the socket or the URL of its desk (TROUPE_TO if it
+is not given), TROUPE_TOKEN a token for a URL. check fails if the source of a new build lacks the
+fix that is active.
+`
+
+// Run runs a command and returns the exit code: 0, 1 for a failure, 2 for wrong usage.
+func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	var o options
+	flags := flag.NewFlagSet("troupe fix", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.StringVar(&o.program, "for", "", "the program that runs")
+	flags.StringVar(&o.base, "base", "", "its commit, if it does not know that")
+	flags.StringVar(&o.out, "o", "game.fix", "the file to write")
+	flags.StringVar(&o.key, "key", "", "the private key")
+	flags.StringVar(&o.to, "to", "", "the desk of the game")
+	flags.StringVar(&o.why, "why", "", "the reason")
+	flags.StringVar(&o.first, "first", "", "the node that begins")
+	flags.BoolVar(&o.once, "at-once", false, "all nodes at the same time")
+	flags.BoolVar(&o.json, "json", false, "print JSON")
+	var err error
+	for rest := args; ; {
+		if err = flags.Parse(rest); err != nil || flags.NArg() == 0 {
+			break
+		}
+		o.words, rest = append(o.words, flags.Arg(0)), flags.Args()[1:]
+	}
+	var c command
+	if err == nil && len(o.words) > 0 {
+		c = commands[o.words[0]]
+		o.words = o.words[1:]
+	}
+	if err != nil || c.run == nil || len(o.words) != c.words {
+		if err != nil && !errors.Is(err, flag.ErrHelp) {
+			fmt.Fprintln(stderr, err)
+		}
+		fmt.Fprintln(stderr, "usage:")
+		for _, name := range order {
+			fmt.Fprintln(stderr, "  "+commands[name].usage)
+		}
+		fmt.Fprint(stderr, help)
+		if errors.Is(err, flag.ErrHelp) {
+			return 0
+		}
+		return 2
+	}
+	if err := c.run(ctx, &o, stdout); err != nil {
+		fmt.Fprintln(stderr, remote.Clean(err.Error()))
+		return 1
+	}
+	return 0
+}
+
+func makeFix(ctx context.Context, o *options, out io.Writer) error {
+	if o.program == "" {
+		return errors.New("say which program runs: -for")
+	}
+	begun := time.Now()
+	r, err := fixbuild.Make(ctx, fixbuild.Options{Program: o.program, Base: o.base})
+	if r != nil {
+		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+		for _, v := range r.Verdicts {
+			fmt.Fprintf(w, "  %s\t%s\t%s\n", v.Do, v.Name, v.Why)
+		}
+		if err := w.Flush(); err != nil {
+			return err
+		}
+	}
+	if err != nil {
+		return err
+	}
+	b := r.File.Bytes()
+	if err := os.WriteFile(o.out, b, 0o644); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "%s: %d functions, %.1f MB, in %.1f s; next: troupe fix sign %s -key ... -why ...\n",
+		o.out, len(r.File.Functions), float64(len(b))/(1<<20), time.Since(begun).Seconds(), o.out)
+	return nil
+}
+
+func key(_ context.Context, o *options, out io.Writer) error {
+	public, err := fixfile.NewKey(o.words[0])
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "%s is secret: keep it off the servers. They get the public key:\n%s\n", o.words[0], public)
+	return nil
+}
+
+func read(name string) (*fixfile.File, []byte, error) {
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	f, err := fixfile.Parse(b)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return f, b, nil
+}
+
+func sign(_ context.Context, o *options, out io.Writer) error {
+	if o.key == "" || strings.TrimSpace(o.why) == "" {
+		return errors.New("a signature needs -key and -why")
+	}
+	f, _, err := read(o.words[0])
+	if err != nil {
+		return err
+	}
+	private, err := fixfile.ReadKey(o.key)
+	if err != nil {
+		return err
+	}
+	by := "?"
+	if u, err := user.Current(); err == nil {
+		by = u.Username
+	}
+	if err := f.Sign(private, by, o.why, time.Now()); err != nil {
+		return err
+	}
+	if err := os.WriteFile(o.words[0], f.Bytes(), 0o644); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "%s is signed by %s\n", o.words[0], by)
+	return nil
+}
+
+func apply(ctx context.Context, o *options, out io.Writer) error {
+	_, b, err := read(o.words[0])
+	if err != nil {
+		return err
+	}
+	begun := time.Now()
+	body := map[string]any{"File": b, "Why": o.why, "First": o.first, "Once": o.once}
+	if err := remote.Ask(ctx, o.to, "/fixes/apply", body, new(struct{})); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "applied in %.1f s\n", time.Since(begun).Seconds())
+	return status(ctx, o, out)
+}
+
+func undo(ctx context.Context, o *options, out io.Writer) error {
+	if err := remote.Ask(ctx, o.to, "/fixes/undo", map[string]any{"Why": o.why}, new(struct{})); err != nil {
+		return err
+	}
+	return status(ctx, o, out)
+}
+
+// state is what the desk says of the fixes.
+type state struct {
+	Active, Trying, To string
+	Nodes              []struct{ Node, Active, Missing string }
+	Fixes              map[string]fixfile.Head
+	Processes          map[string]struct {
+		Since      time.Time
+		Held       time.Duration
+		Busy, Slow int
+	}
+	Acts []struct {
+		At                       time.Time
+		By, Do, Version, To, Why string
+	}
+}
+
+func status(ctx context.Context, o *options, out io.Writer) error {
+	if o.json {
+		var raw json.RawMessage
+		err := remote.Ask(ctx, o.to, "/fixes/status.json", nil, &raw)
+		fmt.Fprint(out, string(raw))
+		return err
+	}
+	var s state
+	if err := remote.Ask(ctx, o.to, "/fixes/status.json", nil, &s); err != nil {
+		return err
+	}
+	var b strings.Builder
+	switch {
+	case s.Trying != "":
+		fmt.Fprintf(&b, "fix %s is tried on %s: %s\n", s.Trying, s.To, s.Fixes[s.Trying].Why)
+	case s.Active != "":
+		fmt.Fprintf(&b, "fix %s is in force: %s\n", s.Active, s.Fixes[s.Active].Why)
+	default:
+		b.WriteString("no fix is in force\n")
+	}
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	for _, n := range s.Nodes {
+		notes := []string{n.Missing}
+		p, ok := s.Processes[n.Node]
+		switch {
+		case !ok:
+			notes = append(notes, "silent")
+		case !p.Since.IsZero():
+			notes = append(notes, fmt.Sprintf("since %s, messages waited %v", p.Since.Local().Format(time.TimeOnly), p.Held.Round(10*time.Microsecond)))
+		}
+		if p.Busy > 0 {
+			notes = append(notes, fmt.Sprintf("%d handlers ended in old code", p.Busy))
+		}
+		if p.Slow > 0 {
+			notes = append(notes, fmt.Sprintf("%d functions are slow, since somebody stands in them", p.Slow))
+		}
+		notes = slices.DeleteFunc(notes, func(s string) bool { return s == "" })
+		active := n.Active
+		if active == "" {
+			active = "-"
+		}
+		fmt.Fprintf(w, "  %s\t%s\t%s\n", n.Node, active, strings.Join(notes, "; "))
+	}
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	const shown = 5
+	for _, a := range s.Acts[:min(len(s.Acts), shown)] {
+		fmt.Fprintf(&b, "  %s  %s %s %s %s (%s)\n", a.At.Local().Format(time.DateTime), a.Do, a.Version, a.To, a.Why, a.By)
+	}
+	fmt.Fprint(out, remote.Clean(b.String()))
+	return nil
+}
+
+func check(ctx context.Context, o *options, out io.Writer) error {
+	var s state
+	if err := remote.Ask(ctx, o.to, "/fixes/status.json", nil, &s); err != nil {
+		return err
+	}
+	for id, fix := range s.Fixes {
+		missing, err := fixbuild.Check(ctx, o.words[0], ".", fix)
+		if err != nil {
+			return err
+		}
+		if len(missing) > 0 {
+			return fmt.Errorf("%s lacks fix %s (%s): the bug would come back. Other than in the fix: %s", o.words[0], id, fix.Why, strings.Join(missing, ", "))
+		}
+	}
+	fmt.Fprintf(out, "%s has all that is fixed\n", o.words[0])
+	return nil
+}

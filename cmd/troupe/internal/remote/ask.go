@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: MIT
+
+package remote
+
+import (
+	"cmp"
+	"context"
+	"os"
+)
+
+// Ask sends a request to the desk at to, or at TROUPE_TO, as the commands of this package do: with
+// body as JSON unless it is nil. The answer is read into v.
+func Ask(ctx context.Context, to, path string, body, v any) error {
+	c, err := dial(cmp.Or(to, os.Getenv("TROUPE_TO")), os.Getenv("TROUPE_TOKEN"))
+	if err != nil {
+		return err
+	}
+	return c.ask(ctx, path, body, v)
+}
+
+// Clean makes a text harmless for a terminal.
+func Clean(text string) string { return clean(text) }

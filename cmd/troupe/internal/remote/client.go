@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: MIT
+
+// Package remote has the commands that talk to the console of a running cluster.
+package remote
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// patience bounds a request: the console itself gives up before, after a profile at the latest.
+const patience = 45 * time.Second
+
+// maxAnswer bounds what is read of an answer.
+const maxAnswer = 16 << 20
+
+// client talks to one desk.
+type client struct {
+	base  string // URL without a slash at its end
+	token string
+	http  *http.Client
+}
+
+var errWhere = errors.New("say where the game is: -to with the socket or the URL of its desk, or TROUPE_TO")
+
+// dial returns a client for a URL, or the path of a socket. It connects with the first request.
+func dial(to, token string) (*client, error) {
+	if to == "" {
+		return nil, errWhere
+	}
+	c := &client{token: token, http: &http.Client{Timeout: patience}}
+	if strings.HasPrefix(to, "http://") || strings.HasPrefix(to, "https://") {
+		u, err := url.Parse(to)
+		if err != nil {
+			return nil, err
+		}
+		u.Fragment, u.RawQuery = "", "" // copied from a browser
+		c.base = strings.TrimRight(u.String(), "/")
+		return c, nil
+	}
+	path := strings.TrimPrefix(to, "unix:")
+	c.base = "http://socket"
+	c.http.Transport = &http.Transport{
+		DisableKeepAlives: true,
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", path)
+		},
+	}
+	return c, nil
+}
+
+// ask sends a request, with body as JSON unless it is nil, and reads the answer into v.
+func (c *client) ask(ctx context.Context, path string, body, v any) error {
+	method, sent := http.MethodGet, io.Reader(nil)
+	if body != nil {
+		b, err := json.Marshal(body)
+		if err != nil {
+			return err
+		}
+		method, sent = http.MethodPost, bytes.NewReader(b)
+	}
+	r, err := http.NewRequestWithContext(ctx, method, c.base+path, sent)
+	if err != nil {
+		return err
+	}
+	r.Header.Set("Content-Type", "application/json")
+	if c.token != "" {
+		r.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	resp, err := c.http.Do(r)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	if err != nil {
+		return err
+	}
+	if resp.StatusCode != http.StatusOK {
+		return refusal(resp, b)
+	}
+	if raw, ok := v.(*json.RawMessage); ok {
+		*raw = b
+		return nil
+	}
+	if err := json.Unmarshal(b, v); err != nil {
+		return fmt.Errorf("%s is no desk of a game: %w", c.base, err)
+	}
+	return nil
+}
+
+// errNotFound: the desk knows nothing of what was asked for; an actor may come to life later.
+var errNotFound = errors.New("not found")
+
+// refused is an answer other than 200.
+type refused struct {
+	text   string
+	status int
+}
+
+func (r *refused) Error() string { return r.text }
+
+func (r *refused) Is(target error) bool {
+	return target == errNotFound && r.status == http.StatusNotFound
+}
+
+func refusal(resp *http.Response, body []byte) error {
+	var said struct{ Error string }
+	_ = json.Unmarshal(body, &said) // of a proxy in front, perhaps
+	switch {
+	case said.Error == "":
+		said.Error = fmt.Sprintf("%s: %s", resp.Request.URL.Redacted(), resp.Status)
+	case resp.StatusCode == http.StatusUnauthorized:
+		said.Error += ": put a token into TROUPE_TOKEN"
+	}
+	return &refused{said.Error, resp.StatusCode}
+}
+
+// clean makes a text harmless for a terminal: players choose their names.
+func clean(s string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
+			return r
+		}
+		return unicode.ReplacementChar
+	}, s)
+}
+
+// options are the flags of all commands. They may stand anywhere.
+type options struct {
+	to, why string
+	json    bool
+	follow  bool
+	rest    []string // all else
+}
+
+// parse reads flags among words: what begins with a minus and a digit is a word, and
+// everything behind "--".
+func parse(args []string) (o options, err error) {
+	o.to = os.Getenv("TROUPE_TO")
+	for len(args) > 0 {
+		word := args[0]
+		args = args[1:]
+		if word == "--" {
+			o.rest = append(o.rest, args...)
+			break
+		}
+		if len(word) < 2 || word[0] != '-' || word[1] >= '0' && word[1] <= '9' || word[1] == '.' {
+			o.rest = append(o.rest, word)
+			continue
+		}
+		name, value, given := strings.Cut(strings.TrimLeft(word, "-"), "=")
+		switch name {
+		case "json":
+			o.json = true
+			continue
+		case "f":
+			o.follow = true
+			continue
+		case "to", "why":
+		default:
+			return o, fmt.Errorf("unknown flag %s; put -- before words that begin with a minus", word)
+		}
+		if !given {
+			if len(args) == 0 {
+				return o, fmt.Errorf("%s needs a value", word)
+			}
+			value, args = args[0], args[1:]
+		}
+		if name == "to" {
+			o.to = value
+		} else {
+			o.why = value
+		}
+	}
+	return o, nil
+}

@@ -1,0 +1,369 @@
+// SPDX-License-Identifier: MIT
+
+package remote
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+)
+
+// command is one of those that talk to a desk.
+type command struct {
+	usage string
+	least int // words
+	run   func(ctx context.Context, c *client, o options, out io.Writer) error
+}
+
+var commands = map[string]command{
+	"top":     {"troupe top [-f]", 0, top},
+	"actor":   {"troupe actor player/42 [-f]", 1, actor},
+	"call":    {`troupe call player/42 [Grant 100 0 0 -why "ticket 5512"]`, 1, call},
+	"edit":    {`troupe edit player/42 Gold=500 -why "ticket 5512"`, 2, edit},
+	"tap":     {"troupe tap player/42", 1, tap},
+	"faults":  {"troupe faults", 0, faults},
+	"calls":   {"troupe calls", 0, calls},
+	"unsaved": {"troupe unsaved", 0, unsaved},
+	"profile": {"troupe profile n3 [cpu|heap|goroutine] > n3.pb.gz", 1, profile},
+	"restart": {`troupe restart player/42 -why "..."`, 1, act},
+	"move":    {`troupe move player/42 n2 -why "..."`, 2, act},
+	"block":   {`troupe block player/42 -why "..."`, 1, act},
+	"drain":   {`troupe drain n3 -why "..."`, 1, act},
+}
+
+// Names returns the commands, in order.
+func Names() []string {
+	names := make([]string, 0, len(commands))
+	for name := range commands {
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+const help = `
+  -to    the socket or the URL of the desk; TROUPE_TO if it is not given
+  -json  print what the desk answers
+  -why   the reason, for the audit
+  -f     go on, once a second
+A token for a URL is read from TROUPE_TOKEN.
+`
+
+// Run runs the command that args begins with, one of Names, and returns the exit code: 0, 1 for
+// a failure, 2 for wrong usage.
+func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	cmd := commands[args[0]]
+	if slices.ContainsFunc(args, func(a string) bool { return a == "-h" || a == "-help" || a == "--help" }) {
+		fmt.Fprintf(stderr, "usage: %s\n%s", cmd.usage, help)
+		return 0
+	}
+	o, err := parse(args[1:])
+	if err == nil && len(o.rest) < cmd.least {
+		err = errors.New("usage: " + cmd.usage)
+	}
+	var c *client
+	if err == nil {
+		c, err = dial(o.to, os.Getenv("TROUPE_TOKEN"))
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, err)
+		return 2
+	}
+	o.rest = append([]string{args[0]}, o.rest...)
+	for {
+		if o.follow && !o.json {
+			fmt.Fprint(stdout, "\x1b[H\x1b[2J")
+		}
+		err = cmd.run(ctx, c, o, stdout)
+		if !o.follow || ctx.Err() != nil {
+			break
+		}
+		if err != nil {
+			fmt.Fprintln(stderr, clean(err.Error()))
+		}
+		select {
+		case <-ctx.Done():
+			return 0
+		case <-time.After(time.Second):
+		}
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, clean(err.Error()))
+		return 1
+	}
+	return 0
+}
+
+// table writes rows with columns that are as wide as they have to be.
+func table(out io.Writer, rows [][]string) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	for _, row := range rows {
+		for i := range row {
+			row[i] = strings.NewReplacer("\t", " ", "\n", " ").Replace(clean(row[i]))
+		}
+		fmt.Fprintln(w, strings.Join(row, "\t"))
+	}
+	return w.Flush()
+}
+
+// raw prints an answer as it came.
+func raw(ctx context.Context, c *client, path string, body any, out io.Writer) error {
+	var answer json.RawMessage
+	err := c.ask(ctx, path, body, &answer)
+	fmt.Fprint(out, string(answer))
+	return err
+}
+
+// span prints nanoseconds.
+func span(ns int64) string {
+	d := time.Duration(ns)
+	if d >= time.Minute {
+		return d.Round(time.Second).String()
+	}
+	return d.Round(time.Millisecond).String()
+}
+
+func top(ctx context.Context, c *client, o options, out io.Writer) error {
+	const path = "/api/cluster?history=0"
+	if o.json {
+		return raw(ctx, c, path, nil, out)
+	}
+	var all struct {
+		Name     string
+		At       time.Time
+		Findings []struct{ What, Why struct{ En string } }
+		Silent   []struct{ Node, Why string }
+		Nodes    []struct {
+			Name, Build string
+			Started     time.Time
+			CPU         float64
+			Heap        int64
+			Players     int
+			Kinds       []struct {
+				Active int
+				Rate   float64
+			}
+			Busy []struct {
+				Ref       string
+				Share     float64
+				For, Wait int64
+				Queued    int
+				Stuck     bool
+			}
+		}
+	}
+	if err := c.ask(ctx, path, nil, &all); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "%s  %s\n", clean(all.Name), all.At.Local().Format("15:04:05"))
+	for _, f := range all.Findings {
+		fmt.Fprintf(out, "▲ %s %s\n", clean(f.What.En), clean(f.Why.En))
+	}
+	if len(all.Findings) == 0 {
+		fmt.Fprintln(out, "All is well.")
+	}
+	nodes := [][]string{{"node", "build", "up", "cpu", "heap", "players", "actors", "messages"}}
+	type row struct {
+		share float64
+		text  []string
+	}
+	var busy []row
+	for _, n := range all.Nodes {
+		active, rate, players := 0, 0.0, "-"
+		for _, k := range n.Kinds {
+			active, rate = active+k.Active, rate+k.Rate
+		}
+		if n.Players >= 0 {
+			players = fmt.Sprint(n.Players)
+		}
+		nodes = append(nodes, []string{
+			n.Name, n.Build, span(int64(all.At.Sub(n.Started))), fmt.Sprintf("%.0f%%", 100*n.CPU), fmt.Sprintf("%d MB", n.Heap>>20), players,
+			fmt.Sprint(active), fmt.Sprintf("%.0f/s", rate),
+		})
+		for _, b := range n.Busy {
+			state := ""
+			switch {
+			case b.Stuck:
+				state = "stuck for " + span(b.For)
+			case b.Wait >= int64(10*time.Millisecond):
+				state = "a message waits " + span(b.Wait)
+			}
+			if b.Share >= 0.01 {
+				busy = append(busy, row{b.Share, []string{b.Ref, n.Name, fmt.Sprintf("%.0f%%", 100*b.Share), fmt.Sprint(b.Queued), state}})
+			}
+		}
+	}
+	for _, s := range all.Silent {
+		nodes = append(nodes, []string{s.Node, "silent: " + s.Why})
+	}
+	fmt.Fprintln(out)
+	if err := table(out, nodes); err != nil || len(busy) == 0 {
+		return err
+	}
+	slices.SortStableFunc(busy, func(a, b row) int {
+		if a.share > b.share {
+			return -1
+		}
+		return 1
+	})
+	rows := [][]string{{"actor", "node", "busy", "queued", ""}}
+	for _, b := range busy[:min(len(busy), 10)] {
+		rows = append(rows, b.text)
+	}
+	fmt.Fprintln(out)
+	return table(out, rows)
+}
+
+func actor(ctx context.Context, c *client, o options, out io.Writer) error {
+	path := "/api/actor/" + url.PathEscape(o.rest[1])
+	if o.json {
+		return raw(ctx, c, path, nil, out)
+	}
+	var a struct {
+		Active, Personal bool
+		Ref, Node, State string
+		Since            time.Time
+		Queued           int
+		Wait             int64
+		Documents        []struct {
+			Field string
+			Data  json.RawMessage
+		}
+		Faults []struct {
+			At    time.Time
+			Text  string
+			About map[string]string
+		}
+	}
+	if err := c.ask(ctx, path, nil, &a); err != nil {
+		return err
+	}
+	if !a.Active {
+		fmt.Fprintf(out, "%s is not in memory; a call activates it\n", clean(a.Ref))
+		return nil
+	}
+	fmt.Fprintf(out, "%s lives on %s since %s, %s, %d queued\n", clean(a.Ref), clean(a.Node), a.Since.Local().Format("Jan 2 15:04:05"), a.State, a.Queued)
+	for _, d := range a.Documents {
+		var fields map[string]json.RawMessage
+		if json.Unmarshal(d.Data, &fields) != nil {
+			fields = map[string]json.RawMessage{d.Field: d.Data}
+		}
+		names := make([]string, 0, len(fields))
+		for name := range fields {
+			names = append(names, name)
+		}
+		slices.Sort(names)
+		rows := [][]string{}
+		for _, name := range names {
+			rows = append(rows, []string{"  " + name, string(fields[name])})
+		}
+		fmt.Fprintln(out, d.Field)
+		if err := table(out, rows); err != nil {
+			return err
+		}
+	}
+	if a.Personal {
+		fmt.Fprintln(out, "its documents are personal data, which you may not read")
+	}
+	for _, f := range a.Faults {
+		fmt.Fprintf(out, "▲ %s %s %s\n", f.At.Local().Format("15:04:05"), clean(f.Text), clean(f.About["err"]+f.About["panic"]))
+	}
+	return nil
+}
+
+// methods lists the handlers of a kind, for who does not know what to call.
+func methods(ctx context.Context, c *client, ref string, out io.Writer) error {
+	kind, _, _ := strings.Cut(ref, "/")
+	kind, _, _ = strings.Cut(kind, "@")
+	var list []struct {
+		Name string
+		Args []struct{ Name, Type string }
+	}
+	if err := c.ask(ctx, "/api/methods/"+url.PathEscape(kind), nil, &list); err != nil {
+		return err
+	}
+	rows := make([][]string, 0, len(list))
+	for _, m := range list {
+		args := make([]string, len(m.Args))
+		for i, a := range m.Args {
+			args[i] = a.Name + " " + a.Type
+		}
+		rows = append(rows, []string{m.Name, strings.Join(args, ", ")})
+	}
+	return table(out, rows)
+}
+
+func call(ctx context.Context, c *client, o options, out io.Writer) error {
+	if len(o.rest) == 2 {
+		return methods(ctx, c, o.rest[1], out)
+	}
+	body := map[string]any{"ref": o.rest[1], "method": o.rest[2], "args": append([]string{}, o.rest[3:]...), "why": o.why}
+	if o.json {
+		return raw(ctx, c, "/api/call", body, out)
+	}
+	var answer struct{ Result json.RawMessage }
+	if err := c.ask(ctx, "/api/call", body, &answer); err != nil {
+		return err
+	}
+	if string(answer.Result) != "null" {
+		fmt.Fprintln(out, clean(string(answer.Result)))
+	}
+	return nil
+}
+
+func faults(ctx context.Context, c *client, o options, out io.Writer) error {
+	if o.json {
+		return raw(ctx, c, "/api/faults", nil, out)
+	}
+	var all struct {
+		Faults []struct {
+			At         time.Time
+			Node, Text string
+			Times      int
+			About      map[string]string
+		}
+	}
+	if err := c.ask(ctx, "/api/faults", nil, &all); err != nil {
+		return err
+	}
+	rows := [][]string{}
+	for _, f := range all.Faults {
+		rows = append(rows, []string{f.At.Local().Format("15:04:05"), f.Node, fmt.Sprintf("%dx", f.Times), f.Text, f.About["actor"], f.About["method"], f.About["err"] + f.About["panic"]})
+	}
+	return table(out, rows)
+}
+
+// profile prints a profile for `go tool pprof`.
+func profile(ctx context.Context, c *client, o options, out io.Writer) error {
+	path := "/api/profile/" + url.PathEscape(o.rest[1])
+	if len(o.rest) > 2 {
+		path += "?type=" + url.QueryEscape(o.rest[2])
+	}
+	return raw(ctx, c, path, nil, out)
+}
+
+// act is restart, move, block and drain.
+func act(ctx context.Context, c *client, o options, out io.Writer) error {
+	body := map[string]any{"do": o.rest[0], "why": o.why}
+	switch o.rest[0] {
+	case "drain":
+		body["node"] = o.rest[1]
+	case "move":
+		body["node"] = o.rest[2]
+		fallthrough
+	default:
+		body["ref"] = o.rest[1]
+	}
+	if o.json {
+		return raw(ctx, c, "/api/act", body, out)
+	}
+	return c.ask(ctx, "/api/act", body, new(any))
+}
