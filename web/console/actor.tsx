@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { quoted } from "../kit/ask";
+import { get, post, type About } from "../kit/desk";
+import { clock, span } from "../kit/format";
+import { Panel, Ref, Sign, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { say } from "../kit/text";
+import { Messages, plain } from "./messages";
+import { Silent } from "./trouble";
+import type { Actor, Cluster, Fault, Method, Silence } from "./types";
+import { t } from "./words";
+
+const here = { base: "" };
+
+/** A value that is too long for its line is folded. */
+function Value({ of }: { of: unknown }): JSX.Element {
+  const text = plain(of);
+  return text.length < FOLD ? <>{text}</> : <details><summary>{text.slice(0, FOLD - 20)}…</summary>{text}</details>;
+}
+
+const FOLD = 160;
+
+/** What the game calls the actor: a field Name, if a document has one. */
+function nameOf(actor: Actor | undefined): string {
+  for (const d of actor?.documents ?? []) {
+    const name = (d.data as { Name?: unknown } | null)?.Name;
+    if (typeof name === "string") return name;
+  }
+  return "";
+}
+
+function Fields({ data, edit }: { data: unknown; edit: ((field: string, value: unknown) => void) | undefined }): JSX.Element {
+  if (typeof data !== "object" || data === null || Array.isArray(data)) return <p><code>{plain(data)}</code></p>;
+  return (
+    <table class="fields"><tbody>{Object.entries(data).map(([name, value]) => (
+      <tr key={name}><th>{name}</th><td><Value of={value} /></td><td class="n">{edit && typeof value !== "object" && <button class="plain" aria-label={`${t("edit")} ${name}`} onClick={() => edit(name, value)}>{t("edit")}…</button>}</td></tr>
+    ))}</tbody></table>
+  );
+}
+
+/** The field for a new value, which is read when somebody presses the button. */
+function NewValue({ value, into }: { value: unknown; into: { text: string } }): JSX.Element {
+  const [text, setText] = useState(into.text);
+  return <label>{plain(value)} →<input value={text} autocomplete="off" onInput={(e) => setText(into.text = e.currentTarget.value)} /></label>;
+}
+
+/** The node to which an actor is to move, which is read when somebody presses the button. */
+function Target({ nodes, into }: { nodes: string[]; into: { node: string } }): JSX.Element {
+  const [node, setNode] = useState(into.node);
+  return <label>{t("to")}<select value={node} onChange={(e) => setNode(into.node = e.currentTarget.value)}>{nodes.map((n) => <option key={n} value={n}>{n}</option>)}</select></label>;
+}
+
+export function ActorScreen({ of, about, all, place }: { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor"> }): JSX.Element {
+  const [actor, trouble] = useWatched<Actor>(here, `api/actor/${encodeURIComponent(of)}`);
+  const [dialogue, ask] = useAsk(about);
+  const [calling, setCalling] = useState(false);
+  const [stack, setStack] = useState("");
+  const [problem, setProblem] = useState<Error>();
+  useEffect(() => {
+    setStack("");
+    setProblem(undefined);
+  }, [of]);
+  const may = (right: "read" | "change" | "operate"): boolean => about.may?.includes(right) ?? false;
+  const restart = (): void => ask({
+    title: `${t("restart")} ${of}`, button: t("restart"), children: <p>{t("restartNote")}</p>, command: () => `troupe restart ${quoted(of)}`,
+    run: async (why) => { await post("api/act", { do: "restart", ref: of, why }); },
+  });
+  const others = (all?.nodes ?? []).map((n) => n.name).filter((n) => n !== actor?.node);
+  const move = (): void => {
+    const into = { node: others[0] ?? "" };
+    ask({
+      title: `${t("move")} ${of}`, button: t("move"), children: <><p>{t("moveNote")}</p><Target nodes={others} into={into} /></>,
+      command: () => `troupe move ${quoted(of)} ${quoted(into.node)}`,
+      run: async (why) => { await post("api/act", { do: "move", ref: of, node: into.node, why }); },
+    });
+  };
+  const block = (): void => ask({
+    title: `${t("block")} ${of}`, button: t("block"), children: <p>{t("blockNote")}</p>, command: () => `troupe block ${quoted(of)}`,
+    run: async (why) => { await post("api/act", { do: "block", ref: of, why }); },
+  });
+  const edit = (document: string) => (field: string, value: unknown): void => {
+    const into = { text: plain(value) };
+    ask({
+      title: `${of}: ${field}`, button: t("edit"), children: <><p>{t("editNote")}</p><NewValue value={value} into={into} /></>,
+      command: () => `troupe edit ${quoted(of)} ${quoted(`${document}.${field}=${into.text}`)}`,
+      run: async (why) => { await post("api/edit", { ref: of, field: `${document}.${field}`, old: value, new: into.text, why }); },
+    });
+  };
+  const find = (): void => {
+    get<{ stack: string }>(`api/stack/${encodeURIComponent(of)}`).then((s) => setStack(s.stack || t("none")), setProblem);
+  };
+  return (
+    <div class="actor">{dialogue}
+      <section class="who">
+        <h1>{of} {nameOf(actor) && <small>{nameOf(actor)}</small>}</h1>
+        <Trouble why={trouble ?? problem} />
+        {actor && <p>{actor.active ? <>{t("lives")} <b>{actor.node}</b>{actor.since && <> {say(`since ${clock(actor.since, true)}`, `，自 ${clock(actor.since, true)}`)}</>}</> : t("inactive")}</p>}
+        {actor?.state === "busy" && <p class="trouble"><Sign /><span>{t("stuck").replace(/ for$/, "")}</span></p>}
+        <p class="buttons">
+          {may("change") && <button class="main" onClick={() => setCalling(true)}>{t("call")}…</button>}
+          {may("operate") && actor?.active && <button onClick={restart}>{t("restart")}…</button>}
+          {may("operate") && actor?.movable && others.length > 0 && <button onClick={move}>{t("move")}…</button>}
+          {may("change") && all?.block && <button onClick={block}>{t("block")}…</button>}
+          {may("operate") && actor?.running && <button onClick={find}>{t("where")}</button>}
+        </p>
+      </section>
+      {calling && <Call of={of} about={about} close={() => setCalling(false)} />}
+      {actor?.active && <dl class="facts">
+        <div><dt>{t("state")}</dt><dd class={actor.state === "active" ? "" : "bad"}>{actor.state}</dd></div>
+        <div><dt>{t("mailbox")}</dt><dd>{actor.queued || t("empty")}</dd></div>
+        <div><dt>{t("waitsFor")}</dt><dd>{actor.wait < 0 ? "> 150 ms" : span(actor.wait / 1e6)}</dd></div>
+        <div><dt>{t("timers")}</dt><dd>{actor.timers}</dd></div>
+      </dl>}
+      {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
+      {actor && actor.faults.length > 0 && <Panel title={t("seen")}><FaultList faults={actor.faults} /></Panel>}
+      {actor?.active && may("read") && <Messages of={of} place={place} />}
+      {actor?.active && <div>{actor.documents.map((d) => <Panel key={d.field} title={`${t("document")}: ${d.field}`} note={<code>{d.type}</code>}><Fields data={d.data} edit={may("change") ? edit(d.field) : undefined} /></Panel>)}
+        {actor.documents.length === 0 && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}</div>}
+    </div>
+  );
+}
+
+/** The form for a call: handlers, their parameters with types, and the same as a command. */
+function Call({ of, about, close }: { of: string; about: About; close: () => void }): JSX.Element | null {
+  const kind = of.slice(0, of.search(/[@/]/));
+  const [methods, setMethods] = useState<Method[]>(), [name, setName] = useState(""), [args, setArgs] = useState<string[]>([]);
+  const [result, setResult] = useState<unknown>();
+  const [trouble, setTrouble] = useState<Error>();
+  const [dialogue, ask] = useAsk(about);
+  useEffect(() => {
+    get<Method[]>(`api/methods/${encodeURIComponent(kind)}`).then((all) => {
+      setMethods(all);
+      setName(all[0]?.name ?? "");
+    }, setTrouble);
+  }, [kind]);
+  const method = methods?.find((m) => m.name === name);
+  const values = (method?.args ?? []).map((_, i) => args[i] ?? "");
+  const go = (): void => ask({
+    title: `${name} ${of}`, button: t("call"), command: () => ["troupe call", of, name, ...values.map((v, i) => (method?.args[i]?.secret ? "…" : v))].map((w, i) => (i ? quoted(w) : w)).join(" "),
+    run: async (why) => { setResult((await post<{ result: unknown }>("api/call", { ref: of, method: name, args: values, why })).result); },
+  });
+  return (
+    <section class="panel call">{dialogue}<Trouble why={trouble} />
+      <header><h2>{t("call")}</h2><button class="plain" onClick={close} aria-label="×">×</button></header>
+      <form onSubmit={(e) => { e.preventDefault(); go(); }}>
+        <label>{t("handler")}<select value={name} onChange={(e) => { setName(e.currentTarget.value); setArgs([]); setResult(undefined); }}>{methods?.map((m) => <option key={m.name} value={m.name}>{m.name}</option>)}</select></label>
+        {method?.args.map((a, i) => <label key={name + i}>{a.name} <small>{a.type}</small><input type={a.secret ? "password" : "text"} autocomplete="off" value={values[i]} onInput={(e) => setArgs(values.with(i, e.currentTarget.value))} /></label>)}
+        <button class="main" disabled={!method}>{t("call")}…</button>
+      </form>
+      {result !== undefined && <p>{t("result")}: <code>{plain(result)}</code></p>}
+    </section>
+  );
+}
+
+function FaultList({ faults, place }: { faults: Fault[]; place?: Pick<Place, "actor"> }): JSX.Element {
+  return (
+    <ol class="faults">{faults.map((f) => {
+      const { stack, actor, node: _, ...rest } = f.about;
+      return (
+        <li key={f.at + f.node + f.text}><time dateTime={f.at}>{clock(f.at, true)}<small>{f.node}</small></time>
+          <div><b class={f.level === "WARN" ? "" : "bad"}>{f.text.replace(/^troupe: /, "")}</b>{f.times > 1 && <small> {f.times} {t("times")}</small>} {actor && place && <Ref of={actor} place={place} />}
+            <p>{Object.entries(rest).map(([k, v]) => <span key={k}><small>{k}</small> <code>{v}</code> </span>)}</p>
+            {stack && <details><summary>{t("stack")}</summary><pre class="stack">{stack}</pre></details>}</div></li>
+      );
+    })}</ol>
+  );
+}
+
+export function FaultsScreen({ place }: { place: Pick<Place, "actor"> }): JSX.Element {
+  const [all, trouble] = useWatched<{ silent: Silence[]; faults: Fault[] }>(here, "api/faults", 3000);
+  return (
+    <Panel title={t("faults")} note={t("last")}><Trouble why={trouble} />
+      {all?.faults.length === 0 && <p class="empty">{t("noFaults")}</p>}
+      {all && <FaultList faults={all.faults} place={place} />}
+      <Silent of={all?.silent} />
+    </Panel>
+  );
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import uPlot from "uplot";
+import { clock } from "../kit/format";
+import type { Theme } from "../kit/look";
+import type { Node, Point } from "./types";
+import { t } from "./words";
+
+const HEIGHT = 84, AXIS = 48, STEP = 15;
+
+/** Times that all nodes share, and the values of each node at them. */
+export function align(nodes: Node[], of: (p: Point) => number): uPlot.AlignedData {
+  const slots = new Set<number>();
+  const by = nodes.map((n) => new Map(n.history.map((p) => {
+    const slot = Math.floor(p.at / STEP) * STEP;
+    slots.add(slot);
+    return [slot, of(p)] as const;
+  })));
+  const times = [...slots].sort((a, b) => a - b);
+  // Nodes take their samples seconds apart: one that is still to come is as the last one.
+  return [times, ...by.map((m) => times.map((at) => m.get(at) ?? m.get(at - STEP) ?? null))];
+}
+
+/** The node whose last values stand out: twice the median of the others, and over the limit. */
+export function standsOut(data: uPlot.AlignedData, limit: number): number {
+  const now = data.slice(1).map((s) => Math.max(0, ...s.slice(-4).map((v) => v ?? 0)));
+  const worst = now.indexOf(Math.max(...now)), value = now[worst] ?? 0;
+  const others = now.filter((_, i) => i !== worst).sort((a, b) => a - b);
+  return value >= limit && value > 2 * (others[others.length >> 1] ?? 0) ? worst : -1;
+}
+
+interface Props { title: string; nodes: Node[]; of: (p: Point) => number; limit: number; show: (v: number) => string; theme: Theme }
+
+/** One figure of all nodes over an hour: all in grey, and colour for the one that stands out. */
+export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Element {
+  const box = useRef<HTMLDivElement>(null), plot = useRef<uPlot>(), [at, setAt] = useState<number | null>(null);
+  const data = align(nodes, of), worst = standsOut(data, limit);
+  const shape = `${theme} ${worst} ${nodes.map((n) => n.name).join(" ")}`;
+  useEffect(() => {
+    const element = box.current;
+    if (!element) return;
+    const css = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
+    const made = new uPlot({
+      width: element.clientWidth, height: HEIGHT, legend: { show: false }, padding: [6, 1, 6, 0],
+      cursor: { sync: { key: "hour" }, y: false, points: { size: 5 }, drag: { x: false } },
+      scales: { x: { time: true }, y: { range: (_, __, high) => [0, Math.max(high ?? 0, 1e-3) * 1.08] } },
+      axes: [
+        { show: false },
+        { size: AXIS, stroke: css("--dim"), font: "11px system-ui", ticks: { show: false }, gap: 6, space: 28, grid: { stroke: css("--line"), width: 1 }, values: (_, v) => v.map((x) => (x ? show(x) : "0")) },
+      ],
+      series: [{}, ...nodes.map((_, i) => ({ stroke: css(i === worst ? "--bad" : "--quiet"), width: i === worst ? 2 : 1.25, points: { show: false } }))],
+      hooks: { setCursor: [(u) => setAt(u.cursor.idx ?? null)] },
+    }, data, element);
+    plot.current = made;
+    const resized = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT }));
+    resized.observe(element);
+    return () => {
+      resized.disconnect();
+      made.destroy();
+      plot.current = undefined;
+    };
+  }, [shape]);
+  useEffect(() => plot.current?.setData(data), [data[0].at(-1), data[0].length]);
+  const i = at ?? data[0].length - 1, values = data.slice(1).map((s) => s[i] ?? 0);
+  const others = values.filter((_, n) => n !== worst);
+  return (
+    <div class="chart">
+      <h3>{title}<span>{at === null ? t("now") : clock((data[0][i] ?? 0) * 1000)}</span>
+        {worst >= 0 && <b class="bad">{nodes[worst]?.name} {show(values[worst] ?? 0)}</b>}
+        {others.length > 0 && <em>{others.length > 1 ? `${show(Math.min(...others))} – ${show(Math.max(...others))}` : show(others[0] ?? 0)}</em>}</h3>
+      <div ref={box} style={{ height: `${HEIGHT}px` }} />
+    </div>
+  );
+}

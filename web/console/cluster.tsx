@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: MIT
+
+import type { ComponentChildren, JSX } from "preact";
+import { post, type About } from "../kit/desk";
+import { ago, bytes, clock, count, span, zone } from "../kit/format";
+import type { Theme } from "../kit/look";
+import { Panel, Ref, Sign, Table, useAsk, type Place } from "../kit/screen";
+import { spoken } from "../kit/text";
+import { Chart } from "./chart";
+import { brief } from "./messages";
+import type { Build, Cluster, Finding, Text } from "./types";
+import { t } from "./words";
+
+type Links = Pick<Place, "actor">;
+
+const tell = (text: Text): string => text[spoken()];
+
+/** A text in which the actor that it is about is a link. The rest stays text, whoever wrote it. */
+function linked(text: string, ref: string | undefined, place: Links): ComponentChildren {
+  if (!ref || !text.includes(ref)) return text;
+  const at = text.indexOf(ref);
+  return <>{text.slice(0, at)}<Ref of={ref} place={place} />{text.slice(at + ref.length)}</>;
+}
+
+export const Findings = ({ found, place }: { found: Finding[]; place: Links }): JSX.Element => (
+  <section class="findings">
+    {found.length === 0
+      ? <><h1>{t("well")}</h1><p class="dim"><b>{t("fine")}</b> {t("fineAll")}</p></>
+      : <ol>{found.map((f, i) => (
+        <li key={f.rule + (f.ref ?? f.node ?? "") + f.what.en} class={i ? "" : "first"}><Sign />
+          <div>{i ? <b>{linked(tell(f.what), f.ref, place)}</b> : <h1>{linked(tell(f.what), f.ref, place)}</h1>}<p class="dim">{linked(tell(f.why), f.ref, place)}</p></div></li>
+      ))}</ol>}
+  </section>
+);
+
+function Busiest({ all, place }: { all: Cluster; place: Links }): JSX.Element {
+  const rows = all.nodes.flatMap((n) => n.busy.map((b) => ({ ...b, node: n.name }))).sort((a, b) => b.share - a.share).filter((b) => b.share >= 0.005).slice(0, 8);
+  return (
+    <Panel title={t("busy")} note={t("busyNote")}>
+      {rows.length === 0 && <p class="empty">{t("nobody")}</p>}
+      <ol class="busy">{rows.map((b) => {
+        const bad = b.stuck || (b.wait >= 1e8 && b.share >= 0.5);
+        return (
+          <li key={b.ref + b.node} class={bad ? "bad" : ""}><span><Ref of={b.ref} place={place} /> <small>{b.node}</small></span><b>{(100 * b.share).toFixed(0)}%</b>
+            <progress value={b.share} max={1} aria-hidden="true" />
+            {bad && <em>{b.stuck ? `${t("stuck")} ${span(b.for / 1e6)}` : `${t("waitsFor")} ${span(b.wait / 1e6)}`}{b.queued > 0 && `, ${b.queued} ${t("waits")}`}</em>}</li>
+        );
+      })}</ol>
+    </Panel>
+  );
+}
+
+function Nodes({ all, about }: { all: Cluster; about: About }): JSX.Element {
+  const [dialogue, ask] = useAsk(about);
+  const players = all.nodes.some((n) => n.players >= 0), saves = all.nodes.some((n) => n.saving), operates = about.may?.includes("operate") ?? false;
+  const drain = (node: string): void => ask({
+    title: `${t("drain")} ${node}`, button: t("drain"), type: node, children: <p>{t("drainNote")}</p>, command: () => `troupe drain ${node}`,
+    run: async (why) => { await post("api/act", { do: "drain", node, why }); },
+  });
+  return (
+    <Panel title={t("nodes")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length}`}>{dialogue}
+      <Table head={[t("node"), t("build"), t("up"), ...(players ? ["#" + t("players")] : []), "#" + t("actors"), "#CPU", "#" + t("heap"), ...(saves ? ["#" + t("unsaved")] : []), ...(operates ? ["#"] : [])]}>
+        {all.nodes.map((n) => (
+          <tr key={n.name}><td><b>{n.name}</b></td><td><code>{n.build || "–"}</code></td><td>{ago(n.started, new Date(n.at).getTime())}</td>
+            {players && <td class="n">{n.players < 0 ? "–" : count(n.players)}</td>}
+            <td class="n">{count(n.kinds.reduce((sum, k) => sum + k.active, 0))}</td>
+            <td class={"n " + (n.cpu >= 0.9 ? "bad" : "")}>{n.cpu < 0 ? "–" : `${(100 * n.cpu).toFixed(0)}%`}</td><td class="n">{bytes(n.heap)}</td>
+            {saves && <td class="n">{n.saving ? span(n.saving.oldest / 1e6) : "–"}</td>}
+            {operates && <td class="n"><a class="button plain" href={`api/profile/${encodeURIComponent(n.name)}`} download={`${n.name}.pb.gz`} title="go tool pprof">{t("profile")}</a><button class="plain" onClick={() => drain(n.name)}>{t("drain")}…</button></td>}</tr>
+        ))}
+        {all.silent.map((s) => <tr key={s.node}><td class="bad"><b>{s.node}</b></td><td colSpan={8} class="bad">{t("silent")}<small>{s.why}</small></td></tr>)}
+      </Table>
+    </Panel>
+  );
+}
+
+const Changed = ({ all }: { all: Cluster }): JSX.Element => (
+  <Panel title={t("changed")} note={zone()}>
+    {all.events.length === 0 && <p class="empty">{t("nothing")}</p>}
+    <ol class="log">{all.events.slice(0, 12).map((e) => <li key={e.at + e.text.en} class={e.bad ? "bad" : ""}><time dateTime={e.at}>{clock(e.at, true)}</time><span>{tell(e.text)}</span></li>)}</ol>
+  </Panel>
+);
+
+export function ClusterScreen({ all, past, about, place, theme }: { all: Cluster; past: Cluster | undefined; about: About; place: Links; theme: Theme }): JSX.Element {
+  const nodes = past?.nodes ?? [];
+  return (
+    <>
+      <Findings found={all.findings} place={place} />
+      <div class="grid">
+        <div>
+          <Panel title={t("hour")} note={nodes[0]?.history[0] && `${clock(nodes[0].history[0].at * 1000)} – ${clock(all.at)}`}>
+            {nodes.length > 0 && !nodes.some((n) => n.history.length > 1) && <p class="empty">{t("young")}</p>}
+            {nodes.some((n) => n.history.length > 1) && <>
+              <Chart title={t("wait")} nodes={nodes} of={(p) => p.wait * 1000} limit={100} show={span} theme={theme} />
+              <Chart title={t("cpu")} nodes={nodes} of={(p) => Math.max(0, p.cpu) * 100} limit={80} show={(v) => `${v.toFixed(v < 10 ? 1 : 0)}%`} theme={theme} />
+              <Chart title={t("rate")} nodes={nodes} of={(p) => p.rate} limit={Infinity} show={(v) => count(v) + "/s"} theme={theme} />
+            </>}
+          </Panel>
+          <Nodes all={all} about={about} />
+        </div>
+        <div><Busiest all={all} place={place} /><Changed all={all} /></div>
+      </div>
+    </>
+  );
+}
+
+/** Counts that say nothing about trouble. */
+const usual = new Set(["activations", "deactivations", "timers"]);
+
+export function KindsScreen({ all }: { all: Cluster }): JSX.Element {
+  const kinds = new Map<string, { class: string; active: number; rate: number; turn: number; counts: Map<string, number> }>();
+  for (const k of all.nodes.flatMap((n) => n.kinds)) {
+    const sum = kinds.get(k.name) ?? { class: k.class, active: 0, rate: 0, turn: 0, counts: new Map<string, number>() };
+    sum.active += k.active;
+    sum.rate += k.rate;
+    sum.turn = Math.max(sum.turn, k.seen >= 5 ? k.turn : 0); // the slowest node
+    for (const [name, n] of Object.entries(k.counts ?? {})) sum.counts.set(name, (sum.counts.get(name) ?? 0) + n);
+    kinds.set(k.name, sum);
+  }
+  return (
+    <><Panel title={t("kinds")} note={`${all.nodes.length} / ${all.nodes.length + all.silent.length} ${t("nodes").toLowerCase()}`}>
+      <Table head={[t("kind"), "#" + t("actors"), "#" + t("messages"), "#" + t("turn"), t("trouble")]}>
+        {[...kinds].sort(([, a], [, b]) => b.rate - a.rate).map(([name, k]) => (
+          <tr key={name}><td><b>{name}</b><small>{k.class}</small></td><td class="n">{count(k.active)}</td><td class="n">{count(k.rate)}</td><td class="n">{brief(k.turn)}</td>
+            <td class="bad">{[...k.counts].filter(([c]) => !usual.has(c)).map(([c, n]) => `${c.replaceAll("_", " ")} ${count(n)}`).join(", ")}</td></tr>
+        ))}
+      </Table>
+    </Panel>{all.builds && <Builds builds={all.builds} />}</>
+  );
+}
+
+/** What each kind does with each build. Twice the time of the build before is trouble. */
+function Builds({ builds }: { builds: Build[] }): JSX.Element {
+  const names = [...new Set(builds.flatMap((b) => b.kinds.filter((k) => k.turns > 0).map((k) => k.name)))].sort();
+  return (
+    <Panel title={t("builds")} note={t("buildsNote")}>
+      <Table head={[t("kind"), ...builds.map((b) => `#${b.build}`)]}>
+        <tr><td><small>{t("nodes")}</small></td>{builds.map((b) => <td key={b.build} class="n"><small>{b.nodes.join(" ")}</small></td>)}</tr>
+        {names.map((name) => (
+          <tr key={name}><td><b>{name}</b></td>{builds.map((b, i) => {
+            const k = b.kinds.find((x) => x.name === name), before = builds[i - 1]?.kinds.find((x) => x.name === name);
+            const slower = k && before && k.seen >= 100 && before.seen >= 100 && k.turn >= 2 * before.turn;
+            return <td key={b.build} class={"n " + (slower ? "bad" : "")}>{k ? brief(k.turn) : "–"}<small>{k && `${count(k.turns)}${k.failed ? `, ${count(k.failed)} ${t("errors")}` : ""}`}</small></td>;
+          })}</tr>
+        ))}
+      </Table>
+    </Panel>
+  );
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: MIT
+
+import { render, type JSX } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import "uplot/dist/uPlot.min.css";
+import "../kit/kit.css";
+import "./console.css";
+import { get, type About } from "../kit/desk";
+import { clock, zone } from "../kit/format";
+import { useLook } from "../kit/look";
+import { Trouble, useWatched, type Mount, type Place } from "../kit/screen";
+import { say, type Lang } from "../kit/text";
+import { ActorScreen, FaultsScreen } from "./actor";
+import { ClusterScreen, KindsScreen } from "./cluster";
+import { Search } from "./search";
+import { CallsScreen, DocumentsScreen } from "./trouble";
+import type { Cluster } from "./types";
+import { t } from "./words";
+
+const here = { base: "" };
+const links: Pick<Place, "actor"> = { actor: (ref) => `#/actor/${encodeURIComponent(ref)}` };
+
+const parts = (): string[] => location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
+
+/** A page of another package, which brings its own screen. */
+function Module({ name, path, about, lang }: { name: string; path: string; about: About; lang: Lang }): JSX.Element {
+  const box = useRef<HTMLDivElement>(null), [trouble, setTrouble] = useState<Error>();
+  useEffect(() => {
+    const element = box.current;
+    let leave: (() => void) | undefined, gone = false;
+    setTrouble(undefined);
+    // The address is relative to the page, not to this file.
+    (import(new URL(`${name}/screen.js`, document.baseURI).href) as Promise<{ mount: Mount }>).then(({ mount }) => {
+      if (gone || !element) return;
+      leave = mount(element, {
+        ...links, about, lang, path, base: `${name}/`,
+        go: (to) => { location.hash = `/page/${name}/${encodeURIComponent(to)}`; },
+      });
+    }, setTrouble);
+    return () => {
+      gone = true;
+      leave?.();
+    };
+  }, [name, path, about, lang]);
+  return <><Trouble why={trouble} /><div ref={box} /></>;
+}
+
+/** The titles of the other packages' pages. */
+function useTitles(about: About | undefined): Map<string, Record<Lang, string>> {
+  const [titles, setTitles] = useState(new Map<string, Record<Lang, string>>());
+  useEffect(() => {
+    if (!about) return;
+    void Promise.all(about.pages.map(async (name) => {
+      const title = await get<Record<Lang, string>>(`${name}/screen.json`).catch(() => ({ en: name, zh: name }));
+      return [name, title] as const;
+    })).then((all) => setTitles(new Map(all)));
+  }, [about]);
+  return titles;
+}
+
+function App(): JSX.Element {
+  const { theme, lang, turn, translate } = useLook();
+  const [about, setAbout] = useState<About>(), [denied, setDenied] = useState<Error>(), [[screen = "", of = "", rest = ""], setPath] = useState(parts);
+  const titles = useTitles(about);
+  const [all, trouble] = useWatched<Cluster>(here, "api/cluster?history=0");
+  const [past] = useWatched<Cluster>(here, "api/cluster", 15_000);
+  useEffect(() => {
+    get<About>("desk.json").then(setAbout, setDenied);
+    const moved = (): void => {
+      setPath(parts());
+      scrollTo(0, 0);
+    };
+    addEventListener("hashchange", moved);
+    return () => removeEventListener("hashchange", moved);
+  }, []);
+  const name = all?.name || about?.node || "troupe", found = all?.findings.length ?? 0;
+  useEffect(() => {
+    document.title = `${found ? `(${found}) ` : ""}${screen === "actor" ? of : name} · ${about?.label || t("cluster")}`;
+  }, [found, name, about, screen, of, lang]);
+  const tab = (to: string, title: string, badge = 0): JSX.Element => (
+    <a href={`#/${to}`} aria-current={to === (screen === "page" ? `page/${of}` : screen) ? "page" : undefined}>{title}{badge > 0 && <b>{badge}</b>}</a>
+  );
+  const body = (): JSX.Element | null => {
+    if (!about) return null;
+    if (screen === "actor") return <ActorScreen of={of} about={about} all={all} place={links} />;
+    if (screen === "faults") return <FaultsScreen place={links} />;
+    if (screen === "calls") return <CallsScreen place={links} />;
+    if (screen === "documents") return <DocumentsScreen place={links} />;
+    if (screen === "page") return <Module name={of} path={rest} about={about} lang={lang} />;
+    if (!all) return null;
+    return screen === "kinds" ? <KindsScreen all={all} /> : <ClusterScreen all={all} past={past} about={about} place={links} theme={theme} />;
+  };
+  return (
+    <>
+      <header class="top">
+        <a class="home" href="#/">{name}{about?.label && <small>{about.label}</small>}</a>
+        <Search go={(ref) => { location.hash = `/actor/${encodeURIComponent(ref)}`; }} />
+        <span class="rest" />
+        {all && <time class="wide" dateTime={all.at}>{clock(all.at, true)} <small>{zone()}</small></time>}
+        <button class="plain" onClick={translate}>{lang === "en" ? "中文" : "English"}</button>
+        <button class="plain" aria-label={say("Light or dark", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
+      </header>
+      <nav aria-label={say("Screens", "页面")}>
+        {tab("", t("cluster"), found)}{tab("kinds", t("kinds"))}{tab("faults", t("faults"))}{tab("calls", t("calls"))}{tab("documents", t("documents"))}
+        {(about?.pages.length ?? 0) > 0 && <span>{t("pages")}</span>}
+        {about?.pages.map((page) => <span key={page} class="tab">{tab(`page/${page}`, titles.get(page)?.[lang] ?? page)}</span>)}
+      </nav>
+      <main><Trouble why={denied ?? trouble} />{body()}</main>
+    </>
+  );
+}
+
+const app = document.getElementById("app");
+if (app) render(<App />, app);

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+
+import { words } from "../kit/text";
+
+export const t = words(
+  {
+    cluster: "Cluster", kinds: "Kinds", faults: "Faults", pages: "pages", jump: "Jump to player/42",
+    well: "All is well.", fine: "Fine:", fineAll: "quorum, leases, disks, database, mailboxes",
+    hour: "Last hour", young: "The nodes have just started. The first minute is drawn when it is over.", wait: "Longest wait in a mailbox", cpu: "Processors", rate: "Messages handled", now: "now",
+    busy: "Busiest actors", busyNote: "share of the time spent in turns", nobody: "Nobody takes time.", stuck: "in one message for", waits: "wait", waitsFor: "a message waits",
+    nodes: "Nodes", node: "node", build: "build", up: "up for", players: "players", actors: "actors", heap: "heap", unsaved: "unsaved", silent: "silent",
+    changed: "What changed", nothing: "Nothing since this node started.",
+    kind: "kind", messages: "messages/s", trouble: "in 5 minutes",
+    noFaults: "No warnings and no errors.", times: "times", stack: "stack", last: "the last of each node",
+    inactive: "Not in memory. A call activates it.", lives: "Lives on", mailbox: "mailbox", empty: "empty", timers: "timers", state: "state",
+    call: "Call", restart: "Restart", drain: "Stop", profile: "Profile", where: "Where it is", document: "State", personal: "You may not read personal data.", noState: "It has no documents.",
+    handler: "Handler", result: "Result", none: "none", restartNote: "It is saved and leaves memory. The next message activates it anew.",
+    drainNote: "It hands its actors over to the others, and ends.", seen: "Its last faults", edit: "Edit",
+    editNote: "A handler is better where there is one: it knows the rules. The actor is saved and activated anew.",
+    move: "Move", moveNote: "It is saved, and its messages follow it.", to: "To", block: "Block", blockNote: "The player is kept out, and the session ends.",
+    heard: "Messages", listening: "since you look", silence: "None since you look.", outside: "outside", from: "from", skipped: "more, too many to show",
+    calls: "Calls", failed: "Calls that failed, and messages that no handler took", lastHour: "the last hour", allArrived: "None.",
+    who: "from", what: "message", why: "reason", last1: "last", documents: "Documents", saved: "All documents are saved.", waiting: "waiting", oldest: "oldest change", slow: "99% saved within",
+    refused: "Actors that are not saved", waitsDb: "waits for the database", lost: "ended, its last changes are lost", noDatabase: "The nodes have no database.", stuckSaving: "cannot save anything for",
+    turn: "per message", builds: "Builds side by side", buildsNote: "the last 5 minutes", errors: "failed",
+  },
+  {
+    cluster: "集群", kinds: "类型", faults: "故障", pages: "页面", jump: "跳转到 player/42",
+    well: "一切正常。", fine: "正常：", fineAll: "法定人数、租约、磁盘、数据库、邮箱",
+    hour: "最近一小时", young: "节点刚刚启动，一分钟后开始绘制。", wait: "邮箱最长等待", cpu: "处理器", rate: "处理的消息", now: "现在",
+    busy: "最忙的 actor", busyNote: "处理消息的时间占比", nobody: "没有占用时间的 actor。", stuck: "处理同一条消息已", waits: "条等待", waitsFor: "消息等待",
+    nodes: "节点", node: "节点", build: "版本", up: "已运行", players: "玩家", actors: "actor", heap: "堆", unsaved: "未保存", silent: "无响应",
+    changed: "变更记录", nothing: "本节点启动后没有变更。",
+    kind: "类型", messages: "消息/秒", trouble: "5 分钟内",
+    noFaults: "没有警告或错误。", times: "次", stack: "调用栈", last: "每个节点最近的记录",
+    inactive: "不在内存中。调用会将其激活。", lives: "所在节点", mailbox: "邮箱", empty: "空", timers: "定时器", state: "状态",
+    call: "调用", restart: "重启", drain: "停止", profile: "剖析", where: "当前位置", document: "状态数据", personal: "您无权读取个人数据。", noState: "没有文档。",
+    handler: "处理函数", result: "结果", none: "无", restartNote: "先保存并移出内存，下一条消息会重新激活它。",
+    drainNote: "将 actor 移交给其他节点后结束。", seen: "它最近的故障", edit: "编辑",
+    editNote: "如有对应的处理函数请优先使用，它了解规则。保存后 actor 会重新激活。",
+    move: "迁移", moveNote: "先保存，之后的消息会转发到新节点。", to: "目标节点", block: "封禁", blockNote: "禁止该玩家登录，并结束其会话。",
+    heard: "消息", listening: "自打开页面起", silence: "打开页面后没有消息。", outside: "外部", from: "来自", skipped: "条消息过多，未显示",
+    calls: "调用", failed: "失败的调用和未被处理的消息", lastHour: "最近一小时", allArrived: "没有。",
+    who: "来自", what: "消息", why: "原因", last1: "最近", documents: "文档", saved: "所有文档均已保存。", waiting: "等待写入", oldest: "最早的更改", slow: "99% 的保存耗时低于",
+    refused: "未保存的 actor", waitsDb: "等待数据库", lost: "已结束，最后的更改已丢失", noDatabase: "节点没有数据库。", stuckSaving: "无法保存任何数据，已持续",
+    turn: "每条消息", builds: "版本对比", buildsNote: "最近 5 分钟", errors: "失败",
+  },
+);

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { post } from "../kit/desk";
+import { ago } from "../kit/format";
+import { Trouble, useWatched, type Place, type Plan } from "../kit/screen";
+import { say } from "../kit/text";
+
+interface Applied {
+  active: string; trying?: string; to?: string; files: string; differ: string[];
+  nodes: { node: string; active: string; missing?: string }[] | null;
+  acts: { at: string; by: string; do: string; version: string; to?: string; why?: string }[] | null;
+}
+
+const short = (id: string): string => (id ? id.slice(0, 5) : say("the build's own", "构建自带"));
+const acts: Record<string, () => string> = {
+  apply: () => say("applied", "应用"), undo: () => say("taken back", "撤回"), halt: () => say("halted", "停止"), everywhere: () => say("everywhere", "已全部生效"),
+};
+
+/** What runs in the cluster, and the way there and back. */
+export function Versions({ place, ask }: { place: Place; ask: (plan: Plan) => void }): JSX.Element {
+  const [now, trouble] = useWatched<Applied>(place, "applied", 1500), may = place.about.may?.includes("operate") ?? false;
+  if (!now) return <Trouble why={trouble} />;
+  const apply = (): void => {
+    const q = { files: now.files, to: "first", share: 0.1, only: [] as string[] };
+    ask({
+      title: say("Apply the saved charts", "应用已保存的流程图"), button: say("Apply", "应用"),
+      children: <>
+        <p>{say("Changed:", "已修改：")} {now.differ.join(", ")}</p>
+        <label>{say("For whom", "范围")}<select onChange={(e) => { q.to = e.currentTarget.value; }}>
+          <option value="first">{say("one node, and soon the others", "先一个节点，随后其他节点")}</option>
+          <option value="share">{say("a share of the actors, and testers", "部分 actor 和测试者")}</option>
+          <option value="all">{say("everybody at once", "立即全部")}</option></select></label>
+        <label>{say("Share in %", "比例（%）")}<input inputMode="decimal" defaultValue="10" onInput={(e) => { q.share = Number(e.currentTarget.value) / 100; }} /></label>
+        <label>{say("Testers", "测试者")}<input placeholder="player/42, zone/1" autocomplete="off" onInput={(e) => { q.only = e.currentTarget.value.split(",").map((s) => s.trim()).filter(Boolean); }} /></label>
+      </>,
+      run: async (why) => { await post(`${place.base}apply`, { ...q, why }); },
+    });
+  };
+  const last = now.acts?.find((a) => a.do !== "everywhere");
+  const undo = (): void => ask({
+    title: say("Take the last version back", "撤回上一版本"), button: say("Take back", "撤回"), children: <p>{say("The version before is active again, for everybody, at once.", "立即对所有人恢复之前的版本。")}</p>,
+    run: async (why) => { await post(`${place.base}apply`, { undo: true, why }); },
+  });
+  return (
+    <div class="versions">
+      <Trouble why={trouble} />
+      <p>{say("Active:", "当前版本：")} <code>{short(now.active)}</code>{now.trying && <> · {say("tried:", "试用中：")} <code>{short(now.trying)}</code> {now.to}</>}</p>
+      <p class="help">{now.differ.length === 0 || now.files === now.active ? say("The saved charts are the active ones.", "已保存的流程图即为当前版本。") : `${say("Saved, not applied:", "已保存、未应用：")} ${now.differ.join(", ")}`}</p>
+      {may && <p class="line"><button type="button" class="main" disabled={now.files === now.active} onClick={apply}>{now.files === now.trying ? say("Apply further", "扩大范围") : say("Apply", "应用")}</button>
+        <button type="button" disabled={!last || (!now.active && !now.trying)} onClick={undo}>{say("Take back", "撤回")}</button></p>}
+      {now.nodes?.filter((n) => n.missing).map((n) => <p key={n.node} class="bad">{n.node}: {n.missing}</p>)}
+      <ol class="course">{now.acts?.map((a, i) => (
+        <li key={i}><time>{ago(a.at)}</time><span class={a.do === "halt" ? "bad" : ""}><code>{short(a.version)}</code> {acts[a.do]?.() ?? a.do} {a.to} <small>{[a.by, a.why].filter(Boolean).join(": ")}</small></span></li>
+      ))}</ol>
+    </div>
+  );
+}

@@ -1,0 +1,3 @@
+module github.com/troupe-go/troupe/web
+
+go 1.26.0

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MIT
+
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect, useReducer, useRef, useState } from "preact/hooks";
+import type { About } from "./desk";
+import { words } from "./text";
+
+const t = words(
+  { reason: "Reason, for the audit", example: "ticket 5512", same: "The same in a terminal", cancel: "Cancel", type: "Type this to go on:" },
+  { reason: "原因（写入审计）", example: "工单 5512", same: "终端中的等效命令", cancel: "取消", type: "请输入以下内容以继续：" },
+);
+
+/** An act that somebody is about to do. */
+export interface Plan {
+  /** What, and to whom: "Restart player/42". */
+  title: string;
+  /** The word on the button: "Restart". */
+  button: string;
+  /** What happens then, and whatever else has to be filled in. */
+  children?: ComponentChildren;
+  /** The command that does the same, without -why. It is asked again whenever something is filled in. */
+  command?: () => string;
+  /** Has to be typed first, for what cannot be taken back. */
+  type?: string;
+  /** Does it. The dialogue closes when that is done, and shows the error when it fails. */
+  run: (why: string) => Promise<void>;
+}
+
+/** A word of a command line, in quotes if the shell needs them. */
+export const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+
+/** The dialogue before an act: a reason, the command, and the error if it fails. */
+export function Ask({ plan, about, close }: { plan: Plan; about: About; close: () => void }): JSX.Element {
+  const box = useRef<HTMLDialogElement>(null), [, again] = useReducer((n: number, _: Event) => n + 1, 0);
+  const [why, setWhy] = useState(""), [typed, setTyped] = useState(""), [error, setError] = useState(""), [busy, setBusy] = useState(false);
+  useEffect(() => box.current?.showModal(), []);
+  const ready = !busy && (!about.why || why.trim() !== "") && (!plan.type || typed.trim() === plan.type);
+  const run = async (e: Event): Promise<void> => {
+    e.preventDefault();
+    if (!ready) return;
+    setBusy(true);
+    setError("");
+    try {
+      await plan.run(why.trim());
+      close();
+    } catch (failed) {
+      setError(failed instanceof Error ? failed.message : String(failed));
+      setBusy(false);
+    }
+  };
+  return (
+    <dialog ref={box} onClose={close} aria-label={plan.title}>
+      <form onSubmit={(e) => void run(e)} onInput={again} onChange={again}>
+        <h2>{plan.title}</h2>
+        {plan.children}
+        {plan.type && <label>{t("type")} <b>{plan.type}</b><input value={typed} autocomplete="off" onInput={(e) => setTyped(e.currentTarget.value)} /></label>}
+        {about.why && <label>{t("reason")}<input value={why} placeholder={t("example")} onInput={(e) => setWhy(e.currentTarget.value)} /></label>}
+        {plan.command && <p class="term">{t("same")}<code>{plan.command() + (why.trim() ? ` -why ${quoted(why.trim())}` : "")}</code></p>}
+        {error && <p class="bad" role="alert">{error}</p>}
+        <footer><button type="button" onClick={() => box.current?.close()}>{t("cancel")}</button><button class="main" disabled={!ready}>{plan.button}</button></footer>
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MIT
+
+// Figures as a person reads them.
+
+import { say } from "./text";
+
+const round = (n: number): string => (n >= 10 ? n.toFixed(0) : n.toFixed(1).replace(/\.0$/, ""));
+
+/** Milliseconds as "0.4 ms", "38 s", "4 min", "3 h", "12 d". */
+export function span(ms: number): string {
+  if (ms < 1000) return `${round(ms)} ms`;
+  const s = ms / 1000;
+  if (s < 90) return `${round(s)} s`;
+  if (s < 5400) return `${(s / 60).toFixed(0)} min`;
+  if (s < 48 * 3600) return `${(s / 3600).toFixed(0)} h`;
+  return `${(s / 86400).toFixed(0)} ${say("d", "天")}`;
+}
+
+/** The age of a time, "38 s". */
+export const ago = (at: string | number | Date, now = Date.now()): string => span(Math.max(0, now - new Date(at).getTime()));
+
+/** Counts as "950", "5.1k", "2.3M". */
+export function count(n: number): string {
+  if (n < 1000) return n % 1 && n < 10 ? n.toFixed(1) : n.toFixed(0);
+  if (n < 1e6) return `${round(n / 1e3)}k`;
+  return `${round(n / 1e6)}M`;
+}
+
+export function bytes(n: number): string {
+  if (n < 1 << 10) return `${n} B`;
+  if (n < 1 << 20) return `${round(n / 1024)} KB`;
+  if (n < 2 ** 30) return `${round(n / 2 ** 20)} MB`;
+  return `${round(n / 2 ** 30)} GB`;
+}
+
+const two = (n: number): string => String(n).padStart(2, "0");
+
+/** The time of day where the reader is, "23:48" or "23:48:20". */
+export function clock(at: string | number | Date, seconds = false): string {
+  const t = new Date(at);
+  return `${two(t.getHours())}:${two(t.getMinutes())}${seconds ? ":" + two(t.getSeconds()) : ""}`;
+}
+
+/** "Berlin", "Shanghai": whose time clock shows. */
+export const zone = (): string => (Intl.DateTimeFormat().resolvedOptions().timeZone.split("/").pop() ?? "").replaceAll("_", " ");

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { post } from "../kit/desk";
+import { ago, count } from "../kit/format";
+import { Panel, Ref, screen, Table, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
+import { words } from "../kit/text";
+
+interface Overview {
+  ready: boolean;
+  trouble?: string;
+  reader: string;
+  servers: { name: string; current: boolean }[] | null;
+  waiting: number;
+  oldest?: string;
+  dead: number;
+  troubles: { actor: string; since: string; reason: string; tries: number }[] | null;
+}
+
+interface Dead {
+  number: number;
+  actor: string;
+  method: string;
+  from: string;
+  reason: string;
+  tries: number;
+  at: string;
+}
+
+const t = words(
+  {
+    letters: "Letters", waiting: "waiting", oldest: "the oldest for", reader: "read on", none: "Everything has arrived.",
+    servers: "Kept by", behind: "away, or behind: stop no other one now",
+    late: "Actors whose letters wait", slow: "slow, or many at once", dead: "Given up", nobody: "No letter was given up.", more: "the first 100 of",
+    actor: "Actor", since: "For", tries: "Tries", why: "Last error", letter: "Letter", from: "From", reason: "Why", age: "Age",
+    again: "Send again", away: "Throw away", againNote: "The letter is sent as if it were new, once.", awayNote: "It is gone for good.",
+  },
+  {
+    letters: "消息", waiting: "等待中", oldest: "最早一条已等待", reader: "读取节点", none: "所有消息均已送达。",
+    servers: "保存于", behind: "离线或落后：请勿停止其他服务器",
+    late: "消息在等待的 actor", slow: "较慢，或同时消息过多", dead: "已放弃", nobody: "没有被放弃的消息。", more: "仅显示前 100 条，共",
+    actor: "Actor", since: "已等待", tries: "次数", why: "最近的错误", letter: "消息", from: "来自", reason: "原因", age: "时间",
+    again: "重新发送", away: "丢弃", againNote: "消息将作为新消息发送一次。", awayNote: "将永久删除。",
+  },
+);
+
+function Queue({ place }: { place: Place }): JSX.Element {
+  const [state, trouble] = useWatched<Overview>(place, "overview");
+  const mayRead = place.about.may?.includes("read") ?? false;
+  return (
+    <>
+      <Trouble why={trouble ?? (state?.trouble ? new Error(state.trouble) : undefined)} />
+      {state && (
+        <Panel title={t("letters")} note={state.reader && `${t("reader")} ${state.reader}`}>
+          <p>{state.waiting === 0 ? t("none") : `${count(state.waiting)} ${t("waiting")}${state.oldest ? `, ${t("oldest")} ${ago(state.oldest)}` : ""}`}</p>
+          {(state.servers?.length ?? 0) > 1 && (
+            <p>{t("servers")} {state.servers!.map((s, i) => <>{i > 0 && ", "}{s.current ? s.name : <span class="bad">{s.name} ({t("behind")})</span>}</>)}</p>
+          )}
+        </Panel>
+      )}
+      {(state?.troubles?.length ?? 0) > 0 && (
+        <Panel title={t("late")}>
+          <Table head={[t("actor"), `#${t("since")}`, `#${t("tries")}`, t("why")]}>
+            {state!.troubles!.map((a) => (
+              <tr key={a.actor}><td><Ref of={a.actor} place={place} /></td><td class="n">{ago(a.since)}</td><td class="n">{a.tries}</td><td>{a.reason || t("slow")}</td></tr>
+            ))}
+          </Table>
+        </Panel>
+      )}
+      {state && mayRead && <Letters place={place} total={state.dead} />}
+    </>
+  );
+}
+
+function Letters({ place, total }: { place: Place; total: number }): JSX.Element {
+  const [dead, trouble] = useWatched<Dead[]>(place, "dead", 2000);
+  const [dialogue, ask] = useAsk(place.about);
+  const mayChange = place.about.may?.includes("change") ?? false;
+  const act = (l: Dead, what: "again" | "away") => ask({
+    title: `${t(what)}: ${l.actor} ${l.method}`, button: t(what), children: <p>{t(what === "again" ? "againNote" : "awayNote")}</p>,
+    run: async (why) => { await post(place.base + what, { number: l.number, why }); },
+  });
+  return (
+    <Panel title={t("dead")} note={total > 100 ? `${t("more")} ${count(total)}` : ""}>
+      {dialogue}
+      <Trouble why={trouble} />
+      {dead?.length === 0 && <p>{t("nobody")}</p>}
+      {(dead?.length ?? 0) > 0 && (
+        <Table head={[t("letter"), t("from"), t("reason"), `#${t("tries")}`, `#${t("age")}`, ""]}>
+          {dead!.map((l) => (
+            <tr key={l.number}>
+              <td><Ref of={l.actor} place={place} /> {l.method}</td><td>{l.from}</td><td>{l.reason}</td><td class="n">{l.tries}</td><td class="n">{ago(l.at)}</td>
+              <td>{mayChange && <><button onClick={() => act(l, "again")}>{t("again")}</button> <button onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </Panel>
+  );
+}
+
+export const mount = screen(Queue);

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+
+// The console in a real browser: at a desk and on a phone, in both languages, with the keyboard.
+//
+//	node test/console.mjs [url]
+//
+// Without a url it starts console/examples/demo. CHROMIUM names the browser, SHOTS a directory for
+// screenshots.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { chromium } from "playwright-core";
+
+const shots = process.env.SHOTS;
+let demo;
+
+function start() {
+  demo = spawn("go", ["run", "./examples/demo", "-http", "127.0.0.1:0"], { cwd: "../console", stdio: ["ignore", "pipe", "inherit"], detached: true });
+  return new Promise((resolve, reject) => {
+    demo.stdout.on("data", (text) => resolve(String(text).trim()));
+    demo.on("exit", (code) => reject(new Error(`the demo did not start: ${code}`)));
+  });
+}
+
+async function step(name, fn) {
+  const begin = Date.now();
+  await fn();
+  console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
+}
+
+async function open(browser, url, viewport, options = {}) {
+  const context = await browser.newContext({ viewport, locale: "en-US", colorScheme: "dark", ...options });
+  const page = await context.newPage();
+  page.problems = [];
+  page.on("pageerror", (e) => page.problems.push(e.message));
+  page.on("console", (m) => { if (m.type() === "error") page.problems.push(m.text()); });
+  await page.goto(url);
+  await page.waitForSelector(".findings h1");
+  return page;
+}
+
+const shoot = async (page, name) => { if (shots) await page.screenshot({ path: `${shots}/${name}.png` }); };
+const wide = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+
+async function run(url, browser) {
+  const desk = await open(browser, url, { width: 1440, height: 900 });
+  await step("the worst finding is the headline", async () => {
+    await desk.waitForFunction(() => document.querySelector(".findings h1")?.textContent?.includes("zone/7 is stuck"), null, { timeout: 30_000 });
+    await desk.waitForFunction(() => /Messages to zone\/12 wait/.test(document.querySelector(".findings").textContent), null, { timeout: 30_000 });
+    await shoot(desk, "console-cluster");
+  });
+  await step("/ jumps to an actor, with keys only", async () => {
+    await desk.keyboard.press("/");
+    await desk.keyboard.type("player/42");
+    await desk.waitForSelector(".search li");
+    await shoot(desk, "console-search");
+    await desk.keyboard.press("Enter");
+    await desk.waitForSelector(".fields");
+    assert.match(await desk.textContent(".fields"), /<script>/, "text of players is text");
+    assert.doesNotMatch(await desk.content(), /marked text/);
+    await shoot(desk, "console-actor");
+  });
+  await step("call a handler, with its mistakes", async () => {
+    const gold = async () => Number((await desk.textContent(".fields tr:nth-child(2) td")).trim());
+    const before = await gold();
+    await desk.click(".buttons .main");
+    await desk.selectOption(".call select", "Grant");
+    const call = async (text) => {
+      await desk.fill(".call input", text);
+      await desk.click(".call form .main");
+      await desk.click("dialog .main");
+    };
+    await call("a lot");
+    await desk.waitForFunction(() => document.querySelector("dialog .bad")?.textContent?.includes("want int64"));
+    await shoot(desk, "console-call");
+    await desk.keyboard.press("Escape");
+    await call("1000");
+    await desk.waitForFunction((least) => Number(document.querySelector(".fields tr:nth-child(2) td").textContent) >= least, before + 1000);
+  });
+  await step("the actor's messages, while somebody looks", async () => {
+    await desk.waitForFunction(() => document.querySelector(".messages")?.textContent?.includes("Grant(1000)"));
+    await shoot(desk, "console-messages");
+  });
+  await step("an edit says what is wrong, and which command it is", async () => {
+    await desk.click(".fields tr:nth-child(3) button");
+    await desk.fill("dialog input", "a lot");
+    assert.match(await desk.textContent("dialog .term"), /troupe edit player\/42 'doc.XP=a lot'/);
+    await desk.click("dialog .main");
+    await desk.waitForFunction(() => document.querySelector("dialog .bad")?.textContent?.includes("want int64"));
+    await desk.keyboard.press("Escape");
+  });
+  await step("faults with their stacks", async () => {
+    await desk.goto(url + "#/faults");
+    await desk.waitForFunction(() => document.querySelector(".faults")?.textContent?.includes("index out of range"), null, { timeout: 30_000 });
+    await desk.click(".faults summary");
+    await shoot(desk, "console-faults");
+    for (const screen of ["kinds", "calls"]) {
+      await desk.goto(url + "#/" + screen);
+      await desk.waitForSelector("table");
+      await shoot(desk, `console-${screen}`);
+    }
+    assert.match(await desk.textContent("table"), /player\/77 Buy/);
+  });
+  const phone = await open(browser, url, { width: 390, height: 844 }, { hasTouch: true, isMobile: true, deviceScaleFactor: 2, colorScheme: "light", locale: "zh-CN" });
+  await step("on a phone, in Chinese", async () => {
+    await phone.waitForFunction(() => document.querySelector(".findings h1")?.textContent?.includes("卡住了"));
+    assert.ok(await wide(phone) <= 0, "nothing sticks out");
+    await shoot(phone, "console-phone");
+    await phone.goto(url + "#/actor/player%2F42");
+    await phone.waitForSelector(".fields");
+    assert.ok(await wide(phone) <= 0);
+    await shoot(phone, "console-phone-actor");
+  });
+  for (const page of [desk, phone]) {
+    assert.notEqual(await page.title(), "harmed");
+    // A refused call is an error in the browser's log, too.
+    assert.deepEqual(page.problems.filter((p) => !/status of 4\d\d/.test(p)), []);
+  }
+}
+
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"] });
+try {
+  await run(process.argv[2] ?? await start(), browser);
+} finally {
+  await browser.close();
+  if (demo) process.kill(-demo.pid, "SIGINT");
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: MIT
+
+// The editor of charts in a real browser: with keys alone, on a phone, and with 500 boxes.
+//
+//	node test/flow.mjs [url]
+//
+// Without a url it starts flow/editor/examples/demo. CHROMIUM names the browser, SHOTS a directory
+// for screenshots, DEMO a built demo.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { chromium } from "playwright-core";
+
+const shots = process.env.SHOTS, dir = await mkdtemp(join(tmpdir(), "charts-"));
+let demo;
+
+function start() {
+  const args = ["-http", "127.0.0.1:0", "-dir", dir];
+  demo = process.env.DEMO ? spawn(process.env.DEMO, args, { stdio: ["ignore", "pipe", "inherit"], detached: true })
+    : spawn("go", ["run", "./examples/demo", ...args], { cwd: "../flow/editor", stdio: ["ignore", "pipe", "inherit"], detached: true });
+  return new Promise((resolve, reject) => {
+    demo.stdout.on("data", (text) => resolve(String(text).trim()));
+    demo.on("exit", (code) => reject(new Error(`the demo did not start: ${code}`)));
+  });
+}
+
+async function step(name, fn) {
+  const begin = Date.now();
+  await fn();
+  console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
+}
+
+async function open(browser, url, viewport, options = {}) {
+  const context = await browser.newContext({ viewport, locale: "en-US", colorScheme: "light", ...options });
+  const page = await context.newPage();
+  page.problems = [];
+  page.on("pageerror", (e) => page.problems.push(e.message));
+  page.on("console", (m) => { if (m.type() === "error") page.problems.push(m.text()); });
+  await page.goto(url);
+  await page.waitForSelector(".card");
+  return page;
+}
+
+const shoot = async (page, name) => { if (shots) await page.screenshot({ path: `${shots}/${name}.png` }); };
+const picked = (page) => page.textContent(".card.pick .name");
+const saved = (name) => readFile(join(dir, name), "utf8");
+
+async function run(url, browser) {
+  const page = await open(browser, `${url}#/monster%2Fcommon`, { width: 1440, height: 900 });
+  const keys = async (...all) => { for (const key of all) await page.keyboard.press(key); };
+  await step("with keys alone: walk, add, fill in, undo, save", async () => {
+    await page.focus(".card.pick");
+    await keys("ArrowRight", "ArrowDown", "ArrowRight", "ArrowDown");
+    assert.match(await picked(page), /bite/);
+    await shoot(page, "flow-editor");
+    await keys("Insert");
+    await page.keyboard.type("chase");
+    await shoot(page, "flow-add");
+    await keys("Enter");
+    assert.match(await picked(page), /chase/);
+    await page.fill("[data-field='with.pace'] input", "7");
+    await keys("Enter");
+    await page.waitForFunction(() => document.querySelector("[data-field='with.pace'] .bad")?.textContent.includes("at most 3"));
+    assert.ok(await page.isDisabled(".save"), "it cannot run");
+    await shoot(page, "flow-mistake");
+    await page.fill("[data-field='with.pace'] input", "2");
+    await keys("Enter", "Escape", "Alt+ArrowUp");
+    await page.waitForFunction(() => !document.querySelector(".save").disabled && !document.querySelector(".problems"));
+    await keys("Control+z", "Control+z", "Control+z", "Control+z");
+    assert.equal(await page.locator(".card").count(), 8);
+    await keys("Control+y", "Control+y", "Control+y", "Control+y");
+    assert.equal(await page.locator(".card").count(), 9);
+    await page.waitForFunction(() => !document.querySelector(".save").disabled);
+    await keys("Control+s");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => document.querySelector(".note")?.textContent.includes("Saved"));
+    const text = await saved("monster/common.json"), built = await readFile("../flow/editor/examples/demo/charts/monster/common.json", "utf8");
+    const lines = text.split("\n"), before = new Set(built.split("\n"));
+    const fresh = lines.filter((line) => !before.has(line));
+    assert.equal(fresh.length, 1, "one box is one line: " + text);
+    assert.match(fresh[0], /"do": "chase", "with": \{"pace": 2\}/);
+  });
+  await step("copied into another chart, and searched in all", async () => {
+    await page.evaluate(() => {
+      const data = new DataTransfer();
+      document.activeElement.dispatchEvent(new ClipboardEvent("copy", { clipboardData: data, bubbles: true, cancelable: true }));
+      window.copied = data;
+    });
+    await page.evaluate(() => document.querySelector(".card.pick").dispatchEvent(new ClipboardEvent("paste", { clipboardData: window.copied, bubbles: true, cancelable: true })));
+    assert.equal(await page.locator(".card").count(), 10);
+    await page.focus(".card.pick");
+    await keys("Control+z", "/");
+    await page.keyboard.type("iron");
+    await page.click(".charts li button");
+    await page.waitForFunction(() => /pay/.test(document.querySelector(".card.pick .name")?.textContent));
+  });
+  await step("tried: a week passes at once, and becomes a test", async () => {
+    await page.click("[role=tab]:nth-child(2)");
+    await page.waitForFunction(() => /When Slain/.test(document.querySelector(".clock")?.textContent));
+    await page.fill(".tell .few input", "4");
+    await page.click(".tell button");
+    await page.waitForFunction(() => document.querySelectorAll(".course li").length === 2);
+    await page.click(".try .main");
+    await page.waitForFunction(() => /^7d/.test(document.querySelector(".clock b")?.textContent) && document.querySelector(".card.on"));
+    await shoot(page, "flow-try");
+    await page.click("text=Keep as a test");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => document.querySelector(".note")?.textContent.includes("wolves.try.json"));
+    const test = JSON.parse(await saved("quest/wolves.try.json"));
+    assert.deepEqual(test.course.map((e) => [e.wait, e.times, e.did]), [[undefined, undefined, ["say"]], [undefined, 4, []], ["7d", undefined, ["say"]]]);
+  });
+  await step("wolves at work, and one of them", async () => {
+    await page.goto(`${url}#/monster%2Fcommon`);
+    await page.click("[role=tab]:nth-child(3)");
+    await page.waitForFunction(() => document.querySelector(".live b")?.textContent === "30" && document.querySelectorAll(".card .count").length > 2, null, { timeout: 10_000 });
+    await shoot(page, "flow-live");
+    await page.click(".runs li button");
+    await page.waitForFunction(() => document.querySelector(".card.on") && document.querySelectorAll(".live .course li").length > 1, null, { timeout: 10_000 });
+    await page.waitForFunction(() => /(yes|no)/.test(document.querySelector(".live .known")?.textContent));
+    await page.click(".holds button");
+    await page.waitForFunction(() => /Go on/.test(document.querySelector(".holds")?.textContent));
+    await page.click(".holds button:nth-child(3)");
+    await page.waitForFunction(() => /Do not stop at/.test(document.querySelector(".holds")?.textContent));
+    assert.ok(await page.evaluate(() => { const side = document.querySelector(".flow .side"); return side.scrollWidth <= side.clientWidth; }), "nothing sticks out");
+    await shoot(page, "flow-watch");
+    await page.click(".live button");
+    await page.fill(".live input", "player/42");
+    await page.click(".live form button");
+    await page.waitForFunction(() => /quest\/wolves/.test(document.querySelector(".runs")?.textContent));
+  });
+  await step("applied to the cluster, and taken back", async () => {
+    await page.click("[role=tab]:nth-child(4)");
+    await page.click(".versions .main");
+    await page.selectOption("dialog select", "all");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => /are the active ones/.test(document.querySelector(".versions")?.textContent));
+    await shoot(page, "flow-versions");
+    await page.click(".versions .line button:nth-child(2)");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => /the build's own/.test(document.querySelector(".versions")?.textContent));
+  });
+  const phone = await open(browser, `${url}#/quest%2Fwolves`, { width: 390, height: 844 }, { hasTouch: true, isMobile: true, deviceScaleFactor: 2, colorScheme: "dark", locale: "zh-CN" });
+  await step("on a phone, in Chinese", async () => {
+    assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth - innerWidth) <= 0, "nothing sticks out");
+    await phone.tap(".card:nth-of-type(4)");
+    await phone.waitForSelector(".fields");
+    await shoot(phone, "flow-phone");
+    await phone.tap(".tools .main");
+    await phone.waitForSelector("dialog.add li");
+    await shoot(phone, "flow-phone-add");
+  });
+  const large = await open(browser, `${url}#/monster%2Fcommon`, { width: 1440, height: 900 });
+  await step("500 boxes move within 30 ms a frame", async () => {
+    const boxes = Array.from({ length: 50 }, (_, i) => ({ id: `s${i}`, steps: Array.from({ length: 9 }, (_, j) => ({ id: `n${i}x${j}`, do: "chase", with: { pace: 1 } })) }));
+    await large.focus(".card.pick");
+    await large.evaluate((text) => {
+      const data = new DataTransfer();
+      data.setData("text/plain", text);
+      document.querySelector(".card.pick").dispatchEvent(new ClipboardEvent("paste", { clipboardData: data, bubbles: true, cancelable: true }));
+    }, JSON.stringify(boxes));
+    await large.waitForFunction(() => document.querySelectorAll(".card").length >= 500);
+    const cdp = await large.context().newCDPSession(large); // processor time: a busy machine does not count
+    await cdp.send("Performance.enable", { timeDomain: "threadTicks" });
+    const used = async () => (await cdp.send("Performance.getMetrics")).metrics.find((m) => m.name === "TaskDuration").value * 1000;
+    const before = await used();
+    const frame = await large.evaluate(async () => {
+      const canvas = document.querySelector(".canvas"), times = [];
+      for (let i = 0, last = performance.now(); i < 60; i++) {
+        canvas.scrollTop += i % 20 < 10 ? 60 : -60;
+        await new Promise(requestAnimationFrame);
+        const now = performance.now();
+        times.push(now - last);
+        last = now;
+      }
+      return times.sort((a, b) => a - b)[30];
+    });
+    const work = (await used() - before) / 60;
+    console.log(`    ${frame.toFixed(1)} ms from frame to frame (median), ${work.toFixed(1)} ms of work in each`);
+    await shoot(large, "flow-large");
+    assert.ok(work <= 30, `${work} ms`);
+  });
+  for (const one of [page, phone, large]) assert.deepEqual(one.problems, []);
+}
+
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"] });
+try {
+  await run(process.argv[2] ?? await start(), browser);
+} finally {
+  await browser.close();
+  if (demo) process.kill(-demo.pid, "SIGINT");
+  await rm(dir, { recursive: true, force: true });
+}
