@@ -21,11 +21,12 @@ var healthGauges = [...]struct{ name, help string }{
 	{"members", "Nodes of the cluster as this one sees them."},
 	{"disk_state", "Room on a voter's disk: 0 ok, 1 low, 2 full."},
 	{"disk_free_bytes", "Bytes that are free for a voter's data directory."},
+	{"disk_write_seconds", "Longest write to a voter's log in the last seconds."},
 }
 
 // Health returns a collector of the gauges troupe_ready, troupe_quorum,
-// troupe_members, troupe_disk_state and troupe_disk_free_bytes, with the label
-// node. It reads Node.Health at each scrape.
+// troupe_members, troupe_disk_state, troupe_disk_free_bytes and
+// troupe_disk_write_seconds, with the label node. It reads Node.Health at each scrape.
 func Health(node *troupe.Node) prometheus.Collector {
 	h := health{node: node}
 	for _, g := range healthGauges {
@@ -45,7 +46,7 @@ func (h health) Describe(ch chan<- *prometheus.Desc) {
 func (h health) Collect(ch chan<- prometheus.Metric) {
 	now := h.node.Health()
 	values := [len(healthGauges)]float64{
-		truth(now.Ready), truth(now.Quorum), float64(now.Members), diskStates[now.Disk], float64(now.DiskFree),
+		truth(now.Ready), truth(now.Quorum), float64(now.Members), diskStates[now.Disk], float64(now.DiskFree), now.DiskWrite.Seconds(),
 	}
 	for i, d := range h.descs {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, values[i])

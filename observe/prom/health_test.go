@@ -31,6 +31,6 @@ troupe_ready{node="n1"} 1
 # TYPE troupe_disk_state gauge
 troupe_disk_state{node="n1"} 0
 `), "troupe_ready", "troupe_disk_state"))
-	require.Equal(t, 5, testutil.CollectAndCount(h))
+	require.Equal(t, 6, testutil.CollectAndCount(h))
 	require.NoError(t, node.Stop(t.Context()))
 }

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"net"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+)
+
+// freePorts returns ports of 127.0.0.1 that are free along with those 100 and 200 above.
+func freePorts(t *testing.T, count int) []int {
+	var ports []int
+search:
+	for tries := 0; len(ports) < count; tries++ {
+		require.Less(t, tries, 1000, "no free ports")
+		port := 20_000 + rand.IntN(9000)
+		for _, other := range ports {
+			if (port-other)%100 == 0 {
+				continue search
+			}
+		}
+		for _, p := range []int{port, port + 100, port + 200} {
+			l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", p))
+			if err != nil {
+				continue search
+			}
+			l.Close()
+		}
+		ports = append(ports, port)
+	}
+	return ports
+}
+
+// member is a node of a cluster with its queue.
+type member struct {
+	node  *troupe.Node
+	db    *orm.DB
+	queue *Queue
+}
+
+// startMemberNode makes the node i. The first begins a cluster by itself, and those of the first
+// three that follow make it one of three.
+func startMemberNode(t *testing.T, store orm.Store, dir string, ports []int, i int, cfg Config) *member {
+	name := func(i int) string { return fmt.Sprint("n", i+1) }
+	addr := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }
+	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))
+	cluster := &troupe.ClusterConfig{Name: "test", TTL: 2 * time.Second, Listen: addr(i), LowDisk: -1, Ballast: -1, Credentials: cfg.Credentials}
+	cluster.Dev = cfg.Credentials == nil
+	if i < 3 {
+		cluster.Voter, cluster.DataDir = true, filepath.Join(dir, name(i))
+	}
+	if i == 0 {
+		cluster.Bootstrap = []troupe.Server{{Name: name(0), Addr: addr(0)}}
+	}
+	for j := range min(len(ports), 3) {
+		if j != i {
+			cluster.Join = append(cluster.Join, addr(j))
+		}
+	}
+	node, err := troupe.New(troupe.Config{Name: name(i), Logger: log, Cluster: cluster})
+	require.NoError(t, err)
+	db, err := orm.Open(t.Context(), store, orm.Config{Types: append(Documents(), orm.Document[boxData]("box")), Logger: log})
+	require.NoError(t, err)
+	troupe.Provide(node, db)
+	cfg.DataDir = filepath.Join(dir, "queue", name(i))
+	queue, err := Join(node, cfg)
+	require.NoError(t, err)
+	require.NoError(t, node.Register(troupe.Virtual[box]("box")))
+	return &member{node, db, queue}
+}
+
+func (m *member) stop(t *testing.T) {
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	defer cancel()
+	if err := errors.Join(m.node.Stop(ctx), m.queue.Stop(ctx), m.db.Close(ctx)); err != nil {
+		t.Log(err)
+	}
+}
+
+func (m *member) crash() {
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	m.node.Abort()
+	_ = m.db.Close(ended)
+	_ = m.queue.Stop(context.Background())
+}
+
+// TestThreeServers: while letters are written, one server becomes three, and then each node
+// crashes once and comes back. All arrive, once and in order, also from and to a node without a
+// server.
+func TestThreeServers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("three real nodes")
+	}
+	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 4)
+	members := make([]*member, len(ports))
+	var starting sync.WaitGroup
+	start := func(i int) {
+		members[i] = startMemberNode(t, store, dir, ports, i, Config{})
+		starting.Go(func() {
+			if err := members[i].node.Start(context.Background()); err != nil {
+				t.Errorf("start: %v", err)
+			}
+		})
+	}
+	start(0)
+	start(3)
+	starting.Wait()
+	t.Cleanup(func() {
+		for i := len(members) - 1; i >= 0; i-- {
+			if members[i] != nil {
+				members[i].stop(t)
+			}
+		}
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	require.NoError(t, members[3].queue.Wait(ctx))
+
+	// Each writer has a receiver of its own, so that order can be seen.
+	const writers, letters = 4, 60
+	var writing sync.WaitGroup
+	caller := members[3].node
+	for w := range int64(writers) {
+		writing.Go(func() {
+			for n := range letters {
+				text := fmt.Sprint(n)
+				for try := 0; ; try++ {
+					ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+					_, err := troupe.Invoke(ctx, troupe.HandleOf(caller, troupe.ID("box", w)), boxWrite, note{To: 100 + w, Text: text})
+					cancel()
+					if err == nil {
+						break
+					}
+					text = fmt.Sprint(n, " again") // the first may be on its way
+				}
+				time.Sleep(100 * time.Millisecond)
+			}
+		})
+	}
+	time.Sleep(time.Second)
+	start(1)
+	start(2)
+	starting.Wait()
+	three := func() bool {
+		servers, err := members[3].queue.Servers(ctx)
+		return err == nil && len(servers) == 3 && !slices.ContainsFunc(servers, func(s Server) bool { return !s.Current })
+	}
+	require.Eventually(t, three, time.Minute, 100*time.Millisecond)
+	for i := range 3 {
+		time.Sleep(time.Second)
+		members[i].crash()
+		time.Sleep(time.Second)
+		start(i)
+		starting.Wait()
+		require.Eventually(t, three, time.Minute, 100*time.Millisecond, "node %d", i+1)
+	}
+	writing.Wait()
+	for w := range int64(writers) {
+		var got []string
+		for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(100 * time.Millisecond) {
+			if got = textsOf(t, members[3].db, 100+w); len(got) > 0 && slices.Contains([]string{fmt.Sprint(letters - 1), fmt.Sprint(letters-1, " again")}, got[len(got)-1]) {
+				break
+			}
+		}
+		next := 0
+		for _, text := range got {
+			var n int
+			_, err := fmt.Sscan(text, &n)
+			require.NoError(t, err)
+			if n == next-1 && text == fmt.Sprint(n, " again") {
+				continue // the writer did not know, and wrote another one
+			}
+			require.Equal(t, next, n, "writer %d: %q", w, got)
+			next++
+		}
+		require.Equal(t, letters, next, "writer %d: %q", w, got)
+	}
+}

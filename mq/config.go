@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/ballast"
+	"github.com/troupe-go/troupe/transport"
+)
+
+// ErrConfig: a Config value is invalid; the text names it.
+var ErrConfig = errors.New("mq: bad configuration")
+
+// Config configures a Queue. It is the same on all nodes, but for DataDir and Credentials. The zero value of a
+// field is its default.
+type Config struct {
+	// Name begins the subjects, and is the name of the stream: letters, digits, '-' and '_'.
+	// Defaults to "game".
+	Name string
+	// Servers are addresses of your own NATS servers, 2.11 or newer with JetStream, such as
+	// "nats://10.0.0.5:4222". Defaults to none: servers in the nodes' processes.
+	Servers []string
+	// DataDir is where this node's server keeps its files. Required without Servers.
+	DataDir string
+	// RoutePort and ClientPort are how far the ports of a node's server, for the other servers
+	// and for nodes without one, are above the node's own. Default to 100 and 200. A node by
+	// itself listens on neither.
+	RoutePort, ClientPort int
+	// Credentials are those of the node, see troupe.ClusterConfig. They secure the connections
+	// between nodes and their servers; without them, servers of a cluster are on loopback
+	// addresses only.
+	Credentials *transport.Credentials
+	// Programs are the programs outside of the cluster that may connect to its servers, by the
+	// common name of their certificates. See certs.CA.IssueProgram. Without Credentials, those of
+	// the same machine may do everything.
+	Programs map[string]Program
+	// TLS is for connections to Servers.
+	TLS *tls.Config
+
+	// SyncLater lets servers acknowledge letters that are in the memory of two of them, and on
+	// disk within two minutes. Defaults to false: they are on disk.
+	SyncLater bool
+	// MaxBytes bounds the stream on disk. When it is full, letters wait in their senders'
+	// documents. Defaults to 1 GiB, but an eighth of the volume of DataDir at most.
+	MaxBytes int64
+	// Keep is how long letters are kept when they are done. At least a minute. Defaults to 10
+	// minutes. KeepDead is the same for dead letters, and defaults to 30 days. KeepEvents is the
+	// same for events, and defaults to a week; of more than a quarter of MaxBytes the oldest go.
+	Keep, KeepDead, KeepEvents time.Duration
+
+	// Tries is how often a handler may fail before its message becomes a dead letter, with
+	// pauses that double from 100 ms to 5 minutes. Defaults to 15: a quarter of an hour.
+	Tries int
+	// GiveUp is how long a message waits for an actor that cannot be activated. Defaults to a
+	// day.
+	GiveUp time.Duration
+
+	// Metrics receives measurements. Defaults to none.
+	Metrics Metrics
+
+	lookEvery time.Duration // for tests; 0: see there
+}
+
+// Program is what a program outside of the cluster may do.
+type Program struct {
+	// Kinds are those to whose actors it may send.
+	Kinds []string
+	// Events are the names of those that it hears, from the time when it is listed: the stream
+	// NAME_events has a pull consumer of the program's name, which all its processes share.
+	Events []string
+}
+
+func (c Config) withDefaults() (Config, error) {
+	bad := func(field, why string) (Config, error) {
+		return c, fmt.Errorf("%w: Config.%s: %s", ErrConfig, field, why)
+	}
+	if c.Name == "" {
+		c.Name = "game"
+	}
+	switch {
+	case strings.Trim(c.Name, wordLetters) != "" || len(c.Name) > 40:
+		return bad("Name", fmt.Sprintf("%q: want at most 40 letters, digits, '-' and '_'", c.Name))
+	case len(c.Servers) == 0 && c.DataDir == "":
+		return bad("DataDir", "is required, or Servers")
+	case c.RoutePort < 0 || c.ClientPort < 0 || c.RoutePort != 0 && c.RoutePort == c.ClientPort:
+		return bad("RoutePort", "two different numbers above 0 are wanted for the ports")
+	case c.MaxBytes < 0:
+		return bad("MaxBytes", "is negative")
+	case c.Keep != 0 && c.Keep < time.Minute:
+		return bad("Keep", fmt.Sprintf("%v is less than a minute", c.Keep))
+	case c.KeepDead != 0 && c.KeepDead < time.Minute || c.KeepEvents != 0 && c.KeepEvents < time.Minute:
+		return bad("KeepDead", "less than a minute, or KeepEvents is")
+	case c.Tries < 0 || c.GiveUp < 0:
+		return bad("Tries", "is negative, or GiveUp is")
+	}
+	for name, p := range c.Programs {
+		for _, word := range append([]string{name}, p.Events...) {
+			if word == "" || strings.Trim(word, wordLetters) != "" {
+				return bad("Programs", fmt.Sprintf("%q of %q: want letters, digits, '-' and '_'", word, name))
+			}
+		}
+	}
+	for _, d := range []struct {
+		at  *time.Duration
+		def time.Duration
+	}{{&c.Keep, 10 * time.Minute}, {&c.KeepDead, 30 * 24 * time.Hour}, {&c.KeepEvents, 7 * 24 * time.Hour}, {&c.GiveUp, 24 * time.Hour}} {
+		if *d.at == 0 {
+			*d.at = d.def
+		}
+	}
+	for _, n := range []struct {
+		at  *int
+		def int
+	}{{&c.RoutePort, 100}, {&c.ClientPort, 200}, {&c.Tries, 15}} {
+		if *n.at == 0 {
+			*n.at = n.def
+		}
+	}
+	if c.Metrics == nil {
+		c.Metrics = noMetrics{}
+	}
+	if c.MaxBytes == 0 {
+		c.MaxBytes = 1 << 30
+		if c.DataDir != "" {
+			if space, err := ballast.Look(c.DataDir); err == nil && space.Total > 0 {
+				c.MaxBytes = min(c.MaxBytes, space.Total/8)
+			}
+		}
+	}
+	return c, nil
+}

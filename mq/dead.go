@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
+)
+
+// The headers of dead letters.
+const (
+	headerReason = "Troupe-Reason"
+	headerTries  = "Troupe-Tries"
+	headerFrom   = "Troupe-From"
+)
+
+// deadLetter is a letter that is about to be buried.
+type deadLetter struct {
+	to     troupe.Ref
+	method string
+	args   []byte
+	json   bool
+	from   string
+	why    string
+	tries  int
+	id     string // the same letter has the same
+}
+
+// maxReason bounds the text of an error that is kept with a letter.
+const maxReason = 1 << 10
+
+// bury keeps a letter that was given up (M7).
+func (s *stream) bury(ctx context.Context, d deadLetter) error {
+	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	defer cancel()
+	why := headerText(d.why)
+	m := &nats.Msg{
+		Subject: s.name + "_dead." + address(d.to) + "." + part(d.method),
+		Data:    d.args,
+		Header:  nats.Header{headerReason: {why}, headerTries: {strconv.Itoa(d.tries)}, headerFrom: {headerText(d.from)}},
+	}
+	if d.json {
+		m.Header.Set(headerType, typeJSON)
+	}
+	_, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID(part(d.id)))
+	if errors.Is(err, nats.ErrMaxPayload) { // programs may send letters beside which nothing else fits
+		m.Header = nats.Header{}
+		if d.json {
+			m.Header.Set(headerType, typeJSON)
+		}
+		_, err = s.js.PublishMsg(ctx, m)
+	}
+	return err
+}
+
+// noRoom reports whether a stream has refused a message because it is full.
+func noRoom(err error) bool {
+	const storeFailed = 10077
+	var refused *jetstream.APIError
+	return errors.As(err, &refused) && refused.ErrorCode == storeFailed
+}
+
+// headerText makes text fit for a header: one line, and not too long.
+func headerText(text string) string {
+	line := []rune(text)
+	for i, r := range line {
+		if r < ' ' {
+			line[i] = ' '
+		}
+	}
+	if text = string(line); len(text) > maxReason {
+		text = strings.ToValidUTF8(text[:maxReason], "") + "..."
+	}
+	return text
+}
+
+// buryLetter is bury for the postman.
+func (s *stream) buryLetter(ctx context.Context, l postman.Letter, why string, tries int) error {
+	return s.bury(ctx, deadLetter{
+		to: l.To, method: l.Method, args: l.Args, json: l.JSON, from: l.From, why: why, tries: tries, id: fmt.Sprint(s.era, "-", l.At.Seq),
+	})
+}
+
+// DeadLetter is a durable message that was given up.
+type DeadLetter struct {
+	// Number names it for SendAgain and ThrowAway.
+	Number uint64     `json:"number"`
+	To     troupe.Ref `json:"-"`
+	// Actor is To as text.
+	Actor  string    `json:"actor"`
+	Method string    `json:"method"`
+	From   string    `json:"from"`
+	Reason string    `json:"reason"`
+	Tries  int       `json:"tries"`
+	At     time.Time `json:"at"`
+	// Args are encoded: as JSON if JSON says so.
+	Args []byte `json:"-"`
+	JSON bool   `json:"-"`
+}
+
+// ErrNoLetter: there is no dead letter of that number, or it was sent again or thrown away.
+var ErrNoLetter = errors.New("mq: no such dead letter")
+
+// DeadLetters returns at most limit dead letters, from a number on, the oldest first. It blocks.
+func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]DeadLetter, error) {
+	s, err := q.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var list []DeadLetter
+	for len(list) < limit {
+		d, err := s.deadFrom(ctx, from, true)
+		if errors.Is(err, ErrNoLetter) {
+			return list, nil
+		}
+		if err != nil {
+			return list, err
+		}
+		list = append(list, d)
+		from = d.Number + 1
+	}
+	return list, nil
+}
+
+// deadFrom returns the dead letter of a number, or with later the next one.
+func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	defer cancel()
+	var options []jetstream.GetMsgOpt
+	if later {
+		options = append(options, jetstream.WithGetMsgSubject(s.name+"_dead.>"))
+	}
+	m, err := s.dead.GetMsg(ctx, max(number, 1), options...)
+	if errors.Is(err, jetstream.ErrMsgNotFound) {
+		return DeadLetter{}, ErrNoLetter
+	}
+	if err != nil {
+		return DeadLetter{}, fmt.Errorf("%w: %w", ErrNotReady, err)
+	}
+	d := DeadLetter{
+		Number: m.Sequence, From: m.Header.Get(headerFrom), Reason: m.Header.Get(headerReason), At: m.Time,
+		Args: m.Data, JSON: m.Header.Get(headerType) == typeJSON,
+	}
+	if d.Reason == "" {
+		d.Reason = "unknown: the letter is so large that nothing could be noted beside it"
+	}
+	d.Tries, _ = strconv.Atoi(m.Header.Get(headerTries)) // for people
+	d.To, d.Method, err = parseDead(m.Subject)
+	if err != nil {
+		d.Reason += "; " + err.Error()
+	}
+	d.Actor = d.To.String()
+	return d, nil
+}
+
+// SendAgain sends a dead letter again, once, however often it is called: it is a new letter,
+// whose sender is "dead" and the letter's number. Then the dead one is gone. It blocks.
+func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
+	s, err := q.open(ctx)
+	if err != nil {
+		return err
+	}
+	d, err := s.deadFrom(ctx, number, false)
+	if err != nil {
+		return err
+	}
+	if d.To.IsZero() {
+		return fmt.Errorf("%w: %d has no receiver, throw it away: %s", ErrNoLetter, number, d.Reason)
+	}
+	sender := fmt.Sprintf("dead.%d-%d", s.era, number)
+	m := &nats.Msg{
+		Subject: letterSubject(s.name, sender, d.To, d.Method), Data: d.Args,
+		Header: nats.Header{headerExpected: {"0"}, headerExpectedSubject: {s.name + "." + sender + ".>"}},
+	}
+	if d.JSON {
+		m.Header.Set(headerType, typeJSON)
+	}
+	publish, cancel := context.WithTimeout(ctx, apiTime)
+	defer cancel()
+	_, err = s.js.PublishMsg(publish, m)
+	if err != nil && !isBehind(err) { // else it was sent already
+		return fmt.Errorf("%w: %w", ErrNotReady, err)
+	}
+	return q.ThrowAway(ctx, number)
+}
+
+// ThrowAway deletes a dead letter for good. It blocks.
+func (q *Queue) ThrowAway(ctx context.Context, number uint64) error {
+	s, err := q.open(ctx)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	defer cancel()
+	err = s.dead.DeleteMsg(ctx, number)
+	var refused *jetstream.APIError
+	switch {
+	case errors.Is(err, jetstream.ErrMsgNotFound), errors.As(err, &refused) && refused.Code == 404:
+		return ErrNoLetter
+	case err != nil:
+		return fmt.Errorf("%w: %w", ErrNotReady, err)
+	}
+	return nil
+}

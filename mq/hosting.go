@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
+)
+
+// site is where this node finds the queue.
+type site struct {
+	layout Layout
+	// server is nil if this node has none.
+	server *server.Server
+	nc     *nats.Conn // nil: it has not found it yet
+	js     jetstream.JetStream
+	// addresses are those to which nc has connected at first.
+	addresses string
+	// replicas is how many copies a stream gets that this node makes; see the constants.
+	replicas int
+}
+
+// What a node does if there is no stream, besides making one with so many copies.
+const (
+	replicasOwn  = 0  // it makes one with as many as the user's own servers can have
+	replicasNone = -1 // it waits until somebody else has made it
+)
+
+const (
+	// beginEvery is how often a node looks whether it can begin.
+	beginEvery = 50 * time.Millisecond
+	// lookEvery is how often it looks whether the servers are where they were.
+	lookEvery = 2 * time.Second
+)
+
+// host sees to this node's server, if it has one, and to its connection.
+func (q *Queue) host() {
+	every := cmp.Or(q.cfg.lookEvery, lookEvery)
+	for told := ""; ; {
+		settled, err := q.settle()
+		pause := beginEvery
+		switch {
+		case err != nil:
+			pause = min(every, time.Second)
+			if err.Error() != told {
+				q.log.Error("mq: this node's durable messages may have to wait in their senders' documents", "err", err)
+				told = err.Error()
+			}
+		case settled:
+			pause, told = every, ""
+			if q.here().layout.From != "" {
+				pause = beginEvery // everybody waits for the copy
+			}
+		}
+		if !sleep(q.ctx, nil, pause) {
+			return
+		}
+	}
+}
+
+// settle brings server and connection to where they belong, and reports whether they are there.
+// No error means that it is too early.
+func (q *Queue) settle() (bool, error) {
+	now := q.here()
+	if len(q.cfg.Servers) > 0 {
+		if now.nc == nil {
+			return true, q.connect(site{replicas: replicasOwn}, q.cfg.Servers)
+		}
+		if _, err := q.open(q.ctx); errors.Is(err, errTooFew) { // somebody may have to add one
+			return false, err
+		}
+		return true, nil
+	}
+	full := q.disk.full()
+	if now.server != nil && (full || !now.server.JetStreamEnabled()) { // the latter after errors of the disk
+		q.leave()
+		now = site{}
+	}
+	switch health := q.node.Health(); {
+	case health.Lease != "":
+		return q.follow(full)
+	case now.nc != nil || !health.Ready: // it has begun, or will, or stops
+		return now.nc != nil, nil
+	case full:
+		return false, errDisk
+	}
+	s, err := startOnly(&q.cfg, q.log)
+	if err != nil {
+		return false, err
+	}
+	return true, q.connect(site{server: s, replicas: 1}, nil)
+}
+
+// errDisk: see disk.
+var errDisk = errors.New("mq: the volume of Config.DataDir is almost full: this node's server has stopped until there is room")
+
+// follow is settle in a cluster. full says that no server can run here.
+func (q *Queue) follow(full bool) (bool, error) {
+	now := q.here()
+	l, err := q.ask()
+	switch {
+	case errors.Is(err, troupe.ErrAccess):
+		return false, err
+	case err != nil || len(l.Servers) == 0:
+		return now.nc != nil, nil // the reader is on its way
+	}
+	hosts, err := hostsOf(q.node, l.Servers)
+	if err != nil {
+		return false, err
+	}
+	var addresses []string
+	self := -1
+	for i, h := range hosts {
+		addresses = append(addresses, "nats://"+net.JoinHostPort(h.ip, strconv.Itoa(h.port+q.cfg.ClientPort)))
+		if h.name == q.node.Name() && !full {
+			self = i
+		}
+	}
+	stays := now.nc != nil && now.layout.Cluster == l.Cluster && (now.server != nil) == (self >= 0)
+	if stays && !now.nc.IsConnected() && now.server == nil && now.addresses != strings.Join(addresses, ",") {
+		stays = false
+	}
+	next := site{layout: l, replicas: replicasNone}
+	if self >= 0 {
+		next.replicas = len(l.Servers)
+	}
+	if stays {
+		q.mu.Lock()
+		q.site.layout, q.site.replicas = l, next.replicas
+		q.mu.Unlock()
+		return true, q.tend(l)
+	}
+	if len(hosts) < len(l.Servers) && self >= 0 || len(hosts) == 0 {
+		return false, nil // it is not known yet where the others are
+	}
+	q.leave()
+	if self >= 0 {
+		if next.server, err = startMember(&q.cfg, hosts[self], hosts, l.Cluster, q.log); err != nil {
+			return false, err
+		}
+		addresses = nil
+	}
+	if err := q.connect(next, addresses); err != nil {
+		return false, err
+	}
+	if full && slices.Contains(l.Servers, q.node.Name()) {
+		return false, errDisk
+	}
+	return true, nil
+}
+
+// askTime bounds a question to the reader.
+const askTime = 2 * time.Second
+
+// ask asks the reader where the servers are, and tells it what it has to know for that.
+func (q *Queue) ask() (Layout, error) {
+	self := report{Node: q.node.Name(), Alone: q.cfg.hasOnly(), Copied: q.copied}
+	for _, v := range q.node.Voters() {
+		if v.Voting {
+			self.Voters = append(self.Voters, v.Name)
+		}
+	}
+	ctx, cancel := context.WithTimeout(q.ctx, askTime)
+	defer cancel()
+	return troupe.Invoke(ctx, troupe.HandleOf(q.node, troupe.ID(kindName, 0)), whereMethod, self)
+}
+
+// tend is what a node does while nothing changes for it.
+func (q *Queue) tend(l Layout) error {
+	s := q.here().server
+	if l.From == q.node.Name() && q.copied != l.Cluster {
+		if err := q.move(l); err != nil {
+			return fmt.Errorf("mq: the letters of the only server that there was, in %s, are not copied yet: %w", q.cfg.onlyFolder(), err)
+		}
+		q.copied = l.Cluster
+	}
+	if l.From == "" && len(l.Servers) > 1 && q.cfg.hasOnly() {
+		if err := os.RemoveAll(q.cfg.onlyFolder()); err != nil { // the others have it all
+			q.log.Warn("mq: old files", "err", err)
+		}
+	}
+	if s == nil {
+		return nil
+	}
+	// Somebody has to make the streams, also if the reader and all senders are elsewhere.
+	if _, err := q.open(q.ctx); err != nil && !errors.Is(err, ErrNotReady) {
+		return err
+	}
+	for _, id := range unwanted(s, l.Servers) {
+		q.log.Warn("mq: a server has gone for good; others take its place", "peer", id, "servers", l.Servers)
+		return removePeer(s, id)
+	}
+	return nil
+}
+
+// here returns where this node finds the queue.
+func (q *Queue) here() site {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.site
+}
+
+// leave ends the connection and this node's server.
+func (q *Queue) leave() {
+	q.mu.Lock()
+	old := q.site
+	q.site, q.stream = site{}, nil
+	q.mu.Unlock()
+	if old.nc != nil {
+		old.nc.Close()
+	}
+	stopServer(old.server)
+}
+
+// connect connects to next's server, or without one to those at the addresses, and puts next in
+// place. It stops the server if that fails.
+func (q *Queue) connect(next site, addresses []string) (err error) {
+	defer func() {
+		if err != nil {
+			stopServer(next.server)
+		}
+	}()
+	next.addresses = strings.Join(addresses, ",")
+	options := []nats.Option{
+		nats.Name(q.node.Name()), nats.MaxReconnects(-1), nats.ReconnectWait(100 * time.Millisecond), nats.ReconnectJitter(50*time.Millisecond, 50*time.Millisecond),
+		nats.RetryOnFailedConnect(true), nats.ReconnectBufSize(-1), nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
+			q.log.Info("mq: connection", "err", err)
+		}),
+	}
+	switch {
+	case next.server != nil:
+		options = append(options, nats.InProcessServer(next.server))
+	case len(q.cfg.Servers) > 0 && q.cfg.TLS != nil:
+		options = append(options, nats.Secure(q.cfg.TLS.Clone()))
+	case len(q.cfg.Servers) == 0 && q.cfg.Credentials != nil:
+		options = append(options, nats.Secure(forServer(q.cfg.Credentials)))
+	}
+	if next.nc, err = nats.Connect(next.addresses, options...); err != nil {
+		return fmt.Errorf("mq: connect: %w", err)
+	}
+	if next.js, err = jetstream.New(next.nc, jetstream.WithDefaultTimeout(apiTime)); err != nil {
+		next.nc.Close()
+		return err
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.site = next
+	return nil
+}

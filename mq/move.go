@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// moveTime bounds the copying of all streams; after that it begins anew. meetTime is how long
+// errors are no news, and brokenTime how long a copy may not answer.
+const (
+	moveTime   = 10 * time.Minute
+	meetTime   = 30 * time.Second
+	brokenTime = 10 * time.Second
+)
+
+// move copies the streams of the only server that there was to the servers that follow it. The
+// numbers and times of letters and the places of consumers stay as they were. Nobody uses the
+// copies before the layout says so.
+func (q *Queue) move(l Layout) error {
+	ctx, cancel := context.WithTimeout(q.ctx, moveTime)
+	defer cancel()
+	to := q.here()
+	old, err := startOnly(&q.cfg, q.log)
+	if err != nil {
+		return err
+	}
+	defer stopServer(old)
+	from, err := nats.Connect("", nats.InProcessServer(old))
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	js, err := jetstream.New(from)
+	if err != nil {
+		return err
+	}
+	names := []string{q.cfg.Name, q.cfg.Name + deadSuffix, q.cfg.Name + eventsSuffix}
+	for _, name := range names {
+		source, err := lookFor(ctx, js, name)
+		if errors.Is(err, jetstream.ErrStreamNotFound) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if err := q.moveStream(ctx, from, to, name, source.CachedInfo().State.LastSeq, len(l.Servers)); err != nil {
+			return fmt.Errorf("stream %s: %w", name, err)
+		}
+	}
+	for _, name := range names {
+		if err := awaitCopies(ctx, to.js, name); err != nil {
+			return fmt.Errorf("stream %s: %w", name, err)
+		}
+	}
+	q.log.Warn("mq: the letters of the only server are at all of them now", "servers", l.Servers)
+	return nil
+}
+
+// moveStream copies a stream whose last message is last, until it is there. The new servers may
+// not have found each other yet, and what a copy that failed has left is in the way.
+func (q *Queue) moveStream(ctx context.Context, from *nats.Conn, to site, name string, last uint64, replicas int) error {
+	broken := false
+	for begin := time.Now(); ; {
+		copied, err := lookFor(ctx, to.js, name)
+		switch {
+		case errors.Is(err, jetstream.ErrStreamNotFound):
+			err = copyStream(ctx, from, to.nc, name, replicas)
+			broken = err != nil
+		case err == nil && !broken && copied.CachedInfo().State.LastSeq >= last:
+			return nil
+		case err == nil || time.Since(begin) > brokenTime:
+			err = to.js.DeleteStream(ctx, name)
+			broken = false
+		}
+		if err != nil && time.Since(begin) > meetTime || !sleep(ctx, nil, readAgain) {
+			return errors.Join(err, ctx.Err())
+		}
+	}
+}
+
+// lookFor asks for a stream.
+func lookFor(ctx context.Context, js jetstream.JetStream, name string) (jetstream.Stream, error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTime) // without a leader, nobody answers
+	defer cancel()
+	return js.Stream(ctx, name)
+}
+
+// awaitCopies waits until all servers have what the stream has.
+func awaitCopies(ctx context.Context, js jetstream.JetStream, name string) error {
+	for {
+		s, err := lookFor(ctx, js, name)
+		if errors.Is(err, jetstream.ErrStreamNotFound) {
+			return nil // there was none
+		}
+		if err == nil {
+			current := 0
+			if c := s.CachedInfo().Cluster; c != nil {
+				for _, r := range c.Replicas {
+					if r.Current {
+						current++
+					}
+				}
+			}
+			if current+1 >= s.CachedInfo().Config.Replicas {
+				return nil
+			}
+		}
+		if !sleep(ctx, nil, 100*time.Millisecond) {
+			return errors.Join(ctx.Err(), err)
+		}
+	}
+}
+
+// answer is what requests to JetStream have in common.
+type answer struct {
+	Error *struct {
+		Code        int    `json:"code"`
+		Description string `json:"description"`
+	} `json:"error"`
+	Config  map[string]any  `json:"config"`
+	State   json.RawMessage `json:"state"`
+	Deliver string          `json:"deliver_subject"`
+}
+
+// request asks JetStream and reads its answer. data is sent as it is, or else as JSON.
+func request(ctx context.Context, nc *nats.Conn, subject string, data any) (*answer, error) {
+	raw, ok := data.([]byte)
+	if !ok {
+		var err error
+		if raw, err = json.Marshal(data); err != nil {
+			return nil, err
+		}
+	}
+	m, err := nc.RequestWithContext(ctx, subject, raw)
+	if err != nil {
+		return nil, err
+	}
+	a := &answer{}
+	if len(m.Data) == 0 {
+		return a, nil
+	}
+	if err := json.Unmarshal(m.Data, a); err != nil {
+		return nil, err
+	}
+	if a.Error != nil {
+		return a, fmt.Errorf("%s: %d %s", subject, a.Error.Code, a.Error.Description)
+	}
+	return a, nil
+}
+
+// chunkTime bounds the way of one piece of a stream.
+const chunkTime = 30 * time.Second
+
+// copyStream copies a stream piece by piece. One that is not there is no error.
+func copyStream(ctx context.Context, from, to *nats.Conn, name string, replicas int) error {
+	inbox := from.NewInbox()
+	pieces, err := from.SubscribeSync(inbox)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = pieces.Unsubscribe() }() // its connection is closed soon, too
+	ask := func(nc *nats.Conn, subject string, data any) (*answer, error) {
+		ctx, cancel := context.WithTimeout(ctx, chunkTime)
+		defer cancel()
+		return request(ctx, nc, subject, data)
+	}
+	old, err := ask(from, "$JS.API.STREAM.SNAPSHOT."+name, map[string]any{"deliver_subject": inbox, "chunk_size": 64 << 10})
+	if old != nil && old.Error != nil && old.Error.Code == 404 {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	old.Config["num_replicas"] = replicas
+	copied, err := ask(to, "$JS.API.STREAM.RESTORE."+name, map[string]any{"config": old.Config, "state": old.State})
+	if err != nil {
+		return err
+	}
+	give := func(piece []byte) error {
+		for begin := time.Now(); ; {
+			_, err := ask(to, copied.Deliver, piece)
+			// The servers may not have told each other yet who takes it.
+			if !errors.Is(err, nats.ErrNoResponders) || time.Since(begin) > apiTime || !sleep(ctx, nil, 10*time.Millisecond) {
+				return err
+			}
+		}
+	}
+	for {
+		ctx, cancel := context.WithTimeout(ctx, chunkTime)
+		m, err := pieces.NextMsgWithContext(ctx)
+		cancel()
+		if err != nil {
+			return err
+		}
+		if status := m.Header.Get("Status"); status != "" && len(m.Data) == 0 && status != "204" {
+			return fmt.Errorf("the old server says %s %s", status, m.Header.Get("Description"))
+		}
+		if err := give(m.Data); err != nil || len(m.Data) == 0 {
+			return err
+		}
+		if m.Reply != "" {
+			if err := m.Respond(nil); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// removePeer makes the others go on without a server for good. They copy what it had to the one
+// in its place.
+func removePeer(s *server.Server, id string) error {
+	nc, err := nats.Connect("", nats.InProcessServer(s), nats.UserInfo(systemUser, ""))
+	if err != nil {
+		return err
+	}
+	defer nc.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), 2*apiTime)
+	defer cancel()
+	_, err = request(ctx, nc, "$JS.API.SERVER.REMOVE", map[string]string{"peer_id": id})
+	return err
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"strconv"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+)
+
+//go:embed page
+var pageFiles embed.FS
+
+// Overview is the state of the queue, as its page shows it.
+type Overview struct {
+	Status
+	// Ready: the servers take letters.
+	Ready bool `json:"ready"`
+	// Trouble is why not, and what else is unknown.
+	Trouble string `json:"trouble,omitempty"`
+	// Servers keep the letters.
+	Servers []Server `json:"servers"`
+	// Dead is how many letters were given up and wait for somebody to decide.
+	Dead uint64 `json:"dead"`
+}
+
+// maxShown bounds the lists of the page.
+const maxShown = 100
+
+// Handler returns the page of the queue: figures, actors in trouble, and dead letters, which
+// can be sent again and thrown away. Mount it on the desk of each node, which decides who may
+// do what:
+//
+//	desk.Mount("queue", mq.Handler(queue))
+//
+// GET overview needs admin.Look, GET dead admin.Read; POST again and POST away, with the
+// letter's number and a reason, admin.Change.
+func Handler(q *Queue) http.Handler {
+	if d := admin.Of(q.node); d != nil {
+		d.Answer("queue", func(ctx context.Context, _ admin.Question) (any, error) { return q.Status(ctx), nil })
+	}
+	mux := http.NewServeMux()
+	files, _ := fs.Sub(pageFiles, "page") // the folder is there, or this does not compile
+	mux.Handle("GET /", http.FileServerFS(files))
+	mux.HandleFunc("GET /overview", func(w http.ResponseWriter, r *http.Request) { admin.WriteJSON(w, q.overview(r.Context())) })
+	mux.HandleFunc("GET /dead", q.serveDead)
+	mux.HandleFunc("POST /again", func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "send again", q.SendAgain) })
+	mux.HandleFunc("POST /away", func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "throw away", q.ThrowAway) })
+	return mux
+}
+
+// figures is what this node knows.
+func (q *Queue) figures(ctx context.Context) Overview {
+	var o Overview
+	s, err := q.open(ctx)
+	if err == nil {
+		info, infoErr := s.dead.Info(ctx)
+		if err = infoErr; err == nil {
+			o.Ready, o.Dead = true, info.State.Msgs
+			o.Servers, err = q.Servers(ctx)
+		}
+	}
+	if err != nil {
+		o.Trouble = err.Error()
+	}
+	o.Status = q.Status(ctx)
+	return o
+}
+
+// overview asks the node whose reader it is, too.
+func (q *Queue) overview(ctx context.Context) Overview {
+	o := q.figures(ctx)
+	if o.Reader != "" {
+		return o
+	}
+	d := admin.Of(q.node)
+	answers, err := d.AskAll(ctx, "queue", nil)
+	for _, a := range answers {
+		var there Status
+		if a.Read(&there) == nil && there.Reader != "" {
+			o.Status = there
+			return o
+		}
+	}
+	if o.Trouble == "" {
+		o.Trouble = fmt.Sprintf("no node says that it reads the queue; silent: %q", admin.Silent(answers))
+		if err != nil {
+			o.Trouble = err.Error()
+		}
+	}
+	return o
+}
+
+// serveDead lists dead letters, from a number on.
+func (q *Queue) serveDead(w http.ResponseWriter, r *http.Request) {
+	if _, err := admin.Of(q.node).Check(r, admin.Act{Right: admin.Read}); err != nil {
+		admin.WriteError(w, err)
+		return
+	}
+	from, err := strconv.ParseUint(r.URL.Query().Get("from"), 10, 64)
+	if err != nil && r.URL.Query().Has("from") {
+		admin.WriteError(w, fmt.Errorf("%w: from: want a number", troupe.ErrBadArguments))
+		return
+	}
+	list, err := q.DeadLetters(r.Context(), from, maxShown)
+	if err != nil {
+		admin.WriteError(w, err)
+		return
+	}
+	if list == nil {
+		list = []DeadLetter{}
+	}
+	admin.WriteJSON(w, list)
+}
+
+// maxBody bounds what is read of a request.
+const maxBody = 4 << 10
+
+// serveAct does something with a dead letter, once the desk has asked who wants it and why.
+func (q *Queue) serveAct(w http.ResponseWriter, r *http.Request, do string, act func(context.Context, uint64) error) {
+	var body struct {
+		Number uint64 `json:"number"`
+		Why    string `json:"why"`
+	}
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&body); err != nil {
+		admin.WriteError(w, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err))
+		return
+	}
+	about := admin.Act{Right: admin.Change, Do: do, Detail: fmt.Sprint("letter ", body.Number), Why: body.Why}
+	if list, err := q.DeadLetters(r.Context(), body.Number, 1); err == nil && len(list) > 0 && list[0].Number == body.Number {
+		about.Ref, about.Method = list[0].To, list[0].Method
+	}
+	err := admin.Of(q.node).Do(r, about, func(ctx context.Context) (string, error) {
+		err := act(ctx, body.Number)
+		if errors.Is(err, ErrNoLetter) {
+			return "it was gone already", nil
+		}
+		return "done", err
+	})
+	if err != nil {
+		admin.WriteError(w, err)
+		return
+	}
+	admin.WriteJSON(w, struct{}{})
+}

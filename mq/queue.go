@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/ballast"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// ErrNotReady: the queue's servers cannot be reached, or have no majority. Letters wait in
+// their senders' documents.
+var ErrNotReady = errors.New("mq: the queue is not there")
+
+// Queue is a node's part of the queue: its connection and, on some voters, a server. Any
+// goroutine may call its methods.
+type Queue struct {
+	node *troupe.Node
+	log  *slog.Logger
+	cfg  Config
+
+	ctx    context.Context // ends with Stop
+	cancel context.CancelFunc
+	done   sync.WaitGroup // of host, readers and workers
+
+	opening chan struct{} // held by who opens or compares the stream
+	disk    disk          // host's
+	copied  uint64        // host's: the cluster to which it has copied what an only server had
+
+	mu     sync.Mutex
+	site   site
+	stream *stream // nil: to be opened
+	reader *reading
+}
+
+// Join adds the queue to a node: its actors can send and take in durable messages. Call it on
+// each node before Start, with an *orm.DB that has the types of Documents. It fails with
+// ErrConfig only: a queue that is not there yet holds nobody up.
+func Join(node *troupe.Node, cfg Config) (*Queue, error) {
+	cfg, err := cfg.withDefaults()
+	if err != nil {
+		return nil, err
+	}
+	if len(cfg.Servers) == 0 {
+		if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
+			return nil, fmt.Errorf("%w: Config.DataDir: %w", ErrConfig, err)
+		}
+	}
+	q := &Queue{node: node, log: node.Logger(), cfg: cfg, opening: make(chan struct{}, 1), disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
+	q.ctx, q.cancel = context.WithCancel(context.Background())
+	if err := node.Register(troupe.Singleton[reader](kindName)); err != nil {
+		q.cancel()
+		return nil, err
+	}
+	troupe.Provide[troupe.Carrier](node, q)
+	troupe.Provide(node, q)
+	q.done.Go(q.host)
+	return q, nil
+}
+
+// kindName is also the name of the reader's document.
+const kindName = "mq"
+
+// Documents returns the document types of the queue, for orm.Config.Types.
+func Documents() []*orm.Type { return []*orm.Type{orm.Document[ReaderData](kindName)} }
+
+// Stop ends the connection and this node's server. Call it after the node's Stop, and before
+// the database is closed.
+func (q *Queue) Stop(ctx context.Context) error {
+	q.cancel()
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		q.done.Wait()
+		q.leave()
+	}()
+	select {
+	case <-ended:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("mq: stop: %w", ctx.Err())
+	}
+}
+
+// Wait returns when the queue takes letters, or ctx ends. Nobody has to call it.
+func (q *Queue) Wait(ctx context.Context) error {
+	for {
+		_, err := q.open(ctx)
+		if err == nil {
+			return nil
+		}
+		if !sleep(ctx, q.ctx, beginEvery) {
+			return fmt.Errorf("%w: %w", ErrNotReady, err)
+		}
+	}
+}
+
+// apiTime bounds one request to the servers.
+const apiTime = 2 * time.Second
+
+// open returns the stream, which it makes if there is none. It fails while the servers have no
+// majority.
+func (q *Queue) open(ctx context.Context) (*stream, error) {
+	q.mu.Lock()
+	s := q.stream
+	q.mu.Unlock()
+	if s != nil {
+		return s, nil
+	}
+	select {
+	case q.opening <- struct{}{}:
+		defer func() { <-q.opening }()
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
+	}
+	q.mu.Lock()
+	s, at := q.stream, q.site
+	q.mu.Unlock()
+	switch {
+	case s != nil:
+		return s, nil
+	case at.nc == nil || !at.nc.IsConnected():
+		return nil, ErrNotReady
+	case at.layout.From != "":
+		return nil, fmt.Errorf("%w: %s copies its letters to the other servers", ErrNotReady, at.layout.From)
+	}
+	if at.replicas == replicasOwn {
+		if err := checkVersion(at.nc.ConnectedServerVersion()); err != nil {
+			return nil, err
+		}
+	}
+	s, err := openStream(ctx, at.js, &q.cfg, at.replicas)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.site.nc == at.nc { // else the servers are elsewhere by now
+		q.stream = s
+	}
+	return s, nil
+}
+
+// openForSenders is open for those who append letters. It fails while the database may be older
+// than the stream: what the stream has of its senders has to be examined first, see restored.go.
+func (q *Queue) openForSenders(ctx context.Context) (*stream, error) {
+	s, err := q.open(ctx)
+	if err != nil || s.agrees.Load() {
+		return s, err
+	}
+	select {
+	case q.opening <- struct{}{}:
+		defer func() { <-q.opening }()
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
+	}
+	if s.agrees.Load() { // another sender has asked meanwhile
+		return s, nil
+	}
+	if err := q.compare(ctx, s); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
+	}
+	s.agrees.Store(true)
+	return s, nil
+}
+
+// lost makes the next open look again: s does not answer, or not as it should.
+func (q *Queue) lost(s *stream) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.stream == s {
+		q.stream = nil
+	}
+}
+
+// checkVersion refuses servers that are too old.
+func checkVersion(version string) error {
+	var major, minor int
+	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err == nil && (major < 2 || major == 2 && minor < 11) {
+		return fmt.Errorf("%w: Config.Servers: version %s of NATS, 2.11 or newer is wanted", ErrConfig, version)
+	}
+	return nil
+}
+
+// sleep reports false when ctx or other, which may be nil, has ended first.
+func sleep(ctx, other context.Context, d time.Duration) bool {
+	var ended <-chan struct{}
+	if other != nil {
+		ended = other.Done()
+	}
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return true
+	case <-ctx.Done():
+	case <-ended:
+	}
+	return false
+}

@@ -1,0 +1,518 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
+	"github.com/troupe-go/troupe/orm/ormtest"
+)
+
+func TestMain(m *testing.M) {
+	// A server that has stopped waits for half a minute for an answer about the source of a stream.
+	const waits = "github.com/nats-io/nats-server/v2/server.(*stream).trySetupSourceConsumer.func3"
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(waits))
+}
+
+// boxData is the state of an actor that sends and takes in letters.
+type boxData struct {
+	Texts []string
+	Out   orm.Outbox
+}
+
+type box struct {
+	troupe.Actor
+	doc orm.Doc[boxData]
+}
+
+func (b *box) OnActivate(ctx context.Context) error { return b.doc.Load(ctx, b) }
+
+type note struct {
+	To   int64
+	Text string
+}
+
+type nothing struct{}
+
+// boxWrite sends a letter and saves it.
+var boxWrite = &troupe.Method[note, nothing]{
+	MethodInfo: troupe.MethodInfo{Name: "Write", Number: 1},
+	Invoke: func(ctx context.Context, self any, n *note, _ *nothing) error {
+		b := self.(*box)
+		to := troupe.HandleOf(b, troupe.ID("box", n.To))
+		return errors.Join(troupe.PostDurable(to, boxTake, time.Time{}, note{Text: n.Text}), b.doc.Save(ctx))
+	},
+}
+
+// waiting: boxes refuse "wait".
+var waiting atomic.Bool
+
+var boxTake = &troupe.Method[note, nothing]{
+	MethodInfo: troupe.MethodInfo{Name: "Take", Number: 2, Durable: true, ArgNames: []string{"to", "text"}},
+	Invoke: func(_ context.Context, self any, n *note, _ *nothing) error {
+		if n.Text == "bad" || n.Text == "wait" && waiting.Load() {
+			return errors.New("a bad one")
+		}
+		b := self.(*box)
+		b.doc.Data.Texts = append(b.doc.Data.Texts, n.Text)
+		return nil
+	},
+}
+
+func (*box) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{boxWrite, boxTake, boxBuy} }
+
+// place is a node with a queue; database and files outlive it.
+type place struct {
+	t     *testing.T
+	dir   string
+	store orm.Store
+	file  string // of the store, if it is a file
+	cfg   Config
+	node  *troupe.Node
+	db    *orm.DB
+	queue *Queue
+	desk  *admin.Desk
+}
+
+func newPlace(t *testing.T, cfg Config) *place { return openPlace(t, cfg, "") }
+
+// openPlace is newPlace with the database in a file.
+func openPlace(t *testing.T, cfg Config, file string) *place {
+	p := &place{t: t, dir: t.TempDir(), store: ormtest.NewMemory(), cfg: cfg, file: file}
+	if len(cfg.Servers) == 0 && cfg.DataDir == "" {
+		p.cfg.DataDir = filepath.Join(p.dir, "queue")
+	}
+	p.start()
+	t.Cleanup(p.stop)
+	return p
+}
+
+func (p *place) start() {
+	log := slog.New(slog.NewTextHandler(p.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	if p.file != "" {
+		store, err := bolt.Open(p.file, bolt.Options{})
+		require.NoError(p.t, err)
+		p.store = store
+	}
+	db, err := orm.Open(p.t.Context(), p.store, orm.Config{Types: append(Documents(), orm.Document[boxData]("box")), Logger: log})
+	require.NoError(p.t, err)
+	node, err := troupe.New(troupe.Config{Logger: log})
+	require.NoError(p.t, err)
+	troupe.Provide(node, db)
+	queue, err := Join(node, p.cfg)
+	require.NoError(p.t, err)
+	p.desk, err = admin.Join(node, admin.Config{Dev: true})
+	require.NoError(p.t, err)
+	p.desk.Mount("queue", Handler(queue))
+	require.NoError(p.t, node.Register(troupe.Virtual[box]("box")))
+	require.NoError(p.t, node.Start(p.t.Context()))
+	p.node, p.db, p.queue = node, db, queue
+}
+
+// stop ends the node in order.
+func (p *place) stop() {
+	if p.node == nil {
+		return
+	}
+	ctx := context.Background()
+	require.NoError(p.t, errors.Join(p.node.Stop(ctx), p.queue.Stop(ctx), p.db.Close(ctx)))
+	p.node = nil
+}
+
+// crash ends the node without a word; the server has everything on disk at any time.
+func (p *place) crash() {
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	p.node.Abort()
+	_ = p.db.Close(ended) // what waits is given up
+	require.NoError(p.t, p.queue.Stop(context.Background()))
+	p.node = nil
+}
+
+func (p *place) ready() *stream {
+	p.t.Helper()
+	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
+	defer cancel()
+	require.NoError(p.t, p.queue.Wait(ctx))
+	s, err := p.queue.open(ctx)
+	require.NoError(p.t, err)
+	return s
+}
+
+func (p *place) write(from, to int64, text string) {
+	p.t.Helper()
+	_, err := troupe.Invoke(p.t.Context(), troupe.HandleOf(p.node, troupe.ID("box", from)), boxWrite, note{To: to, Text: text})
+	require.NoError(p.t, err)
+}
+
+func (p *place) texts(id int64) []string { return textsOf(p.t, p.db, id) }
+
+func textsOf(t *testing.T, db *orm.DB, id int64) []string {
+	page, err := orm.Find[boxData](t.Context(), db)
+	require.NoError(t, err)
+	for _, item := range page.Items {
+		if item.Key == fmt.Sprint("box/", id) {
+			return item.Data.Texts
+		}
+	}
+	return nil
+}
+
+// patience bounds failures only.
+const (
+	patience = 20 * time.Second
+	poll     = 5 * time.Millisecond
+)
+
+func (p *place) want(id int64, texts ...string) {
+	p.t.Helper()
+	if !assertSoon(func() bool { return slices.Equal(p.texts(id), texts) }) {
+		p.t.Errorf("box %d has %q, want %q", id, p.texts(id), texts)
+	}
+}
+
+func assertSoon(ok func() bool) bool {
+	for begin := time.Now(); time.Since(begin) < patience; time.Sleep(poll) {
+		if ok() {
+			return true
+		}
+	}
+	return ok()
+}
+
+// TestLettersArrive: before the queue is there, across crashes, once and in order.
+func TestLettersArrive(t *testing.T) {
+	p := newPlace(t, Config{})
+	p.write(1, 2, "a") // the server may not run yet
+	p.write(1, 2, "b")
+	p.want(2, "a", "b")
+	p.write(1, 2, "c")
+	p.crash()
+	p.start()
+	p.want(2, "a", "b", "c")
+	p.write(1, 2, "d")
+	p.want(2, "a", "b", "c", "d")
+
+	// A server that lags does not know whether there are more.
+	found, err := p.ready().fetch(t.Context(), troupe.ID("box", 99), 1, 1, 10)
+	require.NoError(t, err)
+	require.Empty(t, found)
+	_, err = p.ready().fetch(t.Context(), troupe.ID("box", 99), 1, 1000, 10)
+	require.ErrorIs(t, err, errLags)
+}
+
+// TestAppendedOnce: a sender that does not know what became of its letters, or sleeps while its
+// successor sends, makes no second copy (M2).
+func TestAppendedOnce(t *testing.T) {
+	t.Run("one server", func(t *testing.T) { appendedOnce(t, Config{}) })
+	t.Run("three servers", func(t *testing.T) { // letters are stored together
+		if testing.Short() {
+			t.Skip("three servers")
+		}
+		servers, _ := ownServers(t)
+		appendedOnce(t, Config{Servers: addressesOf(servers)})
+	})
+}
+
+func appendedOnce(t *testing.T, cfg Config) {
+	p := newPlace(t, cfg)
+	defer p.stop()
+	s := p.ready()
+	require.Equal(t, len(cfg.Servers) == 3, s.together)
+	ctx, from, now := t.Context(), troupe.ID("sender", 1), time.Now().UnixMicro()
+	var stored uint64 // as the sender knows
+	letter := func(n int64) troupe.Letter {
+		return troupe.Letter{Number: uint64(n), At: now + n, To: troupe.ID("box", 7), Method: "Take"}
+	}
+	carry := func(last troupe.Mark, numbers ...int64) troupe.Mark {
+		var letters []troupe.Letter
+		for _, n := range numbers {
+			letters = append(letters, letter(n))
+		}
+		number, at, err := p.queue.Carry(ctx, from, last, letters)
+		require.NoError(t, err)
+		require.GreaterOrEqual(t, number, letters[len(letters)-1].Number)
+		stored = number
+		return at
+	}
+	first := carry(troupe.Mark{}, 1, 2)
+	require.Equal(t, first, carry(troupe.Mark{}, 1, 2), "the answer was lost")
+	second := carry(troupe.Mark{}, 2, 3)
+	require.Equal(t, second, carry(first, 3))
+	third := carry(second, 4)
+	carry(first, 3) // it woke up late, and has another letter that its successor has sent
+	require.Equal(t, uint64(4), stored, "it would send that behind the others")
+	require.Equal(t, third, carry(second, 4))
+	require.Equal(t, 4, s.count(t, "game.sender.>"))
+	carry(second, 3, 4, 5, 6, 7) // it knows the half of it
+	require.Equal(t, 7, s.count(t, "game.sender.>"))
+	many := make([]int64, orm.MaxLetters)
+	for i := range many {
+		many[i] = int64(8 + i)
+	}
+	last := carry(troupe.Mark{}, many...)
+	require.Equal(t, last, carry(troupe.Mark{}, many...))
+	require.Equal(t, 7+len(many), s.count(t, "game.sender.>"))
+}
+
+// count returns how many letters have a subject.
+func (s *stream) count(t *testing.T, subject string) (n int) {
+	info, err := s.letters.Info(t.Context(), jetstream.WithSubjectFilter(subject))
+	require.NoError(t, err)
+	for _, count := range info.State.Subjects {
+		n += int(count)
+	}
+	return n
+}
+
+// TestDeadLetters: a letter that fails always is kept with the reason, can be sent again once,
+// however often one clicks, and thrown away; others go on.
+func TestDeadLetters(t *testing.T) {
+	p := newPlace(t, Config{Tries: 2})
+	p.write(1, 2, "bad")
+	p.write(1, 2, "good")
+	p.want(2, "good")
+	ctx := t.Context()
+	dead, err := p.queue.DeadLetters(ctx, 0, 10)
+	require.NoError(t, err)
+	require.Len(t, dead, 1)
+	require.Equal(t, "a bad one", dead[0].Reason)
+	require.Equal(t, "box/2", dead[0].Actor)
+	require.Equal(t, "box/1", dead[0].From)
+	require.Equal(t, 2, dead[0].Tries)
+
+	require.NoError(t, p.queue.SendAgain(ctx, dead[0].Number))
+	require.ErrorIs(t, p.queue.SendAgain(ctx, dead[0].Number), ErrNoLetter)
+	require.True(t, assertSoon(func() bool { // it fails again
+		dead, err = p.queue.DeadLetters(ctx, 0, 10)
+		return err == nil && len(dead) == 1
+	}))
+	require.NoError(t, p.queue.ThrowAway(ctx, dead[0].Number))
+	dead, err = p.queue.DeadLetters(ctx, 0, 10)
+	require.NoError(t, err)
+	require.Empty(t, dead)
+}
+
+// TestStrangersLetters: what other programs publish is taken in, or a dead letter with the
+// reason; nobody waits for it.
+func TestStrangersLetters(t *testing.T) {
+	p := newPlace(t, Config{Tries: 1})
+	s := p.ready()
+	publish := func(subject, data string) {
+		_, err := s.js.PublishMsg(t.Context(), &nats.Msg{Subject: subject, Data: []byte(data), Header: nats.Header{"Content-Type": {"application/json"}}})
+		require.NoError(t, err)
+	}
+	publish("game.shop.eu1.to.box.2.Take", `{"text": "json"}`)
+	publish("game.shop.eu1.to.box.2.Take", "\ufeff{\"TEXT\": \"with a BOM\"}\r\n")
+	publish("game.shop.eu1.to.box.2.Take", `{"txt": "x"}`)
+	publish("game.shop.eu1.to.box.2.Take", `{"text": `)
+	publish("game.shop.eu1.to.box.2.Write", `{}`)
+	publish("game.shop.eu1.to.box.2.Nothing", `{}`)
+	publish("game.shop.eu1.to.nobody.2.Take", `{}`)
+	publish("game.shop.eu1.to.box.bob.Take", `{}`)
+	publish("game.shop.eu1.to.box.2.Take", `{"text": "last"}`)
+	p.want(2, "json", "with a BOM", "last")
+	reasons := []string{"no parameters", "unexpected end", "takes no durable messages", `no handler "Nothing"`, `"bob" is no key`}
+	require.True(t, assertSoon(func() bool {
+		dead, err := p.queue.DeadLetters(t.Context(), 0, 20)
+		return err == nil && len(dead) == len(reasons)
+	}))
+	dead, _ := p.queue.DeadLetters(t.Context(), 0, 20)
+	for _, reason := range reasons {
+		require.True(t, slices.ContainsFunc(dead, func(d DeadLetter) bool { return strings.Contains(d.Reason, reason) }), "%s in %+v", reason, dead)
+	}
+}
+
+// TestNonsenseHoldsNobodyUp: not when it is as large as a letter can be, nor when there is no room
+// for more dead ones.
+func TestNonsenseHoldsNobodyUp(t *testing.T) {
+	p := newPlace(t, Config{MaxBytes: 8 << 20})
+	s := p.ready()
+	nonsense := make([]byte, s.js.Conn().MaxPayload())
+	for range 4 { // dead letters have room for one
+		_, err := s.js.Publish(t.Context(), "game.shop.eu1.to.box.bob.Take", nonsense)
+		require.NoError(t, err)
+	}
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	dead, err := p.queue.DeadLetters(t.Context(), 0, 10)
+	require.NoError(t, err)
+	require.Len(t, dead, 1)
+	require.Len(t, dead[0].Args, len(nonsense))
+	require.Contains(t, dead[0].Reason, "so large")
+
+	ctx := p.queue.As(t.Context(), "shop", "1")
+	err = troupe.PostDurable(troupe.HandleOf(p.node, troupe.ID("box", 2)).With(ctx), boxTake, time.Time{}, note{Text: string(nonsense)})
+	require.ErrorIs(t, err, troupe.ErrBadArguments, "it would be the same each time")
+	require.NotErrorIs(t, err, ErrNotReady)
+}
+
+// TestInDoubt: a letter that is older than what the stream has forgotten is not stored: nobody
+// knows whether it was there (M8).
+func TestInDoubt(t *testing.T) {
+	p := newPlace(t, Config{Keep: time.Minute})
+	s := p.ready()
+	ctx := t.Context()
+	now := time.Now()
+	require.NoError(t, s.note(ctx, map[string]uint64{metaForgotten: uint64(now.Add(-time.Hour).UnixMicro())}))
+	letter := func(number uint64, age time.Duration) troupe.Letter {
+		return troupe.Letter{Number: number, At: now.Add(-age).UnixMicro(), To: troupe.ID("box", 7), Method: "Take", Args: []byte("x")}
+	}
+	number, _, err := p.queue.Carry(ctx, troupe.ID("sender", 1), troupe.Mark{}, []troupe.Letter{letter(1, 2*time.Hour), letter(2, 30*time.Minute)})
+	require.NoError(t, err)
+	require.Equal(t, uint64(2), number)
+	require.Equal(t, 1, s.count(t, "game.sender.>"), "the younger one was stored")
+	dead, err := p.queue.DeadLetters(ctx, 0, 10)
+	require.NoError(t, err)
+	require.Len(t, dead, 1)
+	require.Contains(t, dead[0].Reason, "in doubt")
+}
+
+// TestForgets: what is done leaves the stream after Keep, never what is not done.
+func TestForgets(t *testing.T) {
+	m := memory{keep: 10 * time.Minute}
+	begin := time.Now()
+	for minute := range uint64(30) {
+		old, ok := m.look(begin.Add(time.Duration(minute)*time.Minute), 100*minute)
+		if want := minute > 10; ok != want || ok && old.done != 100*(minute-10) {
+			t.Fatalf("minute %d: forget up to %d (%v)", minute, old.done, ok)
+		}
+		if ok {
+			m.floor = old.done
+		}
+	}
+	p := newPlace(t, Config{})
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	s := p.ready()
+	require.NoError(t, s.letters.Purge(t.Context()))
+	p.write(1, 2, "b") // its last letter is no longer there
+	p.want(2, "a", "b")
+}
+
+// TestLostStream: the queue's files are gone, or those of a backup are back. Letters go on
+// both ways, and none is taken in twice (M9).
+func TestLostStream(t *testing.T) {
+	p := newPlace(t, Config{})
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	p.stop()
+	backup := filepath.Join(p.dir, "backup")
+	require.NoError(t, os.CopyFS(backup, os.DirFS(p.cfg.DataDir)))
+	p.start()
+	p.write(1, 2, "b")
+	p.write(1, 2, "c")
+	p.want(2, "a", "b", "c")
+	p.stop()
+	require.NoError(t, os.RemoveAll(p.cfg.DataDir))
+	require.NoError(t, os.Rename(backup, p.cfg.DataDir))
+	p.start()
+	p.write(1, 2, "d")
+	p.want(2, "a", "b", "c", "d")
+	p.stop()
+	require.NoError(t, os.RemoveAll(p.cfg.DataDir))
+	p.start()
+	p.write(1, 2, "e")
+	p.want(2, "a", "b", "c", "d", "e")
+	p.write(3, 2, "f")
+	p.want(2, "a", "b", "c", "d", "e", "f")
+}
+
+type purchase struct{ Buyer, Item int64 }
+
+// boxBuy tells of a purchase.
+var boxBuy = &troupe.Method[note, nothing]{
+	MethodInfo: troupe.MethodInfo{Name: "Buy", Number: 3},
+	Invoke: func(ctx context.Context, self any, n *note, _ *nothing) error {
+		b := self.(*box)
+		return errors.Join(troupe.PublishDurable(b, "purchase", purchase{b.ID(), n.To}), b.doc.Save(ctx))
+	},
+}
+
+// TestOutside: events are worked on once or more, by one of each group; what is sent from
+// outside of actors arrives once under its id. All of it on servers of the user's own.
+func TestOutside(t *testing.T) {
+	s, err := startServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, StoreDir: t.TempDir()}, &Config{MaxBytes: 1 << 30}, slog.Default())
+	require.NoError(t, err)
+	defer stopServer(s)
+	p := newPlace(t, Config{Servers: []string{s.ClientURL()}})
+	defer p.stop()
+	p.ready()
+	got := make(chan string, 100)
+	for _, group := range []string{"mailer", "ranking"} {
+		failed := false
+		require.NoError(t, Work(p.queue, group, "purchase", func(_ context.Context, e purchase) error {
+			if !failed {
+				failed = true
+				return errors.New("not yet")
+			}
+			got <- fmt.Sprint(group, e.Item)
+			return nil
+		}))
+	}
+	require.ErrorIs(t, Work(p.queue, "a.b", "purchase", func(context.Context, purchase) error { return nil }), ErrConfig)
+	st := p.ready()
+	require.True(t, assertSoon(func() bool { // events since the first Work count
+		names := 0
+		for range st.events.ConsumerNames(t.Context()).Name() {
+			names++
+		}
+		return names == 2
+	}))
+	_, err = troupe.Invoke(t.Context(), troupe.HandleOf(p.node, troupe.ID("box", 1)), boxBuy, note{To: 7})
+	require.NoError(t, err)
+	require.ElementsMatch(t, []string{"mailer7", "ranking7"}, []string{<-got, <-got})
+
+	ctx := p.queue.As(t.Context(), "shop", "order 5.1")
+	for range 3 { // the payment's web hook is called again
+		require.NoError(t, troupe.PostDurable(troupe.HandleOf(p.node, troupe.ID("box", 2)).With(ctx), boxTake, time.Time{}, note{Text: "sword"}))
+	}
+	require.NoError(t, troupe.PostDurable(troupe.HandleOf(p.node, troupe.ID("box", 2)).With(ctx), boxTake, time.Time{}, note{Text: "shield"}))
+	p.want(2, "sword", "shield")
+}
+
+// TestConfig: mistakes are named.
+func TestConfig(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "file")
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	for _, c := range []struct {
+		cfg  Config
+		want string
+	}{
+		{Config{}, "DataDir"},
+		{Config{DataDir: file}, "DataDir"},
+		{Config{DataDir: "x", Name: "my game"}, "Name"},
+		{Config{DataDir: "x", Keep: time.Second}, "Keep"},
+		{Config{DataDir: "x", MaxBytes: -1}, "MaxBytes"},
+		{Config{DataDir: "x", Tries: -1}, "Tries"},
+	} {
+		node, err := troupe.New(troupe.Config{})
+		require.NoError(t, err)
+		_, err = Join(node, c.cfg)
+		require.ErrorIs(t, err, ErrConfig)
+		require.ErrorContains(t, err, c.want)
+	}
+	require.ErrorIs(t, checkVersion("2.10.26"), ErrConfig)
+	require.NoError(t, checkVersion("2.11.0"))
+	require.NoError(t, checkVersion("3.0.0"))
+}

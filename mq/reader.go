@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// ReaderData says where the next reader goes on (M6).
+type ReaderData struct {
+	// Era is that of Floor and Late.
+	Era uint64
+	// Floor: all letters up to there are done, except those of Late.
+	Floor uint64
+	// Read is the last letter that was read, and ReadAt when the stream got it, in nanoseconds
+	// since 1970: by that a reader sees that the stream is an old copy.
+	Read   uint64
+	ReadAt int64
+	// Late are actors in trouble, and the first letter of each that is not done.
+	Late []postman.Place
+	// Layout is where the servers are; the nodes of a cluster ask for it.
+	Layout Layout
+}
+
+// reader is one actor in the cluster. It reads the stream in order and has each letter handed
+// over to its target.
+type reader struct {
+	troupe.Actor
+	doc     orm.Doc[ReaderData]
+	reading *reading
+	heard   map[string]heard // by node
+}
+
+// heard is the last report of a node.
+type heard struct {
+	report
+	at time.Time
+}
+
+// whereMethod says where the servers are, and takes a node's report.
+var whereMethod = &troupe.Method[report, Layout]{
+	MethodInfo: troupe.MethodInfo{Name: "Where", Number: 1},
+	Invoke: func(ctx context.Context, self any, from *report, l *Layout) (err error) {
+		*l, err = self.(*reader).where(ctx, from)
+		return err
+	},
+}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*reader) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{whereMethod} }
+
+// where notes what a node says and returns the layout, which is saved before anybody hears of it.
+func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
+	now := time.Now()
+	r.heard[from.Node] = heard{*from, now}
+	c := &census{reports: make(map[string]report, len(r.heard))}
+	for name, h := range r.heard {
+		if now.Sub(h.at) > 3*lookEvery {
+			delete(r.heard, name)
+			continue
+		}
+		c.reports[name] = h.report
+	}
+	for _, m := range r.Node().Members() {
+		if m.Voter && !m.Draining {
+			c.running = append(c.running, m.Name)
+		}
+	}
+	old := r.doc.Data.Layout
+	next := old.next(c, r.doc.Data.Era != 0)
+	if reflect.DeepEqual(next, old) {
+		return old, nil
+	}
+	r.doc.Data.Layout = next
+	if err := r.doc.Save(ctx); err != nil {
+		r.doc.Data.Layout = old
+		return Layout{}, err
+	}
+	r.Node().Logger().Info("mq: servers", "cluster", next.Cluster, "at", next.Servers, "copied from", next.From)
+	return next, nil
+}
+
+// noteEvery is how often the reader's place is noted. What is between is read again after a
+// crash, and skipped by its targets.
+const noteEvery = time.Second
+
+// OnActivate goes on where the last reader was.
+func (r *reader) OnActivate(ctx context.Context) error {
+	q, ok := troupe.Service[*Queue](r)
+	if !ok {
+		return fmt.Errorf("%w: the node has no queue: use Join", ErrConfig)
+	}
+	if err := r.doc.Load(ctx, r); err != nil {
+		return err
+	}
+	r.heard = make(map[string]heard)
+	if r.Node().Health().Lease == "" { // a node by itself has its own server
+		r.doc.Data.Layout.Servers, r.doc.Data.Layout.From = nil, ""
+	}
+	r.reading = newReading(q, r.doc.Data)
+	r.Attach(readingEnds{r.reading})
+	q.done.Go(r.reading.run)
+	_, err := r.Every(noteEvery, func(context.Context) { r.reading.note(&r.doc.Data) })
+	return err
+}
+
+// OnDeactivate stops reading, and notes how far that came.
+func (r *reader) OnDeactivate(context.Context) error {
+	r.reading.stop()
+	<-r.reading.ended
+	r.reading.note(&r.doc.Data)
+	return nil
+}
+
+// readingEnds ends a reading whose actor was lost.
+type readingEnds struct{ *reading }
+
+func (readingEnds) TurnEnd()                         {}
+func (readingEnds) Deactivate(context.Context) error { return nil }
+func (e readingEnds) InstanceEnded()                 { e.stop() }

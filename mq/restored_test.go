@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
+)
+
+// reasons returns for whom there are dead letters, and why.
+func (p *place) reasons() map[string][]string {
+	dead, err := p.queue.DeadLetters(p.t.Context(), 0, 100)
+	require.NoError(p.t, err)
+	all := make(map[string][]string)
+	for _, d := range dead {
+		all[d.From+" to "+d.Actor] = append(all[d.From+" to "+d.Actor], d.Reason)
+	}
+	return all
+}
+
+// TestRestoredDatabase: the database goes back to a backup, the queue does not. What was sent since
+// then is in no document, so it is not taken in either; what was on its way at that time is (M10).
+func TestRestoredDatabase(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "world.db")
+	p := openPlace(t, Config{}, file)
+	waiting.Store(true)
+	defer waiting.Store(false)
+	p.write(1, 2, "a")
+	p.write(5, 4, "wait")
+	p.want(2, "a")
+	s := p.ready()
+	known := func(subject string) func() bool { // the database knows that the reader has had the last such letter
+		return func() bool {
+			m, err := s.letters.GetLastMsgForSubject(t.Context(), subject)
+			require.NoError(t, err)
+			at, err := s.witnessed(t.Context())
+			return err == nil && at.Seq >= m.Sequence
+		}
+	}
+	require.True(t, assertSoon(known("game.*.*.to.>")))
+	backup, err := os.Create(file + ".backup")
+	require.NoError(t, err)
+	require.NoError(t, p.store.(*bolt.Store).Backup(backup))
+	require.NoError(t, backup.Close())
+
+	waiting.Store(false)
+	p.want(4, "wait")
+	p.write(1, 2, "b")
+	p.want(2, "a", "b") // letters of several senders come in any order
+	p.write(3, 2, "c")  // nobody has heard of 3 before
+	p.want(2, "a", "b", "c")
+	require.True(t, assertSoon(known("game.box.3.to.>")))
+	p.stop()
+	require.NoError(t, os.Rename(file+".backup", file))
+	p.start()
+	require.Equal(t, []string{"a"}, p.texts(2))
+	p.write(1, 2, "d")
+	p.write(3, 2, "e")
+	require.True(t, assertSoon(func() bool { return len(p.texts(2)) == 3 }), "%q", p.texts(2))
+	require.ElementsMatch(t, []string{"a", "d", "e"}, p.texts(2))
+	p.want(4, "wait")
+	dead := p.reasons()
+	require.Len(t, dead, 2)
+	for _, who := range []string{"box/1 to box/2", "box/3 to box/2"} {
+		require.Len(t, dead[who], 1, "%v", dead)
+		require.Contains(t, dead[who][0], "in doubt: the documents of its sender do not know it")
+	}
+	p.crash() // nothing of that is done again
+	p.start()
+	p.write(1, 2, "f")
+	require.True(t, assertSoon(func() bool { return len(p.texts(2)) == 4 }), "%q", p.texts(2))
+	require.Len(t, p.reasons(), 2)
+}
+
+// TestKnown: which letters the documents of their sender know.
+func TestKnown(t *testing.T) {
+	// Number 5 is known to be stored, 6 is not, and 7 was sent after the database was restored.
+	box := &orm.Outbox{Sent: 7, SentAt: 99, Out: []troupe.Letter{{At: 500}, {Number: 6, At: 60}, {Number: 7, At: 99}}}
+	for _, c := range []struct {
+		l    sent
+		want bool
+	}{
+		{sent{number: 5, at: 50}, true},
+		{sent{number: 6, at: 60}, true},
+		{sent{number: 7, at: 70}, false},
+		{sent{number: 8, at: 80}, false},
+		{sent{number: 3, at: 200}, false},
+		{sent{number: 0, at: 0}, false}, // a program's
+	} {
+		require.Equal(t, c.want, c.l.known(box), "%+v", c.l)
+	}
+	require.False(t, (&sent{number: 1, at: 10}).known(&orm.Outbox{}))
+}
+
+// TestRestoredQueue: the files of the queue go back to a backup, the database does not. What was
+// taken in since then is not taken in twice, and what was on its way when the files were copied, and
+// may still be, is a dead letter (M9).
+func TestRestoredQueue(t *testing.T) {
+	p := newPlace(t, Config{})
+	waiting.Store(true)
+	defer waiting.Store(false)
+	p.write(1, 2, "a")
+	p.write(5, 4, "wait") // the handler still refuses it when the files come back
+	p.want(2, "a")
+	require.True(t, assertSoon(func() bool { return p.queue.Status(t.Context()).InTrouble == 1 }))
+	p.stop()
+	backup := filepath.Join(p.dir, "backup")
+	require.NoError(t, os.CopyFS(backup, os.DirFS(p.cfg.DataDir)))
+	p.start()
+	p.write(1, 2, "b")
+	p.write(2, 1, "c")
+	p.want(2, "a", "b")
+	p.want(1, "c")
+	p.stop()
+	require.NoError(t, os.RemoveAll(p.cfg.DataDir))
+	require.NoError(t, os.Rename(backup, p.cfg.DataDir))
+	p.start()
+	waiting.Store(false)
+	p.write(1, 2, "d")
+	p.write(5, 4, "e")
+	p.want(2, "a", "b", "d")
+	p.want(4, "e")
+	dead := p.reasons()
+	require.Len(t, dead, 1, "%v", dead)
+	require.Len(t, dead["box/5 to box/4"], 1)
+	require.Contains(t, dead["box/5 to box/4"][0], "in doubt: it was on its way")
+	p.write(2, 1, "f") // a second "c" would be before it
+	p.want(1, "c", "f")
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/ballast"
+)
+
+// errPlain: servers of a cluster would listen where everybody can read.
+var errPlain = fmt.Errorf("%w: Config.Credentials: are required, because nodes are not on loopback addresses", ErrConfig)
+
+// host is a node that has a server, or may have one.
+type host struct {
+	name string
+	ip   string
+	port int // of the node
+}
+
+func hostOf(name, addr string) (host, error) {
+	ip, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return host{}, fmt.Errorf("the address of node %s: %w", name, err)
+	}
+	n, err := strconv.Atoi(port)
+	return host{name, ip, n}, err
+}
+
+// hostsOf returns the nodes of those names, as far as this one knows where they are.
+func hostsOf(node *troupe.Node, names []string) ([]host, error) {
+	addresses := make(map[string]string)
+	for _, v := range node.Voters() {
+		addresses[v.Name] = v.Addr
+	}
+	for _, m := range node.Members() {
+		addresses[m.Name] = m.Addr // newer than what the voters' log says
+	}
+	var hosts []host
+	for _, name := range names {
+		if addresses[name] == "" {
+			continue
+		}
+		h, err := hostOf(name, addresses[name])
+		if err != nil {
+			return nil, err
+		}
+		hosts = append(hosts, h)
+	}
+	return hosts, nil
+}
+
+// onlyFolder has the files of an only server.
+func (c *Config) onlyFolder() string { return filepath.Join(c.DataDir, "alone") }
+
+// hasOnly reports whether there are files of an only server.
+func (c *Config) hasOnly() bool {
+	_, err := os.Stat(filepath.Join(c.onlyFolder(), "jetstream"))
+	return err == nil
+}
+
+// folderOf has the files of one of several servers.
+func (c *Config) folderOf(cluster uint64) string {
+	return filepath.Join(c.DataDir, fmt.Sprint("cluster", cluster))
+}
+
+// startOnly starts a server by itself, which listens on no port.
+func startOnly(cfg *Config, log *slog.Logger) (*server.Server, error) {
+	return startServer(&server.Options{ServerName: "alone", DontListen: true, StoreDir: cfg.onlyFolder()}, cfg, log)
+}
+
+// startMember starts this node's server in a cluster. hosts are those of all servers.
+func startMember(cfg *Config, self host, hosts []host, cluster uint64, log *slog.Logger) (*server.Server, error) {
+	if ip := net.ParseIP(self.ip); cfg.Credentials == nil && self.ip != "localhost" && (ip == nil || !ip.IsLoopback()) {
+		return nil, errPlain
+	}
+	o := &server.Options{ServerName: self.name, StoreDir: cfg.onlyFolder(), Host: self.ip, Port: self.port + cfg.ClientPort}
+	if cfg.Credentials != nil {
+		o.TLSConfig, o.TLSVerify, o.TLSTimeout = forClients(cfg.Credentials), true, tlsSeconds
+	}
+	if len(hosts) > 1 {
+		o.StoreDir = cfg.folderOf(cluster)
+		o.Cluster = server.ClusterOpts{Name: cfg.Name, Host: self.ip, Port: self.port + cfg.RoutePort}
+		if cfg.Credentials != nil {
+			o.Cluster.TLSConfig, o.Cluster.TLSTimeout = forServer(cfg.Credentials), tlsSeconds
+		}
+		for _, h := range hosts {
+			if h != self {
+				o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: net.JoinHostPort(h.ip, strconv.Itoa(h.port+cfg.RoutePort))})
+			}
+		}
+	}
+	return startServer(o, cfg, log)
+}
+
+const (
+	// readyTime bounds how long a server may take to read its files.
+	readyTime = 30 * time.Second
+	// tlsSeconds bounds a handshake.
+	tlsSeconds = 5
+)
+
+func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Server, error) {
+	o.JetStream, o.NoSigs, o.NoLog, o.SyncAlways = true, true, true, !cfg.SyncLater
+	// Letters, dead ones and events have bounds of their own. While a server takes another one's place, both
+	// have a share of this one, and a change that finds no room leaves the servers with different streams.
+	o.JetStreamMaxStore = 16 * cfg.MaxBytes
+	o.MaxPayload = 1 << 20
+	o.JetStreamLimits.MaxBatchInflightPerStream, o.JetStreamLimits.MaxBatchInflightTotal = maxBatches, maxBatches
+	d := &door{credentials: cfg.Credentials, programs: cfg.Programs}
+	o.CustomClientAuthentication = d
+	s, err := server.NewServer(o)
+	if err != nil {
+		return nil, fmt.Errorf("mq: server: %w", err)
+	}
+	d.server = s
+	s.SetLoggerV2(&natsLog{log}, false, false, false)
+	s.Start()
+	if !s.Running() || !o.DontListen && !s.ReadyForConnections(readyTime) {
+		stopServer(s)
+		return nil, fmt.Errorf("mq: the server does not start, with its files in %s; ports %d and %d: the log says why", o.StoreDir, o.Port, o.Cluster.Port)
+	}
+	if err := d.open(cfg.Name); err != nil { // not before: JetStream would take the programs' accounts for its own
+		stopServer(s)
+		return nil, err
+	}
+	return s, nil
+}
+
+func stopServer(s *server.Server) {
+	if s != nil {
+		s.Shutdown()
+		s.WaitForShutdown()
+	}
+}
+
+// disk is how the volume of a server's files is. A server on a full one loses its streams until
+// it is started again, so it stops before, and the others go on without it.
+type disk struct {
+	dir   string
+	marks ballast.Marks
+	state ballast.State
+}
+
+// full reports whether no server should run there. It looks at the volume.
+func (d *disk) full() bool {
+	space, err := ballast.Look(d.dir)
+	if err != nil {
+		return false // nothing is known: the server will see
+	}
+	d.state, _ = d.marks.Next(d.state, space, false)
+	return d.state != ballast.OK
+}
+
+// leastDisk is the free space below which a server stops. On small volumes it is less, see
+// ballast.Marks.
+const leastDisk = 64 << 20
+
+// unwanted returns those of the servers' peers that are in no layout any more, if all others
+// are there: one change at a time.
+func unwanted(s *server.Server, want []string) (ids []string) {
+	if !s.JetStreamIsLeader() || !s.JetStreamIsClustered() {
+		return nil
+	}
+	info, err := s.Jsz(nil)
+	if err != nil || info.Meta == nil {
+		return nil
+	}
+	there := []string{s.Name()}
+	for _, p := range info.Meta.Replicas {
+		if slices.Contains(want, p.Name) {
+			if p.Current && !p.Offline {
+				there = append(there, p.Name)
+			}
+			continue
+		}
+		ids = append(ids, p.Peer)
+	}
+	if len(there) < len(want) {
+		return nil
+	}
+	return ids
+}
+
+// natsLog passes on what a server complains about.
+type natsLog struct{ log *slog.Logger }
+
+func (l *natsLog) tell(level slog.Level, format string, v []any) {
+	l.log.Log(context.Background(), level, "mq: server: "+fmt.Sprintf(format, v...))
+}
+
+func (l *natsLog) Noticef(format string, v ...any) { l.tell(slog.LevelDebug-4, format, v) }
+func (l *natsLog) Warnf(format string, v ...any)   { l.tell(slog.LevelInfo, format, v) }
+func (l *natsLog) Errorf(format string, v ...any)  { l.tell(slog.LevelWarn, format, v) }
+func (l *natsLog) Fatalf(format string, v ...any)  { l.tell(slog.LevelError, format, v) }
+func (l *natsLog) Debugf(string, ...any)           {}
+func (l *natsLog) Tracef(string, ...any)           {}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Subjects of letters are NAME.kind.key.to.kind.key.Handler, sender first. A string key is
+// @name. What a part of a subject cannot have is written =XX, as hexadecimal bytes, and no text
+// at all as =.
+
+// part returns text as a part of a subject.
+func part(text string) string {
+	if text == "" {
+		return "="
+	}
+	if strings.IndexFunc(text, func(r rune) bool { return !plain(byte(min(r, 0x80))) }) < 0 {
+		return text
+	}
+	var b strings.Builder
+	for i := range len(text) {
+		if c := text[i]; plain(c) {
+			b.WriteByte(c)
+		} else {
+			fmt.Fprintf(&b, "=%02X", c)
+		}
+	}
+	return b.String()
+}
+
+func plain(c byte) bool {
+	return c > ' ' && c != 0x7f && c != '.' && c != '*' && c != '>' && c != '='
+}
+
+// unpart is the reverse of part.
+func unpart(text string) (string, error) {
+	if text == "=" {
+		return "", nil
+	}
+	if !strings.Contains(text, "=") {
+		return text, nil
+	}
+	var b strings.Builder
+	for rest := text; rest != ""; {
+		c := rest[0]
+		if c != '=' {
+			b.WriteByte(c)
+			rest = rest[1:]
+			continue
+		}
+		if len(rest) < 3 {
+			return "", fmt.Errorf("%q ends within =XX", text)
+		}
+		n, err := strconv.ParseUint(rest[1:3], 16, 8)
+		if err != nil {
+			return "", fmt.Errorf("%q has no hexadecimal byte behind =", text)
+		}
+		b.WriteByte(byte(n))
+		rest = rest[3:]
+	}
+	return b.String(), nil
+}
+
+// address returns the two parts that name an actor.
+func address(ref troupe.Ref) string {
+	if ref.Name != "" {
+		return part(ref.Kind) + ".@" + part(ref.Name)
+	}
+	return part(ref.Kind) + "." + strconv.FormatInt(ref.ID, 10)
+}
+
+// parseAddress is the reverse of address.
+func parseAddress(kind, key string) (troupe.Ref, error) {
+	kind, err := unpart(kind)
+	if err != nil {
+		return troupe.Ref{}, err
+	}
+	if name, ok := strings.CutPrefix(key, "@"); ok {
+		if name, err = unpart(name); err == nil && name == "" {
+			err = fmt.Errorf("%q is no key", key)
+		}
+		return troupe.Name(kind, name), err
+	}
+	id, err := strconv.ParseInt(key, 10, 64)
+	if err != nil {
+		return troupe.Ref{}, fmt.Errorf("%q is no key: want a number, or @name", key)
+	}
+	return troupe.ID(kind, id), nil
+}
+
+// letterSubject is that of a letter from sender, which is two parts.
+func letterSubject(name, sender string, to troupe.Ref, method string) string {
+	return name + "." + sender + ".to." + address(to) + "." + part(method)
+}
+
+// eventSubject is that of an event from sender, which is two parts.
+func eventSubject(name, sender, event string) string {
+	return name + "." + sender + ".event." + part(event)
+}
+
+// parseDead returns for whom a dead letter was: NAME_dead.kind.key.Handler.
+func parseDead(subject string) (to troupe.Ref, method string, err error) {
+	parts := strings.Split(subject, ".")
+	if len(parts) != 4 {
+		return to, "", fmt.Errorf("%q is no dead letter's subject", subject)
+	}
+	if to, err = parseAddress(parts[1], parts[2]); err == nil {
+		method, err = unpart(parts[3])
+	}
+	return to, method, err
+}
+
+// senderOf returns the actor that has sent what has a subject.
+func senderOf(subject string) (troupe.Ref, error) {
+	parts := strings.SplitN(subject, ".", 4)
+	if len(parts) < 4 {
+		return troupe.Ref{}, fmt.Errorf("%q has no sender", subject)
+	}
+	return parseAddress(parts[1], parts[2])
+}
+
+// parseLetter returns whose letter a subject is, and for whom.
+func parseLetter(subject string) (from string, to troupe.Ref, method string, err error) {
+	parts := strings.Split(subject, ".") // game.player.1.to.mailbox.7.Deliver
+	if len(parts) != 7 || parts[3] != "to" {
+		return subject, to, "", fmt.Errorf("%q is no letter's subject: want NAME.kind.key.to.kind.key.Handler", subject)
+	}
+	from = parts[1] + "/" + parts[2]
+	if to, err = parseAddress(parts[4], parts[5]); err == nil {
+		method, err = unpart(parts[6])
+	}
+	return from, to, method, err
+}

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// TestServersAway: the game goes on without the servers, until an outbox is full, and then all
+// letters arrive once and in order (Q6).
+func TestServersAway(t *testing.T) {
+	dir, port := t.TempDir(), freePorts(t, 1)[0]
+	open := func() *server.Server {
+		s, err := startServer(&server.Options{Host: "127.0.0.1", Port: port, StoreDir: dir}, &Config{MaxBytes: 1 << 30, SyncLater: true}, slog.Default())
+		require.NoError(t, err)
+		return s
+	}
+	s := open()
+	p := newPlace(t, Config{Servers: []string{s.ClientURL()}})
+	defer p.stop()
+	p.write(1, 2, "0")
+	p.want(2, "0")
+	stopServer(s)
+	all := []string{"0"}
+	for i := range orm.MaxLetters {
+		all = append(all, fmt.Sprint(i+1))
+		p.write(1, 2, all[i+1])
+	}
+	_, err := troupe.Invoke(t.Context(), troupe.HandleOf(p.node, troupe.ID("box", 1)), boxWrite, note{To: 2, Text: "too many"})
+	require.ErrorIs(t, err, troupe.ErrOutboxFull)
+	s = open()
+	defer stopServer(s)
+	p.want(2, all...)
+}
+
+// ownServers starts three servers that are no nodes. The function starts one again.
+func ownServers(t *testing.T) ([]*server.Server, func(i int)) {
+	servers, open := ownCluster(t)
+	for i := range servers {
+		open(i)
+	}
+	return servers, open
+}
+
+// ownCluster is ownServers before any of them has started.
+func ownCluster(t *testing.T) ([]*server.Server, func(i int)) {
+	dir, ports, servers := t.TempDir(), freePorts(t, 3), make([]*server.Server, 3)
+	open := func(i int) {
+		o := &server.Options{ServerName: fmt.Sprint("s", i), Host: "127.0.0.1", Port: ports[i], StoreDir: filepath.Join(dir, fmt.Sprint(i))}
+		o.Cluster = server.ClusterOpts{Name: "own", Host: "127.0.0.1", Port: ports[i] + 100}
+		for j, port := range ports {
+			if j != i {
+				o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: fmt.Sprint("127.0.0.1:", port+100)})
+			}
+		}
+		s, err := startServer(o, &Config{MaxBytes: 1 << 30, SyncLater: true}, slog.New(slog.DiscardHandler))
+		require.NoError(t, err)
+		servers[i] = s
+	}
+	t.Cleanup(func() {
+		for _, s := range servers {
+			stopServer(s)
+		}
+	})
+	return servers, open
+}
+
+func addressesOf(servers []*server.Server) (all []string) {
+	for _, s := range servers {
+		all = append(all, s.ClientURL())
+	}
+	return all
+}
+
+// TestLastServer: the last of three servers comes up after the queue has found the others. It makes no streams
+// with fewer copies meanwhile, which would stay like that.
+func TestLastServer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("three servers")
+	}
+	servers, open := ownCluster(t)
+	open(0)
+	open(1)
+	p := newPlace(t, Config{Servers: addressesOf(servers[:2])})
+	defer p.stop()
+	p.write(1, 2, "a")
+	require.True(t, assertSoon(func() bool {
+		_, err := p.queue.open(t.Context())
+		require.Error(t, err)
+		return errors.Is(err, errTooFew)
+	}))
+	open(2)
+	p.want(2, "a")
+	s := p.ready()
+	for _, stream := range []jetstream.Stream{s.letters, s.dead, s.events} {
+		require.Equal(t, 3, stream.CachedInfo().Config.Replicas)
+	}
+}
+
+// TestMinority: two of three servers are away. Letters are saved with their senders and wait, and go
+// on by themselves (Q6).
+func TestMinority(t *testing.T) {
+	if testing.Short() {
+		t.Skip("three servers")
+	}
+	servers, open := ownServers(t)
+	p := newPlace(t, Config{Servers: addressesOf(servers)})
+	defer p.stop()
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	stopServer(servers[0])
+	stopServer(servers[1])
+	p.write(1, 2, "b")
+	p.write(1, 2, "c")
+	box, _, err := p.db.StoredOutbox(t.Context(), troupe.ID("box", 1))
+	require.NoError(t, err)
+	require.Equal(t, uint64(3), box.Sent)
+	require.NotEmpty(t, box.Out)
+	require.Equal(t, []string{"a"}, p.texts(2))
+	open(0)
+	begin := time.Now()
+	for len(p.texts(2)) < 3 {
+		if time.Since(begin) > 5*time.Minute {
+			_, err := p.queue.Servers(t.Context())
+			box, _, _ := p.db.StoredOutbox(t.Context(), troupe.ID("box", 1))
+			t.Fatalf("two of three servers are there: %v; the sender has %d letters left, the reader says %+v", err, len(box.Out), p.queue.Status(t.Context()))
+		}
+		time.Sleep(10 * poll)
+	}
+	t.Log("letters went on after", time.Since(begin))
+	p.write(1, 2, "d")
+	p.want(2, "a", "b", "c", "d")
+}
+
+// TestFullStream: a stream that has reached MaxBytes takes nothing and loses nothing, and goes on
+// when there is room.
+func TestFullStream(t *testing.T) {
+	p := newPlace(t, Config{MaxBytes: 1 << 20})
+	s := p.ready()
+	ctx := t.Context()
+	for {
+		_, err := s.js.Publish(ctx, "game.filler.1.x", make([]byte, 50<<10))
+		if err != nil {
+			require.ErrorContains(t, err, "maximum bytes")
+			break
+		}
+	}
+	long := string(make([]byte, 50<<10))
+	_, _, err := p.queue.Carry(ctx, troupe.ID("sender", 1), troupe.Mark{}, []troupe.Letter{
+		{Number: 1, At: time.Now().UnixMicro(), To: troupe.ID("box", 3), Method: "Take", Args: []byte(long)},
+	})
+	require.ErrorIs(t, err, ErrNotReady)
+	p.write(1, 2, long)
+	require.NoError(t, s.letters.Purge(ctx, jetstream.WithPurgeSubject("game.filler.>")))
+	p.want(2, long)
+}
+
+// TestFullDisk: a server whose disk is almost full stops, and starts when there is room.
+func TestFullDisk(t *testing.T) {
+	dir := smallDisk(t)
+	p := newPlace(t, Config{DataDir: filepath.Join(dir, "queue"), lookEvery: 20 * time.Millisecond})
+	defer p.stop() // before the disk goes
+	p.write(1, 2, "a")
+	p.want(2, "a")
+	filler, err := os.Create(filepath.Join(dir, "filler"))
+	require.NoError(t, err)
+	for err == nil {
+		_, err = filler.Write(make([]byte, 64<<10))
+	}
+	require.NoError(t, filler.Close())
+	require.True(t, assertSoon(func() bool { return p.queue.here().nc == nil }))
+	p.write(1, 2, "b")
+	require.NoError(t, os.Remove(filler.Name()))
+	p.want(2, "a", "b")
+}
+
+// lagging is a stream whose server has begun to lead, and reads its log while it answers.
+type lagging struct {
+	jetstream.Stream
+	behind int // so many letters are looked for in vain
+	leader string
+}
+
+func (l *lagging) GetMsg(ctx context.Context, seq uint64, opts ...jetstream.GetMsgOpt) (*jetstream.RawStreamMsg, error) {
+	if l.behind > 0 {
+		l.behind--
+		return nil, jetstream.ErrMsgNotFound
+	}
+	return l.Stream.GetMsg(ctx, seq, opts...)
+}
+
+func (l *lagging) Info(ctx context.Context, opts ...jetstream.StreamInfoOpt) (*jetstream.StreamInfo, error) {
+	info, err := l.Stream.Info(ctx, opts...)
+	if err == nil && l.leader != "" {
+		info.Cluster = &jetstream.ClusterInfo{Leader: l.leader}
+		l.leader += "'"
+	}
+	return info, err
+}
+
+// TestLaggingLeader: no letter is taken for done because the server that answers does not have it yet.
+func TestLaggingLeader(t *testing.T) {
+	p := newPlace(t, Config{})
+	s := p.ready()
+	m, err := s.js.Publish(t.Context(), "game.shop.eu1.to.box.2.Take", []byte("{}"))
+	require.NoError(t, err)
+	lags := &lagging{Stream: s.letters, behind: 1}
+	slow := &stream{name: s.name, js: s.js, letters: lags, era: s.era}
+	found, err := slow.fetch(t.Context(), troupe.ID("box", 2), 1, m.Sequence, 10)
+	require.NoError(t, err)
+	require.Len(t, found, 1)
+	lags.behind, lags.leader = 2, "a" // others lead in between
+	_, err = slow.fetch(t.Context(), troupe.ID("box", 2), 1, m.Sequence, 10)
+	require.ErrorIs(t, err, errLags)
+}
