@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: MIT
+
+//go:build linux && amd64 && cgo
+
+package live
+
+/*
+#cgo LDFLAGS: -ldl
+#include <stdlib.h>
+#include "text.h"
+*/
+import "C"
+
+import (
+	"errors"
+	"fmt"
+	"plugin"
+	"slices"
+	"sync"
+	"unsafe"
+)
+
+// Code is new code for functions, which stays in memory.
+type Code struct {
+	module    *module
+	functions []string
+}
+
+// module is the program or a plugin. All have functions of their own, and the same data.
+type module struct {
+	handle unsafe.Pointer
+	found  map[string]uintptr // 0: it has none of that name
+}
+
+var (
+	mu      sync.Mutex // guards all that follows, and the code
+	program = &module{found: make(map[string]uintptr)}
+	loaded  []*Code
+)
+
+// find returns where the module has the function, or 0.
+func (m *module) find(name string) uintptr {
+	at, known := m.found[name]
+	if !known {
+		text := C.CString(name)
+		defer C.free(unsafe.Pointer(text))
+		at = uintptr(C.hotfix_find(m.handle, text))
+		m.found[name] = at
+	}
+	return at
+}
+
+// Load brings a plugin into the program that has new code for these functions, and changes
+// nothing yet. The file may be removed then.
+func Load(path string, functions []string) (*Code, error) {
+	mu.Lock()
+	defer mu.Unlock()
+	if len(loaded) >= MaxLoaded {
+		return nil, fmt.Errorf("hotfix: %d fixes are loaded, and none can leave memory: restart this process", len(loaded))
+	}
+	if _, err := plugin.Open(path); err != nil {
+		return nil, fmt.Errorf("hotfix: load: %w", err)
+	}
+	text := C.CString(path)
+	defer C.free(unsafe.Pointer(text))
+	c := &Code{&module{C.hotfix_module(text), make(map[string]uintptr)}, slices.Clone(functions)}
+	if c.module.handle == nil {
+		return nil, errors.New("hotfix: load: the plugin cannot be found again")
+	}
+	for _, name := range functions {
+		if c.module.find(name) == 0 {
+			return nil, fmt.Errorf("hotfix: load: the fix has no %s", name)
+		}
+	}
+	loaded = append(loaded, c)
+	for _, m := range modules() { // now: see H7, and a fix that is in force has to go again
+		for _, other := range loaded {
+			for _, name := range other.functions {
+				if at := m.find(name); at != 0 {
+					if _, err := placeAt(at); err != nil {
+						loaded = loaded[:len(loaded)-1]
+						return nil, fmt.Errorf("hotfix: load: %s: %w", name, err)
+					}
+				}
+			}
+		}
+	}
+	return c, nil
+}
+
+func modules() []*module {
+	all := []*module{program}
+	for _, c := range loaded {
+		all = append(all, c.module)
+	}
+	return all
+}
+
+// Use makes c the code that is active, or that of the program if c is nil (H3). It calls hold when all
+// is ready for that, and the function that hold returns as soon as every call runs it. For left
+// functions calls are slow until Settle returns 0.
+func Use(c *Code, hold func() (open func())) (left int, err error) {
+	mu.Lock()
+	defer mu.Unlock()
+	active := make(map[string]*module)
+	for _, other := range loaded {
+		for _, name := range other.functions {
+			if c != nil && slices.Contains(c.functions, name) {
+				active[name] = c.module
+			} else {
+				active[name] = program
+			}
+		}
+	}
+	var own []*place
+	jumps := make(map[*place]uintptr)
+	for name, m := range active {
+		to := m.find(name)
+		if to == 0 {
+			continue // new in a fix that is not active
+		}
+		if p := places[to]; p != nil && p.state != untouched {
+			own = append(own, p)
+		}
+		for _, other := range modules() {
+			if at := other.find(name); at != 0 && at != to {
+				p, err := placeAt(at)
+				if err != nil {
+					return 0, fmt.Errorf("hotfix: %s: %w", name, err)
+				}
+				jumps[p] = to
+			}
+		}
+	}
+	if err := begin(); err != nil {
+		return 0, err
+	}
+	open := sync.OnceFunc(hold())
+	defer open()
+	if err := restore(own); err != nil { // first: there is no circle at any time
+		return 0, err
+	}
+	if err := lead(jumps); err != nil {
+		return 0, err
+	}
+	open()
+	return settle()
+}
+
+// Settle makes calls fast that are slow because somebody stood in the way, and returns how many
+// functions still are.
+func Settle() (left int, err error) {
+	mu.Lock()
+	defer mu.Unlock()
+	return settle()
+}
+
+// Traps returns how many calls went the slow way so far.
+func Traps() uint64 { return uint64(C.hotfix_traps) }
