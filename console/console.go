@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: MIT
+
+// Package console is the page on which people see how a cluster is, and why: what is wrong
+// first, in a sentence; then the nodes, the busiest actors, any single actor with its state,
+// and the last errors. Handlers can be called from there, with a reason for the audit.
+//
+//	desk, err := admin.Join(node, admin.Config{...})
+//	desk.Mount("", console.Handler(desk, console.Config{Name: "mmo"})) // on each node
+//
+// Nodes work for it only while somebody looks; on its own each takes a sample every 15 s.
+package console
+
+import (
+	"context"
+	"embed"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+)
+
+// Config configures the console of a node.
+type Config struct {
+	// Name is that of the game, for the page.
+	Name string
+	// Players returns how many players are connected to this node. Nil: the page does not say.
+	Players func() int
+	// Find returns actors whose name, or whatever else players know of each other, matches a
+	// text that somebody typed. Nil: only names such as player/42 are found.
+	Find func(ctx context.Context, text string) ([]Found, error)
+	// Drain makes this node stop in good order. Defaults to SIGTERM for the own process.
+	Drain func() error
+	// Block keeps a player out and ends his session: accounts are the game's. It is called on
+	// the node that serves the page. Nil: the page has no such button.
+	Block func(ctx context.Context, player troupe.Ref, why string) error
+	// Build names the version of the program. Defaults to the commit that Go has noted in it.
+	Build string
+}
+
+// Found is an actor that Config.Find knows.
+type Found struct {
+	Ref  troupe.Ref
+	Name string
+}
+
+// page is built in web/console.
+//
+//go:embed page
+var page embed.FS
+
+// console is the handler of one node.
+type console struct {
+	desk    *admin.Desk
+	node    *troupe.Node
+	cfg     Config
+	watcher *watcher
+	letters *letters
+	ways    ways
+}
+
+// The questions that nodes ask each other.
+const (
+	askPicture = "console.node"
+	askActor   = "console.actor"
+	askFaults  = "console.faults"
+	askStack   = "console.stack"
+	askLeave   = "console.leave"
+	askEdit    = "console.edit"
+	askProfile = "console.profile"
+	askDrain   = "console.drain"
+	askHeard   = "console.heard"
+	askMove    = "console.move"
+	askCalls   = "console.calls"
+	askUnsaved = "console.unsaved"
+)
+
+// Handler returns the page, to be mounted on the desk, on each node: it also answers the
+// consoles of the others. Call it before the node's Start.
+func Handler(desk *admin.Desk, cfg Config) http.Handler {
+	if cfg.Drain == nil {
+		cfg.Drain = func() error { return signalSelf() }
+	}
+	c := &console{desk: desk, node: desk.Node(), cfg: cfg, watcher: newWatcher(desk.Node(), cfg), letters: newLetters(desk.Node())}
+	desk.Answer(askPicture, func(_ context.Context, q admin.Question) (any, error) {
+		var history bool
+		err := q.Read(&history)
+		return c.watcher.picture(history), err
+	})
+	desk.Answer(askActor, c.answerActor)
+	desk.Answer(askFaults, c.answerFaults)
+	desk.Answer(askStack, func(_ context.Context, q admin.Question) (any, error) {
+		stack := c.node.Inspect().Stack(q.Ref)
+		return stack[:min(len(stack), 32<<10)], nil
+	})
+	desk.Answer(askLeave, func(ctx context.Context, q admin.Question) (any, error) {
+		return nil, c.node.Inspect().Passivate(ctx, q.Ref)
+	})
+	desk.Answer(askEdit, func(ctx context.Context, q admin.Question) (any, error) {
+		var e edit
+		if err := q.Read(&e); err != nil {
+			return nil, err
+		}
+		return nil, c.node.Inspect().Edit(ctx, q.Ref, e.Field, e.Old, troupe.Text(e.New))
+	})
+	desk.Answer(askHeard, c.answerHeard)
+	desk.Answer(askMove, func(ctx context.Context, q admin.Question) (any, error) {
+		var node string
+		if err := q.Read(&node); err != nil {
+			return nil, err
+		}
+		return nil, c.node.Inspect().Move(ctx, q.Ref, node)
+	})
+	desk.Answer(askCalls, c.letters.answer)
+	desk.Answer(askUnsaved, c.answerUnsaved)
+	desk.Answer(askProfile, answerProfile)
+	desk.Answer(askDrain, func(context.Context, admin.Question) (any, error) { return nil, c.cfg.Drain() })
+	files, err := fs.Sub(page, "page")
+	if err != nil {
+		files = page // cannot happen: the path is constant and valid
+	}
+	mux := http.NewServeMux()
+	mux.Handle("GET /", http.FileServerFS(files))
+	for pattern, serve := range map[string]func(r *http.Request) (any, error){
+		"GET /api/cluster":           c.cluster,
+		"GET /api/actor/{ref...}":    c.actor,
+		"GET /api/stack/{ref...}":    c.stack,
+		"GET /api/profile/{node}":    c.profile,
+		"GET /api/messages/{ref...}": c.messages,
+		"GET /api/calls":             c.calls,
+		"GET /api/documents":         c.documents,
+		"GET /api/methods/{kind}":    c.methods,
+		"GET /api/faults":            c.faults,
+		"GET /api/find":              c.find,
+		"POST /api/call":             c.call,
+		"POST /api/act":              c.act,
+		"POST /api/edit":             c.edit,
+	} {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			v, err := serve(r)
+			if err != nil {
+				admin.WriteError(w, err)
+				return
+			}
+			if b, ok := v.([]byte); ok {
+				w.Header().Set("Content-Type", "application/octet-stream")
+				w.Header().Set("Content-Disposition", `attachment; filename="profile.pb.gz"`)
+				_, _ = w.Write(b) // the client has gone
+				return
+			}
+			admin.WriteJSON(w, v)
+		})
+	}
+	return mux
+}
+
+func signalSelf() error {
+	p, err := os.FindProcess(os.Getpid())
+	if err != nil {
+		return err
+	}
+	return p.Signal(syscall.SIGTERM)
+}
+
+// cluster serves the picture of all nodes. With ?history=0 it has none of that.
+func (c *console) cluster(r *http.Request) (any, error) {
+	answers, err := c.desk.AskAll(r.Context(), askPicture, r.URL.Query().Get("history") != "0")
+	if err != nil {
+		return nil, err
+	}
+	out := Cluster{Name: c.cfg.Name, At: time.Now(), Silent: silences(answers), Nodes: []Node{}, Events: c.watcher.recent(), Block: c.cfg.Block != nil}
+	for _, a := range answers {
+		var n Node
+		if a.Err != nil {
+			continue
+		}
+		if err := a.Read(&n); err != nil {
+			out.Silent = append(out.Silent, Silence{Node: a.Node, Why: err.Error()})
+			continue
+		}
+		n.Way = c.ways.add(a.Node, a.Took)
+		out.Nodes = append(out.Nodes, n)
+	}
+	for _, m := range c.node.Members() {
+		for i := range out.Silent {
+			out.Silent[i].Voter = out.Silent[i].Voter || m.Voter && m.Name == out.Silent[i].Node
+		}
+	}
+	out.Builds = compare(out.Nodes)
+	out.Findings = Findings(&out)
+	return out, nil
+}
+
+// ways remembers how long the last answers of each node took.
+type ways struct {
+	mu   sync.Mutex
+	last map[string][]time.Duration
+}
+
+// waysKept is how many answers count: one may be late for any reason.
+const waysKept = 5
+
+// add returns the median of the last answers of a node, with this one.
+func (w *ways) add(node string, took time.Duration) time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.last == nil {
+		w.last = make(map[string][]time.Duration)
+	}
+	w.last[node] = last(append(w.last[node], took), waysKept)
+	sorted := slices.Sorted(slices.Values(w.last[node]))
+	return sorted[(len(sorted)-1)/2]
+}
+
+// maxBody bounds requests.
+const maxBody = 1 << 20
+
+// read reads the body of a request into v. Fields that it does not know are refused: a typing
+// mistake must not turn into another act.
+func read(r *http.Request, v any) error {
+	d := json.NewDecoder(io.LimitReader(r.Body, maxBody))
+	d.DisallowUnknownFields()
+	if err := d.Decode(v); err != nil {
+		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	}
+	return nil
+}
+
+// find serves the actors that a text may mean.
+func (c *console) find(r *http.Request) (any, error) {
+	type row struct {
+		Ref  string `json:"ref"`
+		Name string `json:"name,omitempty"`
+	}
+	rows, text := []row{}, strings.TrimSpace(r.URL.Query().Get("q"))
+	if ref, err := troupe.ParseRef(text); err == nil {
+		for _, k := range c.node.Kinds() {
+			if strings.EqualFold(k.Name, ref.Kind) {
+				ref.Kind = k.Name
+				rows = append(rows, row{Ref: ref.String()})
+			}
+		}
+	}
+	if c.cfg.Find == nil || text == "" {
+		return rows, nil
+	}
+	if _, err := c.desk.Check(r, admin.Act{Right: admin.Read}); err != nil {
+		return rows, nil // names are personal
+	}
+	found, err := c.cfg.Find(r.Context(), text)
+	for _, f := range found[:min(len(found), 20)] {
+		rows = append(rows, row{f.Ref.String(), f.Name})
+	}
+	return rows, err
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: MIT
+
+package console
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net/http"
+	"runtime/pprof"
+	"strconv"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+)
+
+// How long a profile of the processors takes, in seconds.
+const (
+	profileUsual = 10
+	profileMost  = 30
+)
+
+// profileWish is what somebody wants to see of a node.
+type profileWish struct {
+	Type    string // "cpu", or a name that runtime/pprof knows
+	Seconds int    // of "cpu"
+}
+
+// profile serves a profile of a node for `go tool pprof`: ?type=heap, ?seconds=30.
+func (c *console) profile(r *http.Request) (any, error) {
+	node := r.PathValue("node")
+	if _, err := c.desk.Check(r, admin.Act{Right: admin.Operate, Do: "profile", Detail: node}); err != nil {
+		return nil, err
+	}
+	wish := profileWish{Type: r.URL.Query().Get("type"), Seconds: profileUsual}
+	if wish.Type == "" {
+		wish.Type = "cpu"
+	}
+	if text := r.URL.Query().Get("seconds"); text != "" {
+		n, err := strconv.Atoi(text)
+		if err != nil || n < 1 || n > profileMost {
+			return nil, fmt.Errorf("%w: seconds=%s: want 1 to %d", troupe.ErrBadArguments, text, profileMost)
+		}
+		wish.Seconds = n
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), time.Duration(wish.Seconds)*time.Second+callPatience)
+	defer cancel()
+	var profile []byte
+	err := c.desk.AskNode(ctx, node, askProfile, wish, &profile)
+	return profile, err
+}
+
+func answerProfile(ctx context.Context, q admin.Question) (any, error) {
+	var wish profileWish
+	if err := q.Read(&wish); err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	if wish.Type != "cpu" {
+		p := pprof.Lookup(wish.Type)
+		if p == nil {
+			return nil, fmt.Errorf("%w: no profile %q: known are cpu, heap, goroutine", troupe.ErrBadArguments, wish.Type)
+		}
+		err := p.WriteTo(&b, 0)
+		return b.Bytes(), err
+	}
+	if err := pprof.StartCPUProfile(&b); err != nil { // somebody else takes one
+		return nil, err
+	}
+	pause(ctx, time.Duration(wish.Seconds)*time.Second, nil)
+	pprof.StopCPUProfile()
+	return b.Bytes(), nil
+}

@@ -1,0 +1,417 @@
+// SPDX-License-Identifier: MIT
+
+package console
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// What a node keeps, and how often it looks at itself.
+const (
+	sampleEvery = 15 * time.Second
+	historyKept = 240 // points, an hour
+	countsKept  = 20  // samples, 5 minutes
+	latelyKept  = 2   // of them, half a minute
+	lookFor     = time.Second
+	// interest is how long after a question the node goes on looking who runs.
+	interest   = 10 * time.Second
+	mostBusy   = 12
+	waitOf     = 5 // of the busiest are asked what a message waits
+	mostEvents = 100
+)
+
+// watcher looks at one node: all the time while somebody is interested, else for a second in
+// 15. Its goroutine ends with the node.
+type watcher struct {
+	node  *troupe.Node
+	cfg   Config
+	build string
+	wake  chan struct{} // capacity 1: somebody is interested again
+
+	mu      sync.Mutex
+	started time.Time
+	asked   time.Time
+	busy    []Busy
+	load    load
+	history []Point
+	counts  []sample
+	running troupe.Running
+	events  []Event
+	leader  string
+	without time.Time // since when there is no quorum; zero: there is one
+}
+
+// sample has the counters of a moment.
+type sample struct {
+	at      time.Time
+	kinds   map[string][]int64 // by kind, in the order of troupe.Counters
+	running troupe.Running
+	saving  orm.Stats
+}
+
+func newWatcher(node *troupe.Node, cfg Config) *watcher {
+	w := &watcher{node: node, cfg: cfg, build: cfg.Build, started: time.Now(), wake: make(chan struct{}, 1)}
+	if w.build == "" {
+		w.build = revision()
+	}
+	node.WatchMembers(w.memberChanged)
+	go w.run(node.Inspect().Context())
+	return w
+}
+
+// revision returns the commit that the program was built from, if it knows.
+func revision() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ""
+	}
+	build, changed := "", ""
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			build = s.Value[:min(7, len(s.Value))]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			changed = "+"
+		}
+	}
+	if build == "" {
+		return ""
+	}
+	return build + changed
+}
+
+func (w *watcher) run(ctx context.Context) {
+	// Kinds are registered until Start.
+	for w.node.Health().State == "new" {
+		if !pause(ctx, 100*time.Millisecond, nil) {
+			return
+		}
+	}
+	w.mu.Lock() // who asks a node that has just begun finds it
+	w.started = time.Now()
+	w.mu.Unlock()
+	lookout := w.node.Inspect().Lookout()
+	var sampled time.Time
+	for ctx.Err() == nil {
+		lookout.Look(ctx, lookFor)
+		busy := w.inspect(ctx, lookout.Busiest(mostBusy))
+		now := time.Now()
+		due := now.Sub(sampled) >= sampleEvery
+		w.mu.Lock()
+		w.busy, w.running = busy, lookout.Running()
+		if w.load.update(now); due {
+			w.sampleLocked(now)
+			sampled = now
+		}
+		interested := now.Sub(w.asked) < interest
+		w.mu.Unlock()
+		if !interested && !pause(ctx, sampleEvery-lookFor, w.wake) {
+			return
+		}
+	}
+}
+
+// pause reports false if ctx has ended.
+func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-t.C:
+	case <-wake:
+	}
+	return true
+}
+
+// inspect finds out what messages to the busiest wait, and who is stuck.
+func (w *watcher) inspect(ctx context.Context, found []troupe.Busy) []Busy {
+	busy := make([]Busy, len(found))
+	ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
+	defer cancel()
+	var all sync.WaitGroup
+	for i, b := range found {
+		busy[i].Busy, busy[i].Actor = b, b.Ref.String()
+		if i >= waitOf || b.Share < 0.2 {
+			continue
+		}
+		all.Go(func() {
+			if b.For >= stuckLimit {
+				info, err := w.node.Inspect().Actor(ctx, b.Ref)
+				busy[i].Stuck = err == nil && info.State == "busy"
+			}
+			if !busy[i].Stuck {
+				// Without an answer the time that has passed is the least that one waits.
+				busy[i].Wait, _ = w.node.Inspect().Wait(ctx, b.Ref)
+			}
+		})
+	}
+	all.Wait()
+	return busy
+}
+
+func (w *watcher) sampleLocked(now time.Time) {
+	s := sample{at: now, kinds: make(map[string][]int64), running: w.running}
+	for _, k := range w.node.Kinds() {
+		counts := make([]int64, 0, len(troupe.Counters()))
+		for _, c := range troupe.Counters() {
+			counts = append(counts, w.node.Count(k.Name, c))
+		}
+		s.kinds[k.Name] = counts
+	}
+	if db := w.db(); db != nil {
+		s.saving = db.Stats()
+	}
+	if len(w.counts) == 0 {
+		w.counts = append(w.counts, s) // rates need two
+		return
+	}
+	p := Point{At: now.Unix(), CPU: w.load.cpu, Heap: heap(), Rate: s.turnsSince(w.counts[len(w.counts)-1])}
+	for _, b := range w.busy {
+		p.Wait = max(p.Wait, b.Wait.Seconds())
+		if b.Stuck {
+			p.Wait = max(p.Wait, b.For.Seconds())
+		}
+	}
+	w.history = last(append(w.history, p), historyKept)
+	w.counts = last(append(w.counts, s), countsKept)
+	if leader := w.leaderName(); leader != w.leader {
+		if w.leader != "" && leader != "" {
+			w.noteLocked(Event{At: now, Text: Text{"Leader is " + leader + ", was " + w.leader, "领导者由 " + w.leader + " 变为 " + leader}})
+		}
+		w.leader = leader
+	}
+}
+
+// last keeps the newest n of list.
+func last[T any](list []T, n int) []T {
+	if len(list) <= n {
+		return list
+	}
+	return slices.Delete(list, 0, len(list)-n)
+}
+
+// turnsSince returns the messages per second between two samples.
+func (s sample) turnsSince(before sample) float64 {
+	var n int64
+	for kind, counts := range s.kinds {
+		n += counts[troupe.CountTurns]
+		if old := before.kinds[kind]; old != nil {
+			n -= old[troupe.CountTurns]
+		}
+	}
+	return float64(n) / max(1, s.at.Sub(before.at).Seconds())
+}
+
+func (w *watcher) db() *orm.DB {
+	db, _ := troupe.Service[*orm.DB](w.node)
+	return db
+}
+
+// leaderName returns the name of the node that leads the log.
+func (w *watcher) leaderName() string {
+	leader := w.node.Health().Leader
+	for _, m := range w.node.Members() {
+		if m.Addr == leader {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+func (w *watcher) memberChanged(e troupe.MemberEvent) {
+	name := e.Member.Name
+	if name == w.node.Name() {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch now := time.Now(); {
+	case e.Left && e.Member.Draining:
+		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " has left", name + " 已离开"}})
+	case e.Left:
+		w.noteLocked(Event{At: now, Bad: true, Node: name, Gone: true, Text: Text{name + " is gone, the others take over what it had", name + " 已失联，其余节点接管其 actor"}})
+	case e.Member.Draining:
+		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " stops, and hands its actors over", name + " 正在停机并移交 actor"}})
+	default:
+		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " has joined", name + " 已加入"}})
+	}
+}
+
+func (w *watcher) noteLocked(e Event) {
+	if n := len(w.events); n > 0 && w.events[n-1].Text == e.Text && e.At.Sub(w.events[n-1].At) < time.Minute {
+		return // the member has only changed something else
+	}
+	w.events = last(append(w.events, e), mostEvents)
+}
+
+// recent returns the newest events first.
+func (w *watcher) recent() []Event {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	events := make([]Event, len(w.events))
+	for i, e := range w.events {
+		events[len(events)-1-i] = e
+	}
+	return events
+}
+
+// picture answers a question about the node, and keeps it looking.
+func (w *watcher) picture(history bool) Node {
+	now := time.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if now.Sub(w.asked) >= interest {
+		select {
+		case w.wake <- struct{}{}:
+		default:
+		}
+	}
+	w.asked = now
+	n := Node{
+		Name: w.node.Name(), At: now, Started: w.started, Build: w.build, Health: w.node.Health(),
+		Processors: runtime.GOMAXPROCS(0), CPU: w.load.cpu, Heap: heap(), Goroutines: runtime.NumGoroutine(),
+		Players: -1, Busy: slices.Clone(w.busy), Kinds: w.kindsLocked(now), Saving: w.savingLocked(), History: []Point{},
+	}
+	if n.Busy == nil {
+		n.Busy = []Busy{}
+	}
+	if w.cfg.Players != nil {
+		n.Players = w.cfg.Players()
+	}
+	for _, m := range w.node.Members() {
+		n.Voter = n.Voter || m.Name == n.Name && m.Voter
+	}
+	switch {
+	case n.Health.Quorum:
+		w.without = time.Time{}
+	case w.without.IsZero():
+		w.without = now
+	default:
+		n.Without = now.Sub(w.without)
+	}
+	if history {
+		n.History = append(n.History, w.history...)
+	}
+	return n
+}
+
+func (w *watcher) kindsLocked(now time.Time) []Kind {
+	kinds := []Kind{}
+	var oldest, lately, newest sample
+	if len(w.counts) > 0 {
+		oldest, newest = w.counts[0], w.counts[len(w.counts)-1]
+		lately = w.counts[max(0, len(w.counts)-latelyKept)]
+		if now.Sub(newest.at) < 2*time.Second && len(w.counts) > 1 {
+			newest = w.counts[len(w.counts)-2] // a rate over less says little
+		}
+	}
+	for _, info := range w.node.Kinds() {
+		k := Kind{Name: info.Name, Class: info.Class, Active: w.node.Active(info.Name), Counts: make(map[string]int64)}
+		for i, c := range troupe.Counters() {
+			n := w.node.Count(info.Name, c)
+			if before := oldest.kinds[info.Name]; before != nil && n > before[i] {
+				k.Counts[c.String()] = n - before[i]
+			}
+			if before := lately.kinds[info.Name]; before != nil && n > before[i] && c != troupe.CountTurns {
+				k.Lately = append(k.Lately, c.String())
+			}
+			if before := newest.kinds[info.Name]; c == troupe.CountTurns && before != nil {
+				k.Rate = float64(n-before[i]) / max(1, now.Sub(newest.at).Seconds())
+			}
+		}
+		k.Turns = k.Counts[troupe.CountTurns.String()]
+		k.Seen = w.running.Kinds[info.Name] - oldest.running.Kinds[info.Name]
+		k.Turn = turnTime(k.Seen, w.running.Walks-oldest.running.Walks, k.Turns, now.Sub(oldest.at))
+		delete(k.Counts, troupe.CountTurns.String())
+		kinds = append(kinds, k)
+	}
+	return kinds
+}
+
+// turnTime is how long a message takes: as many actors as run at a time, by the messages a second.
+func turnTime(seen, walks, turns int64, passed time.Duration) time.Duration {
+	if seen == 0 || walks == 0 || turns == 0 {
+		return 0
+	}
+	return time.Duration(float64(seen) / float64(walks) * float64(passed) / float64(turns))
+}
+
+// saving returns how documents get into the database, nil if the node has none.
+func (w *watcher) saving() *Saving {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.savingLocked()
+}
+
+func (w *watcher) savingLocked() *Saving {
+	db := w.db()
+	if db == nil {
+		return nil
+	}
+	stats := db.Stats()
+	s := &Saving{Pending: stats.PendingDocs, Oldest: stats.OldestUnsaved, Since: db.CannotSaveSince()}
+	if len(w.counts) > 0 {
+		before := &w.counts[0].saving
+		s.Refused = stats.Refused - before.Refused
+		for i := range stats.SaveLatency {
+			stats.SaveLatency[i] -= before.SaveLatency[i]
+		}
+	}
+	s.Slow = slowest(stats.SaveLatency[:])
+	return s
+}
+
+// slowest returns the time under which 99% of the transactions are, from orm's histogram.
+func slowest(buckets []uint64) time.Duration {
+	var all, sum uint64
+	for _, n := range buckets {
+		all += n
+	}
+	if all == 0 {
+		return 0
+	}
+	under := 100 * time.Microsecond
+	for _, n := range buckets {
+		if sum += n; sum*100 >= all*99 {
+			break
+		}
+		under *= 2
+	}
+	return under
+}
+
+// heap returns the bytes of live and not yet collected objects.
+func heap() uint64 {
+	s := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
+	metrics.Read(s)
+	return s[0].Value.Uint64()
+}
+
+// load measures the processor time of the process.
+type load struct {
+	at   time.Time
+	used time.Duration
+	cpu  float64 // share of the processors since the last update; -1: unknown
+}
+
+func (l *load) update(now time.Time) {
+	used, ok := processorTime()
+	if !ok {
+		l.cpu = -1
+		return
+	}
+	if passed := now.Sub(l.at); !l.at.IsZero() && passed > 0 {
+		l.cpu = float64(used-l.used) / float64(passed) / float64(runtime.GOMAXPROCS(0))
+	}
+	l.at, l.used = now, used
+}
