@@ -53,6 +53,8 @@ type options struct {
 	json      bool
 	verbose   bool
 	profile   string
+	fixKey    string
+	fullAt    time.Duration
 }
 
 func main() {
@@ -76,6 +78,8 @@ func main() {
 	flag.BoolVar(&o.json, "json", false, "print one line of JSON at the end")
 	flag.BoolVar(&o.verbose, "v", false, "log what happens in the nodes")
 	flag.StringVar(&o.profile, "cpuprofile", "", "write a CPU profile to this file")
+	flag.StringVar(&o.fixKey, "fix-key", "", "take hot fixes that were signed with this key; needs a program built with -tags hotfix")
+	flag.DurationVar(&o.fullAt, "full-at", 0, "let nobody else in when work waits this long for a processor: at most and by default 10ms, from 1,000 bots on 4ms")
 	flag.Parse()
 	if o.seed == 0 {
 		o.seed = uint64(max(o.node, 1)) // bots of one name would log each other out
@@ -144,7 +148,7 @@ func run(ctx context.Context, o options, out, errOut io.Writer) error {
 		return err
 	}
 	if !o.json {
-		fmt.Fprintf(out, "\n  The world is open:  %s\n  %d nodes, %d bots. Ctrl-C ends it. GM token: %s\n\n", s.URL(), o.nodes, o.bots, s.GMToken())
+		fmt.Fprintf(out, "\n  The world is open:  %s\n  Its console:        %s\n  %d nodes, %d bots. Ctrl-C ends it.\n\n", s.URL(), s.ConsoleURL(), o.nodes, o.bots)
 	}
 	fleet := startBots(s, o, log)
 	begin := time.Now()
@@ -174,7 +178,10 @@ func serverConfig(o options) (server.Config, error) {
 	if o.http == "" {
 		o.http = fmt.Sprintf("127.0.0.1:%d", 8079+max(o.node, 1))
 	}
-	cfg := server.Config{Nodes: o.nodes, Database: o.db, ContentDir: o.content, HTTP: o.http, DataDir: o.dataDir, Page: web.Page()}
+	if o.fullAt == 0 && o.bots >= 1000 { // with fewer, it is a browser or a compiler that takes the processors
+		o.fullAt = 4 * time.Millisecond
+	}
+	cfg := server.Config{Nodes: o.nodes, Database: o.db, ContentDir: o.content, HTTP: o.http, DataDir: o.dataDir, FixKey: o.fixKey, FullAt: o.fullAt, Page: web.Page()}
 	if o.node == 0 {
 		return cfg, nil
 	}

@@ -189,6 +189,9 @@ type cluster struct {
 }
 
 func newCluster(t *testing.T, database string, bots int) *cluster {
+	if testing.Short() {
+		t.Skip("half a minute of three processes")
+	}
 	dsn := os.Getenv("TROUPE_TEST_" + strings.ToUpper(database))
 	if dsn == "" {
 		t.Skip("set TROUPE_TEST_POSTGRES and TROUPE_TEST_MYSQL, as for the tests of orm")

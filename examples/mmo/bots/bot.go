@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/live"
 )
 
 // bot is one player. Its own goroutine logs in, its herd's walks it, and the
@@ -29,8 +29,7 @@ type bot struct {
 	client  *client.Client
 	player  gameclient.PlayerClient
 
-	// sent is when each move went out, by its number: those who see it look.
-	sent       [256]atomic.Int64
+	trail      trail // of our moves: those who see one look when it was
 	ackedCount atomic.Int64
 	lastSign   atomic.Int64  // time of the last sign of life from the zone
 	rejoin     chan struct{} // the session is a new one: join again
@@ -42,13 +41,12 @@ type bot struct {
 	busy    sync.Mutex // held by the errand under way
 	errands sync.WaitGroup
 
-	mu     sync.Mutex // guards what pushes change
-	view   aoi.View
-	now    time.Time // of the frame that the view takes
-	id     int64
-	handle uint16
-	zone   game.ZoneEvent
-	x, y   float32
+	mu   sync.Mutex // guards what pushes change
+	near live.SpaceMirror[game.Creature]
+	now  time.Time // of the push that near takes
+	id   int64
+	zone game.ZoneEvent
+	x, y float32
 
 	goalX, goalY float32
 	reach        float32 // from the middle of a town
@@ -68,7 +66,7 @@ const (
 )
 
 func (b *bot) run(ctx context.Context) {
-	b.view.OnMove = b.saw
+	b.near.OnEnter, b.near.OnChange = b.met, b.saw
 	b.acked, b.doubt = map[int64]gameclient.Receipt{}, map[int64]bool{}
 	if err := b.connect(ctx); err != nil {
 		b.fleet.failed("connect", err)
@@ -218,7 +216,7 @@ func (b *bot) about(townX, townY float32) (x, y float32) {
 	return within(townX), within(townY)
 }
 
-func inside(v float32) float32 { return min(max(v, 30), aoi.Size-30) }
+func inside(v float32) float32 { return min(max(v, 30), game.ZoneSize-30) }
 
 func (b *bot) onState(e client.Event) {
 	again := false
@@ -236,7 +234,7 @@ func (b *bot) onState(e client.Event) {
 
 func (b *bot) onPush(p client.Push) {
 	b.fleet.bytes.Add(int64(len(p.Data)))
-	if p.Event != game.EventFrame {
+	if p.Event != live.Event || !p.Volatile { // the zone's are
 		b.fleet.events.Add(1)
 		b.onEvent(p)
 		return
@@ -246,7 +244,7 @@ func (b *bot) onPush(p client.Push) {
 	if b.decodes {
 		b.mu.Lock()
 		b.now = now
-		err := b.view.Apply(p.Data)
+		_, err := b.near.Take(p.Event, p.Data)
 		b.mu.Unlock()
 		if err != nil {
 			b.fleet.failed("frame", err)
@@ -256,32 +254,45 @@ func (b *bot) onPush(p client.Push) {
 	b.alive(now)
 }
 
-// saw measures how old the move is that another bot made. It runs under mu.
-func (b *bot) saw(s *aoi.Seen) {
-	now := b.now
-	if s.Kind != aoi.Player {
+// sighting is what a bot knows of another player whom it sees.
+type sighting struct {
+	of   *bot // nil: not a bot
+	spot uint32
+}
+
+func spotOf(s *live.Seen[game.Creature]) uint32 {
+	return spot(int32(s.State.X()*game.Scale), int32(s.State.Y()*game.Scale))
+}
+
+// met notes who came into sight. It runs under mu, as saw does.
+func (b *bot) met(s *live.Seen[game.Creature]) {
+	if s.State.Kind != game.KindHero {
 		return
 	}
-	if s.ID == b.id {
-		b.alive(now)
-		return
+	other := &sighting{spot: spotOf(s)}
+	if found, ok := b.fleet.byID.Load(s.State.ID); ok {
+		other.of = found.(*bot)
 	}
-	if !s.Fresh() { // whole contents of cells repeat old moves
-		return
-	}
-	other, ok := s.Tag.(*bot)
+	s.Tag = other
+}
+
+// saw measures how old the move is that another bot made.
+func (b *bot) saw(s *live.Seen[game.Creature]) {
+	other, ok := s.Tag.(*sighting)
 	if !ok {
-		found, ok := b.fleet.byID.Load(s.ID)
-		if !ok {
-			return
-		}
-		other = found.(*bot)
-		s.Tag = other
+		return
 	}
-	if at := other.sent[s.Seq].Load(); at > 0 {
-		if d := now.Sub(time.Unix(0, at)); d < 20*time.Second {
-			b.fleet.seen.note(d)
-		}
+	if s.State.ID == b.id {
+		b.alive(b.now)
+		return
+	}
+	now := spotOf(s)
+	if other.spot == now || other.of == nil {
+		return
+	}
+	other.spot = now
+	if at, ok := other.of.trail.when(now); ok {
+		b.fleet.seen.note(b.now.Sub(at))
 	}
 }
 
@@ -311,8 +322,7 @@ func (b *bot) onEvent(p client.Push) {
 				b.goalX, b.goalY = e.X, e.Y
 				b.x, b.y = e.X, e.Y
 			}
-			b.zone, b.handle = e, e.Handle
-			b.view.Reset()
+			b.zone = e
 			b.mu.Unlock()
 		}
 	case game.EventPlace:
@@ -341,12 +351,12 @@ func (b *bot) step(now time.Time) {
 		b.x += dx / d * stride
 		b.y += dy / d * stride
 	}
-	b.x, b.y = min(max(b.x, 0), aoi.Size-0.1), min(max(b.y, 0), aoi.Size-0.1)
-	x, y := int32(b.x*aoi.Scale), int32(b.y*aoi.Scale)
+	b.x, b.y = min(max(b.x, 0), game.ZoneSize-0.1), min(max(b.y, 0), game.ZoneSize-0.1)
+	x, y := int32(b.x*game.Scale), int32(b.y*game.Scale)
 	b.seq++
 	seq := b.seq
 	b.mu.Unlock()
-	b.sent[uint8(seq)].Store(now.UnixNano())
+	b.trail.note(spot(x, y), now)
 	if err := b.player.SendMove(x, y, seq); err == nil {
 		b.fleet.moves.Add(1)
 	}
@@ -366,9 +376,9 @@ func (b *bot) chooseGoal() {
 		case 0:
 			b.goalY = 2
 		case 1:
-			b.goalX = aoi.Size - 2
+			b.goalX = game.ZoneSize - 2
 		case 2:
-			b.goalY = aoi.Size - 2
+			b.goalY = game.ZoneSize - 2
 		case 3:
 			b.goalX = 2
 		}
@@ -382,21 +392,21 @@ func (b *bot) chooseGoal() {
 // fight strikes a monster that is near, or walks to one.
 func (b *bot) fight() {
 	b.mu.Lock()
-	var best *aoi.Seen
+	var best *live.Seen[game.Creature]
 	reach := float32(90)
-	for s := range b.view.All() {
-		if s.Kind != aoi.Monster {
+	for s := range b.near.All() {
+		if s.State.Kind != game.KindFoe {
 			continue
 		}
-		if d := float32(math.Hypot(float64(s.X-b.x), float64(s.Y-b.y))); d < reach {
+		if d := float32(math.Hypot(float64(s.State.X()-b.x), float64(s.State.Y()-b.y))); d < reach {
 			best, reach = s, d
 		}
 	}
 	var handle int32
 	if best != nil {
-		handle = int32(best.Handle)
+		handle = best.Handle
 		if reach > 30 {
-			b.goalX, b.goalY = best.X, best.Y
+			b.goalX, b.goalY = best.State.X(), best.State.Y()
 		}
 	}
 	b.mu.Unlock()

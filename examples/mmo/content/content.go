@@ -110,28 +110,47 @@ func (c *Content) Tables() *Tables { return c.now.Load() }
 // Reload reads the files again. When one of them is bad, the error says which
 // and the old tables stay.
 func (c *Content) Reload() error {
-	t, err := read(c.dir)
+	files, err := c.Files()
 	if err != nil {
 		return err
 	}
-	c.now.Store(t)
+	t, err := Parse(files)
+	if err != nil {
+		return err
+	}
+	c.Use(t)
 	return nil
 }
 
-func read(dir string) (*Tables, error) {
-	paths, err := overrides(dir)
+// Files returns the text of all tables, by the names of their files.
+func (c *Content) Files() (map[string][]byte, error) {
+	paths, err := overrides(c.dir)
 	if err != nil {
 		return nil, err
 	}
-	text := map[string]string{}
+	all := map[string][]byte{}
 	for _, name := range files {
-		if text[name], err = load(name, paths[name]); err != nil {
+		text, err := load(name, paths[name])
+		if err != nil {
 			return nil, err
 		}
+		all[name] = []byte(text)
+	}
+	return all, nil
+}
+
+// Use makes t the current version.
+func (c *Content) Use(t *Tables) { c.now.Store(t) }
+
+// Parse reads tables that Files has returned, here or on another node.
+func Parse(all map[string][]byte) (*Tables, error) {
+	text := map[string]string{}
+	for _, name := range files {
+		text[name] = string(all[name])
 	}
 	t := &Tables{Items: map[int32]Item{}, Monsters: map[int32]Monster{}, Zones: map[int64]Zone{}}
 	sold := map[int32]bool{}
-	err = errors.Join(
+	err := errors.Join(
 		rows("items.json", text["items.json"], func(i Item) error { return put(t.Items, i.ID, i) }),
 		rows("monsters.json", text["monsters.json"], func(m Monster) error { return put(t.Monsters, m.ID, m) }),
 		rows("zones.json", text["zones.json"], func(z Zone) error {

@@ -24,8 +24,10 @@ type Slain struct{ Monster MonsterID }
 
 // Charts opens what monsters do, and quests. Lists of items and monsters are those of the
 // tables when charts are loaded.
-func Charts(c *content.Content) (*flow.Charts, error) {
-	return flow.Open(flow.Config{
+func Charts(c *content.Content) (*flow.Charts, error) { return flow.Open(chartConfig(c)) }
+
+func chartConfig(c *content.Content) flow.Config {
+	return flow.Config{
 		Palettes: []flow.Palette{ChartPalette()},
 		Files:    content.Charts(),
 		Dir:      c.ChartDir(),
@@ -37,7 +39,7 @@ func Charts(c *content.Content) (*flow.Charts, error) {
 				return rows(c.Tables().Monsters, func(m content.Monster) string { return m.Name })
 			}),
 		},
-	})
+	}
 }
 
 // rows are the rows of a table as choices, in order.

@@ -4,16 +4,19 @@ package game
 
 import "encoding/json"
 
-// The events that are pushed to clients. EventFrame is binary (package aoi),
-// the others are JSON: they are rare. The sheet of a player is shown by package live.
+// The events that are pushed to clients, as JSON: they are rare. What players see of
+// themselves and of each other is shown by package live.
 const (
-	EventFrame  int32 = 1 // volatile
 	EventZone   int32 = 3 // ZoneEvent: you are in this zone now
 	EventChat   int32 = 4 // ChatEvent
 	EventMail   int32 = 5 // MailEvent
 	EventPlace  int32 = 6 // PlaceEvent: you are put here, whatever you thought
 	EventNotice int32 = 7 // NoticeEvent
 )
+
+// EventHit is what a Creature is shown to suffer: the handle of who struck it, and how many
+// hit points it cost, each in 4 bytes, big endian.
+const EventHit int32 = 1
 
 // ZoneEvent tells a player where it is. Ids are text: they exceed what
 // JavaScript's numbers hold.
@@ -23,7 +26,6 @@ type ZoneEvent struct {
 	Look       uint8    `json:"look"`
 	Node       string   `json:"node"`
 	Player     int64    `json:"player,string"`
-	Handle     uint16   `json:"handle"`
 	X          float32  `json:"x"`
 	Y          float32  `json:"y"`
 	TownX      float32  `json:"townX"`

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
+	"github.com/troupe-go/troupe/troupetest"
 	"go.uber.org/goleak"
 )
 
@@ -29,6 +30,9 @@ type world struct {
 	db   *orm.DB
 	gone bool
 	down atomic.Bool // the database refuses to write
+
+	queue *troupetest.Queue
+	cut   atomic.Bool // the queue takes no letters
 
 	maxDocBytes int
 	attack      atomic.Int32 // of the player whom a zone heard of last
@@ -61,7 +65,13 @@ func newWorld(t *testing.T) *world { return newSmallWorld(t, 0) }
 
 // newSmallWorld is newWorld with documents of at most maxDocBytes; 0 for the default.
 func newSmallWorld(t *testing.T, maxDocBytes int) *world {
-	w := &world{t: t, path: filepath.Join(t.TempDir(), "test.db"), maxDocBytes: maxDocBytes}
+	w := &world{t: t, path: filepath.Join(t.TempDir(), "test.db"), maxDocBytes: maxDocBytes, queue: troupetest.NewQueue(t)}
+	w.queue.Before = func(troupe.Ref, []troupe.Letter) error {
+		if w.cut.Load() {
+			return errors.New("the queue is away")
+		}
+		return nil
+	}
 	w.start()
 	t.Cleanup(w.stop)
 	return w
@@ -83,6 +93,7 @@ func (w *world) start() {
 	ids, err := node.NewIDSource(w.t.Context(), "ids", troupe.SnowflakeConfig{Worker: 1})
 	require.NoError(w.t, err)
 	troupe.Provide(node, w.db)
+	w.queue.Join(node)
 	troupe.Provide(node, tables)
 	troupe.Provide(node, charts)
 	troupe.Provide(node, ids)

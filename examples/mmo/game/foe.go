@@ -3,7 +3,6 @@
 package game
 
 import (
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/flow"
 )
 
@@ -14,7 +13,7 @@ import (
 //troupe:chart 被引开
 //troupe:param beyond =220 0..2000 units
 func (f *foe) ledAway(beyond float32) bool {
-	return distance(f.e.X(), f.e.Y(), f.home.X, f.home.Y) > f.home.Radius+beyond
+	return distance(f.c.X(), f.c.Y(), f.home.X, f.home.Y) > f.home.Radius+beyond
 }
 
 // seesPrey: a player is near, whom it has chosen or chooses now.
@@ -24,7 +23,7 @@ func (f *foe) seesPrey() bool {
 	if f.prey != nil && !f.z.huntable(f) {
 		f.prey = nil
 	}
-	if f.prey == nil && f.z.ticks%(foeTicks*3) == int64(f.e.Handle())%3*foeTicks { // a search costs more than a step
+	if f.prey == nil && f.z.ticks%(foeTicks*3) == int64(f.handle)%3*foeTicks { // a search costs more than a step
 		f.prey = f.z.nearest(f)
 	}
 	return f.prey != nil
@@ -52,10 +51,10 @@ func (f *foe) chase(pace float32) flow.Status {
 	if f.prey == nil {
 		return flow.Failed
 	}
-	if distance(f.e.X(), f.e.Y(), f.prey.e.X(), f.prey.e.Y()) <= biteRange {
+	if f.c.far(&f.prey.c) <= biteRange {
 		return flow.Done
 	}
-	f.walk(f.prey.e.X(), f.prey.e.Y(), pace)
+	f.walk(f.prey.c.X(), f.prey.c.Y(), pace)
 	return flow.Running
 }
 
@@ -80,21 +79,20 @@ func (f *foe) toHome(t *flow.Turn, pace float32) flow.Status {
 
 // walk makes a step, and reports whether it is there.
 func (f *foe) walk(toX, toY, pace float32) bool {
-	x, y := f.e.X(), f.e.Y()
+	x, y := f.c.place()
 	d := distance(x, y, toX, toY)
 	step := pace * f.kind.Speed * float32(f.z.period.Seconds()) * foeTicks
 	if d <= step {
 		return true
 	}
-	f.seq++
-	f.z.area.Move(f.e, inside(x+(toX-x)/d*step), inside(y+(toY-y)/d*step), f.seq)
+	f.c.Pos = [2]float32{inside(x + (toX-x)/d*step), inside(y + (toY-y)/d*step)}
 	return false
 }
 
 // huntable reports whether the prey can still be chased.
 func (z *Zone) huntable(f *foe) bool {
 	v := f.prey
-	return z.visitors[v.ID] == v && !z.inTown(v) && distance(v.e.X(), v.e.Y(), f.e.X(), f.e.Y()) < f.kind.Aggro*2
+	return z.visitors[v.ID] == v && !z.inTown(v) && v.c.far(&f.c) < f.kind.Aggro*2
 }
 
 // nearest returns a player within the monster's reach, in its own cell or the
@@ -102,16 +100,12 @@ func (z *Zone) huntable(f *foe) bool {
 func (z *Zone) nearest(f *foe) *visitor {
 	var best *visitor
 	reach := f.kind.Aggro
-	var around [9]int
-	for _, c := range aoi.Block(around[:0], f.e.Cell()) {
-		for _, e := range z.area.Members(c) {
-			if e.Kind != aoi.Player {
-				continue
-			}
-			v := z.visitors[e.ID]
-			if d := distance(e.X(), e.Y(), f.e.X(), f.e.Y()); v != nil && d < reach && !z.inTown(v) {
-				best, reach = v, d
-			}
+	for _, c := range z.space.Near(f.c.place()) {
+		if c.Kind != KindHero {
+			continue
+		}
+		if d, v := c.far(&f.c), z.visitors[c.ID]; v != nil && d < reach && !z.inTown(v) {
+			best, reach = v, d
 		}
 	}
 	return best
@@ -125,16 +119,14 @@ func (z *Zone) strike(f *foe) {
 	f.bitten = z.now.Add(biteEvery)
 	v := f.prey
 	damage := max(f.kind.Damage-v.Defense+int32(z.rand.IntN(3)), 1)
-	z.area.Hit(f.e, v.e, uint16(damage))
-	if left := int32(v.e.HP()) - damage; left > 0 {
-		z.area.SetHP(v.e, uint16(left))
-		_ = PlayerOf(z, v.ID).SendHealth(left, false)
+	z.hit(f.handle, v.handle, damage)
+	if v.c.HP -= damage; v.c.HP > 0 {
+		_ = PlayerOf(z, v.ID).SendHealth(v.c.HP, false)
 		return
 	}
 	f.prey = nil
-	z.area.SetHP(v.e, uint16(v.MaxHP))
-	x, y := z.table.Square()
-	z.area.Move(v.e, x, y, 0)
+	v.c.HP = v.MaxHP
+	v.c.Pos[0], v.c.Pos[1] = z.table.Square()
 	_ = PlayerOf(z, v.ID).SendHealth(v.MaxHP, true)
 	z.putBack(v)
 }

@@ -15,6 +15,13 @@ func ChartPalette() flow.Palette {
 		Funcs: []flow.Func{
 			{
 				Self:  "Player",
+				Name:  "clearTasks",
+				Title: "清空任务",
+				Help:  "clearTasks takes all lines off the screen.",
+				Do:    func(self any, _ *flow.Turn) flow.Status { self.(*Player).clearTasks(); return flow.Done },
+			},
+			{
+				Self:  "Player",
 				Name:  "notice",
 				Title: "说",
 				Help:  "notice shows the player a text.",
@@ -25,6 +32,13 @@ func ChartPalette() flow.Palette {
 					},
 				},
 				Do: func(self any, t *flow.Turn) flow.Status { self.(*Player).notice(t.Text(0)); return flow.Done },
+			},
+			{
+				Self:  "Player",
+				Name:  "otherNodes",
+				Title: "有其他节点",
+				Help:  "otherNodes: the cluster has others than the one that the player lives on.",
+				Ask:   func(self any, _ *flow.Turn) bool { return bool(self.(*Player).otherNodes()) },
 			},
 			{
 				Self:  "Player",
@@ -49,6 +63,51 @@ func ChartPalette() flow.Palette {
 					self.(*Player).pay(t.Int(0), ItemID(t.Int(1)))
 					return flow.Done
 				},
+			},
+			{
+				Self:  "Player",
+				Name:  "task",
+				Title: "任务",
+				Help:  "task puts a line on the player's screen.",
+				Params: []flow.Param{
+					{
+						Name: "deed",
+						Type: flow.String,
+						Choices: []flow.Choice{
+							{Value: "walk", Name: "Walk"},
+							{Value: "slay", Name: "Slay"},
+							{Value: "buy", Name: "Buy"},
+							{Value: "survive", Name: "Survive", Help: "the end of the node that the character lived on"},
+						},
+					},
+					{
+						Name: "text",
+						Type: flow.String,
+					},
+				},
+				Do: func(self any, t *flow.Turn) flow.Status {
+					self.(*Player).task(Deed(t.Text(0)), t.Text(1))
+					return flow.Done
+				},
+			},
+			{
+				Self:  "Player",
+				Name:  "tick",
+				Title: "打勾",
+				Help:  "tick crosses a line off.",
+				Params: []flow.Param{
+					{
+						Name: "deed",
+						Type: flow.String,
+						Choices: []flow.Choice{
+							{Value: "walk", Name: "Walk"},
+							{Value: "slay", Name: "Slay"},
+							{Value: "buy", Name: "Buy"},
+							{Value: "survive", Name: "Survive", Help: "the end of the node that the character lived on"},
+						},
+					},
+				},
+				Do: func(self any, t *flow.Turn) flow.Status { self.(*Player).tick(Deed(t.Text(0))); return flow.Done },
 			},
 			{
 				Self:  "foe",
@@ -127,6 +186,32 @@ func ChartPalette() flow.Palette {
 			},
 		},
 		Events: []flow.Event{
+			{
+				Name:  "Did",
+				Title: "完成",
+				Help:  "Did: the player has done something for the first time since it came to life, or again.",
+				Type:  reflect.TypeFor[Did](),
+				Fields: []flow.Param{
+					{
+						Name: "Deed",
+						Type: flow.String,
+						Choices: []flow.Choice{
+							{Value: "walk", Name: "Walk"},
+							{Value: "slay", Name: "Slay"},
+							{Value: "buy", Name: "Buy"},
+							{Value: "survive", Name: "Survive", Help: "the end of the node that the character lived on"},
+						},
+					},
+				},
+				Field: func(event any, i int) flow.Value {
+					e := event.(Did)
+					switch i {
+					case 0:
+						return flow.StringOf(string(e.Deed))
+					}
+					return flow.Value{}
+				},
+			},
 			{
 				Name:  "Slain",
 				Title: "击杀",

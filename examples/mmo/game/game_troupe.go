@@ -5,7 +5,7 @@ package game
 import (
 	"context"
 	"math"
-	"slices"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -442,32 +442,34 @@ func (r MailboxRef) With(ctx context.Context) MailboxRef {
 	return MailboxRef{r.Handle.With(ctx)}
 }
 
-// Deliver calls the handler Mailbox.Deliver and waits for its reply.
+// Receive calls the handler Mailbox.Receive and waits for its reply.
 //
-// Deliver takes a letter in and tells the sender when it is durable. A full
-// box makes the letter wait in the sender's outbox.
-func (r MailboxRef) Deliver(ctx context.Context, sender int64, l Letter) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &mailboxDeliver, mailboxDeliverArgs{Sender: sender, L: l})
+// Receive takes a letter in, once (G3). A full box sends it back.
+func (r MailboxRef) Receive(ctx context.Context, sender int64, l Letter) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &mailboxReceive, mailboxReceiveArgs{Sender: sender, L: l})
 	return err
 }
 
-// SendDeliver sends to Mailbox.Deliver without waiting.
-func (r MailboxRef) SendDeliver(sender int64, l Letter) error {
-	return troupe.Post(r.Handle, &mailboxDeliver, mailboxDeliverArgs{Sender: sender, L: l})
+// SendReceive sends to Mailbox.Receive without waiting.
+func (r MailboxRef) SendReceive(sender int64, l Letter) error {
+	return troupe.Post(r.Handle, &mailboxReceive, mailboxReceiveArgs{Sender: sender, L: l})
 }
 
-// Settled calls the handler Mailbox.Settled and waits for its reply.
-//
-// Settled says that the sender of a letter has saved that it needs no delivery any
-// more.
-func (r MailboxRef) Settled(ctx context.Context, letter int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &mailboxSettled, mailboxSettledArgs{Letter: letter})
-	return err
+// DurableReceive sends to Mailbox.Receive a message that survives crashes and takes
+// effect once. It leaves when the sender's documents are saved. See PostDurable.
+func (r MailboxRef) DurableReceive(sender int64, l Letter) error {
+	return troupe.PostDurable(r.Handle, &mailboxReceive, time.Time{}, mailboxReceiveArgs{Sender: sender, L: l})
 }
 
-// SendSettled sends to Mailbox.Settled without waiting.
-func (r MailboxRef) SendSettled(letter int64) error {
-	return troupe.Post(r.Handle, &mailboxSettled, mailboxSettledArgs{Letter: letter})
+// DurableReceive is MailboxRef.DurableReceive, later.
+func (r MailboxLater) DurableReceive(sender int64, l Letter) error {
+	return troupe.PostDurable(r.handle, &mailboxReceive, r.at, mailboxReceiveArgs{Sender: sender, L: l})
+}
+
+// WithdrawReceive takes back what the sender has sent for later with these arguments, and
+// returns how many messages that were. See WithdrawDurable.
+func (r MailboxRef) WithdrawReceive(sender int64, l Letter) int {
+	return troupe.WithdrawDurable(r.Handle, &mailboxReceive, mailboxReceiveArgs{Sender: sender, L: l})
 }
 
 // List calls the handler Mailbox.List and waits for its reply.
@@ -509,11 +511,22 @@ func (r MailboxRef) SendRemove(letter int64) error {
 	return troupe.Post(r.Handle, &mailboxRemove, mailboxRemoveArgs{Letter: letter})
 }
 
+// MailboxLater sends durable messages that leave at a time to come.
+type MailboxLater struct {
+	handle troupe.Handle
+	at     time.Time
+}
+
+// At returns the reference whose durable messages wait in the sender's document until that
+// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+func (r MailboxRef) At(at time.Time) MailboxLater {
+	return MailboxLater{r.Handle, at}
+}
+
 // mailboxHandlers is what the dispatcher calls. An interface, because the
 // method variables must not depend on the handlers' code, which uses them.
 type mailboxHandlers interface {
-	Deliver(ctx context.Context, sender int64, l Letter) error
-	Settled(ctx context.Context, letter int64) error
+	Receive(ctx context.Context, sender int64, l Letter) error
 	List(ctx context.Context) ([]Letter, error)
 	Read(ctx context.Context, letter int64) (Letter, error)
 	Remove(ctx context.Context, letter int64) error
@@ -523,61 +536,36 @@ type mailboxHandlers interface {
 var _ mailboxHandlers = (*Mailbox)(nil)
 
 // mailboxMethods lists the handlers in order of their numbers.
-var mailboxMethods = []troupe.AnyMethod{&mailboxDeliver, &mailboxList, &mailboxRead, &mailboxRemove, &mailboxSettled}
+var mailboxMethods = []troupe.AnyMethod{&mailboxList, &mailboxRead, &mailboxRemove, &mailboxReceive}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Mailbox) TroupeMethods() []troupe.AnyMethod { return mailboxMethods }
 
-type mailboxDeliverArgs struct {
+type mailboxReceiveArgs struct {
 	Sender int64  `troupe:"1"`
 	L      Letter `troupe:"2"`
 }
 
-type mailboxDeliverReply struct {
+type mailboxReceiveReply struct {
 }
 
-var mailboxDeliver = troupe.Method[mailboxDeliverArgs, mailboxDeliverReply]{
+var mailboxReceive = troupe.Method[mailboxReceiveArgs, mailboxReceiveReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Deliver",
-		Number:   1,
+		Name:     "Receive",
+		Number:   6,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"sender", "l"},
+		Durable:  true,
 	},
-	Invoke:      mailboxInvokeDeliver,
-	AppendArgs:  mailboxDeliverAppendArgs,
-	ParseArgs:   mailboxDeliverParseArgs,
-	AppendReply: mailboxDeliverAppendReply,
-	ParseReply:  mailboxDeliverParseReply,
+	Invoke:      mailboxInvokeReceive,
+	AppendArgs:  mailboxReceiveAppendArgs,
+	ParseArgs:   mailboxReceiveParseArgs,
+	AppendReply: mailboxReceiveAppendReply,
+	ParseReply:  mailboxReceiveParseReply,
 }
 
-func mailboxInvokeDeliver(ctx context.Context, self any, args *mailboxDeliverArgs, _ *mailboxDeliverReply) (err error) {
-	err = self.(mailboxHandlers).Deliver(ctx, args.Sender, args.L)
-	return err
-}
-
-type mailboxSettledArgs struct {
-	Letter int64 `troupe:"1"`
-}
-
-type mailboxSettledReply struct {
-}
-
-var mailboxSettled = troupe.Method[mailboxSettledArgs, mailboxSettledReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Settled",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"letter"},
-	},
-	Invoke:      mailboxInvokeSettled,
-	AppendArgs:  mailboxSettledAppendArgs,
-	ParseArgs:   mailboxSettledParseArgs,
-	AppendReply: mailboxSettledAppendReply,
-	ParseReply:  mailboxSettledParseReply,
-}
-
-func mailboxInvokeSettled(ctx context.Context, self any, args *mailboxSettledArgs, _ *mailboxSettledReply) (err error) {
-	err = self.(mailboxHandlers).Settled(ctx, args.Letter)
+func mailboxInvokeReceive(ctx context.Context, self any, args *mailboxReceiveArgs, _ *mailboxReceiveReply) (err error) {
+	err = self.(mailboxHandlers).Receive(ctx, args.Sender, args.L)
 	return err
 }
 
@@ -900,6 +888,19 @@ func (r PlayerRef) SendSlew(monster int32) error {
 	return troupe.Post(r.Handle, &playerSlew, playerSlewArgs{Monster: monster})
 }
 
+// SkipTasks calls the handler Player.SkipTasks and waits for its reply.
+//
+// SkipTasks ends the first steps: the player has closed the list.
+func (r PlayerRef) SkipTasks(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
+	return err
+}
+
+// SendSkipTasks sends to Player.SkipTasks without waiting.
+func (r PlayerRef) SendSkipTasks() error {
+	return troupe.Post(r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
+}
+
 // Say calls the handler Player.Say and waits for its reply.
 //
 // Say speaks on a channel. to is a name, for whispers only.
@@ -1018,18 +1019,34 @@ func (r PlayerRef) SendWrite(to string, subject string, text string, gold int64,
 	return troupe.Post(r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
 }
 
-// Delivered calls the handler Player.Delivered and waits for its reply.
+// Returned calls the handler Player.Returned and waits for its reply.
 //
-// Delivered is a mailbox's word that it has saved a letter. It may forget the
-// letter's number when no activation can send it again.
-func (r PlayerRef) Delivered(ctx context.Context, letter int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerDelivered, playerDeliveredArgs{Letter: letter})
+// Returned gives back what was in a letter that found no room.
+func (r PlayerRef) Returned(ctx context.Context, l Letter) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReturned, playerReturnedArgs{L: l})
 	return err
 }
 
-// SendDelivered sends to Player.Delivered without waiting.
-func (r PlayerRef) SendDelivered(letter int64) error {
-	return troupe.Post(r.Handle, &playerDelivered, playerDeliveredArgs{Letter: letter})
+// SendReturned sends to Player.Returned without waiting.
+func (r PlayerRef) SendReturned(l Letter) error {
+	return troupe.Post(r.Handle, &playerReturned, playerReturnedArgs{L: l})
+}
+
+// DurableReturned sends to Player.Returned a message that survives crashes and takes
+// effect once. It leaves when the sender's documents are saved. See PostDurable.
+func (r PlayerRef) DurableReturned(l Letter) error {
+	return troupe.PostDurable(r.Handle, &playerReturned, time.Time{}, playerReturnedArgs{L: l})
+}
+
+// DurableReturned is PlayerRef.DurableReturned, later.
+func (r PlayerLater) DurableReturned(l Letter) error {
+	return troupe.PostDurable(r.handle, &playerReturned, r.at, playerReturnedArgs{L: l})
+}
+
+// WithdrawReturned takes back what the sender has sent for later with these arguments, and
+// returns how many messages that were. See WithdrawDurable.
+func (r PlayerRef) WithdrawReturned(l Letter) int {
+	return troupe.WithdrawDurable(r.Handle, &playerReturned, playerReturnedArgs{L: l})
 }
 
 // Notified calls the handler Player.Notified and waits for its reply.
@@ -1271,6 +1288,18 @@ func (r PlayerRef) SendPlaced(x float32, y float32) error {
 	return troupe.Post(r.Handle, &playerPlaced, playerPlacedArgs{X: x, Y: y})
 }
 
+// PlayerLater sends durable messages that leave at a time to come.
+type PlayerLater struct {
+	handle troupe.Handle
+	at     time.Time
+}
+
+// At returns the reference whose durable messages wait in the sender's document until that
+// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+func (r PlayerRef) At(at time.Time) PlayerLater {
+	return PlayerLater{r.Handle, at}
+}
+
 // playerHandlers is what the dispatcher calls. An interface, because the
 // method variables must not depend on the handlers' code, which uses them.
 type playerHandlers interface {
@@ -1279,6 +1308,7 @@ type playerHandlers interface {
 	Join(ctx context.Context) (Self, error)
 	Sheet(ctx context.Context) (Self, error)
 	Slew(ctx context.Context, monster int32) error
+	SkipTasks(ctx context.Context) error
 	Say(ctx context.Context, channel string, to string, text string) error
 	Hear(ctx context.Context, line ChatEvent, from int64) error
 	Unheard(ctx context.Context, name string) error
@@ -1288,7 +1318,7 @@ type playerHandlers interface {
 	GuildMembers(ctx context.Context) ([]string, error)
 	Ranking(ctx context.Context) ([]Standing, error)
 	Write(ctx context.Context, to string, subject string, text string, gold int64, item int32, count int32) error
-	Delivered(ctx context.Context, letter int64) error
+	Returned(ctx context.Context, l Letter) error
 	Notified(ctx context.Context, from string, subject string) error
 	Inbox(ctx context.Context) ([]Letter, error)
 	Claim(ctx context.Context, letter int64) error
@@ -1313,7 +1343,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerDelivered, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew}
+var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew, &playerReturned, &playerSkipTasks}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1443,6 +1473,30 @@ var playerSlew = troupe.Method[playerSlewArgs, playerSlewReply]{
 
 func playerInvokeSlew(ctx context.Context, self any, args *playerSlewArgs, _ *playerSlewReply) (err error) {
 	err = self.(playerHandlers).Slew(ctx, args.Monster)
+	return err
+}
+
+type playerSkipTasksArgs struct {
+}
+
+type playerSkipTasksReply struct {
+}
+
+var playerSkipTasks = troupe.Method[playerSkipTasksArgs, playerSkipTasksReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "SkipTasks",
+		Number: 35,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeSkipTasks,
+	AppendArgs:  playerSkipTasksAppendArgs,
+	ParseArgs:   playerSkipTasksParseArgs,
+	AppendReply: playerSkipTasksAppendReply,
+	ParseReply:  playerSkipTasksParseReply,
+}
+
+func playerInvokeSkipTasks(ctx context.Context, self any, _ *playerSkipTasksArgs, _ *playerSkipTasksReply) (err error) {
+	err = self.(playerHandlers).SkipTasks(ctx)
 	return err
 }
 
@@ -1686,29 +1740,30 @@ func playerInvokeWrite(ctx context.Context, self any, args *playerWriteArgs, _ *
 	return err
 }
 
-type playerDeliveredArgs struct {
-	Letter int64 `troupe:"1"`
+type playerReturnedArgs struct {
+	L Letter `troupe:"1"`
 }
 
-type playerDeliveredReply struct {
+type playerReturnedReply struct {
 }
 
-var playerDelivered = troupe.Method[playerDeliveredArgs, playerDeliveredReply]{
+var playerReturned = troupe.Method[playerReturnedArgs, playerReturnedReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Delivered",
-		Number:   13,
+		Name:     "Returned",
+		Number:   34,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"letter"},
+		ArgNames: []string{"l"},
+		Durable:  true,
 	},
-	Invoke:      playerInvokeDelivered,
-	AppendArgs:  playerDeliveredAppendArgs,
-	ParseArgs:   playerDeliveredParseArgs,
-	AppendReply: playerDeliveredAppendReply,
-	ParseReply:  playerDeliveredParseReply,
+	Invoke:      playerInvokeReturned,
+	AppendArgs:  playerReturnedAppendArgs,
+	ParseArgs:   playerReturnedParseArgs,
+	AppendReply: playerReturnedAppendReply,
+	ParseReply:  playerReturnedParseReply,
 }
 
-func playerInvokeDelivered(ctx context.Context, self any, args *playerDeliveredArgs, _ *playerDeliveredReply) (err error) {
-	err = self.(playerHandlers).Delivered(ctx, args.Letter)
+func playerInvokeReturned(ctx context.Context, self any, args *playerReturnedArgs, _ *playerReturnedReply) (err error) {
+	err = self.(playerHandlers).Returned(ctx, args.L)
 	return err
 }
 
@@ -2442,7 +2497,7 @@ func (r ZoneRef) SendLeave(player int64) error {
 
 // Touch calls the handler Zone.Touch and waits for its reply.
 //
-// Touch says that a player is still here, and at which gate.
+// Touch says that a player is still here, and by which session.
 func (r ZoneRef) Touch(ctx context.Context, player int64, session gate.SessionRef) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &zoneTouch, zoneTouchArgs{Player: player, Session: session})
 	return err
@@ -2509,14 +2564,14 @@ func (r ZoneRef) SendAttack(player int64, handle int32) error {
 //
 // Move takes a player's new place, in 1/32 units. Who comes to a border with a
 // neighbour is told to cross.
-func (r ZoneRef) Move(ctx context.Context, player int64, x int32, y int32, seq int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, Seq: seq})
+func (r ZoneRef) Move(ctx context.Context, player int64, x int32, y int32, a3 int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, A3: a3})
 	return err
 }
 
 // SendMove sends to Zone.Move without waiting.
-func (r ZoneRef) SendMove(player int64, x int32, y int32, seq int32) error {
-	return troupe.Post(r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, Seq: seq})
+func (r ZoneRef) SendMove(player int64, x int32, y int32, a3 int32) error {
+	return troupe.Post(r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, A3: a3})
 }
 
 // zoneHandlers is what the dispatcher calls. An interface, because the
@@ -2529,7 +2584,7 @@ type zoneHandlers interface {
 	Status(ctx context.Context) (ZoneStatus, error)
 	Spawn(ctx context.Context, monster int32, count int32, x float32, y float32) error
 	Attack(ctx context.Context, player int64, handle int32) error
-	Move(ctx context.Context, player int64, x int32, y int32, seq int32) error
+	Move(ctx context.Context, player int64, x int32, y int32, a3 int32) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
@@ -2732,7 +2787,7 @@ type zoneMoveArgs struct {
 	Player int64 `troupe:"1"`
 	X      int32 `troupe:"2"`
 	Y      int32 `troupe:"3"`
-	Seq    int32 `troupe:"4"`
+	A3     int32 `troupe:"4"`
 }
 
 type zoneMoveReply struct {
@@ -2743,7 +2798,7 @@ var zoneMove = troupe.Method[zoneMoveArgs, zoneMoveReply]{
 		Name:     "Move",
 		Number:   4,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"player", "x", "y", "seq"},
+		ArgNames: []string{"player", "x", "y", "a3"},
 	},
 	Invoke:      zoneInvokeMove,
 	AppendArgs:  zoneMoveAppendArgs,
@@ -2753,26 +2808,22 @@ var zoneMove = troupe.Method[zoneMoveArgs, zoneMoveReply]{
 }
 
 func zoneInvokeMove(ctx context.Context, self any, args *zoneMoveArgs, _ *zoneMoveReply) (err error) {
-	err = self.(zoneHandlers).Move(ctx, args.Player, args.X, args.Y, args.Seq)
+	err = self.(zoneHandlers).Move(ctx, args.Player, args.X, args.Y, args.A3)
 	return err
 }
 
 func chatJoinAppendArgs(b []byte, m *chatJoinArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Player))
+		b = wire.PutVarint(b, 0x10, uint64(m.Player))
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x1a, 0)
 		b = troupeAppendgateSessionRef(b, &m.Session, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -2782,53 +2833,26 @@ func chatJoinParseArgs(b []byte, m *chatJoinArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("chatJoinArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("chatJoinArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		case 0x1a: // Session
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("chatJoinArgs.Session", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionRef(content, &m.Session, 2); err != nil {
+					return wire.InField("chatJoinArgs.Session", err)
+				}
 			}
-			if err := troupeParsegateSessionRef(content, &m.Session, 2); err != nil {
-				return wire.InField("chatJoinArgs.Session", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("chatJoinArgs.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("chatJoinArgs.Player", wire.WrongType(tag))
-			case 3:
-				return wire.InField("chatJoinArgs.Session", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("chatJoinArgs 1:Name 2:Player 3:Session", tag, i)
 		}
 	}
 	return nil
@@ -2843,20 +2867,15 @@ func chatJoinParseReply(b []byte, m *chatJoinReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("chatJoinReply", tag, i)
 		}
 	}
 	return nil
@@ -2864,10 +2883,10 @@ func chatJoinParseReply(b []byte, m *chatJoinReply) error {
 
 func chatLeaveAppendArgs(b []byte, m *chatLeaveArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Player))
+		b = wire.PutVarint(b, 0x10, uint64(m.Player))
 	}
 	return b
 }
@@ -2877,42 +2896,19 @@ func chatLeaveParseArgs(b []byte, m *chatLeaveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("chatLeaveArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("chatLeaveArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("chatLeaveArgs.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("chatLeaveArgs.Player", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("chatLeaveArgs 1:Name 2:Player", tag, i)
 		}
 	}
 	return nil
@@ -2927,20 +2923,15 @@ func chatLeaveParseReply(b []byte, m *chatLeaveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("chatLeaveReply", tag, i)
 		}
 	}
 	return nil
@@ -2948,7 +2939,7 @@ func chatLeaveParseReply(b []byte, m *chatLeaveReply) error {
 
 func chatForgetAppendArgs(b []byte, m *chatForgetArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -2958,31 +2949,17 @@ func chatForgetParseArgs(b []byte, m *chatForgetArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("chatForgetArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("chatForgetArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("chatForgetArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -2997,20 +2974,15 @@ func chatForgetParseReply(b []byte, m *chatForgetReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("chatForgetReply", tag, i)
 		}
 	}
 	return nil
@@ -3018,17 +2990,13 @@ func chatForgetParseReply(b []byte, m *chatForgetReply) error {
 
 func chatSayAppendArgs(b []byte, m *chatSayArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
 		b = troupeAppendChatEvent(b, &m.Line, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -3038,42 +3006,24 @@ func chatSayParseArgs(b []byte, m *chatSayArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("chatSayArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x12: // Line
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("chatSayArgs.Line", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseChatEvent(content, &m.Line, 2); err != nil {
+					return wire.InField("chatSayArgs.Line", err)
+				}
 			}
-			if err := troupeParseChatEvent(content, &m.Line, 2); err != nil {
-				return wire.InField("chatSayArgs.Line", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("chatSayArgs.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("chatSayArgs.Line", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("chatSayArgs 1:Name 2:Line", tag, i)
 		}
 	}
 	return nil
@@ -3088,20 +3038,15 @@ func chatSayParseReply(b []byte, m *chatSayReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("chatSayReply", tag, i)
 		}
 	}
 	return nil
@@ -3109,13 +3054,13 @@ func chatSayParseReply(b []byte, m *chatSayReply) error {
 
 func guildJoinAppendArgs(b []byte, m *guildJoinArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Id != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Id))
+		b = wire.PutVarint(b, 0x10, uint64(m.Id))
 	}
 	if m.Member != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Member)
+		b = wire.PutString(b, 0x1a, m.Member)
 	}
 	if m.Found {
 		b = append(b, 0x20, 1)
@@ -3128,62 +3073,23 @@ func guildJoinParseArgs(b []byte, m *guildJoinArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("guildJoinArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x10: // Id
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("guildJoinArgs.Id", wire.Error(n))
-			}
 			m.Id = int64(v)
-			b = b[n:]
 		case 0x1a: // Member
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("guildJoinArgs.Member", wire.Error(n))
-			}
-			m.Member = v
-			b = b[n:]
+			m.Member, i = wire.StringAt(b, i)
 		case 0x20: // Found
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("guildJoinArgs.Found", wire.Error(n))
-			}
 			m.Found = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guildJoinArgs.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("guildJoinArgs.Id", wire.WrongType(tag))
-			case 3:
-				return wire.InField("guildJoinArgs.Member", wire.WrongType(tag))
-			case 4:
-				return wire.InField("guildJoinArgs.Found", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("guildJoinArgs 1:Name 2:Id 3:Member 4:Found", tag, i)
 		}
 	}
 	return nil
@@ -3198,20 +3104,15 @@ func guildJoinParseReply(b []byte, m *guildJoinReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("guildJoinReply", tag, i)
 		}
 	}
 	return nil
@@ -3219,7 +3120,7 @@ func guildJoinParseReply(b []byte, m *guildJoinReply) error {
 
 func guildLeaveAppendArgs(b []byte, m *guildLeaveArgs) []byte {
 	if m.Id != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Id))
+		b = wire.PutVarint(b, 0x8, uint64(m.Id))
 	}
 	return b
 }
@@ -3229,33 +3130,17 @@ func guildLeaveParseArgs(b []byte, m *guildLeaveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Id
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("guildLeaveArgs.Id", wire.Error(n))
-			}
 			m.Id = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guildLeaveArgs.Id", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildLeaveArgs 1:Id", tag, i)
 		}
 	}
 	return nil
@@ -3270,20 +3155,15 @@ func guildLeaveParseReply(b []byte, m *guildLeaveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("guildLeaveReply", tag, i)
 		}
 	}
 	return nil
@@ -3298,20 +3178,15 @@ func guildMembersParseArgs(b []byte, m *guildMembersArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("guildMembersArgs", tag, i)
 		}
 	}
 	return nil
@@ -3319,7 +3194,7 @@ func guildMembersParseArgs(b []byte, m *guildMembersArgs) error {
 
 func guildMembersAppendReply(b []byte, m *guildMembersReply) []byte {
 	for i := range m.R0 {
-		b = wire.AppendString(append(b, 0xa), m.R0[i])
+		b = wire.PutString(b, 0xa, m.R0[i])
 	}
 	return b
 }
@@ -3329,201 +3204,81 @@ func guildMembersParseReply(b []byte, m *guildMembersReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
-			}
-			m.R0 = append(m.R0, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("guildMembersReply.R0", wire.Error(n))
-			}
-			m.R0[len(m.R0)-1] = v
-			b = b[n:]
+			m.R0, i = wire.Strings(m.R0, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guildMembersReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildMembersReply 1:R0", tag, i)
 		}
 	}
 	return nil
 }
 
-func mailboxDeliverAppendArgs(b []byte, m *mailboxDeliverArgs) []byte {
+func mailboxReceiveAppendArgs(b []byte, m *mailboxReceiveArgs) []byte {
 	if m.Sender != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Sender))
+		b = wire.PutVarint(b, 0x8, uint64(m.Sender))
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
 		b = troupeAppendLetter(b, &m.L, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
 
-func mailboxDeliverParseArgs(b []byte, m *mailboxDeliverArgs) error {
-	*m = mailboxDeliverArgs{}
+func mailboxReceiveParseArgs(b []byte, m *mailboxReceiveArgs) error {
+	*m = mailboxReceiveArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Sender
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("mailboxDeliverArgs.Sender", wire.Error(n))
-			}
 			m.Sender = int64(v)
-			b = b[n:]
 		case 0x12: // L
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("mailboxDeliverArgs.L", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLetter(content, &m.L, 2); err != nil {
+					return wire.InField("mailboxReceiveArgs.L", err)
+				}
 			}
-			if err := troupeParseLetter(content, &m.L, 2); err != nil {
-				return wire.InField("mailboxDeliverArgs.L", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("mailboxDeliverArgs.Sender", wire.WrongType(tag))
-			case 2:
-				return wire.InField("mailboxDeliverArgs.L", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxReceiveArgs 1:Sender 2:L", tag, i)
 		}
 	}
 	return nil
 }
 
-func mailboxDeliverAppendReply(b []byte, _ *mailboxDeliverReply) []byte {
+func mailboxReceiveAppendReply(b []byte, _ *mailboxReceiveReply) []byte {
 	return b
 }
 
-func mailboxDeliverParseReply(b []byte, m *mailboxDeliverReply) error {
-	*m = mailboxDeliverReply{}
+func mailboxReceiveParseReply(b []byte, m *mailboxReceiveReply) error {
+	*m = mailboxReceiveReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
 		}
-	}
-	return nil
-}
-
-func mailboxSettledAppendArgs(b []byte, m *mailboxSettledArgs) []byte {
-	if m.Letter != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Letter))
-	}
-	return b
-}
-
-func mailboxSettledParseArgs(b []byte, m *mailboxSettledArgs) error {
-	*m = mailboxSettledArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
-		switch tag {
-		case 0x8: // Letter
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("mailboxSettledArgs.Letter", wire.Error(n))
-			}
-			m.Letter = int64(v)
-			b = b[n:]
-		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("mailboxSettledArgs.Letter", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
-		}
-	}
-	return nil
-}
-
-func mailboxSettledAppendReply(b []byte, _ *mailboxSettledReply) []byte {
-	return b
-}
-
-func mailboxSettledParseReply(b []byte, m *mailboxSettledReply) error {
-	*m = mailboxSettledReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
-		switch tag {
-		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+		if i < 0 {
+			return wire.Refused("mailboxReceiveReply", tag, i)
 		}
 	}
 	return nil
@@ -3538,20 +3293,15 @@ func mailboxListParseArgs(b []byte, m *mailboxListArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxListArgs", tag, i)
 		}
 	}
 	return nil
@@ -3572,38 +3322,27 @@ func mailboxListParseReply(b []byte, m *mailboxListReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Letter, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Letter{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("mailboxListReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLetter(content, &m.R0[n], 2); err != nil {
+					return wire.InField("mailboxListReply.R0", err)
+				}
 			}
-			if err := troupeParseLetter(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("mailboxListReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("mailboxListReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxListReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -3611,7 +3350,7 @@ func mailboxListParseReply(b []byte, m *mailboxListReply) error {
 
 func mailboxReadAppendArgs(b []byte, m *mailboxReadArgs) []byte {
 	if m.Letter != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Letter))
+		b = wire.PutVarint(b, 0x8, uint64(m.Letter))
 	}
 	return b
 }
@@ -3621,33 +3360,17 @@ func mailboxReadParseArgs(b []byte, m *mailboxReadArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Letter
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("mailboxReadArgs.Letter", wire.Error(n))
-			}
 			m.Letter = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("mailboxReadArgs.Letter", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxReadArgs 1:Letter", tag, i)
 		}
 	}
 	return nil
@@ -3658,11 +3381,7 @@ func mailboxReadAppendReply(b []byte, m *mailboxReadReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendLetter(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -3672,33 +3391,22 @@ func mailboxReadParseReply(b []byte, m *mailboxReadReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("mailboxReadReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLetter(content, &m.R0, 2); err != nil {
+					return wire.InField("mailboxReadReply.R0", err)
+				}
 			}
-			if err := troupeParseLetter(content, &m.R0, 2); err != nil {
-				return wire.InField("mailboxReadReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("mailboxReadReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxReadReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -3706,7 +3414,7 @@ func mailboxReadParseReply(b []byte, m *mailboxReadReply) error {
 
 func mailboxRemoveAppendArgs(b []byte, m *mailboxRemoveArgs) []byte {
 	if m.Letter != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Letter))
+		b = wire.PutVarint(b, 0x8, uint64(m.Letter))
 	}
 	return b
 }
@@ -3716,33 +3424,17 @@ func mailboxRemoveParseArgs(b []byte, m *mailboxRemoveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Letter
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("mailboxRemoveArgs.Letter", wire.Error(n))
-			}
 			m.Letter = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("mailboxRemoveArgs.Letter", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxRemoveArgs 1:Letter", tag, i)
 		}
 	}
 	return nil
@@ -3757,20 +3449,15 @@ func mailboxRemoveParseReply(b []byte, m *mailboxRemoveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("mailboxRemoveReply", tag, i)
 		}
 	}
 	return nil
@@ -3778,10 +3465,10 @@ func mailboxRemoveParseReply(b []byte, m *mailboxRemoveReply) error {
 
 func namesReserveAppendArgs(b []byte, m *namesReserveArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	if m.Secret != "" {
-		b = wire.AppendString(append(b, 0x12), m.Secret)
+		b = wire.PutString(b, 0x12, m.Secret)
 	}
 	return b
 }
@@ -3791,40 +3478,19 @@ func namesReserveParseArgs(b []byte, m *namesReserveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("namesReserveArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x12: // Secret
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("namesReserveArgs.Secret", wire.Error(n))
-			}
-			m.Secret = v
-			b = b[n:]
+			m.Secret, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("namesReserveArgs.Name", wire.WrongType(tag))
-			case 2:
-				return wire.InField("namesReserveArgs.Secret", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("namesReserveArgs 1:Name 2:Secret", tag, i)
 		}
 	}
 	return nil
@@ -3832,7 +3498,7 @@ func namesReserveParseArgs(b []byte, m *namesReserveArgs) error {
 
 func namesReserveAppendReply(b []byte, m *namesReserveReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -3842,33 +3508,17 @@ func namesReserveParseReply(b []byte, m *namesReserveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("namesReserveReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("namesReserveReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("namesReserveReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -3876,7 +3526,7 @@ func namesReserveParseReply(b []byte, m *namesReserveReply) error {
 
 func namesFindAppendArgs(b []byte, m *namesFindArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -3886,31 +3536,17 @@ func namesFindParseArgs(b []byte, m *namesFindArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("namesFindArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("namesFindArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("namesFindArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -3918,7 +3554,7 @@ func namesFindParseArgs(b []byte, m *namesFindArgs) error {
 
 func namesFindAppendReply(b []byte, m *namesFindReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -3928,33 +3564,17 @@ func namesFindParseReply(b []byte, m *namesFindReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("namesFindReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("namesFindReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("namesFindReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -3962,7 +3582,7 @@ func namesFindParseReply(b []byte, m *namesFindReply) error {
 
 func playerBornAppendArgs(b []byte, m *playerBornArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -3972,31 +3592,17 @@ func playerBornParseArgs(b []byte, m *playerBornArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerBornArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerBornArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerBornArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -4011,20 +3617,15 @@ func playerBornParseReply(b []byte, m *playerBornReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerBornReply", tag, i)
 		}
 	}
 	return nil
@@ -4035,11 +3636,7 @@ func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -4049,33 +3646,22 @@ func playerSessionParseArgs(b []byte, m *playerSessionArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // E
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerSessionArgs.E", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+					return wire.InField("playerSessionArgs.E", err)
+				}
 			}
-			if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-				return wire.InField("playerSessionArgs.E", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSessionArgs.E", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSessionArgs 1:E", tag, i)
 		}
 	}
 	return nil
@@ -4090,20 +3676,15 @@ func playerSessionParseReply(b []byte, m *playerSessionReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -4118,20 +3699,15 @@ func playerJoinParseArgs(b []byte, m *playerJoinArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinArgs", tag, i)
 		}
 	}
 	return nil
@@ -4142,11 +3718,7 @@ func playerJoinAppendReply(b []byte, m *playerJoinReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendSelf(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -4156,33 +3728,22 @@ func playerJoinParseReply(b []byte, m *playerJoinReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerJoinReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSelf(content, &m.R0, 2); err != nil {
+					return wire.InField("playerJoinReply.R0", err)
+				}
 			}
-			if err := troupeParseSelf(content, &m.R0, 2); err != nil {
-				return wire.InField("playerJoinReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerJoinReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -4197,20 +3758,15 @@ func playerSheetParseArgs(b []byte, m *playerSheetArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSheetArgs", tag, i)
 		}
 	}
 	return nil
@@ -4221,11 +3777,7 @@ func playerSheetAppendReply(b []byte, m *playerSheetReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendSelf(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -4235,33 +3787,22 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerSheetReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSelf(content, &m.R0, 2); err != nil {
+					return wire.InField("playerSheetReply.R0", err)
+				}
 			}
-			if err := troupeParseSelf(content, &m.R0, 2); err != nil {
-				return wire.InField("playerSheetReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSheetReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSheetReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -4269,7 +3810,7 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 
 func playerSlewAppendArgs(b []byte, m *playerSlewArgs) []byte {
 	if m.Monster != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Monster))
+		b = wire.PutVarint(b, 0x8, uint64(m.Monster))
 	}
 	return b
 }
@@ -4279,36 +3820,20 @@ func playerSlewParseArgs(b []byte, m *playerSlewArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Monster
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerSlewArgs.Monster", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerSlewArgs.Monster", wire.ErrRange)
-			}
 			m.Monster = int32(v)
-			b = b[n:]
+			if uint64(m.Monster) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSlewArgs.Monster", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSlewArgs 1:Monster", tag, i)
 		}
 	}
 	return nil
@@ -4323,20 +3848,61 @@ func playerSlewParseReply(b []byte, m *playerSlewReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSlewReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSkipTasksAppendArgs(b []byte, _ *playerSkipTasksArgs) []byte {
+	return b
+}
+
+func playerSkipTasksParseArgs(b []byte, m *playerSkipTasksArgs) error {
+	*m = playerSkipTasksArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSkipTasksArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSkipTasksAppendReply(b []byte, _ *playerSkipTasksReply) []byte {
+	return b
+}
+
+func playerSkipTasksParseReply(b []byte, m *playerSkipTasksReply) error {
+	*m = playerSkipTasksReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSkipTasksReply", tag, i)
 		}
 	}
 	return nil
@@ -4344,13 +3910,13 @@ func playerSlewParseReply(b []byte, m *playerSlewReply) error {
 
 func playerSayAppendArgs(b []byte, m *playerSayArgs) []byte {
 	if m.Channel != "" {
-		b = wire.AppendString(append(b, 0xa), m.Channel)
+		b = wire.PutString(b, 0xa, m.Channel)
 	}
 	if m.To != "" {
-		b = wire.AppendString(append(b, 0x12), m.To)
+		b = wire.PutString(b, 0x12, m.To)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Text)
+		b = wire.PutString(b, 0x1a, m.Text)
 	}
 	return b
 }
@@ -4360,49 +3926,21 @@ func playerSayParseArgs(b []byte, m *playerSayArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Channel
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerSayArgs.Channel", wire.Error(n))
-			}
-			m.Channel = v
-			b = b[n:]
+			m.Channel, i = wire.StringAt(b, i)
 		case 0x12: // To
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerSayArgs.To", wire.Error(n))
-			}
-			m.To = v
-			b = b[n:]
+			m.To, i = wire.StringAt(b, i)
 		case 0x1a: // Text
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerSayArgs.Text", wire.Error(n))
-			}
-			m.Text = v
-			b = b[n:]
+			m.Text, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSayArgs.Channel", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerSayArgs.To", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerSayArgs.Text", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerSayArgs 1:Channel 2:To 3:Text", tag, i)
 		}
 	}
 	return nil
@@ -4417,20 +3955,15 @@ func playerSayParseReply(b []byte, m *playerSayReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSayReply", tag, i)
 		}
 	}
 	return nil
@@ -4441,14 +3974,10 @@ func playerHearAppendArgs(b []byte, m *playerHearArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendChatEvent(b, &m.Line, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	if m.From != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.From))
+		b = wire.PutVarint(b, 0x10, uint64(m.From))
 	}
 	return b
 }
@@ -4458,44 +3987,24 @@ func playerHearParseArgs(b []byte, m *playerHearArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Line
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerHearArgs.Line", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseChatEvent(content, &m.Line, 2); err != nil {
+					return wire.InField("playerHearArgs.Line", err)
+				}
 			}
-			if err := troupeParseChatEvent(content, &m.Line, 2); err != nil {
-				return wire.InField("playerHearArgs.Line", err)
-			}
-			b = b[n:]
 		case 0x10: // From
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerHearArgs.From", wire.Error(n))
-			}
 			m.From = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerHearArgs.Line", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerHearArgs.From", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerHearArgs 1:Line 2:From", tag, i)
 		}
 	}
 	return nil
@@ -4510,20 +4019,15 @@ func playerHearParseReply(b []byte, m *playerHearReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerHearReply", tag, i)
 		}
 	}
 	return nil
@@ -4531,7 +4035,7 @@ func playerHearParseReply(b []byte, m *playerHearReply) error {
 
 func playerUnheardAppendArgs(b []byte, m *playerUnheardArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -4541,31 +4045,17 @@ func playerUnheardParseArgs(b []byte, m *playerUnheardArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerUnheardArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerUnheardArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerUnheardArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -4580,20 +4070,15 @@ func playerUnheardParseReply(b []byte, m *playerUnheardReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerUnheardReply", tag, i)
 		}
 	}
 	return nil
@@ -4601,7 +4086,7 @@ func playerUnheardParseReply(b []byte, m *playerUnheardReply) error {
 
 func playerFoundGuildAppendArgs(b []byte, m *playerFoundGuildArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -4611,31 +4096,17 @@ func playerFoundGuildParseArgs(b []byte, m *playerFoundGuildArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerFoundGuildArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerFoundGuildArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFoundGuildArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -4650,20 +4121,15 @@ func playerFoundGuildParseReply(b []byte, m *playerFoundGuildReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFoundGuildReply", tag, i)
 		}
 	}
 	return nil
@@ -4671,7 +4137,7 @@ func playerFoundGuildParseReply(b []byte, m *playerFoundGuildReply) error {
 
 func playerJoinGuildAppendArgs(b []byte, m *playerJoinGuildArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -4681,31 +4147,17 @@ func playerJoinGuildParseArgs(b []byte, m *playerJoinGuildArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerJoinGuildArgs.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerJoinGuildArgs.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinGuildArgs 1:Name", tag, i)
 		}
 	}
 	return nil
@@ -4720,20 +4172,15 @@ func playerJoinGuildParseReply(b []byte, m *playerJoinGuildReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinGuildReply", tag, i)
 		}
 	}
 	return nil
@@ -4748,20 +4195,15 @@ func playerLeaveGuildParseArgs(b []byte, m *playerLeaveGuildArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerLeaveGuildArgs", tag, i)
 		}
 	}
 	return nil
@@ -4776,20 +4218,15 @@ func playerLeaveGuildParseReply(b []byte, m *playerLeaveGuildReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerLeaveGuildReply", tag, i)
 		}
 	}
 	return nil
@@ -4804,20 +4241,15 @@ func playerGuildMembersParseArgs(b []byte, m *playerGuildMembersArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerGuildMembersArgs", tag, i)
 		}
 	}
 	return nil
@@ -4825,7 +4257,7 @@ func playerGuildMembersParseArgs(b []byte, m *playerGuildMembersArgs) error {
 
 func playerGuildMembersAppendReply(b []byte, m *playerGuildMembersReply) []byte {
 	for i := range m.R0 {
-		b = wire.AppendString(append(b, 0xa), m.R0[i])
+		b = wire.PutString(b, 0xa, m.R0[i])
 	}
 	return b
 }
@@ -4835,36 +4267,17 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
-			}
-			m.R0 = append(m.R0, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerGuildMembersReply.R0", wire.Error(n))
-			}
-			m.R0[len(m.R0)-1] = v
-			b = b[n:]
+			m.R0, i = wire.Strings(m.R0, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerGuildMembersReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerGuildMembersReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -4879,20 +4292,15 @@ func playerRankingParseArgs(b []byte, m *playerRankingArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankingArgs", tag, i)
 		}
 	}
 	return nil
@@ -4913,38 +4321,27 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Standing{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerRankingReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerRankingReply.R0", err)
+				}
 			}
-			if err := troupeParseStanding(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("playerRankingReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerRankingReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankingReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -4952,22 +4349,22 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 
 func playerWriteAppendArgs(b []byte, m *playerWriteArgs) []byte {
 	if m.To != "" {
-		b = wire.AppendString(append(b, 0xa), m.To)
+		b = wire.PutString(b, 0xa, m.To)
 	}
 	if m.Subject != "" {
-		b = wire.AppendString(append(b, 0x12), m.Subject)
+		b = wire.PutString(b, 0x12, m.Subject)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Text)
+		b = wire.PutString(b, 0x1a, m.Text)
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x20, uint64(m.Gold))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Item))
+		b = wire.PutVarint(b, 0x28, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Count))
+		b = wire.PutVarint(b, 0x30, uint64(m.Count))
 	}
 	return b
 }
@@ -4977,88 +4374,33 @@ func playerWriteParseArgs(b []byte, m *playerWriteArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // To
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerWriteArgs.To", wire.Error(n))
-			}
-			m.To = v
-			b = b[n:]
+			m.To, i = wire.StringAt(b, i)
 		case 0x12: // Subject
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerWriteArgs.Subject", wire.Error(n))
-			}
-			m.Subject = v
-			b = b[n:]
+			m.Subject, i = wire.StringAt(b, i)
 		case 0x1a: // Text
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerWriteArgs.Text", wire.Error(n))
-			}
-			m.Text = v
-			b = b[n:]
+			m.Text, i = wire.StringAt(b, i)
 		case 0x20: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerWriteArgs.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x28: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerWriteArgs.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerWriteArgs.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x30: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerWriteArgs.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerWriteArgs.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerWriteArgs.To", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerWriteArgs.Subject", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerWriteArgs.Text", wire.WrongType(tag))
-			case 4:
-				return wire.InField("playerWriteArgs.Gold", wire.WrongType(tag))
-			case 5:
-				return wire.InField("playerWriteArgs.Item", wire.WrongType(tag))
-			case 6:
-				return wire.InField("playerWriteArgs.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 6)
+		}
+		if i < 0 {
+			return wire.Refused("playerWriteArgs 1:To 2:Subject 3:Text 4:Gold 5:Item 6:Count", tag, i)
 		}
 	}
 	return nil
@@ -5073,92 +4415,74 @@ func playerWriteParseReply(b []byte, m *playerWriteReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerWriteReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerDeliveredAppendArgs(b []byte, m *playerDeliveredArgs) []byte {
-	if m.Letter != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Letter))
+func playerReturnedAppendArgs(b []byte, m *playerReturnedArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendLetter(b, &m.L, 2)
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
 
-func playerDeliveredParseArgs(b []byte, m *playerDeliveredArgs) error {
-	*m = playerDeliveredArgs{}
+func playerReturnedParseArgs(b []byte, m *playerReturnedArgs) error {
+	*m = playerReturnedArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
-		case 0x8: // Letter
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerDeliveredArgs.Letter", wire.Error(n))
+		case 0xa: // L
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLetter(content, &m.L, 2); err != nil {
+					return wire.InField("playerReturnedArgs.L", err)
+				}
 			}
-			m.Letter = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerDeliveredArgs.Letter", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerReturnedArgs 1:L", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerDeliveredAppendReply(b []byte, _ *playerDeliveredReply) []byte {
+func playerReturnedAppendReply(b []byte, _ *playerReturnedReply) []byte {
 	return b
 }
 
-func playerDeliveredParseReply(b []byte, m *playerDeliveredReply) error {
-	*m = playerDeliveredReply{}
+func playerReturnedParseReply(b []byte, m *playerReturnedReply) error {
+	*m = playerReturnedReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerReturnedReply", tag, i)
 		}
 	}
 	return nil
@@ -5166,10 +4490,10 @@ func playerDeliveredParseReply(b []byte, m *playerDeliveredReply) error {
 
 func playerNotifiedAppendArgs(b []byte, m *playerNotifiedArgs) []byte {
 	if m.From != "" {
-		b = wire.AppendString(append(b, 0xa), m.From)
+		b = wire.PutString(b, 0xa, m.From)
 	}
 	if m.Subject != "" {
-		b = wire.AppendString(append(b, 0x12), m.Subject)
+		b = wire.PutString(b, 0x12, m.Subject)
 	}
 	return b
 }
@@ -5179,40 +4503,19 @@ func playerNotifiedParseArgs(b []byte, m *playerNotifiedArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // From
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerNotifiedArgs.From", wire.Error(n))
-			}
-			m.From = v
-			b = b[n:]
+			m.From, i = wire.StringAt(b, i)
 		case 0x12: // Subject
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerNotifiedArgs.Subject", wire.Error(n))
-			}
-			m.Subject = v
-			b = b[n:]
+			m.Subject, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerNotifiedArgs.From", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerNotifiedArgs.Subject", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerNotifiedArgs 1:From 2:Subject", tag, i)
 		}
 	}
 	return nil
@@ -5227,20 +4530,15 @@ func playerNotifiedParseReply(b []byte, m *playerNotifiedReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerNotifiedReply", tag, i)
 		}
 	}
 	return nil
@@ -5255,20 +4553,15 @@ func playerInboxParseArgs(b []byte, m *playerInboxArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerInboxArgs", tag, i)
 		}
 	}
 	return nil
@@ -5289,38 +4582,27 @@ func playerInboxParseReply(b []byte, m *playerInboxReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Letter, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Letter{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerInboxReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLetter(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerInboxReply.R0", err)
+				}
 			}
-			if err := troupeParseLetter(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("playerInboxReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerInboxReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerInboxReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -5328,7 +4610,7 @@ func playerInboxParseReply(b []byte, m *playerInboxReply) error {
 
 func playerClaimAppendArgs(b []byte, m *playerClaimArgs) []byte {
 	if m.Letter != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Letter))
+		b = wire.PutVarint(b, 0x8, uint64(m.Letter))
 	}
 	return b
 }
@@ -5338,33 +4620,17 @@ func playerClaimParseArgs(b []byte, m *playerClaimArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Letter
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerClaimArgs.Letter", wire.Error(n))
-			}
 			m.Letter = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerClaimArgs.Letter", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerClaimArgs 1:Letter", tag, i)
 		}
 	}
 	return nil
@@ -5379,20 +4645,15 @@ func playerClaimParseReply(b []byte, m *playerClaimReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerClaimReply", tag, i)
 		}
 	}
 	return nil
@@ -5400,13 +4661,13 @@ func playerClaimParseReply(b []byte, m *playerClaimReply) error {
 
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Number))
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
 	}
 	return b
 }
@@ -5416,61 +4677,27 @@ func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerBuyArgs.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerBuyArgs.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerBuyArgs.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerBuyArgs.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Number
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerBuyArgs.Number", wire.Error(n))
-			}
 			m.Number = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerBuyArgs.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerBuyArgs.Count", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerBuyArgs.Number", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyArgs 1:Item 2:Count 3:Number", tag, i)
 		}
 	}
 	return nil
@@ -5481,11 +4708,7 @@ func playerBuyAppendReply(b []byte, m *playerBuyReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendReceipt(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -5495,33 +4718,22 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerBuyReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
+					return wire.InField("playerBuyReply.R0", err)
+				}
 			}
-			if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
-				return wire.InField("playerBuyReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerBuyReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -5529,10 +4741,10 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 
 func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	return b
 }
@@ -5542,50 +4754,25 @@ func playerSellParseArgs(b []byte, m *playerSellArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerSellArgs.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerSellArgs.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerSellArgs.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerSellArgs.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSellArgs.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerSellArgs.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerSellArgs 1:Item 2:Count", tag, i)
 		}
 	}
 	return nil
@@ -5593,7 +4780,7 @@ func playerSellParseArgs(b []byte, m *playerSellArgs) error {
 
 func playerSellAppendReply(b []byte, m *playerSellReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -5603,33 +4790,17 @@ func playerSellParseReply(b []byte, m *playerSellReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerSellReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSellReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSellReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -5637,7 +4808,7 @@ func playerSellParseReply(b []byte, m *playerSellReply) error {
 
 func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	return b
 }
@@ -5647,36 +4818,20 @@ func playerUseParseArgs(b []byte, m *playerUseArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerUseArgs.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerUseArgs.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerUseArgs.Item", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseArgs 1:Item", tag, i)
 		}
 	}
 	return nil
@@ -5691,20 +4846,15 @@ func playerUseParseReply(b []byte, m *playerUseReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseReply", tag, i)
 		}
 	}
 	return nil
@@ -5719,20 +4869,15 @@ func playerWaresParseArgs(b []byte, m *playerWaresArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerWaresArgs", tag, i)
 		}
 	}
 	return nil
@@ -5753,38 +4898,27 @@ func playerWaresParseReply(b []byte, m *playerWaresReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Ware, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Ware{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerWaresReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseWare(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerWaresReply.R0", err)
+				}
 			}
-			if err := troupeParseWare(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("playerWaresReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerWaresReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWaresReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -5792,13 +4926,13 @@ func playerWaresParseReply(b []byte, m *playerWaresReply) error {
 
 func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Item))
+		b = wire.PutVarint(b, 0x10, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Count))
+		b = wire.PutVarint(b, 0x18, uint64(m.Count))
 	}
 	return b
 }
@@ -5808,61 +4942,27 @@ func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerGrantArgs.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x10: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerGrantArgs.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerGrantArgs.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerGrantArgs.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerGrantArgs.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerGrantArgs.Gold", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerGrantArgs.Item", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerGrantArgs.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerGrantArgs 1:Gold 2:Item 3:Count", tag, i)
 		}
 	}
 	return nil
@@ -5870,7 +4970,7 @@ func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
 
 func playerGrantAppendReply(b []byte, m *playerGrantReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -5880,33 +4980,17 @@ func playerGrantParseReply(b []byte, m *playerGrantReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerGrantReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerGrantReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerGrantReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -5914,13 +4998,13 @@ func playerGrantParseReply(b []byte, m *playerGrantReply) error {
 
 func playerTeleportAppendArgs(b []byte, m *playerTeleportArgs) []byte {
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x15), v)
+		b = wire.PutFixed32(b, 0x15, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x1d), v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	return b
 }
@@ -5930,51 +5014,21 @@ func playerTeleportParseArgs(b []byte, m *playerTeleportArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerTeleportArgs.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		case 0x15: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("playerTeleportArgs.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x1d: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("playerTeleportArgs.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerTeleportArgs.Zone", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerTeleportArgs.X", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerTeleportArgs.Y", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerTeleportArgs 1:Zone 2:X 3:Y", tag, i)
 		}
 	}
 	return nil
@@ -5989,20 +5043,15 @@ func playerTeleportParseReply(b []byte, m *playerTeleportReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerTeleportReply", tag, i)
 		}
 	}
 	return nil
@@ -6010,13 +5059,13 @@ func playerTeleportParseReply(b []byte, m *playerTeleportReply) error {
 
 func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
 	if m.X != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.X))
+		b = wire.PutVarint(b, 0x8, uint64(m.X))
 	}
 	if m.Y != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Y))
+		b = wire.PutVarint(b, 0x10, uint64(m.Y))
 	}
 	if m.Seq != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Seq))
+		b = wire.PutVarint(b, 0x18, uint64(m.Seq))
 	}
 	return b
 }
@@ -6026,64 +5075,30 @@ func playerMoveParseArgs(b []byte, m *playerMoveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // X
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerMoveArgs.X", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerMoveArgs.X", wire.ErrRange)
-			}
 			m.X = int32(v)
-			b = b[n:]
+			if uint64(m.X) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Y
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerMoveArgs.Y", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerMoveArgs.Y", wire.ErrRange)
-			}
 			m.Y = int32(v)
-			b = b[n:]
+			if uint64(m.Y) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Seq
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerMoveArgs.Seq", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerMoveArgs.Seq", wire.ErrRange)
-			}
 			m.Seq = int32(v)
-			b = b[n:]
+			if uint64(m.Seq) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerMoveArgs.X", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerMoveArgs.Y", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerMoveArgs.Seq", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerMoveArgs 1:X 2:Y 3:Seq", tag, i)
 		}
 	}
 	return nil
@@ -6098,20 +5113,15 @@ func playerMoveParseReply(b []byte, m *playerMoveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerMoveReply", tag, i)
 		}
 	}
 	return nil
@@ -6119,16 +5129,16 @@ func playerMoveParseReply(b []byte, m *playerMoveReply) error {
 
 func playerCrossAppendArgs(b []byte, m *playerCrossArgs) []byte {
 	if m.From != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.From))
+		b = wire.PutVarint(b, 0x8, uint64(m.From))
 	}
 	if m.To != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.To))
+		b = wire.PutVarint(b, 0x10, uint64(m.To))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x1d), v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x25), v)
+		b = wire.PutFixed32(b, 0x25, v)
 	}
 	return b
 }
@@ -6138,62 +5148,23 @@ func playerCrossParseArgs(b []byte, m *playerCrossArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // From
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerCrossArgs.From", wire.Error(n))
-			}
 			m.From = int64(v)
-			b = b[n:]
 		case 0x10: // To
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerCrossArgs.To", wire.Error(n))
-			}
 			m.To = int64(v)
-			b = b[n:]
 		case 0x1d: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("playerCrossArgs.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x25: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("playerCrossArgs.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerCrossArgs.From", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerCrossArgs.To", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerCrossArgs.X", wire.WrongType(tag))
-			case 4:
-				return wire.InField("playerCrossArgs.Y", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("playerCrossArgs 1:From 2:To 3:X 4:Y", tag, i)
 		}
 	}
 	return nil
@@ -6208,20 +5179,15 @@ func playerCrossParseReply(b []byte, m *playerCrossReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCrossReply", tag, i)
 		}
 	}
 	return nil
@@ -6229,7 +5195,7 @@ func playerCrossParseReply(b []byte, m *playerCrossReply) error {
 
 func playerUnknownAppendArgs(b []byte, m *playerUnknownArgs) []byte {
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
 	}
 	return b
 }
@@ -6239,33 +5205,17 @@ func playerUnknownParseArgs(b []byte, m *playerUnknownArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerUnknownArgs.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerUnknownArgs.Zone", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerUnknownArgs 1:Zone", tag, i)
 		}
 	}
 	return nil
@@ -6280,20 +5230,15 @@ func playerUnknownParseReply(b []byte, m *playerUnknownReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerUnknownReply", tag, i)
 		}
 	}
 	return nil
@@ -6304,11 +5249,7 @@ func playerEnteredAppendArgs(b []byte, m *playerEnteredArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendZoneEvent(b, &m.E, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -6318,33 +5259,22 @@ func playerEnteredParseArgs(b []byte, m *playerEnteredArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // E
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerEnteredArgs.E", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseZoneEvent(content, &m.E, 2); err != nil {
+					return wire.InField("playerEnteredArgs.E", err)
+				}
 			}
-			if err := troupeParseZoneEvent(content, &m.E, 2); err != nil {
-				return wire.InField("playerEnteredArgs.E", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerEnteredArgs.E", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnteredArgs 1:E", tag, i)
 		}
 	}
 	return nil
@@ -6359,20 +5289,15 @@ func playerEnteredParseReply(b []byte, m *playerEnteredReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEnteredReply", tag, i)
 		}
 	}
 	return nil
@@ -6387,20 +5312,15 @@ func playerWhereParseArgs(b []byte, m *playerWhereArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerWhereArgs", tag, i)
 		}
 	}
 	return nil
@@ -6411,11 +5331,7 @@ func playerWhereAppendReply(b []byte, m *playerWhereReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendPlace(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -6425,33 +5341,22 @@ func playerWhereParseReply(b []byte, m *playerWhereReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerWhereReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlace(content, &m.R0, 2); err != nil {
+					return wire.InField("playerWhereReply.R0", err)
+				}
 			}
-			if err := troupeParsePlace(content, &m.R0, 2); err != nil {
-				return wire.InField("playerWhereReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerWhereReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWhereReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -6459,7 +5364,7 @@ func playerWhereParseReply(b []byte, m *playerWhereReply) error {
 
 func playerAttackAppendArgs(b []byte, m *playerAttackArgs) []byte {
 	if m.Handle != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Handle))
+		b = wire.PutVarint(b, 0x8, uint64(m.Handle))
 	}
 	return b
 }
@@ -6469,36 +5374,20 @@ func playerAttackParseArgs(b []byte, m *playerAttackArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Handle
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerAttackArgs.Handle", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerAttackArgs.Handle", wire.ErrRange)
-			}
 			m.Handle = int32(v)
-			b = b[n:]
+			if uint64(m.Handle) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerAttackArgs.Handle", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerAttackArgs 1:Handle", tag, i)
 		}
 	}
 	return nil
@@ -6513,20 +5402,15 @@ func playerAttackParseReply(b []byte, m *playerAttackReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerAttackReply", tag, i)
 		}
 	}
 	return nil
@@ -6534,16 +5418,16 @@ func playerAttackParseReply(b []byte, m *playerAttackReply) error {
 
 func playerRewardAppendArgs(b []byte, m *playerRewardArgs) []byte {
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
 	}
 	if m.Xp != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Xp))
+		b = wire.PutVarint(b, 0x10, uint64(m.Xp))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Item))
+		b = wire.PutVarint(b, 0x18, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Count))
+		b = wire.PutVarint(b, 0x20, uint64(m.Count))
 	}
 	return b
 }
@@ -6553,72 +5437,29 @@ func playerRewardParseArgs(b []byte, m *playerRewardArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerRewardArgs.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x10: // Xp
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerRewardArgs.Xp", wire.Error(n))
-			}
 			m.Xp = int64(v)
-			b = b[n:]
 		case 0x18: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerRewardArgs.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerRewardArgs.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerRewardArgs.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerRewardArgs.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerRewardArgs.Gold", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerRewardArgs.Xp", wire.WrongType(tag))
-			case 3:
-				return wire.InField("playerRewardArgs.Item", wire.WrongType(tag))
-			case 4:
-				return wire.InField("playerRewardArgs.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("playerRewardArgs 1:Gold 2:Xp 3:Item 4:Count", tag, i)
 		}
 	}
 	return nil
@@ -6633,20 +5474,15 @@ func playerRewardParseReply(b []byte, m *playerRewardReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRewardReply", tag, i)
 		}
 	}
 	return nil
@@ -6654,7 +5490,7 @@ func playerRewardParseReply(b []byte, m *playerRewardReply) error {
 
 func playerHealthAppendArgs(b []byte, m *playerHealthArgs) []byte {
 	if m.Hp != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Hp))
+		b = wire.PutVarint(b, 0x8, uint64(m.Hp))
 	}
 	if m.Died {
 		b = append(b, 0x10, 1)
@@ -6667,47 +5503,22 @@ func playerHealthParseArgs(b []byte, m *playerHealthArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Hp
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerHealthArgs.Hp", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("playerHealthArgs.Hp", wire.ErrRange)
-			}
 			m.Hp = int32(v)
-			b = b[n:]
+			if uint64(m.Hp) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Died
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerHealthArgs.Died", wire.Error(n))
-			}
 			m.Died = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerHealthArgs.Hp", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerHealthArgs.Died", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerHealthArgs 1:Hp 2:Died", tag, i)
 		}
 	}
 	return nil
@@ -6722,20 +5533,15 @@ func playerHealthParseReply(b []byte, m *playerHealthReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerHealthReply", tag, i)
 		}
 	}
 	return nil
@@ -6743,10 +5549,10 @@ func playerHealthParseReply(b []byte, m *playerHealthReply) error {
 
 func playerPlacedAppendArgs(b []byte, m *playerPlacedArgs) []byte {
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0xd), v)
+		b = wire.PutFixed32(b, 0xd, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x15), v)
+		b = wire.PutFixed32(b, 0x15, v)
 	}
 	return b
 }
@@ -6756,40 +5562,19 @@ func playerPlacedParseArgs(b []byte, m *playerPlacedArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xd: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("playerPlacedArgs.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x15: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("playerPlacedArgs.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerPlacedArgs.X", wire.WrongType(tag))
-			case 2:
-				return wire.InField("playerPlacedArgs.Y", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlacedArgs 1:X 2:Y", tag, i)
 		}
 	}
 	return nil
@@ -6804,20 +5589,15 @@ func playerPlacedParseReply(b []byte, m *playerPlacedReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlacedReply", tag, i)
 		}
 	}
 	return nil
@@ -6828,11 +5608,7 @@ func rankScoreAppendArgs(b []byte, m *rankScoreArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendStanding(b, &m.S, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -6842,33 +5618,22 @@ func rankScoreParseArgs(b []byte, m *rankScoreArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // S
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("rankScoreArgs.S", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStanding(content, &m.S, 2); err != nil {
+					return wire.InField("rankScoreArgs.S", err)
+				}
 			}
-			if err := troupeParseStanding(content, &m.S, 2); err != nil {
-				return wire.InField("rankScoreArgs.S", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("rankScoreArgs.S", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("rankScoreArgs 1:S", tag, i)
 		}
 	}
 	return nil
@@ -6883,20 +5648,15 @@ func rankScoreParseReply(b []byte, m *rankScoreReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("rankScoreReply", tag, i)
 		}
 	}
 	return nil
@@ -6904,7 +5664,7 @@ func rankScoreParseReply(b []byte, m *rankScoreReply) error {
 
 func rankTopAppendArgs(b []byte, m *rankTopArgs) []byte {
 	if m.N != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.N))
+		b = wire.PutVarint(b, 0x8, uint64(m.N))
 	}
 	return b
 }
@@ -6914,36 +5674,20 @@ func rankTopParseArgs(b []byte, m *rankTopArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // N
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("rankTopArgs.N", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("rankTopArgs.N", wire.ErrRange)
-			}
 			m.N = int32(v)
-			b = b[n:]
+			if uint64(m.N) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("rankTopArgs.N", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("rankTopArgs 1:N", tag, i)
 		}
 	}
 	return nil
@@ -6964,38 +5708,27 @@ func rankTopParseReply(b []byte, m *rankTopReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Standing{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("rankTopReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
+					return wire.InField("rankTopReply.R0", err)
+				}
 			}
-			if err := troupeParseStanding(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("rankTopReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("rankTopReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("rankTopReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -7010,20 +5743,15 @@ func vaultSecretParseArgs(b []byte, m *vaultSecretArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("vaultSecretArgs", tag, i)
 		}
 	}
 	return nil
@@ -7031,7 +5759,7 @@ func vaultSecretParseArgs(b []byte, m *vaultSecretArgs) error {
 
 func vaultSecretAppendReply(b []byte, m *vaultSecretReply) []byte {
 	if len(m.R0) > 0 {
-		b = wire.AppendBytes(append(b, 0xa), m.R0)
+		b = wire.PutBytes(b, 0xa, m.R0)
 	}
 	return b
 }
@@ -7041,31 +5769,17 @@ func vaultSecretParseReply(b []byte, m *vaultSecretReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("vaultSecretReply.R0", wire.Error(n))
-			}
-			m.R0 = wire.Clone(content)
-			b = b[n:]
+			m.R0, i = wire.CloneAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("vaultSecretReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("vaultSecretReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -7076,11 +5790,7 @@ func zoneEnterAppendArgs(b []byte, m *zoneEnterArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendVisitor(b, &m.V, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -7090,33 +5800,22 @@ func zoneEnterParseArgs(b []byte, m *zoneEnterArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // V
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("zoneEnterArgs.V", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseVisitor(content, &m.V, 2); err != nil {
+					return wire.InField("zoneEnterArgs.V", err)
+				}
 			}
-			if err := troupeParseVisitor(content, &m.V, 2); err != nil {
-				return wire.InField("zoneEnterArgs.V", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneEnterArgs.V", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("zoneEnterArgs 1:V", tag, i)
 		}
 	}
 	return nil
@@ -7131,20 +5830,15 @@ func zoneEnterParseReply(b []byte, m *zoneEnterReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneEnterReply", tag, i)
 		}
 	}
 	return nil
@@ -7152,7 +5846,7 @@ func zoneEnterParseReply(b []byte, m *zoneEnterReply) error {
 
 func zoneLeaveAppendArgs(b []byte, m *zoneLeaveArgs) []byte {
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Player))
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
 	}
 	return b
 }
@@ -7162,33 +5856,17 @@ func zoneLeaveParseArgs(b []byte, m *zoneLeaveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneLeaveArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneLeaveArgs.Player", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("zoneLeaveArgs 1:Player", tag, i)
 		}
 	}
 	return nil
@@ -7203,20 +5881,15 @@ func zoneLeaveParseReply(b []byte, m *zoneLeaveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneLeaveReply", tag, i)
 		}
 	}
 	return nil
@@ -7224,17 +5897,13 @@ func zoneLeaveParseReply(b []byte, m *zoneLeaveReply) error {
 
 func zoneTouchAppendArgs(b []byte, m *zoneTouchArgs) []byte {
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Player))
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x12, 0)
 		b = troupeAppendgateSessionRef(b, &m.Session, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -7244,44 +5913,24 @@ func zoneTouchParseArgs(b []byte, m *zoneTouchArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneTouchArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		case 0x12: // Session
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("zoneTouchArgs.Session", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionRef(content, &m.Session, 2); err != nil {
+					return wire.InField("zoneTouchArgs.Session", err)
+				}
 			}
-			if err := troupeParsegateSessionRef(content, &m.Session, 2); err != nil {
-				return wire.InField("zoneTouchArgs.Session", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneTouchArgs.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("zoneTouchArgs.Session", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("zoneTouchArgs 1:Player 2:Session", tag, i)
 		}
 	}
 	return nil
@@ -7296,20 +5945,15 @@ func zoneTouchParseReply(b []byte, m *zoneTouchReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneTouchReply", tag, i)
 		}
 	}
 	return nil
@@ -7317,10 +5961,10 @@ func zoneTouchParseReply(b []byte, m *zoneTouchReply) error {
 
 func zoneHealAppendArgs(b []byte, m *zoneHealArgs) []byte {
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Player))
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
 	}
 	if m.Hp != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Hp))
+		b = wire.PutVarint(b, 0x10, uint64(m.Hp))
 	}
 	return b
 }
@@ -7330,47 +5974,22 @@ func zoneHealParseArgs(b []byte, m *zoneHealArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneHealArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		case 0x10: // Hp
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneHealArgs.Hp", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneHealArgs.Hp", wire.ErrRange)
-			}
 			m.Hp = int32(v)
-			b = b[n:]
+			if uint64(m.Hp) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneHealArgs.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("zoneHealArgs.Hp", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("zoneHealArgs 1:Player 2:Hp", tag, i)
 		}
 	}
 	return nil
@@ -7385,20 +6004,15 @@ func zoneHealParseReply(b []byte, m *zoneHealReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneHealReply", tag, i)
 		}
 	}
 	return nil
@@ -7413,20 +6027,15 @@ func zoneStatusParseArgs(b []byte, m *zoneStatusArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneStatusArgs", tag, i)
 		}
 	}
 	return nil
@@ -7437,11 +6046,7 @@ func zoneStatusAppendReply(b []byte, m *zoneStatusReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendZoneStatus(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -7451,33 +6056,22 @@ func zoneStatusParseReply(b []byte, m *zoneStatusReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("zoneStatusReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseZoneStatus(content, &m.R0, 2); err != nil {
+					return wire.InField("zoneStatusReply.R0", err)
+				}
 			}
-			if err := troupeParseZoneStatus(content, &m.R0, 2); err != nil {
-				return wire.InField("zoneStatusReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneStatusReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("zoneStatusReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -7485,16 +6079,16 @@ func zoneStatusParseReply(b []byte, m *zoneStatusReply) error {
 
 func zoneSpawnAppendArgs(b []byte, m *zoneSpawnArgs) []byte {
 	if m.Monster != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Monster))
+		b = wire.PutVarint(b, 0x8, uint64(m.Monster))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x1d), v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x25), v)
+		b = wire.PutFixed32(b, 0x25, v)
 	}
 	return b
 }
@@ -7504,68 +6098,29 @@ func zoneSpawnParseArgs(b []byte, m *zoneSpawnArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Monster
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneSpawnArgs.Monster", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneSpawnArgs.Monster", wire.ErrRange)
-			}
 			m.Monster = int32(v)
-			b = b[n:]
+			if uint64(m.Monster) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneSpawnArgs.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneSpawnArgs.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x1d: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("zoneSpawnArgs.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x25: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("zoneSpawnArgs.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneSpawnArgs.Monster", wire.WrongType(tag))
-			case 2:
-				return wire.InField("zoneSpawnArgs.Count", wire.WrongType(tag))
-			case 3:
-				return wire.InField("zoneSpawnArgs.X", wire.WrongType(tag))
-			case 4:
-				return wire.InField("zoneSpawnArgs.Y", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("zoneSpawnArgs 1:Monster 2:Count 3:X 4:Y", tag, i)
 		}
 	}
 	return nil
@@ -7580,20 +6135,15 @@ func zoneSpawnParseReply(b []byte, m *zoneSpawnReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneSpawnReply", tag, i)
 		}
 	}
 	return nil
@@ -7601,10 +6151,10 @@ func zoneSpawnParseReply(b []byte, m *zoneSpawnReply) error {
 
 func zoneAttackAppendArgs(b []byte, m *zoneAttackArgs) []byte {
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Player))
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
 	}
 	if m.Handle != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Handle))
+		b = wire.PutVarint(b, 0x10, uint64(m.Handle))
 	}
 	return b
 }
@@ -7614,47 +6164,22 @@ func zoneAttackParseArgs(b []byte, m *zoneAttackArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneAttackArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		case 0x10: // Handle
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneAttackArgs.Handle", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneAttackArgs.Handle", wire.ErrRange)
-			}
 			m.Handle = int32(v)
-			b = b[n:]
+			if uint64(m.Handle) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneAttackArgs.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("zoneAttackArgs.Handle", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("zoneAttackArgs 1:Player 2:Handle", tag, i)
 		}
 	}
 	return nil
@@ -7669,20 +6194,15 @@ func zoneAttackParseReply(b []byte, m *zoneAttackReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneAttackReply", tag, i)
 		}
 	}
 	return nil
@@ -7690,16 +6210,16 @@ func zoneAttackParseReply(b []byte, m *zoneAttackReply) error {
 
 func zoneMoveAppendArgs(b []byte, m *zoneMoveArgs) []byte {
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Player))
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
 	}
 	if m.X != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.X))
+		b = wire.PutVarint(b, 0x10, uint64(m.X))
 	}
 	if m.Y != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Y))
+		b = wire.PutVarint(b, 0x18, uint64(m.Y))
 	}
-	if m.Seq != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Seq))
+	if m.A3 != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.A3))
 	}
 	return b
 }
@@ -7709,75 +6229,32 @@ func zoneMoveParseArgs(b []byte, m *zoneMoveArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneMoveArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		case 0x10: // X
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneMoveArgs.X", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneMoveArgs.X", wire.ErrRange)
-			}
 			m.X = int32(v)
-			b = b[n:]
+			if uint64(m.X) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Y
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneMoveArgs.Y", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneMoveArgs.Y", wire.ErrRange)
-			}
 			m.Y = int32(v)
-			b = b[n:]
-		case 0x20: // Seq
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("zoneMoveArgs.Seq", wire.Error(n))
+			if uint64(m.Y) != v {
+				i = wire.BadRange
 			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("zoneMoveArgs.Seq", wire.ErrRange)
+		case 0x20: // A3
+			m.A3 = int32(v)
+			if uint64(m.A3) != v {
+				i = wire.BadRange
 			}
-			m.Seq = int32(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("zoneMoveArgs.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("zoneMoveArgs.X", wire.WrongType(tag))
-			case 3:
-				return wire.InField("zoneMoveArgs.Y", wire.WrongType(tag))
-			case 4:
-				return wire.InField("zoneMoveArgs.Seq", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("zoneMoveArgs 1:Player 2:X 3:Y 4:A3", tag, i)
 		}
 	}
 	return nil
@@ -7792,20 +6269,15 @@ func zoneMoveParseReply(b []byte, m *zoneMoveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("zoneMoveReply", tag, i)
 		}
 	}
 	return nil
@@ -7813,16 +6285,16 @@ func zoneMoveParseReply(b []byte, m *zoneMoveReply) error {
 
 func troupeAppendChatEvent(b []byte, m *ChatEvent, _ int) []byte {
 	if m.Channel != "" {
-		b = wire.AppendString(append(b, 0xa), m.Channel)
+		b = wire.PutString(b, 0xa, m.Channel)
 	}
 	if m.From != "" {
-		b = wire.AppendString(append(b, 0x12), m.From)
+		b = wire.PutString(b, 0x12, m.From)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Text)
+		b = wire.PutString(b, 0x1a, m.Text)
 	}
 	if m.At != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.At))
+		b = wire.PutVarint(b, 0x20, uint64(m.At))
 	}
 	return b
 }
@@ -7831,60 +6303,23 @@ func troupeParseChatEvent(b []byte, m *ChatEvent, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Channel
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ChatEvent.Channel", wire.Error(n))
-			}
-			m.Channel = v
-			b = b[n:]
+			m.Channel, i = wire.StringAt(b, i)
 		case 0x12: // From
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ChatEvent.From", wire.Error(n))
-			}
-			m.From = v
-			b = b[n:]
+			m.From, i = wire.StringAt(b, i)
 		case 0x1a: // Text
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ChatEvent.Text", wire.Error(n))
-			}
-			m.Text = v
-			b = b[n:]
+			m.Text, i = wire.StringAt(b, i)
 		case 0x20: // At
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ChatEvent.At", wire.Error(n))
-			}
 			m.At = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("ChatEvent.Channel", wire.WrongType(tag))
-			case 2:
-				return wire.InField("ChatEvent.From", wire.WrongType(tag))
-			case 3:
-				return wire.InField("ChatEvent.Text", wire.WrongType(tag))
-			case 4:
-				return wire.InField("ChatEvent.At", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("ChatEvent 1:Channel 2:From 3:Text 4:At", tag, i)
 		}
 	}
 	return nil
@@ -7892,28 +6327,28 @@ func troupeParseChatEvent(b []byte, m *ChatEvent, depth int) error {
 
 func troupeAppendLetter(b []byte, m *Letter, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.From != "" {
-		b = wire.AppendString(append(b, 0x12), m.From)
+		b = wire.PutString(b, 0x12, m.From)
 	}
 	if m.To != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.To))
+		b = wire.PutVarint(b, 0x18, uint64(m.To))
 	}
 	if m.Subject != "" {
-		b = wire.AppendString(append(b, 0x22), m.Subject)
+		b = wire.PutString(b, 0x22, m.Subject)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x2a), m.Text)
+		b = wire.PutString(b, 0x2a, m.Text)
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x30, uint64(m.Gold))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Item))
+		b = wire.PutVarint(b, 0x38, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.Count))
+		b = wire.PutVarint(b, 0x40, uint64(m.Count))
 	}
 	if !m.At.IsZero() {
 		b = wire.AppendTime(append(b, 0x4a), m.At)
@@ -7925,123 +6360,46 @@ func troupeParseLetter(b []byte, m *Letter, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // From
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Letter.From", wire.Error(n))
-			}
-			m.From = v
-			b = b[n:]
+			m.From, i = wire.StringAt(b, i)
 		case 0x18: // To
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.To", wire.Error(n))
-			}
 			m.To = int64(v)
-			b = b[n:]
 		case 0x22: // Subject
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Letter.Subject", wire.Error(n))
-			}
-			m.Subject = v
-			b = b[n:]
+			m.Subject, i = wire.StringAt(b, i)
 		case 0x2a: // Text
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Letter.Text", wire.Error(n))
-			}
-			m.Text = v
-			b = b[n:]
+			m.Text, i = wire.StringAt(b, i)
 		case 0x30: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x38: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Letter.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Letter.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x4a: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Letter.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.At)
+				if err != nil {
+					return wire.InField("Letter.At", err)
+				}
+				m.At = v
 			}
-			v, err := wire.Time(content, m.At)
-			if err != nil {
-				return wire.InField("Letter.At", err)
-			}
-			m.At = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Letter.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Letter.From", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Letter.To", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Letter.Subject", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Letter.Text", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Letter.Gold", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Letter.Item", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Letter.Count", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Letter.At", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 9)
+		}
+		if i < 0 {
+			return wire.Refused("Letter 1:ID 2:From 3:To 4:Subject 5:Text 6:Gold 7:Item 8:Count 9:At", tag, i)
 		}
 	}
 	return nil
@@ -8049,25 +6407,18 @@ func troupeParseLetter(b []byte, m *Letter, depth int) error {
 
 func troupeAppendPlace(b []byte, m *Place, _ int) []byte {
 	if m.PlayerNode != "" {
-		b = wire.AppendString(append(b, 0xa), m.PlayerNode)
+		b = wire.PutString(b, 0xa, m.PlayerNode)
 	}
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x10, uint64(m.Zone))
 	}
 	if m.ZoneName != "" {
-		b = wire.AppendString(append(b, 0x1a), m.ZoneName)
+		b = wire.PutString(b, 0x1a, m.ZoneName)
 	}
 	if m.ZoneNode != "" {
-		b = wire.AppendString(append(b, 0x22), m.ZoneNode)
+		b = wire.PutString(b, 0x22, m.ZoneNode)
 	}
-	if len(m.Neighbours) > 0 {
-		start := len(b) + 1
-		b = append(b, 0x2a, 0)
-		for _, v := range m.Neighbours {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0x2a, m.Neighbours)
 	return b
 }
 
@@ -8075,90 +6426,25 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // PlayerNode
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Place.PlayerNode", wire.Error(n))
-			}
-			m.PlayerNode = v
-			b = b[n:]
+			m.PlayerNode, i = wire.StringAt(b, i)
 		case 0x10: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Place.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		case 0x1a: // ZoneName
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Place.ZoneName", wire.Error(n))
-			}
-			m.ZoneName = v
-			b = b[n:]
+			m.ZoneName, i = wire.StringAt(b, i)
 		case 0x22: // ZoneNode
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Place.ZoneNode", wire.Error(n))
-			}
-			m.ZoneNode = v
-			b = b[n:]
-		case 0x2a: // Neighbours, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Place.Neighbours", wire.Error(size))
-			}
-			m.Neighbours = slices.Grow(m.Neighbours, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Neighbours = append(m.Neighbours, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Place.Neighbours", wire.Error(n))
-				}
-				m.Neighbours[len(m.Neighbours)-1] = int64(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x28: // Neighbours
-			m.Neighbours = append(m.Neighbours, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Place.Neighbours", wire.Error(n))
-			}
-			m.Neighbours[len(m.Neighbours)-1] = int64(v)
-			b = b[n:]
+			m.ZoneNode, i = wire.StringAt(b, i)
+		case 0x2a, 0x28: // Neighbours
+			m.Neighbours, i = wire.Numbers(m.Neighbours, b, i, tag, v)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Place.PlayerNode", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Place.Zone", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Place.ZoneName", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Place.ZoneNode", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Place.Neighbours", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Place 1:PlayerNode 2:Zone 3:ZoneName 4:ZoneNode 5:Neighbours", tag, i)
 		}
 	}
 	return nil
@@ -8166,19 +6452,19 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 
 func troupeAppendReceipt(b []byte, m *Receipt, _ int) []byte {
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Number))
+		b = wire.PutVarint(b, 0x8, uint64(m.Number))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Item))
+		b = wire.PutVarint(b, 0x10, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Count))
+		b = wire.PutVarint(b, 0x18, uint64(m.Count))
 	}
 	if m.Price != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Price))
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x28, uint64(m.Gold))
 	}
 	if !m.At.IsZero() {
 		b = wire.AppendTime(append(b, 0x32), m.At)
@@ -8190,96 +6476,40 @@ func troupeParseReceipt(b []byte, m *Receipt, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Number
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Number", wire.Error(n))
-			}
 			m.Number = int64(v)
-			b = b[n:]
 		case 0x10: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Receipt.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Receipt.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Price
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Price", wire.Error(n))
-			}
 			m.Price = int64(v)
-			b = b[n:]
 		case 0x28: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x32: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Receipt.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.At)
+				if err != nil {
+					return wire.InField("Receipt.At", err)
+				}
+				m.At = v
 			}
-			v, err := wire.Time(content, m.At)
-			if err != nil {
-				return wire.InField("Receipt.At", err)
-			}
-			m.At = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Receipt.Number", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Receipt.Item", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Receipt.Count", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Receipt.Price", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Receipt.Gold", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Receipt.At", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 6)
+		}
+		if i < 0 {
+			return wire.Refused("Receipt 1:Number 2:Item 3:Count 4:Price 5:Gold 6:At", tag, i)
 		}
 	}
 	return nil
@@ -8287,43 +6517,43 @@ func troupeParseReceipt(b []byte, m *Receipt, depth int) error {
 
 func troupeAppendSelf(b []byte, m *Self, depth int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Look != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Look))
+		b = wire.PutVarint(b, 0x18, uint64(m.Look))
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Level))
+		b = wire.PutVarint(b, 0x20, uint64(m.Level))
 	}
 	if m.XP != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.XP))
+		b = wire.PutVarint(b, 0x28, uint64(m.XP))
 	}
 	if m.NextXP != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.NextXP))
+		b = wire.PutVarint(b, 0x30, uint64(m.NextXP))
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x38, uint64(m.Gold))
 	}
 	if m.HP != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.HP))
+		b = wire.PutVarint(b, 0x40, uint64(m.HP))
 	}
 	if m.MaxHP != 0 {
-		b = wire.AppendVarint(append(b, 0x48), uint64(m.MaxHP))
+		b = wire.PutVarint(b, 0x48, uint64(m.MaxHP))
 	}
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x50), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x50, uint64(m.Zone))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x5d), v)
+		b = wire.PutFixed32(b, 0x5d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x65), v)
+		b = wire.PutFixed32(b, 0x65, v)
 	}
 	if m.Guild != "" {
-		b = wire.AppendString(append(b, 0x6a), m.Guild)
+		b = wire.PutString(b, 0x6a, m.Guild)
 	}
 	for i := range m.Bag {
 		if depth >= wire.MaxDepth {
@@ -8336,7 +6566,7 @@ func troupeAppendSelf(b []byte, m *Self, depth int) []byte {
 		}
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x7a), m.Node)
+		b = wire.PutString(b, 0x7a, m.Node)
 	}
 	return b
 }
@@ -8345,194 +6575,67 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Self.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Look
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Look", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.Look", wire.ErrRange)
-			}
 			m.Look = int32(v)
-			b = b[n:]
+			if uint64(m.Look) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x28: // XP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.XP", wire.Error(n))
-			}
 			m.XP = int64(v)
-			b = b[n:]
 		case 0x30: // NextXP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.NextXP", wire.Error(n))
-			}
 			m.NextXP = int64(v)
-			b = b[n:]
 		case 0x38: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x40: // HP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.HP", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.HP", wire.ErrRange)
-			}
 			m.HP = int32(v)
-			b = b[n:]
+			if uint64(m.HP) != v {
+				i = wire.BadRange
+			}
 		case 0x48: // MaxHP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.MaxHP", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.MaxHP", wire.ErrRange)
-			}
 			m.MaxHP = int32(v)
-			b = b[n:]
+			if uint64(m.MaxHP) != v {
+				i = wire.BadRange
+			}
 		case 0x50: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		case 0x5d: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Self.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x65: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Self.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		case 0x6a: // Guild
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Self.Guild", wire.Error(n))
-			}
-			m.Guild = v
-			b = b[n:]
+			m.Guild, i = wire.StringAt(b, i)
 		case 0x72: // Bag
-			if len(m.Bag) == cap(m.Bag) {
-				m.Bag = slices.Grow(m.Bag, wire.CountFields(whole, tag))
+			n := len(m.Bag)
+			if n == cap(m.Bag) {
+				m.Bag = append(m.Bag, make([]Stack, wire.CountAt(b, i, tag))...)
 			}
-			m.Bag = append(m.Bag, Stack{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Self.Bag", wire.Error(n))
+			m.Bag = m.Bag[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStack(content, &m.Bag[n], depth+1); err != nil {
+					return wire.InField("Self.Bag", err)
+				}
 			}
-			if err := troupeParseStack(content, &m.Bag[len(m.Bag)-1], depth+1); err != nil {
-				return wire.InField("Self.Bag", err)
-			}
-			b = b[n:]
 		case 0x7a: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Self.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Self.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Self.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Self.Look", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Self.Level", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Self.XP", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Self.NextXP", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Self.Gold", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Self.HP", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Self.MaxHP", wire.WrongType(tag))
-			case 10:
-				return wire.InField("Self.Zone", wire.WrongType(tag))
-			case 11:
-				return wire.InField("Self.X", wire.WrongType(tag))
-			case 12:
-				return wire.InField("Self.Y", wire.WrongType(tag))
-			case 13:
-				return wire.InField("Self.Guild", wire.WrongType(tag))
-			case 14:
-				return wire.InField("Self.Bag", wire.WrongType(tag))
-			case 15:
-				return wire.InField("Self.Node", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 15)
+		}
+		if i < 0 {
+			return wire.Refused("Self 1:ID 2:Name 3:Look 4:Level 5:XP 6:NextXP 7:Gold 8:HP 9:MaxHP 10:Zone 11:X 12:Y 13:Guild 14:Bag 15:Node", tag, i)
 		}
 	}
 	return nil
@@ -8540,10 +6643,10 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 
 func troupeAppendStack(b []byte, m *Stack, _ int) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	return b
 }
@@ -8552,50 +6655,25 @@ func troupeParseStack(b []byte, m *Stack, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stack.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stack.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stack.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stack.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Stack.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Stack.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Stack 1:Item 2:Count", tag, i)
 		}
 	}
 	return nil
@@ -8603,19 +6681,19 @@ func troupeParseStack(b []byte, m *Stack, depth int) error {
 
 func troupeAppendStanding(b []byte, m *Standing, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Level))
+		b = wire.PutVarint(b, 0x18, uint64(m.Level))
 	}
 	if m.XP != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.XP))
+		b = wire.PutVarint(b, 0x20, uint64(m.XP))
 	}
 	if m.Guild != "" {
-		b = wire.AppendString(append(b, 0x2a), m.Guild)
+		b = wire.PutString(b, 0x2a, m.Guild)
 	}
 	return b
 }
@@ -8624,76 +6702,28 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Standing.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Standing.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Standing.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Standing.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // XP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Standing.XP", wire.Error(n))
-			}
 			m.XP = int64(v)
-			b = b[n:]
 		case 0x2a: // Guild
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Standing.Guild", wire.Error(n))
-			}
-			m.Guild = v
-			b = b[n:]
+			m.Guild, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Standing.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Standing.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Standing.Level", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Standing.XP", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Standing.Guild", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Standing 1:ID 2:Name 3:Level 4:XP 5:Guild", tag, i)
 		}
 	}
 	return nil
@@ -8701,34 +6731,34 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 
 func troupeAppendVisitor(b []byte, m *Visitor, depth int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Look != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Look))
+		b = wire.PutVarint(b, 0x18, uint64(m.Look))
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Level))
+		b = wire.PutVarint(b, 0x20, uint64(m.Level))
 	}
 	if m.HP != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.HP))
+		b = wire.PutVarint(b, 0x28, uint64(m.HP))
 	}
 	if m.MaxHP != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.MaxHP))
+		b = wire.PutVarint(b, 0x30, uint64(m.MaxHP))
 	}
 	if m.Attack != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Attack))
+		b = wire.PutVarint(b, 0x38, uint64(m.Attack))
 	}
 	if m.Defense != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.Defense))
+		b = wire.PutVarint(b, 0x40, uint64(m.Defense))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x4d), v)
+		b = wire.PutFixed32(b, 0x4d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x55), v)
+		b = wire.PutFixed32(b, 0x55, v)
 	}
 	{
 		if depth >= wire.MaxDepth {
@@ -8736,12 +6766,8 @@ func troupeAppendVisitor(b []byte, m *Visitor, depth int) []byte {
 		} else {
 			start := len(b) + 1
 			b = append(b, 0x5a, 0)
-			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = troupeAppendgateViewer(b, &m.Viewer, depth+1)
+			b = wire.PutClose(b, start)
 		}
 	}
 	return b
@@ -8751,155 +6777,60 @@ func troupeParseVisitor(b []byte, m *Visitor, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Visitor.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Look
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.Look", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Visitor.Look", wire.ErrRange)
-			}
 			m.Look = int32(v)
-			b = b[n:]
+			if uint64(m.Look) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Visitor.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x28: // HP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.HP", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Visitor.HP", wire.ErrRange)
-			}
 			m.HP = int32(v)
-			b = b[n:]
+			if uint64(m.HP) != v {
+				i = wire.BadRange
+			}
 		case 0x30: // MaxHP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.MaxHP", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Visitor.MaxHP", wire.ErrRange)
-			}
 			m.MaxHP = int32(v)
-			b = b[n:]
+			if uint64(m.MaxHP) != v {
+				i = wire.BadRange
+			}
 		case 0x38: // Attack
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.Attack", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Visitor.Attack", wire.ErrRange)
-			}
 			m.Attack = int32(v)
-			b = b[n:]
+			if uint64(m.Attack) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // Defense
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Visitor.Defense", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Visitor.Defense", wire.ErrRange)
-			}
 			m.Defense = int32(v)
-			b = b[n:]
+			if uint64(m.Defense) != v {
+				i = wire.BadRange
+			}
 		case 0x4d: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Visitor.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x55: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Visitor.Y", wire.Error(n))
+			m.Y, i = wire.Float32At(b, i)
+		case 0x5a: // Viewer
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateViewer(content, &m.Viewer, depth+1); err != nil {
+					return wire.InField("Visitor.Viewer", err)
+				}
 			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
-		case 0x5a: // Session
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Visitor.Session", wire.Error(n))
-			}
-			if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-				return wire.InField("Visitor.Session", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Visitor.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Visitor.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Visitor.Look", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Visitor.Level", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Visitor.HP", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Visitor.MaxHP", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Visitor.Attack", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Visitor.Defense", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Visitor.X", wire.WrongType(tag))
-			case 10:
-				return wire.InField("Visitor.Y", wire.WrongType(tag))
-			case 11:
-				return wire.InField("Visitor.Session", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 11)
+		}
+		if i < 0 {
+			return wire.Refused("Visitor 1:ID 2:Name 3:Look 4:Level 5:HP 6:MaxHP 7:Attack 8:Defense 9:X 10:Y 11:Viewer", tag, i)
 		}
 	}
 	return nil
@@ -8907,25 +6838,25 @@ func troupeParseVisitor(b []byte, m *Visitor, depth int) error {
 
 func troupeAppendWare(b []byte, m *Ware, _ int) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Icon != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Icon)
+		b = wire.PutString(b, 0x1a, m.Icon)
 	}
 	if m.Price != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Price))
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	if m.Heal != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Heal))
+		b = wire.PutVarint(b, 0x28, uint64(m.Heal))
 	}
 	if m.Attack != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Attack))
+		b = wire.PutVarint(b, 0x30, uint64(m.Attack))
 	}
 	if m.Defense != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Defense))
+		b = wire.PutVarint(b, 0x38, uint64(m.Defense))
 	}
 	if m.Sold {
 		b = append(b, 0x40, 1)
@@ -8937,118 +6868,43 @@ func troupeParseWare(b []byte, m *Ware, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Ware.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x1a: // Icon
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Ware.Icon", wire.Error(n))
-			}
-			m.Icon = v
-			b = b[n:]
+			m.Icon, i = wire.StringAt(b, i)
 		case 0x20: // Price
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Price", wire.Error(n))
-			}
 			m.Price = int64(v)
-			b = b[n:]
 		case 0x28: // Heal
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Heal", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Heal", wire.ErrRange)
-			}
 			m.Heal = int32(v)
-			b = b[n:]
+			if uint64(m.Heal) != v {
+				i = wire.BadRange
+			}
 		case 0x30: // Attack
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Attack", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Attack", wire.ErrRange)
-			}
 			m.Attack = int32(v)
-			b = b[n:]
+			if uint64(m.Attack) != v {
+				i = wire.BadRange
+			}
 		case 0x38: // Defense
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Defense", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Defense", wire.ErrRange)
-			}
 			m.Defense = int32(v)
-			b = b[n:]
+			if uint64(m.Defense) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // Sold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Sold", wire.Error(n))
-			}
 			m.Sold = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Ware.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Ware.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Ware.Icon", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Ware.Price", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Ware.Heal", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Ware.Attack", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Ware.Defense", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Ware.Sold", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 8)
+		}
+		if i < 0 {
+			return wire.Refused("Ware 1:Item 2:Name 3:Icon 4:Price 5:Heal 6:Attack 7:Defense 8:Sold", tag, i)
 		}
 	}
 	return nil
@@ -9056,45 +6912,42 @@ func troupeParseWare(b []byte, m *Ware, depth int) error {
 
 func troupeAppendZoneEvent(b []byte, m *ZoneEvent, _ int) []byte {
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Look != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Look))
+		b = wire.PutVarint(b, 0x18, uint64(m.Look))
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x22), m.Node)
+		b = wire.PutString(b, 0x22, m.Node)
 	}
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Player))
-	}
-	if m.Handle != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Handle))
+		b = wire.PutVarint(b, 0x28, uint64(m.Player))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x3d), v)
+		b = wire.PutFixed32(b, 0x35, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x45), v)
+		b = wire.PutFixed32(b, 0x3d, v)
 	}
 	if v := math.Float32bits(m.TownX); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x4d), v)
+		b = wire.PutFixed32(b, 0x45, v)
 	}
 	if v := math.Float32bits(m.TownY); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x55), v)
+		b = wire.PutFixed32(b, 0x4d, v)
 	}
 	if m.Neighbours != ([4]int64{}) {
 		start := len(b) + 1
-		b = append(b, 0x5a, 0)
+		b = append(b, 0x52, 0)
 		for _, v := range m.Neighbours {
 			b = wire.AppendVarint(b, uint64(v))
 		}
 		b = wire.Close(b, start)
 	}
 	if m.Tick != 0 {
-		b = wire.AppendVarint(append(b, 0x60), uint64(m.Tick))
+		b = wire.PutVarint(b, 0x58, uint64(m.Tick))
 	}
 	return b
 }
@@ -9103,176 +6956,63 @@ func troupeParseZoneEvent(b []byte, m *ZoneEvent, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	var filled11 int
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	var filled10 int
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneEvent.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ZoneEvent.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Look
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneEvent.Look", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("ZoneEvent.Look", wire.ErrRange)
-			}
 			m.Look = uint8(v)
-			b = b[n:]
+			if uint64(m.Look) != v {
+				i = wire.BadRange
+			}
 		case 0x22: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ZoneEvent.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x28: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneEvent.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
-		case 0x30: // Handle
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneEvent.Handle", wire.Error(n))
-			}
-			if uint64(uint16(v)) != v {
-				return wire.InField("ZoneEvent.Handle", wire.ErrRange)
-			}
-			m.Handle = uint16(v)
-			b = b[n:]
-		case 0x3d: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("ZoneEvent.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
-		case 0x45: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("ZoneEvent.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
-		case 0x4d: // TownX
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("ZoneEvent.TownX", wire.Error(n))
-			}
-			m.TownX = math.Float32frombits(v)
-			b = b[n:]
-		case 0x55: // TownY
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("ZoneEvent.TownY", wire.Error(n))
-			}
-			m.TownY = math.Float32frombits(v)
-			b = b[n:]
-		case 0x5a: // Neighbours, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("ZoneEvent.Neighbours", wire.Error(size))
-			}
-			for len(packed) > 0 {
-				if filled11 == len(m.Neighbours) {
+		case 0x35: // X
+			m.X, i = wire.Float32At(b, i)
+		case 0x3d: // Y
+			m.Y, i = wire.Float32At(b, i)
+		case 0x45: // TownX
+			m.TownX, i = wire.Float32At(b, i)
+		case 0x4d: // TownY
+			m.TownY, i = wire.Float32At(b, i)
+		case 0x52: // Neighbours, packed
+			packed, next := wire.BytesAt(b, i)
+			for b, i := packed, 0; i < len(b); {
+				if filled10 == len(m.Neighbours) {
 					return wire.InField("ZoneEvent.Neighbours", wire.ErrLength)
 				}
-				filled11++
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("ZoneEvent.Neighbours", wire.Error(n))
+				v, next := wire.VarintAt(b, i)
+				i = next
+				m.Neighbours[filled10] = int64(v)
+				if i < 0 {
+					return wire.InField("ZoneEvent.Neighbours", wire.Error(i))
 				}
-				m.Neighbours[filled11-1] = int64(v)
-				packed = packed[n:]
+				filled10++
 			}
-			b = b[size:]
-		case 0x58: // Neighbours
-			if filled11 == len(m.Neighbours) {
+			i = next
+		case 0x50: // Neighbours
+			if filled10 == len(m.Neighbours) {
 				return wire.InField("ZoneEvent.Neighbours", wire.ErrLength)
 			}
-			filled11++
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneEvent.Neighbours", wire.Error(n))
-			}
-			m.Neighbours[filled11-1] = int64(v)
-			b = b[n:]
-		case 0x60: // Tick
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneEvent.Tick", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("ZoneEvent.Tick", wire.ErrRange)
-			}
+			filled10++
+			m.Neighbours[filled10-1] = int64(v)
+		case 0x58: // Tick
 			m.Tick = int(v)
-			b = b[n:]
+			if uint64(m.Tick) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("ZoneEvent.Zone", wire.WrongType(tag))
-			case 2:
-				return wire.InField("ZoneEvent.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("ZoneEvent.Look", wire.WrongType(tag))
-			case 4:
-				return wire.InField("ZoneEvent.Node", wire.WrongType(tag))
-			case 5:
-				return wire.InField("ZoneEvent.Player", wire.WrongType(tag))
-			case 6:
-				return wire.InField("ZoneEvent.Handle", wire.WrongType(tag))
-			case 7:
-				return wire.InField("ZoneEvent.X", wire.WrongType(tag))
-			case 8:
-				return wire.InField("ZoneEvent.Y", wire.WrongType(tag))
-			case 9:
-				return wire.InField("ZoneEvent.TownX", wire.WrongType(tag))
-			case 10:
-				return wire.InField("ZoneEvent.TownY", wire.WrongType(tag))
-			case 11:
-				return wire.InField("ZoneEvent.Neighbours", wire.WrongType(tag))
-			case 12:
-				return wire.InField("ZoneEvent.Tick", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 11)
+		}
+		if i < 0 {
+			return wire.Refused("ZoneEvent 1:Zone 2:Name 3:Look 4:Node 5:Player 6:X 7:Y 8:TownX 9:TownY 10:Neighbours 11:Tick", tag, i)
 		}
 	}
 	return nil
@@ -9280,25 +7020,25 @@ func troupeParseZoneEvent(b []byte, m *ZoneEvent, depth int) error {
 
 func troupeAppendZoneStatus(b []byte, m *ZoneStatus, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Node)
+		b = wire.PutString(b, 0x1a, m.Node)
 	}
 	if m.Players != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Players))
+		b = wire.PutVarint(b, 0x20, uint64(m.Players))
 	}
 	if m.Monsters != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Monsters))
+		b = wire.PutVarint(b, 0x28, uint64(m.Monsters))
 	}
 	if m.Moves != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Moves))
+		b = wire.PutVarint(b, 0x30, uint64(m.Moves))
 	}
 	if m.Ticks != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Ticks))
+		b = wire.PutVarint(b, 0x38, uint64(m.Ticks))
 	}
 	if m.TickMean != 0 {
 		b = wire.AppendDuration(append(b, 0x42), m.TickMean)
@@ -9313,127 +7053,85 @@ func troupeParseZoneStatus(b []byte, m *ZoneStatus, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneStatus.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ZoneStatus.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x1a: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("ZoneStatus.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x20: // Players
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneStatus.Players", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("ZoneStatus.Players", wire.ErrRange)
-			}
 			m.Players = int32(v)
-			b = b[n:]
+			if uint64(m.Players) != v {
+				i = wire.BadRange
+			}
 		case 0x28: // Monsters
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneStatus.Monsters", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("ZoneStatus.Monsters", wire.ErrRange)
-			}
 			m.Monsters = int32(v)
-			b = b[n:]
+			if uint64(m.Monsters) != v {
+				i = wire.BadRange
+			}
 		case 0x30: // Moves
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneStatus.Moves", wire.Error(n))
-			}
 			m.Moves = int64(v)
-			b = b[n:]
 		case 0x38: // Ticks
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("ZoneStatus.Ticks", wire.Error(n))
-			}
 			m.Ticks = int64(v)
-			b = b[n:]
 		case 0x42: // TickMean
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("ZoneStatus.TickMean", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.TickMean)
+				if err != nil {
+					return wire.InField("ZoneStatus.TickMean", err)
+				}
+				m.TickMean = v
 			}
-			v, err := wire.Duration(content, m.TickMean)
-			if err != nil {
-				return wire.InField("ZoneStatus.TickMean", err)
-			}
-			m.TickMean = v
-			b = b[n:]
 		case 0x4a: // TickMax
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("ZoneStatus.TickMax", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.TickMax)
+				if err != nil {
+					return wire.InField("ZoneStatus.TickMax", err)
+				}
+				m.TickMax = v
 			}
-			v, err := wire.Duration(content, m.TickMax)
-			if err != nil {
-				return wire.InField("ZoneStatus.TickMax", err)
-			}
-			m.TickMax = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("ZoneStatus.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("ZoneStatus.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("ZoneStatus.Node", wire.WrongType(tag))
-			case 4:
-				return wire.InField("ZoneStatus.Players", wire.WrongType(tag))
-			case 5:
-				return wire.InField("ZoneStatus.Monsters", wire.WrongType(tag))
-			case 6:
-				return wire.InField("ZoneStatus.Moves", wire.WrongType(tag))
-			case 7:
-				return wire.InField("ZoneStatus.Ticks", wire.WrongType(tag))
-			case 8:
-				return wire.InField("ZoneStatus.TickMean", wire.WrongType(tag))
-			case 9:
-				return wire.InField("ZoneStatus.TickMax", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 9)
+		}
+		if i < 0 {
+			return wire.Refused("ZoneStatus 1:ID 2:Name 3:Node 4:Players 5:Monsters 6:Moves 7:Ticks 8:TickMean 9:TickMax", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendgateFence(b []byte, m *gate.Fence, _ int) []byte {
+	if m.Generation != 0 {
+		b = wire.PutVarint(b, 0x8, m.Generation)
+	}
+	if m.Epoch != 0 {
+		b = wire.PutVarint(b, 0x10, m.Epoch)
+	}
+	return b
+}
+
+func troupeParsegateFence(b []byte, m *gate.Fence, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Generation
+			m.Generation = v
+		case 0x10: // Epoch
+			m.Epoch = v
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gateFence 1:Generation 2:Epoch", tag, i)
 		}
 	}
 	return nil
@@ -9447,21 +7145,17 @@ func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0xa, 0)
 			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Device != "" {
-		b = wire.AppendString(append(b, 0x12), m.Device)
+		b = wire.PutString(b, 0x12, m.Device)
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Level))
+		b = wire.PutVarint(b, 0x18, uint64(m.Level))
 	}
 	if m.Issued != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Issued))
+		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
 	}
 	return b
 }
@@ -9470,67 +7164,31 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Player
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateIdentity.Player", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
+					return wire.InField("gateIdentity.Player", err)
+				}
 			}
-			if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-				return wire.InField("gateIdentity.Player", err)
-			}
-			b = b[n:]
 		case 0x12: // Device
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateIdentity.Device", wire.Error(n))
-			}
-			m.Device = v
-			b = b[n:]
+			m.Device, i = wire.StringAt(b, i)
 		case 0x18: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateIdentity.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gateIdentity.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Issued
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateIdentity.Issued", wire.Error(n))
-			}
 			m.Issued = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateIdentity.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateIdentity.Device", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gateIdentity.Level", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gateIdentity.Issued", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued", tag, i)
 		}
 	}
 	return nil
@@ -9538,7 +7196,7 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 
 func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
 	if m.Change != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Change))
+		b = wire.PutVarint(b, 0x8, uint64(m.Change))
 	}
 	{
 		if depth >= wire.MaxDepth {
@@ -9547,11 +7205,7 @@ func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []b
 			start := len(b) + 1
 			b = append(b, 0x12, 0)
 			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	{
@@ -9561,15 +7215,11 @@ func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []b
 			start := len(b) + 1
 			b = append(b, 0x1a, 0)
 			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Reason != "" {
-		b = wire.AppendString(append(b, 0x22), m.Reason)
+		b = wire.PutString(b, 0x22, m.Reason)
 	}
 	return b
 }
@@ -9578,67 +7228,36 @@ func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) erro
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Change
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateSessionEvent.Change", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gateSessionEvent.Change", wire.ErrRange)
-			}
 			m.Change = gate.Change(v)
-			b = b[n:]
+			if uint64(m.Change) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Session
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Session", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
+					return wire.InField("gateSessionEvent.Session", err)
+				}
 			}
-			if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-				return wire.InField("gateSessionEvent.Session", err)
-			}
-			b = b[n:]
 		case 0x1a: // Identity
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Identity", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
+					return wire.InField("gateSessionEvent.Identity", err)
+				}
 			}
-			if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-				return wire.InField("gateSessionEvent.Identity", err)
-			}
-			b = b[n:]
 		case 0x22: // Reason
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Reason", wire.Error(n))
-			}
-			m.Reason = v
-			b = b[n:]
+			m.Reason, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateSessionEvent.Change", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateSessionEvent.Session", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gateSessionEvent.Identity", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gateSessionEvent.Reason", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
 		}
 	}
 	return nil
@@ -9646,10 +7265,10 @@ func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) erro
 
 func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
 	if m.Gate != "" {
-		b = wire.AppendString(append(b, 0xa), m.Gate)
+		b = wire.PutString(b, 0xa, m.Gate)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.ID)
+		b = wire.PutVarint(b, 0x10, m.ID)
 	}
 	return b
 }
@@ -9658,42 +7277,97 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Gate
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateSessionRef.Gate", wire.Error(n))
-			}
-			m.Gate = v
-			b = b[n:]
+			m.Gate, i = wire.StringAt(b, i)
 		case 0x10: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateSessionRef.ID", wire.Error(n))
-			}
 			m.ID = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateSessionRef.Gate", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateSessionRef.ID", wire.WrongType(tag))
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
+	{
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 1)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0xa, 0)
+			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
+			b = wire.PutClose(b, start)
+		}
+	}
+	{
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 2)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x12, 0)
+			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
+			b = wire.PutClose(b, start)
+		}
+	}
+	{
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 3)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x1a, 0)
+			b = troupeAppendgateFence(b, &m.Fence, depth+1)
+			b = wire.PutClose(b, start)
+		}
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x20, m.Number)
+	}
+	return b
+}
+
+func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Player
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
+					return wire.InField("gateViewer.Player", err)
+				}
 			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
+		case 0x12: // Session
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
+					return wire.InField("gateViewer.Session", err)
+				}
 			}
-			b = b[n:]
+		case 0x1a: // Fence
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateFence(content, &m.Fence, depth+1); err != nil {
+					return wire.InField("gateViewer.Fence", err)
+				}
+			}
+		case 0x20: // Number
+			m.Number = v
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number", tag, i)
 		}
 	}
 	return nil
@@ -9701,16 +7375,16 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
-		b = wire.AppendString(append(b, 0xa), m.Kind)
+		b = wire.PutString(b, 0xa, m.Kind)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x12), m.Node)
+		b = wire.PutString(b, 0x12, m.Node)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.ID))
+		b = wire.PutVarint(b, 0x18, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x22), m.Name)
+		b = wire.PutString(b, 0x22, m.Name)
 	}
 	return b
 }
@@ -9719,64 +7393,30 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Kind
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Kind", wire.Error(n))
-			}
-			m.Kind = v
-			b = b[n:]
+			m.Kind, i = wire.StringAt(b, i)
 		case 0x12: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x18: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("troupeRef.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x22: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("troupeRef.Kind", wire.WrongType(tag))
-			case 2:
-				return wire.InField("troupeRef.Node", wire.WrongType(tag))
-			case 3:
-				return wire.InField("troupeRef.ID", wire.WrongType(tag))
-			case 4:
-				return wire.InField("troupeRef.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil
 }
+
+// LiveView returns the number by which clients know the view.
+func (*Creature) LiveView() int32 { return 2 }
 
 // LiveView returns the number by which clients know the view.
 func (*PlayerData) LiveView() int32 { return 1 }

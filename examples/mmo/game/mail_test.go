@@ -4,6 +4,8 @@ package game
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -12,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
 )
 
 // deliver waits until the mailbox of a player has n letters.
@@ -60,13 +63,12 @@ func TestAttachmentIsClaimedOnce(t *testing.T) {
 	require.ErrorIs(t, PlayerOf(w.node, bob).Claim(t.Context(), l.ID), ErrLetter)
 }
 
-// A letter that was claimed can neither be claimed nor delivered again, also after
-// a crash (G3, G4).
+// A letter that was claimed cannot be claimed again, also after a crash (G4).
 func TestClaimedLetterStaysClaimed(t *testing.T) {
 	w := newWorld(t)
 	ann, bob := w.hero("Ann"), w.hero("Bob")
-	l := Letter{ID: 7, From: "Ann", To: bob, Gold: 50} // whose sender never says that it is settled
-	require.NoError(t, MailboxOf(w.node, bob).Deliver(t.Context(), ann, l))
+	l := Letter{ID: 7, From: "Ann", To: bob, Gold: 50}
+	require.NoError(t, MailboxOf(w.node, bob).Receive(t.Context(), ann, l))
 	require.NoError(t, PlayerOf(w.node, bob).Claim(t.Context(), l.ID))
 	require.NoError(t, w.node.Call(t.Context(), troupe.ID("player", bob), "Grant", nil, 0, 0, 0)) // saves that nothing is claimed
 
@@ -77,49 +79,84 @@ func TestClaimedLetterStaysClaimed(t *testing.T) {
 	err := PlayerOf(w.node, bob).Claim(t.Context(), l.ID)
 	require.ErrorIs(t, err, ErrLetter)
 	require.Equal(t, int64(startGold+50), w.sheet(bob).Gold)
-
-	// Delivered again by a sender that did not hear of it (G3): not taken in.
-	require.NoError(t, MailboxOf(w.node, bob).Deliver(t.Context(), ann, l))
-	letters, err := MailboxOf(w.node, bob).List(t.Context())
-	require.NoError(t, err)
-	require.Empty(t, letters)
 }
 
-// However many letters come and go, one whose sender may still have it in its
-// outbox is not taken in again (G3); the numbers of the others are forgotten.
-func TestOldLetterIsNotDeliveredAgain(t *testing.T) {
-	w := newWorld(t)
-	ann, bob := w.hero("Ann"), w.hero("Bob")
-	box := MailboxOf(w.node, bob)
-	for id := range int64(257) {
-		require.NoError(t, box.Deliver(t.Context(), ann, Letter{ID: id + 1, To: bob, Gold: 50}))
-		require.NoError(t, box.Remove(t.Context(), id+1))
-	}
-	require.NoError(t, box.Deliver(t.Context(), ann, Letter{ID: 1, To: bob, Gold: 50}))
-	letters, err := box.List(t.Context())
-	require.NoError(t, err)
-	require.Empty(t, letters)
-}
-
-// TestMailboxForgetsWhatIsSettled: the sender says when it has saved that a letter
-// has left its outbox, before or after that is thrown away.
-func TestMailboxForgetsWhatIsSettled(t *testing.T) {
-	w := newWorld(t)
-	ann, bob := w.hero("Ann"), w.hero("Bob")
-	for range 3 {
+// A letter arrives although the node of its sender dies before it could leave, and the sender
+// never comes back (G3).
+func TestLetterArrivesWithoutItsSender(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(30 * 365 * 24 * time.Hour) // to a time that ids can have
+		w := newWorld(t)
+		ann, bob := w.hero("Ann"), w.hero("Bob")
+		w.cut.Store(true)
 		require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 0, 0))
-		require.NoError(t, PlayerOf(w.node, bob).Claim(t.Context(), w.deliver(bob, 1)[0].ID))
+		time.Sleep(time.Second)
+		w.crash()
+		w.start()
+		w.cut.Store(false)
+		time.Sleep(10 * time.Second)
+		l := w.deliver(bob, 1)[0]
+		require.NoError(t, PlayerOf(w.node, bob).Claim(t.Context(), l.ID))
+		require.Equal(t, int64(startGold+50), w.sheet(bob).Gold)
+		require.Equal(t, int64(startGold-50), w.sheet(ann).Gold)
+	})
+}
+
+// What a letter carries comes back when the box is full.
+func TestFullBoxSendsBack(t *testing.T) {
+	w := newWorld(t)
+	ann, bob := w.hero("Ann"), w.hero("Bob")
+	for id := range int64(maxLetters) {
+		require.NoError(t, MailboxOf(w.node, bob).Receive(t.Context(), ann, Letter{ID: id + 1, To: bob}))
 	}
+	require.NoError(t, PlayerOf(w.node, ann).Write(t.Context(), "Bob", "", "", 50, 2, 1))
 	require.Eventually(t, func() bool {
-		err := MailboxOf(w.node, bob).Remove(context.Background(), 0) // saves
-		page, e := orm.Find[MailboxData](context.Background(), w.db)
-		return err == nil && e == nil && len(page.Items) == 1 && len(page.Items[0].Data.Seen) == 0
+		self, err := PlayerOf(w.node, ann).Sheet(context.Background())
+		return err == nil && self.Gold == startGold && count(self.Bag, 2) == 3
 	}, patience, poll)
-	page, err := orm.Find[PlayerData](t.Context(), w.db)
+	w.deliver(bob, maxLetters)
+}
+
+// TestLettersOfAnOlderRelease: what players and mailboxes had stored opens whole. A letter that
+// was still in its sender's outbox arrives, unless the mailbox had it already.
+func TestLettersOfAnOlderRelease(t *testing.T) {
+	w := newWorld(t)
+	ann, bob := w.hero("Ann"), w.hero("Bob")
+	w.stop()
+	file, err := bolt.Open(w.path, bolt.Options{})
 	require.NoError(t, err)
-	for _, f := range page.Items {
-		require.Empty(t, f.Data.Outbox)
+	put := func(table, key, doc string) {
+		for _, typ := range Documents() {
+			require.NoError(t, file.Migrate(t.Context(), []*orm.Table{typ.Table()}))
+			if typ.Name() != table {
+				continue
+			}
+			row, err := file.LoadFence(t.Context(), typ.Table(), key, orm.FirstToken(orm.Fence{}, 1_000_000))
+			require.NoError(t, err)
+			row.Token.Seq++
+			outcomes, err := file.Save(t.Context(), []orm.Group{{{
+				Table: typ.Table(), Key: key, Token: row.Token, Schema: 1, Data: []byte(doc), Index: typ.Table().ZeroIndex(),
+			}}})
+			require.NoError(t, err)
+			require.Equal(t, []orm.Outcome{orm.Saved}, outcomes)
+		}
 	}
+	letter := func(id int64) string {
+		return fmt.Sprintf(`{"At":"2026-01-02T03:04:05Z","Count":0,"From":"Ann","Gold":50,"ID":%d,"Item":0,"Subject":"old","Text":"","To":%d}`, id, bob)
+	}
+	put("player", fmt.Sprint("player/", ann), `{"Gold":400,"Name":"Ann","Outbox":[`+letter(7)+`,`+letter(8)+`],"Zone":1}`)
+	put("mailbox", fmt.Sprint("mailbox/", bob), `{"Letters":[`+letter(7)+`],"Seen":[7]}`)
+	require.NoError(t, file.Close())
+	w.start()
+	require.Equal(t, int64(400), w.sheet(ann).Gold)
+	letters := w.deliver(bob, 2)
+	require.Equal(t, []int64{7, 8}, []int64{letters[0].ID, letters[1].ID})
+	require.Eventually(t, func() bool {
+		players, err := orm.Find[PlayerData](context.Background(), w.db)
+		boxes, err2 := orm.Find[MailboxData](context.Background(), w.db)
+		return err == nil && err2 == nil && len(boxes.Items) == 1 && len(boxes.Items[0].Data.Known) == 0 &&
+			!slices.ContainsFunc(players.Items, func(f orm.Found[PlayerData]) bool { return len(f.Data.Outbox) > 0 })
+	}, patience, poll)
 }
 
 // TestLettersWaitForTheDatabase: a letter that is not saved is not delivered, and

@@ -10,12 +10,13 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// MailboxData is a player's letters, and the numbers of those that their senders may
-// deliver again, so that none of them is taken for new (G3). A number stays for good
-// if a crash comes between the sender's save and Settled.
+// MailboxData is a player's letters.
 type MailboxData struct {
 	Letters []Letter
-	Seen    []int64
+	// Known are letters that an older release has delivered, and whose senders may have kept
+	// them: they send those once more, see Player.sendKept. Nothing is added to it.
+	Known []int64 `orm:"name=Seen"`
+	Mail  orm.Outbox
 }
 
 // Mailbox holds a player's letters while the player is offline.
@@ -27,31 +28,20 @@ type Mailbox struct {
 // OnActivate loads the letters.
 func (m *Mailbox) OnActivate(ctx context.Context) error { return m.doc.Load(ctx, m) }
 
-// Deliver takes a letter in and tells the sender when it is durable. A full
-// box makes the letter wait in the sender's outbox.
-func (m *Mailbox) Deliver(ctx context.Context, sender int64, l Letter) error {
+// Receive takes a letter in, once (G3). A full box sends it back.
+//
+//troupe:durable
+func (m *Mailbox) Receive(_ context.Context, sender int64, l Letter) error {
 	d := &m.doc.Data
-	fresh := !slices.Contains(d.Seen, l.ID)
-	if fresh {
-		if len(d.Letters) >= maxLetters {
-			return ErrFull
-		}
-		d.Letters, d.Seen = append(d.Letters, l), append(d.Seen, l.ID)
+	if i := slices.Index(d.Known, l.ID); i >= 0 {
+		d.Known = slices.Delete(slices.Clone(d.Known), i, i+1)
+		return nil
 	}
-	if err := m.doc.Save(ctx); err != nil {
-		return err
+	if len(d.Letters) >= maxLetters {
+		return PlayerOf(m, sender).DurableReturned(l)
 	}
-	if fresh {
-		_ = PlayerOf(m, m.ID()).SendNotified(l.From, l.Subject)
-	}
-	return PlayerOf(m, sender).SendDelivered(l.ID)
-}
-
-// Settled says that the sender of a letter has saved that it needs no delivery any
-// more.
-func (m *Mailbox) Settled(_ context.Context, letter int64) error {
-	d := &m.doc.Data
-	d.Seen = slices.DeleteFunc(d.Seen, func(id int64) bool { return id == letter })
+	d.Letters = append(d.Letters, l)
+	_ = PlayerOf(m, m.ID()).SendNotified(l.From, l.Subject) // whoever looks into the box sees it anyway
 	return nil
 }
 

@@ -24,7 +24,7 @@ type NamesData struct {
 type NameOwner struct {
 	ID     int64
 	Name   string
-	Secret string
+	Secret string `troupe:",secret"`
 }
 
 // Names keeps names unique: each belongs to one shard, which asks nobody.

@@ -29,7 +29,7 @@ type PlayerData struct {
 	Purchases []Receipt       // the last keepPurchases, oldest first
 	Bought    int64           // all purchases ever
 	Claimed   []int64         // letters that the mailbox may still have (G4)
-	Outbox    []Letter        // letters that a mailbox may not have yet (G3)
+	Outbox    []Letter        // of an older release, see sendKept
 	Guild     string          `live:"owner"`
 	Created   time.Time
 	Quests    []flow.State // where the character is in its quests
@@ -37,9 +37,11 @@ type PlayerData struct {
 	// node goes on at once. The gate repeats it; see restored.
 	Session gate.SessionRef
 	// Level, NextXP and MaxHP follow from XP.
-	Level  int32 `live:"owner" orm:"-"`
-	NextXP int64 `live:"owner" orm:"-"`
-	MaxHP  int32 `live:"owner" orm:"-"`
+	Level  int32      `live:"owner" orm:"-"`
+	NextXP int64      `live:"owner" orm:"-"`
+	MaxHP  int32      `live:"owner" orm:"-"`
+	Mail   orm.Outbox // letters on their way (G3)
+	Tasks  []Task     `live:"owner"` // what its quests have put on the screen
 }
 
 // Player is a character. Clients talk to their own only.
@@ -51,10 +53,12 @@ type Player struct {
 	view     live.View
 	content  *content.Content
 	ids      *troupe.IDSource
-	x, y     float32 // where the client says it is; the document follows
-	joined   bool    // the client has asked to be in the world
+	x, y     float32     // where the client says it is; the document follows
+	joined   bool        // the client has asked to be in the world
+	viewer   gate.Viewer // what the zone is shown to
 	zoneNode string
 	told     int64 // experience that the rank list knows
+	strides  uint8 // since it came to life, until it is known to walk
 	attack   int32 // and defense: what the zone knows
 	defense  int32
 	// restored is when the session was taken from the document; zero once the
@@ -62,8 +66,6 @@ type Player struct {
 	restored time.Time
 	// alone is since when there has been no session, if there is none.
 	alone time.Time
-	// delivery is when the outbox is sent again, if there is something in it.
-	delivery troupe.Timer
 }
 
 // Periods of a player's housekeeping.
@@ -101,7 +103,9 @@ func (p *Player) OnActivate(ctx context.Context) error {
 		return err
 	}
 	p.restore()
-	p.deliverLater()
+	if err := p.sendKept(); err != nil {
+		return err
+	}
 	return p.view.Show(p, &p.doc, live.Owner(&p.client), live.On(&d.XP, p.advanced), live.On(&d.Bag, p.packed))
 }
 
@@ -115,7 +119,7 @@ func (p *Player) advanced(context.Context) {
 // packed tells the zone of gear that came into the bag or left it, in whatever way.
 func (p *Player) packed(context.Context) {
 	if attack, defense := p.gear(); p.joined && (attack != p.attack || defense != p.defense) {
-		p.enter()
+		p.present()
 	}
 }
 
@@ -134,6 +138,7 @@ func (p *Player) restore() {
 	_ = p.client.Handle(p, gate.SessionEvent{Change: gate.Alive, Session: session}) // fails for a second session only
 	p.joined, p.restored = true, time.Now()
 	p.enter()
+	p.quests.Tell(Did{Survive})
 }
 
 // spread gives players different phases, so that not all of them act in one tick.
@@ -161,6 +166,9 @@ func (p *Player) Born(ctx context.Context, name string) error {
 	d.Zone, d.X, d.Y = home.ID, x+float32(p.ID()%97)-48, y+float32(p.ID()%29)-14
 	d.Bag[2] = 3
 	p.x, p.y = d.X, d.Y
+	if err := p.quests.Begin(firstSteps); err != nil {
+		p.Logger().Warn("no quest", "error", err)
+	}
 	return p.doc.Save(ctx)
 }
 
@@ -179,7 +187,7 @@ func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
 		p.joined = true // activated again, under a client that is playing
 		p.doc.Data.Session = now
 		p.enter()
-	case now != before && p.joined:
+	case p.joined && (now != before || e.Change.Renews() && e.Session == now):
 		p.doc.Data.Session = now
 		p.enter()
 	}
@@ -195,10 +203,9 @@ func (p *Player) leaveWorld() {
 	p.alone = time.Now()
 }
 
-// rest leaves memory when nobody has played for a while. Letters that no mailbox
-// has taken in yet keep the player here: it sends them again (G3).
+// rest leaves memory when nobody has played for a while.
 func (p *Player) rest() {
-	if p.client.Session().IsZero() && time.Since(p.alone) > restAfter && len(p.doc.Data.Outbox) == 0 {
+	if p.client.Session().IsZero() && time.Since(p.alone) > restAfter {
 		p.Passivate()
 	}
 }

@@ -7,6 +7,35 @@ import "context"
 // Quests are charts in content/charts/quest. Where a character is in them lies in its
 // document, so gold and progress are saved together.
 
+// firstSteps is for characters that are new.
+const firstSteps = "quest/first-steps"
+
+// aWalk is how many moves make one.
+const aWalk = 5
+
+// Deed is what the first steps ask for, besides slaying.
+type Deed string
+
+// Deeds.
+const (
+	Walk    Deed = "walk"
+	Slay    Deed = "slay"
+	Buy     Deed = "buy"
+	Survive Deed = "survive" // the end of the node that the character lived on
+)
+
+// Did: the player has done something for the first time since it came to life, or again.
+//
+//troupe:event 完成
+type Did struct{ Deed Deed }
+
+// Task is a line on the player's screen.
+type Task struct {
+	Deed string
+	Text string
+	Done bool
+}
+
 // offer begins the quest that everybody has.
 func (p *Player) offer() {
 	const wolves = "quest/wolves"
@@ -38,4 +67,41 @@ func (p *Player) pay(gold int64, item ItemID) {
 	if item != 0 {
 		p.doc.Data.Bag[int32(item)] = min(p.doc.Data.Bag[int32(item)]+1, maxStack)
 	}
+}
+
+// task puts a line on the player's screen.
+//
+//troupe:chart 任务
+func (p *Player) task(deed Deed, text string) {
+	p.doc.Data.Tasks = append(p.doc.Data.Tasks, Task{Deed: string(deed), Text: text})
+}
+
+// tick crosses a line off.
+//
+//troupe:chart 打勾
+func (p *Player) tick(deed Deed) {
+	for i := range p.doc.Data.Tasks {
+		if t := &p.doc.Data.Tasks[i]; t.Deed == string(deed) {
+			t.Done = true
+		}
+	}
+}
+
+// clearTasks takes all lines off the screen.
+//
+//troupe:chart 清空任务
+func (p *Player) clearTasks() { p.doc.Data.Tasks = nil }
+
+// otherNodes: the cluster has others than the one that the player lives on.
+//
+//troupe:chart 有其他节点
+func (p *Player) otherNodes() bool { return len(p.Node().Members()) > 1 }
+
+// SkipTasks ends the first steps: the player has closed the list.
+//
+//troupe:client
+func (p *Player) SkipTasks(context.Context) error {
+	p.quests.End(firstSteps)
+	p.clearTasks()
+	return nil
 }

@@ -4,11 +4,14 @@ package game
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/troupe-go/troupe"
 )
 
 // The channels that clients may name.
@@ -191,8 +194,6 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 		return ErrPoor
 	case count > 0 && d.Bag[item] < count:
 		return ErrNoItem
-	case len(d.Outbox) >= maxOutbox:
-		return ErrFull
 	}
 	other, err := p.lookUp(ctx, to)
 	if err != nil {
@@ -202,68 +203,48 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 	if err != nil {
 		return err
 	}
+	if count == 0 {
+		item = 0
+	}
+	err = MailboxOf(p, other).DurableReceive(p.ID(), Letter{
+		ID: id, From: d.Name, To: other, Subject: subject, Text: text, Gold: gold, Item: item, Count: count, At: time.Now().UTC(),
+	})
+	if errors.Is(err, troupe.ErrOutboxFull) {
+		return ErrFull
+	}
+	if err != nil {
+		return err
+	}
 	d.Gold -= gold
 	if count > 0 {
 		p.take(item, count)
-	} else {
-		item = 0
 	}
-	d.Outbox = append(d.Outbox, Letter{
-		ID: id, From: d.Name, To: other, Subject: subject, Text: text, Gold: gold, Item: item, Count: count, At: time.Now().UTC(),
-	})
-	p.deliverLater() // whether this save succeeds or a later one
-	if err := p.doc.Save(ctx); err != nil {
-		return err
+	return p.doc.Save(ctx) // what the letter carries has left with it, or neither
+}
+
+// sendKept sends the letters that an older release has kept until their mailboxes confirmed
+// them. A mailbox that has one of them knows its number.
+func (p *Player) sendKept() error {
+	for _, l := range p.doc.Data.Outbox {
+		if err := MailboxOf(p, l.To).DurableReceive(p.ID(), l); err != nil {
+			return err
+		}
 	}
-	p.deliverOutbox(ctx)
+	p.doc.Data.Outbox = nil
 	return nil
 }
 
-const (
-	// deliverEvery is how long a letter waits for its mailbox's answer.
-	deliverEvery = 3 * time.Second
-	// deliverSave bounds how long the player is held up to save its outbox.
-	deliverSave = time.Second
-)
-
-// deliverOutbox gives letters to their mailboxes once they are durable (G3). The
-// answers come as Delivered; what is not answered is tried again.
-func (p *Player) deliverOutbox(ctx context.Context) {
-	p.deliverLater()
-	ctx, cancel := context.WithTimeout(ctx, deliverSave)
-	defer cancel()
-	if p.doc.Save(ctx) != nil {
-		return
-	}
-	for _, l := range p.doc.Data.Outbox {
-		_ = MailboxOf(p, l.To).SendDeliver(p.ID(), l)
-	}
-}
-
-func (p *Player) deliverLater() {
-	p.delivery.Stop()
-	if len(p.doc.Data.Outbox) > 0 {
-		p.delivery = p.After(deliverEvery, p.deliverOutbox)
-	}
-}
-
-// Delivered is a mailbox's word that it has saved a letter. It may forget the
-// letter's number when no activation can send it again.
-func (p *Player) Delivered(ctx context.Context, letter int64) error {
+// Returned gives back what was in a letter that found no room.
+//
+//troupe:durable
+func (p *Player) Returned(_ context.Context, l Letter) error {
 	d := &p.doc.Data
-	at := slices.IndexFunc(d.Outbox, func(l Letter) bool { return l.ID == letter })
-	if at < 0 {
-		return nil
+	d.Gold += l.Gold
+	if l.Count > 0 {
+		d.Bag[l.Item] += l.Count
 	}
-	l := d.Outbox[at]
-	d.Outbox = slices.Delete(d.Outbox, at, at+1)
-	ctx, cancel := context.WithTimeout(ctx, deliverSave)
-	defer cancel()
-	if err := p.doc.Save(ctx); err != nil {
-		d.Outbox = append(d.Outbox, l) // delivered and answered again
-		return err
-	}
-	return MailboxOf(p, l.To).SendSettled(letter)
+	p.push(EventNotice, NoticeEvent{Text: "A mailbox is full; your letter \"" + l.Subject + "\" came back."})
+	return nil
 }
 
 // Notified says that a letter has come.

@@ -25,6 +25,7 @@ func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Rece
 	if err != nil {
 		return Receipt{}, err
 	}
+	p.quests.Tell(Did{Buy})
 	if err := p.doc.Save(ctx); err != nil {
 		return Receipt{}, err
 	}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/gate"
 )
 
@@ -18,12 +17,17 @@ func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 	if !p.joined {
 		return ErrNotThere
 	}
-	if x < 0 || y < 0 || x >= aoi.Size*aoi.Scale || y >= aoi.Size*aoi.Scale {
+	if x < 0 || y < 0 || x >= ZoneSize*Scale || y >= ZoneSize*Scale {
 		return nil // the zone's answer to nonsense is silence
 	}
 	// What no zone would take is not where we come back to if the zone dies now.
-	if nx, ny := float32(x)/aoi.Scale, float32(y)/aoi.Scale; distance(nx, ny, p.x, p.y) <= maxStride {
+	if nx, ny := float32(x)/Scale, float32(y)/Scale; distance(nx, ny, p.x, p.y) <= maxStride {
 		p.x, p.y = nx, ny
+	}
+	if p.strides < aWalk {
+		if p.strides++; p.strides == aWalk {
+			p.quests.Tell(Did{Walk})
+		}
 	}
 	return ZoneOf(p, p.doc.Data.Zone).SendMove(p.ID(), x, y, seq)
 }
@@ -49,8 +53,16 @@ func (p *Player) travel(to int64, x, y float32) {
 	p.enter()
 }
 
-// enter puts the player into its zone, also when it is there already.
+// enter puts the player into its zone, also when it is there already, and has it shown
+// everything.
 func (p *Player) enter() {
+	p.viewer = p.client.Viewer(p)
+	p.present()
+	p.joinChannels()
+}
+
+// present tells the zone what the player is like.
+func (p *Player) present() {
 	d := &p.doc.Data
 	if _, ok := p.content.Tables().Zones[d.Zone]; !ok {
 		p.goHome()
@@ -59,9 +71,8 @@ func (p *Player) enter() {
 	p.attack, p.defense = p.gear()
 	_ = ZoneOf(p, d.Zone).SendEnter(Visitor{
 		ID: p.ID(), Name: d.Name, Look: d.Look, Level: level, HP: d.HP, MaxHP: p.maxHP(),
-		Attack: p.attack, Defense: p.defense, X: p.x, Y: p.y, Session: p.client.Session(),
+		Attack: p.attack, Defense: p.defense, X: p.x, Y: p.y, Viewer: p.viewer,
 	})
-	p.joinChannels()
 }
 
 func (p *Player) goHome() {
@@ -156,7 +167,7 @@ func (p *Player) Reward(_ context.Context, gold, xp int64, item, count int32) er
 	if after, _ := levelOf(d.XP); after != before {
 		d.HP = p.maxHP()
 		p.push(EventNotice, NoticeEvent{Text: "You have reached a new level!"})
-		p.enter()
+		p.present()
 	}
 	return nil
 }

@@ -31,7 +31,6 @@ const (
 	maxText       = 200
 	maxStack      = 9999
 	maxLetters    = 100
-	maxOutbox     = 10
 	keepPurchases = 256
 	maxGuild      = 100
 	startGold     = 500
@@ -126,7 +125,7 @@ type Visitor struct {
 	Attack  int32
 	Defense int32
 	X, Y    float32
-	Session gate.SessionRef
+	Viewer  gate.Viewer // the player's client, if there is one
 }
 
 // ZoneStatus is what the console shows of a zone.

@@ -12,7 +12,7 @@ import (
 
 // VaultData is the secret that signs the tokens of all gates.
 type VaultData struct {
-	Secret []byte
+	Secret []byte `troupe:",secret"`
 }
 
 // Vault keeps one secret for the processes of a cluster, so that a token of one

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/live"
 )
 
-// Zone is a square of the world. It knows who is where, lets monsters live and
-// tells players what they see: one frame per cell and tick (package aoi).
+// Zone is a square of the world. It knows who is where and lets monsters live. What
+// players see of it is what its handlers assign: live.Space compares it in each tick.
 //
 // Nothing here is durable. A zone that comes back on another node answers
 // players that it does not know with Unknown, and they enter again.
@@ -26,12 +26,10 @@ type Zone struct {
 	charts  *flow.Charts
 	table   content.Zone
 	rand    *rand.Rand
-	area    aoi.Area
-	// groups are the sessions of the players in each cell, who all see the same.
-	groups   [aoi.NumCells]gate.Group
-	news     gate.Batch // of this tick: one message for each gate
+	space   live.Space[Creature]
+
 	visitors map[int64]*visitor
-	foes     map[uint16]*foe // monsters that live, by handle
+	foes     map[int32]*foe // monsters that live, by handle
 	waiting  []respawn
 	loot     []*loot
 	now      time.Time // of this tick or message
@@ -46,12 +44,12 @@ type Zone struct {
 // visitor is a player in the zone.
 type visitor struct {
 	Visitor
-	e      *aoi.Entity
+	c      Creature
+	handle int32
 	stride stride
 	told   time.Time // when the client was last told where it is
 	struck time.Time
 	until  time.Time // forgotten unless touched before
-	cell   int       // whose group the session is in; -1: none
 }
 
 // Rules of the zone.
@@ -62,7 +60,7 @@ const (
 	// is shown.
 	tickEvery   = 50 * time.Millisecond
 	tickCrowded = 100 * time.Millisecond
-	crowd       = 150
+	crowd       = 75
 	// visitorTTL is how long a player that is not heard of stays.
 	visitorTTL  = 10 * time.Second
 	attackRange = 44
@@ -78,6 +76,7 @@ func (z *Zone) OnActivate(context.Context) error {
 	if z.charts, ok = troupe.Service[*flow.Charts](z); !ok {
 		return ErrServices
 	}
+	z.charts = z.charts.In(z)
 	table, ok := z.content.Tables().Zones[z.ID()]
 	if !ok {
 		return ErrNotThere
@@ -85,8 +84,11 @@ func (z *Zone) OnActivate(context.Context) error {
 	z.table = table
 	z.rand = rand.New(rand.NewPCG(uint64(z.ID()), uint64(time.Now().UnixNano())))
 	z.visitors = make(map[int64]*visitor)
-	z.foes = make(map[uint16]*foe)
+	z.foes = make(map[int32]*foe)
 	z.now = time.Now()
+	if err := z.space.Open(z, live.Grid{Size: ZoneSize, Cell: cellSize}, (*Creature).place); err != nil {
+		return err
+	}
 	z.populate()
 	return z.pace()
 }
@@ -119,44 +121,32 @@ func untilTurn(zones []int64, zone int64, period time.Duration, now time.Time) t
 func (z *Zone) Enter(_ context.Context, v Visitor) error {
 	z.now = time.Now()
 	known := z.visitors[v.ID]
-	if known != nil {
-		z.update(known, v)
-	} else {
-		known = &visitor{Visitor: v, cell: -1, stride: stride{left: speedSlack, at: z.now}}
-		known.e = &aoi.Entity{ID: v.ID, Kind: aoi.Player, Name: v.Name, Look: uint8(v.Look), Level: uint8(v.Level), MaxHP: uint16(v.MaxHP)}
-		z.area.Add(known.e, v.X, v.Y, uint16(max(v.HP, 1)))
+	if known == nil {
+		known = &visitor{stride: stride{left: speedSlack, at: z.now}}
+		known.c = Creature{Pos: [2]float32{v.X, v.Y}, Kind: KindHero, ID: v.ID}
+		known.handle = z.space.Add(&known.c)
 		z.visitors[v.ID] = known
 	}
-	known.until = z.now.Add(visitorTTL)
-	z.welcome(known)
+	known.Visitor, known.until = v, z.now.Add(visitorTTL)
+	c := &known.c
+	c.Name, c.Look, c.Level, c.HP, c.MaxHP = v.Name, v.Look, v.Level, max(v.HP, 1), v.MaxHP
+	z.welcome(known) // each time: another zone's word of welcome may have come late
 	return nil
 }
 
-// update takes over the new sheet of a player who is here.
-func (z *Zone) update(known *visitor, v Visitor) {
-	if known.Session != v.Session {
-		z.ungroup(known) // or the old session would be told for ever what this cell sees
-	}
-	known.Visitor = v
-	known.e.Level, known.e.MaxHP = uint8(v.Level), uint16(v.MaxHP)
-	z.area.SetHP(known.e, uint16(max(v.HP, 1)))
-	z.area.Refresh(known.e)
-}
-
-// welcome tells the client and the player's actor where they are. The view
-// starts anew, so the client can reset its own.
+// welcome tells the client and the player's actor where they are.
 func (z *Zone) welcome(v *visitor) {
 	e := ZoneEvent{
-		Zone: z.ID(), Name: z.table.Name, Look: z.table.Look, Node: z.Node().Name(), Player: v.ID, Handle: v.e.Handle(),
-		X: v.e.X(), Y: v.e.Y(), TownX: z.table.Town[0], TownY: z.table.Town[1], Tick: int(z.period.Milliseconds()),
+		Zone: z.ID(), Name: z.table.Name, Look: z.table.Look, Node: z.Node().Name(), Player: v.ID,
+		X: v.c.X(), Y: v.c.Y(), TownX: z.table.Town[0], TownY: z.table.Town[1], Tick: int(z.period.Milliseconds()),
 		Neighbours: [4]int64{z.table.North, z.table.East, z.table.South, z.table.West},
 	}
 	v.told = z.now
-	if !v.Session.IsZero() {
-		_ = v.Session.Push(z, EventZone, encodeEvent(e))
+	if !v.Viewer.IsZero() {
+		_ = v.Viewer.Session.Push(z, EventZone, encodeEvent(e))
 	}
 	_ = PlayerOf(z, v.ID).SendEntered(e) // after the push, see there
-	z.area.Show(v.e)
+	z.space.Watch(v.handle, v.Viewer)
 }
 
 // Leave takes a player out.
@@ -168,31 +158,25 @@ func (z *Zone) Leave(_ context.Context, player int64) error {
 }
 
 func (z *Zone) drop(v *visitor) {
-	z.ungroup(v)
-	z.area.Remove(v.e)
+	z.space.Remove(v.handle)
 	delete(z.visitors, v.ID)
 }
 
-// Touch says that a player is still here, and at which gate.
+// Touch says that a player is still here, and by which session.
 func (z *Zone) Touch(_ context.Context, player int64, session gate.SessionRef) error {
 	z.now = time.Now()
 	v := z.visitors[player]
-	if v == nil {
+	if v == nil || v.Viewer.Session != session {
 		return PlayerOf(z, player).SendUnknown(z.ID())
 	}
 	v.until = z.now.Add(visitorTTL)
-	if v.Session != session {
-		z.ungroup(v)
-		v.Session = session
-		z.welcome(v)
-	}
 	return nil
 }
 
 // Heal gives a player hit points.
 func (z *Zone) Heal(_ context.Context, player int64, hp int32) error {
 	if v := z.visitors[player]; v != nil {
-		z.area.SetHP(v.e, uint16(min(int32(v.e.HP())+hp, v.MaxHP)))
+		v.c.HP = min(v.c.HP+hp, v.MaxHP)
 	}
 	return nil
 }

@@ -5,9 +5,10 @@ package game
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
+	"fmt"
 	"time"
 
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
 )
@@ -16,7 +17,8 @@ import (
 type foe struct {
 	z      *Zone
 	mind   *flow.Run[foe]
-	e      *aoi.Entity
+	c      Creature
+	handle int32
 	kind   content.Monster
 	home   content.Spawn
 	comes  bool // back after death
@@ -24,9 +26,11 @@ type foe struct {
 	goalY  float32
 	prey   *visitor
 	bitten time.Time
-	seq    uint8
 	hurtBy map[int64]bool
 }
+
+// String names the monster for those who watch it think.
+func (f *foe) String() string { return fmt.Sprintf("%s %d, %s", f.kind.Name, f.handle, f.z.table.Name) }
 
 type respawn struct {
 	spawn content.Spawn
@@ -34,9 +38,9 @@ type respawn struct {
 }
 
 type loot struct {
-	e     *aoi.Entity
-	item  int32
-	until time.Time
+	c      Creature // its ID is that of the item
+	handle int32
+	until  time.Time
 }
 
 // Monsters act every foeTicks-th tick: their steps are smoothed by clients.
@@ -68,10 +72,11 @@ func (z *Zone) spawn(s content.Spawn, comes bool) {
 		return
 	}
 	f := &foe{z: z, mind: mind, kind: kind, home: s, comes: comes}
-	f.e = &aoi.Entity{ID: int64(kind.ID), Kind: aoi.Monster, Name: kind.Name, Look: kind.Look, MaxHP: kind.HP}
 	x, y := z.somewhere(s)
-	z.area.Add(f.e, x, y, kind.HP)
-	z.foes[f.e.Handle()] = f
+	hp := int32(kind.HP)
+	f.c = Creature{Pos: [2]float32{x, y}, Kind: KindFoe, ID: int64(kind.ID), Name: kind.Name, Look: int32(kind.Look), HP: hp, MaxHP: hp}
+	f.handle = z.space.Add(&f.c)
+	z.foes[f.handle] = f
 }
 
 func (z *Zone) somewhere(s content.Spawn) (x, y float32) {
@@ -80,7 +85,7 @@ func (z *Zone) somewhere(s content.Spawn) (x, y float32) {
 	return inside(x), inside(y)
 }
 
-func inside(v float32) float32 { return min(max(v, 12), aoi.Size-12) }
+func inside(v float32) float32 { return min(max(v, 12), ZoneSize-12) }
 
 func (z *Zone) runFoes() {
 	if z.ticks%foeTicks != 0 {
@@ -104,19 +109,19 @@ func (z *Zone) runFoes() {
 const townRadius = 120
 
 func (z *Zone) inTown(v *visitor) bool {
-	return distance(v.e.X(), v.e.Y(), z.table.Town[0], z.table.Town[1]) < townRadius
+	return distance(v.c.X(), v.c.Y(), z.table.Town[0], z.table.Town[1]) < townRadius
 }
 
 // Attack strikes a monster.
 func (z *Zone) Attack(_ context.Context, player int64, handle int32) error {
-	v, f := z.visitors[player], z.foes[uint16(handle)]
+	v, f := z.visitors[player], z.foes[handle]
 	z.now = time.Now()
-	if v == nil || f == nil || z.now.Before(v.struck) || distance(v.e.X(), v.e.Y(), f.e.X(), f.e.Y()) > attackRange {
+	if v == nil || f == nil || z.now.Before(v.struck) || v.c.far(&f.c) > attackRange {
 		return nil
 	}
 	v.struck = z.now.Add(attackEvery)
 	damage := v.Attack + int32(z.rand.IntN(4))
-	z.area.Hit(v.e, f.e, uint16(damage))
+	z.hit(v.handle, f.handle, damage)
 	if f.prey == nil {
 		f.prey = v
 	}
@@ -124,12 +129,15 @@ func (z *Zone) Attack(_ context.Context, player int64, handle int32) error {
 		f.hurtBy = make(map[int64]bool)
 	}
 	f.hurtBy[player] = true
-	if left := int32(f.e.HP()) - damage; left > 0 {
-		z.area.SetHP(f.e, uint16(left))
-		return nil
+	if f.c.HP -= damage; f.c.HP <= 0 {
+		z.slay(f)
 	}
-	z.slay(f)
 	return nil
+}
+
+// hit shows that one has struck another.
+func (z *Zone) hit(from, to, damage int32) {
+	z.space.Emit(to, EventHit, binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(from)), uint32(damage)))
 }
 
 // slay rewards all who took part, and leaves loot to who comes first.
@@ -141,17 +149,18 @@ func (z *Zone) slay(f *foe) {
 	}
 	for i, d := range f.kind.Drops {
 		if z.rand.Float64() < d.Chance {
-			l := &loot{item: d.Item, until: z.now.Add(lootTTL)}
-			l.e = &aoi.Entity{ID: int64(d.Item), Kind: aoi.Loot, Name: z.content.Tables().Items[d.Item].Name, Look: uint8(d.Item)}
-			z.area.Add(l.e, inside(f.e.X()+float32(i)*lootOffset), inside(f.e.Y()), 0)
+			at := [2]float32{inside(f.c.X() + float32(i)*lootOffset), inside(f.c.Y())}
+			l := &loot{until: z.now.Add(lootTTL)}
+			l.c = Creature{Pos: at, Kind: KindLoot, ID: int64(d.Item), Name: z.content.Tables().Items[d.Item].Name, Look: d.Item}
+			l.handle = z.space.Add(&l.c)
 			z.loot = append(z.loot, l)
 		}
 	}
 	if f.comes {
 		z.waiting = append(z.waiting, respawn{f.home, z.now.Add(time.Duration(f.kind.Respawn * float32(time.Second)))})
 	}
-	delete(z.foes, f.e.Handle())
-	z.area.Remove(f.e)
+	delete(z.foes, f.handle)
+	z.space.Remove(f.handle)
 }
 
 // runLoot gives loot to who stands on it and drops what is old.
@@ -163,10 +172,10 @@ func (z *Zone) runLoot() {
 	for _, l := range z.loot {
 		v := z.taker(l)
 		if v != nil {
-			_ = PlayerOf(z, v.ID).SendReward(0, 0, l.item, 1)
+			_ = PlayerOf(z, v.ID).SendReward(0, 0, int32(l.c.ID), 1)
 		}
 		if v != nil || z.now.After(l.until) {
-			z.area.Remove(l.e)
+			z.space.Remove(l.handle)
 			continue
 		}
 		left = append(left, l)
@@ -176,9 +185,9 @@ func (z *Zone) runLoot() {
 }
 
 func (z *Zone) taker(l *loot) *visitor {
-	for _, e := range z.area.Members(l.e.Cell()) {
-		if e.Kind == aoi.Player && distance(e.X(), e.Y(), l.e.X(), l.e.Y()) < lootRange {
-			return z.visitors[e.ID]
+	for _, c := range z.space.Near(l.c.place()) {
+		if c.Kind == KindHero && c.far(&l.c) < lootRange {
+			return z.visitors[c.ID]
 		}
 	}
 	return nil

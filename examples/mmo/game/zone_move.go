@@ -6,7 +6,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 )
 
@@ -41,7 +40,7 @@ func (s *stride) take(d float32, now time.Time) bool {
 
 // Move takes a player's new place, in 1/32 units. Who comes to a border with a
 // neighbour is told to cross.
-func (z *Zone) Move(_ context.Context, player int64, x, y, seq int32) error {
+func (z *Zone) Move(_ context.Context, player int64, x, y, _ int32) error {
 	v := z.visitors[player]
 	if v == nil {
 		return PlayerOf(z, player).SendUnknown(z.ID())
@@ -49,15 +48,15 @@ func (z *Zone) Move(_ context.Context, player int64, x, y, seq int32) error {
 	z.moves++
 	z.now = time.Now()
 	v.until = z.now.Add(visitorTTL)
-	nx, ny := float32(x)/aoi.Scale, float32(y)/aoi.Scale
-	if !v.stride.take(distance(nx, ny, v.e.X(), v.e.Y()), z.now) {
+	nx, ny := float32(x)/Scale, float32(y)/Scale
+	if !v.stride.take(distance(nx, ny, v.c.X(), v.c.Y()), z.now) {
 		if z.now.Sub(v.told) < hearTime {
-			return PlayerOf(z, player).SendPlaced(v.e.X(), v.e.Y())
+			return PlayerOf(z, player).SendPlaced(v.c.X(), v.c.Y())
 		}
 		z.putBack(v)
 		return nil
 	}
-	z.area.Move(v.e, nx, ny, uint8(seq))
+	v.c.Pos = [2]float32{nx, ny}
 	if to, tx, ty := crossing(&z.table, nx, ny); to != 0 {
 		return PlayerOf(z, player).SendCross(z.ID(), to, tx, ty)
 	}
@@ -67,9 +66,9 @@ func (z *Zone) Move(_ context.Context, player int64, x, y, seq int32) error {
 // putBack tells a player where the zone has it.
 func (z *Zone) putBack(v *visitor) {
 	v.told = z.now
-	_ = PlayerOf(z, v.ID).SendPlaced(v.e.X(), v.e.Y())
-	if !v.Session.IsZero() {
-		_ = v.Session.Push(z, EventPlace, encodeEvent(PlaceEvent{X: v.e.X(), Y: v.e.Y()}))
+	_ = PlayerOf(z, v.ID).SendPlaced(v.c.X(), v.c.Y())
+	if !v.Viewer.IsZero() {
+		_ = v.Viewer.Session.Push(z, EventPlace, encodeEvent(PlaceEvent{X: v.c.X(), Y: v.c.Y()}))
 	}
 }
 
@@ -84,12 +83,12 @@ const (
 func crossing(z *content.Zone, x, y float32) (to int64, tx, ty float32) {
 	switch {
 	case x < edge && z.West != 0:
-		return z.West, aoi.Size - arrival, y
-	case x > aoi.Size-edge && z.East != 0:
+		return z.West, ZoneSize - arrival, y
+	case x > ZoneSize-edge && z.East != 0:
 		return z.East, arrival, y
 	case y < edge && z.North != 0:
-		return z.North, x, aoi.Size - arrival
-	case y > aoi.Size-edge && z.South != 0:
+		return z.North, x, ZoneSize - arrival
+	case y > ZoneSize-edge && z.South != 0:
 		return z.South, x, arrival
 	}
 	return 0, 0, 0

@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
-	"github.com/troupe-go/troupe/gate"
 )
 
 // TestZonesTakeTurns: whenever zones begin, their first ticks and all that follow
@@ -57,9 +55,9 @@ func (w *world) inZone(p PlayerRef, zone int64) {
 // its old place, which is at the far border of the new zone.
 func TestCrossingIsOneZone(t *testing.T) {
 	w := newWorld(t)
-	p := w.placed("Ann", 1, aoi.Size-30, 600)
+	p := w.placed("Ann", 1, ZoneSize-30, 600)
 	for seq := range int32(20) {
-		require.NoError(t, p.Move(t.Context(), (aoi.Size-2)*aoi.Scale, 600*aoi.Scale, seq))
+		require.NoError(t, p.Move(t.Context(), (ZoneSize-2)*Scale, 600*Scale, seq))
 		_, err := ZoneOf(w.node, 1).Status(t.Context())
 		require.NoError(t, err)
 	}
@@ -70,7 +68,7 @@ func TestCrossingIsOneZone(t *testing.T) {
 func TestNobodyJumpsOverABorder(t *testing.T) {
 	w := newWorld(t)
 	p := w.placed("Ann", 1, 600, 600)
-	require.NoError(t, p.Move(t.Context(), (aoi.Size-2)*aoi.Scale, 600*aoi.Scale, 1))
+	require.NoError(t, p.Move(t.Context(), (ZoneSize-2)*Scale, 600*Scale, 1))
 	w.inZone(p, 1)
 	self, err := p.Sheet(t.Context())
 	require.NoError(t, err)
@@ -97,18 +95,4 @@ func TestStride(t *testing.T) {
 			require.True(t, s.take(6.2, now))
 		}
 	}
-}
-
-// TestSessionMoves: a session that has moved to another gate is in one group, under
-// its new place. The old one would be good again when it comes back.
-func TestSessionMoves(t *testing.T) {
-	var z Zone
-	v := &visitor{Visitor: Visitor{ID: 1, Session: gate.SessionRef{Gate: "a", ID: 7}}, e: &aoi.Entity{ID: 1, Kind: aoi.Player}, cell: -1}
-	z.area.Add(v.e, 600, 600, 1)
-	z.regroup(v)
-	z.update(v, Visitor{ID: 1, Session: gate.SessionRef{Gate: "b", ID: 7}})
-	z.regroup(v)
-	require.Equal(t, 1, z.groups[v.e.Cell()].Len())
-	z.ungroup(v)
-	require.Zero(t, z.groups[v.e.Cell()].Len())
 }

@@ -6,8 +6,6 @@ import (
 	"context"
 	"math"
 	"time"
-
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 )
 
 // tick ends a round of the zone: monsters act, what is old is dropped, and the
@@ -22,40 +20,8 @@ func (z *Zone) tick(context.Context) {
 		z.second = begin
 		z.everySecond()
 	}
-	z.area.Tick(z.showPersonal, z.showCell)
-	_ = z.news.Send(z) // a gate that is gone has no players
+	z.space.Tick()
 	z.meter.note(time.Since(begin))
-}
-
-// showPersonal brings a player's session into the group of its cell. The frame
-// goes ahead of those of the group: both come from this actor.
-func (z *Zone) showPersonal(e *aoi.Entity, frame []byte) {
-	v := z.visitors[e.ID]
-	if v == nil || v.e != e {
-		return
-	}
-	z.regroup(v)
-	z.news.Session(z, v.Session, EventFrame, frame, true)
-}
-
-func (z *Zone) showCell(cell int, frame []byte) {
-	z.news.Group(z, &z.groups[cell], EventFrame, frame, true)
-}
-
-func (z *Zone) regroup(v *visitor) {
-	if v.cell == v.e.Cell() {
-		return
-	}
-	z.ungroup(v)
-	v.cell = v.e.Cell()
-	z.groups[v.cell].Add(v.Session)
-}
-
-func (z *Zone) ungroup(v *visitor) {
-	if v.cell >= 0 {
-		z.groups[v.cell].Remove(v.Session)
-		v.cell = -1
-	}
 }
 
 // everySecond heals players and drops those that are gone.
@@ -68,12 +34,11 @@ func (z *Zone) everySecond() {
 			z.drop(v)
 			continue
 		}
-		if hp := v.e.HP(); int32(hp) < v.MaxHP {
-			now := min(int32(hp)+2, v.MaxHP)
-			z.area.SetHP(v.e, uint16(now))
-			// Everybody near sees it in the frames; the sheet may lag a little.
-			if now == v.MaxHP || now%10 < 2 {
-				_ = PlayerOf(z, v.ID).SendHealth(now, false)
+		if v.c.HP < v.MaxHP {
+			v.c.HP = min(v.c.HP+z.rest(v), v.MaxHP)
+			// Everybody near sees it with this tick; the sheet may lag a little.
+			if v.c.HP == v.MaxHP || v.c.HP%10 < 2 {
+				_ = PlayerOf(z, v.ID).SendHealth(v.c.HP, false)
 			}
 		}
 	}

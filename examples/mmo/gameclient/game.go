@@ -6,7 +6,6 @@ package gameclient
 import (
 	"context"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/client"
@@ -52,6 +51,19 @@ func (r PlayerClient) Sheet(ctx context.Context) (Self, error) {
 // SendSheet sends to Player.Sheet without waiting.
 func (r PlayerClient) SendSheet() error {
 	return r.session.SendRoute(r.route, 4, playerSheetAppendArgs(nil, &playerSheetArgs{}))
+}
+
+// SkipTasks calls the handler Player.SkipTasks and waits for its reply.
+//
+// SkipTasks ends the first steps: the player has closed the list.
+func (r PlayerClient) SkipTasks(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 35, playerSkipTasksAppendArgs, playerSkipTasksParseReply, playerSkipTasksArgs{})
+	return err
+}
+
+// SendSkipTasks sends to Player.SkipTasks without waiting.
+func (r PlayerClient) SendSkipTasks() error {
+	return r.session.SendRoute(r.route, 35, playerSkipTasksAppendArgs(nil, &playerSkipTasksArgs{}))
 }
 
 // Say calls the handler Player.Say and waits for its reply.
@@ -280,6 +292,12 @@ type playerSheetReply struct {
 	R0 Self `troupe:"1"`
 }
 
+type playerSkipTasksArgs struct {
+}
+
+type playerSkipTasksReply struct {
+}
+
 type playerSayArgs struct {
 	Channel string `troupe:"1"`
 	To      string `troupe:"2"`
@@ -492,33 +510,22 @@ func playerJoinParseReply(b []byte, m *playerJoinReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerJoinReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSelf(content, &m.R0, 2); err != nil {
+					return wire.InField("playerJoinReply.R0", err)
+				}
 			}
-			if err := troupeParseSelf(content, &m.R0, 2); err != nil {
-				return wire.InField("playerJoinReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerJoinReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -533,33 +540,45 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerSheetReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSelf(content, &m.R0, 2); err != nil {
+					return wire.InField("playerSheetReply.R0", err)
+				}
 			}
-			if err := troupeParseSelf(content, &m.R0, 2); err != nil {
-				return wire.InField("playerSheetReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSheetReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSheetReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSkipTasksAppendArgs(b []byte, _ *playerSkipTasksArgs) []byte {
+	return b
+}
+
+func playerSkipTasksParseReply(b []byte, m *playerSkipTasksReply) error {
+	*m = playerSkipTasksReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSkipTasksReply", tag, i)
 		}
 	}
 	return nil
@@ -567,13 +586,13 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 
 func playerSayAppendArgs(b []byte, m *playerSayArgs) []byte {
 	if m.Channel != "" {
-		b = wire.AppendString(append(b, 0xa), m.Channel)
+		b = wire.PutString(b, 0xa, m.Channel)
 	}
 	if m.To != "" {
-		b = wire.AppendString(append(b, 0x12), m.To)
+		b = wire.PutString(b, 0x12, m.To)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Text)
+		b = wire.PutString(b, 0x1a, m.Text)
 	}
 	return b
 }
@@ -583,20 +602,15 @@ func playerSayParseReply(b []byte, m *playerSayReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSayReply", tag, i)
 		}
 	}
 	return nil
@@ -604,7 +618,7 @@ func playerSayParseReply(b []byte, m *playerSayReply) error {
 
 func playerFoundGuildAppendArgs(b []byte, m *playerFoundGuildArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -614,20 +628,15 @@ func playerFoundGuildParseReply(b []byte, m *playerFoundGuildReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFoundGuildReply", tag, i)
 		}
 	}
 	return nil
@@ -635,7 +644,7 @@ func playerFoundGuildParseReply(b []byte, m *playerFoundGuildReply) error {
 
 func playerJoinGuildAppendArgs(b []byte, m *playerJoinGuildArgs) []byte {
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0xa), m.Name)
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
@@ -645,20 +654,15 @@ func playerJoinGuildParseReply(b []byte, m *playerJoinGuildReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerJoinGuildReply", tag, i)
 		}
 	}
 	return nil
@@ -673,20 +677,15 @@ func playerLeaveGuildParseReply(b []byte, m *playerLeaveGuildReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerLeaveGuildReply", tag, i)
 		}
 	}
 	return nil
@@ -701,36 +700,17 @@ func playerGuildMembersParseReply(b []byte, m *playerGuildMembersReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
-			}
-			m.R0 = append(m.R0, "")
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("playerGuildMembersReply.R0", wire.Error(n))
-			}
-			m.R0[len(m.R0)-1] = v
-			b = b[n:]
+			m.R0, i = wire.Strings(m.R0, b, i, tag)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerGuildMembersReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerGuildMembersReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -745,38 +725,27 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Standing, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Standing{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerRankingReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStanding(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerRankingReply.R0", err)
+				}
 			}
-			if err := troupeParseStanding(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("playerRankingReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerRankingReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerRankingReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -784,22 +753,22 @@ func playerRankingParseReply(b []byte, m *playerRankingReply) error {
 
 func playerWriteAppendArgs(b []byte, m *playerWriteArgs) []byte {
 	if m.To != "" {
-		b = wire.AppendString(append(b, 0xa), m.To)
+		b = wire.PutString(b, 0xa, m.To)
 	}
 	if m.Subject != "" {
-		b = wire.AppendString(append(b, 0x12), m.Subject)
+		b = wire.PutString(b, 0x12, m.Subject)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Text)
+		b = wire.PutString(b, 0x1a, m.Text)
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x20, uint64(m.Gold))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Item))
+		b = wire.PutVarint(b, 0x28, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Count))
+		b = wire.PutVarint(b, 0x30, uint64(m.Count))
 	}
 	return b
 }
@@ -809,20 +778,15 @@ func playerWriteParseReply(b []byte, m *playerWriteReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerWriteReply", tag, i)
 		}
 	}
 	return nil
@@ -837,38 +801,27 @@ func playerInboxParseReply(b []byte, m *playerInboxReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Letter, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Letter{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerInboxReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseLetter(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerInboxReply.R0", err)
+				}
 			}
-			if err := troupeParseLetter(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("playerInboxReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerInboxReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerInboxReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -876,7 +829,7 @@ func playerInboxParseReply(b []byte, m *playerInboxReply) error {
 
 func playerClaimAppendArgs(b []byte, m *playerClaimArgs) []byte {
 	if m.Letter != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Letter))
+		b = wire.PutVarint(b, 0x8, uint64(m.Letter))
 	}
 	return b
 }
@@ -886,20 +839,15 @@ func playerClaimParseReply(b []byte, m *playerClaimReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerClaimReply", tag, i)
 		}
 	}
 	return nil
@@ -907,13 +855,13 @@ func playerClaimParseReply(b []byte, m *playerClaimReply) error {
 
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Number))
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
 	}
 	return b
 }
@@ -923,33 +871,22 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerBuyReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
+					return wire.InField("playerBuyReply.R0", err)
+				}
 			}
-			if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
-				return wire.InField("playerBuyReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerBuyReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -957,10 +894,10 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 
 func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	return b
 }
@@ -970,33 +907,17 @@ func playerSellParseReply(b []byte, m *playerSellReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("playerSellReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerSellReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSellReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1004,7 +925,7 @@ func playerSellParseReply(b []byte, m *playerSellReply) error {
 
 func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	return b
 }
@@ -1014,20 +935,15 @@ func playerUseParseReply(b []byte, m *playerUseReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseReply", tag, i)
 		}
 	}
 	return nil
@@ -1042,38 +958,27 @@ func playerWaresParseReply(b []byte, m *playerWaresReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			if len(m.R0) == cap(m.R0) {
-				m.R0 = slices.Grow(m.R0, wire.CountFields(whole, tag))
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Ware, wire.CountAt(b, i, tag))...)
 			}
-			m.R0 = append(m.R0, Ware{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerWaresReply.R0", wire.Error(n))
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseWare(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerWaresReply.R0", err)
+				}
 			}
-			if err := troupeParseWare(content, &m.R0[len(m.R0)-1], 2); err != nil {
-				return wire.InField("playerWaresReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerWaresReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWaresReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1081,13 +986,13 @@ func playerWaresParseReply(b []byte, m *playerWaresReply) error {
 
 func playerMoveAppendArgs(b []byte, m *playerMoveArgs) []byte {
 	if m.X != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.X))
+		b = wire.PutVarint(b, 0x8, uint64(m.X))
 	}
 	if m.Y != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Y))
+		b = wire.PutVarint(b, 0x10, uint64(m.Y))
 	}
 	if m.Seq != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Seq))
+		b = wire.PutVarint(b, 0x18, uint64(m.Seq))
 	}
 	return b
 }
@@ -1097,20 +1002,15 @@ func playerMoveParseReply(b []byte, m *playerMoveReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerMoveReply", tag, i)
 		}
 	}
 	return nil
@@ -1125,33 +1025,22 @@ func playerWhereParseReply(b []byte, m *playerWhereReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("playerWhereReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlace(content, &m.R0, 2); err != nil {
+					return wire.InField("playerWhereReply.R0", err)
+				}
 			}
-			if err := troupeParsePlace(content, &m.R0, 2); err != nil {
-				return wire.InField("playerWhereReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("playerWhereReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWhereReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1159,7 +1048,7 @@ func playerWhereParseReply(b []byte, m *playerWhereReply) error {
 
 func playerAttackAppendArgs(b []byte, m *playerAttackArgs) []byte {
 	if m.Handle != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Handle))
+		b = wire.PutVarint(b, 0x8, uint64(m.Handle))
 	}
 	return b
 }
@@ -1169,20 +1058,15 @@ func playerAttackParseReply(b []byte, m *playerAttackReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerAttackReply", tag, i)
 		}
 	}
 	return nil
@@ -1190,28 +1074,28 @@ func playerAttackParseReply(b []byte, m *playerAttackReply) error {
 
 func troupeAppendLetter(b []byte, m *Letter, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.From != "" {
-		b = wire.AppendString(append(b, 0x12), m.From)
+		b = wire.PutString(b, 0x12, m.From)
 	}
 	if m.To != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.To))
+		b = wire.PutVarint(b, 0x18, uint64(m.To))
 	}
 	if m.Subject != "" {
-		b = wire.AppendString(append(b, 0x22), m.Subject)
+		b = wire.PutString(b, 0x22, m.Subject)
 	}
 	if m.Text != "" {
-		b = wire.AppendString(append(b, 0x2a), m.Text)
+		b = wire.PutString(b, 0x2a, m.Text)
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x30, uint64(m.Gold))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Item))
+		b = wire.PutVarint(b, 0x38, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.Count))
+		b = wire.PutVarint(b, 0x40, uint64(m.Count))
 	}
 	if !m.At.IsZero() {
 		b = wire.AppendTime(append(b, 0x4a), m.At)
@@ -1223,123 +1107,46 @@ func troupeParseLetter(b []byte, m *Letter, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // From
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Letter.From", wire.Error(n))
-			}
-			m.From = v
-			b = b[n:]
+			m.From, i = wire.StringAt(b, i)
 		case 0x18: // To
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.To", wire.Error(n))
-			}
 			m.To = int64(v)
-			b = b[n:]
 		case 0x22: // Subject
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Letter.Subject", wire.Error(n))
-			}
-			m.Subject = v
-			b = b[n:]
+			m.Subject, i = wire.StringAt(b, i)
 		case 0x2a: // Text
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Letter.Text", wire.Error(n))
-			}
-			m.Text = v
-			b = b[n:]
+			m.Text, i = wire.StringAt(b, i)
 		case 0x30: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x38: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Letter.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Letter.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Letter.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x4a: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Letter.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.At)
+				if err != nil {
+					return wire.InField("Letter.At", err)
+				}
+				m.At = v
 			}
-			v, err := wire.Time(content, m.At)
-			if err != nil {
-				return wire.InField("Letter.At", err)
-			}
-			m.At = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Letter.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Letter.From", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Letter.To", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Letter.Subject", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Letter.Text", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Letter.Gold", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Letter.Item", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Letter.Count", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Letter.At", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 9)
+		}
+		if i < 0 {
+			return wire.Refused("Letter 1:ID 2:From 3:To 4:Subject 5:Text 6:Gold 7:Item 8:Count 9:At", tag, i)
 		}
 	}
 	return nil
@@ -1347,25 +1154,18 @@ func troupeParseLetter(b []byte, m *Letter, depth int) error {
 
 func troupeAppendPlace(b []byte, m *Place, _ int) []byte {
 	if m.PlayerNode != "" {
-		b = wire.AppendString(append(b, 0xa), m.PlayerNode)
+		b = wire.PutString(b, 0xa, m.PlayerNode)
 	}
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x10, uint64(m.Zone))
 	}
 	if m.ZoneName != "" {
-		b = wire.AppendString(append(b, 0x1a), m.ZoneName)
+		b = wire.PutString(b, 0x1a, m.ZoneName)
 	}
 	if m.ZoneNode != "" {
-		b = wire.AppendString(append(b, 0x22), m.ZoneNode)
+		b = wire.PutString(b, 0x22, m.ZoneNode)
 	}
-	if len(m.Neighbours) > 0 {
-		start := len(b) + 1
-		b = append(b, 0x2a, 0)
-		for _, v := range m.Neighbours {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0x2a, m.Neighbours)
 	return b
 }
 
@@ -1373,90 +1173,25 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // PlayerNode
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Place.PlayerNode", wire.Error(n))
-			}
-			m.PlayerNode = v
-			b = b[n:]
+			m.PlayerNode, i = wire.StringAt(b, i)
 		case 0x10: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Place.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		case 0x1a: // ZoneName
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Place.ZoneName", wire.Error(n))
-			}
-			m.ZoneName = v
-			b = b[n:]
+			m.ZoneName, i = wire.StringAt(b, i)
 		case 0x22: // ZoneNode
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Place.ZoneNode", wire.Error(n))
-			}
-			m.ZoneNode = v
-			b = b[n:]
-		case 0x2a: // Neighbours, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Place.Neighbours", wire.Error(size))
-			}
-			m.Neighbours = slices.Grow(m.Neighbours, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Neighbours = append(m.Neighbours, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Place.Neighbours", wire.Error(n))
-				}
-				m.Neighbours[len(m.Neighbours)-1] = int64(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x28: // Neighbours
-			m.Neighbours = append(m.Neighbours, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Place.Neighbours", wire.Error(n))
-			}
-			m.Neighbours[len(m.Neighbours)-1] = int64(v)
-			b = b[n:]
+			m.ZoneNode, i = wire.StringAt(b, i)
+		case 0x2a, 0x28: // Neighbours
+			m.Neighbours, i = wire.Numbers(m.Neighbours, b, i, tag, v)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Place.PlayerNode", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Place.Zone", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Place.ZoneName", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Place.ZoneNode", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Place.Neighbours", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Place 1:PlayerNode 2:Zone 3:ZoneName 4:ZoneNode 5:Neighbours", tag, i)
 		}
 	}
 	return nil
@@ -1464,19 +1199,19 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 
 func troupeAppendReceipt(b []byte, m *Receipt, _ int) []byte {
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Number))
+		b = wire.PutVarint(b, 0x8, uint64(m.Number))
 	}
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Item))
+		b = wire.PutVarint(b, 0x10, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Count))
+		b = wire.PutVarint(b, 0x18, uint64(m.Count))
 	}
 	if m.Price != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Price))
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x28, uint64(m.Gold))
 	}
 	if !m.At.IsZero() {
 		b = wire.AppendTime(append(b, 0x32), m.At)
@@ -1488,96 +1223,40 @@ func troupeParseReceipt(b []byte, m *Receipt, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Number
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Number", wire.Error(n))
-			}
 			m.Number = int64(v)
-			b = b[n:]
 		case 0x10: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Receipt.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Receipt.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Price
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Price", wire.Error(n))
-			}
 			m.Price = int64(v)
-			b = b[n:]
 		case 0x28: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Receipt.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x32: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Receipt.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Time(content, m.At)
+				if err != nil {
+					return wire.InField("Receipt.At", err)
+				}
+				m.At = v
 			}
-			v, err := wire.Time(content, m.At)
-			if err != nil {
-				return wire.InField("Receipt.At", err)
-			}
-			m.At = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Receipt.Number", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Receipt.Item", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Receipt.Count", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Receipt.Price", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Receipt.Gold", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Receipt.At", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 6)
+		}
+		if i < 0 {
+			return wire.Refused("Receipt 1:Number 2:Item 3:Count 4:Price 5:Gold 6:At", tag, i)
 		}
 	}
 	return nil
@@ -1585,43 +1264,43 @@ func troupeParseReceipt(b []byte, m *Receipt, depth int) error {
 
 func troupeAppendSelf(b []byte, m *Self, depth int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Look != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Look))
+		b = wire.PutVarint(b, 0x18, uint64(m.Look))
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Level))
+		b = wire.PutVarint(b, 0x20, uint64(m.Level))
 	}
 	if m.XP != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.XP))
+		b = wire.PutVarint(b, 0x28, uint64(m.XP))
 	}
 	if m.NextXP != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.NextXP))
+		b = wire.PutVarint(b, 0x30, uint64(m.NextXP))
 	}
 	if m.Gold != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Gold))
+		b = wire.PutVarint(b, 0x38, uint64(m.Gold))
 	}
 	if m.HP != 0 {
-		b = wire.AppendVarint(append(b, 0x40), uint64(m.HP))
+		b = wire.PutVarint(b, 0x40, uint64(m.HP))
 	}
 	if m.MaxHP != 0 {
-		b = wire.AppendVarint(append(b, 0x48), uint64(m.MaxHP))
+		b = wire.PutVarint(b, 0x48, uint64(m.MaxHP))
 	}
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x50), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x50, uint64(m.Zone))
 	}
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x5d), v)
+		b = wire.PutFixed32(b, 0x5d, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x65), v)
+		b = wire.PutFixed32(b, 0x65, v)
 	}
 	if m.Guild != "" {
-		b = wire.AppendString(append(b, 0x6a), m.Guild)
+		b = wire.PutString(b, 0x6a, m.Guild)
 	}
 	for i := range m.Bag {
 		if depth >= wire.MaxDepth {
@@ -1634,7 +1313,7 @@ func troupeAppendSelf(b []byte, m *Self, depth int) []byte {
 		}
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x7a), m.Node)
+		b = wire.PutString(b, 0x7a, m.Node)
 	}
 	return b
 }
@@ -1643,194 +1322,67 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Self.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Look
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Look", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.Look", wire.ErrRange)
-			}
 			m.Look = int32(v)
-			b = b[n:]
+			if uint64(m.Look) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x28: // XP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.XP", wire.Error(n))
-			}
 			m.XP = int64(v)
-			b = b[n:]
 		case 0x30: // NextXP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.NextXP", wire.Error(n))
-			}
 			m.NextXP = int64(v)
-			b = b[n:]
 		case 0x38: // Gold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Gold", wire.Error(n))
-			}
 			m.Gold = int64(v)
-			b = b[n:]
 		case 0x40: // HP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.HP", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.HP", wire.ErrRange)
-			}
 			m.HP = int32(v)
-			b = b[n:]
+			if uint64(m.HP) != v {
+				i = wire.BadRange
+			}
 		case 0x48: // MaxHP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.MaxHP", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Self.MaxHP", wire.ErrRange)
-			}
 			m.MaxHP = int32(v)
-			b = b[n:]
+			if uint64(m.MaxHP) != v {
+				i = wire.BadRange
+			}
 		case 0x50: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Self.Zone", wire.Error(n))
-			}
 			m.Zone = int64(v)
-			b = b[n:]
 		case 0x5d: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Self.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x65: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Self.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		case 0x6a: // Guild
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Self.Guild", wire.Error(n))
-			}
-			m.Guild = v
-			b = b[n:]
+			m.Guild, i = wire.StringAt(b, i)
 		case 0x72: // Bag
-			if len(m.Bag) == cap(m.Bag) {
-				m.Bag = slices.Grow(m.Bag, wire.CountFields(whole, tag))
+			n := len(m.Bag)
+			if n == cap(m.Bag) {
+				m.Bag = append(m.Bag, make([]Stack, wire.CountAt(b, i, tag))...)
 			}
-			m.Bag = append(m.Bag, Stack{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Self.Bag", wire.Error(n))
+			m.Bag = m.Bag[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStack(content, &m.Bag[n], depth+1); err != nil {
+					return wire.InField("Self.Bag", err)
+				}
 			}
-			if err := troupeParseStack(content, &m.Bag[len(m.Bag)-1], depth+1); err != nil {
-				return wire.InField("Self.Bag", err)
-			}
-			b = b[n:]
 		case 0x7a: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Self.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Self.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Self.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Self.Look", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Self.Level", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Self.XP", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Self.NextXP", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Self.Gold", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Self.HP", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Self.MaxHP", wire.WrongType(tag))
-			case 10:
-				return wire.InField("Self.Zone", wire.WrongType(tag))
-			case 11:
-				return wire.InField("Self.X", wire.WrongType(tag))
-			case 12:
-				return wire.InField("Self.Y", wire.WrongType(tag))
-			case 13:
-				return wire.InField("Self.Guild", wire.WrongType(tag))
-			case 14:
-				return wire.InField("Self.Bag", wire.WrongType(tag))
-			case 15:
-				return wire.InField("Self.Node", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 15)
+		}
+		if i < 0 {
+			return wire.Refused("Self 1:ID 2:Name 3:Look 4:Level 5:XP 6:NextXP 7:Gold 8:HP 9:MaxHP 10:Zone 11:X 12:Y 13:Guild 14:Bag 15:Node", tag, i)
 		}
 	}
 	return nil
@@ -1838,10 +1390,10 @@ func troupeParseSelf(b []byte, m *Self, depth int) error {
 
 func troupeAppendStack(b []byte, m *Stack, _ int) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	return b
 }
@@ -1850,50 +1402,25 @@ func troupeParseStack(b []byte, m *Stack, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stack.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stack.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Stack.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Stack.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Stack.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Stack.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Stack 1:Item 2:Count", tag, i)
 		}
 	}
 	return nil
@@ -1901,19 +1428,19 @@ func troupeParseStack(b []byte, m *Stack, depth int) error {
 
 func troupeAppendStanding(b []byte, m *Standing, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Level))
+		b = wire.PutVarint(b, 0x18, uint64(m.Level))
 	}
 	if m.XP != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.XP))
+		b = wire.PutVarint(b, 0x20, uint64(m.XP))
 	}
 	if m.Guild != "" {
-		b = wire.AppendString(append(b, 0x2a), m.Guild)
+		b = wire.PutString(b, 0x2a, m.Guild)
 	}
 	return b
 }
@@ -1922,76 +1449,28 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Standing.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Standing.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Standing.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Standing.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // XP
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Standing.XP", wire.Error(n))
-			}
 			m.XP = int64(v)
-			b = b[n:]
 		case 0x2a: // Guild
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Standing.Guild", wire.Error(n))
-			}
-			m.Guild = v
-			b = b[n:]
+			m.Guild, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Standing.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Standing.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Standing.Level", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Standing.XP", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Standing.Guild", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Standing 1:ID 2:Name 3:Level 4:XP 5:Guild", tag, i)
 		}
 	}
 	return nil
@@ -1999,25 +1478,25 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 
 func troupeAppendWare(b []byte, m *Ware, _ int) []byte {
 	if m.Item != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Item))
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x12), m.Name)
+		b = wire.PutString(b, 0x12, m.Name)
 	}
 	if m.Icon != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Icon)
+		b = wire.PutString(b, 0x1a, m.Icon)
 	}
 	if m.Price != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Price))
+		b = wire.PutVarint(b, 0x20, uint64(m.Price))
 	}
 	if m.Heal != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Heal))
+		b = wire.PutVarint(b, 0x28, uint64(m.Heal))
 	}
 	if m.Attack != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Attack))
+		b = wire.PutVarint(b, 0x30, uint64(m.Attack))
 	}
 	if m.Defense != 0 {
-		b = wire.AppendVarint(append(b, 0x38), uint64(m.Defense))
+		b = wire.PutVarint(b, 0x38, uint64(m.Defense))
 	}
 	if m.Sold {
 		b = append(b, 0x40, 1)
@@ -2029,118 +1508,43 @@ func troupeParseWare(b []byte, m *Ware, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Item
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Item", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Item", wire.ErrRange)
-			}
 			m.Item = int32(v)
-			b = b[n:]
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Ware.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		case 0x1a: // Icon
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Ware.Icon", wire.Error(n))
-			}
-			m.Icon = v
-			b = b[n:]
+			m.Icon, i = wire.StringAt(b, i)
 		case 0x20: // Price
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Price", wire.Error(n))
-			}
 			m.Price = int64(v)
-			b = b[n:]
 		case 0x28: // Heal
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Heal", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Heal", wire.ErrRange)
-			}
 			m.Heal = int32(v)
-			b = b[n:]
+			if uint64(m.Heal) != v {
+				i = wire.BadRange
+			}
 		case 0x30: // Attack
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Attack", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Attack", wire.ErrRange)
-			}
 			m.Attack = int32(v)
-			b = b[n:]
+			if uint64(m.Attack) != v {
+				i = wire.BadRange
+			}
 		case 0x38: // Defense
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Defense", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Ware.Defense", wire.ErrRange)
-			}
 			m.Defense = int32(v)
-			b = b[n:]
+			if uint64(m.Defense) != v {
+				i = wire.BadRange
+			}
 		case 0x40: // Sold
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Ware.Sold", wire.Error(n))
-			}
 			m.Sold = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Ware.Item", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Ware.Name", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Ware.Icon", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Ware.Price", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Ware.Heal", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Ware.Attack", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Ware.Defense", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Ware.Sold", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 8)
+		}
+		if i < 0 {
+			return wire.Refused("Ware 1:Item 2:Name 3:Icon 4:Price 5:Heal 6:Attack 7:Defense 8:Sold", tag, i)
 		}
 	}
 	return nil

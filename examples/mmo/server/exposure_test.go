@@ -19,7 +19,7 @@ import (
 // so here.
 var forClients = []string{
 	"Attack", "Buy", "Claim", "FoundGuild", "GuildMembers", "Inbox", "Join", "JoinGuild", "LeaveGuild", "Move", "Ranking",
-	"Say", "Sell", "Sheet", "Use", "Wares", "Where", "Write",
+	"Say", "Sell", "Sheet", "SkipTasks", "Use", "Wares", "Where", "Write",
 }
 
 // TestUnmarkedMethodsAreRefused tries every method of every kind of the game

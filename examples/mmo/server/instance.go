@@ -6,12 +6,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/rollout"
 )
 
 // Instance is one node with its gate and its share of the database.
@@ -22,6 +26,8 @@ type Instance struct {
 	Cluster *gate.Cluster
 	Pushes  *gate.Counters
 	db      *orm.DB
+	queue   *mq.Queue
+	tables  *rollout.Set
 	plug    *plug
 	served  chan error
 	serving int
@@ -41,7 +47,7 @@ const (
 func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 	i := &Instance{Name: s.name(index), plug: newPlug(), Pushes: &gate.Counters{}, served: make(chan error, 2)}
 	var err error
-	i.Node, err = troupe.New(troupe.Config{Name: i.Name, Logger: s.log, Cluster: s.clusterConfig(index, i.plug)})
+	i.Node, err = troupe.New(troupe.Config{Name: i.Name, Logger: s.log, FullAt: s.cfg.FullAt, Cluster: s.clusterConfig(index, i.plug)})
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +58,7 @@ func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 	if err != nil {
 		return nil, err
 	}
-	if i.db, err = orm.Open(ctx, &pluggedStore{store, i.plug}, orm.Config{Types: game.Documents(), Logger: s.log}); err != nil {
+	if i.db, err = orm.Open(ctx, &pluggedStore{store, i.plug}, orm.Config{Types: slices.Concat(game.Documents(), mq.Documents(), rollout.Documents()), Logger: s.log}); err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
 	ids, err := i.Node.NewIDSource(ctx, "characters", troupe.SnowflakeConfig{Worker: int64(index)})
@@ -63,11 +69,26 @@ func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 	troupe.Provide(i.Node, s.content)
 	troupe.Provide(i.Node, s.charts)
 	troupe.Provide(i.Node, ids)
-	if err := i.Node.Register(game.Kinds()...); err != nil {
+	// SyncLater: all copies are on this machine's disk, whose syncs hold up the cluster's own log.
+	// What was written survives the death of a process without them.
+	if i.queue, err = mq.Join(i.Node, mq.Config{DataDir: filepath.Join(s.dataDir, "queue", i.Name), SyncLater: true}); err != nil {
 		return nil, errors.Join(err, i.db.Close(ctx))
 	}
-	if err := i.Node.Start(ctx); err != nil {
-		return nil, errors.Join(err, i.db.Close(ctx))
+	err = i.Node.Register(game.Kinds()...)
+	if err == nil {
+		err = i.openDesk(s, index)
+	}
+	if err == nil {
+		_, err = s.charts.Join(i.Node)
+	}
+	if err == nil {
+		i.tables, err = s.joinTables(i.Node)
+	}
+	if err == nil {
+		err = i.Node.Start(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, i.Node.Stop(ctx), i.queue.Stop(ctx), i.db.Close(ctx))
 	}
 	if err := s.shareKeys(ctx, i.Node); err != nil {
 		return nil, errors.Join(err, i.stop(ctx, false))
@@ -143,5 +164,5 @@ func (i *Instance) stop(ctx context.Context, elsewhere bool) error {
 	err = errors.Join(err, i.Node.Stop(ctx))
 	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTime) // Stop may have used up ctx
 	defer cancel()
-	return errors.Join(err, i.db.Close(closing))
+	return errors.Join(err, i.queue.Stop(closing), i.db.Close(closing))
 }

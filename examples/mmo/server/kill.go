@@ -68,6 +68,9 @@ func (i *Instance) bury() {
 	}
 	_ = i.db.Close(ended)  // gives up what was not written
 	_ = i.Node.Stop(ended) // cannot reach anybody
+	closing, cancel := context.WithTimeout(context.Background(), closeTime)
+	defer cancel()
+	_ = i.queue.Stop(closing) // its files are as a crash leaves them, too
 }
 
 // watchTakeover waits until every zone answers again and notes how long it took.
@@ -137,25 +140,53 @@ func (s *Server) isClosing() bool { return s.ctx.Err() != nil }
 // not stop in order is restarted as well, and its error returned at the end.
 func (s *Server) Roll() (failed error) {
 	for index := range s.cfg.Nodes {
-		s.mu.Lock()
-		i := s.instances[index]
-		if i == nil || s.closing {
-			s.mu.Unlock()
-			continue
+		if i := s.takeOut(index); i != nil {
+			failed = errors.Join(failed, s.renew(i, index))
+			s.pause(time.Second)
 		}
-		s.instances[index] = nil
-		s.mu.Unlock()
-		s.log.Warn("rolling", "node", i.Name)
-		ctx, cancel := context.WithTimeout(s.ctx, 30*time.Second)
-		err := i.stop(ctx, true)
-		cancel()
-		if err != nil {
-			failed = errors.Join(failed, fmt.Errorf("%s: %w", i.Name, err))
-		}
-		s.restart(index)
-		s.pause(time.Second)
 	}
 	return failed
+}
+
+// takeOut returns a node that is to be stopped, which nobody finds any more; nil if it is down.
+func (s *Server) takeOut(index int) *Instance {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	i := s.instances[index]
+	if s.closing {
+		return nil
+	}
+	s.instances[index] = nil
+	return i
+}
+
+// renew stops a node in order, and starts it again.
+func (s *Server) renew(i *Instance, index int) error {
+	s.log.Warn("rolling", "node", i.Name)
+	ctx, cancel := context.WithTimeout(s.ctx, 30*time.Second)
+	err := i.stop(ctx, true)
+	cancel()
+	if err != nil {
+		err = fmt.Errorf("%s: %w", i.Name, err)
+	}
+	s.restart(index)
+	return err
+}
+
+// restartInBackground is Roll for one node.
+func (s *Server) restartInBackground(index int) error {
+	i := s.takeOut(index)
+	if i == nil {
+		return ErrDown
+	}
+	s.background.Add(1)
+	go func() {
+		defer s.background.Done()
+		if err := s.renew(i, index); err != nil {
+			s.log.Error("restart", "error", err)
+		}
+	}()
+	return nil
 }
 
 // RollInBackground is Roll while the game goes on; a second one at the same

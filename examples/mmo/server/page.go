@@ -4,8 +4,6 @@ package server
 
 import (
 	"context"
-	"crypto/rand"
-	"crypto/subtle"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,11 +13,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/gate"
 )
-
-func randomText() string { return rand.Text() }
 
 // contentPolicy lets the page load its own files and open WebSockets to gates
 // on this machine, nothing else.
@@ -37,8 +32,9 @@ func (s *Server) handler() (http.Handler, error) {
 	mux.Handle("POST /login", login)
 	mux.HandleFunc("GET /api/live", s.live)
 	mux.HandleFunc("POST /api/kill", s.killRequest)
-	mux.HandleFunc("POST /api/gm", s.gmRequest)
-	mux.HandleFunc("POST /api/reload", s.reloadRequest)
+	desk := http.StripPrefix("/admin", http.HandlerFunc(s.serveDesk))
+	mux.Handle("GET /admin/", desk)
+	mux.Handle("POST /admin/", desk)
 	if s.cfg.Page != nil {
 		mux.Handle("GET /", cached(s.cfg.Page))
 	}
@@ -140,70 +136,6 @@ func (s *Server) live(w http.ResponseWriter, r *http.Request) {
 func (s *Server) killRequest(w http.ResponseWriter, r *http.Request) {
 	if err := s.Kill(r.URL.Query().Get("node"), restartAfter); err != nil {
 		http.Error(w, err.Error(), http.StatusConflict)
-		return
-	}
-	w.WriteHeader(http.StatusNoContent)
-}
-
-func (s *Server) authorized(w http.ResponseWriter, r *http.Request) bool {
-	ok := subtle.ConstantTimeCompare([]byte(r.Header.Get("X-GM-Token")), []byte(s.gmToken)) == 1
-	if !ok {
-		http.Error(w, "the token is on the console", http.StatusForbidden)
-	}
-	return ok
-}
-
-// gmRequest calls any method of any actor by name:
-//
-//	{"kind": "player", "player": "ann", "method": "Grant", "args": [100, 0, 0]}
-//
-// with "player" for a character's name, or "id", or "key".
-func (s *Server) gmRequest(w http.ResponseWriter, r *http.Request) {
-	if !s.authorized(w, r) {
-		return
-	}
-	var q struct {
-		Kind, Method, Player, Key string
-		ID                        int64
-		Args                      []any
-	}
-	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 1<<16)).Decode(&q)
-	var result any
-	if err == nil {
-		result, err = s.gmCall(r.Context(), q.Kind, q.Player, q.Key, q.ID, q.Method, q.Args)
-	}
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(map[string]any{"result": result}) // a broken connection: nobody to tell
-}
-
-func (s *Server) gmCall(ctx context.Context, kind, player, key string, id int64, method string, args []any) (any, error) {
-	i, err := s.node()
-	if err != nil {
-		return nil, err
-	}
-	if player != "" {
-		if id, err = game.FindName(ctx, i.Node, player); err != nil {
-			return nil, err
-		}
-	}
-	ref := troupe.ID(kind, id)
-	if key != "" {
-		ref = troupe.Name(kind, key)
-	}
-	results, err := callByName(ctx, i.Node, ref, method, args)
-	return results, err
-}
-
-func (s *Server) reloadRequest(w http.ResponseWriter, r *http.Request) {
-	if !s.authorized(w, r) {
-		return
-	}
-	if err := errors.Join(s.content.Reload(), s.charts.Reload()); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	w.WriteHeader(http.StatusNoContent)

@@ -11,22 +11,22 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
 	"github.com/troupe-go/troupe/examples/mmo/server"
+	"github.com/troupe-go/troupe/gate/live"
 )
 
 // monster returns one that the player sees.
-func (h *hero) monster() (aoi.Seen, bool) {
+func (h *hero) monster() (live.Seen[game.Creature], bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for e := range h.view.All() {
-		if e.Kind == aoi.Monster {
+	for e := range h.near.All() {
+		if e.State.Kind == game.KindFoe {
 			return *e, true
 		}
 	}
-	return aoi.Seen{}, false
+	return live.Seen[game.Creature]{}, false
 }
 
 func (h *hero) heard(text string) bool {
@@ -51,14 +51,14 @@ func TestFightAndLoot(t *testing.T) {
 	before, err := h.Sheet(t.Context())
 	require.NoError(t, err)
 
-	require.Equal(t, http.StatusOK, post(t, s, "/api/gm", `{"kind":"zone","id":1,"method":"Spawn","args":[1,1,200,200]}`))
+	require.Equal(t, http.StatusOK, post(t, s, "/admin/api/call", `{"ref":"zone/1","method":"Spawn","args":["1","1","200","200"]}`))
 	require.NoError(t, s.Teleport(t.Context(), h.id, 1, 200, 200))
-	var foe aoi.Seen
+	var foe live.Seen[game.Creature]
 	eventually(t, func() (ok bool) { foe, ok = h.monster(); return ok && h.now().X == 200 }, "a monster in sight")
-	require.NoError(t, s.Teleport(t.Context(), h.id, 1, foe.X, foe.Y))
+	require.NoError(t, s.Teleport(t.Context(), h.id, 1, foe.State.X(), foe.State.Y()))
 	var after gameclient.Self
 	eventually(t, func() bool {
-		require.NoError(t, h.SendAttack(int32(foe.Handle)))
+		require.NoError(t, h.SendAttack(foe.Handle))
 		after, err = h.Sheet(t.Context())
 		return err == nil && slices.ContainsFunc(after.Bag, func(s gameclient.Stack) bool { return s.Item == 7 })
 	}, "loot")

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package server runs the game: the nodes of this process with their gates, the
-// database, and the web page with login and console.
+// database, and the web page with login and the console.
 package server
 
 import (
@@ -51,6 +51,10 @@ type Config struct {
 	ContentDir string
 	// HTTP is the page's address. Defaults to 127.0.0.1:8080.
 	HTTP string
+	// FixKey is the public key whose hot fixes the nodes take. Defaults to none.
+	FixKey string
+	// FullAt is that of troupe.Config.
+	FullAt time.Duration
 	// Page is the built web page.
 	Page fs.FS
 	// Logger defaults to discarding.
@@ -68,7 +72,6 @@ type Server struct {
 	begun    time.Time
 	ctx      context.Context // ends with Stop
 	cancel   context.CancelFunc
-	gmToken  string
 	page     *http.Server
 	url      string
 	pageDone chan error
@@ -91,7 +94,7 @@ var ErrDown = errors.New("no node is up; try again")
 
 // Start starts everything, or nothing and says why.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
-	s := &Server{cfg: cfg, log: cfg.Logger, keys: gate.NewKeys(), begun: time.Now(), gmToken: randomText()}
+	s := &Server{cfg: cfg, log: cfg.Logger, keys: gate.NewKeys(), begun: time.Now()}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
@@ -196,8 +199,8 @@ func (s *Server) startPage() error {
 // URL is the page's address.
 func (s *Server) URL() string { return s.url }
 
-// GMToken opens the console's commands.
-func (s *Server) GMToken() string { return s.gmToken }
+// ConsoleURL is where operators and game masters look and act.
+func (s *Server) ConsoleURL() string { return s.url + "/admin/" }
 
 // Instances returns the nodes that are up.
 func (s *Server) Instances() []*Instance {

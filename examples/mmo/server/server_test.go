@@ -5,13 +5,15 @@ package server_test
 import (
 	"context"
 	"encoding/json"
-	"io"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/bots"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/server"
@@ -19,7 +21,14 @@ import (
 	"go.uber.org/goleak"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+// TestMain looks for leaks. A NATS server that is stopped while the others have it make a stream
+// may leave the goroutines of that stream's files behind.
+func TestMain(m *testing.M) {
+	goleak.VerifyTestMain(m,
+		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*fileStore).flushStreamStateLoop"),
+		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server.(*stream).trySetupSourceConsumer.func3"), // ends after 30 s
+		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server/ats.Register.func1"))
+}
 
 const patience = 30 * time.Second
 
@@ -33,7 +42,8 @@ const (
 )
 
 func start(t *testing.T, nodes int) *server.Server {
-	s, err := server.Start(t.Context(), server.Config{Nodes: nodes, TTL: ttl, HTTP: "127.0.0.1:0"})
+	page := fstest.MapFS{"index.html": {Data: []byte("<title>mmo</title>")}}
+	s, err := server.Start(t.Context(), server.Config{Nodes: nodes, TTL: ttl, HTTP: "127.0.0.1:0", Page: page})
 	require.NoError(t, err)
 	return s
 }
@@ -107,6 +117,8 @@ func TestRollIsNotNoticed(t *testing.T) {
 	require.Zero(t, r.Doubled)
 }
 
+// TestConsole: game masters find a player by the name and call what only they may. Whoever comes
+// through a proxy is not at this machine.
 func TestConsole(t *testing.T) {
 	s := start(t, 1)
 	defer func() {
@@ -115,30 +127,50 @@ func TestConsole(t *testing.T) {
 	}()
 	_, _, err := s.Login(t.Context(), "Ann", "secret")
 	require.NoError(t, err)
-	gm := func(token, body string) (int, string) {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL()+"/api/gm", strings.NewReader(body))
+	ask := func(method, path, body string, v any, headers ...string) int {
+		r, err := http.NewRequestWithContext(t.Context(), method, s.ConsoleURL()+path, strings.NewReader(body))
 		require.NoError(t, err)
-		r.Header.Set("X-GM-Token", token)
+		r.Header.Set("Content-Type", "application/json")
+		for _, h := range headers {
+			r.Header.Set(h, "127.0.0.1")
+		}
 		answer, err := http.DefaultClient.Do(r)
 		require.NoError(t, err)
 		defer answer.Body.Close()
-		text, err := io.ReadAll(answer.Body)
-		require.NoError(t, err)
-		return answer.StatusCode, string(text)
+		require.NoError(t, json.NewDecoder(answer.Body).Decode(v))
+		return answer.StatusCode
 	}
 	defer http.DefaultClient.CloseIdleConnections()
 
-	const grant = `{"kind":"player","player":"ann","method":"Grant","args":[100,0,0]}`
-	code, _ := gm("guess", grant)
-	require.Equal(t, http.StatusForbidden, code)
-	code, text := gm(s.GMToken(), grant)
-	require.Equal(t, http.StatusOK, code, text)
-	var reply struct{ Result []int64 }
-	require.NoError(t, json.Unmarshal([]byte(text), &reply))
-	require.Equal(t, []int64{600}, reply.Result)
-	code, text = gm(s.GMToken(), `{"kind":"player","player":"ann","method":"Fly"}`)
-	require.Equal(t, http.StatusBadRequest, code)
-	require.Contains(t, text, "unknown method")
+	var found []struct{ Ref, Name string }
+	require.Equal(t, http.StatusOK, ask("GET", "api/find?q=ann", "", &found))
+	require.Len(t, found, 1)
+	grant := fmt.Sprintf(`{"ref":%q,"method":"Grant","args":["100","0","0"]}`, found[0].Ref)
+	var reply struct {
+		Result int64
+		Error  string
+	}
+	require.Equal(t, http.StatusForbidden, ask("POST", "api/call", grant, &reply, "X-Forwarded-For"))
+	require.Contains(t, reply.Error, "set admin.Config.Allow")
+	require.Equal(t, http.StatusOK, ask("POST", "api/call", grant, &reply), reply.Error)
+	require.EqualValues(t, 600, reply.Result)
+	require.Equal(t, http.StatusBadRequest, ask("POST", "api/call", strings.Replace(grant, "100", "a lot", 1), &reply))
+	require.Contains(t, reply.Error, "gold")
+
+	var names struct {
+		Documents []struct{ Data json.RawMessage }
+	}
+	shard := fmt.Sprint("names/", troupe.ShardOfName("ann", 16))
+	require.Equal(t, http.StatusOK, ask("GET", "api/actor/"+shard, "", &names))
+	require.Len(t, names.Documents, 1)
+	require.Contains(t, string(names.Documents[0].Data), "Ann")
+	require.NotContains(t, string(names.Documents[0].Data), "Secret")
+
+	var screen struct{ En string }
+	for _, page := range []string{"live", "queue", "tables"} {
+		require.Equal(t, http.StatusOK, ask("GET", page+"/screen.json", "", &screen))
+		require.NotEmpty(t, screen.En, page)
+	}
 
 	answer, err := http.Post(s.URL()+"/login", "application/json", strings.NewReader(`{"name":"ann","secret":"wrong"}`))
 	require.NoError(t, err)

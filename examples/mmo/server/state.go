@@ -4,13 +4,10 @@ package server
 
 import (
 	"context"
-	"fmt"
-	"reflect"
 	"runtime"
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 )
 
@@ -96,27 +93,4 @@ func (s *Server) zones(ctx context.Context) []ZoneState {
 	}
 	wg.Wait()
 	return states
-}
-
-// callByName calls a method whose results are not known at compile time.
-func callByName(ctx context.Context, node *troupe.Node, ref troupe.Ref, method string, args []any) (any, error) {
-	for _, k := range node.Kinds() {
-		if k.Name != ref.Kind {
-			continue
-		}
-		for _, m := range k.Methods {
-			if m.Info().Name != method {
-				continue
-			}
-			t := m.ReplyType()
-			pointers := make([]any, t.NumField())
-			for i := range pointers {
-				pointers[i] = reflect.New(t.Field(i).Type).Interface()
-			}
-			err := node.Call(ctx, ref, method, troupe.Results(pointers...), args...)
-			return pointers, err
-		}
-		return nil, fmt.Errorf("%s.%s: %w", ref.Kind, method, troupe.ErrUnknownMethod)
-	}
-	return nil, fmt.Errorf("%q: %w", ref.Kind, troupe.ErrUnknownKind)
 }

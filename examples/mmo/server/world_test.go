@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/troupe-go/troupe/examples/mmo/aoi"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
 	"github.com/troupe-go/troupe/examples/mmo/server"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/live"
 )
 
 // hero is a player with a client of its own.
@@ -30,7 +30,7 @@ type hero struct {
 
 	mu    sync.Mutex
 	zone  game.ZoneEvent
-	view  aoi.View
+	near  live.SpaceMirror[game.Creature]
 	lines []string // of chat, and notices
 }
 
@@ -57,9 +57,7 @@ func (h *hero) onPush(p client.Push) {
 	defer h.mu.Unlock()
 	switch p.Event {
 	case game.EventZone:
-		if json.Unmarshal(p.Data, &h.zone) == nil {
-			h.view.Reset()
-		}
+		_ = json.Unmarshal(p.Data, &h.zone)
 	case game.EventChat:
 		var line game.ChatEvent
 		if json.Unmarshal(p.Data, &line) == nil {
@@ -70,8 +68,8 @@ func (h *hero) onPush(p client.Push) {
 		if json.Unmarshal(p.Data, &notice) == nil {
 			h.lines = append(h.lines, notice.Text)
 		}
-	case game.EventFrame:
-		_ = h.view.Apply(p.Data) // one of the zone before
+	default:
+		_, _ = h.near.Take(p.Event, p.Data)
 	}
 }
 
@@ -84,8 +82,8 @@ func (h *hero) now() game.ZoneEvent {
 func (h *hero) sees(player int64) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for e := range h.view.All() {
-		if e.Kind == aoi.Player && e.ID == player {
+	for e := range h.near.All() {
+		if e.State.Kind == game.KindHero && e.State.ID == player {
 			return true
 		}
 	}
@@ -113,9 +111,11 @@ func TestPlayersCrossBetweenNodes(t *testing.T) {
 	nodes := map[int64]string{}
 	eventually(t, func() bool {
 		for _, z := range s.State(t.Context()).Zones {
-			nodes[z.ID] = z.Node
+			if z.Node != "" { // it answered in time
+				nodes[z.ID] = z.Node
+			}
 		}
-		return len(nodes) == len(s.Tables().ZoneIDs) && nodes[1] != ""
+		return len(nodes) == len(s.Tables().ZoneIDs)
 	}, "all zones answer")
 	var from, to int64
 	for id, z := range s.Tables().Zones {
@@ -126,14 +126,14 @@ func TestPlayersCrossBetweenNodes(t *testing.T) {
 	require.NotZero(t, from, "neighbours on different nodes: %v", nodes)
 
 	walker, stayer, native := enter(t, s, "Walker"), enter(t, s, "Stayer"), enter(t, s, "Native")
-	require.NoError(t, s.Teleport(t.Context(), walker.id, from, aoi.Size-30, 600))
-	require.NoError(t, s.Teleport(t.Context(), stayer.id, from, aoi.Size-60, 600))
+	require.NoError(t, s.Teleport(t.Context(), walker.id, from, game.ZoneSize-30, 600))
+	require.NoError(t, s.Teleport(t.Context(), stayer.id, from, game.ZoneSize-60, 600))
 	require.NoError(t, s.Teleport(t.Context(), native.id, to, 60, 600))
 	eventually(t, func() bool { return walker.now().Zone == from && stayer.sees(walker.id) }, "both are in zone %d", from)
 	require.Equal(t, nodes[from], walker.now().Node)
 	eventually(t, func() bool { return !native.sees(walker.id) }, "where they met before is forgotten")
 
-	require.NoError(t, walker.SendMove((aoi.Size-2)*aoi.Scale, 600*aoi.Scale, 1))
+	require.NoError(t, walker.SendMove((game.ZoneSize-2)*game.Scale, 600*game.Scale, 1))
 	eventually(t, func() bool { return walker.now().Zone == to }, "crossing to zone %d", to)
 	require.Equal(t, nodes[to], walker.now().Node)
 	eventually(t, func() bool { return native.sees(walker.id) && walker.sees(native.id) }, "they see each other")
@@ -147,15 +147,15 @@ func TestConsoleReachesEveryNode(t *testing.T) {
 	defer stop(t, s)
 	defer http.DefaultClient.CloseIdleConnections()
 	for _, id := range s.Tables().ZoneIDs {
-		body := fmt.Sprintf(`{"kind":"zone","id":%d,"method":"Spawn","args":[1,2,640,640]}`, id)
-		require.Equal(t, http.StatusOK, post(t, s, "/api/gm", body), "zone %d", id)
+		body := fmt.Sprintf(`{"ref":"zone/%d","method":"Spawn","args":["1","2","640","640"]}`, id)
+		require.Equal(t, http.StatusOK, post(t, s, "/admin/api/call", body), "zone %d", id)
 	}
 }
 
 func post(t *testing.T, s *server.Server, path, body string) int {
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL()+path, strings.NewReader(body))
 	require.NoError(t, err)
-	r.Header.Set("X-GM-Token", s.GMToken())
+	r.Header.Set("Content-Type", "application/json")
 	answer, err := http.DefaultClient.Do(r)
 	require.NoError(t, err)
 	require.NoError(t, answer.Body.Close())
@@ -184,9 +184,9 @@ func TestContentIsReloadedWhileRunning(t *testing.T) {
 	gold := buy(1)
 	require.Equal(t, gold-12, buy(2))
 	write(strings.Replace(string(items), `"price": 12`, `"price": 20`, 1))
-	require.Equal(t, http.StatusNoContent, post(t, s, "/api/reload", ""))
+	require.Equal(t, http.StatusOK, post(t, s, "/admin/tables/reload", "{}"))
 	require.Equal(t, gold-32, buy(3))
 	write("[")
-	require.Equal(t, http.StatusBadRequest, post(t, s, "/api/reload", ""))
+	require.Equal(t, http.StatusUnprocessableEntity, post(t, s, "/admin/tables/reload", "{}"))
 	require.Equal(t, gold-52, buy(4))
 }

@@ -32,9 +32,9 @@ function Minimap({ world }: { world: World }) {
       g.fillStyle = "rgba(211, 182, 131, .75)";
       g.beginPath(); g.arc(tx, ty, 11, 0, 7); g.fill();
       for (const e of world.view.entities.values()) {
-        if (e.handle === zone.handle) continue;
-        g.fillStyle = e.kind === Kind.Player ? "#ffffff" : e.kind === Kind.Monster ? "#ff7a59" : "#ffe07a";
-        g.beginPath(); g.arc(e.x * s, e.y * s, e.kind === Kind.Loot ? 1.5 : 2.4, 0, 7); g.fill();
+        if (e.handle === world.me) continue;
+        g.fillStyle = e.is.kind === Kind.Player ? "#ffffff" : e.is.kind === Kind.Monster ? "#ff7a59" : "#ffe07a";
+        g.beginPath(); g.arc(e.x * s, e.y * s, e.is.kind === Kind.Loot ? 1.5 : 2.4, 0, 7); g.fill();
       }
       g.fillStyle = "#ffd84d";
       g.strokeStyle = "#33240a";

@@ -65,7 +65,7 @@ export class Renderer {
 
   /** idle is the picture behind the login. */
   private idle(g: CanvasRenderingContext2D, now: number, width: number, height: number): void {
-    const zone = { zone: 1, name: "", look: 1, node: "", handle: 0, x: 640, y: 640, townX: 640, townY: 640, neighbours: [0, 2, 4, 0] as [number, number, number, number] };
+    const zone = { zone: 1, name: "", look: 1, node: "", x: 640, y: 640, townX: 640, townY: 640, neighbours: [0, 2, 4, 0] as [number, number, number, number] };
     this.scenery ??= new Scenery(zone);
     const scale = Math.max(width / 420, height / 380), t = now / 1000;
     const x = 640 + Math.cos(t * 0.05) * 60, y = 630 + Math.sin(t * 0.07) * 40;
@@ -94,7 +94,7 @@ export class Renderer {
 
   /** things draws all that stands, from the back to the front. */
   private things(g: CanvasRenderingContext2D, now: number, left: number, top: number, right: number, bottom: number): void {
-    const t = now / 1000, { tree, trunk } = this.scenery!.palette, own = this.world.zone?.handle;
+    const t = now / 1000, { tree, trunk } = this.scenery!.palette, own = this.world.me;
     const list: { y: number; draw: () => void }[] = [];
     for (const p of this.scenery!.props) {
       if (p.x < left - 40 || p.x > right + 40 || p.y < top - 10 || p.y > bottom + 60) continue;
@@ -117,8 +117,8 @@ export class Renderer {
     g.globalAlpha = Math.min(age + 0.1, 1);
     at(g, e.x, e.y, () => {
       if (now - e.struck < 140) g.translate(Math.sin(now) * 0.8, 0);
-      if (e.kind === Kind.Player) figures.hero(g, e.look, e.dx, e.walking, t, this.swing(e.handle, now), false);
-      else if (e.kind === Kind.Monster) figures.monster(g, e.look, e.dx, e.walking, t);
+      if (e.is.kind === Kind.Player) figures.hero(g, e.is.look, e.dx, e.walking, t, this.swing(e.handle, now), false);
+      else if (e.is.kind === Kind.Monster) figures.monster(g, e.is.look, e.dx, e.walking, t);
       else figures.loot(g, t);
     });
     g.globalAlpha = 1;
@@ -153,20 +153,20 @@ export class Renderer {
       g.fillText(text, x, y);
     };
     if (this.world.self && this.world.zone) plate(this.world.x, this.world.y - 18.6, this.world.self.name, "#ffe9a3");
-    const near = [...this.world.view.entities.values()].filter((e) => e.handle !== own && e.kind !== Kind.Loot)
+    const near = [...this.world.view.entities.values()].filter((e) => e.handle !== own && e.is.kind !== Kind.Loot)
       .map((e) => ({ e, far: Math.hypot(e.x - this.world.x, e.y - this.world.y) })).sort((a, b) => a.far - b.far);
     const houses = this.scenery!.props.filter((p) => p.kind === "house");
     const indoors = (e: Entity) => houses.some((p) => p.y > e.y && p.y - e.y < p.size * 1.2 && Math.abs(p.x - e.x) < p.size * 0.8);
     for (const { e, far } of near) {
       if (indoors(e)) continue; // a name on a roof belongs to nobody
-      const high = e.kind === Kind.Player ? 18.6 : e.look === 3 ? 19 : 14.5;
-      if (e.kind === Kind.Player && far < 170) plate(e.x, e.y - high, e.name, "#ffffff");
-      if (e.hp < e.maxHp && e.maxHp > 0) {
+      const high = e.is.kind === Kind.Player ? 18.6 : e.is.look === 3 ? 19 : 14.5;
+      if (e.is.kind === Kind.Player && far < 170) plate(e.x, e.y - high, e.is.name, "#ffffff");
+      if (e.is.hp < e.is.maxHp && e.is.maxHp > 0) {
         const width = 12;
         g.fillStyle = "rgba(15, 20, 12, 0.65)";
         g.fillRect(e.x - width / 2 - 0.5, e.y - high + 1, width + 1, 2.2);
-        g.fillStyle = e.kind === Kind.Monster ? "#e4572e" : "#7bc950";
-        g.fillRect(e.x - width / 2, e.y - high + 1.5, width * Math.max(e.hp / e.maxHp, 0), 1.2);
+        g.fillStyle = e.is.kind === Kind.Monster ? "#e4572e" : "#7bc950";
+        g.fillRect(e.x - width / 2, e.y - high + 1.5, width * Math.max(e.is.hp / e.is.maxHp, 0), 1.2);
       }
     }
   }
@@ -174,7 +174,7 @@ export class Renderer {
   private numbers(g: CanvasRenderingContext2D, now: number): void {
     g.textAlign = "center";
     for (const h of this.world.view.hits) {
-      const f = (now - h.t) / 900, mine = h.from === this.world.zone?.handle, me = h.to === this.world.zone?.handle;
+      const f = (now - h.t) / 900, mine = h.from === this.world.me, me = h.to === this.world.me;
       const x = me ? this.world.x : h.x, y = me ? this.world.y : h.y;
       g.globalAlpha = 1 - f * f;
       g.font = `800 ${mine || me ? 7 : 5}px "Trebuchet MS", system-ui, sans-serif`;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// What the player sees, built from frames. The format is drawn in aoi/wire.go.
+// Where everything near is drawn: what the server shows, smoothed between its ticks.
+
+import type { Seen } from "@troupe/client";
+import type { CreatureState } from "./game";
 
 export const SIZE = 1280, CELL = 160, SIDE = SIZE / CELL, SCALE = 32;
 export const enum Kind { Player = 1, Monster = 2, Loot = 3 }
@@ -14,123 +17,43 @@ const MAX_AHEAD = 90;
 
 interface Sample { t: number; x: number; y: number }
 
+/** Entity is a creature on the screen. */
 export interface Entity {
-  handle: number; id: bigint; kind: Kind; look: number; level: number; name: string;
-  hp: number; maxHp: number; cell: number;
+  readonly handle: number;
+  readonly is: CreatureState;
   samples: Sample[];
   born: number;
   /** Drawn position and direction, set by View.place. */
   x: number; y: number; dx: number; walking: number;
   struck: number;
-  mark: number;
 }
 
 export interface Hit { from: number; to: number; amount: number; t: number; x: number; y: number }
 
-const sees = (a: number, b: number) =>
-  Math.abs((a % SIDE) - (b % SIDE)) <= 1 && Math.abs(Math.floor(a / SIDE) - Math.floor(b / SIDE)) <= 1;
-
-const text = new TextDecoder();
-
 export class View {
   readonly entities = new Map<number, Entity>();
   hits: Hit[] = [];
-  frames = 0;
-  bytes = 0;
-  private centre = -1;
-  private marks = 0;
   private placed = 0;
 
-  reset(): void {
-    this.entities.clear();
-    this.centre = -1;
+  enter(e: Seen<CreatureState>, now: number): void {
+    const [x, y] = e.state.pos;
+    this.entities.set(e.handle, { handle: e.handle, is: e.state, samples: [{ t: now, x, y }], born: now, x, y, dx: 1, walking: 0, struck: 0 });
   }
 
-  apply(data: Uint8Array, now: number): void {
-    this.frames++;
-    this.bytes += data.length;
-    const d = new DataView(data.buffer, data.byteOffset, data.byteLength);
-    const centre = d.getUint8(4);
-    if (centre !== this.centre) {
-      this.centre = centre;
-      for (const [handle, e] of this.entities) if (!sees(centre, e.cell)) this.entities.delete(handle);
-    }
-    for (let at = 5; at < data.length;) {
-      const cell = d.getUint8(at), length = d.getUint16(at + 1);
-      this.section(d, at + 3, at + 3 + length, cell, now);
-      at += 3 + length;
-    }
+  move(seen: Seen<CreatureState>, now: number): void {
+    const e = this.entities.get(seen.handle), [x, y] = seen.state.pos;
+    if (e) this.sample(e, x, y, now);
   }
 
-  private section(d: DataView, at: number, end: number, cell: number, now: number): void {
-    const mark = ++this.marks;
-    let whole = false;
-    while (at < end) {
-      const op = d.getUint8(at++);
-      switch (op) {
-        case 1: at = this.full(d, at, cell, now, mark); break;
-        case 2: {
-          const e = this.entities.get(d.getUint16(at));
-          if (e) {
-            e.cell = cell;
-            this.sample(e, d.getUint16(at + 2) / SCALE, d.getUint16(at + 4) / SCALE, now);
-          }
-          at += 7;
-          break;
-        }
-        case 3: {
-          const handle = d.getUint16(at);
-          if (this.entities.get(handle)?.cell === cell) this.entities.delete(handle);
-          at += 2;
-          break;
-        }
-        case 4: {
-          const e = this.entities.get(d.getUint16(at));
-          if (e) e.hp = d.getUint16(at + 2);
-          at += 4;
-          break;
-        }
-        case 5: {
-          const to = this.entities.get(d.getUint16(at + 2));
-          if (to) {
-            to.struck = now;
-            this.hits.push({ from: d.getUint16(at), to: to.handle, amount: d.getUint16(at + 4), t: now, x: to.x, y: to.y });
-            const from = this.entities.get(d.getUint16(at));
-            if (from && from.x !== to.x) from.dx = Math.sign(to.x - from.x);
-          }
-          at += 6;
-          break;
-        }
-        case 6: whole = true; break;
-        default: throw new Error(`frame: record ${op}`);
-      }
-    }
-    if (!whole) return;
-    for (const [handle, e] of this.entities) if (e.cell === cell && e.mark !== mark) this.entities.delete(handle);
-  }
+  leave(e: Seen<CreatureState>): void { this.entities.delete(e.handle); }
 
-  private full(d: DataView, at: number, cell: number, now: number, mark: number): number {
-    const handle = d.getUint16(at), length = d.getUint8(at + 22);
-    const id = d.getBigUint64(at + 2);
-    const x = d.getUint16(at + 13) / SCALE, y = d.getUint16(at + 15) / SCALE;
-    let e = this.entities.get(handle);
-    if (!e || e.id !== id) {
-      e = {
-        handle, id, kind: 0 as Kind, look: 0, level: 0, name: "", hp: 0, maxHp: 0, cell, samples: [],
-        born: now, x, y, dx: 1, walking: 0, struck: 0, mark,
-      };
-      this.entities.set(handle, e);
-    }
-    e.kind = d.getUint8(at + 10);
-    e.look = d.getUint8(at + 11);
-    e.level = d.getUint8(at + 12);
-    e.hp = d.getUint16(at + 18);
-    e.maxHp = d.getUint16(at + 20);
-    e.name = text.decode(new Uint8Array(d.buffer, d.byteOffset + at + 23, length));
-    e.cell = cell;
-    e.mark = mark;
-    this.sample(e, x, y, now);
-    return at + 23 + length;
+  /** hit shows that one has struck another. */
+  hit(from: number, to: number, amount: number, now: number): void {
+    const victim = this.entities.get(to), striker = this.entities.get(from);
+    if (!victim) return;
+    victim.struck = now;
+    this.hits.push({ from, to, amount, t: now, x: victim.x, y: victim.y });
+    if (striker && striker.x !== victim.x) striker.dx = Math.sign(victim.x - striker.x);
   }
 
   private sample(e: Entity, x: number, y: number, t: number): void {

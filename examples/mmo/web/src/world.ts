@@ -4,13 +4,13 @@
 // view. The canvas reads it at each frame; panels re-render when it changes.
 
 import { Client, StatusError, Views, type PushEvent, type State } from "@troupe/client";
-import { PlayerClient, PlayerDataView, type Letter, type Self, type Standing, type Ware } from "./game";
+import { CreatureField, CreatureSpace, PlayerClient, PlayerDataView, type Letter, type Self, type Standing, type Ware } from "./game";
 import { SCALE, SIZE, View, Kind, type Entity } from "./view";
 
-const enum Event { Frame = 1, Zone = 3, Chat = 4, Mail = 5, Place = 6, Notice = 7 }
+const enum Event { Zone = 3, Chat = 4, Mail = 5, Place = 6, Notice = 7 }
 
 export interface Zone {
-  zone: number; name: string; look: number; node: string; handle: number;
+  zone: number; name: string; look: number; node: string;
   x: number; y: number; townX: number; townY: number; neighbours: [number, number, number, number];
 }
 export interface ChatLine { channel: string; from: string; text: string; at: number }
@@ -38,7 +38,8 @@ export class World {
   /** Who we are; what changes is in sheet. */
   self: Self | undefined;
   readonly sheet = new PlayerDataView();
-  private readonly views = new Views(this.sheet);
+  readonly near = new CreatureSpace();
+  private readonly views = new Views(this.sheet, this.near);
   zone: Zone | undefined;
   gate = "";
   playerNode = "";
@@ -55,9 +56,7 @@ export class World {
   rates: Rates = { moves: 0, pushes: 0, calls: 0, kilobytes: 0 };
   history: Rates[] = [];
   moved = 0; // moves sent
-  /** What the player has tried already; see tasks.tsx. */
-  readonly done = new Set<string>();
-  private lostNode = ""; // killed from here while the player lived on it
+  frames = 0; // that told what is near
   private seq = 0;
   private sentAt = 0;
   private sentX = -1;
@@ -67,7 +66,19 @@ export class World {
   private listeners = new Set<() => void>();
   private scheduled = false;
 
-  constructor() { this.sheet.subscribe(() => this.changed()); }
+  constructor() {
+    this.sheet.subscribe(() => this.changed());
+    this.near.onEnter((e) => this.view.enter(e, performance.now()));
+    this.near.onChange((e, fields) => { if (fields & CreatureField.pos) this.view.move(e, performance.now()); });
+    this.near.onLeave((e) => this.view.leave(e));
+    this.near.onEvent((e, _, data) => { // a blow is all that happens
+      const d = new DataView(data.buffer, data.byteOffset), from = d.getUint32(0);
+      this.view.hit(from, e.handle, d.getUint32(4), performance.now());
+    });
+  }
+
+  /** me is our own handle in the zone. */
+  get me(): number | undefined { return this.near.own?.handle; }
 
   subscribe(fn: () => void): () => void {
     this.listeners.add(fn);
@@ -142,10 +153,8 @@ export class World {
   }
 
   private push(p: PushEvent): void {
-    if (this.views.take(p)) return;
-    if (p.event === Event.Frame) {
-      this.view.apply(p.data, performance.now());
-      if (!this.done.has("strike") && this.view.hits.some((h) => h.from === this.zone?.handle)) { this.done.add("strike"); this.changed(); }
+    if (this.views.take(p)) {
+      if (p.volatile) this.frames++;
       return;
     }
     const data = JSON.parse(new TextDecoder().decode(p.data));
@@ -155,7 +164,6 @@ export class World {
         if (this.zone?.zone !== data.zone || far) { this.x = data.x; this.y = data.y; this.sentX = -1; }
         if (this.zone && this.zone.zone !== data.zone) this.notice(`Welcome to ${data.name}`);
         this.zone = data;
-        this.view.reset();
         void this.where();
         break;
       }
@@ -203,7 +211,6 @@ export class World {
         await new Promise((done) => setTimeout(done, 300));
       }
     }
-    this.done.add("buy");
     this.notice(`Bought: ${this.wares.get(item)?.name ?? item}`);
   }
 
@@ -227,7 +234,6 @@ export class World {
     try {
       const place = await this.player!.where();
       this.playerNode = place.playerNode;
-      if (this.lostNode && this.lostNode !== place.playerNode) { this.done.add("survive"); this.lostNode = ""; }
       if (place.zoneNode && this.zone) this.zone.node = place.zoneNode;
       this.changed();
     } catch { /* asked again with the next zone */ }
@@ -272,7 +278,6 @@ export class World {
 
   async kill(node: string): Promise<void> {
     const answer = await fetch(`/api/kill?node=${encodeURIComponent(node)}`, { method: "POST" });
-    if (answer.ok && node === this.playerNode) this.lostNode = node;
     this.notice(answer.ok ? `${node} was killed. It comes back in a moment.` : (await answer.text()).trim());
   }
 
@@ -295,7 +300,7 @@ export class World {
       this.sentX = this.x;
       this.sentY = this.y;
       this.seq = (this.seq + 1) & 0xff;
-      if (++this.moved === 5) { this.done.add("walk"); this.changed(); }
+      this.moved++;
       try {
         this.player!.sendMove(Math.floor(this.x * SCALE), Math.floor(this.y * SCALE), this.seq);
       } catch { /* too much is waiting: the next move says it all */ }
@@ -306,7 +311,7 @@ export class World {
   nearest(reach = 42): Entity | undefined {
     let best: Entity | undefined;
     for (const e of this.view.entities.values()) {
-      if (e.kind !== Kind.Monster) continue;
+      if (e.is.kind !== Kind.Monster) continue;
       const d = Math.hypot(e.x - this.x, e.y - this.y);
       if (d < reach) { reach = d; best = e; }
     }

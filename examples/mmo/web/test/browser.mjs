@@ -39,7 +39,7 @@ const state = (page) => page.evaluate(() => {
   const w = window.world;
   return {
     x: w.x, y: w.y, gold: String(w.sheet.state.gold), link: w.link, node: w.playerNode, zoneNode: w.zone?.node, zone: w.zone?.zone,
-    frames: w.view.frames, others: w.view.entities.size, bread: w.sheet.state.bag.get(1) ?? 0,
+    frames: w.frames, others: w.view.entities.size, bread: w.sheet.state.bag.get(1) ?? 0,
     nodes: w.live?.nodes.length ?? 0, up: w.live?.nodes.filter((n) => n.up).length ?? 0,
   };
 });
@@ -79,7 +79,7 @@ async function run(url, browser) {
     const here = await state(ann);
     await bob.waitForFunction(([name, x, y]) => {
       for (const e of window.world.view.entities.values()) {
-        if (e.name === name) return Math.hypot(e.x - x, e.y - y) < 3;
+        if (e.is.name === name) return Math.hypot(e.x - x, e.y - y) < 3;
       }
       return false;
     }, [`Ann-${suffix}`, here.x, here.y], { timeout: 10_000 });
@@ -123,7 +123,7 @@ async function run(url, browser) {
       if (shots) await ann.screenshot({ path: `${shots}/mmo-kill.png` });
       await ann.waitForFunction((n) => window.world.link === "online" && window.world.playerNode !== n, owner, { timeout: 30_000 });
       const { frames } = await state(ann);
-      await ann.waitForFunction((f) => window.world.view.frames > f + 20, frames, { timeout: 30_000 });
+      await ann.waitForFunction((f) => window.world.frames > f + 20, frames, { timeout: 30_000 });
       const after = await state(ann);
       assert.equal(after.gold, gold);
       assert.notEqual(after.node, owner);
@@ -167,7 +167,7 @@ async function run(url, browser) {
   await step("the picture is drawn, on both sizes, without errors", async () => {
     for (const page of [ann, bob]) {
       const { frames } = await state(page);
-      await page.waitForFunction((f) => window.world.view.frames > f + 5, frames, { timeout: 15_000 });
+      await page.waitForFunction((f) => window.world.frames > f + 5, frames, { timeout: 15_000 });
       const wide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
       assert.equal(wide, false, "the page scrolls sideways");
       assert.deepEqual(page.problems, []);

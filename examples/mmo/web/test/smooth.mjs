@@ -12,14 +12,8 @@ const code = ts.transpileModule(source, { compilerOptions: { target: "es2022", m
 const { View, SCALE } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
 
 const PACE = 0.04; // units a millisecond
-const u16 = (v) => [v >> 8, v & 255];
-
-/** frame tells where entity 5 is; the first one says all about it. */
-function frame(x, first) {
-  const place = [...u16(Math.floor(x * SCALE)), ...u16(50 * SCALE)];
-  const record = first ? [1, 0, 5, 0, 0, 0, 0, 0, 0, 0, 9, 1, 0, 1, ...place, 0, 0, 9, 0, 9, 1, 65] : [2, 0, 5, ...place, 0];
-  return new Uint8Array([0, 0, 0, 0, 0, 0, ...u16(record.length), ...record]);
-}
+/** seen is entity 5 as the server shows it, in its steps. */
+const seen = (x) => ({ handle: 5, state: { pos: [Math.floor(x * SCALE) / SCALE, 50] } });
 
 /** walk returns the drawn speed of each picture over that of the walker. */
 function walk(tick, phase) {
@@ -28,7 +22,9 @@ function walk(tick, phase) {
   for (let now = 0, next = 0; now < 6000; now += 1000 / 60) {
     for (; next <= now; next += tick) {
       const move = Math.floor((next + phase) / 100); // the newest that the zone has
-      if (move !== shown) view.apply(frame(move * 100 * PACE, shown < 0), next + (move * 7) % 12);
+      const at = seen(move * 100 * PACE), when = next + (move * 7) % 12;
+      if (shown < 0) view.enter(at, when);
+      else if (move !== shown) view.move(at, when);
       shown = move;
     }
     view.place(now);

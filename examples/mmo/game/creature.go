@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: MIT
+
+package game
+
+// Creature is what players see of each other, of monsters and of things that lie about.
+//
+//troupe:live 2 space
+type Creature struct {
+	Pos   [2]float32 `live:"all,step=1/32,pack=16"`
+	HP    int32      `live:"all"`
+	MaxHP int32      `live:"all"`
+	Kind  uint8      `live:"all"`
+	Look  int32      `live:"all"`
+	Level int32      `live:"all"`
+	Name  string     `live:"all"`
+	ID    int64      `live:"all"` // of the player, monster or item
+}
+
+// What a creature is.
+const (
+	KindHero uint8 = iota + 1
+	KindFoe
+	KindLoot
+)
+
+// The measures of a zone, in units. A unit is about 20 cm.
+const (
+	ZoneSize = 1280 // width and height
+	cellSize = 160
+	// Scale is how many steps a unit has where clients say how they move.
+	Scale = 32
+)
+
+// X returns the horizontal position.
+func (c *Creature) X() float32 { return c.Pos[0] }
+
+// Y returns the vertical position.
+func (c *Creature) Y() float32 { return c.Pos[1] }
+
+func (c *Creature) place() (x, y float32) { return c.Pos[0], c.Pos[1] }
+
+// far returns the distance between two.
+func (c *Creature) far(from *Creature) float32 { return distance(c.X(), c.Y(), from.X(), from.Y()) }

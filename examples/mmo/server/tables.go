@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"context"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/examples/mmo/content"
+	"github.com/troupe-go/troupe/rollout"
+)
+
+// screen is a page of the game's own in the console, without a build step.
+//
+//go:embed screen
+var screen embed.FS
+
+// joinTables makes a node go by the tables that were applied in its cluster, once there are any.
+// The nodes of this process have the same.
+func (s *Server) joinTables(node *troupe.Node) (*rollout.Set, error) {
+	return rollout.Join(node, "tables", rollout.Group(s.dataDir),
+		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) { return content.Parse(files) }),
+		rollout.Switch(func(_ context.Context, v *rollout.Version) error {
+			if v == nil {
+				return errors.Join(s.content.Reload(), s.charts.Reload())
+			}
+			if t, ok := v.Value.(*content.Tables); ok {
+				s.content.Use(t)
+			}
+			return s.charts.Reload() // their choices are rows of the tables
+		}))
+}
+
+// tablesPage shows the game's tables, and applies those of this process's files to all nodes.
+func (s *Server) tablesPage(desk *admin.Desk, i *Instance) http.Handler {
+	mux := http.NewServeMux()
+	files, _ := fs.Sub(screen, "screen") // the folder is there, or this does not compile
+	mux.Handle("GET /", http.FileServerFS(files))
+	mux.HandleFunc("GET /tables", func(w http.ResponseWriter, _ *http.Request) { admin.WriteJSON(w, s.Tables()) })
+	mux.HandleFunc("POST /reload", func(w http.ResponseWriter, r *http.Request) {
+		var body struct{ Why string }
+		err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10)).Decode(&body)
+		if err != nil {
+			admin.WriteError(w, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err))
+			return
+		}
+		err = desk.Do(r, admin.Act{Right: admin.Operate, Do: "reload the tables", Why: body.Why}, func(ctx context.Context) (string, error) {
+			files, err := s.content.Files()
+			if err == nil {
+				err = errors.Join(i.tables.Apply(ctx, files, body.Why, rollout.AtOnce()), s.charts.Reload())
+			}
+			return "version " + rollout.ID(files), err
+		})
+		if err != nil {
+			admin.WriteError(w, err)
+			return
+		}
+		admin.WriteJSON(w, struct{}{})
+	})
+	return mux
+}

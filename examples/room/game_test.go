@@ -1,0 +1,311 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/examples/room/bots"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+// world is a cluster of five nodes with a gate each, in virtual time.
+type world struct {
+	*gatetest.Cluster
+	t     *testing.T
+	store *ormtest.Memory
+}
+
+func run5(t *testing.T, fn func(t *testing.T, w *world)) {
+	synctest.Test(t, func(t *testing.T) {
+		store := ormtest.NewMemory()
+		dbs := make([]*orm.DB, 5)
+		for i := range dbs {
+			db, err := orm.Open(t.Context(), store, orm.Config{Types: documents()})
+			require.NoError(t, err)
+			t.Cleanup(func() { _ = db.Close(context.Background()) }) // a node that crashed has left something
+			dbs[i] = db
+		}
+		w := &world{t: t, store: store, Cluster: gatetest.Start(t, troupetest.Config{
+			Nodes: len(dbs), Voters: len(dbs),
+			Kinds: func(int) []troupe.Kind { return kinds() },
+			Setup: func(i int, n *troupe.Node) { troupe.Provide(n, dbs[i]) },
+		})}
+		fn(t, w)
+	})
+}
+
+// pupil is a player with a page, who plays well when told to.
+type pupil struct {
+	bots.PlayerClient
+	session *client.Client
+	t       *testing.T
+
+	mu      sync.Mutex
+	me      live.Mirror[PlayerData]
+	lobby   live.Mirror[LobbyData]
+	room    live.Mirror[RoomData]
+	moved   time.Time     // when the last move was seen
+	longest time.Duration // between two moves
+}
+
+func (w *world) dial(name string) *pupil {
+	p := &pupil{t: w.t}
+	p.session = w.Dial(troupe.Name("player", name), client.Config{OnPush: p.push})
+	p.PlayerClient = bots.NewPlayerClient(p.session)
+	return p
+}
+
+func (p *pupil) push(e client.Push) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	moves := p.room.State.Moves
+	for _, take := range []func(int32, []byte) (bool, error){p.me.Take, p.lobby.Take, p.room.Take} {
+		if _, err := take(e.Event, e.Data); err != nil {
+			p.t.Errorf("push %x: %v", e.Data, err)
+		}
+	}
+	if p.room.State.Moves != moves {
+		if moves > 0 {
+			p.longest = max(p.longest, time.Since(p.moved))
+		}
+		p.moved = time.Now()
+	}
+}
+
+// sees returns what the player's page shows.
+func (p *pupil) sees() (PlayerData, RoomData) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	room := p.room.State
+	room.Seats = slices.Clone(room.Seats)
+	room.Board = Board{slices.Clone(room.Board.Colours), slices.Clone(room.Board.Owners)}
+	return p.me.State, room
+}
+
+// await waits until the page shows something.
+func (p *pupil) await(what string, ok func(PlayerData, RoomData) bool) {
+	p.t.Helper()
+	for begun := time.Now(); !ok(p.sees()); time.Sleep(100 * time.Millisecond) {
+		if me, room := p.sees(); time.Since(begun) > 10*time.Minute {
+			p.t.Fatalf("%s does not see %s: %+v %+v", me.Name, what, me, room)
+		}
+	}
+}
+
+func seated(me PlayerData, room RoomData) bool { return me.Room != "" && len(room.Seats) > 0 }
+
+// moves plays until n moves were made, or the game is over.
+func (p *pupil) moves(n int32) {
+	p.await("moves", func(me PlayerData, room RoomData) bool {
+		if len(room.Seats) > 0 && !room.Over && room.Turn == me.Seat {
+			colour := room.Board.best(int(me.Seat), len(room.Seats))
+			_ = p.Pick(p.t.Context(), room.Moves, int32(colour)) // fails while a node is replaced: it is shown what became of it
+		}
+		return room.Over || room.Moves >= n
+	})
+}
+
+// TestNodesDie: four players, one of whom never comes back. The node of the room dies, then the
+// one of the lobby. The game goes on, no turn takes longer than it may, and the points are
+// counted once.
+func TestNodesDie(t *testing.T) {
+	run5(t, func(t *testing.T, w *world) {
+		var all []*pupil
+		for _, name := range []string{"ann", "bob", "cid", "dee"} {
+			p := w.dial(name)
+			require.NoError(t, p.Play(t.Context(), name))
+			all = append(all, p)
+		}
+		for _, p := range all {
+			p.await("the game", seated)
+		}
+		require.NoError(t, all[3].session.Close())
+
+		var play sync.WaitGroup
+		for _, p := range all[:3] {
+			play.Go(func() { p.moves(1000) })
+		}
+		me, _ := all[0].sees()
+		time.Sleep(5 * time.Second)
+		w.kill(func(n *troupe.Node) (string, error) { return RoomNamed(n, me.Room).Wake(t.Context()) })
+		time.Sleep(5 * time.Second)
+		w.kill(func(n *troupe.Node) (string, error) { return LobbyOf(n).Where(t.Context()) })
+		play.Wait()
+		time.Sleep(5 * time.Second) // the points are paid
+
+		var total int64
+		for i, p := range all {
+			me, room := p.sees()
+			if i == 3 {
+				continue
+			}
+			require.Len(t, room.Seats, 4)
+			require.True(t, room.Over)
+			require.EqualValues(t, room.Seats[me.Seat].Points, me.Points)
+			require.EqualValues(t, 1, me.Games)
+			require.Less(t, p.longest, turnTime+10*time.Second)
+			total += me.Points
+
+			r, err := p.Ranking(t.Context())
+			require.NoError(t, err)
+			require.EqualValues(t, 4, r.Players)
+			better := 0
+			for _, s := range room.Seats {
+				if s.Points > room.Seats[me.Seat].Points {
+					better++
+				}
+			}
+			require.EqualValues(t, better+1, r.Place)
+		}
+		require.Positive(t, total)
+	})
+}
+
+// kill crashes the node on which an actor is. Two of the five may die.
+func (w *world) kill(where func(*troupe.Node) (string, error)) {
+	for range 100 {
+		for i := range w.Size() {
+			if w.Node(i) == nil {
+				continue
+			}
+			home, err := where(w.Node(i))
+			for at := range w.Size() {
+				if err == nil && w.Name(at) == home {
+					w.Crash(at)
+					return
+				}
+			}
+		}
+		time.Sleep(100 * time.Millisecond) // it is being taken over
+	}
+	w.t.Fatal("the actor is nowhere")
+}
+
+// TestNobodyComesBack: all players go, and the room's node dies. The game ends all the same, the
+// points are paid, and the room is deleted in the end.
+func TestNobodyComesBack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a quarter of an hour of five nodes")
+	}
+	run5(t, func(t *testing.T, w *world) {
+		ann, bob := w.dial("ann"), w.dial("bob")
+		require.NoError(t, ann.Play(t.Context(), "Ann"))
+		require.NoError(t, bob.Play(t.Context(), "Bob"))
+		ann.await("the game", seated)
+		me, _ := ann.sees()
+		require.NoError(t, ann.session.Close())
+		require.NoError(t, bob.session.Close())
+		w.kill(func(n *troupe.Node) (string, error) { return RoomNamed(n, me.Room).Wake(t.Context()) })
+		time.Sleep(5 * time.Minute)
+
+		var games int32
+		for _, text := range w.store.Documents("player") {
+			var d PlayerData
+			require.NoError(t, json.Unmarshal([]byte(text), &d))
+			games += d.Games
+		}
+		require.EqualValues(t, 2, games)
+		require.Len(t, w.store.Documents("room"), 1)
+		time.Sleep(keepTime)
+		require.Empty(t, w.store.Documents("room"))
+	})
+}
+
+// TestAlone: who waits alone plays against the computer, and sees the lobby meanwhile.
+func TestAlone(t *testing.T) {
+	run5(t, func(t *testing.T, w *world) {
+		ann := w.dial("ann")
+		require.ErrorIs(t, refusal(ann.Pick(t.Context(), 0, 1)), ErrNoRoom)
+		require.NoError(t, ann.Play(t.Context(), "  Ann \t of  Hill "))
+		time.Sleep(3 * time.Second)
+		ann.mu.Lock()
+		require.Equal(t, []string{"Ann of Hill"}, ann.lobby.State.Names)
+		require.InDelta(t, waitTime, ann.lobby.State.Left, 4)
+		ann.mu.Unlock()
+		ann.await("the game", seated)
+		ann.moves(1000)
+		_, room := ann.sees()
+		require.Len(t, room.Seats, 2)
+		require.True(t, room.Over)
+	})
+}
+
+// TestSleepingPhone: the connection is lost in the middle of a turn, and what was chosen
+// meanwhile arrives too late. It is none for the next turn.
+func TestSleepingPhone(t *testing.T) {
+	run5(t, func(t *testing.T, w *world) {
+		ann := w.dial("ann")
+		require.NoError(t, ann.Play(t.Context(), "Ann"))
+		ann.await("the game", seated)
+		ann.await("her turn", func(me PlayerData, room RoomData) bool { return room.Turn == me.Seat })
+		_, before := ann.sees()
+		ann.session.Break()
+		time.Sleep(turnTime + 5*time.Second)
+		ann.await("her next turn", func(me PlayerData, room RoomData) bool {
+			return room.Turn == me.Seat && room.Moves > before.Moves
+		})
+		_, room := ann.sees()
+		free := int32(room.Board.best(int(room.Turn), 2))
+		require.ErrorIs(t, refusal(ann.Pick(t.Context(), before.Moves, free)), ErrTurn)
+		require.ErrorIs(t, refusal(ann.Pick(t.Context(), room.Moves, 250)), ErrColour)
+		require.NoError(t, ann.Pick(t.Context(), room.Moves, free))
+	})
+}
+
+// TestTwoTabs: the second tab of a player takes over the game, and the first one ends.
+func TestTwoTabs(t *testing.T) {
+	run5(t, func(t *testing.T, w *world) {
+		first := w.dial("ann")
+		require.NoError(t, first.Play(t.Context(), "Ann"))
+		first.await("the game", seated)
+		second := w.dial("ann")
+		second.await("the game", seated)
+		<-first.session.Done()
+		_, room := second.sees()
+		second.moves(room.Moves + 3)
+	})
+}
+
+// TestGameMaster: only a login with a level may rename others, whose pages show it.
+func TestGameMaster(t *testing.T) {
+	run5(t, func(t *testing.T, w *world) {
+		ann, bob := w.dial("ann"), w.dial("bob")
+		require.ErrorIs(t, refusal(ann.Play(t.Context(), " ")), ErrName)
+		require.NoError(t, ann.Play(t.Context(), "rude word"))
+		require.Error(t, bob.Rename(t.Context(), "ann", "Ann"))
+		me := troupe.Name("player", "bob")
+		master := bots.NewPlayerClient(w.Dial(me, client.Config{Login: w.Login(gate.Claims{Player: me, Level: 1})}))
+		require.NoError(t, master.Rename(t.Context(), "ann", "Ann"))
+		ann.await("her name", func(me PlayerData, _ RoomData) bool { return me.Name == "Ann" })
+		for _, nobody := range []string{"zoe", "", "player/ann"} {
+			require.Error(t, master.Rename(t.Context(), nobody, "Ann"), nobody)
+		}
+	})
+}
+
+// refusal returns the game's own error that a client was told.
+func refusal(err error) error {
+	var status *client.StatusError
+	for _, own := range []*troupe.UserError{ErrName, ErrNoRoom, ErrTurn, ErrColour} {
+		if errors.As(err, &status) && status.User == own.Code {
+			return own
+		}
+	}
+	return err
+}

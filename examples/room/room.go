@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"context"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	turnTime = 20 * time.Second
+	awayTime = time.Second      // for the computer, and for players who have missed two turns
+	keepTime = 10 * time.Minute // after the end of a game
+)
+
+// Room is a game.
+type Room struct {
+	troupe.Actor
+	doc  orm.Doc[RoomData]
+	view live.View
+}
+
+// OnActivate goes on with the game as it was saved.
+func (r *Room) OnActivate(ctx context.Context) error {
+	if err := r.doc.Load(ctx, r); err != nil {
+		return err
+	}
+	if _, err := r.Every(time.Second, r.tick); err != nil {
+		return err
+	}
+	return r.view.Show(r, &r.doc)
+}
+
+// Wake says on which node the room is. It need do nothing else: the room is awake by then, and
+// its clock ticks.
+func (r *Room) Wake(context.Context) (string, error) { return r.Node().Name(), nil }
+
+// Open begins the game.
+func (r *Room) Open(ctx context.Context, guests []Guest) error {
+	d := &r.doc.Data
+	if len(d.Guests) > 0 {
+		return nil
+	}
+	d.Guests, d.Board = slices.Clone(guests), newBoard(len(guests))
+	rand.Shuffle(len(guests), func(i, j int) { d.Guests[i], d.Guests[j] = d.Guests[j], d.Guests[i] })
+	for _, g := range d.Guests {
+		d.Seats = append(d.Seats, Seat{Name: g.Name})
+	}
+	return r.next(ctx, 0)
+}
+
+// next saves the game with the turn of a seat, or its end.
+func (r *Room) next(ctx context.Context, turn int) error {
+	d := &r.doc.Data
+	for i := range d.Seats {
+		d.Seats[i].Fields = int32(d.Board.fields(i))
+	}
+	d.Turn = int32(turn % len(d.Seats))
+	d.Over = d.Board.fields(-1) == 0 || int(d.Idle) >= 2*len(d.Seats)
+	now, patience := time.Now(), turnTime
+	if d.Guests[d.Turn].Player == "" || d.Seats[d.Turn].Missed >= 2 {
+		patience = awayTime
+	}
+	if d.Over {
+		patience = keepTime
+		for i := range d.Seats {
+			d.Seats[i].Points = d.beaten(i)
+		}
+	}
+	d.Due, d.Left = now.Add(patience), int32(patience/time.Second)
+	return r.doc.Save(ctx)
+}
+
+// beaten returns how many others have fewer fields than a seat.
+func (d *RoomData) beaten(seat int) (n int32) {
+	for _, s := range d.Seats {
+		if s.Fields < d.Seats[seat].Fields {
+			n++
+		}
+	}
+	return n
+}
+
+// tick is the room's clock.
+func (r *Room) tick(ctx context.Context) {
+	d := &r.doc.Data
+	left := time.Until(d.Due)
+	d.Left = int32(math.Ceil(max(left, 0).Seconds()))
+	open := false
+	for i := range d.Guests {
+		g := &d.Guests[i]
+		if g.Player == "" {
+			continue
+		}
+		if !g.Here && !d.Over { // until the player's page is there, and again after a crash
+			_ = PlayerNamed(r, g.Player).SendInvite(r.Key(), int32(i))
+		}
+		if d.Over && !g.Paid {
+			open = true
+			_ = PlayerNamed(r, g.Player).SendPay(r.Key(), d.Seats[i].Points)
+		}
+	}
+	var err error
+	switch {
+	case len(d.Seats) == 0: // nobody has opened it, or it was closed
+		r.Passivate()
+	case left > 0:
+		if d.Over && !open {
+			r.Passivate() // until somebody looks, or the lobby has it deleted
+		}
+	case !d.Over:
+		d.Seats[d.Turn].Missed++
+		err = r.move(ctx, d.Board.best(int(d.Turn), len(d.Seats)))
+	case !open:
+		err = r.doc.Delete(ctx)
+	}
+	if err != nil {
+		r.Logger().Warn("save a room", "room", r.Key(), "error", err) // it is tried again
+	}
+}
+
+func (r *Room) move(ctx context.Context, colour byte) error {
+	d := &r.doc.Data
+	d.Idle++
+	if d.Board.take(int(d.Turn), colour) > 0 {
+		d.Idle = 0
+	}
+	d.Moves++
+	return r.next(ctx, int(d.Turn)+1)
+}
+
+// seat returns the number of a player's seat, or -1.
+func (r *Room) seat(player string) int {
+	return slices.IndexFunc(r.doc.Data.Guests, func(g Guest) bool { return g.Player == player })
+}
+
+// Look shows the room to a player's page. A player without one has a zero client.
+func (r *Room) Look(_ context.Context, player string, client gate.Viewer) error {
+	if i := r.seat(player); i >= 0 && !client.IsZero() {
+		r.doc.Data.Guests[i].Here, r.doc.Data.Seats[i].Missed = true, 0
+		r.view.Add(client)
+	}
+	return nil
+}
+
+// Leave leaves a player's seat to the computer.
+func (r *Room) Leave(_ context.Context, player string) error {
+	r.view.Remove(troupe.Name("player", player))
+	if i := r.seat(player); i >= 0 && !r.doc.Data.Over {
+		r.doc.Data.Guests[i].Player, r.doc.Data.Seats[i].Name = "", ""
+	}
+	return nil
+}
+
+// Paid says that a player has the points.
+func (r *Room) Paid(_ context.Context, player string) error {
+	if i := r.seat(player); i >= 0 {
+		r.doc.Data.Guests[i].Paid = true
+	}
+	return nil
+}
+
+// Pick is a player's move.
+func (r *Room) Pick(ctx context.Context, player string, move, colour int32) error {
+	d := &r.doc.Data
+	switch {
+	case d.Over || move != d.Moves || r.seat(player) != int(d.Turn):
+		return ErrTurn
+	case colour < 0 || colour >= colours || !d.Board.free(byte(colour), len(d.Seats)):
+		return ErrColour
+	}
+	d.Seats[d.Turn].Missed = 0
+	return r.move(ctx, byte(colour))
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: MIT
+
+// The game in a real browser: two players find each other, one of them on a phone that loses
+// its network in the middle of a turn; the server is killed and comes back; the second tab of a
+// player takes over.
+//
+//   node test/browser.mjs
+//
+// CHROMIUM names the browser, /usr/bin/chromium by default; SHOTS a directory for screenshots.
+
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
+
+const { SHOTS: shots, CHROMIUM: executablePath = "/usr/bin/chromium" } = process.env;
+const dir = mkdtempSync(join(tmpdir(), "room-")), program = join(dir, "room");
+execFileSync("go", ["build", "-o", program, "."], { cwd: fileURLToPath(new URL("../..", import.meta.url)), stdio: "inherit" });
+
+let game, master;
+
+/** serve starts the game and returns its address. */
+function serve(address) {
+  game = spawn(program, ["-http", address, "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
+  return new Promise((resolve, reject) => {
+    let text = "";
+    game.stdout.on("data", (chunk) => {
+      text += chunk;
+      master = text.match(/#master=\w+/)?.[0];
+      if (master) resolve(text.match(/http:\/\/[\d.:]+/)[0]);
+    });
+    game.on("exit", (code) => reject(new Error(`the game ended: ${code} ${text}`)));
+  });
+}
+
+const desktop = { viewport: { width: 1280, height: 800 } };
+const phone = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
+
+async function open(browser, url, options) {
+  const context = await browser.newContext({ locale: "en-GB", ...options });
+  const page = await context.newPage();
+  page.problems = [];
+  page.on("pageerror", (err) => page.problems.push(err.message));
+  page.on("console", (m) => { if (/Content Security|Refused to/.test(m.text())) page.problems.push(m.text()); });
+  await page.goto(url);
+  await page.waitForSelector("#name");
+  return page;
+}
+
+async function step(name, fn) {
+  const begin = Date.now();
+  await fn();
+  console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
+}
+
+const shot = async (page, name) => { if (shots) { await page.waitForTimeout(900); await page.screenshot({ path: join(shots, `room-${name}.png`) }); } };
+const fields = (page) => page.$$eval("#seats b", (all) => all.map((b) => Number(b.textContent)));
+const card = "#card:not([hidden]) h2";
+const mine = "#colours button:not([disabled])";
+
+/** move waits for the player's turn and takes the colour that wins most, or least. */
+async function move(page, well = true) {
+  await page.waitForSelector(`${mine}, ${card}`, { timeout: 30_000 });
+  await page.evaluate(([mine, well]) => [...document.querySelectorAll(mine)].sort((a, b) => Number(b.textContent) - Number(a.textContent)).at(well ? 0 : -1)?.click(), [mine, well]);
+  await page.waitForFunction((mine) => !document.querySelector(mine), mine, { timeout: 10_000 });
+}
+
+async function run(browser) {
+  const url = await serve("127.0.0.1:0");
+  const ann = await open(browser, url, desktop), bob = await open(browser, url, phone);
+  await step("find each other", async () => {
+    await shot(ann, "home");
+    await shot(bob, "home-phone");
+    await ann.fill("#name", "Ann");
+    await ann.press("#name", "Enter");
+    await bob.fill("#name", "<b>小明</b>");
+    await bob.tap("#card button");
+    await ann.waitForFunction(() => document.querySelectorAll("#guests li").length === 2);
+    await shot(ann, "lobby");
+    for (const page of [ann, bob]) await page.waitForSelector(".playing", { timeout: 20_000 });
+    assert.deepEqual((await ann.$$eval("#seats .name", (all) => all.map((e) => e.textContent))).sort(), ["<b>小明</b>", "You"]);
+  });
+
+  await step("both see each move", async () => {
+    for (let i = 0; i < 5; i++) await Promise.all([move(ann), move(bob)]);
+    await ann.waitForTimeout(500);
+    const here = await fields(ann), there = await fields(bob);
+    assert.ok(here[0] > 1 && here[1] > 1, String(here));
+    assert.ok(Math.abs(here[0] - there[0]) < 40);
+    await shot(ann, "game");
+    await shot(bob, "game-phone");
+  });
+
+  await step("a phone without a network", async () => {
+    await bob.context().setOffline(true);
+    await bob.waitForSelector("#trouble:not([hidden])", { timeout: 3_000 }).catch(() => {}); // Chromium may leave the socket alone
+    await bob.context().setOffline(false);
+    await Promise.all([move(ann), move(bob)]);
+  });
+
+  await step("the server is killed and comes back", async () => {
+    const before = await fields(ann);
+    game.removeAllListeners("exit");
+    game.kill("SIGKILL");
+    await ann.waitForSelector("#trouble:not([hidden])");
+    await shot(ann, "trouble");
+    await serve(url.slice("http://".length));
+    await ann.waitForSelector("#trouble", { state: "hidden", timeout: 20_000 });
+    await Promise.all([move(ann), move(bob)]);
+    const after = await fields(ann);
+    assert.ok(after[0] + after[1] >= before[0] + before[1], `${before} ${after}`);
+  });
+
+  let second;
+  await step("the second tab of a player takes over", async () => {
+    second = await ann.context().newPage();
+    await second.goto(url);
+    await second.waitForSelector(".playing");
+    await ann.waitForFunction(() => document.querySelector("#card:not([hidden]) h2")?.textContent === "You play in another window");
+    await shot(ann, "second");
+  });
+
+  await step("play to the end", async () => {
+    const over = (page) => page.$(card);
+    while (!await over(second) || !await over(bob)) {
+      await Promise.all([second, bob].map(async (page) => { if (!await over(page)) await move(page, page === bob); })); // a draw has no points
+    }
+    await shot(second, "over");
+    await shot(bob, "over-phone");
+    await second.waitForSelector("#side li", { timeout: 20_000 });
+  });
+
+  await step("in Chinese, by a game master", async () => {
+    const page = await open(browser, url + "/" + master, { ...desktop, locale: "zh-CN" });
+    assert.equal(await page.textContent("h1"), "漫色");
+    page.on("dialog", (d) => d.accept("小红"));
+    await page.click("#side li button");
+    await page.waitForFunction(() => document.querySelector("#side li .name").textContent === "小红");
+    await shot(page, "chinese");
+    assert.deepEqual(page.problems, []);
+  });
+  for (const page of [ann, bob]) assert.deepEqual(page.problems, []);
+}
+
+const browser = await chromium.launch({
+  executablePath,
+  args: ["--no-sandbox", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],
+});
+try {
+  await run(browser);
+} finally {
+  await browser.close();
+  game?.removeAllListeners("exit");
+  game?.kill("SIGKILL");
+  rmSync(dir, { recursive: true, force: true });
+}

@@ -1,0 +1,13 @@
+import { fileURLToPath } from "node:url";
+import { defineConfig } from "vite";
+
+const local = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const game = "http://127.0.0.1:8090";
+
+export default defineConfig({
+  // In a game of your own: npm install ../troupe/clients/ts
+  resolve: { alias: { "@troupe/client": local("../../../clients/ts/src/index.ts") } },
+  build: { target: "es2022", assetsInlineLimit: 0, modulePreload: { polyfill: false } },
+  // `npm run dev` serves the page on a port of its own and passes on what is for the game.
+  server: { fs: { allow: [local("../../..")] }, proxy: { "/login": game, "/gate": { target: game, ws: true } } },
+});
