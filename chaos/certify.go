@@ -13,9 +13,12 @@ import (
 
 // certify makes the CA and a certificate for every node. They outlive the jumps
 // of wall clocks.
+// lasting is so long that the console does not warn.
+const lasting = 30 * 24 * time.Hour
+
 func (c *cluster) certify() error {
 	var err error
-	if c.ca, err = certs.NewCA("chaos", 24*time.Hour); err != nil {
+	if c.ca, err = certs.NewCA("chaos", lasting); err != nil {
 		return err
 	}
 	root, _, err := c.ca.PEM()
@@ -36,7 +39,7 @@ func (c *cluster) issue(i int) error {
 	if i < voters {
 		roles = []string{"voter"}
 	}
-	crt, key, err := c.ca.Issue(c.names[i], roles, 24*time.Hour)
+	crt, key, err := c.ca.Issue(c.names[i], roles, lasting)
 	if err != nil {
 		return err
 	}

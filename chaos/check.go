@@ -74,6 +74,10 @@ type Summary struct {
 	Unavailable map[string]Away `json:"unavailable_s"`
 	Bars        []Bar           `json:"bars"`
 	BarsMissed  int             `json:"bars_missed"`
+	// Headlines is what the console said of the faults, FalseAlarms what it said when there
+	// had been none for 15 s.
+	Headlines   map[string]Told `json:"headlines"`
+	FalseAlarms map[string]int  `json:"false_alarms"`
 }
 
 // check runs the checkers that need the whole run, and adds up.
@@ -101,6 +105,7 @@ func (w *workload) check() *Summary {
 	s.Entities, s.CheckerTimeouts, s.LostDurable, s.Moves = w.checked.Entities, w.checked.Timeouts, w.checked.Lost, w.checked.Moves
 	w.add(s)
 	w.measure(s)
+	s.Headlines, s.FalseAlarms = told(w.faults, w.headlines)
 	for _, v := range w.found {
 		s.Violations = append(s.Violations, v.text)
 	}

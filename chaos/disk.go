@@ -204,7 +204,7 @@ func (c *cluster) powerCut(ctx context.Context, list []int) error {
 
 // fillDisk is F8: nothing fits for a while, then there is room again.
 func (w *workload) fillDisk(i int) {
-	path := filepath.Join(w.c.data(i), "ballast")
+	path := filepath.Join(w.c.data(i), "filler") // not "ballast", which the node deletes
 	f, err := os.Create(path)
 	if err != nil {
 		return

@@ -73,17 +73,18 @@ type workload struct {
 	rested time.Duration // until all held no more than at the start
 	quorum quorumLog
 
-	mu       sync.Mutex
-	faults   []fault
-	stops    []stopped
-	exits    int // nodes that ended by themselves after the last fault
-	found    []violation
-	leaders  int            // changes of the leader
-	violated map[string]int // by invariant
-	running  []string       // classes of faults at this moment
-	kept     []kept
-	checked  Checked
-	db       dbStats
+	mu        sync.Mutex
+	faults    []fault
+	stops     []stopped
+	exits     int // nodes that ended by themselves after the last fault
+	found     []violation
+	leaders   int            // changes of the leader
+	violated  map[string]int // by invariant
+	running   []string       // classes of faults at this moment
+	headlines []headline     // of the console
+	kept      []kept
+	checked   Checked
+	db        dbStats
 }
 
 func newWorkload(c *cluster, o options) *workload {
@@ -129,6 +130,7 @@ func (w *workload) run(ctx context.Context, o options) {
 	watch, unwatch := context.WithCancel(ctx)
 	watchers.Go(func() { w.watchLeader(watch) })
 	watchers.Go(func() { w.progress(watch) })
+	watchers.Go(func() { w.readConsole(watch) })
 	trouble, end := context.WithTimeout(ctx, o.duration)
 	w.torment(trouble, o)
 	end()

@@ -102,6 +102,7 @@ func (p plan) steps() []step {
 	}
 	if p.runs > 0 { // half the load: the bounds are not those of a machine with too much to do
 		real("the table of unavailability with the default lease", p.duration*3/4, p.rate/2, "-seed", "100", "-ttl", "5s", "-pairs", "0", "-faults", table)
+		list = append(list, step{"L3: durable messages", []string{"go", "run", "./chaos/letters", "-duration", p.duration.String(), "-seed", "1"}, lines(everything)})
 	}
 	return append(list, step{"L4: mutants", []string{"go", "run", "./chaos/mutants"}, lines(everything)})
 }

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
 )
 
 // routes is what clients and the driver may ask for.
 func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /health", n.HealthHandler())
+	mux.Handle("/admin/", http.StripPrefix("/admin", admin.Of(n)))
 	mux.HandleFunc("POST /id", func(w http.ResponseWriter, _ *http.Request) {
 		id, err := ids.Next()
 		reply(w, id, err)

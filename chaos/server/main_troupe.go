@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -488,20 +487,15 @@ func deskServeParseArgs(b []byte, m *deskServeArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("deskServeArgs", tag, i)
 		}
 	}
 	return nil
@@ -512,11 +506,7 @@ func deskServeAppendReply(b []byte, m *deskServeReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendServed(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -526,33 +516,22 @@ func deskServeParseReply(b []byte, m *deskServeReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("deskServeReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseServed(content, &m.R0, 2); err != nil {
+					return wire.InField("deskServeReply.R0", err)
+				}
 			}
-			if err := troupeParseServed(content, &m.R0, 2); err != nil {
-				return wire.InField("deskServeReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("deskServeReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("deskServeReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -563,11 +542,7 @@ func deskHearAppendArgs(b []byte, m *deskHearArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendNote(b, &m.N, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -577,33 +552,22 @@ func deskHearParseArgs(b []byte, m *deskHearArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // N
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("deskHearArgs.N", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseNote(content, &m.N, 2); err != nil {
+					return wire.InField("deskHearArgs.N", err)
+				}
 			}
-			if err := troupeParseNote(content, &m.N, 2); err != nil {
-				return wire.InField("deskHearArgs.N", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("deskHearArgs.N", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("deskHearArgs 1:N", tag, i)
 		}
 	}
 	return nil
@@ -618,20 +582,15 @@ func deskHearParseReply(b []byte, m *deskHearReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("deskHearReply", tag, i)
 		}
 	}
 	return nil
@@ -639,7 +598,7 @@ func deskHearParseReply(b []byte, m *deskHearReply) error {
 
 func entityAppendAppendArgs(b []byte, m *entityAppendArgs) []byte {
 	if m.Op != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Op))
+		b = wire.PutVarint(b, 0x8, uint64(m.Op))
 	}
 	return b
 }
@@ -649,33 +608,17 @@ func entityAppendParseArgs(b []byte, m *entityAppendArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Op
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("entityAppendArgs.Op", wire.Error(n))
-			}
 			m.Op = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityAppendArgs.Op", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityAppendArgs 1:Op", tag, i)
 		}
 	}
 	return nil
@@ -686,11 +629,7 @@ func entityAppendAppendReply(b []byte, m *entityAppendReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendPlaced(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -700,33 +639,22 @@ func entityAppendParseReply(b []byte, m *entityAppendReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("entityAppendReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
+					return wire.InField("entityAppendReply.R0", err)
+				}
 			}
-			if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
-				return wire.InField("entityAppendReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityAppendReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityAppendReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -741,20 +669,15 @@ func entityReadParseArgs(b []byte, m *entityReadArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("entityReadArgs", tag, i)
 		}
 	}
 	return nil
@@ -765,11 +688,7 @@ func entityReadAppendReply(b []byte, m *entityReadReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendPlaced(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -779,33 +698,22 @@ func entityReadParseReply(b []byte, m *entityReadReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("entityReadReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
+					return wire.InField("entityReadReply.R0", err)
+				}
 			}
-			if err := troupeParsePlaced(content, &m.R0, 2); err != nil {
-				return wire.InField("entityReadReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("entityReadReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("entityReadReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -813,10 +721,10 @@ func entityReadParseReply(b []byte, m *entityReadReply) error {
 
 func guestAskAppendArgs(b []byte, m *guestAskArgs) []byte {
 	if m.Life != 0 {
-		b = wire.AppendVarint(append(b, 0x8), m.Life)
+		b = wire.PutVarint(b, 0x8, m.Life)
 	}
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Number)
+		b = wire.PutVarint(b, 0x10, m.Number)
 	}
 	return b
 }
@@ -826,44 +734,19 @@ func guestAskParseArgs(b []byte, m *guestAskArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Life
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("guestAskArgs.Life", wire.Error(n))
-			}
 			m.Life = v
-			b = b[n:]
 		case 0x10: // Number
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("guestAskArgs.Number", wire.Error(n))
-			}
 			m.Number = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guestAskArgs.Life", wire.WrongType(tag))
-			case 2:
-				return wire.InField("guestAskArgs.Number", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("guestAskArgs 1:Life 2:Number", tag, i)
 		}
 	}
 	return nil
@@ -878,20 +761,15 @@ func guestAskParseReply(b []byte, m *guestAskReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("guestAskReply", tag, i)
 		}
 	}
 	return nil
@@ -902,11 +780,7 @@ func guestSessionAppendArgs(b []byte, m *guestSessionArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendgateSessionEvent(b, &m.E, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -916,33 +790,22 @@ func guestSessionParseArgs(b []byte, m *guestSessionArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // E
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("guestSessionArgs.E", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
+					return wire.InField("guestSessionArgs.E", err)
+				}
 			}
-			if err := troupeParsegateSessionEvent(content, &m.E, 2); err != nil {
-				return wire.InField("guestSessionArgs.E", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("guestSessionArgs.E", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guestSessionArgs 1:E", tag, i)
 		}
 	}
 	return nil
@@ -957,20 +820,15 @@ func guestSessionParseReply(b []byte, m *guestSessionReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("guestSessionReply", tag, i)
 		}
 	}
 	return nil
@@ -981,11 +839,7 @@ func shelfApplyAppendArgs(b []byte, m *shelfApplyArgs) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendTxn(b, &m.T, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -995,33 +849,22 @@ func shelfApplyParseArgs(b []byte, m *shelfApplyArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // T
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("shelfApplyArgs.T", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTxn(content, &m.T, 2); err != nil {
+					return wire.InField("shelfApplyArgs.T", err)
+				}
 			}
-			if err := troupeParseTxn(content, &m.T, 2); err != nil {
-				return wire.InField("shelfApplyArgs.T", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("shelfApplyArgs.T", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("shelfApplyArgs 1:T", tag, i)
 		}
 	}
 	return nil
@@ -1032,11 +875,7 @@ func shelfApplyAppendReply(b []byte, m *shelfApplyReply) []byte {
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
 		b = troupeAppendShelved(b, &m.R0, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -1046,33 +885,22 @@ func shelfApplyParseReply(b []byte, m *shelfApplyReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("shelfApplyReply.R0", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseShelved(content, &m.R0, 2); err != nil {
+					return wire.InField("shelfApplyReply.R0", err)
+				}
 			}
-			if err := troupeParseShelved(content, &m.R0, 2); err != nil {
-				return wire.InField("shelfApplyReply.R0", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("shelfApplyReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("shelfApplyReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1080,19 +908,19 @@ func shelfApplyParseReply(b []byte, m *shelfApplyReply) error {
 
 func troupeAppendNote(b []byte, m *Note, _ int) []byte {
 	if m.From != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.From))
+		b = wire.PutVarint(b, 0x8, uint64(m.From))
 	}
 	if m.Life != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Life))
+		b = wire.PutVarint(b, 0x10, uint64(m.Life))
 	}
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Number))
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
 	}
 	if m.Generation != 0 {
-		b = wire.AppendVarint(append(b, 0x20), m.Generation)
+		b = wire.PutVarint(b, 0x20, m.Generation)
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x28), m.Epoch)
+		b = wire.PutVarint(b, 0x28, m.Epoch)
 	}
 	return b
 }
@@ -1101,77 +929,25 @@ func troupeParseNote(b []byte, m *Note, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // From
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Note.From", wire.Error(n))
-			}
 			m.From = int64(v)
-			b = b[n:]
 		case 0x10: // Life
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Note.Life", wire.Error(n))
-			}
 			m.Life = int64(v)
-			b = b[n:]
 		case 0x18: // Number
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Note.Number", wire.Error(n))
-			}
 			m.Number = int64(v)
-			b = b[n:]
 		case 0x20: // Generation
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Note.Generation", wire.Error(n))
-			}
 			m.Generation = v
-			b = b[n:]
 		case 0x28: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Note.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Note.From", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Note.Life", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Note.Number", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Note.Generation", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Note.Epoch", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Note 1:From 2:Life 3:Number 4:Generation 5:Epoch", tag, i)
 		}
 	}
 	return nil
@@ -1179,25 +955,18 @@ func troupeParseNote(b []byte, m *Note, depth int) error {
 
 func troupeAppendPlaced(b []byte, m *Placed, _ int) []byte {
 	if m.Position != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Position))
+		b = wire.PutVarint(b, 0x8, uint64(m.Position))
 	}
 	if m.Generation != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Generation)
+		b = wire.PutVarint(b, 0x10, m.Generation)
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x18), m.Epoch)
+		b = wire.PutVarint(b, 0x18, m.Epoch)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x22), m.Node)
+		b = wire.PutString(b, 0x22, m.Node)
 	}
-	if len(m.Ops) > 0 {
-		start := len(b) + 1
-		b = append(b, 0x2a, 0)
-		for _, v := range m.Ops {
-			b = wire.AppendVarint(b, uint64(v))
-		}
-		b = wire.Close(b, start)
-	}
+	b = wire.PutNumbers(b, 0x2a, m.Ops)
 	return b
 }
 
@@ -1205,97 +974,28 @@ func troupeParsePlaced(b []byte, m *Placed, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Position
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Position", wire.Error(n))
-			}
-			if int64(int(v)) != int64(v) {
-				return wire.InField("Placed.Position", wire.ErrRange)
-			}
 			m.Position = int(v)
-			b = b[n:]
+			if uint64(m.Position) != v {
+				i = wire.BadRange
+			}
 		case 0x10: // Generation
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Generation", wire.Error(n))
-			}
 			m.Generation = v
-			b = b[n:]
 		case 0x18: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		case 0x22: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Placed.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
-		case 0x2a: // Ops, packed
-			packed, size := wire.Bytes(b)
-			if size < 0 {
-				return wire.InField("Placed.Ops", wire.Error(size))
-			}
-			m.Ops = slices.Grow(m.Ops, wire.CountVarints(packed))
-			for len(packed) > 0 {
-				m.Ops = append(m.Ops, 0)
-				var v uint64
-				if len(packed) > 0 && packed[0] < 0x80 {
-					v, n = uint64(packed[0]), 1
-				} else if v, n = wire.Varint(packed); n < 0 {
-					return wire.InField("Placed.Ops", wire.Error(n))
-				}
-				m.Ops[len(m.Ops)-1] = int64(v)
-				packed = packed[n:]
-			}
-			b = b[size:]
-		case 0x28: // Ops
-			m.Ops = append(m.Ops, 0)
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Placed.Ops", wire.Error(n))
-			}
-			m.Ops[len(m.Ops)-1] = int64(v)
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
+		case 0x2a, 0x28: // Ops
+			m.Ops, i = wire.Numbers(m.Ops, b, i, tag, v)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Placed.Position", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Placed.Generation", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Placed.Epoch", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Placed.Node", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Placed.Ops", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 5)
+		}
+		if i < 0 {
+			return wire.Refused("Placed 1:Position 2:Generation 3:Epoch 4:Node 5:Ops", tag, i)
 		}
 	}
 	return nil
@@ -1303,13 +1003,13 @@ func troupeParsePlaced(b []byte, m *Placed, depth int) error {
 
 func troupeAppendServed(b []byte, m *Served, _ int) []byte {
 	if m.Generation != 0 {
-		b = wire.AppendVarint(append(b, 0x8), m.Generation)
+		b = wire.PutVarint(b, 0x8, m.Generation)
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Epoch)
+		b = wire.PutVarint(b, 0x10, m.Epoch)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Node)
+		b = wire.PutString(b, 0x1a, m.Node)
 	}
 	return b
 }
@@ -1318,53 +1018,21 @@ func troupeParseServed(b []byte, m *Served, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Generation
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Served.Generation", wire.Error(n))
-			}
 			m.Generation = v
-			b = b[n:]
 		case 0x10: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Served.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		case 0x1a: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Served.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Served.Generation", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Served.Epoch", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Served.Node", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Served 1:Generation 2:Epoch 3:Node", tag, i)
 		}
 	}
 	return nil
@@ -1372,22 +1040,22 @@ func troupeParseServed(b []byte, m *Served, depth int) error {
 
 func troupeAppendShelved(b []byte, m *Shelved, depth int) []byte {
 	if m.Generation != 0 {
-		b = wire.AppendVarint(append(b, 0x8), m.Generation)
+		b = wire.PutVarint(b, 0x8, m.Generation)
 	}
 	if m.Epoch != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.Epoch)
+		b = wire.PutVarint(b, 0x10, m.Epoch)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x1a), m.Node)
+		b = wire.PutString(b, 0x1a, m.Node)
 	}
 	if m.Life != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Life))
+		b = wire.PutVarint(b, 0x20, uint64(m.Life))
 	}
 	if m.Turn != 0 {
-		b = wire.AppendVarint(append(b, 0x28), uint64(m.Turn))
+		b = wire.PutVarint(b, 0x28, uint64(m.Turn))
 	}
 	if m.Now != 0 {
-		b = wire.AppendVarint(append(b, 0x30), uint64(m.Now))
+		b = wire.PutVarint(b, 0x30, uint64(m.Now))
 	}
 	for i := range m.First {
 		if depth >= wire.MaxDepth {
@@ -1426,132 +1094,63 @@ func troupeParseShelved(b []byte, m *Shelved, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Generation
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Shelved.Generation", wire.Error(n))
-			}
 			m.Generation = v
-			b = b[n:]
 		case 0x10: // Epoch
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Shelved.Epoch", wire.Error(n))
-			}
 			m.Epoch = v
-			b = b[n:]
 		case 0x1a: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("Shelved.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x20: // Life
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Shelved.Life", wire.Error(n))
-			}
 			m.Life = int64(v)
-			b = b[n:]
 		case 0x28: // Turn
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Shelved.Turn", wire.Error(n))
-			}
 			m.Turn = int64(v)
-			b = b[n:]
 		case 0x30: // Now
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Shelved.Now", wire.Error(n))
-			}
 			m.Now = int64(v)
-			b = b[n:]
 		case 0x3a: // First
-			if len(m.First) == cap(m.First) {
-				m.First = slices.Grow(m.First, wire.CountFields(whole, tag))
+			n := len(m.First)
+			if n == cap(m.First) {
+				m.First = append(m.First, make([]Slip, wire.CountAt(b, i, tag))...)
 			}
-			m.First = append(m.First, Slip{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Shelved.First", wire.Error(n))
+			m.First = m.First[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSlip(content, &m.First[n], depth+1); err != nil {
+					return wire.InField("Shelved.First", err)
+				}
 			}
-			if err := troupeParseSlip(content, &m.First[len(m.First)-1], depth+1); err != nil {
-				return wire.InField("Shelved.First", err)
-			}
-			b = b[n:]
 		case 0x42: // Second
-			if len(m.Second) == cap(m.Second) {
-				m.Second = slices.Grow(m.Second, wire.CountFields(whole, tag))
+			n := len(m.Second)
+			if n == cap(m.Second) {
+				m.Second = append(m.Second, make([]Slip, wire.CountAt(b, i, tag))...)
 			}
-			m.Second = append(m.Second, Slip{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Shelved.Second", wire.Error(n))
+			m.Second = m.Second[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSlip(content, &m.Second[n], depth+1); err != nil {
+					return wire.InField("Shelved.Second", err)
+				}
 			}
-			if err := troupeParseSlip(content, &m.Second[len(m.Second)-1], depth+1); err != nil {
-				return wire.InField("Shelved.Second", err)
-			}
-			b = b[n:]
 		case 0x4a: // Third
-			if len(m.Third) == cap(m.Third) {
-				m.Third = slices.Grow(m.Third, wire.CountFields(whole, tag))
+			n := len(m.Third)
+			if n == cap(m.Third) {
+				m.Third = append(m.Third, make([]Slip, wire.CountAt(b, i, tag))...)
 			}
-			m.Third = append(m.Third, Slip{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("Shelved.Third", wire.Error(n))
+			m.Third = m.Third[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseSlip(content, &m.Third[n], depth+1); err != nil {
+					return wire.InField("Shelved.Third", err)
+				}
 			}
-			if err := troupeParseSlip(content, &m.Third[len(m.Third)-1], depth+1); err != nil {
-				return wire.InField("Shelved.Third", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Shelved.Generation", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Shelved.Epoch", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Shelved.Node", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Shelved.Life", wire.WrongType(tag))
-			case 5:
-				return wire.InField("Shelved.Turn", wire.WrongType(tag))
-			case 6:
-				return wire.InField("Shelved.Now", wire.WrongType(tag))
-			case 7:
-				return wire.InField("Shelved.First", wire.WrongType(tag))
-			case 8:
-				return wire.InField("Shelved.Second", wire.WrongType(tag))
-			case 9:
-				return wire.InField("Shelved.Third", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 9)
+		}
+		if i < 0 {
+			return wire.Refused("Shelved 1:Generation 2:Epoch 3:Node 4:Life 5:Turn 6:Now 7:First 8:Second 9:Third", tag, i)
 		}
 	}
 	return nil
@@ -1559,13 +1158,13 @@ func troupeParseShelved(b []byte, m *Shelved, depth int) error {
 
 func troupeAppendSlip(b []byte, m *Slip, _ int) []byte {
 	if m.Txn != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Txn))
+		b = wire.PutVarint(b, 0x8, uint64(m.Txn))
 	}
 	if m.Life != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Life))
+		b = wire.PutVarint(b, 0x10, uint64(m.Life))
 	}
 	if m.Turn != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Turn))
+		b = wire.PutVarint(b, 0x18, uint64(m.Turn))
 	}
 	return b
 }
@@ -1574,55 +1173,21 @@ func troupeParseSlip(b []byte, m *Slip, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Txn
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Slip.Txn", wire.Error(n))
-			}
 			m.Txn = int64(v)
-			b = b[n:]
 		case 0x10: // Life
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Slip.Life", wire.Error(n))
-			}
 			m.Life = int64(v)
-			b = b[n:]
 		case 0x18: // Turn
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Slip.Turn", wire.Error(n))
-			}
 			m.Turn = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Slip.Txn", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Slip.Life", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Slip.Turn", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Slip 1:Txn 2:Life 3:Turn", tag, i)
 		}
 	}
 	return nil
@@ -1630,13 +1195,13 @@ func troupeParseSlip(b []byte, m *Slip, depth int) error {
 
 func troupeAppendTxn(b []byte, m *Txn, _ int) []byte {
 	if m.Number != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Number))
+		b = wire.PutVarint(b, 0x8, uint64(m.Number))
 	}
 	if m.Appends != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Appends))
+		b = wire.PutVarint(b, 0x10, uint64(m.Appends))
 	}
 	if m.Reads != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Reads))
+		b = wire.PutVarint(b, 0x18, uint64(m.Reads))
 	}
 	if m.Durable {
 		b = append(b, 0x20, 1)
@@ -1648,72 +1213,29 @@ func troupeParseTxn(b []byte, m *Txn, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Number
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Txn.Number", wire.Error(n))
-			}
 			m.Number = int64(v)
-			b = b[n:]
 		case 0x10: // Appends
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Txn.Appends", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Txn.Appends", wire.ErrRange)
-			}
 			m.Appends = uint8(v)
-			b = b[n:]
+			if uint64(m.Appends) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Reads
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Txn.Reads", wire.Error(n))
-			}
-			if uint64(uint8(v)) != v {
-				return wire.InField("Txn.Reads", wire.ErrRange)
-			}
 			m.Reads = uint8(v)
-			b = b[n:]
+			if uint64(m.Reads) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Durable
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Txn.Durable", wire.Error(n))
-			}
 			m.Durable = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Txn.Number", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Txn.Appends", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Txn.Reads", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Txn.Durable", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Txn 1:Number 2:Appends 3:Reads 4:Durable", tag, i)
 		}
 	}
 	return nil
@@ -1727,21 +1249,17 @@ func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
 			start := len(b) + 1
 			b = append(b, 0xa, 0)
 			b = troupeAppendtroupeRef(b, &m.Player, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Device != "" {
-		b = wire.AppendString(append(b, 0x12), m.Device)
+		b = wire.PutString(b, 0x12, m.Device)
 	}
 	if m.Level != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.Level))
+		b = wire.PutVarint(b, 0x18, uint64(m.Level))
 	}
 	if m.Issued != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Issued))
+		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
 	}
 	return b
 }
@@ -1750,67 +1268,31 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Player
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateIdentity.Player", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
+					return wire.InField("gateIdentity.Player", err)
+				}
 			}
-			if err := troupeParsetroupeRef(content, &m.Player, depth+1); err != nil {
-				return wire.InField("gateIdentity.Player", err)
-			}
-			b = b[n:]
 		case 0x12: // Device
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateIdentity.Device", wire.Error(n))
-			}
-			m.Device = v
-			b = b[n:]
+			m.Device, i = wire.StringAt(b, i)
 		case 0x18: // Level
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateIdentity.Level", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gateIdentity.Level", wire.ErrRange)
-			}
 			m.Level = int32(v)
-			b = b[n:]
+			if uint64(m.Level) != v {
+				i = wire.BadRange
+			}
 		case 0x20: // Issued
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateIdentity.Issued", wire.Error(n))
-			}
 			m.Issued = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateIdentity.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateIdentity.Device", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gateIdentity.Level", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gateIdentity.Issued", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued", tag, i)
 		}
 	}
 	return nil
@@ -1818,7 +1300,7 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 
 func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []byte {
 	if m.Change != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Change))
+		b = wire.PutVarint(b, 0x8, uint64(m.Change))
 	}
 	{
 		if depth >= wire.MaxDepth {
@@ -1827,11 +1309,7 @@ func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []b
 			start := len(b) + 1
 			b = append(b, 0x12, 0)
 			b = troupeAppendgateSessionRef(b, &m.Session, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	{
@@ -1841,15 +1319,11 @@ func troupeAppendgateSessionEvent(b []byte, m *gate.SessionEvent, depth int) []b
 			start := len(b) + 1
 			b = append(b, 0x1a, 0)
 			b = troupeAppendgateIdentity(b, &m.Identity, depth+1)
-			if len(b) > start+1 {
-				b = wire.Close(b, start)
-			} else {
-				b = b[:start-1]
-			}
+			b = wire.PutClose(b, start)
 		}
 	}
 	if m.Reason != "" {
-		b = wire.AppendString(append(b, 0x22), m.Reason)
+		b = wire.PutString(b, 0x22, m.Reason)
 	}
 	return b
 }
@@ -1858,67 +1332,36 @@ func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) erro
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Change
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateSessionEvent.Change", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("gateSessionEvent.Change", wire.ErrRange)
-			}
 			m.Change = gate.Change(v)
-			b = b[n:]
+			if uint64(m.Change) != v {
+				i = wire.BadRange
+			}
 		case 0x12: // Session
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Session", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
+					return wire.InField("gateSessionEvent.Session", err)
+				}
 			}
-			if err := troupeParsegateSessionRef(content, &m.Session, depth+1); err != nil {
-				return wire.InField("gateSessionEvent.Session", err)
-			}
-			b = b[n:]
 		case 0x1a: // Identity
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Identity", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
+					return wire.InField("gateSessionEvent.Identity", err)
+				}
 			}
-			if err := troupeParsegateIdentity(content, &m.Identity, depth+1); err != nil {
-				return wire.InField("gateSessionEvent.Identity", err)
-			}
-			b = b[n:]
 		case 0x22: // Reason
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateSessionEvent.Reason", wire.Error(n))
-			}
-			m.Reason = v
-			b = b[n:]
+			m.Reason, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateSessionEvent.Change", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateSessionEvent.Session", wire.WrongType(tag))
-			case 3:
-				return wire.InField("gateSessionEvent.Identity", wire.WrongType(tag))
-			case 4:
-				return wire.InField("gateSessionEvent.Reason", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("gateSessionEvent 1:Change 2:Session 3:Identity 4:Reason", tag, i)
 		}
 	}
 	return nil
@@ -1926,10 +1369,10 @@ func troupeParsegateSessionEvent(b []byte, m *gate.SessionEvent, depth int) erro
 
 func troupeAppendgateSessionRef(b []byte, m *gate.SessionRef, _ int) []byte {
 	if m.Gate != "" {
-		b = wire.AppendString(append(b, 0xa), m.Gate)
+		b = wire.PutString(b, 0xa, m.Gate)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x10), m.ID)
+		b = wire.PutVarint(b, 0x10, m.ID)
 	}
 	return b
 }
@@ -1938,42 +1381,19 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Gate
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("gateSessionRef.Gate", wire.Error(n))
-			}
-			m.Gate = v
-			b = b[n:]
+			m.Gate, i = wire.StringAt(b, i)
 		case 0x10: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("gateSessionRef.ID", wire.Error(n))
-			}
 			m.ID = v
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("gateSessionRef.Gate", wire.WrongType(tag))
-			case 2:
-				return wire.InField("gateSessionRef.ID", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("gateSessionRef 1:Gate 2:ID", tag, i)
 		}
 	}
 	return nil
@@ -1981,16 +1401,16 @@ func troupeParsegateSessionRef(b []byte, m *gate.SessionRef, depth int) error {
 
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
-		b = wire.AppendString(append(b, 0xa), m.Kind)
+		b = wire.PutString(b, 0xa, m.Kind)
 	}
 	if m.Node != "" {
-		b = wire.AppendString(append(b, 0x12), m.Node)
+		b = wire.PutString(b, 0x12, m.Node)
 	}
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x18), uint64(m.ID))
+		b = wire.PutVarint(b, 0x18, uint64(m.ID))
 	}
 	if m.Name != "" {
-		b = wire.AppendString(append(b, 0x22), m.Name)
+		b = wire.PutString(b, 0x22, m.Name)
 	}
 	return b
 }
@@ -1999,60 +1419,23 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Kind
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Kind", wire.Error(n))
-			}
-			m.Kind = v
-			b = b[n:]
+			m.Kind, i = wire.StringAt(b, i)
 		case 0x12: // Node
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Node", wire.Error(n))
-			}
-			m.Node = v
-			b = b[n:]
+			m.Node, i = wire.StringAt(b, i)
 		case 0x18: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("troupeRef.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x22: // Name
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("troupeRef.Name", wire.Error(n))
-			}
-			m.Name = v
-			b = b[n:]
+			m.Name, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("troupeRef.Kind", wire.WrongType(tag))
-			case 2:
-				return wire.InField("troupeRef.Node", wire.WrongType(tag))
-			case 3:
-				return wire.InField("troupeRef.ID", wire.WrongType(tag))
-			case 4:
-				return wire.InField("troupeRef.Name", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("troupeRef 1:Kind 2:Node 3:ID 4:Name", tag, i)
 		}
 	}
 	return nil

@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/postgres"
@@ -63,6 +66,11 @@ func runNode(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
+	desk, err := admin.Join(n, admin.Config{Allow: func(*http.Request, admin.Act) (string, error) { return "chaos", nil }})
+	if err != nil {
+		return err
+	}
+	desk.Mount("", console.Handler(desk, console.Config{Name: "chaos"}))
 	gates, err := gate.Join(n)
 	if err != nil {
 		return err
