@@ -11,10 +11,13 @@ require (
 	ergo.services/ergo v1.999.310
 	github.com/anthdm/hollywood v1.0.5
 	github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9
+	github.com/coder/websocket v1.8.15
 	github.com/nats-io/nats-server/v2 v2.15.2
 	github.com/nats-io/nats.go v1.55.0
 	github.com/tochemey/goakt/v3 v3.0.0
-	github.com/troupe-go/troupe v0.0.0-20261223173546-ef6ee28ba219
+	github.com/troupe-go/troupe v0.0.0-20261225053909-51cda1a21bd7
+	github.com/troupe-go/troupe/gate v0.0.0-20261225053909-51cda1a21bd7
+	github.com/troupe-go/troupe/mq v0.0.0-20261225053909-51cda1a21bd7
 	google.golang.org/protobuf v1.36.12
 )
 
@@ -60,7 +63,7 @@ require (
 	github.com/lithammer/shortuuid/v4 v4.0.0 // indirect
 	github.com/lmittmann/tint v1.0.3 // indirect
 	github.com/mattn/go-colorable v0.1.13 // indirect
-	github.com/mattn/go-isatty v0.0.17 // indirect
+	github.com/mattn/go-isatty v0.0.24 // indirect
 	github.com/matttproud/golang_protobuf_extensions/v2 v2.0.0 // indirect
 	github.com/miekg/dns v1.1.63 // indirect
 	github.com/minio/highwayhash v1.0.4 // indirect
@@ -82,7 +85,7 @@ require (
 	github.com/tidwall/match v1.1.1 // indirect
 	github.com/tidwall/redcon v1.6.2 // indirect
 	github.com/tochemey/olric v0.2.0 // indirect
-	github.com/troupe-go/troupe/cmd/troupe v0.0.0-20261223173546-ef6ee28ba219 // indirect
+	github.com/troupe-go/troupe/cmd/troupe v0.0.0-20261225053909-51cda1a21bd7 // indirect
 	github.com/twmb/murmur3 v1.1.8 // indirect
 	github.com/vmihailenco/msgpack/v5 v5.4.1 // indirect
 	github.com/vmihailenco/tagparser/v2 v2.0.0 // indirect
@@ -108,8 +111,13 @@ require (
 	golang.org/x/tools v0.52.0 // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20231002182017-d307bd883b97 // indirect
 	google.golang.org/grpc v1.60.1 // indirect
+	pgregory.net/rapid v1.3.0 // indirect
 )
 
 replace github.com/troupe-go/troupe/cmd/troupe => ../cmd/troupe
+
+replace github.com/troupe-go/troupe/mq => ../mq
+
+replace github.com/troupe-go/troupe/gate => ../gate
 
 tool github.com/troupe-go/troupe/cmd/troupe

@@ -68,10 +68,15 @@ func build(ctx context.Context, cases []Case, opt Options) (map[string]program, 
 func moduleDir() string {
 	_, file, _, ok := runtime.Caller(0)
 	dir := filepath.Dir(filepath.Dir(file))
-	if !ok || !exists(filepath.Join(dir, "go.mod")) {
+	if ok && exists(filepath.Join(dir, "go.mod")) {
+		return dir
+	}
+	// Built with -trimpath: the go command knows it, from within the module.
+	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", strings.TrimSuffix(peers, "/peers/")).Output()
+	if err != nil {
 		return ""
 	}
-	return dir
+	return strings.TrimSpace(string(out))
 }
 
 func exists(path string) bool {

@@ -210,7 +210,7 @@ func counterInvokeHome(ctx context.Context, self any, _ *counterHomeArgs, reply 
 
 func counterNextAppendArgs(b []byte, m *counterNextArgs) []byte {
 	if m.Value != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Value))
+		b = wire.PutVarint(b, 0x8, uint64(m.Value))
 	}
 	return b
 }
@@ -220,33 +220,17 @@ func counterNextParseArgs(b []byte, m *counterNextArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Value
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("counterNextArgs.Value", wire.Error(n))
-			}
 			m.Value = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterNextArgs.Value", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("counterNextArgs 1:Value", tag, i)
 		}
 	}
 	return nil
@@ -254,7 +238,7 @@ func counterNextParseArgs(b []byte, m *counterNextArgs) error {
 
 func counterNextAppendReply(b []byte, m *counterNextReply) []byte {
 	if m.R0 != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.R0))
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
 	}
 	return b
 }
@@ -264,33 +248,17 @@ func counterNextParseReply(b []byte, m *counterNextReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // R0
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("counterNextReply.R0", wire.Error(n))
-			}
 			m.R0 = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterNextReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("counterNextReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -298,7 +266,7 @@ func counterNextParseReply(b []byte, m *counterNextReply) error {
 
 func counterAddAppendArgs(b []byte, m *counterAddArgs) []byte {
 	if len(m.Payload) > 0 {
-		b = wire.AppendBytes(append(b, 0xa), m.Payload)
+		b = wire.PutBytes(b, 0xa, m.Payload)
 	}
 	return b
 }
@@ -308,31 +276,17 @@ func counterAddParseArgs(b []byte, m *counterAddArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // Payload
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("counterAddArgs.Payload", wire.Error(n))
-			}
-			m.Payload = wire.Clone(content)
-			b = b[n:]
+			m.Payload, i = wire.CloneAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterAddArgs.Payload", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("counterAddArgs 1:Payload", tag, i)
 		}
 	}
 	return nil
@@ -347,20 +301,15 @@ func counterAddParseReply(b []byte, m *counterAddReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("counterAddReply", tag, i)
 		}
 	}
 	return nil
@@ -375,20 +324,15 @@ func counterTotalParseArgs(b []byte, m *counterTotalArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("counterTotalArgs", tag, i)
 		}
 	}
 	return nil
@@ -396,10 +340,10 @@ func counterTotalParseArgs(b []byte, m *counterTotalArgs) error {
 
 func counterTotalAppendReply(b []byte, m *counterTotalReply) []byte {
 	if m.Sum != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Sum))
+		b = wire.PutVarint(b, 0x8, uint64(m.Sum))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	return b
 }
@@ -409,44 +353,19 @@ func counterTotalParseReply(b []byte, m *counterTotalReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Sum
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("counterTotalReply.Sum", wire.Error(n))
-			}
 			m.Sum = int64(v)
-			b = b[n:]
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("counterTotalReply.Count", wire.Error(n))
-			}
 			m.Count = int64(v)
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterTotalReply.Sum", wire.WrongType(tag))
-			case 2:
-				return wire.InField("counterTotalReply.Count", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("counterTotalReply 1:Sum 2:Count", tag, i)
 		}
 	}
 	return nil
@@ -461,20 +380,15 @@ func counterHomeParseArgs(b []byte, m *counterHomeArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("counterHomeArgs", tag, i)
 		}
 	}
 	return nil
@@ -482,7 +396,7 @@ func counterHomeParseArgs(b []byte, m *counterHomeArgs) error {
 
 func counterHomeAppendReply(b []byte, m *counterHomeReply) []byte {
 	if m.R0 != "" {
-		b = wire.AppendString(append(b, 0xa), m.R0)
+		b = wire.PutString(b, 0xa, m.R0)
 	}
 	return b
 }
@@ -492,31 +406,17 @@ func counterHomeParseReply(b []byte, m *counterHomeReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xa: // R0
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("counterHomeReply.R0", wire.Error(n))
-			}
-			m.R0 = v
-			b = b[n:]
+			m.R0, i = wire.StringAt(b, i)
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("counterHomeReply.R0", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("counterHomeReply 1:R0", tag, i)
 		}
 	}
 	return nil

@@ -5,7 +5,6 @@ package trade
 import (
 	"context"
 	"math"
-	"slices"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/wire"
@@ -95,20 +94,16 @@ func clerkInvokeOffer(ctx context.Context, self any, args *clerkOfferArgs, _ *cl
 
 func clerkOfferAppendArgs(b []byte, m *clerkOfferArgs) []byte {
 	if m.Player != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.Player))
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
 	}
 	if m.Note != "" {
-		b = wire.AppendString(append(b, 0x12), m.Note)
+		b = wire.PutString(b, 0x12, m.Note)
 	}
 	{
 		start := len(b) + 1
 		b = append(b, 0x1a, 0)
 		b = troupeAppendPlace(b, &m.At, 2)
-		if len(b) > start+1 {
-			b = wire.Close(b, start)
-		} else {
-			b = b[:start-1]
-		}
+		b = wire.PutClose(b, start)
 	}
 	for i := range m.Items {
 		start := len(b) + 1
@@ -124,69 +119,38 @@ func clerkOfferParseArgs(b []byte, m *clerkOfferArgs) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		whole := b
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // Player
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("clerkOfferArgs.Player", wire.Error(n))
-			}
 			m.Player = int64(v)
-			b = b[n:]
 		case 0x12: // Note
-			v, n := wire.String(b)
-			if n < 0 {
-				return wire.InField("clerkOfferArgs.Note", wire.Error(n))
-			}
-			m.Note = v
-			b = b[n:]
+			m.Note, i = wire.StringAt(b, i)
 		case 0x1a: // At
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("clerkOfferArgs.At", wire.Error(n))
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsePlace(content, &m.At, 2); err != nil {
+					return wire.InField("clerkOfferArgs.At", err)
+				}
 			}
-			if err := troupeParsePlace(content, &m.At, 2); err != nil {
-				return wire.InField("clerkOfferArgs.At", err)
-			}
-			b = b[n:]
 		case 0x22: // Items
-			if len(m.Items) == cap(m.Items) {
-				m.Items = slices.Grow(m.Items, wire.CountFields(whole, tag))
+			n := len(m.Items)
+			if n == cap(m.Items) {
+				m.Items = append(m.Items, make([]Item, wire.CountAt(b, i, tag))...)
 			}
-			m.Items = append(m.Items, Item{})
-			content, n := wire.Bytes(b)
-			if n < 0 {
-				return wire.InField("clerkOfferArgs.Items", wire.Error(n))
+			m.Items = m.Items[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseItem(content, &m.Items[n], 2); err != nil {
+					return wire.InField("clerkOfferArgs.Items", err)
+				}
 			}
-			if err := troupeParseItem(content, &m.Items[len(m.Items)-1], 2); err != nil {
-				return wire.InField("clerkOfferArgs.Items", err)
-			}
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("clerkOfferArgs.Player", wire.WrongType(tag))
-			case 2:
-				return wire.InField("clerkOfferArgs.Note", wire.WrongType(tag))
-			case 3:
-				return wire.InField("clerkOfferArgs.At", wire.WrongType(tag))
-			case 4:
-				return wire.InField("clerkOfferArgs.Items", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("clerkOfferArgs 1:Player 2:Note 3:At 4:Items", tag, i)
 		}
 	}
 	return nil
@@ -201,20 +165,15 @@ func clerkOfferParseReply(b []byte, m *clerkOfferReply) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		default:
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("clerkOfferReply", tag, i)
 		}
 	}
 	return nil
@@ -222,10 +181,10 @@ func clerkOfferParseReply(b []byte, m *clerkOfferReply) error {
 
 func troupeAppendItem(b []byte, m *Item, _ int) []byte {
 	if m.ID != 0 {
-		b = wire.AppendVarint(append(b, 0x8), uint64(m.ID))
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
 	}
 	if m.Count != 0 {
-		b = wire.AppendVarint(append(b, 0x10), uint64(m.Count))
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
 	}
 	if m.Bound {
 		b = append(b, 0x18, 1)
@@ -237,58 +196,24 @@ func troupeParseItem(b []byte, m *Item, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0x8: // ID
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Item.ID", wire.Error(n))
-			}
 			m.ID = int64(v)
-			b = b[n:]
 		case 0x10: // Count
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Item.Count", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Item.Count", wire.ErrRange)
-			}
 			m.Count = int32(v)
-			b = b[n:]
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
 		case 0x18: // Bound
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Item.Bound", wire.Error(n))
-			}
 			m.Bound = v != 0
-			b = b[n:]
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Item.ID", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Item.Count", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Item.Bound", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Item 1:ID 2:Count 3:Bound", tag, i)
 		}
 	}
 	return nil
@@ -296,16 +221,16 @@ func troupeParseItem(b []byte, m *Item, depth int) error {
 
 func troupeAppendPlace(b []byte, m *Place, _ int) []byte {
 	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.AppendFixed32(append(b, 0xd), v)
+		b = wire.PutFixed32(b, 0xd, v)
 	}
 	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x15), v)
+		b = wire.PutFixed32(b, 0x15, v)
 	}
 	if v := math.Float32bits(m.Z); v != 0 {
-		b = wire.AppendFixed32(append(b, 0x1d), v)
+		b = wire.PutFixed32(b, 0x1d, v)
 	}
 	if m.Zone != 0 {
-		b = wire.AppendVarint(append(b, 0x20), uint64(m.Zone))
+		b = wire.PutVarint(b, 0x20, uint64(m.Zone))
 	}
 	return b
 }
@@ -314,63 +239,26 @@ func troupeParsePlace(b []byte, m *Place, depth int) error {
 	if depth > wire.MaxDepth {
 		return wire.ErrDepth
 	}
-	for len(b) > 0 {
-		tag, n := uint64(b[0]), 1
-		if tag < 8 || tag >= 0x80 {
-			if tag, n = wire.Tag(b); n < 0 {
-				return wire.Error(n)
-			}
-		}
-		b = b[n:]
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
 		switch tag {
 		case 0xd: // X
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Place.X", wire.Error(n))
-			}
-			m.X = math.Float32frombits(v)
-			b = b[n:]
+			m.X, i = wire.Float32At(b, i)
 		case 0x15: // Y
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Place.Y", wire.Error(n))
-			}
-			m.Y = math.Float32frombits(v)
-			b = b[n:]
+			m.Y, i = wire.Float32At(b, i)
 		case 0x1d: // Z
-			v, n := wire.Fixed32(b)
-			if n < 0 {
-				return wire.InField("Place.Z", wire.Error(n))
-			}
-			m.Z = math.Float32frombits(v)
-			b = b[n:]
+			m.Z, i = wire.Float32At(b, i)
 		case 0x20: // Zone
-			var v uint64
-			if len(b) > 0 && b[0] < 0x80 {
-				v, n = uint64(b[0]), 1
-			} else if v, n = wire.Varint(b); n < 0 {
-				return wire.InField("Place.Zone", wire.Error(n))
-			}
-			if int64(int32(v)) != int64(v) {
-				return wire.InField("Place.Zone", wire.ErrRange)
-			}
 			m.Zone = int32(v)
-			b = b[n:]
+			if uint64(m.Zone) != v {
+				i = wire.BadRange
+			}
 		default:
-			switch tag >> 3 {
-			case 1:
-				return wire.InField("Place.X", wire.WrongType(tag))
-			case 2:
-				return wire.InField("Place.Y", wire.WrongType(tag))
-			case 3:
-				return wire.InField("Place.Z", wire.WrongType(tag))
-			case 4:
-				return wire.InField("Place.Zone", wire.WrongType(tag))
-			}
-			if n = wire.Skip(b, tag); n < 0 {
-				return wire.Error(n)
-			}
-			b = b[n:]
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("Place 1:X 2:Y 3:Z 4:Zone", tag, i)
 		}
 	}
 	return nil
