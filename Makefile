@@ -7,18 +7,27 @@ MAKEFLAGS   += --no-print-directory
 # Every directory with a go.mod is covered without editing this file.
 ALL_MODULES := $(patsubst %/,%,$(dir $(sort $(shell find . -name go.mod \
 	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*'))))
-# tools/ is not part of the product. Not under the race detector: bench/ and
-# ferrettest, whose dependencies take minutes to build with it, and programs
-# without goroutines of their own.
+# tools/ is not part of the product. Not under the race detector: bench/, orm/mongo and
+# orm/sqlite, whose dependencies take minutes to build with it, and programs without
+# goroutines of their own.
 MODULES      := $(filter-out ./tools,$(ALL_MODULES))
+# Those of go.work, which one command can load together.
+WORKSPACE    := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 # What users take with `go get`.
-LIBRARY      := . ./cmd/troupe ./gate ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres ./orm/sqlite
-RACE_MODULES := $(filter-out ./bench ./bench/peers/orm ./cmd/troupe ./orm/mongo/ferrettest ./orm/ormbench,$(MODULES))
+LIBRARY      := . ./cmd/troupe ./console ./flow/editor ./gate ./hotfix ./mq ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres ./orm/sqlite
+RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./orm/mongo/ferrettest ./orm/ormbench ./orm/sqlite,$(MODULES))
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
+# FUZZGUIDED=false: inputs at random from the seeds, without the build for coverage.
+FUZZGUIDED ?= true
 TESTFLAGS ?=
-GOLANGCI  := $(CURDIR)/bin/golangci-lint
+# The newest that conda-forge has: to build the linters takes minutes.
+LINTERS   := 2.12.2
+GOLANGCI  := $(CURDIR)/bin/golangci-lint-$(LINTERS)
+# Of this checkout alone: the linters keep findings with absolute paths, and those of
+# another checkout escape the exclusions for folders.
+export GOLANGCI_LINT_CACHE := $(CURDIR)/tmp/lint-cache
 
 # each runs a command in every module of a list, and stops at the first failure.
 each = for m in $(1); do echo "== $$m: $(strip $(2))"; (cd $$m && $(2)) || exit 1; done
@@ -28,24 +37,35 @@ help: ## list the targets
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 # The root module is tested with the versions that its users get; the workspace may raise
-# them. Long simulations and tests that build programs are left to CI.
+# them, and then most packages are compiled twice: keep the root's as high. Long simulations and tests that build programs are left to CI, `go vet` to `make lint`.
 SHORT := $(if $(CI),,-short)
 .PHONY: test
 test: ## tests of the library's modules, in a few minutes
-	@$(call each,.,GOWORK=off go test $(SHORT) $(TESTFLAGS) ./...)
-	@$(call each,$(filter-out .,$(LIBRARY)),go test $(SHORT) $(TESTFLAGS) ./...)
+	@GOWORK=off go test -vet=off $(SHORT) $(TESTFLAGS) ./...
+	@go test -vet=off $(SHORT) $(TESTFLAGS) $(patsubst %,%/...,$(filter-out .,$(LIBRARY)))
 
 .PHONY: test-all
-test-all: test ## tests of all modules, with those that build other frameworks
-	@$(call each,$(filter-out $(LIBRARY),$(MODULES)) ./tools,go test $(TESTFLAGS) ./...)
+test-all: test test-tools ## tests of all modules, with those that build other frameworks
+	@go test -vet=off $(TESTFLAGS) $(patsubst %,%/...,$(filter-out $(LIBRARY),$(WORKSPACE)))
+	@$(call each,$(filter-out $(WORKSPACE),$(MODULES)),go test -vet=off $(TESTFLAGS) ./...)
 
+.PHONY: test-tools
+test-tools: ## tests of the programs that check the repository
+	@go -C tools test -vet=off -timeout 30m $(TESTFLAGS) ./...
+
+# Without the long simulations and loads: they take ten times as long with it. One command for
+# all modules of the workspace, so that one compiles while another waits.
 .PHONY: race
 race: ## tests under the race detector
-	@$(call each,$(RACE_MODULES),go test -race -timeout 15m $(TESTFLAGS) ./...)
+	@go test -race -vet=off -short -timeout 30m $(TESTFLAGS) $(patsubst %,%/...,$(RACE_MODULES))
+
+.PHONY: race-build
+race-build: ## compile what race needs
+	@go list -race -test -export $(patsubst %,%/...,$(RACE_MODULES)) >/dev/null
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (5s)
-	@go -C tools run ./cmd/fuzz -root .. -time $(FUZZTIME) -jobs $(FUZZJOBS)
+	@go -C tools run ./cmd/fuzz -root .. -time $(FUZZTIME) -jobs $(FUZZJOBS) -guided=$(FUZZGUIDED)
 
 .PHONY: stress
 stress: ## race tests again and again with several GOMAXPROCS
@@ -57,7 +77,9 @@ bench: ## comparison with channels and other libraries, as a table
 
 .PHONY: bench-once
 bench-once: ## every benchmark once: they must run, whatever the figures
-	@$(call each,$(MODULES),go test -run '^$$' -bench . -benchtime 1x ./...)
+	@go test -vet=off -run '^$$' -bench . -benchtime 1x \
+		$(patsubst %,./%,$(sort $(dir $(shell git grep -l '^func Benchmark' -- '*_test.go' ':!orm/ormbench'))))
+	@go -C orm/ormbench test -vet=off -run '^$$' -bench . -benchtime 1x ./...
 	@if [ -d bench ]; then go -C bench run ./cmd/compare -smoke; fi
 
 .PHONY: fmt
@@ -65,23 +87,27 @@ fmt: $(GOLANGCI) ## format the code; lint checks it
 	@$(call each,$(MODULES) ./tools,$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
 
 .PHONY: vet
-vet: ## go vet, all modules, also for 32 bits
-	@$(call each,$(MODULES) ./tools,go vet ./...)
-	@GOARCH=386 go vet ./...
+vet: ## go vet for 32 bits and for the models; lint runs it for all else
+	@CGO_ENABLED=0 GOARCH=386 go vet ./...
 	@go vet -tags mpscmodel ./internal/mpsc
 
 .PHONY: test-386
 test-386: export CGO_ENABLED := 0
 test-386: export GOARCH := 386
-test-386: ## the lock-free packages' tests on 386; only compiled where the kernel runs no such programs
-	@exec=; if (go test -run '^$$' ./internal/mpsc 2>&1 || true) | grep 'exec format error'; then \
-		echo "386: this machine runs 64-bit programs only, the tests are compiled and NOT run"; exec="-exec true"; fi; \
-	go test -short $$exec . ./internal/mpsc/...
+test-386: ## the lock-free packages' tests on 386, where the kernel runs such programs; vet has compiled them
+	@if (go test -vet=off -run '^$$' ./internal/mpsc 2>&1 || true) | grep 'exec format error'; then \
+		echo "386: this machine runs 64-bit programs only, the tests are NOT run"; \
+	else go test -vet=off -short . ./internal/mpsc/...; fi
 
+# Two of the linters read all that a module depends on. They are left out where that is a
+# database or another framework, and our own code a page.
+LIGHT := ./bench/peers/% ./orm/mongo/ferrettest ./orm/ormbench
 .PHONY: lint
 lint: $(GOLANGCI) ## linters and format of all modules
-	@failed=0; for m in $(MODULES) ./tools; do echo "== $$m: lint"; \
-		(cd $$m && $(GOLANGCI) run --allow-parallel-runners --config $(CURDIR)/.golangci.yml ./...) || failed=1; done; exit $$failed
+	@failed=0; lint() { echo "== $$1: lint"; (cd $$1 && $(GOLANGCI) run --config $(CURDIR)/.golangci.yml "$${@:2}") || failed=1; }; \
+	lint . $(patsubst %,%/...,$(WORKSPACE)); \
+	for m in $(filter-out $(WORKSPACE) $(LIGHT),$(MODULES)) ./tools; do lint $$m ./...; done; \
+	for m in $(filter $(LIGHT),$(MODULES)); do lint $$m --disable staticcheck,unparam ./...; done; exit $$failed
 
 .PHONY: verify
 verify: ## module files, dependency budget, documents, workspace
@@ -98,7 +124,7 @@ api: ## the public API has all that that of the first version has
 # Packages in other languages: their own tests, where there are any.
 .PHONY: web
 web: ## npm packages: install, type-check, test
-	@for f in $$(git ls-files '*package.json'); do d=$$(dirname $$f); echo "== $$d: npm"; \
+	@for f in $$(git ls-files '*package-lock.json'); do d=$$(dirname $$f); echo "== $$d: npm"; \
 		(cd $$d && { [ -d node_modules ] || npm ci --no-audit --no-fund --silent; } && \
 		npm run --silent --if-present check && npm run --silent --if-present test) || exit 1; done
 
@@ -116,8 +142,8 @@ bin/troupe:
 
 .PHONY: model
 model: ## the mailbox against its reference with tiny segments, clusters with ways that open at once
-	@go test -tags mpscmodel ./internal/mpsc
-	@go test -tags troupemodel ./internal/sim
+	@go test -vet=off -timeout 30m -tags mpscmodel ./internal/mpsc
+	@go test -vet=off -timeout 30m -tags troupemodel ./internal/sim
 
 .PHONY: work
 work: ## write go.work from the modules that exist
@@ -138,6 +164,10 @@ package: ## write the last commit's modules into DIR (bin/modules), for `go get`
 .PHONY: release-check
 release-check: ## `go get` of every module as VERSION=v0.1.0, in an empty module
 	@go -C tools run ./cmd/deps -root .. -release $(VERSION)
+
+.PHONY: release
+release: ## check VERSION=v0.1.0 as release-check does, then commit and tag it; prints how to publish
+	@go -C tools run ./cmd/deps -root .. -release $(VERSION) -tag
 
 .PHONY: tidy
 tidy: work ## tidy the module files of all modules
@@ -167,12 +197,19 @@ mutants-fast: ## three mutants
 prove: ## all proofs: model, simulation, real faults, mutants, with a report
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; go run ./chaos/prove $(PROVE)
 
+.PHONY: static
+static: vet verify api gen-check lint ## the checks that run no test
+
 # Cheap checks first; the race run is last so that the log ends with its result.
 .PHONY: ci
-ci: verify api vet gen-check lint test-all model web test-386 bench-once proof fuzz race ## all that CI runs
+ci: static test-all model web test-386 bench-once proof fuzz race ## all that CI runs
 
-$(GOLANGCI): tools/go.mod tools/go.sum
-	@mkdir -p bin
-	@echo "building the linters (the first time takes minutes)"
-	@go -C tools build -o ../bin/ tool
-	@touch $@
+$(GOLANGCI):
+	@mkdir -p bin tmp && rm -rf tmp/lint
+	@if command -v micromamba >/dev/null; then \
+		micromamba create -y -q -p tmp/lint -c conda-forge golangci-lint=$(LINTERS); \
+	else \
+		echo "building the linters (the first time takes minutes)"; \
+		GOBIN=$(CURDIR)/tmp/lint/bin go install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTERS); \
+	fi
+	@mv tmp/lint/bin/golangci-lint $@

@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261225053909-7dfe8aa99be4
+	github.com/troupe-go/troupe v0.0.0-20261225053910-5da709fa1473
 	go.uber.org/goleak v1.3.0
 )
 

@@ -12,12 +12,25 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
+// modules is the module cache of all shells: the real one must not keep the commit of a test.
+var modules string
+
+func TestMain(m *testing.M) {
+	var err error
+	if modules, err = os.MkdirTemp("", "modules"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(modules)
+	m.Run()
+}
+
 // shell is somebody who types the commands of a document: in a clone of this repository
-// first, as it is in the working tree, and with settings and a module cache of their own.
+// first, as it is in the working tree, and with settings of their own.
 type shell struct {
 	t   *testing.T
 	dir string // where the last command left off
@@ -33,21 +46,27 @@ func newShell(t *testing.T) *shell {
 	s := &shell{t: t, dir: home, env: os.Environ()}
 	goEnv := func(name string) string { return strings.TrimSpace(s.run("go env " + name)) }
 	cache, proxy := goEnv("GOMODCACHE"), goEnv("GOPROXY")
+	// The modules of others stay unpacked. Ours have to come by the commands of each document.
+	for _, dir := range []string{"github.com/troupe-go", "cache/download/github.com/troupe-go", "cache/vcs"} {
+		require.NoError(t, os.RemoveAll(filepath.Join(modules, dir)))
+	}
 	s.env = append(s.env,
 		"GOWORK=", "GOFLAGS=-modcacherw -trimpath", // with it, the packages of others are built once
-		"GOMODCACHE="+filepath.Join(home, "modules"), "GOPROXY=file://"+filepath.ToSlash(cache)+"/cache/download,"+proxy,
+		"GOMODCACHE="+modules, "GOPROXY=file://"+filepath.ToSlash(cache)+"/cache/download,"+proxy,
 		"GOENV="+filepath.Join(home, "goenv"), "GOCACHE="+goEnv("GOCACHE"), "GOSUMDB=off",
 		"GIT_CONFIG_GLOBAL="+filepath.Join(home, "gitconfig"),
 	)
 	root, err := filepath.Abs("..")
 	require.NoError(t, err)
-	// The address has the history, and the working tree as its last commit.
+	// The address has the history, and the working tree as its last commit, whose time is that
+	// of the one before: then the version is the same for all tests, and compiled once.
 	s.env = append(s.env, "ROOT="+root)
 	s.run(`set -e
 		git clone --quiet --bare --shared "$ROOT" address
 		export GIT_DIR="$PWD/address" GIT_INDEX_FILE="$PWD/index"
 		git --work-tree="$ROOT" add --all "$ROOT"
 		git config user.name test && git config user.email test@example.com
+		export GIT_COMMITTER_DATE="$(git -C "$ROOT" log -1 --format=%cI)" GIT_AUTHOR_DATE="$(git -C "$ROOT" log -1 --format=%cI)"
 		commit=$(git commit-tree -p "$(git -C "$ROOT" rev-parse HEAD)" -m 'the working tree' "$(git write-tree)")
 		git update-ref refs/heads/main "$commit" && git symbolic-ref HEAD refs/heads/main
 		unset GIT_DIR GIT_INDEX_FILE
@@ -62,7 +81,9 @@ func (s *shell) run(lines string) string {
 	where := filepath.Join(s.t.TempDir(), "pwd")
 	cmd := exec.Command("bash", "-c", "set -e\n"+lines+"\npwd >"+where)
 	cmd.Dir, cmd.Env = s.dir, s.env
+	begun := time.Now()
 	out, err := cmd.Output()
+	s.t.Logf("%4.0f s: %s", time.Since(begun).Seconds(), lines)
 	require.NoError(s.t, err, "%s\n%s%s", lines, out, stderr(err))
 	dir, err := os.ReadFile(where)
 	require.NoError(s.t, err)
@@ -73,7 +94,9 @@ func (s *shell) run(lines string) string {
 // write puts a file where the last command left off.
 func (s *shell) write(name, text string) {
 	s.t.Helper()
-	require.NoError(s.t, os.WriteFile(filepath.Join(s.dir, name), []byte(text), 0o644))
+	file := filepath.Join(s.dir, name)
+	require.NoError(s.t, os.MkdirAll(filepath.Dir(file), 0o755))
+	require.NoError(s.t, os.WriteFile(file, []byte(text), 0o644))
 }
 
 // section returns the part of a document below a heading.

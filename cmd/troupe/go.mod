@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225053907-e8e6466abab2
+require github.com/troupe-go/troupe v0.0.0-20261225053910-5da709fa1473
 
 replace github.com/troupe-go/troupe => ../..

@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261223173548-30d02bfd7e0d
+	github.com/troupe-go/troupe v0.0.0-20261225053910-5da709fa1473
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 

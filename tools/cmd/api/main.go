@@ -117,23 +117,33 @@ func changes(old, now string) ([]string, error) {
 
 // load returns the packages of a module that users can import.
 func load(dir string) (*apidiff.Module, error) {
-	loaded, err := packages.Load(&packages.Config{
-		Mode: packages.NeedName | packages.NeedTypes | packages.NeedModule, Dir: dir, Env: append(os.Environ(), "GOWORK=off"),
-	}, "./...")
+	config := &packages.Config{Mode: packages.NeedName | packages.NeedModule, Dir: dir}
+	all, err := packages.Load(config, "./...") // names first: what has types is compiled
 	if err != nil {
 		return nil, err
 	}
-	if len(loaded) == 0 {
+	if len(all) == 0 {
 		return nil, fmt.Errorf("%s has no packages", dir)
+	}
+	var public []string
+	for _, p := range all {
+		if p.Name != "main" && !slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
+			public = append(public, p.PkgPath)
+		}
+	}
+	var loaded []*packages.Package
+	if len(public) > 0 {
+		config.Mode |= packages.NeedTypes
+		if loaded, err = packages.Load(config, public...); err != nil {
+			return nil, err
+		}
 	}
 	var list []*types.Package
 	for _, p := range loaded {
 		for _, e := range p.Errors {
 			return nil, fmt.Errorf("%s: %w", p.PkgPath, e)
 		}
-		if p.Name != "main" && !slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
-			list = append(list, p.Types)
-		}
+		list = append(list, p.Types)
 	}
-	return &apidiff.Module{Path: loaded[0].Module.Path, Packages: list}, nil
+	return &apidiff.Module{Path: all[0].Module.Path, Packages: list}, nil
 }

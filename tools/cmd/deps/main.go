@@ -47,7 +47,8 @@ func main() {
 	write := flag.Bool("write-work", false, "write go.work instead of checking")
 	versions := flag.String("write-versions", "", "make the modules require each other at this `commit` or version")
 	folder := flag.String("write-folder", "", "write the last commit's modules into a `folder` that can be a GOPROXY")
-	release := flag.String("release", "", "get the last commit's modules as this `version`, from outside the repository")
+	version := flag.String("release", "", "get the last commit's modules as this `version`, from outside the repository")
+	tag := flag.Bool("tag", false, "with -release: then commit the files that name the version, and set all tags")
 	flag.Parse()
 	var err error
 	switch {
@@ -57,8 +58,8 @@ func main() {
 		err = writeVersions(*root, *versions)
 	case *folder != "":
 		err = writeFolder(*root, *folder)
-	case *release != "":
-		err = checkRelease(*root, *release)
+	case *version != "":
+		err = release(*root, *version, *tag)
 	default:
 		err = errors.Join(checkWork(*root), checkRoot(*root), checkTidy(*root), checkVersions(*root))
 	}

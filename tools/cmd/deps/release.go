@@ -12,25 +12,88 @@ import (
 	"time"
 
 	"golang.org/x/mod/module"
+	"golang.org/x/mod/semver"
 	"golang.org/x/mod/zip"
 
 	"github.com/troupe-go/troupe/tools/internal/repo"
 )
 
-// checkRelease gets every public module as its users will, from a folder that serves
-// the last commit as that version, in an empty module.
-func checkRelease(root, version string) (err error) {
+// errRelease: this version cannot be released from here.
+var errRelease = errors.New("cannot release")
+
+// release gets every public module and npm package of the last commit as that version, as
+// their users will. With tag, it then commits the files that name the version and sets all
+// tags; nothing leaves this machine.
+func release(root, version string, tag bool) error {
+	if !semver.IsValid(version) || semver.Canonical(version) != version || semver.Major(version) > "v1" {
+		return fmt.Errorf("%w %q: want a version such as v0.1.0, and from v2 on the paths of the modules need it, too", errRelease, version)
+	}
+	dirs, err := repo.Public(root)
+	if err != nil {
+		return err
+	}
+	var tags []string
+	for _, dir := range dirs {
+		tags = append(tags, strings.TrimPrefix(dir+"/"+version, "./"))
+	}
+	if tag {
+		if err := checkReady(root, tags); err != nil {
+			return err
+		}
+	}
+	if err := checkRelease(root, version, dirs); err != nil {
+		return err
+	}
+	if !tag {
+		fmt.Println("tags:", strings.Join(tags, " "))
+		return nil
+	}
+	if err := errors.Join(writeVersions(root, version), writePackageVersions(root, version)); err != nil {
+		return err
+	}
+	if _, err := repo.Output(root, nil, "git", "commit", "--quiet", "--all", "--allow-empty", "-m", "release "+version); err != nil {
+		return err
+	}
+	for _, t := range tags {
+		if _, err := repo.Output(root, nil, "git", "tag", "-a", "-m", t, t); err != nil {
+			return err
+		}
+	}
+	fmt.Printf("%s is tagged here. To publish it:\n\n\tgit push --atomic origin HEAD %s\n", version, strings.Join(tags, " "))
+	packages, err := npmPackages(root)
+	for _, dir := range packages {
+		fmt.Printf("\tnpm publish --access public ./%s\n", dir)
+	}
+	return err
+}
+
+// checkReady refuses what would leave a release half done, or put into it what nobody
+// committed.
+func checkReady(root string, tags []string) error {
+	changed, err := repo.Output(root, nil, "git", "status", "--porcelain")
+	if err != nil {
+		return err
+	}
+	if changed != "" {
+		return fmt.Errorf("%w: commit or remove these first:\n%s", errRelease, changed)
+	}
+	there, err := repo.Output(root, nil, "git", append([]string{"tag", "--list"}, tags...)...)
+	if err == nil && there != "" {
+		err = fmt.Errorf("%w: there are tags already: %s", errRelease, strings.Join(strings.Fields(there), " "))
+	}
+	return err
+}
+
+// checkRelease gets the modules from a folder that serves the last commit as that version,
+// each in an empty module, and the npm packages from their tarballs.
+func checkRelease(root, version string, dirs []string) (err error) {
 	tmp, err := os.MkdirTemp("", "release")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	source, proxy := filepath.Join(tmp, "source"), filepath.Join(tmp, "proxy")
-	if err := errors.Join(repo.Export(root, "HEAD", source), writeVersions(source, version)); err != nil {
-		return err
-	}
-	dirs, err := repo.Public(source)
-	if err != nil {
+	if err := errors.Join(repo.Export(root, "HEAD", source), writeVersions(source, version), writePackageVersions(source, version)); err != nil {
 		return err
 	}
 	for _, dir := range dirs {
@@ -45,13 +108,7 @@ func checkRelease(root, version string) (err error) {
 			return err
 		}
 	}
-	if err := getAll(tmp, proxy, dirs, version); err != nil {
-		return err
-	}
-	for _, dir := range dirs {
-		fmt.Println("tag", strings.TrimPrefix(dir+"/"+version, "./"))
-	}
-	return nil
+	return errors.Join(getAll(tmp, proxy, dirs, version), installPackages(tmp, source, version))
 }
 
 // getAll takes each module from the folder proxy into an empty module of its own below tmp.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 // Fuzz runs every fuzz target of every module for a short time. The go command
-// fuzzes one target per invocation; this builds each test binary once, with
-// coverage instrumentation, and runs the targets a few at a time.
+// fuzzes one target per invocation; this builds each test binary once and runs
+// the targets a few at a time.
 package main
 
 import (
@@ -15,18 +15,21 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // target is one fuzz function.
 type target struct {
 	dir  string // package directory
 	name string
-	bin  string // its package's instrumented test binary
+	bin  string // its package's test binary
 }
 
 func main() {
@@ -34,14 +37,15 @@ func main() {
 	each := flag.Duration("time", 10*time.Second, "how long to fuzz each target")
 	jobs := flag.Int("jobs", 2, "targets at a time; each uses one worker")
 	match := flag.String("run", "", "only targets whose dir:name matches this expression")
+	guided := flag.Bool("guided", true, "let coverage choose the inputs: worth its build, of all dependencies, from some seconds per target")
 	flag.Parse()
-	if err := run(*root, *each, *jobs, *match); err != nil {
+	if err := run(*root, *each, *jobs, *match, *guided); err != nil {
 		fmt.Fprintln(os.Stderr, "fuzz:", err)
 		os.Exit(1)
 	}
 }
 
-func run(root string, each time.Duration, jobs int, match string) error {
+func run(root string, each time.Duration, jobs int, match string, guided bool) error {
 	only, err := regexp.Compile(match)
 	if err != nil {
 		return err
@@ -59,7 +63,7 @@ func run(root string, each time.Duration, jobs int, match string) error {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	if err := build(targets, tmp); err != nil {
+	if err := build(targets, tmp, jobs, guided); err != nil {
 		return err
 	}
 	fmt.Printf("fuzzing %d targets for %v each, %d at a time\n", len(targets), each, jobs)
@@ -101,9 +105,16 @@ func discover(root string, only *regexp.Regexp) ([]target, error) {
 	return targets, err
 }
 
-// build compiles one instrumented test binary per package and notes it in the targets.
-func build(targets []target, tmp string) error {
-	bins := map[string]string{}
+// build compiles one test binary per package, some at a time, and notes it in the targets:
+// linking keeps one processor busy.
+func build(targets []target, tmp string, jobs int, guided bool) error {
+	args := []string{"test", "-vet=off", "-c"}
+	if guided {
+		args = append(args, "-fuzz=.") // instruments them
+	}
+	bins := make(map[string]string)
+	var all errgroup.Group
+	all.SetLimit(max(jobs, 1))
 	for i := range targets {
 		t := &targets[i]
 		if t.bin = bins[t.dir]; t.bin != "" {
@@ -111,13 +122,16 @@ func build(targets []target, tmp string) error {
 		}
 		t.bin = filepath.Join(tmp, strconv.Itoa(len(bins))+".test")
 		bins[t.dir] = t.bin
-		cmd := exec.Command("go", "test", "-c", "-fuzz=.", "-o", t.bin, ".")
+		cmd := exec.Command("go", append(slices.Clip(args), "-o", t.bin, ".")...)
 		cmd.Dir = t.dir
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("build %s: %w\n%s", t.dir, err, out)
-		}
+		all.Go(func() error {
+			if out, err := cmd.CombinedOutput(); err != nil {
+				return fmt.Errorf("build %s: %w\n%s", cmd.Dir, err, out)
+			}
+			return nil
+		})
 	}
-	return nil
+	return all.Wait()
 }
 
 // fuzzAll runs the targets and reports all failures, not only the first.

@@ -17,7 +17,7 @@ import (
 const RootPath = "github.com/troupe-go/troupe"
 
 // private are the modules that nobody takes with `go get`: programs of this repository.
-var private = []string{"bench", "bench/peers/orm", "chaos", "examples/mmo", "internal/compat", "orm/mongo/ferrettest", "orm/ormbench", "tools"}
+var private = []string{"bench", "bench/peers/orm", "chaos", "examples/mmo", "examples/room", "internal/compat", "orm/mongo/ferrettest", "orm/ormbench", "tools", "web"}
 
 // Public returns the directories of the modules that users take, in order.
 func Public(root string) ([]string, error) {
