@@ -91,7 +91,7 @@ func TestClusterAskedWhileJoining(t *testing.T) {
 		return []troupe.Kind{troupe.Virtual[notes]("notes"), troupe.Pool[asker]("asker")}
 	}
 	inCluster(t, troupetest.Config{Setup: setup, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		time.Sleep(time.Second)
+		time.Sleep(3 * time.Second) // locateLater pauses for up to a second, and the claim follows
 		require.NotZero(t, refused)
 		require.GreaterOrEqual(t, w.count(), refused, "what was sent meanwhile has waited")
 		_, err := c.Node(0).NewIDSource(bg, "items", since1999)
