@@ -15,7 +15,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -65,18 +64,8 @@ func runAll(what string, list []mutant) int {
 // violation is how a check names what it found.
 var violation = regexp.MustCompile(`(?m)\b(I\d+|R\d+|O\d+): .{0,140}`)
 
-// run reports how the mutant was caught, or why not. A check that hangs before it has found
-// anything says nothing about the mutant, and gets a second try.
+// run reports how the mutant was caught, or why not.
 func (m mutant) run() (string, error) {
-	how, err := m.try()
-	if errors.Is(err, context.DeadlineExceeded) {
-		fmt.Fprintf(os.Stderr, "%s: the check hung, and runs once more: %v\n", m.name, err)
-		return m.try()
-	}
-	return how, err
-}
-
-func (m mutant) try() (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 4*time.Minute)
 	defer cancel()
 	args := []string{"test", "-count=1", "-v"}
@@ -95,8 +84,8 @@ func (m mutant) try() (string, error) {
 	out, err := cmd.CombinedOutput()
 	text := string(out)
 	switch {
-	case (ctx.Err() != nil || strings.Contains(text, "panic: test timed out")) && (m.ablation || !violation.MatchString(text)) && !m.anyFailure:
-		return "", fmt.Errorf("%w\n%s", context.DeadlineExceeded, text) // with the stacks, if the test has ended itself
+	case ctx.Err() != nil:
+		return "", ctx.Err()
 	case strings.Contains(text, "[build failed]"), strings.Contains(text, "[setup failed]"), strings.Contains(text, "no tests to run"),
 		strings.Contains(text, "--- SKIP"):
 		return "", fmt.Errorf("the check did not run:\n%s", text)

@@ -5,6 +5,7 @@ package metastore
 import (
 	"bytes"
 	"io"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -75,6 +76,72 @@ func TestSnapshotInstallUnderLoad(t *testing.T) {
 		load.Wait()
 		c.sameHash()
 	})
+}
+
+// TestSnapshotOverUncommittedEntries: a voter whose log ends in entries that were never
+// committed is sent one snapshot, keeps none of them, and counts for the majority.
+func TestSnapshotOverUncommittedEntries(t *testing.T) {
+	for _, beyond := range []int{-1, 0, 2, 100} { // where they end, from the snapshot
+		t.Run(strconv.Itoa(beyond), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { installOver(t, beyond) })
+		})
+	}
+}
+
+func installOver(t *testing.T, beyond int) {
+	c := &cluster{t: t, net: newMemNet(), nodes: map[string]*Node{}}
+	t.Cleanup(c.close)
+	b := &Bootstrap{Cluster: testCluster, Servers: []Server{{"n1", "n1"}, {"n2", "n2"}, {"n3", "n3"}}}
+	kept := map[string]*Memory{"n1": NewMemory(), "n2": NewMemory(), "n3": NewMemory()}
+	restart := func(names ...string) {
+		for name := range c.nodes {
+			c.stop(name)
+		}
+		for _, name := range names {
+			c.open(Config{ID: name, Voter: true, Bootstrap: b, Memory: kept[name], TrailingLogs: 16})
+		}
+	}
+	restart("n1", "n2", "n3")
+	c.ready()
+	c.sameHash()
+	restart("n1", "n2") // in a term that n3 does not know
+	lead := c.leader("")
+	s := c.open1(lead)
+	for k := range int64(10) {
+		require.NoError(t, c.claim(s, k).Err)
+	}
+	require.NoError(t, c.nodes[lead].raft.Snapshot().Error())
+	restart()
+
+	snaps, err := kept[lead].snaps.List()
+	require.NoError(t, err)
+	require.NoError(t, kept[lead].log.DeleteRange(1, snaps[0].Index)) // as if it had been sent it
+	log, end := kept["n3"].log, uint64(int(snaps[0].Index)+beyond)
+	last, err := log.LastIndex()
+	require.NoError(t, err)
+	var old raft.Log
+	require.NoError(t, log.GetLog(last, &old))
+	for i := last + 1; i <= end; i++ {
+		require.NoError(t, log.StoreLog(&raft.Log{Index: i, Term: old.Term, Type: raft.LogNoop}))
+	}
+
+	restart(lead, "n3")
+	var restored atomic.Int32
+	defer c.nodes["n3"].Subscribe(func(list []core.Change) {
+		for _, change := range list {
+			if change.Type == core.ChangeRestored && restored.Add(1) == 10 {
+				c.net.isolate("n3", true) // or no time would pass any more
+			}
+		}
+	})()
+	time.Sleep(10 * time.Second)
+	require.EqualValues(t, 1, restored.Load(), "snapshots")
+	require.NoError(t, c.claim(c.open1("n3"), 99).Err)
+	c.sameHash()
+	for i := last + 1; i <= end; i++ {
+		var e raft.Log
+		require.False(t, log.GetLog(i, &e) == nil && e.Term == old.Term, "entry %d is still there", i)
+	}
 }
 
 // TestForgedRaftFrames: well-formed frames of somebody without the cluster's name

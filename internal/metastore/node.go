@@ -221,11 +221,15 @@ func (n *Node) raftConfig(logger hclog.Logger) *raft.Config {
 }
 
 func (n *Node) openRaft(logger hclog.Logger) error {
-	if err := n.openTransport(logger); err != nil {
-		return err
-	}
 	n.pace = &writePace{clock: n.cfg.Clock}
 	logs := watchedStore{n.stores.log, new(atomic.Pointer[error]), n.fatal, n.pace}
+	cache, err := raft.NewLogCache(logCacheEntries, logs)
+	if err != nil {
+		return fmt.Errorf("metastore: log cache: %w", err)
+	}
+	if err := n.openTransport(logger, splice{cache, n.stores.snaps, &n.running}); err != nil {
+		return err
+	}
 	has, err := raft.HasExistingState(logs, logs, n.stores.snaps)
 	if err != nil {
 		return fmt.Errorf("metastore: read log: %w", err)
@@ -245,10 +249,6 @@ func (n *Node) openRaft(logger hclog.Logger) error {
 		if err := n.bootstrap(conf, logs, b); err != nil {
 			return errors.Join(err, n.trans.Close())
 		}
-	}
-	cache, err := raft.NewLogCache(logCacheEntries, logs)
-	if err != nil {
-		return fmt.Errorf("metastore: log cache: %w", err)
 	}
 	n.ended = make(chan struct{})
 	n.end = sync.OnceFunc(func() { close(n.ended) })
@@ -272,14 +272,14 @@ func (n *Node) openRaft(logger hclog.Logger) error {
 	return nil
 }
 
-func (n *Node) openTransport(logger hclog.Logger) error {
+func (n *Node) openTransport(logger hclog.Logger, s splice) error {
 	if n.cfg.Stream == nil {
 		_, t := raft.NewInmemTransport(raft.ServerAddress(n.selfAddr()))
 		n.trans = t
 		return nil
 	}
 	n.stream = newRaftStream(n.cfg.Stream, &n.cluster)
-	n.pipes = newNetTransport(&raft.NetworkTransportConfig{
+	n.pipes = newNetTransport(s, &raft.NetworkTransportConfig{
 		Stream: n.stream, MaxPool: 3, Timeout: max(2*n.cfg.ElectionTimeout, time.Second), Logger: logger,
 	})
 	n.trans = n.pipes

@@ -21,6 +21,7 @@ type netTransport struct {
 	*raft.NetworkTransport
 	limit time.Duration // a request that waits longer is stuck
 
+	splice splice
 	seen   chan raft.RPC // by look
 	closed chan struct{}
 	end    func() // closes closed, once
@@ -29,10 +30,11 @@ type netTransport struct {
 	open map[*pipeline]struct{} // nil once shut
 }
 
-func newNetTransport(c *raft.NetworkTransportConfig) *netTransport {
+func newNetTransport(s splice, c *raft.NetworkTransportConfig) *netTransport {
 	t := &netTransport{
 		NetworkTransport: raft.NewNetworkTransportWithConfig(c),
 		limit:            2 * c.Timeout, // to write, and to read the response before
+		splice:           s,
 		seen:             make(chan raft.RPC),
 		closed:           make(chan struct{}),
 		open:             make(map[*pipeline]struct{}),

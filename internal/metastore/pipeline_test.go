@@ -34,7 +34,7 @@ func stuckPipeline(t *testing.T) (*netTransport, raft.AppendPipeline) {
 		}
 		_ = conn.Close()
 	}()
-	trans := newNetTransport(&raft.NetworkTransportConfig{
+	trans := newNetTransport(splice{}, &raft.NetworkTransportConfig{
 		Stream: dialOnly{here}, MaxPool: 1, Timeout: time.Second, Logger: hclog.NewNullLogger(),
 	})
 	t.Cleanup(func() {

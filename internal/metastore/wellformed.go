@@ -17,7 +17,11 @@ func (t *netTransport) look() {
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
-			if refusal, err := wellFormed(rpc.Command); err != nil {
+			refusal, err := wellFormed(rpc.Command)
+			if req, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && err == nil {
+				refusal, err = &raft.AppendEntriesResponse{}, t.splice.prepare(req)
+			}
+			if err != nil {
 				go refuse(rpc, refusal, err)
 				continue
 			}
