@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225053910-5da709fa1473
+require github.com/troupe-go/troupe v0.0.0-20261225055541-5c67fe1988de
 
 replace github.com/troupe-go/troupe => ../..
