@@ -46,12 +46,13 @@ func newShell(t *testing.T) *shell {
 	s := &shell{t: t, dir: home, env: os.Environ()}
 	goEnv := func(name string) string { return strings.TrimSpace(s.run("go env " + name)) }
 	cache, proxy := goEnv("GOMODCACHE"), goEnv("GOPROXY")
+	flags := strings.ReplaceAll(os.Getenv("GOFLAGS"), "-buildvcs=false", "") // a fix needs its program's commit
 	// The modules of others stay unpacked. Ours have to come by the commands of each document.
 	for _, dir := range []string{"github.com/troupe-go", "cache/download/github.com/troupe-go", "cache/vcs"} {
 		require.NoError(t, os.RemoveAll(filepath.Join(modules, dir)))
 	}
 	s.env = append(s.env,
-		"GOWORK=", "GOFLAGS=-modcacherw -trimpath", // with it, the packages of others are built once
+		"GOWORK=", "GOFLAGS="+flags+" -modcacherw -trimpath", // so the packages of others are built once
 		"GOMODCACHE="+modules, "GOPROXY=file://"+filepath.ToSlash(cache)+"/cache/download,"+proxy,
 		"GOENV="+filepath.Join(home, "goenv"), "GOCACHE="+goEnv("GOCACHE"), "GOSUMDB=off",
 		"GIT_CONFIG_GLOBAL="+filepath.Join(home, "gitconfig"),
