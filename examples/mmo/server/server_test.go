@@ -154,7 +154,7 @@ func TestConsole(t *testing.T) {
 	require.Contains(t, reply.Error, "set admin.Config.Allow")
 	require.Equal(t, http.StatusOK, ask("POST", "api/call", grant, &reply), reply.Error)
 	require.EqualValues(t, 600, reply.Result)
-	require.Equal(t, http.StatusBadRequest, ask("POST", "api/call", strings.Replace(grant, "100", "a lot", 1), &reply))
+	require.Equal(t, http.StatusBadRequest, ask("POST", "api/call", strings.Replace(grant, `"100"`, `"a lot"`, 1), &reply))
 	require.Contains(t, reply.Error, "gold")
 
 	var names struct {
