@@ -55,9 +55,14 @@ test-tools: ## tests of the programs that check the repository
 
 # Without the long simulations and loads: they take ten times as long with it. One command for
 # all modules of the workspace, so that one compiles while another waits.
+RACE = go test -race -vet=off -short -timeout 30m $(TESTFLAGS)
 .PHONY: race
 race: ## tests under the race detector
-	@go test -race -vet=off -short -timeout 30m $(TESTFLAGS) $(patsubst %,%/...,$(RACE_MODULES))
+	@$(RACE) $(patsubst %,%/...,$(RACE_MODULES))
+
+.PHONY: race-virtual
+race-virtual: ## those of them that run in virtual time; race finds their results in Go's cache
+	@$(RACE) ./flow ./internal/coresim ./internal/model ./internal/sim ./rollout ./troupetest
 
 .PHONY: race-build
 race-build: ## compile what race needs
