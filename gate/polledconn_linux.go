@@ -157,7 +157,7 @@ func (c *polledConn) Read(p []byte) (int, error) {
 		c.use.RUnlock()
 		return 0, errNothing
 	}
-	n, err := ignoringEINTR(syscall.Read, c.fd, p)
+	n, err := ignoringEINTR(readSocket, c.fd, p)
 	c.use.RUnlock()
 	if err == nil && n > 0 {
 		c.empty = n < len(p)
@@ -193,7 +193,7 @@ func (c *polledConn) Write(p []byte) (int, error) {
 	}
 	done := 0
 	for done < len(p) {
-		n, err := ignoringEINTR(syscall.Write, c.fd, p[done:])
+		n, err := ignoringEINTR(writeSocket, c.fd, p[done:])
 		if errors.Is(err, syscall.EAGAIN) {
 			var tcp *net.TCPConn
 			if tcp, err = c.waiting(); err == nil {
@@ -219,7 +219,7 @@ func (c *polledConn) tryWrite(p []byte) int {
 	if c.fd < 0 {
 		return 0
 	}
-	n, _ := ignoringEINTR(syscall.Write, c.fd, p)
+	n, _ := ignoringEINTR(writeSocket, c.fd, p)
 	return max(n, 0)
 }
 
