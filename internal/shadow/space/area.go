@@ -18,6 +18,7 @@ type Area[T any, K comparable] struct {
 	at    func(*T) (x, y float32)
 	team  func(*T) int64 // nil: there are no teams
 	flat  bool           // all is for everybody, and can be written at once
+	place *shadow.Place  // nil: the type has no short way
 
 	tick     uint64
 	entities []*entity[T, K] // by handle - 1
@@ -77,10 +78,14 @@ func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen 
 	if err != nil {
 		return nil, err
 	}
-	return &Area[T, K]{
+	a := &Area[T, K]{
 		sight: sight, grid: g, at: at, team: team, flat: sight.Flat(shadow.All), used: true,
 		cells: make([]cell[T, K], g.side*g.side), watchers: make(map[K]*watcher[T, K]), teams: make(map[int64]int), byKey: make(map[groupKey]int),
-	}, nil
+	}
+	if a.flat && team == nil {
+		a.place = sight.Place()
+	}
+	return a, nil
 }
 
 // Add puts an entity into the area and returns its handle, 1 or more; 0 if there are
@@ -162,8 +167,21 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 	}
 	a.touched = a.touched[:0]
 	for _, e := range a.entities {
-		if e != nil {
-			a.compare(e, head, out)
+		switch {
+		case e == nil:
+		case e.gone:
+			a.leave(e, head, out)
+		default:
+			to := a.grid.cell(a.at(e.live))
+			if to == e.cell && a.place != nil && !e.again && e.only == nil && len(e.events) == 0 {
+				if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok { // most walk or stand
+					if field != 0 {
+						a.now(to).all.place(e.handle, field)
+					}
+					continue
+				}
+			}
+			a.compare(e, to)
 		}
 	}
 	a.arrivals(head, out)
@@ -189,13 +207,8 @@ func (a *Area[T, K]) records(e *entity[T, K]) *sections {
 	return a.now(e.cell)
 }
 
-// compare writes what has happened to one entity since the last tick.
-func (a *Area[T, K]) compare(e *entity[T, K], head []byte, out Out[K]) {
-	if e.gone {
-		a.leave(e, head, out)
-		return
-	}
-	to := a.grid.cell(a.at(e.live))
+// compare writes what has happened to one entity since the last tick. to is its cell now.
+func (a *Area[T, K]) compare(e *entity[T, K], to int) {
 	team := int64(0)
 	if a.team != nil {
 		team = a.team(e.live)

@@ -2,7 +2,11 @@
 
 package space
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/troupe-go/troupe/internal/shadow"
+)
 
 // What a record says, in its two lowest bits; see the package's documentation.
 const (
@@ -46,6 +50,18 @@ func (r *records) change(handle int32, n int, fields []byte) {
 	}
 	r.open(handle, Changed)
 	r.b = append(append(r.b, fields...), 0)
+}
+
+// place is change for what shadow.Place.Step has returned.
+func (r *records) place(handle int32, field uint64) {
+	n, step := len(r.b), uint64(handle-r.last)<<2|One
+	if step < 0x80 && cap(r.b)-n >= 8 {
+		binary.LittleEndian.PutUint64(r.b[n:n+8], step|field<<8)
+		r.b, r.last = r.b[:n+1+shadow.PlaceBytes], handle
+		return
+	}
+	r.open(handle, One)
+	r.b = binary.LittleEndian.AppendUint64(r.b, field)[:len(r.b)+shadow.PlaceBytes]
 }
 
 func (r *records) enter(handle int32, fields []byte) {
@@ -115,11 +131,14 @@ func (s *sections) of(team int64) []byte {
 
 // room is enough for what append adds for a team.
 func (s *sections) room(team int64) int {
-	n := len(s.all.b) + len(s.of(team))
-	if n == 0 {
+	return sectionRoom(s.all.b) + sectionRoom(s.of(team))
+}
+
+func sectionRoom(records []byte) int {
+	if len(records) == 0 {
 		return 0
 	}
-	return n + 4*binary.MaxVarintLen32
+	return binary.MaxVarintLen16 + binary.MaxVarintLen32 + len(records) // there are MaxCells
 }
 
 // append appends the sections of a cell for a team.

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: MIT
+
+package shadow
+
+import (
+	"encoding/binary"
+	"slices"
+	"unsafe"
+)
+
+// A Place is the short way for values of which, as a rule, nothing changes but where they are.
+type Place struct {
+	offset uintptr
+	per    float32
+	tag    uint64
+	rest   []maskedWord // all other fields that are shown
+}
+
+// maskedWord is some of eight bytes.
+type maskedWord struct {
+	offset uintptr
+	mask   uint64
+}
+
+const (
+	// PlaceBytes is the length of a place with its tag.
+	PlaceBytes = 5
+	// fewWords are compared faster one by one than as a block.
+	fewWords = 12
+)
+
+// Place returns the first pair of packed floats of a Flat sight. It is nil if there is none, or
+// if the other fields are many or their memory alone cannot tell that they are unchanged.
+func (s *Sight) Place() *Place {
+	first := slices.IndexFunc(s.spots, func(t spot) bool { return t.per > 0 })
+	if first < 0 || slices.ContainsFunc(s.runs, func(r run) bool { return r.deep }) {
+		return nil
+	}
+	shown := make([]byte, s.size)
+	for i := range s.spots {
+		for b := s.spots[i].offset; b < s.spots[i].end() && i != first; b++ {
+			shown[b] = 0xff
+		}
+	}
+	t := &s.spots[first]
+	p := &Place{offset: t.offset, per: t.per, tag: t.front}
+	for b := uintptr(0); b < s.size; b += 8 {
+		from := min(b, s.size-8)
+		if mask := eightBytes(unsafe.Pointer(&shown[from])); mask != 0 {
+			p.rest = append(p.rest, maskedWord{from, mask})
+		}
+	}
+	if len(p.rest) > fewWords {
+		return nil
+	}
+	return p
+}
+
+// Step is Sight.Append for a value whose other fields are unchanged; else it reports false and
+// does nothing. field has the PlaceBytes, the first one lowest, and is 0 if the value stands.
+func (p *Place) Step(live, shadow unsafe.Pointer) (field uint64, ok bool) {
+	for _, w := range p.rest {
+		if (eightBytes(at(live, w.offset))^eightBytes(at(shadow, w.offset)))&w.mask != 0 {
+			return 0, false
+		}
+	}
+	x, y := at(live, p.offset), at(shadow, p.offset)
+	place, before := (*[2]float32)(x), (*[2]float32)(y)
+	if *place == *before {
+		return 0, true
+	}
+	now := packPlace(place, p.per)
+	if now == packPlace(before, p.per) {
+		return 0, true
+	}
+	*before = *place
+	return p.tag | uint64(now)<<8, true
+}
+
+// eightBytes reads memory that need not be aligned.
+func eightBytes(p unsafe.Pointer) uint64 { return binary.LittleEndian.Uint64((*[8]byte)(p)[:]) }
