@@ -57,7 +57,7 @@ type Config struct {
 	// with ErrBusy at their deadline: what has begun goes on, and heartbeats get through.
 	// Defaults to DefaultLate, 10 ms; -1: never.
 	Late time.Duration
-	// FullAt is how late the node may be, for more than a moment, until gates let nobody else in.
+	// FullAt is how late the node may be, a sixteenth of the time, until gates let nobody else in.
 	// Less than Late keeps room for those who play, and fewer get in. Defaults to Late, and is
 	// never more.
 	FullAt time.Duration

@@ -32,8 +32,12 @@ type pulse struct {
 }
 
 const (
-	allBeats = 1024
-	// fullAfter is how many beats a node stays full for each one for which it was. Those who have
+	allBeats = 1 << 16
+	// A node is full while fullShare of its last lateBeats or so were late. By how much does not
+	// count: a garbage collection makes a few very late, too many players make many a little late.
+	lateBeats = 128
+	fullShare = allBeats / 16
+	// fullAfter is how many beats a node stays full for each late one meanwhile. Those who have
 	// just come are not yet all the load that they will be. A short stall closes it for a short time.
 	fullAfter = 10
 	fullMost  = 2000 // some 20 s
@@ -72,7 +76,7 @@ func (t *trouble) note(on bool, late, now int64, log *slog.Logger) bool {
 // also from other nodes: so a node on which nobody calls has no more goroutines woken than
 // without it. It reports whether the next one is due in any case.
 func (p *pulse) beat(late, now int64, log *slog.Logger) (again bool) {
-	old := p.late.Load()
+	old, crowded := p.late.Load(), late > p.fullAt
 	if late > old {
 		late = (old + late) / 2
 	} else {
@@ -84,16 +88,7 @@ func (p *pulse) beat(late, now int64, log *slog.Logger) (again bool) {
 	if p.limit < 0 {
 		return false
 	}
-	if late > p.fullAt {
-		p.lately += (allBeats - p.lately) / 16
-	} else {
-		p.lately -= p.lately / 16
-	}
-	if full := p.full.Load(); p.lately > allBeats/8 {
-		p.full.Store(min(full+fullAfter, fullMost))
-	} else if full > 0 {
-		p.full.Store(full - 1)
-	}
+	p.fill(crowded)
 	far, _ := p.far.beat(late > p.limit, now)
 	line, _ := p.line.beat(late > p.limit, now)
 	p.told.waited += line.waited
@@ -102,6 +97,20 @@ func (p *pulse) beat(late, now int64, log *slog.Logger) (again bool) {
 	trouble := p.told.note(p.line.on.Load() || p.far.on.Load(), late, now, log)
 	// Who lets nobody in gets no calls, which would wake the sweeper.
 	return trouble || p.there.Load() > 0 || p.full.Load() > 0
+}
+
+// fill finds out whether the node is full, from whether this beat was later than fullAt.
+func (p *pulse) fill(late bool) {
+	p.lately -= p.lately / lateBeats
+	if late {
+		p.lately = min(p.lately+allBeats/lateBeats, 2*fullShare)
+	}
+	switch full := p.full.Load(); {
+	case p.lately > fullShare && late:
+		p.full.Store(min(full+fullAfter, fullMost))
+	case p.lately <= fullShare && full > 0:
+		p.full.Store(full - 1)
+	}
 }
 
 // crowd is called when thousands of calls are under way, which will make the node late.

@@ -89,7 +89,7 @@ func TestFull(t *testing.T) {
 		late  time.Duration
 		beats int
 		full  bool
-	}{{time.Second, 2, false}, {time.Second, 10, true}, {0, 300, true}, {0, 500, false}} {
+	}{{time.Second, 6, false}, {0, 600, false}, {time.Second, 40, true}, {0, 300, true}, {0, 200, false}} {
 		again := false
 		for range s.beats {
 			again = p.beat(int64(s.late), n.now(), n.log)
@@ -100,6 +100,19 @@ func TestFull(t *testing.T) {
 		n.pulse.full.Store(p.full.Load())
 		if n.Health().Full != s.full {
 			t.Errorf("after %d beats of %v: full is not %v", s.beats, s.late, s.full)
+		}
+	}
+}
+
+// TestFullByShare: what counts is how often a node is late, not by how much.
+func TestFullByShare(t *testing.T) {
+	for every, full := range map[int]bool{50: false, 8: true} {
+		var p pulse
+		for i := range 1000 {
+			p.fill(i%every == 0)
+		}
+		if p.full.Load() > 0 != full {
+			t.Errorf("one of %d beats is late: full is not %v", every, full)
 		}
 	}
 }

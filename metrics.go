@@ -155,7 +155,7 @@ type Health struct {
 	// from outside has waited for its turn; see Config.Late. In nanoseconds as JSON.
 	Late time.Duration `json:"late,omitempty"`
 	Line time.Duration `json:"line,omitempty"`
-	// Full: the node was later than Config.FullAt for more than a moment, so gates let nobody in, for
+	// Full: the node was later than Config.FullAt a sixteenth of the time, so gates let nobody in, for
 	// up to ten times as long.
 	Full bool `json:"full,omitempty"`
 	// Error is why the metadata store failed for good.

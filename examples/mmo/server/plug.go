@@ -120,7 +120,8 @@ func (l *pluggedListener) Close() error {
 }
 
 // pluggedConn keeps the methods of a TCP connection, which the transport and
-// the gate use when they are there.
+// the gate use when they are there. The gate reads it with a goroutine of its own; its shared
+// readers would be some 20 ms later here, where the bots have the same processors.
 type pluggedConn struct {
 	*net.TCPConn
 	plug *plug
