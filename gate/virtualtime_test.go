@@ -77,6 +77,7 @@ func TestHeartbeatsKeepAnIdleSession(t *testing.T) {
 		var events []string
 		c := w.client(t, &events, func() string { return "a" })
 		time.Sleep(time.Hour) // virtual
+		synctest.Wait()       // for the heartbeat of this instant
 		require.Equal(t, client.Stats{Connects: 1}, c.Stats())
 		require.Equal(t, []string{"connected"}, events)
 		require.Equal(t, w.gates["a"].find(w.b.last(t, Alive).Session.ID).ref(), w.b.last(t, Alive).Session)
