@@ -2,7 +2,7 @@ module github.com/troupe-go/troupe/hotfix
 
 go 1.26.0
 
-require github.com/troupe-go/troupe v0.0.0-20261225055541-5c67fe1988de
+require github.com/troupe-go/troupe v0.0.0-20261225075329-6324a7cf7eaa
 
 require (
 	github.com/armon/go-metrics v0.4.1 // indirect

@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225055541-5c67fe1988de
+require github.com/troupe-go/troupe v0.0.0-20261225075329-6324a7cf7eaa
 
 replace github.com/troupe-go/troupe => ../..

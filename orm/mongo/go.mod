@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261225055541-5c67fe1988de
+	github.com/troupe-go/troupe v0.0.0-20261225075329-6324a7cf7eaa
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 
