@@ -62,6 +62,7 @@ type Node struct {
 
 	ctx    context.Context
 	cancel context.CancelFunc
+	life   sync.Mutex // Close ends ctx under it; who is not in wg adds to that under it, while ctx lasts
 	wg     sync.WaitGroup
 	bridge *logBridge
 }
@@ -370,7 +371,9 @@ func (n *Node) handOver() {
 // Close waits for the disk.
 func (n *Node) Close() error {
 	n.handOver()
+	n.life.Lock()
 	n.cancel()
+	n.life.Unlock()
 	var err error
 	if n.raft != nil {
 		n.shutStream()

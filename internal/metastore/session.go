@@ -71,7 +71,10 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 		case err != nil:
 			return nil, err
 		case res.Code == core.CodeOK:
-			s := n.startSession(res.Epoch, t0) // renews from now on
+			s, err := n.startSession(res.Epoch, t0)
+			if err != nil {
+				return nil, err
+			}
 			if err := n.replica.waitApplied(ctx, res.Index); err != nil {
 				s.end()
 				return nil, errors.Join(ErrInDoubt, err)
@@ -99,7 +102,8 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 	}
 }
 
-func (n *Node) startSession(epoch uint64, t0 int64) *Session {
+// startSession renews a session from now on. If the node is closed, the session is left to expire.
+func (n *Node) startSession(epoch uint64, t0 int64) (*Session, error) {
 	s := &Session{
 		n: n, epoch: epoch, done: make(chan struct{}), h: core.NewHolder(n.cfg.Timing), limit: int64(n.cfg.TTL) / 4,
 		start: time.Now(), outstanding: map[uint64]struct{}{},
@@ -107,12 +111,17 @@ func (n *Node) startSession(epoch uint64, t0 int64) *Session {
 	ctx, cancel := context.WithCancel(n.ctx)
 	s.cancelHolder = cancel
 	s.step(core.Opened{Session: epoch, TTL: int64(n.cfg.TTL), T0: t0})
+	n.life.Lock()
+	defer n.life.Unlock()
+	if n.ctx.Err() != nil {
+		return nil, n.closedError()
+	}
 	n.session.Store(s)
 	n.wg.Go(func() { s.runHolder(ctx) })
 	if n.cfg.Voter {
 		n.wg.Go(func() { s.keepPosition(ctx) })
 	}
-	return s
+	return s, nil
 }
 
 // step advances the holder and publishes its decision.
