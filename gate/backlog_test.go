@@ -189,7 +189,8 @@ func TestMissingPushesAreTold(t *testing.T) {
 func TestPushesToASessionOnItsWay(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), nil)
 	s := newSession(g, 5, Identity{Player: player7})
-	require.NoError(t, g.expect(s.id, player7))
+	_, err := g.expect(s.id, player7)
+	require.NoError(t, err)
 	for i := range maxArrivalPushes + 3 {
 		_, err := g.Deliver(Push{Data: fmt.Append(nil, i)}, s.id)
 		require.Equal(t, i >= maxArrivalPushes, err != nil)

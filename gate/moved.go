@@ -53,7 +53,7 @@ type arrival struct {
 	pushes  []Push
 	lost    uint64        // further ones, for which there was no room
 	bye     frame.Goodbye // comes after them
-	over    chan struct{} // closed when the session has come, or will not
+	over    chan struct{} // closed when the session has come and has its connection, or will not come
 }
 
 // errMoving: the session is on its way to another gate.
@@ -65,15 +65,15 @@ const maxArrivalPushes = 1024
 
 // expect announces that a player's session is being fetched, and keeps room for it:
 // when its gate has given it up it has to find its place. The error is errBusy if there is
-// none, and errMoving if it is being fetched already, or has come.
-func (g *Gate) expect(id uint64, player troupe.Ref) error {
+// none, and errMoving if it is being fetched already, or has come. The caller closes over.
+func (g *Gate) expect(id uint64, player troupe.Ref) (*arrival, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.arriving[id] != nil || g.sessions[id] != nil {
-		return errMoving
+		return nil, errMoving
 	}
 	if err := g.roomLocked(player); err != nil {
-		return err
+		return nil, err
 	}
 	if g.arriving == nil {
 		g.arriving = make(map[uint64]*arrival)
@@ -81,7 +81,7 @@ func (g *Gate) expect(id uint64, player troupe.Ref) error {
 	g.entered++
 	g.arriving[id] = &arrival{entered: g.entered, over: make(chan struct{})}
 	g.expected.Add(1)
-	return nil
+	return g.arriving[id], nil
 }
 
 // lose tells the player's actor of the end of a session that was given up and cannot
@@ -147,7 +147,6 @@ func (g *Gate) arrived(id uint64, s *session, holder string) {
 		a.pushes, a.lost = nil, 0
 		if len(waiting) == 0 && lost == 0 || s == nil && (holder == "" || round == returnRounds) {
 			delete(g.arriving, id)
-			close(a.over)
 			g.expected.Add(-1)
 			g.mu.Unlock()
 			g.arrivedEnd(id, s, holder, a.bye)

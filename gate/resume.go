@@ -79,6 +79,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonDenied}}
 	}
 	change := Online
+	var came *arrival
 	s, holder, err := g.claim(ctx, ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: hello.Device})
 	switch {
 	case err != nil:
@@ -98,7 +99,11 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		if holder == "" {
 			holder = c.Gate
 		}
-		s, err = g.fetch(ctx, c, holder)
+		if came, err = g.expect(c.Session, c.Player); err == nil {
+			if s, err = g.fetch(ctx, c, holder); err != nil {
+				close(came.over)
+			}
+		}
 		if errors.Is(err, errMoving) {
 			return g.resume(ctx, l, hello)
 		}
@@ -112,6 +117,9 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		change = Moved
 	}
 	err = s.attach(l, c.Serial, hello.LastSeq)
+	if came != nil {
+		close(came.over) // no sooner: a connection that waits is the client's later one, and must replace this one
+	}
 	switch {
 	case errors.Is(err, errMoving):
 		return g.resume(ctx, l, hello)
@@ -199,12 +207,9 @@ func (s *session) presence() Change {
 	return Offline
 }
 
-// fetch takes a session over from the gate that holds it. Pushes forwarded
+// fetch takes an expected session over from the gate that holds it. Pushes forwarded
 // meanwhile wait and follow the window that comes with the session.
 func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, error) {
-	if err := g.expect(c.Session, c.Player); err != nil {
-		return nil, err
-	}
 	var s *session
 	defer func() { g.arrived(c.Session, s, holder) }()
 	state, err := g.cfg.Peers.Release(ctx, holder, ReleaseRequest{Session: c.Session, Serial: c.Serial, Device: c.Device, To: g.cfg.Name})
