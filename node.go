@@ -388,10 +388,11 @@ func (n *Node) stopCells(ctx context.Context) error {
 		}
 		return nil
 	}
-	// Out of patience: contexts end, calls end, handlers that listen to
-	// neither are left behind.
-	n.cancel()
+	// Out of patience: calls end, contexts end, handlers that listen to neither are left behind.
+	// In this order, or a handler that gives up would be followed by the call that waits behind it.
 	n.calls.endAll()
+	n.cancel()
+	n.calls.endAll() // those that were made meanwhile
 	grace, cancelGrace := context.WithTimeout(context.Background(), stopGrace)
 	defer cancelGrace()
 	r.run(grace)
