@@ -5,6 +5,7 @@ package troupe
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 )
@@ -26,21 +27,24 @@ func (brittleEnd) Deactivate(context.Context) error { return nil }
 // TestGivenFunctionsPanic: a function that the program gave to the node costs nobody
 // anything but itself.
 func TestGivenFunctionsPanic(t *testing.T) {
-	n := startNode(t, Config{
-		Metrics: brittleMetrics{}, DeadLetter: func(DeadLetter) { panic("DeadLetter") },
-	}, Virtual[insider]("insider", MailboxLimit(1)), Virtual[counter]("counter"))
-	one, free := blocked(t, n)
-	var err error
-	for err == nil { // the mailbox fills up, and its sender is told
-		err = n.Send(one, "Attached")
-	}
-	require.ErrorIs(t, err, ErrMailboxFull)
-	free()
-	for range 2 * sampleEvery {
-		require.NoError(t, n.Call(bg, ID("counter", 1), "Add", nil, 1))
-	}
-	require.Greater(t, n.Count("", CountPanics), int64(sampleEvery))
-	require.Zero(t, n.Count("counter", CountPanics))
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{
+			Metrics: brittleMetrics{}, DeadLetter: func(DeadLetter) { panic("DeadLetter") },
+		}, Virtual[insider]("insider", MailboxLimit(1)), Virtual[counter]("counter"))
+		one, free := blocked(t, n)
+		var err error
+		for err == nil { // the mailbox fills up, and its sender is told
+			err = n.Send(one, "Attached")
+		}
+		require.ErrorIs(t, err, ErrMailboxFull)
+		free()
+		for range 2 * sampleEvery {
+			require.NoError(t, n.Call(bg, ID("counter", 1), "Add", nil, 1))
+			synctest.Wait() // a run for each
+		}
+		require.Greater(t, n.Count("", CountPanics), int64(sampleEvery))
+		require.Zero(t, n.Count("counter", CountPanics))
+	})
 }
 
 // TestDeadLetterThatSends: what it sends is a dead letter itself, and so on; the stack

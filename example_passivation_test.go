@@ -61,8 +61,8 @@ func ExampleVirtual() {
 	}
 	troupe.Provide(node, store)
 	err = node.Register(troupe.Virtual[House]("house",
-		troupe.IdleAfter(10*time.Minute), // the default
-		troupe.MaxActive(1),              // far too small, to see it happen
+		troupe.IdleAfter(20*time.Millisecond), // to see it happen; the default is ten minutes
+		troupe.MaxActive(100_000),
 	))
 	if err != nil {
 		fmt.Println(err)
@@ -78,17 +78,13 @@ func ExampleVirtual() {
 		fmt.Println("house", id, "rooms", rooms, err)
 	}
 	build(1)
-	build(2)
 	fmt.Println("passivated", <-store.saved)
 	build(1)
-	fmt.Println("passivated", <-store.saved)
 	stopNode(node)
 	fmt.Println("stopped", <-store.saved)
 	// Output:
 	// house 1 rooms 1 <nil>
-	// house 2 rooms 1 <nil>
 	// passivated 1
 	// house 1 rooms 2 <nil>
-	// passivated 2
 	// stopped 1
 }

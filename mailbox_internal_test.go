@@ -146,19 +146,23 @@ func (b *blob) Put(_ context.Context, data []byte) error {
 }
 
 func TestMailboxBoundByBytes(t *testing.T) {
-	n := startNode(t, Config{}, Local[blob]("blob", MailboxBytes(1000)))
-	hold := make(chan struct{})
-	ref, err := Spawn(n, "blob", func(b *blob) { b.hold = hold })
-	require.NoError(t, err)
-	require.NoError(t, n.Send(ref, "Put", make([]byte, 600)))
-	var sent int
-	for sent = 0; n.Send(ref, "Put", make([]byte, 300)) == nil; sent++ {
-	}
-	require.InDelta(t, 2, sent, 1)
-	require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 600)), ErrMailboxFull)
-	require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 2000)), ErrTooLarge)
-	close(hold)
-	require.Eventually(t, func() bool { return n.Send(ref, "Put", make([]byte, 900)) == nil }, 30*time.Second, time.Millisecond)
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Local[blob]("blob", MailboxBytes(1000)))
+		hold := make(chan struct{})
+		ref, err := Spawn(n, "blob", func(b *blob) { b.hold = hold })
+		require.NoError(t, err)
+		require.NoError(t, n.Send(ref, "Put", make([]byte, 600)))
+		synctest.Wait() // what is being handled does not count
+		var sent int
+		for sent = 0; n.Send(ref, "Put", make([]byte, 300)) == nil; sent++ {
+		}
+		require.Equal(t, 3, sent)
+		require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 600)), ErrMailboxFull)
+		require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 2000)), ErrTooLarge)
+		close(hold)
+		synctest.Wait()
+		require.NoError(t, n.Send(ref, "Put", make([]byte, 900)))
+	})
 }
 
 // A sender that waits for room gets it when there is some, also if the mailbox stays

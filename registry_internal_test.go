@@ -3,6 +3,7 @@
 package troupe
 
 import (
+	"runtime"
 	"sync"
 	"testing"
 
@@ -28,6 +29,7 @@ func TestRegistryForgetsOftenUsed(t *testing.T) {
 		}
 		readers.Go(func() { // may meet the removal
 			for r.get(7, "") == c {
+				runtime.Gosched()
 			}
 		})
 		require.False(t, r.removeIf(c, func() bool { return false }))

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -241,6 +242,7 @@ func TestClusterMailboxFull(t *testing.T) {
 		_, err := where(c.Node(0), ref)
 		require.NoError(t, err)
 		for range 20 {
+			synctest.Wait() // the last one has left this node
 			require.NoError(t, c.Node(0).Send(ref, "Sleep", 1000))
 		}
 		err = c.Node(0).Call(bg, ref, "Where", nil)

@@ -57,19 +57,17 @@ func TestFailedDeactivationKeepsTheActor(t *testing.T) {
 }
 
 func TestMaxActive(t *testing.T) {
-	n := startNode(t, Config{}, Virtual[probe]("probe", MaxActive(3)))
-	touch := func(id int64) { require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1)) }
-	touch(1)
-	touch(2)
-	touch(3)
-	k := n.kindOf("probe")
-	require.Eventually(t, func() bool { return k.registry.get(3, "").queue.TryAcquire() }, 30*time.Second, time.Microsecond)
-	k.registry.get(3, "").schedule()
-	touch(1)
-	touch(4)
-	require.Eventually(t, func() bool { return n.Active("probe") == 3 }, 30*time.Second, time.Millisecond)
-	require.Nil(t, k.registry.get(2, ""), "the least recently used")
-	require.NotNil(t, k.registry.get(1, ""))
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[probe]("probe", MaxActive(3)))
+		for _, id := range []int64{1, 2, 3, 1, 4} {
+			require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1))
+			synctest.Wait() // a use is noted after its reply
+		}
+		require.Equal(t, 3, n.Active("probe"))
+		k := n.kindOf("probe")
+		require.Nil(t, k.registry.get(2, ""), "the least recently used")
+		require.NotNil(t, k.registry.get(1, ""))
+	})
 }
 
 type heavy struct {

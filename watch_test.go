@@ -5,6 +5,7 @@ package troupe_test
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -162,6 +163,7 @@ func TestClusterEndedWatchersAreForgotten(t *testing.T) {
 		visit()
 		for range 500 {
 			require.NoError(t, c.Node(0).Call(bg, visit(), "Leave", nil))
+			synctest.Wait() // it has ended
 			faithful = faithful[:2]
 		}
 		time.Sleep(time.Second)

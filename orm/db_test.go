@@ -291,6 +291,7 @@ func TestDeactivate(t *testing.T) {
 			t.Errorf("Deactivate: %v", err)
 		}
 		wantDoc(t, store, "player", "player/1", goldDoc(3))
+		synctest.Wait()
 		if db.Stats().Owners != 0 {
 			t.Error("the owner is still known")
 		}

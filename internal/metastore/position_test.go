@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
 // onDisk starts three voters with data directories, in a bubble. start starts one
@@ -123,7 +125,9 @@ func TestStaleDirectoryLater(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		require.NoError(t, n.WaitReady(ctx))
-		c.open1("n3")
+		if _, err := n.OpenSession(ctx, core.Info{}); err != nil {
+			require.ErrorIs(t, err, ErrClosed) // it has halted already
+		}
 		select {
 		case err := <-fatal:
 			require.ErrorIs(t, err, ErrStaleLog)
