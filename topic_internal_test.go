@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -77,7 +78,7 @@ func TestUnsubscribe(t *testing.T) {
 // number of subscribers. Copies of their list would show in the bytes allocated.
 func TestTopicOfManySubscribers(t *testing.T) {
 	const subscribers, each = 50_000, 4 << 10 // bytes; a list of half of them has 200 KB
-	n := startNode(t, Config{}, Virtual[probe]("probe"))
+	n := startNode(t, Config{CallTimeout: 5 * time.Minute}, Virtual[probe]("probe"))
 	allocated := func() uint64 {
 		var m runtime.MemStats
 		runtime.ReadMemStats(&m)

@@ -80,11 +80,14 @@ func (h *heavy) Grow(_ context.Context, n int64) error { h.size = n; return nil 
 func (h *heavy) StateBytes() int64 { return h.size }
 
 func TestMaxActiveBytes(t *testing.T) {
-	n := startNode(t, Config{}, Virtual[heavy]("heavy", MaxActiveBytes(1000)))
-	for i := range 5 {
-		require.NoError(t, n.Call(bg, ID("heavy", int64(i)), "Grow", nil, 400))
-	}
-	require.Eventually(t, func() bool { return n.Active("heavy") == 2 }, 30*time.Second, time.Millisecond)
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[heavy]("heavy", MaxActiveBytes(1000)))
+		for i := range 5 {
+			require.NoError(t, n.Call(bg, ID("heavy", int64(i)), "Grow", nil, 400))
+			synctest.Wait() // a size is noted after the reply
+		}
+		require.Equal(t, 2, n.Active("heavy"))
+	})
 }
 
 // An actor that ends by itself while Stop asks it to: its end and the request
