@@ -4,6 +4,7 @@ package gate
 
 import (
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 )
@@ -23,7 +24,8 @@ type writerPool struct {
 
 	mu      sync.Mutex
 	wake    sync.Cond
-	queue   []*link
+	queue   []*link // waiting from next on; empty when none does
+	next    int
 	idle    int // workers that wait and were not woken
 	workers int
 	taken   time.Time // when a worker last took a link, or was called for one
@@ -92,10 +94,9 @@ func (p *writerPool) run() {
 			p.idle++
 			p.wake.Wait()
 		}
-		l := p.queue[0]
-		p.queue[0] = nil
-		if p.queue = p.queue[1:]; len(p.queue) == 0 {
-			p.queue = nil
+		l := p.queue[p.next]
+		if p.next++; 2*p.next >= len(p.queue) {
+			p.queue, p.next = slices.Delete(p.queue, 0, p.next), 0
 		}
 		p.taken = time.Now()
 		p.mu.Unlock()
