@@ -63,9 +63,11 @@ function takes(shape: Shape, tag: number): boolean {
 export class Changes {
   /** at is how many bytes were read. */
   at = 0;
-  private readonly view: DataView;
+  private floats: DataView | undefined;
 
-  constructor(private readonly b: Uint8Array) { this.view = new DataView(b.buffer, b.byteOffset, b.byteLength); }
+  constructor(private readonly b: Uint8Array) {}
+
+  private get view(): DataView { return this.floats ??= new DataView(this.b.buffer, this.b.byteOffset, this.b.byteLength); }
 
   /** end reports whether all was read. */
   get end(): boolean { return this.at >= this.b.length; }

@@ -72,6 +72,8 @@ export class Space<T extends object> implements Shown {
   private marks = 0;
   private readonly spare: T; // where changes go of what is not known
   private touched: Entry<T>[] = [];
+  private entered = false; // one of touched was shown in full
+  private dropped = false; // one is out of sight
   private events: [Entry<T>, number, Uint8Array][] = [];
 
   constructor(readonly number: number, private readonly shape: { readonly struct: readonly Member[] }) {
@@ -196,6 +198,7 @@ export class Space<T extends object> implements Shown {
   /** enter makes room for a value that is shown in full. */
   private enter(handle: number, known: Entry<T> | undefined): Entry<T> {
     const state = zero(this.shape) as T;
+    this.entered = true;
     if (known) {
       known.before ??= known.state;
       known.state = state;
@@ -218,6 +221,7 @@ export class Space<T extends object> implements Shown {
   private drop(e: Entry<T>): void {
     this.entries.delete(e.handle);
     if (e.handle < NEAR) this.near[e.handle] = undefined;
+    this.dropped = true;
     this.touch(e);
   }
 
@@ -241,12 +245,12 @@ export class Space<T extends object> implements Shown {
 
   private tell(): void {
     if (this.touched.length === 0 && this.events.length === 0) return;
-    const { touched, events } = this;
+    const { touched, events, entered, dropped } = this;
+    this.entered = this.dropped = false;
     this.touched = [];
     this.events = [];
-    for (const e of touched) {
+    for (const e of entered ? touched : []) {
       e.bits = this.settle(e);
-      e.touched = false;
       if (!e.fresh) continue;
       e.fresh = false;
       e.bits = 0;
@@ -254,13 +258,16 @@ export class Space<T extends object> implements Shown {
     }
     for (const e of touched) {
       const bits = e.bits;
+      e.touched = false;
       if (bits === 0) continue;
       e.bits = 0;
-      for (const { fn } of this.changing.list) { // call would make a list for each of thousands
+      const { list } = this.changing; // call would make a list for each of thousands
+      for (let i = 0; i < list.length; i++) {
+        const { fn } = list[i]!;
         try { fn(e, bits); } catch (err) { mistake(err); }
       }
     }
     for (const [e, event, data] of events) this.happening.call(e, event, data);
-    for (const e of touched) if (this.entries.get(e.handle) !== e) this.leaving.call(e);
+    if (dropped) for (const e of touched) if (this.entries.get(e.handle) !== e) this.leaving.call(e);
   }
 }
