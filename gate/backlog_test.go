@@ -202,3 +202,17 @@ func TestPushesToASessionOnItsWay(t *testing.T) {
 	require.Equal(t, []byte{3}, last.body)
 	require.Len(t, s.out.window, maxArrivalPushes+1)
 }
+
+// TestPushOnItsWayIsACopy: a zone writes its next tick where the last one was.
+func TestPushOnItsWayIsACopy(t *testing.T) {
+	g := newTestGate(t, newFakeBackend(), nil)
+	s := newSession(g, 5, Identity{Player: player7})
+	_, err := g.expect(s.id, player7)
+	require.NoError(t, err)
+	data := []byte("first")
+	require.NoError(t, g.deliverBatch(&batchArgs{Items: []batchItem{{Sessions: []uint64{s.id}, Event: 1, Data: data}}}))
+	copy(data, "later")
+	require.NoError(t, g.admit(s))
+	g.arrived(s.id, s, "")
+	require.Equal(t, "\x01first", string(s.out.window[0].body))
+}

@@ -35,7 +35,7 @@ type batchItem struct {
 const maxBatchBytes = 256 << 10
 
 // Group adds an event for all sessions of a group; see Group.Push. data must
-// not change afterwards.
+// not change before Send has returned.
 func (b *Batch) Group(from troupe.Caller, g *Group, event int32, data []byte, volatile bool) {
 	for gate, ids := range g.ids {
 		g.dirty[gate] = true

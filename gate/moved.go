@@ -109,7 +109,7 @@ func (g *Gate) postpone(id uint64, p Push) (expected bool, err error) {
 		return false, nil
 	}
 	if a.lost == 0 && len(a.pushes) < maxArrivalPushes {
-		a.pushes = append(a.pushes, p)
+		a.pushes = append(a.pushes, p.kept())
 		return true, nil
 	}
 	g.metrics.Dropped(p.Event, "arriving")

@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -54,6 +55,12 @@ func (p *Push) checkSize() error {
 	return nil
 }
 
+// kept returns p with data of its own: a Batch lends it only until Send has returned.
+func (p Push) kept() Push {
+	p.Data = bytes.Clone(p.Data)
+	return p
+}
+
 // Deliver queues p for the sessions of this gate among ids and returns how
 // many took it. The body is encoded once. It does not block.
 //
@@ -86,7 +93,7 @@ func (g *Gate) Deliver(p Push, ids ...uint64) (taken int, err error) {
 		}
 	}
 	for to, ids := range elsewhere {
-		if e := g.cfg.Peers.Forward(to, ids, p); e != nil && err == nil {
+		if e := g.cfg.Peers.Forward(to, ids, p.kept()); e != nil && err == nil {
 			err = e
 		} else if e == nil {
 			taken += len(ids)

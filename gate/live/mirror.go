@@ -17,6 +17,7 @@ type Mirror[T any] struct {
 	// zero. Collections change in place.
 	State T
 
+	typ   *shown
 	now   head // of the last push that counted; fence and number: of the last everything
 	shown bool
 	parts whole
@@ -34,12 +35,15 @@ func (m *Mirror[T]) Take(event int32, data []byte) (changed bool, err error) {
 	if event != Event {
 		return false, nil
 	}
-	typ, err := typeOf(reflect.TypeFor[T]())
-	if err != nil {
-		return false, err
+	if m.typ == nil {
+		typ, err := typeOf(reflect.TypeFor[T]())
+		if err != nil {
+			return false, err
+		}
+		m.typ = typ
 	}
 	var h head
-	fields, ok, err := m.parts.open(&h, typ.number, data)
+	fields, ok, err := m.parts.open(&h, m.typ.number, data)
 	if !ok {
 		return false, err
 	}
@@ -59,7 +63,7 @@ func (m *Mirror[T]) Take(event int32, data []byte) (changed bool, err error) {
 		m.State, m.shown = zero, false
 		return true, nil
 	}
-	if err := typ.sight.Apply(unsafe.Pointer(&m.State), fields); err != nil {
+	if err := m.typ.sight.Apply(unsafe.Pointer(&m.State), fields); err != nil {
 		return true, fmt.Errorf("live: view %d: %w", h.view, err)
 	}
 	return true, nil

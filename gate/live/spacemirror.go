@@ -44,7 +44,7 @@ type SpaceMirror[T any] struct {
 	// OnEvent gets what Space.Emit was given. Data is valid during the call.
 	OnEvent func(e *Seen[T], event int32, data []byte)
 
-	sight  reader[T]
+	typ    *shown
 	now    head // of the last push that counted; fence and number: of the last everything
 	shown  bool
 	parts  whole
@@ -60,9 +60,6 @@ type SpaceMirror[T any] struct {
 	events  []occurrence[T]
 	parting []parting
 }
-
-// reader reads records into a T.
-type reader[T any] func(x *T, b []byte, one bool) (rest []byte, err error)
 
 type occurrence[T any] struct {
 	e     *Seen[T]
@@ -107,17 +104,17 @@ func (m *SpaceMirror[T]) Take(event int32, data []byte) (counted bool, err error
 	if event != Event {
 		return false, nil
 	}
-	typ, err := typeOf(reflect.TypeFor[T]())
-	if err != nil {
-		return false, err
+	if m.typ == nil {
+		typ, err := typeOf(reflect.TypeFor[T]())
+		if err != nil {
+			return false, err
+		}
+		m.typ = typ
 	}
 	var h head
-	frame, ok, err := m.parts.open(&h, typ.number, data)
+	frame, ok, err := m.parts.open(&h, m.typ.number, data)
 	if !ok {
 		return false, err
-	}
-	m.sight = func(x *T, b []byte, one bool) ([]byte, error) {
-		return typ.sight.ApplyRecord(unsafe.Pointer(x), b, one)
 	}
 	switch {
 	case h.what == sayEverything:
@@ -225,7 +222,7 @@ func (m *SpaceMirror[T]) section(cell uint64, f *numbers) error {
 			last.cell, last.mark, into = int(cell), m.marks, &last.State
 		}
 		var err error
-		if f.b, err = m.sight(into, f.b, v&3 == space.One); err != nil {
+		if f.b, err = m.typ.sight.ApplyRecord(unsafe.Pointer(into), f.b, v&3 == space.One); err != nil {
 			return err
 		}
 		if last != nil && (v&3 == space.Entered || before-len(f.b) > 1) { // more than the end

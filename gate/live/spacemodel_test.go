@@ -335,7 +335,7 @@ func TestTicksAllocateLittle(t *testing.T) {
 		}
 		w.area.Tick(head, out)
 	})
-	if frames := float64(out.frames) / 51; n > frames {
+	if frames := float64(out.frames) / 51; n > 0 || frames == 0 {
 		t.Errorf("all walk: %v allocations for %v frames", n, frames)
 	}
 }

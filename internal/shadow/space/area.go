@@ -38,6 +38,7 @@ type Area[T any, K comparable] struct {
 	used    bool // look has changes
 	scratch T
 	frame   []byte
+	shared  []byte // the frames of all groups in this tick
 }
 
 // An entity is something that can be seen.

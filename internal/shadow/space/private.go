@@ -82,7 +82,7 @@ func (a *Area[T, K]) confideTo(who K, e *entity[T, K], head []byte, out Out[K]) 
 		s.all.events(e.handle, e.events)
 	}
 	p.shown[who] = e.cell
-	if s.room(w.team) > 0 {
+	if s.has(w.team) {
 		frame := binary.AppendUvarint(append([]byte(nil), head...), uint64(w.seen))
 		out.Changes(who, s.append(frame, e.cell, w.team))
 	}

@@ -129,17 +129,8 @@ func (s *sections) of(team int64) []byte {
 	return nil
 }
 
-// room is enough for what append adds for a team.
-func (s *sections) room(team int64) int {
-	return sectionRoom(s.all.b) + sectionRoom(s.of(team))
-}
-
-func sectionRoom(records []byte) int {
-	if len(records) == 0 {
-		return 0
-	}
-	return binary.MaxVarintLen16 + binary.MaxVarintLen32 + len(records) // there are MaxCells
-}
+// has reports whether append adds anything for a team.
+func (s *sections) has(team int64) bool { return len(s.all.b) > 0 || len(s.of(team)) > 0 }
 
 // append appends the sections of a cell for a team.
 func (s *sections) append(b []byte, cell int, team int64) []byte {

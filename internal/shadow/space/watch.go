@@ -4,8 +4,8 @@ package space
 
 import "encoding/binary"
 
-// Out takes what a Tick has to tell, in this order. Frames are the callee's to keep, but for
-// that of Everything.
+// Out takes what a Tick has to tell, in this order. The frame of Everything is valid during the
+// call, the others are until the next Tick.
 type Out[K comparable] interface {
 	// Group brings a watcher from one group into another; -1: none.
 	Group(who K, from, to int)
@@ -211,32 +211,35 @@ func (a *Area[T, K]) whole(i int) *sections {
 	return &c.whole
 }
 
+// sharedKept bytes for frames are kept however few a tick needs.
+const sharedKept = 64 << 10
+
 // share makes one frame for each group that has something to see.
 func (a *Area[T, K]) share(head []byte, out Out[K]) {
 	if len(a.touched) == 0 {
 		return
 	}
+	b := a.shared[:0]
 	for i := range a.groups {
 		g := &a.groups[i]
 		if g.n == 0 {
 			continue
 		}
-		size := 0
+		begin := len(b)
+		b = binary.AppendUvarint(append(b, head...), uint64(g.cell))
+		empty := len(b)
 		for _, c := range g.block {
 			if a.cells[c].touched {
-				size += a.cells[c].now.room(g.team)
+				b = a.cells[c].now.append(b, c, g.team)
 			}
 		}
-		if size == 0 {
+		if len(b) == empty {
+			b = b[:begin]
 			continue
 		}
-		frame := append(make([]byte, 0, len(head)+binary.MaxVarintLen32+size), head...)
-		frame = binary.AppendUvarint(frame, uint64(g.cell))
-		for _, c := range g.block {
-			if a.cells[c].touched {
-				frame = a.cells[c].now.append(frame, c, g.team)
-			}
-		}
-		out.Shared(i, frame)
+		out.Shared(i, b[begin:len(b):len(b)])
+	}
+	if a.shared = b; cap(b) > max(sharedKept, 8*len(b)) {
+		a.shared = nil // a crowd has left
 	}
 }
