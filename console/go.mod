@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261225075329-6324a7cf7eaa
+	github.com/troupe-go/troupe v0.0.0-20261225105954-0cd54421c67a
 	go.uber.org/goleak v1.3.0
 )
 

@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225075329-6324a7cf7eaa
+require github.com/troupe-go/troupe v0.0.0-20261225105954-0cd54421c67a
 
 replace github.com/troupe-go/troupe => ../..
