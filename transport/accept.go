@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"syscall"
 	"time"
 )
 
@@ -111,7 +112,7 @@ func (e *Endpoint) runHandshake(sock net.Conn) {
 	}
 	e.cfg.Metrics.Refused(err)
 	level := slog.LevelWarn
-	if errors.Is(err, io.EOF) {
+	if errors.Is(err, io.EOF) || errors.Is(err, syscall.EPIPE) {
 		level = slog.LevelDebug // it hung up: a probe, or a node that could not wait
 	}
 	e.cfg.Logger.Log(e.ctx, level, "refused a connection", "addr", sock.RemoteAddr().String(), "err", err)
