@@ -319,6 +319,7 @@ func farLedger(t *testing.T, c *troupetest.Cluster, id int64) troupe.Handle {
 	ref := troupe.ID("ledger", id)
 	_, err := troupe.Invoke(bg, troupe.HandleOf(c.Node(1), ref), &ledgerAll, counterNone{})
 	require.NoError(t, err)
+	synctest.Wait() // the way is free: what is sent now is encoded at once
 	return troupe.HandleOf(c.Node(1), ref)
 }
 
