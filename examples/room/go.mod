@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261225105954-0cd54421c67a
-	github.com/troupe-go/troupe/gate v0.0.0-20261225105954-0cd54421c67a
+	github.com/troupe-go/troupe v0.0.0-20261225115721-d397cd85508d
+	github.com/troupe-go/troupe/gate v0.0.0-20261225115721-d397cd85508d
 )
 
 require (

@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261225105954-0cd54421c67a
+	github.com/troupe-go/troupe v0.0.0-20261225115721-d397cd85508d
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 

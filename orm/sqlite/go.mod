@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/sqlite
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261225105954-0cd54421c67a
+	github.com/troupe-go/troupe v0.0.0-20261225115721-d397cd85508d
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
 )
