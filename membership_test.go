@@ -290,6 +290,9 @@ func TestClusterLogsMembers(t *testing.T) {
 					continue
 				}
 				t.Log(line)
+				if what == "has joined" && strings.Contains(line, "way to a node") {
+					continue // it came back amid a dial, of which the try through another node was faster
+				}
 				all++
 				if strings.Contains(line, what) && strings.Contains(line, "member="+c.Name(away)) {
 					about++
