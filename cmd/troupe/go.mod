@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225115721-d397cd85508d
+require github.com/troupe-go/troupe v0.0.0-20261225120322-d0781fc6ae3f
 
 replace github.com/troupe-go/troupe => ../..

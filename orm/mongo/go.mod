@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261225115721-d397cd85508d
+	github.com/troupe-go/troupe v0.0.0-20261225120322-d0781fc6ae3f
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 
