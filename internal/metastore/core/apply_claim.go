@@ -47,24 +47,24 @@ func (s *State) place(space Space, id ID, create bool) (place, Code) {
 
 func (p *place) get() (claim, bool) {
 	if p.ints != nil {
-		return p.ints.get(p.ik)
+		return get(p.ints, p.ik)
 	}
-	return p.s.named.get(p.nk)
+	return get(p.s.named, p.nk)
 }
 
 func (p *place) put(c claim) {
 	if p.ints != nil {
-		p.ints.put(p.ik, c)
+		put(p.ints, p.ik, c)
 	} else {
-		p.s.named.put(p.nk, c)
+		put(p.s.named, p.nk, c)
 	}
 }
 
 func (p *place) remove() {
 	if p.ints != nil {
-		p.ints.remove(p.ik)
+		remove(p.ints, p.ik)
 	} else {
-		p.s.named.remove(p.nk)
+		remove(p.s.named, p.nk)
 	}
 }
 

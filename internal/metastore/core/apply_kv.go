@@ -32,14 +32,14 @@ func (s *State) kvWrite(c KVWrite) Result {
 		return no(CodeStale) // its answer was acknowledged long ago
 	}
 	k := reqKey{c.Session, c.Req}
-	if a, ok := s.answers.get(k); ok {
+	if a, ok := get(s.answers, k); ok {
 		return Result{Outcome: Outcome{Code: a.code, Epoch: a.version}}
 	}
 	if len(s.requests[c.Session]) >= maxRequests {
 		return no(CodeExhausted)
 	}
 	res := s.kvApply(c)
-	s.answers.put(k, answer{code: res.Code, version: res.Epoch, index: s.index})
+	put(s.answers, k, answer{code: res.Code, version: res.Epoch, index: s.index})
 	s.requests[c.Session] = append(s.requests[c.Session], c.Req)
 	return res
 }
@@ -51,18 +51,18 @@ func (s *State) forget(by *Session, floor uint64) {
 	}
 	s.requests[by.Epoch] = slices.DeleteFunc(s.requests[by.Epoch], func(req uint64) bool {
 		if req < floor {
-			s.answers.remove(reqKey{by.Epoch, req})
+			remove(s.answers, reqKey{by.Epoch, req})
 		}
 		return req < floor
 	})
 	next := *by
 	next.floor = floor
-	s.sessions.put(numKey(by.Epoch), &next)
+	put(s.sessions, numKey(by.Epoch), &next)
 }
 
 func (s *State) kvApply(c KVWrite) Result {
 	k := textKey(c.Key)
-	old, ok := s.keys.get(k)
+	old, ok := get(s.keys, k)
 	version := old.version
 	if ok && old.session != 0 && !s.alive(old.session) {
 		version = 0 // died with its session, not swept yet
@@ -74,7 +74,7 @@ func (s *State) kvApply(c KVWrite) Result {
 		if !ok {
 			return no(CodeAbsent)
 		}
-		s.keys.remove(k)
+		remove(s.keys, k)
 		s.disown(old.session)
 		s.emit(Change{Type: ChangeKeyGone, Key: c.Key, Epoch: s.index, Session: old.session})
 		if version == 0 {
@@ -89,7 +89,7 @@ func (s *State) kvApply(c KVWrite) Result {
 		e.session = c.Session
 	}
 	s.own(e.session)
-	s.keys.put(k, e)
+	put(s.keys, k, e)
 	if strings.HasPrefix(c.Key, UnsavedPrefix) {
 		s.disturbed.Store(s.index)
 	}

@@ -10,7 +10,7 @@ func (s *State) acquireLease(c AcquireLease) Result {
 	case c.Name == "" || len(c.Name) > maxNameBytes || c.TTL < 0 || c.TTL > maxTTL || c.TTL > 0 && c.TTL < minTTL:
 		return no(CodeInvalid)
 	}
-	old, ok := s.leases.get(textKey(c.Name))
+	old, ok := get(s.leases, textKey(c.Name))
 	if ok {
 		owner := s.session(old.session)
 		switch {
@@ -26,7 +26,7 @@ func (s *State) acquireLease(c AcquireLease) Result {
 	}
 	l := lease{session: by.Epoch, epoch: s.index, ttl: c.TTL}
 	s.own(by.Epoch)
-	s.leases.put(textKey(c.Name), l)
+	put(s.leases, textKey(c.Name), l)
 	s.disown(old.session)
 	s.emit(Change{Type: ChangeLease, Key: c.Name, Session: by.Epoch, Epoch: l.epoch, Node: by.Node})
 	s.touchLease(c.Name, old, true) // the Grantor forgets a dead session's timer
@@ -48,7 +48,7 @@ func (s *State) heldLease(session uint64, name string, epoch uint64) (lease, Res
 	if code != CodeOK {
 		return lease{}, no(code)
 	}
-	l, ok := s.leases.get(textKey(name))
+	l, ok := get(s.leases, textKey(name))
 	owner := s.session(l.session)
 	switch {
 	case !ok || !owner.Alive():
@@ -66,7 +66,7 @@ func (s *State) renewLease(c RenewLease) Result {
 	}
 	if c.Seq > l.seq {
 		l.seq = c.Seq
-		s.leases.put(textKey(c.Name), l)
+		put(s.leases, textKey(c.Name), l)
 		s.touchLease(c.Name, l, false)
 	}
 	return yes(l.epoch)
@@ -82,7 +82,7 @@ func (s *State) releaseLease(c ReleaseLease) Result {
 }
 
 func (s *State) expireLease(c ExpireLease, term uint64) Result {
-	l, ok := s.leases.get(textKey(c.Name))
+	l, ok := get(s.leases, textKey(c.Name))
 	switch {
 	case !ok || l.epoch != c.Epoch || l.ttl == 0:
 		return no(CodeIgnored)
@@ -99,7 +99,7 @@ func (s *State) dropLease(name string, l lease) {
 	if l.epoch == s.index {
 		s.spent[leaseSpent(name)] = struct{}{}
 	}
-	s.leases.remove(textKey(name))
+	remove(s.leases, textKey(name))
 	s.disown(l.session)
 	s.emit(Change{Type: ChangeLeaseGone, Key: name, Session: l.session, Epoch: l.epoch})
 	s.touchLease(name, l, true)

@@ -42,7 +42,7 @@ func (s *State) openSession(c OpenSession) Result {
 		Epoch: s.index, Node: c.Node, Incarnation: c.Incarnation, State: SessionLive,
 		TTL: c.TTL, Info: c.Info, proof: c.Proof,
 	}
-	s.sessions.put(numKey(v.Epoch), v)
+	put(s.sessions, numKey(v.Epoch), v)
 	s.emit(Change{Type: ChangeSessionOpened, Session: v.Epoch, Epoch: v.Epoch, Node: v.Node})
 	s.touch(v)
 	return yes(v.Epoch)
@@ -77,7 +77,7 @@ func (s *State) renew(r Renewal) Outcome {
 	}
 	next := *v
 	next.RenewSeq, next.nonce = r.Seq, r.Nonce
-	s.sessions.put(numKey(v.Epoch), &next)
+	put(s.sessions, numKey(v.Epoch), &next)
 	s.touch(&next)
 	return Outcome{Epoch: r.Session}
 }
@@ -135,7 +135,7 @@ func (s *State) updateInfo(c UpdateInfo) Result {
 }
 
 func (s *State) update(v *Session) {
-	s.sessions.put(numKey(v.Epoch), v)
+	put(s.sessions, numKey(v.Epoch), v)
 	s.emit(Change{Type: ChangeSessionUpdated, Session: v.Epoch, Epoch: v.Epoch, Node: v.Node})
 }
 
@@ -144,15 +144,15 @@ func (s *State) kill(v *Session) {
 	next := *v
 	next.State = SessionDead
 	for _, req := range s.requests[v.Epoch] {
-		s.answers.remove(reqKey{v.Epoch, req})
+		remove(s.answers, reqKey{v.Epoch, req})
 	}
 	delete(s.requests, v.Epoch)
 	if s.owned[v.Epoch] > 0 {
 		s.disturbed.Store(s.index)
 		s.deadHeld++
-		s.sessions.put(numKey(v.Epoch), &next)
+		put(s.sessions, numKey(v.Epoch), &next)
 	} else {
-		s.sessions.remove(numKey(v.Epoch))
+		remove(s.sessions, numKey(v.Epoch))
 	}
 	s.emit(Change{Type: ChangeSessionDead, Session: v.Epoch, Epoch: v.Epoch, Node: v.Node})
 	s.touch(&next)

@@ -56,7 +56,7 @@ func (s *State) acquireWorker(c AcquireWorker) Result {
 	var bestMark int64
 	bestOther := false
 	for n := range c.Limit {
-		w, ok := s.workers.get(workerKey{c.Pool, n})
+		w, ok := get(s.workers, workerKey{c.Pool, n})
 		if ok && w.session == by.Epoch {
 			return workerResult(n, w) // a retry
 		}
@@ -77,10 +77,10 @@ func (s *State) acquireWorker(c AcquireWorker) Result {
 		return no(CodeExhausted)
 	}
 	k := workerKey{c.Pool, best}
-	old, _ := s.workers.get(k)
+	old, _ := get(s.workers, k)
 	w := worker{session: by.Epoch, epoch: s.index, mark: max(old.mark, s.floorOf(best, c.Limit))}
 	s.own(by.Epoch)
-	s.workers.put(k, w)
+	put(s.workers, k, w)
 	s.disown(old.session)
 	s.emit(Change{Type: ChangeWorker, Key: c.Pool, Session: by.Epoch, Epoch: w.epoch, Node: by.Node})
 	return workerResult(best, w)
@@ -100,7 +100,7 @@ func (s *State) markWorker(c MarkWorker) Result {
 		return no(code)
 	}
 	k := workerKey{c.Pool, c.Number}
-	w, ok := s.workers.get(k)
+	w, ok := get(s.workers, k)
 	switch {
 	case !ok:
 		return no(CodeAbsent)
@@ -111,7 +111,7 @@ func (s *State) markWorker(c MarkWorker) Result {
 	if c.Release {
 		w.session = 0
 	}
-	s.workers.put(k, w)
+	put(s.workers, k, w)
 	if c.Release {
 		s.disown(by.Epoch)
 	}

@@ -13,8 +13,8 @@ import (
 func (s *State) Clone() *State {
 	c := &State{
 		cluster: s.cluster, formats: s.formats, idFloor: s.idFloor, cursor: s.cursor,
-		sessions: s.sessions.clone(), actors: s.actors.clone(), named: s.named.clone(), slots: s.slots.clone(),
-		workers: s.workers.clone(), leases: s.leases.clone(), keys: s.keys.clone(), answers: s.answers.clone(),
+		sessions: clone(s.sessions), actors: clone(s.actors), named: clone(s.named), slots: clone(s.slots),
+		workers: clone(s.workers), leases: clone(s.leases), keys: clone(s.keys), answers: clone(s.answers),
 		owned: maps.Clone(s.owned), deadHeld: s.deadHeld, requests: map[uint64][]uint64{},
 		spent: map[spentKey]struct{}{}, hashes: s.hashes,
 	}
@@ -29,7 +29,7 @@ func (s *State) Clone() *State {
 	return c
 }
 
-func (t *table[K, V]) clone() *table[K, V] {
+func clone[K tableKey, V any](t *table[K, V]) *table[K, V] {
 	c := newTable(len(t.shards), t.hash)
 	for i := range t.shards {
 		c.shards[i].m = maps.Clone(t.shards[i].m)

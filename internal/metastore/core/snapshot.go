@@ -47,9 +47,9 @@ func (s *State) Snapshot() *Snapshot {
 	}
 	return &Snapshot{
 		head: head, hash: s.Hash(), index: s.applied.Load(), format: s.Format(), kinds: s.kinds.Load().name,
-		sessions: s.sessions.freeze(), actors: s.actors.freeze(), named: s.named.freeze(),
-		slots: s.slots.freeze(), workers: s.workers.freeze(), leases: s.leases.freeze(),
-		keys: s.keys.freeze(), answers: s.answers.freeze(),
+		sessions: freeze(s.sessions), actors: freeze(s.actors), named: freeze(s.named),
+		slots: freeze(s.slots), workers: freeze(s.workers), leases: freeze(s.leases),
+		keys: freeze(s.keys), answers: freeze(s.answers),
 	}
 }
 
@@ -218,31 +218,31 @@ func (s *State) restoreRecord(tag byte, r *reader) {
 		r.b = nil
 	case tagSession:
 		v := r.session()
-		s.sessions.put(numKey(v.Epoch), v)
+		put(s.sessions, numKey(v.Epoch), v)
 	case tagActor, tagSlot:
 		t := s.actors
 		if tag == tagSlot {
 			t = s.slots
 		}
 		k := intKey{s.restoredKind(r), r.varint()}
-		t.put(k, claim{r.uvarint(), r.uvarint()})
+		put(t, k, claim{r.uvarint(), r.uvarint()})
 	case tagNamed:
 		k := nameKey{s.restoredKind(r), r.string()}
-		s.named.put(k, claim{r.uvarint(), r.uvarint()})
+		put(s.named, k, claim{r.uvarint(), r.uvarint()})
 	case tagWorker:
 		k := workerKey{r.string(), r.u32("worker")}
-		s.workers.put(k, worker{r.uvarint(), r.uvarint(), r.varint()})
+		put(s.workers, k, worker{r.uvarint(), r.uvarint(), r.varint()})
 	case tagLease:
 		k := textKey(r.string())
-		s.leases.put(k, lease{r.uvarint(), r.uvarint(), r.uvarint(), int64(r.uvarint())})
+		put(s.leases, k, lease{r.uvarint(), r.uvarint(), r.uvarint(), int64(r.uvarint())})
 	case tagKey:
 		k := textKey(r.string())
 		e := entry{version: r.uvarint(), session: r.uvarint()}
 		e.value = r.bytes()
-		s.keys.put(k, e)
+		put(s.keys, k, e)
 	case tagAnswer:
 		k := reqKey{r.uvarint(), r.uvarint()}
-		s.answers.put(k, answer{Code(r.byte()), r.uvarint(), r.uvarint()})
+		put(s.answers, k, answer{Code(r.byte()), r.uvarint(), r.uvarint()})
 	default:
 		r.fail("unknown section")
 	}

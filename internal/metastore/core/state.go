@@ -363,7 +363,7 @@ func (s *State) intern(kind string) (uint32, bool) {
 }
 
 func (s *State) session(epoch uint64) *Session {
-	v, _ := s.sessions.get(numKey(epoch))
+	v, _ := get(s.sessions, numKey(epoch))
 	return v
 }
 
@@ -401,6 +401,6 @@ func (s *State) disown(session uint64) {
 	delete(s.owned, session)
 	if v := s.session(session); v != nil && v.State == SessionDead {
 		s.deadHeld--
-		s.sessions.remove(numKey(session))
+		remove(s.sessions, numKey(session))
 	}
 }

@@ -22,37 +22,37 @@ func (s *State) sweepShard(i int) int {
 	dead := func(session uint64) bool { return session != 0 && !s.alive(session) }
 	deadClaim := func(c claim) bool { return dead(c.session) }
 	if i < claimShards {
-		return s.actors.sweepShard(i, deadClaim, func(_ intKey, c claim) (claim, bool) {
+		return sweepShard(s.actors, i, deadClaim, func(_ intKey, c claim) (claim, bool) {
 			s.disown(c.session)
 			return c, false
 		})
 	}
 	if i -= claimShards; i < claimShards {
-		return s.named.sweepShard(i, deadClaim, func(_ nameKey, c claim) (claim, bool) {
+		return sweepShard(s.named, i, deadClaim, func(_ nameKey, c claim) (claim, bool) {
 			s.disown(c.session)
 			return c, false
 		})
 	}
 	if i -= claimShards; i < claimShards {
-		return s.leases.sweepShard(i, func(l lease) bool { return dead(l.session) }, func(k textKey, l lease) (lease, bool) {
+		return sweepShard(s.leases, i, func(l lease) bool { return dead(l.session) }, func(k textKey, l lease) (lease, bool) {
 			s.disown(l.session)
 			s.touchLease(string(k), l, true)
 			return l, false
 		})
 	}
 	if i -= claimShards; i < claimShards {
-		return s.keys.sweepShard(i, func(e entry) bool { return dead(e.session) }, func(_ textKey, e entry) (entry, bool) {
+		return sweepShard(s.keys, i, func(e entry) bool { return dead(e.session) }, func(_ textKey, e entry) (entry, bool) {
 			s.disown(e.session)
 			return e, false
 		})
 	}
 	if i -= claimShards; i < smallShards {
-		return s.slots.sweepShard(i, deadClaim, func(_ intKey, c claim) (claim, bool) {
+		return sweepShard(s.slots, i, deadClaim, func(_ intKey, c claim) (claim, bool) {
 			s.disown(c.session)
 			return c, false
 		})
 	}
-	return s.workers.sweepShard(i-smallShards, func(w worker) bool { return dead(w.session) },
+	return sweepShard(s.workers, i-smallShards, func(w worker) bool { return dead(w.session) },
 		func(_ workerKey, w worker) (worker, bool) {
 			s.disown(w.session)
 			w.session = 0 // the mark outlives the session

@@ -22,6 +22,9 @@ type tableKey interface {
 //
 // Writers (put, remove, sweepShard) are serialised by the caller: only Apply
 // writes.
+//
+// It has functions and no methods: Go compiles the methods of a generic type again in each package
+// that can reach it through fields, which is every package of a game.
 type table[K tableKey, V any] struct {
 	shards []shard[K, V]
 	hash   func(K, V) uint64
@@ -42,22 +45,22 @@ func newTable[K tableKey, V any](shards int, hash func(K, V) uint64) *table[K, V
 	return &table[K, V]{shards: make([]shard[K, V], shards), hash: hash}
 }
 
-func (t *table[K, V]) shard(k K) *shard[K, V] {
+func shardOf[K tableKey, V any](t *table[K, V], k K) *shard[K, V] {
 	return &t.shards[k.shardHash()&uint64(len(t.shards)-1)]
 }
 
-func (t *table[K, V]) get(k K) (V, bool) {
-	s := t.shard(k)
+func get[K tableKey, V any](t *table[K, V], k K) (V, bool) {
+	s := shardOf(t, k)
 	s.mu.RLock()
 	v, ok := s.m[k]
 	s.mu.RUnlock()
 	return v, ok
 }
 
-func (t *table[K, V]) put(k K, v V) {
-	s := t.shard(k)
+func put[K tableKey, V any](t *table[K, V], k K, v V) {
+	s := shardOf(t, k)
 	s.mu.Lock()
-	t.own(s)
+	ownShard(t, s)
 	if old, ok := s.m[k]; ok {
 		t.sum -= t.hash(k, old)
 	} else {
@@ -68,22 +71,22 @@ func (t *table[K, V]) put(k K, v V) {
 	t.sum += t.hash(k, v)
 }
 
-func (t *table[K, V]) remove(k K) {
-	s := t.shard(k)
+func remove[K tableKey, V any](t *table[K, V], k K) {
+	s := shardOf(t, k)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	old, ok := s.m[k]
 	if !ok {
 		return
 	}
-	t.own(s)
+	ownShard(t, s)
 	delete(s.m, k)
 	t.count--
 	t.sum -= t.hash(k, old)
 }
 
-// own makes the shard's map private to the table before a write.
-func (t *table[K, V]) own(s *shard[K, V]) {
+// ownShard makes the shard's map private to the table before a write.
+func ownShard[K tableKey, V any](t *table[K, V], s *shard[K, V]) {
 	if s.m == nil {
 		s.m = make(map[K]V)
 	} else if s.stamp != t.frozen {
@@ -95,7 +98,7 @@ func (t *table[K, V]) own(s *shard[K, V]) {
 // sweepShard calls visit for every record of shard i and returns how many it
 // visited. visit returns the new value and whether to keep the record. The
 // outcome must not depend on the order of the calls (R1).
-func (t *table[K, V]) sweepShard(i int, dead func(V) bool, visit func(K, V) (V, bool)) int {
+func sweepShard[K tableKey, V any](t *table[K, V], i int, dead func(V) bool, visit func(K, V) (V, bool)) int {
 	s := &t.shards[i]
 	n := len(s.m)
 	any := false
@@ -110,7 +113,7 @@ func (t *table[K, V]) sweepShard(i int, dead func(V) bool, visit func(K, V) (V, 
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t.own(s)
+	ownShard(t, s)
 	for k, old := range s.m {
 		if !dead(old) {
 			continue
@@ -129,7 +132,7 @@ func (t *table[K, V]) sweepShard(i int, dead func(V) bool, visit func(K, V) (V, 
 }
 
 // freeze returns the current records. The maps are never written again.
-func (t *table[K, V]) freeze() frozenTable[K, V] {
+func freeze[K tableKey, V any](t *table[K, V]) frozenTable[K, V] {
 	f := frozenTable[K, V]{maps: make([]map[K]V, len(t.shards)), count: t.count}
 	for i := range t.shards {
 		f.maps[i] = t.shards[i].m
@@ -140,7 +143,7 @@ func (t *table[K, V]) freeze() frozenTable[K, V] {
 
 // each calls f for a copy of every record, shard by shard, until it returns
 // false. It may run beside Apply; it is not a consistent cut.
-func (t *table[K, V]) each(f func(K, V) bool) {
+func each[K tableKey, V any](t *table[K, V], f func(K, V) bool) {
 	for i := range t.shards {
 		s := &t.shards[i]
 		s.mu.RLock()

@@ -46,11 +46,11 @@ func (s *State) lookup(space Space, id ID) (Owner, bool) {
 	var c claim
 	switch {
 	case space == SpaceSlot:
-		c, ok = s.slots.get(intKey{kind, id.Key})
+		c, ok = get(s.slots, intKey{kind, id.Key})
 	case id.Name != "":
-		c, ok = s.named.get(nameKey{kind, id.Name})
+		c, ok = get(s.named, nameKey{kind, id.Name})
 	default:
-		c, ok = s.actors.get(intKey{kind, id.Key})
+		c, ok = get(s.actors, intKey{kind, id.Key})
 	}
 	if !ok {
 		return Owner{}, false
@@ -79,7 +79,7 @@ func (s *State) Slots(kind string) []Slot {
 		return nil
 	}
 	var list []Slot
-	s.slots.each(func(k intKey, c claim) bool {
+	each(s.slots, func(k intKey, c claim) bool {
 		if k.kind == n {
 			if o, ok := s.owner(c.session, c.epoch); ok {
 				list = append(list, Slot{uint32(k.key), o})
@@ -96,13 +96,13 @@ func (s *State) Slots(kind string) []Slot {
 func (s *State) ClaimsOf(session uint64) []IDEpoch {
 	var list []IDEpoch
 	kinds := s.kinds.Load
-	s.actors.each(func(k intKey, c claim) bool {
+	each(s.actors, func(k intKey, c claim) bool {
 		if c.session == session {
 			list = append(list, IDEpoch{ID{Kind: kinds().name[k.kind], Key: k.key}, c.epoch})
 		}
 		return true
 	})
-	s.named.each(func(k nameKey, c claim) bool {
+	each(s.named, func(k nameKey, c claim) bool {
 		if c.session == session {
 			list = append(list, IDEpoch{ID{Kind: kinds().name[k.kind], Name: k.name}, c.epoch})
 		}
@@ -124,7 +124,7 @@ func (s *State) Session(epoch uint64) (*Session, bool) {
 // Sessions returns the live and draining sessions, ordered by node name.
 func (s *State) Sessions() []*Session {
 	var list []*Session
-	s.sessions.each(func(_ numKey, v *Session) bool {
+	each(s.sessions, func(_ numKey, v *Session) bool {
 		if v.Alive() {
 			list = append(list, v)
 		}
@@ -138,7 +138,7 @@ func (s *State) Sessions() []*Session {
 
 // LookupLease returns the live holder of a lease.
 func (s *State) LookupLease(name string) (Owner, bool) {
-	l, ok := s.leases.get(textKey(name))
+	l, ok := get(s.leases, textKey(name))
 	if !ok {
 		return Owner{}, false
 	}
@@ -155,7 +155,7 @@ type KV struct {
 
 // Get returns a key.
 func (s *State) Get(key string) (KV, bool) {
-	e, ok := s.keys.get(textKey(key))
+	e, ok := get(s.keys, textKey(key))
 	if !ok || e.session != 0 && !s.alive(e.session) {
 		return KV{}, false
 	}
@@ -165,7 +165,7 @@ func (s *State) Get(key string) (KV, bool) {
 // List returns the keys with a prefix, in order. Cost: all keys.
 func (s *State) List(prefix string) []KV {
 	var list []KV
-	s.keys.each(func(k textKey, e entry) bool {
+	each(s.keys, func(k textKey, e entry) bool {
 		if strings.HasPrefix(string(k), prefix) && (e.session == 0 || s.alive(e.session)) {
 			list = append(list, KV{string(k), e.value, e.version, e.session})
 		}
@@ -178,13 +178,13 @@ func (s *State) List(prefix string) []KV {
 // EachTimer calls f for everything that the Grantor times: live sessions and
 // leases with a TTL of their own, in no particular order.
 func (s *State) EachTimer(f func(Touch)) {
-	s.sessions.each(func(_ numKey, v *Session) bool {
+	each(s.sessions, func(_ numKey, v *Session) bool {
 		if v.Alive() {
 			f(Touch{Session: v.Epoch, Seq: v.RenewSeq, TTL: v.TTL})
 		}
 		return true
 	})
-	s.leases.each(func(k textKey, l lease) bool {
+	each(s.leases, func(k textKey, l lease) bool {
 		if l.ttl > 0 && s.alive(l.session) {
 			f(Touch{Lease: string(k), Epoch: l.epoch, Seq: l.seq, TTL: l.ttl})
 		}
