@@ -25,13 +25,22 @@ import (
 type site struct {
 	layout Layout
 	// server is nil if this node has none.
-	server *server.Server
+	server ownServer
 	nc     *nats.Conn // nil: it has not found it yet
 	js     jetstream.JetStream
 	// addresses are those to which nc has connected at first.
 	addresses string
 	// replicas is how many copies a stream gets that this node makes; see the constants.
 	replicas int
+}
+
+// ownServer is a *server.Server. With that type in a field, Go would compile the server's generic
+// types again in each package that imports this one.
+type ownServer interface {
+	nats.InProcessConnProvider
+	JetStreamEnabled() bool
+	Shutdown()
+	WaitForShutdown()
 }
 
 // What a node does if there is no stream, besides making one with so many copies.
@@ -181,7 +190,7 @@ func (q *Queue) ask() (Layout, error) {
 
 // tend is what a node does while nothing changes for it.
 func (q *Queue) tend(l Layout) error {
-	s := q.here().server
+	s, _ := q.here().server.(*server.Server)
 	if l.From == q.node.Name() && q.copied != l.Cluster {
 		if err := q.move(l); err != nil {
 			return fmt.Errorf("mq: the letters of the only server that there was, in %s, are not copied yet: %w", q.cfg.onlyFolder(), err)

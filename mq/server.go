@@ -139,7 +139,7 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 	return s, nil
 }
 
-func stopServer(s *server.Server) {
+func stopServer(s ownServer) {
 	if s != nil {
 		s.Shutdown()
 		s.WaitForShutdown()
