@@ -142,6 +142,24 @@ func (n *Node) SendEncoded(ref Ref, number int32, args []byte, access Access) er
 	return h.sendSlow(e)
 }
 
+// SendEncodedHere is SendEncoded for a caller who can spare its goroutine. If the actor is on this
+// node and idle, turn may be a function that runs the handler, and that of an idle actor to which
+// that one sends, so that no other goroutine has to wake. The message counts as sent, but the
+// actor does nothing until turn is called: call it at once, and once. It takes as long as those
+// actors have messages.
+func (n *Node) SendEncodedHere(ref Ref, number int32, args []byte, access Access) (turn func(), err error) {
+	h, e, err := n.prepareEncoded(ref, number, args, access)
+	if err != nil {
+		return nil, &CallError{To: ref, Method: fmt.Sprint(number), Err: err}
+	}
+	c := h.to
+	near := c != nil && (ref.Node == "" || ref.Node == n.name) && (!c.kind.clustered || c.where.Load() == whereHere)
+	if near && h.admit() == nil && c.kind.everFits(&e) && c.tryAcquire() {
+		return n.sched.lend(c, &e), nil
+	}
+	return nil, h.sendSlow(e)
+}
+
 func (n *Node) prepareEncoded(ref Ref, number int32, args []byte, access Access) (Handle, envelope, error) {
 	h := HandleOf(n, ref)
 	if ref.IsZero() {

@@ -250,6 +250,73 @@ func (s *sleeper) Nap(_ context.Context, long bool) (int64, error) {
 	return 5, nil
 }
 
+// sprinter does what the test says, with each baton.
+type sprinter struct {
+	Actor
+	do func(*sprinter)
+}
+
+func (r *sprinter) Baton(context.Context) error { r.do(r); return nil }
+
+func TestSendEncodedHere(t *testing.T) {
+	// run has a row of idle sprinters, and send sends to the first.
+	run := func(name string, sprinters int, do func(), test func(t *testing.T, n *Node, send func() func())) {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := startNode(t, Config{}, Local[sprinter]("sprinter"), Virtual[sleeper]("sleeper"))
+				var first Ref
+				for range sprinters {
+					next := first
+					pass := func(r *sprinter) {
+						if do(); !next.IsZero() {
+							require.NoError(t, SendFrom(r, next, "Baton"))
+						}
+					}
+					ref, err := Spawn(n, "sprinter", func(r *sprinter) { r.do = pass })
+					require.NoError(t, err)
+					first = ref
+				}
+				require.NoError(t, n.Send(ID("sleeper", 1), "Nap", false)) // now there is a worker
+				test(t, n, func() func() {
+					synctest.Wait()
+					turn, err := n.SendEncodedHere(first, n.Kinds()[1].Methods[0].Info().Number, nil, AccessSystem)
+					require.NoError(t, err)
+					return turn
+				})
+			})
+		})
+	}
+	var turns atomic.Int32
+	slow := func() { time.Sleep(time.Second); turns.Add(1) }
+	run("what comes meanwhile waits", 1, slow, func(t *testing.T, _ *Node, send func() func()) {
+		turn := send()
+		require.Nil(t, send(), "it is not idle")
+		time.Sleep(time.Minute)
+		require.Zero(t, turns.Load())
+		turn()
+		require.EqualValues(t, 2, turns.Swap(0))
+	})
+	run("a worker goes on with a long row", 10, slow, func(t *testing.T, _ *Node, send func() func()) {
+		send()()
+		require.LessOrEqual(t, turns.Load(), int32(lentCells))
+		time.Sleep(time.Minute)
+		require.EqualValues(t, 10, turns.Swap(0))
+	})
+	run("Stop waits for the turn", 1, slow, func(t *testing.T, n *Node, send func() func()) {
+		go send()()
+		require.NoError(t, n.Stop(t.Context()))
+		require.EqualValues(t, 1, turns.Swap(0))
+	})
+	run("the handler ends the goroutine", 1, func() { turns.Add(1); runtime.Goexit() }, func(t *testing.T, n *Node, send func() func()) {
+		for range 2 {
+			go send()()
+			time.Sleep(time.Minute)
+		}
+		require.NoError(t, n.Stop(t.Context()))
+		require.EqualValues(t, 2, turns.Swap(0))
+	})
+}
+
 // CallEncodedHere runs the turn of an idle actor itself, and ends with it; for a busy one it
 // waits as CallEncoded does.
 func TestCallEncodedHere(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,10 +31,10 @@ type scheduler struct {
 	total  int           // workers that have not ended
 	quiet  chan struct{} // closed when all are parked; nil if nobody waits
 	closed bool
-	users  []*worker // that have used their place; see place
+	users  []*worker // that have used their place lately; see place
 	// lookTimer runs look; nil until it is needed.
 	lookTimer *time.Timer
-	watching  atomic.Bool // lookTimer is armed, or look runs; written under mu
+	watching  bool // lookTimer is armed, or look runs
 
 	workers sync.WaitGroup
 }
@@ -49,6 +50,7 @@ type worker struct {
 	at    time.Duration // when the job was given, 0 unless sampled
 	clean bool          // the goroutine ends because it was told to
 	wakes uint32        // how often it was woken
+	lent  func()        // scheduler.standIn for this worker; nil until it is needed
 
 	place  place       // a cell to be run when the turn is over; see place
 	listed atomic.Bool // in scheduler.users
@@ -174,6 +176,50 @@ func (s *scheduler) work(w *worker) {
 			w.gather()
 		}
 	}
+}
+
+// lend is give for a caller who does the job itself, by calling what lend returns: the goroutine
+// of the worker stays parked. If no worker is, a new one does the job, and the result is nil.
+func (s *scheduler) lend(c *cell, first *envelope) func() {
+	w, made := s.ready(s.idle(), c)
+	w.turn.env = *first
+	if made {
+		s.wake(w, made)
+		return nil
+	}
+	if w.lent == nil {
+		w.lent = func() { s.standIn(w) }
+	}
+	return w.lent
+}
+
+// lentCells is how many cells somebody runs in a worker's place: actors may wake each other
+// for ever.
+const lentCells = 2
+
+// standIn is work on the goroutine of who was lent w.
+func (s *scheduler) standIn(w *worker) {
+	returned := false
+	defer func() {
+		if !returned {
+			s.replace(w)
+			w.cell = nil
+		}
+		if !returned || w.cell != nil || !s.park(w) {
+			w.wake <- struct{}{} // to go on, or without a cell to end
+		}
+	}()
+	w.turn.worker = w
+	if w.at != 0 {
+		s.node.sampler.age(w)
+	}
+	for n := 0; n < lentCells && w.cell != nil; n++ {
+		if !w.cell.runOne(&w.turn) {
+			w.cell.run(&w.turn)
+		}
+		w.cell = w.place.take(&w.turn.env)
+	}
+	returned = true
 }
 
 // An actor that many call at the same time has its worker woken by the first of them,
@@ -311,7 +357,8 @@ func (s *scheduler) wait(ctx context.Context) error {
 // it on. Only the worker puts one in, and only while the place is empty: so the
 // message beside it belongs to the worker, then to who took the cell. N2: a
 // place is looked at while a cell is in it: keep stores the cell before it reads
-// watching, and look stores watching before it reads the places.
+// listed, and look stores listed before it reads the place.
+// It looks while any worker is listed.
 //
 // A worker that goes from place to place lets other goroutines run at each look:
 // what a yield costs, mostly the switch to another processor, is lost in 500 us.
@@ -343,9 +390,8 @@ func (w *worker) keep(c *cell, first *envelope) bool {
 	}
 	p.cell.Store(c)
 	p.hops.Add(1)
-	s := &c.kind.node.sched
-	if !w.listed.Load() || !s.watching.Load() {
-		s.watch(w)
+	if !w.listed.Load() {
+		c.kind.node.sched.watch(w)
 	}
 	return true
 }
@@ -409,10 +455,10 @@ func (s *scheduler) watch(w *worker) {
 		w.listed.Store(true)
 		s.users = append(s.users, w)
 	}
-	if s.watching.Load() || s.closed {
+	if s.watching || s.closed {
 		return
 	}
-	s.watching.Store(true)
+	s.watching = true
 	if s.lookTimer == nil {
 		s.lookTimer = time.AfterFunc(lookPeriod, s.look)
 	} else {
@@ -423,15 +469,7 @@ func (s *scheduler) watch(w *worker) {
 // unlist forgets a worker that ends, and hands on what is in its place.
 func (s *scheduler) unlist(w *worker) {
 	s.mu.Lock()
-	for i, u := range s.users {
-		if u == w {
-			last := len(s.users) - 1
-			s.users[i] = s.users[last]
-			s.users[last] = nil
-			s.users = s.users[:last]
-			break
-		}
-	}
+	s.users = slices.DeleteFunc(s.users, func(u *worker) bool { return u == w })
 	s.mu.Unlock()
 	w.handOn()
 }
@@ -441,30 +479,21 @@ func (s *scheduler) unlist(w *worker) {
 func (s *scheduler) look() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	used := false
-	for _, w := range s.users {
-		hops := w.place.hops.Load()
-		if hops != w.seen {
-			w.seen, used = hops, true
+	s.users = slices.DeleteFunc(s.users, func(w *worker) (rests bool) {
+		if hops := w.place.hops.Load(); hops != w.seen {
+			w.seen = hops
 			w.yield.Store(true)
-			continue
+			return false
 		}
+		w.listed.Store(false) // N2
 		var first envelope
 		if c := w.place.takeAway(&first); c != nil {
 			s.start(s.idleLocked(), c, &first)
 		}
-	}
-	if used && !s.closed {
+		return true
+	})
+	if s.watching = len(s.users) > 0 && !s.closed; s.watching {
 		s.lookTimer.Reset(lookPeriod)
-		return
-	}
-	s.watching.Store(false) // N2
-	for _, w := range s.users {
-		if w.place.cell.Load() != nil && !s.closed {
-			s.watching.Store(true)
-			s.lookTimer.Reset(lookPeriod)
-			return
-		}
 	}
 }
 
