@@ -208,7 +208,6 @@ func (g *Gate) runUpkeep() {
 			for _, s := range g.snapshot() {
 				s.upkeep(now)
 			}
-			g.readers.upkeep()
 			g.forgetMoved(now)
 			g.checkAlone()
 			if g.cfg.line != nil {

@@ -173,12 +173,14 @@ func (l *link) farewell(err error) string {
 
 // setDeadline runs before every read.
 func (l *link) setDeadline(partial bool) {
-	t, now := l.g.cfg.Timeouts, time.Now()
+	t := &l.g.cfg.Timeouts
 	limit := t.Idle
 	if partial {
 		limit = t.Frame
 	}
 	switch {
+	case !partial && !l.completes && limit > 0 && time.Until(l.deadline) > limit-limit/8:
+		return // recent enough
 	case l.leaving(), l.watched != nil && l.watched.wasLate():
 		return // the goodbye has set its own, and a deadline that was reached holds
 	case limit < 0:
@@ -186,9 +188,8 @@ func (l *link) setDeadline(partial bool) {
 		return
 	case partial && l.completes:
 		return // the frame's time runs from its first byte
-	case !partial && !l.completes && l.deadline.Sub(now) > limit-limit/8:
-		return // recent enough
 	}
+	now := time.Now()
 	l.deadline, l.completes = now.Add(limit), partial
 	_ = l.conn.SetReadDeadline(l.deadline)
 	if l.leaving() { // sayGoodbye was between our two looks
@@ -297,12 +298,12 @@ const writeShare = 256 << 10
 // setWriteDeadline bounds the next write of n bytes by Timeouts.Write, or an eighth less: a
 // deadline that is recent enough stays.
 func (l *link) setWriteDeadline(n int) {
-	t, now := l.g.cfg.Timeouts.Write, time.Now()
+	t := l.g.cfg.Timeouts.Write
 	limit := t * time.Duration(1+n/writeShare)
-	if left := l.writeDeadline.Sub(now); t <= 0 || left > limit-t/8 && left <= limit {
+	if left := time.Until(l.writeDeadline); t <= 0 || left > limit-t/8 && left <= limit {
 		return
 	}
-	l.writeDeadline = now.Add(limit)
+	l.writeDeadline = time.Now().Add(limit)
 	_ = l.conn.SetWriteDeadline(l.writeDeadline)
 }
 

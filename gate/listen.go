@@ -155,7 +155,7 @@ func (g *Gate) listen(l net.Listener) (*limitedListener, error) {
 		_ = l.Close()
 		return nil, fmt.Errorf("%w: plain text on %v, which is not loopback: set TLS, or PlainText behind a proxy that ends it", ErrConfig, addr)
 	}
-	limited := &limitedListener{Listener: l, g: g}
+	limited := &limitedListener{Listener: g.readers.listener(l), g: g}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.stopped.Load() {
@@ -262,7 +262,7 @@ func (c *meteredConn) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	lim := &c.g.cfg.Limits
-	if pause := c.rate.take(time.Now(), float64(n), lim.BytesPerSecond, lim.ByteBurst); pause > 0 && err == nil {
+	if pause := c.rate.take(c.g.clock(), float64(n), lim.BytesPerSecond, lim.ByteBurst); pause > 0 && err == nil {
 		err = c.g.pause(pause)
 	}
 	return n, err

@@ -148,11 +148,12 @@ func (*nodeServer) Reset(context.Context) error           { return nil }
 func (*nodeServer) Set(context.Context, string) error     { return nil }
 func (*nodeServer) Stats(context.Context) (string, error) { return "", nil }
 
-func startNode(t *testing.T, name string, change func(*Config)) (*troupe.Node, *Gate, string) {
+func startNode(t *testing.T, name string, change func(*Config), more ...troupe.Kind) (*troupe.Node, *Gate, string) {
 	t.Helper()
 	node, err := troupe.New(troupe.Config{Name: name, Logger: quietLog()})
 	require.NoError(t, err)
 	require.NoError(t, node.Register(troupe.Virtual[nodePlayer]("player"), troupe.Virtual[nodeServer]("server")))
+	require.NoError(t, node.Register(more...))
 	cluster, err := Join(node)
 	require.NoError(t, err)
 	cfg := Config{Keys: testKeys, Logger: quietLog(), Limits: Limits{MessagesPerSecond: -1}, Timeouts: Timeouts{Linger: 50 * time.Millisecond}}

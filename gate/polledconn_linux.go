@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// A polledConn is a TCP connection that a readerPool can watch. Before and after that it is
-// the connection of package net. Meanwhile Read does not wait: without anything to be read it
-// returns errNothing.
+// A polledConn is a TCP connection that a readerPool can watch. Meanwhile Read does not wait:
+// without anything to be read it returns errNothing.
 //
-// The connection is taken from package net, whose own poller would wake up for it, too.
+// Go's own poller would wake up for the connection, too. So it has it only before and after
+// that, if at all.
 type polledConn struct {
 	pool          *readerPool
 	link          *link // set by watch
@@ -25,8 +25,9 @@ type polledConn struct {
 
 	// use is held to use tcp or fd, and alone to change them.
 	use    sync.RWMutex
-	tcp    *net.TCPConn // nil: it is watched, or closed
-	fd     int          // -1: it is not watched
+	tcp    waitingSocket // nil: there is fd, or it is closed
+	fd     int           // -1: there is none
+	fresh  bool          // fd is not watched yet; changed by who reads
 	closed bool
 
 	state atomic.Uint32 // connSilent, connRuns or connHeard
@@ -43,8 +44,16 @@ type polledConn struct {
 	readBy  time.Time
 	writeBy time.Time
 	timer   *time.Timer
-	timerAt time.Time    // zero: it does not run
-	waits   *net.TCPConn // a Write that waits
+	timerAt time.Time     // zero: it does not run
+	waits   waitingSocket // a Write that waits
+}
+
+// A waitingSocket is one that Go's poller has: a *net.TCPConn or an *os.File.
+type waitingSocket interface {
+	io.ReadWriteCloser
+	syscall.Conn
+	SetReadDeadline(time.Time) error
+	SetWriteDeadline(time.Time) error
 }
 
 const (
@@ -66,20 +75,19 @@ func (p *readerPool) pollable(conn net.Conn) net.Conn {
 func (c *polledConn) watch(l *link) bool {
 	c.use.Lock()
 	defer c.use.Unlock()
-	if c.tcp == nil {
+	c.link, c.empty = l, false
+	if c.tcp != nil {
+		var fd int
+		if control(c.tcp, func(old int) (err error) { fd, err = duplicate(old); return err }) != nil {
+			return false
+		}
+		_ = c.tcp.Close() // fd stays open
+		c.tcp, c.fd, c.fresh = nil, fd, true
+	}
+	if c.closed || !c.pool.watch(c, c.fd) {
 		return false
 	}
-	fd, err := duplicate(c.tcp)
-	if err != nil {
-		return false
-	}
-	c.link = l
-	if !c.pool.watch(c, fd) {
-		_ = syscall.Close(fd)
-		return false
-	}
-	_ = c.tcp.Close() // fd stays open
-	c.tcp, c.fd = nil, fd
+	c.fresh = false
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.readBy.IsZero() {
@@ -88,18 +96,19 @@ func (c *polledConn) watch(l *link) bool {
 	return true
 }
 
-func duplicate(tcp *net.TCPConn) (fd int, err error) {
-	raw, err := tcp.SyscallConn()
+// control calls do with the descriptor of a socket.
+func control(socket syscall.Conn, do func(fd int) error) error {
+	raw, err := socket.SyscallConn()
 	if err != nil {
-		return -1, err
+		return err
 	}
-	if controlErr := raw.Control(func(old uintptr) { fd, err = duplicateFD(int(old)) }); controlErr != nil {
-		return -1, controlErr
+	if closed := raw.Control(func(fd uintptr) { err = do(int(fd)) }); closed != nil {
+		return closed
 	}
-	return fd, err
+	return err
 }
 
-func duplicateFD(old int) (int, error) {
+func duplicate(old int) (int, error) {
 	fd, _, errno := syscall.Syscall(syscall.SYS_FCNTL, uintptr(old), syscall.F_DUPFD_CLOEXEC, 0)
 	if errno != 0 {
 		return -1, os.NewSyscallError("fcntl", errno)
@@ -150,12 +159,12 @@ func (c *polledConn) Read(p []byte) (int, error) {
 	case c.closed:
 		c.use.RUnlock()
 		return 0, net.ErrClosed
-	case c.late.Load():
+	case c.late.Load(), c.fresh && c.past():
 		c.use.RUnlock()
 		return 0, os.ErrDeadlineExceeded
 	case c.empty && !c.ends.Load():
 		c.use.RUnlock()
-		return 0, errNothing
+		return c.nothing(p)
 	}
 	n, err := ignoringEINTR(readSocket, c.fd, p)
 	c.use.RUnlock()
@@ -170,7 +179,23 @@ func (c *polledConn) Read(p []byte) (int, error) {
 		return 0, os.NewSyscallError("read", err)
 	}
 	c.ends.Store(false)
-	return 0, errNothing
+	return c.nothing(p)
+}
+
+// nothing is Read when nothing has arrived.
+func (c *polledConn) nothing(p []byte) (int, error) {
+	if !c.fresh {
+		return 0, errNothing
+	}
+	c.wait()
+	return c.Read(p)
+}
+
+// past reports whether the read deadline is over, without a timer.
+func (c *polledConn) past() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return !c.readBy.IsZero() && time.Until(c.readBy) <= 0
 }
 
 func ignoringEINTR(do func(int, []byte) (int, error), fd int, p []byte) (int, error) {
@@ -195,7 +220,7 @@ func (c *polledConn) Write(p []byte) (int, error) {
 	for done < len(p) {
 		n, err := ignoringEINTR(writeSocket, c.fd, p[done:])
 		if errors.Is(err, syscall.EAGAIN) {
-			var tcp *net.TCPConn
+			var tcp waitingSocket
 			if tcp, err = c.waiting(); err == nil {
 				c.use.RUnlock()
 				n, err = c.writeOn(tcp, p[done:])
@@ -223,16 +248,13 @@ func (c *polledConn) tryWrite(p []byte) int {
 	return max(n, 0)
 }
 
-// waiting returns the connection as one of package net, for a Write that has to wait.
-func (c *polledConn) waiting() (*net.TCPConn, error) {
-	fd, err := duplicateFD(c.fd)
+// waiting returns the connection for a Write that has to wait.
+func (c *polledConn) waiting() (waitingSocket, error) {
+	fd, err := duplicate(c.fd)
 	if err != nil {
 		return nil, err
 	}
-	tcp, err := adopt(fd)
-	if err != nil {
-		return nil, err
-	}
+	tcp := adopt(fd)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.waits = tcp
@@ -240,7 +262,7 @@ func (c *polledConn) waiting() (*net.TCPConn, error) {
 	return tcp, nil
 }
 
-func (c *polledConn) writeOn(tcp *net.TCPConn, p []byte) (int, error) {
+func (c *polledConn) writeOn(tcp waitingSocket, p []byte) (int, error) {
 	c.pool.cover()
 	n, err := tcp.Write(p)
 	c.mu.Lock()
@@ -250,16 +272,8 @@ func (c *polledConn) writeOn(tcp *net.TCPConn, p []byte) (int, error) {
 	return n, err
 }
 
-// adopt gives a descriptor to package net.
-func adopt(fd int) (*net.TCPConn, error) {
-	f := os.NewFile(uintptr(fd), "")
-	defer f.Close()
-	conn, err := net.FileConn(f)
-	if err != nil {
-		return nil, err
-	}
-	return conn.(*net.TCPConn), nil
-}
+// adopt gives a descriptor to Go's poller.
+func adopt(fd int) waitingSocket { return os.NewFile(uintptr(fd), "tcp") }
 
 // wait makes Read wait again, for who has more time than a worker of the pool.
 func (c *polledConn) wait() {
@@ -268,19 +282,17 @@ func (c *polledConn) wait() {
 	if c.fd < 0 {
 		return
 	}
-	c.pool.cover()
-	c.pool.forget(c.fd)
-	tcp, err := adopt(c.fd)
-	if c.fd = -1; err != nil {
-		c.closed = true
-		return
+	if !c.fresh {
+		c.pool.cover()
+		c.pool.forget(c.fd)
 	}
+	tcp := adopt(c.fd)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.timer != nil {
 		c.timer.Stop()
 	}
-	c.tcp = tcp
+	c.tcp, c.fd = tcp, -1
 	_ = tcp.SetReadDeadline(c.readBy)
 	_ = tcp.SetWriteDeadline(c.writeBy)
 }
@@ -295,7 +307,7 @@ func (c *polledConn) SetReadDeadline(t time.Time) error {
 		return c.tcp.SetReadDeadline(t)
 	}
 	c.late.Store(false)
-	if !t.IsZero() && (c.timerAt.IsZero() || t.Before(c.timerAt)) {
+	if !c.fresh && !t.IsZero() && (c.timerAt.IsZero() || t.Before(c.timerAt)) {
 		c.setTimerLocked(t)
 	}
 	return nil
@@ -353,22 +365,25 @@ func (c *polledConn) SetDeadline(t time.Time) error {
 func (c *polledConn) CloseWrite() error {
 	c.use.RLock()
 	defer c.use.RUnlock()
+	shut := func(fd int) error { return os.NewSyscallError("shutdown", syscall.Shutdown(fd, syscall.SHUT_WR)) }
 	switch {
 	case c.tcp != nil:
-		return c.tcp.CloseWrite()
+		return control(c.tcp, shut)
 	case c.closed:
 		return net.ErrClosed
 	}
-	return os.NewSyscallError("shutdown", syscall.Shutdown(c.fd, syscall.SHUT_WR))
+	return shut(c.fd)
 }
 
 // Close closes the connection. Who reads it gets an error, also when that has to be woken.
 func (c *polledConn) Close() error {
 	c.use.Lock()
-	tcp, fd := c.tcp, c.fd
+	tcp, fd, watched := c.tcp, c.fd, c.fd >= 0 && !c.fresh
 	c.tcp, c.fd, c.closed = nil, -1, true
-	if fd >= 0 {
+	if watched {
 		c.pool.forget(fd)
+	}
+	if fd >= 0 {
 		_ = syscall.Close(fd)
 	}
 	c.use.Unlock()
@@ -380,7 +395,7 @@ func (c *polledConn) Close() error {
 		c.timer.Stop()
 	}
 	c.mu.Unlock()
-	if fd >= 0 && c.arrived(true) {
+	if watched && c.arrived(true) {
 		c.pool.add(c)
 	}
 	if tcp != nil {

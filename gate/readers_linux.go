@@ -23,10 +23,11 @@ import (
 //
 // Invariants: P1 a connection is run by one goroutine at a time (polledConn.state). P2 while
 // connections are watched, a worker waits for them, is on its way to do so, or runs one; then
-// check looks after it.
+// check looks after it. P3 Stop waits until the epoll is closed, not for workers: one may be in a
+// handler, which is the node's affair.
 type readerPool struct {
 	g    *Gate
-	slow atomic.Int32 // upkeeps for which turns are covered
+	slow atomic.Int64 // until when turns are covered, since the gate's begin; 0: they are not
 
 	// Owned by the one worker that waits.
 	ready   [1]metrics.Sample
@@ -54,8 +55,10 @@ const (
 	manyWaiting = 16
 	// slowTurn is how long a turn takes that others notice.
 	slowTurn = 2 * time.Millisecond
-	// coveredFor is for how many upkeeps turns are covered after a slow one.
-	coveredFor = 2
+	// After a slow turn others are covered for coveredTimes as long, at most for coveredMost. Not
+	// longer, since a turn also looks slow when its thread had to wait for a processor.
+	coveredTimes = 50
+	coveredMost  = 2 * time.Second
 	// yieldEvery is well within the 10 ms after which Go takes a goroutine for one that does not
 	// let go: its monitor then looks every 20 us, which costs more than all yielding.
 	yieldEvery = 5 * time.Millisecond
@@ -106,6 +109,7 @@ func (p *readerPool) openLocked() bool {
 		return false
 	}
 	p.epoll, p.bell = epoll, int(bell)
+	p.g.wg.Add(1) // P3
 	return true
 }
 
@@ -119,7 +123,6 @@ func (p *readerPool) forget(fd int) {
 
 // run is a worker.
 func (p *readerPool) run() {
-	defer p.g.wg.Done()
 	whole := false
 	defer func() {
 		if !whole { // runtime.Goexit in a handler
@@ -140,11 +143,8 @@ func (p *readerPool) run() {
 			p.runNextLocked()
 		case p.ended && p.links == 0:
 			whole = true
-			if p.workers--; p.workers == 0 && p.epoll != 0 {
-				_ = syscall.Close(p.epoll)
-				_ = syscall.Close(p.bell)
-				p.epoll = 0
-			}
+			p.workers--
+			p.ringLocked()
 			return
 		case p.waiting == 0:
 			p.waitLocked(events)
@@ -182,10 +182,13 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	epoll := p.epoll
 	p.mu.Unlock()
 	n := 0
-	if time.Since(p.yielded) > yieldEvery || p.othersReady() {
+	if due := time.Since(p.yielded) > yieldEvery; due || p.othersReady() {
 		// Go notices only after a while that this thread waits, in which nobody else would use
 		// its processor. What the last turns have made ready comes first.
-		if n, _ = syscall.EpollWait(epoll, events, 0); n <= 0 {
+		if !due {
+			n, _ = syscall.EpollWait(epoll, events, 0)
+		}
+		if n <= 0 {
 			runtime.Gosched()
 			p.yielded = time.Now()
 		}
@@ -232,7 +235,6 @@ func (p *readerPool) helpLocked() {
 		return
 	}
 	p.workers++
-	p.g.wg.Add(1)
 	go p.run()
 }
 
@@ -257,17 +259,20 @@ func (p *readerPool) cover() {
 // on a busy processor every turn looks slow, and a goroutine for each would make it busier.
 func (p *readerPool) uncoveredLocked() bool { return p.links > 0 && p.waiting == 0 && p.coming == 0 }
 
-// coverTurn is called before a handler runs.
-func (p *readerPool) coverTurn() {
-	if p.slow.Load() > 0 {
-		p.cover()
+// coverTurn is called before a handler runs. It reports whether handlers are slow just now.
+func (p *readerPool) coverTurn() (slow bool) {
+	until := p.slow.Load()
+	if until == 0 || int64(time.Since(p.g.begun)) > until && p.slow.CompareAndSwap(until, 0) {
+		return false
 	}
+	p.cover()
+	return true
 }
 
 // took is told how long a handler ran.
 func (p *readerPool) took(d time.Duration) {
 	if d >= slowTurn {
-		p.slow.Store(coveredFor)
+		p.slow.Store(max(p.slow.Load(), int64(time.Since(p.g.begun)+min(coveredTimes*d, coveredMost))))
 	}
 }
 
@@ -277,20 +282,13 @@ func (p *readerPool) check() {
 	defer p.mu.Unlock()
 	if p.uncoveredLocked() {
 		if p.taken == p.checked {
-			p.slow.Store(coveredFor)
+			p.took(2 * reliefAfter)
 			p.helpLocked()
 		} else if p.next < len(p.queue) {
 			p.shareLocked()
 		}
 	}
 	p.checked = p.taken
-}
-
-// upkeep runs each second.
-func (p *readerPool) upkeep() {
-	if n := p.slow.Load(); n > 0 {
-		p.slow.CompareAndSwap(n, n-1)
-	}
 }
 
 // part is called when a link that was watched has ended.
@@ -309,12 +307,20 @@ func (p *readerPool) end() {
 	p.ringLocked()
 }
 
-// ringLocked lets all workers see that there is nothing more to do.
+// ringLocked lets all workers see that there is nothing more to do, and closes the epoll unless
+// one still waits for it.
 func (p *readerPool) ringLocked() {
-	if !p.ended || p.links > 0 || p.workers == 0 {
+	if !p.ended || p.links > 0 || p.epoll == 0 {
 		return
 	}
 	p.idle, p.coming = 0, p.coming+p.idle
 	p.wake.Broadcast()
-	_, _ = syscall.Write(p.bell, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // can fail only when it rings
+	if p.waiting > 0 {
+		_, _ = syscall.Write(p.bell, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // can fail only when it rings
+		return
+	}
+	_ = syscall.Close(p.epoll)
+	_ = syscall.Close(p.bell)
+	p.epoll = 0
+	p.g.wg.Done()
 }

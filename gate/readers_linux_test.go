@@ -3,9 +3,11 @@
 package gate
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -179,10 +181,63 @@ func TestDeadlineDuringATurn(t *testing.T) {
 // TestCoverCallsOneWorker: until that has a processor, further turns call no more.
 func TestCoverCallsOneWorker(t *testing.T) {
 	p := readerPool{links: 1, workers: 11, idle: 10}
-	p.init(nil)
+	p.init(&Gate{begun: time.Now()})
 	for range 5 {
 		p.cover()
 		p.check()
 	}
 	require.Equal(t, 9, p.idle)
+}
+
+// oneWayPlayer does what the test says.
+type oneWayPlayer struct {
+	troupe.Actor
+	do func()
+}
+
+func (*oneWayPlayer) TroupeMethods() []troupe.AnyMethod {
+	return []troupe.AnyMethod{&troupe.Method[struct{}, struct{}]{
+		MethodInfo: troupe.MethodInfo{Name: "Do", Number: 1, Access: troupe.AccessClient},
+		Invoke: func(_ context.Context, self any, _, _ *struct{}) error {
+			self.(*oneWayPlayer).do()
+			return nil
+		},
+	}}
+}
+
+// TestOneWayHandlerHoldsNobody: a reader runs the handler, which does not return. That stops
+// neither its client, nor others, nor the gate's end.
+func TestOneWayHandlerHoldsNobody(t *testing.T) {
+	for _, end := range []string{"waits", "exits"} {
+		t.Run(end, func(t *testing.T) {
+			byReader, goOn := make(chan bool), make(chan struct{})
+			defer close(goOn)
+			node, g, addr := startNode(t, "n1", nil, troupe.Local[oneWayPlayer]("oneway"))
+			do := func() {
+				here := strings.Contains(string(debug.Stack()), "readerPool")
+				if byReader <- here; here && end == "exits" {
+					runtime.Goexit()
+				} else if here {
+					<-goOn
+				}
+			}
+			ref, err := troupe.Spawn(node, "oneway", func(p *oneWayPlayer) { p.do = do })
+			require.NoError(t, err)
+			c, other := dialRaw(t, addr), dialRaw(t, addr)
+			c.login(ref)
+			other.login(player7)
+			number := uint64(1)
+			for held := false; !held; number++ { // until it is idle, and the machine not slow
+				require.Less(t, number, uint64(1000), "no reader has run the handler")
+				time.Sleep(10 * time.Millisecond)
+				c.send((&frame.Request{Seq: number, Method: 1, Flags: frame.FlagOneWay}).Append(nil))
+				held = <-byReader
+			}
+			c.request(number, 99, "")
+			require.Equal(t, CodeDenied, c.expectReply(number).Code)
+			other.request(1, 2, "")
+			require.Equal(t, "not enough gold", other.expectReply(1).Text)
+			stopGate(t, g)
+		})
+	}
 }

@@ -12,12 +12,12 @@ import (
 // A readerPool exists on Linux only. Elsewhere each connection has a goroutine that reads it.
 type readerPool struct{}
 
-func (*readerPool) init(*Gate)                      {}
-func (*readerPool) pollable(conn net.Conn) net.Conn { return conn }
-func (*readerPool) cover()                          {}
-func (*readerPool) coverTurn()                      {}
-func (*readerPool) took(time.Duration)              {}
-func (*readerPool) check()                          {}
-func (*readerPool) upkeep()                         {}
-func (*readerPool) part()                           {}
-func (*readerPool) end()                            {}
+func (*readerPool) init(*Gate)                           {}
+func (*readerPool) listener(l net.Listener) net.Listener { return l }
+func (*readerPool) pollable(conn net.Conn) net.Conn      { return conn }
+func (*readerPool) cover()                               {}
+func (*readerPool) coverTurn() bool                      { return false }
+func (*readerPool) took(time.Duration)                   {}
+func (*readerPool) check()                               {}
+func (*readerPool) part()                                {}
+func (*readerPool) end()                                 {}

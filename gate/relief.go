@@ -129,6 +129,13 @@ func (d *doing) endLocked(turn uint64) bool {
 	return true
 }
 
+// An errand is a request as its reader executes it.
+type errand struct {
+	spare       bool          // the reader may run the handler of a one-way request, too
+	turn        func()        // which this does, if it is not nil
+	begun, took time.Duration // since the gate's begin
+}
+
 // executeHereLocked executes a request on the reader's goroutine. The session's lock is held
 // before and after, not meanwhile.
 func (l *link) executeHereLocked(r frame.Request) error {
@@ -140,9 +147,8 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	}
 	turn, number := s.doing.turn, l.leaveLocked()
 	s.mu.Unlock()
-	if l.watched != nil {
-		l.g.readers.coverTurn()
-	}
+	// Not on a session's own goroutine, whose stack would keep the size that the handler needs.
+	here := errand{spare: l.watched != nil && !l.g.readers.coverTurn()}
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in a handler: this goroutine ends
@@ -151,7 +157,13 @@ func (l *link) executeHereLocked(r frame.Request) error {
 			s.mu.Lock()
 		}
 	}()
-	body := s.execute(r, true)
+	body := s.execute(r, &here)
+	if here.turn != nil {
+		s.giveUp(turn) // nothing waits for the handler of a one-way request
+		here.turn()
+		here.took = time.Since(l.g.begun) - here.begun
+	}
+	l.g.readers.took(here.took)
 	returned = true
 	s.mu.Lock()
 	if s.doing.endLocked(turn) {
@@ -166,7 +178,8 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	return l.backLocked(number)
 }
 
-// giveUp answers a request that has taken too long, and lets others begin.
+// giveUp lets other requests begin before the handler of this one has returned. If it wants a
+// reply, that says so.
 func (s *session) giveUp(turn uint64) {
 	s.mu.Lock()
 	number, ok := s.doing.request, true
@@ -278,6 +291,12 @@ func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target 
 	}
 	reply, err := b.node.CallEncodedHere(ctx, target, method, args, troupe.AccessClient)
 	return reply, clientError(err)
+}
+
+// sendHere is Send for a reader, who calls turn unless it is nil.
+func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (turn func(), err error) {
+	turn, err = b.node.SendEncodedHere(target, method, args, troupe.AccessClient)
+	return turn, clientError(err)
 }
 
 // until is a context with a deadline, whose timer begins when somebody waits for it: the turn

@@ -80,8 +80,8 @@ var errAckedTooMuch = protocolError("acknowledged a number that was never sent")
 
 // throttle counts a frame and waits, or ends the connection, over the rate.
 func (l *link) throttle() error {
-	lim := l.g.cfg.Limits
-	pause := l.rate.take(time.Now(), 1, lim.MessagesPerSecond, lim.MessageBurst)
+	lim := &l.g.cfg.Limits
+	pause := l.rate.take(l.g.clock(), 1, lim.MessagesPerSecond, lim.MessageBurst)
 	if pause == 0 {
 		return nil
 	}
@@ -166,16 +166,16 @@ func (s *session) runRequests() {
 		s.inboxBytes -= len(r.Args)
 		s.moved.Broadcast()
 		s.mu.Unlock()
-		if body := s.execute(r, false); body != nil {
+		if body := s.execute(r, nil); body != nil {
 			s.reply(body)
 		}
 	}
 }
 
-// execute runs one request and returns the body of its reply, nil if it wants none. here:
-// another goroutine relieves this one if it takes long.
-func (s *session) execute(r frame.Request, here bool) []byte {
-	start, bytesIn := time.Now(), len(r.Args)
+// execute runs one request and returns the body of its reply, nil if it wants none. here is
+// nil unless this goroutine is the session's reader.
+func (s *session) execute(r frame.Request, here *errand) []byte {
+	start, bytesIn := time.Since(s.g.begun), len(r.Args)
 	target, info, data, err := s.perform(r, here)
 	if len(data) > MaxPushBytes { // no client takes it: it would lose its connection again and again
 		s.g.log.Warn("gate: a reply is too large for clients", "target", target, "method", info.Name, "bytes", len(data), "most", MaxPushBytes)
@@ -185,9 +185,9 @@ func (s *session) execute(r frame.Request, here bool) []byte {
 	if err != nil && status == errInternal {
 		s.g.log.Warn("request failed", "player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
 	}
-	took := time.Since(start)
-	if here {
-		s.g.readers.took(took)
+	took := time.Since(s.g.begun) - start
+	if here != nil {
+		here.begun, here.took = start, took
 	}
 	s.g.metrics.Request(target.Kind, info.Name, status.Code, took, bytesIn, len(data))
 	s.count(status, target)
@@ -239,11 +239,11 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 
 // perform decides whether the client may do this and does it. A panic in a
 // hook or the backend costs this request only.
-func (s *session) perform(r frame.Request, here bool) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
+func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
 	g := s.g
 	ctx := g.ctx
-	node, direct := g.cfg.Backend.(*nodeBackend)
-	direct = direct && here && r.Flags == 0 && g.cfg.Authorize == nil
+	node, _ := g.cfg.Backend.(*nodeBackend)
+	direct := node != nil && here != nil && r.Flags == 0 && g.cfg.Authorize == nil
 	if !direct && (r.Flags != frame.FlagOneWay || g.cfg.Authorize != nil) { // something may wait
 		var cancel context.CancelFunc
 		ctx, cancel = within(ctx, g.cfg.Timeouts.Call)
@@ -278,12 +278,14 @@ func (s *session) perform(r frame.Request, here bool) (target troupe.Ref, info t
 			return target, info, nil, denied(err)
 		}
 	}
-	if r.Flags&frame.FlagOneWay != 0 {
-		return target, info, nil, g.cfg.Backend.Send(target, info.Number, r.Args)
-	}
-	if direct {
+	switch oneWay := r.Flags&frame.FlagOneWay != 0; {
+	case oneWay && node != nil && here != nil && here.spare:
+		here.turn, err = node.sendHere(target, info.Number, r.Args)
+	case oneWay:
+		err = g.cfg.Backend.Send(target, info.Number, r.Args)
+	case direct:
 		data, err = node.callHere(ctx, g.cfg.Timeouts.Call, target, info.Number, r.Args)
-	} else {
+	default:
 		data, err = g.cfg.Backend.Call(ctx, target, info.Number, r.Args)
 	}
 	return target, info, data, err

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unique"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
@@ -81,6 +82,7 @@ const (
 )
 
 func newSession(g *Gate, id uint64, who Identity) *session {
+	who.Player.Kind = unique.Make(who.Player.Kind).Value() // each request looks it up: one that all share is in the cache
 	s := &session{g: g, id: id, who: who, out: newOutbox(), announce: time.Now().Add(g.cfg.Timeouts.Announce)}
 	s.expires = time.Now().Add(g.cfg.Timeouts.Resume)
 	s.moved.L = &s.mu

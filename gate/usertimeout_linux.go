@@ -19,7 +19,9 @@ func setUserTimeout(raw syscall.RawConn, d time.Duration) {
 	if d <= 0 {
 		return
 	}
-	_ = raw.Control(func(fd uintptr) {
-		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, int(d.Milliseconds()))
-	})
+	_ = raw.Control(func(fd uintptr) { giveUpAfter(int(fd), d) })
+}
+
+func giveUpAfter(fd int, d time.Duration) {
+	_ = syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, tcpUserTimeout, int(d.Milliseconds()))
 }

@@ -79,7 +79,7 @@ func sameHost(r *http.Request, origin string) bool {
 // upgrade answers the handshake of RFC 6455, section 4.2, and takes the connection over. With
 // an error it has answered the request otherwise.
 func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) {
-	key := r.Header.Get("Sec-WebSocket-Key")
+	key := r.Header.Get("Sec-Websocket-Key")
 	nonce, err := base64.StdEncoding.DecodeString(strings.TrimSpace(key))
 	status, text := 0, ""
 	switch {
@@ -90,9 +90,9 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 		status, text = http.StatusUpgradeRequired, "this is for WebSockets"
 		w.Header().Set("Connection", "Upgrade")
 		w.Header().Set("Upgrade", "websocket")
-	case r.Header.Get("Sec-WebSocket-Version") != "13":
+	case r.Header.Get("Sec-Websocket-Version") != "13":
 		status, text = http.StatusBadRequest, "WebSocket version 13 required"
-		w.Header().Set("Sec-WebSocket-Version", "13")
+		w.Header().Set("Sec-Websocket-Version", "13")
 	case err != nil || len(nonce) != 16:
 		status, text = http.StatusBadRequest, "no valid Sec-WebSocket-Key"
 	}
@@ -103,9 +103,9 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 	sum := sha1.Sum([]byte(strings.TrimSpace(key) + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")) //nolint:gosec // the protocol's
 	w.Header().Set("Connection", "Upgrade")
 	w.Header().Set("Upgrade", "websocket")
-	w.Header().Set("Sec-WebSocket-Accept", base64.StdEncoding.EncodeToString(sum[:]))
+	w.Header().Set("Sec-Websocket-Accept", base64.StdEncoding.EncodeToString(sum[:]))
 	if offers(r.Header, Subprotocol) {
-		w.Header().Set("Sec-WebSocket-Protocol", Subprotocol)
+		w.Header().Set("Sec-Websocket-Protocol", Subprotocol)
 	}
 	w.WriteHeader(http.StatusSwitchingProtocols)
 	if late, ok := w.(interface{ WriteHeaderNow() }); ok { // gin keeps it until then
@@ -135,7 +135,7 @@ func lists(h http.Header, name, word string) bool {
 	return false
 }
 
-func offers(h http.Header, protocol string) bool { return lists(h, "Sec-WebSocket-Protocol", protocol) }
+func offers(h http.Header, protocol string) bool { return lists(h, "Sec-Websocket-Protocol", protocol) }
 
 // refuse closes a WebSocket that has just been opened.
 func (c *wsConn) refuse(reason string) {

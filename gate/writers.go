@@ -49,7 +49,7 @@ func (p *writerPool) add(l *link) {
 	switch {
 	case p.idle > 0:
 		p.idle-- // here, not when it wakes: the next link must not count on it
-		p.taken = time.Now()
+		p.taken = p.g.clock()
 		p.wake.Signal()
 	case p.workers < runtime.GOMAXPROCS(0):
 		p.startLocked()
@@ -61,7 +61,7 @@ func (p *writerPool) add(l *link) {
 
 func (p *writerPool) startLocked() {
 	p.workers++
-	p.taken = time.Now()
+	p.taken = p.g.clock()
 	p.g.wg.Go(p.run)
 }
 
@@ -98,7 +98,7 @@ func (p *writerPool) run() {
 		if p.next++; 2*p.next >= len(p.queue) {
 			p.queue, p.next = slices.Delete(p.queue, 0, p.next), 0
 		}
-		p.taken = time.Now()
+		p.taken = p.g.clock()
 		p.mu.Unlock()
 		if buf = l.write(buf[:0]); cap(buf) > 2*writeBatchBytes {
 			buf = make([]byte, 0, writeBatchBytes)

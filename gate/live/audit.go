@@ -63,7 +63,7 @@ func (v *View) trace(now time.Time) *trace {
 
 // differences returns what has changed since the last look, for those who trace it. That has to
 // be before the next one, which takes the shadow along.
-func (v *View) differences(now time.Time) (found []Change) {
+func (v *View) differences(now time.Time) []Change {
 	t := v.traced
 	if t == nil {
 		return nil
@@ -72,6 +72,7 @@ func (v *View) differences(now time.Time) (found []Change) {
 		v.traced = nil
 		return nil
 	}
+	var found []Change
 	details := v.typ.sight.Details()
 	v.typ.sight.Differences(v.subject.Live, v.subject.Shadow, func(d shadow.Difference) {
 		field := &details[d.Field]
