@@ -79,7 +79,7 @@ func main() {
 	flag.BoolVar(&o.verbose, "v", false, "log what happens in the nodes")
 	flag.StringVar(&o.profile, "cpuprofile", "", "write a CPU profile to this file")
 	flag.StringVar(&o.fixKey, "fix-key", "", "take hot fixes that were signed with this key; needs a program built with -tags hotfix")
-	flag.DurationVar(&o.fullAt, "full-at", 0, "let nobody else in when work waits this long for a processor: at most and by default 10ms, from 1,000 bots on 2ms")
+	flag.DurationVar(&o.fullAt, "full-at", 0, "let nobody else in when work waits this long for a processor: at most and by default 10ms, with more than 2,000 bots 2ms")
 	flag.Parse()
 	if o.seed == 0 {
 		o.seed = uint64(max(o.node, 1)) // bots of one name would log each other out
@@ -178,7 +178,7 @@ func serverConfig(o options) (server.Config, error) {
 	if o.http == "" {
 		o.http = fmt.Sprintf("127.0.0.1:%d", 8079+max(o.node, 1))
 	}
-	if o.fullAt == 0 && o.bots >= 1000 { // with fewer, it is a browser or a compiler that takes the processors
+	if o.fullAt == 0 && o.bots > 2000 { // two cores carry that many: then it is other programs that take the processors
 		o.fullAt = 2 * time.Millisecond
 	}
 	cfg := server.Config{Nodes: o.nodes, Database: o.db, ContentDir: o.content, HTTP: o.http, DataDir: o.dataDir, FixKey: o.fixKey, FullAt: o.fullAt, Page: web.Page()}
