@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/go-sql-driver/mysql v1.10.1
-	github.com/troupe-go/troupe v0.0.0-20261225120322-d0781fc6ae3f
+	github.com/troupe-go/troupe v0.0.0-20261225185813-09f6bc905eb5
 	go.uber.org/goleak v1.3.0
 )
 
