@@ -42,6 +42,7 @@ type Gate struct {
 	readers  readerPool
 	patrol   patrol
 	buffers  sync.Pool // *[]byte, for readers that write
+	spare    sync.Pool // of frame.Reader, for connections that are silent
 
 	ips      ipTable
 	refusals refusalLog

@@ -91,7 +91,7 @@ type link struct {
 // begin has the link read from now on. It counts in g.wg.
 func (l *link) begin() {
 	l.g.wg.Add(1)
-	l.reader.BeforeRead = l.setDeadline
+	l.reader.BeforeRead, l.reader.Spare = l.setDeadline, &l.g.spare
 	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
 	if m := l.conn.metered(); m != nil && !l.reader.Begun() {
 		if w, ok := m.Conn.(watchedConn); ok {
@@ -127,7 +127,7 @@ func (l *link) run() {
 			}
 		}
 		if err == errNothing { //nolint:errorlint // it comes as it is, and all the time
-			if l.watched.park() {
+			if l.reader.Rest(); l.watched.park() {
 				return
 			}
 		} else if err != nil {

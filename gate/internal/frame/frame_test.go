@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"io"
+	"sync"
 	"testing"
 	"testing/iotest"
 )
@@ -149,6 +150,34 @@ func (p *pieceReader) Read(b []byte) (int, error) {
 }
 
 // TestGoldenFrames pins the bytes; clients/ts has the same ones.
+// TestReadersShareBuffers: two readers rest whenever nothing has come, also inside of a frame.
+func TestReadersShareBuffers(t *testing.T) {
+	var spare sync.Pool
+	var streams [2]bytes.Buffer
+	readers := [2]Reader{{Src: &streams[0], MaxBytes: 1000, Spare: &spare}, {Src: &streams[1], MaxBytes: 1000, Spare: &spare}}
+	for size := range 2 * idleBytes {
+		var frames [2][]byte
+		for i := range readers {
+			frames[i] = (&Request{Seq: 1, Args: bytes.Repeat([]byte{byte(i)}, size)}).Append(nil)
+			streams[i].Write(frames[i][:size/2])
+			if got, err := readers[i].Next(); err == nil {
+				t.Fatalf("size %d: %x of half a frame", size, got)
+			}
+			readers[i].Rest()
+			if size < 2 && readers[i].buf != nil {
+				t.Fatal("a silent reader keeps its buffer")
+			}
+		}
+		for i := range readers {
+			streams[i].Write(frames[i][size/2:])
+			if got, err := readers[i].Next(); err != nil || !bytes.Equal(got, frames[i][HeaderBytes:]) {
+				t.Fatalf("size %d, reader %d: %x, %v", size, i, got, err)
+			}
+			readers[i].Rest()
+		}
+	}
+}
+
 func TestGoldenFrames(t *testing.T) {
 	for want, raw := range map[string][]byte{
 		"000000120101010103746f6b0364657603636c69ac02":           (&Hello{MinVersion: 1, MaxVersion: 1, Resume: true, Token: "tok", Device: "dev", Client: "cli", LastSeq: 300}).Append(nil),

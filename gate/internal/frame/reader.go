@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"sync"
 )
 
 // idleBytes is the buffer of a reader between frames. Most client frames fit,
@@ -35,6 +36,8 @@ type Reader struct {
 	// BeforeRead, if set, runs before every Read of Src; partial tells whether
 	// a frame has begun. Deadlines are set here.
 	BeforeRead func(partial bool)
+	// Spare, if set, has the buffers of readers that Rest.
+	Spare *sync.Pool
 
 	buf        []byte
 	start, end int  // unread bytes are buf[start:end]
@@ -67,6 +70,25 @@ func (r *Reader) Next() ([]byte, error) {
 			return nil, err
 		}
 	}
+}
+
+// Rest gives the buffer to Spare until the next frame, unless that has begun. It ends the life of
+// what Next has returned.
+func (r *Reader) Rest() {
+	if r.Spare != nil && !r.Begun() && len(r.buf) == idleBytes {
+		r.Spare.Put((*[idleBytes]byte)(r.buf))
+		r.buf, r.start, r.end, r.filled = nil, 0, 0, false
+	}
+}
+
+// newBuffer may return one that has another reader's bytes in it.
+func (r *Reader) newBuffer(size int) []byte {
+	if r.Spare != nil && size == idleBytes {
+		if b, ok := r.Spare.Get().(*[idleBytes]byte); ok {
+			return b[:]
+		}
+	}
+	return make([]byte, size)
 }
 
 // Begun reports whether some of the next frame was read already.
@@ -108,7 +130,7 @@ func (r *Reader) makeRoom() {
 		size = max(size, held+1)
 	}
 	if size != len(r.buf) {
-		grown := make([]byte, size)
+		grown := r.newBuffer(size)
 		copy(grown, r.buf[r.start:r.end])
 		r.buf = grown
 	} else if r.start > 0 {
