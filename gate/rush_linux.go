@@ -10,10 +10,13 @@ import (
 )
 
 // A rush begins when a connection follows another within rushGap. Then one may be accepted
-// rushPause later than it could be.
+// rushPause later than it could be. It ends with a pause that brings fewer than rushLeast, and
+// the next begins after rushRest: a program that logs in one after the other is no rush.
 const (
 	rushGap   = time.Millisecond
 	rushPause = 3 * time.Millisecond
+	rushLeast = 2
+	rushRest  = 20 * time.Millisecond
 )
 
 // A rushListener takes the connections of a rush of logins straight from the kernel, several
@@ -23,8 +26,10 @@ const (
 // One goroutine calls Accept.
 type rushListener struct {
 	*net.TCPListener
-	pool *readerPool
-	rush bool
+	pool  *readerPool
+	rush  bool
+	taken int       // since the last pause
+	ended time.Time // the last rush
 }
 
 // listener returns l, made ready for a rush where that is possible.
@@ -39,17 +44,19 @@ func (p *readerPool) listener(l net.Listener) net.Listener {
 func (l *rushListener) Accept() (net.Conn, error) {
 	if l.rush {
 		c := l.take()
-		if c == nil {
+		if c == nil && l.taken >= rushLeast {
 			time.Sleep(rushPause)
-			c = l.take()
+			c, l.taken = l.take(), 0
 		}
 		if c != nil {
+			l.taken++
 			return c, nil
 		}
+		l.ended = time.Now()
 	}
 	begun := time.Now()
 	c, err := l.TCPListener.Accept()
-	l.rush = err == nil && time.Since(begun) < rushGap
+	l.rush, l.taken = err == nil && time.Since(begun) < rushGap && begun.Sub(l.ended) > rushRest, rushLeast
 	return c, err
 }
 

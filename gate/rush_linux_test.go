@@ -81,3 +81,24 @@ func TestRushedConnection(t *testing.T) {
 		})
 	}
 }
+
+// TestOneAfterTheOtherIsNoRush: a pause that brought one connection is the last.
+func TestOneAfterTheOtherIsNoRush(t *testing.T) {
+	tcp, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer tcp.Close()
+	l := newTestGate(t, newFakeBackend(), nil).readers.listener(tcp).(*rushListener)
+	l.rush, l.taken = true, 1
+	require.NoError(t, l.SetDeadline(time.Now()))
+	_, err = l.Accept()
+	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
+	require.False(t, l.ended.IsZero())
+
+	require.NoError(t, l.SetDeadline(time.Time{}))
+	l.ended = time.Now().Add(time.Hour) // however slow the machine is
+	dialRaw(t, tcp.Addr().String())
+	c, err := l.Accept()
+	require.NoError(t, err)
+	require.NoError(t, c.Close())
+	require.False(t, l.rush, "though the connection was there already")
+}
