@@ -13,9 +13,16 @@ ALL_MODULES := $(patsubst %/,%,$(dir $(sort $(shell find . -name go.mod \
 MODULES      := $(filter-out ./tools,$(ALL_MODULES))
 # Those of go.work, which one command can load together.
 WORKSPACE    := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
-# What users take with `go get`.
-LIBRARY      := . ./cmd/troupe ./console ./flow/editor ./gate ./hotfix ./mq ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres ./orm/sqlite
+# What users take with `go get`. Tests start in this order: those that take longest come first.
+LIBRARY      := . ./mq ./gate ./orm/sqlite ./cmd/troupe ./console ./flow/editor ./hotfix ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres
 RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./orm/mongo/ferrettest ./orm/ormbench ./orm/sqlite,$(MODULES))
+
+# A first run is mostly compiling. The compiler may trade memory for time, the tests do not. Tables
+# for a debugger would take a sixth of its time; stack traces do not need them. In GOFLAGS, so that
+# the go commands which tests start find the same packages in the cache.
+ifeq ($(MAKELEVEL),0)
+export GOFLAGS := $(shell go env GOFLAGS) -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400 GOMAXPROCS=1'
+endif
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
@@ -36,13 +43,20 @@ each = for m in $(1); do echo "== $$m: $(strip $(2))"; (cd $$m && $(2)) || exit 
 help: ## list the targets
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / {printf "  %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-# The root module is tested with the versions that its users get; the workspace may raise
-# them, and then most packages are compiled twice: keep the root's as high. Long simulations and tests that build programs are left to CI, `go vet` to `make lint`.
-SHORT := $(if $(CI),,-short)
+# `go vet` is left to `make lint`.
 .PHONY: test
-test: ## tests of the library's modules, in a few minutes
-	@GOWORK=off go test -vet=off $(SHORT) $(TESTFLAGS) ./...
-	@go test -vet=off $(SHORT) $(TESTFLAGS) $(patsubst %,%/...,$(filter-out .,$(LIBRARY)))
+test: ## tests of the library's modules, in a few minutes; with CI=true the long ones too
+ifdef CI
+# The root module is tested with the versions that its users get; the workspace may raise
+# them, and then most packages are compiled twice: keep the root's as high.
+	@GOWORK=off go test -vet=off $(TESTFLAGS) ./...
+	@go test -vet=off $(TESTFLAGS) $(patsubst %,%/...,$(filter-out .,$(LIBRARY)))
+else
+# Without models, simulations and tests that build programs. The others wait half of their
+# time, so twice as many packages run as there are processors.
+	@GOGC=400 go test -vet=off -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN))) $(TESTFLAGS) \
+		$$(go list $(patsubst %,%/...,$(LIBRARY)) | grep -Ev '/internal/(coresim|model|sim)$$')
+endif
 
 .PHONY: test-all
 test-all: test test-tools ## tests of all modules, with those that build other frameworks

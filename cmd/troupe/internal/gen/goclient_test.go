@@ -21,6 +21,7 @@ func (w workspace) useGate() {
 
 // TestGoClient lets the client of every type read and write what the server's code wrote.
 func TestGoClient(t *testing.T) {
+	long(t)
 	t.Parallel()
 	file := samples(t)
 	w := newWorkspace(t, nil)

@@ -36,6 +36,7 @@ func TestHandlersOfAnotherPackage(t *testing.T) {
 // TestHandlersOfGenericBase: a generic type is no actor, but gives its handlers to
 // those that embed an instance of it.
 func TestHandlersOfGenericBase(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "game.go", Data: []byte(`package game
 

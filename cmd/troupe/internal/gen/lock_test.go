@@ -122,6 +122,7 @@ func TestNumbersAreNotReused(t *testing.T) {
 // TestNarrowedKeys: keys of maps may not become smaller. A lock from before they were in
 // it does not know.
 func TestNarrowedKeys(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.replace("shop/shop.go", "map[string]int64", "map[int32]int64")
@@ -152,6 +153,7 @@ func TestNumbersFromTheLock(t *testing.T) {
 
 // TestBadLock: a damaged lock is an error, not a fresh start.
 func TestBadLock(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	for _, content := range []string{"", "{", `{"version":2}`, `{"version":1,"extra":1}`} {

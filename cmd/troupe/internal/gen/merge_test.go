@@ -32,6 +32,7 @@ func TestMergedBranches(t *testing.T) {
 
 // TestWindowsCheckout: git writes other line ends there, which are no change.
 func TestWindowsCheckout(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	flags := []string{"-ts", "shop.ts", "-cs", "Shop.cs", "-proto", "shop.proto", "./shop"}
@@ -44,6 +45,7 @@ func TestWindowsCheckout(t *testing.T) {
 
 // TestStaleCodeDoesNotCompile: who forgets to run the generator hears of it.
 func TestStaleCodeDoesNotCompile(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.mustGen("./...")
@@ -59,6 +61,7 @@ func TestStaleCodeDoesNotCompile(t *testing.T) {
 
 // TestNamesThatDifferInCase: TypeScript writes both alike.
 func TestNamesThatDifferInCase(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, nil)
 	w.write("game.go", `package game

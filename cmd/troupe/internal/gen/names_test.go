@@ -11,6 +11,7 @@ import (
 // TestNamesThatGeneratedCodeUses: handlers and functions may have names that are
 // also endings or calls of the generated code.
 func TestNamesThatGeneratedCodeUses(t *testing.T) {
+	long(t)
 	t.Parallel()
 	w := newWorkspace(t, []txtar.File{{Name: "game.go", Data: []byte(`package game
 

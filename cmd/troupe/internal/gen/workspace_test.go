@@ -35,12 +35,12 @@ type workspace struct {
 	dir string
 }
 
-// long skips what generates again and again, for each time the go command compiles the
-// package: a second of processor time.
+// long skips what generates again and again or builds the result, for each time the go command
+// compiles the package: a second of processor time.
 func long(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("generates many times: run it without -short")
+		t.Skip("compiles many times: run it without -short")
 	}
 }
 
@@ -123,8 +123,10 @@ func (w workspace) goTest(patterns ...string) {
 	w.run("test", patterns)
 }
 
+// run ends the test under -short; what it has checked until then counts.
 func (w workspace) run(command string, patterns []string) {
 	w.Helper()
+	long(w.T)
 	cmd := exec.Command("go", append([]string{command}, patterns...)...)
 	cmd.Dir = w.dir
 	if out, err := cmd.CombinedOutput(); err != nil {
