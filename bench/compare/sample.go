@@ -3,6 +3,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,13 +36,13 @@ const (
 )
 
 // RunChild measures one contender in this process and writes its sample as one
-// line of JSON. The parent starts it with the arguments of childArgs.
+// line of JSON. The parent starts it with the arguments of childArgs; an n of 0 is the case's own.
 func RunChild(w io.Writer, cases []Case, caseName, contender string, n, runs int) error {
 	c, who, err := find(cases, caseName, contender)
 	if err != nil {
 		return err
 	}
-	s := measure(c, who, n, runs)
+	s := measure(c, who, cmp.Or(n, c.N), runs)
 	return json.NewEncoder(w).Encode(s)
 }
 
