@@ -515,6 +515,26 @@ type chainLink struct {
 	depth int // how many they are, with this one
 }
 
+// waitsIn reports whether c waits in the chain. It compares pointers only and
+// is the check of local calls.
+func (c *cell) waitsIn(l *chainLink) bool {
+	for ; l != nil; l = l.next {
+		if l.cell == c {
+			return true
+		}
+	}
+	return false
+}
+
+// rests reports whether the actor is certainly here and has no turn under way, so that
+// it cannot wait for a call.
+func (c *cell) rests() bool {
+	if x := c.ext.Load(); x != nil && (x.foreign != "" || x.ring != nil) {
+		return false
+	}
+	return (!c.kind.clustered || c.where.Load() == whereHere) && c.queue.Idle()
+}
+
 // maxCallDepth bounds how many actors may wait for a call: more of them is a recursion
 // without an end. What a chain costs grows with it, too.
 const maxCallDepth = 1000

@@ -7,8 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 	"unsafe"
-
-	"github.com/troupe-go/troupe/internal/mpsc"
 )
 
 // cell is the place of one actor on a node: its mailbox, and the actor itself
@@ -30,13 +28,7 @@ import (
 // or will be by its consumer, and everything in it is answered; A3 a cell that
 // is in the registry is not gone.
 type cell struct {
-	queue mpsc.Queue[envelope]
-	// sys is the system lane: continuations, timers of one's own, stop. It has
-	// no bound, is never refused and goes before the queue.
-	sys  atomic.Pointer[sysMsg]
-	kind *kind
-	id   int64
-	ext  atomic.Pointer[cellExt] // what most actors do not need
+	mailbox // first: see mailbox.cell
 
 	actor ActorHolder   // turn; nil unless active
 	turn  *runner       // turn; the turn that runs, for calls from the handler
@@ -44,7 +36,7 @@ type cell struct {
 	timed bool          // turn; the instance has had timers
 	crowd uint8         // turn; above 0: several call at the same time, see worker.gather
 	where atomic.Uint32 // in a cluster: a hint for senders, see directory.go
-	held  atomic.Uint32 // 1: waiting without a consumer, see hold
+	held  atomic.Uint32 // 1: waiting without a consumer, see hold; or tapWaits
 	since uint32        // turn; in a cluster: node time of the activation in seconds, see begun
 	init  initFunc      // Spawn's, nil: none; constant
 	epoch atomic.Uint64 // fencing epoch of the activation; written on the turn
@@ -71,18 +63,6 @@ const (
 // waits reports whether the cell waits; its state says for what.
 func (c *cell) waits() bool { return c.state >= waitsBackoff }
 
-// ref returns the actor's Ref.
-func (c *cell) ref() Ref {
-	r := Ref{Kind: c.kind.name, ID: c.id, Name: c.name()}
-	if c.kind.class == classLocal || c.kind.class == classPool {
-		r.Node = c.kind.node.name
-		if x := c.ext.Load(); x != nil && x.foreign != "" {
-			r.Node = x.foreign
-		}
-	}
-	return r
-}
-
 // begun returns when the actor was activated, for consoles. A node by itself numbers its
 // activations by the clock, which may have been ahead then; to read it again for this would be
 // a twentieth of a spawn.
@@ -96,14 +76,6 @@ func (c *cell) begun() time.Time {
 		return now
 	}
 	return at
-}
-
-// name is the string key, empty when id is the key.
-func (c *cell) name() string {
-	if x := c.ext.Load(); x != nil {
-		return x.name
-	}
-	return ""
 }
 
 // schedule hands the cell to a worker. The caller is its consumer and is not
@@ -122,6 +94,46 @@ func (c *cell) hold() bool {
 
 // unhold makes the caller the consumer of a held cell.
 func (c *cell) unhold() bool { return c.held.Load() == 1 && c.held.CompareAndSwap(1, 0) }
+
+// close ends a gone cell: it answers what is left and closes both lanes.
+func (c *cell) close(reason Counter, err error) {
+	c.state = stateGone
+	if x := c.ext.Load(); x != nil {
+		for i := range x.again {
+			c.discard(&x.again[i], reason, err)
+		}
+		x.again = nil
+		if l := x.line.Load(); l != nil {
+			l.sendAway(&c.mailbox)
+		}
+	}
+	for {
+		c.refuseAll(reason, err)
+		if c.tryClose() {
+			break
+		}
+	}
+	c.closeLane()
+}
+
+// closeLane closes the system lane of a gone cell. Entries that came too late
+// still run: each looks at the state first, and stop requests are answered.
+func (c *cell) closeLane() {
+	for {
+		c.runSystem()
+		if c.sys.CompareAndSwap(nil, &laneClosed) {
+			break
+		}
+	}
+	x := c.ext.Load()
+	if x == nil || x.stopping == nil {
+		return
+	}
+	for _, done := range x.stopping.done {
+		done()
+	}
+	x.stopping.done = nil
+}
 
 // hookContext bounds OnActivate and OnDeactivate. When the node stops, an actor has no
 // other chance to save: then it has as much time as Stop.
@@ -152,14 +164,4 @@ type cellExt struct {
 	residenceExt // directory.go: in a cluster
 	relativesExt // watch.go, topic.go
 	useExt       // virtual.go: for the kind's lru
-}
-
-// extra returns the cell's cellExt, making it on first use. Any goroutine may
-// call it.
-func (c *cell) extra() *cellExt {
-	if x := c.ext.Load(); x != nil {
-		return x
-	}
-	c.ext.CompareAndSwap(nil, new(cellExt))
-	return c.ext.Load()
 }

@@ -218,3 +218,11 @@ func TraceOf(ctx context.Context) (TraceContext, bool) {
 	}
 	return TraceContext{}, false
 }
+
+// TraceContext is a W3C trace context: it travels with calls and sends from
+// handlers whose own message carried one, and is found again with TraceOf.
+type TraceContext struct {
+	TraceID [16]byte
+	SpanID  [8]byte
+	Flags   byte
+}

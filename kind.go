@@ -415,7 +415,7 @@ func (k *kind) method(number int32) (erased, bool) {
 
 // newCell returns a cell of the kind that is not in the registry yet.
 func (k *kind) newCell(id int64, name string) *cell {
-	c := &cell{kind: k, id: id}
+	c := &cell{mailbox: mailbox{kind: k, id: id}}
 	if name != "" {
 		c.extra().name = name
 	}

@@ -59,11 +59,60 @@ func (k *kind) everFits(e *envelope) bool {
 	return k.limitBytes < 0 || e.ptr == nil || e.payloadBytes() <= k.limitBytes
 }
 
+// mailbox is the address of an actor and all that waits for it: a queue or a ring, bounded by
+// count and bytes, the line of those who wait for room, and the system lane. It is always the
+// first field of a cell. Any goroutine may push; to take out is the consumer's part (A1).
+type mailbox struct {
+	queue mpsc.Queue[envelope]
+	// sys is the system lane: continuations, timers of one's own, stop. It has
+	// no bound, is never refused and goes before the queue.
+	sys  atomic.Pointer[sysMsg]
+	kind *kind // has the bounds, and says what a full one does
+	id   int64
+	ext  atomic.Pointer[cellExt] // what most actors do not need; mailboxExt is the mailbox's part
+}
+
+// cell returns the cell that begins with b: a pointer to it would cost every actor 16 bytes.
+func (b *mailbox) cell() *cell { return (*cell)(unsafe.Pointer(b)) }
+
+// This does not compile unless a cell begins with its mailbox.
+var _ [0]struct{} = [unsafe.Offsetof(cell{}.mailbox)]struct{}{}
+
+// ref returns the actor's Ref.
+func (b *mailbox) ref() Ref {
+	r := Ref{Kind: b.kind.name, ID: b.id, Name: b.name()}
+	if b.kind.class == classLocal || b.kind.class == classPool {
+		r.Node = b.kind.node.name
+		if x := b.ext.Load(); x != nil && x.foreign != "" {
+			r.Node = x.foreign
+		}
+	}
+	return r
+}
+
+// name is the string key, empty when id is the key.
+func (b *mailbox) name() string {
+	if x := b.ext.Load(); x != nil {
+		return x.name
+	}
+	return ""
+}
+
+// extra returns the cell's cellExt, making it on first use. Any goroutine may
+// call it.
+func (b *mailbox) extra() *cellExt {
+	if x := b.ext.Load(); x != nil {
+		return x
+	}
+	b.ext.CompareAndSwap(nil, new(cellExt))
+	return b.ext.Load()
+}
+
 // pushedUncommonly follows up on a push that has succeeded.
-func (c *cell) pushedUncommonly(r mpsc.PushResult, from *cell) {
+func (b *mailbox) pushedUncommonly(r mpsc.PushResult, from *cell) {
 	switch r {
 	case mpsc.PushedFirst:
-		c.start(nil, from)
+		b.cell().start(nil, from)
 	case mpsc.PushedAhead:
 		// A sender in a tight loop: let the actor run before its mailbox
 		// leaves the cache.
@@ -77,40 +126,40 @@ func (c *cell) pushedUncommonly(r mpsc.PushResult, from *cell) {
 // The fast paths of Post, and pushMany, push by themselves and leave the rest to these.
 
 // push appends e under all the bounds of the kind.
-func (c *cell) push(e *envelope) mpsc.PushResult {
-	if c.kind.overflow == Wait {
-		if x := c.ext.Load(); x != nil && x.crowded() {
+func (b *mailbox) push(e *envelope) mpsc.PushResult {
+	if b.kind.overflow == Wait {
+		if x := b.ext.Load(); x != nil && x.crowded() {
 			return mpsc.Full // L1
 		}
 	}
-	return c.insert(e)
+	return b.insert(e)
 }
 
 // insert is push for those whose turn it is to get room.
-func (c *cell) insert(e *envelope) mpsc.PushResult {
-	k := c.kind
+func (b *mailbox) insert(e *envelope) mpsc.PushResult {
+	k := b.kind
 	if k.direct {
 		if k.limitBytes < 0 {
-			return c.queue.Push(e)
+			return b.queue.Push(e)
 		}
 		n := e.payloadBytes()
 		if n == 0 {
-			return c.queue.Push(e)
+			return b.queue.Push(e)
 		}
-		x := c.extra()
+		x := b.extra()
 		if x.bytes.Add(n) > k.limitBytes {
 			x.bytes.Add(-n)
 			return mpsc.Full
 		}
-		r := c.queue.Push(e)
+		r := b.queue.Push(e)
 		if !r.OK() {
 			x.bytes.Add(-n)
 		}
 		return r
 	}
-	r, oldest, evicted := c.extra().ring.Push(*e)
+	r, oldest, evicted := b.extra().ring.Push(*e)
 	if evicted {
-		k.discard(c.ref(), &oldest, CountDropOldest, ErrMailboxFull)
+		k.discard(b.ref(), &oldest, CountDropOldest, ErrMailboxFull)
 	}
 	return r
 }
@@ -133,50 +182,50 @@ const (
 
 // full deals with a message for which there is no room. If the cell was closed
 // meanwhile, or with an error, the message is still the caller's.
-func (c *cell) full(e *envelope, by bearer) (closed bool, err error) {
-	k := c.kind
+func (b *mailbox) full(e *envelope, by bearer) (closed bool, err error) {
+	k := b.kind
 	switch {
 	case !k.everFits(e):
-		return false, c.refuse(e, fmt.Errorf("%w: more bytes than the mailbox ever holds, %d", ErrTooLarge, k.limitBytes))
-	case k.overflow != Wait || by.waits == nobodyWaits || by.from == c:
+		return false, b.refuse(e, fmt.Errorf("%w: more bytes than the mailbox ever holds, %d", ErrTooLarge, k.limitBytes))
+	case k.overflow != Wait || by.waits == nobodyWaits || by.from == b.cell():
 	case by.waits == senderWaits:
-		return c.waitForRoom(by.ctx, by.from, e)
+		return b.waitForRoom(by.ctx, by.from, e)
 	default:
-		switch c.standInLine(&waiter{e: *e, bytes: e.payloadBytes()}) {
+		switch b.standInLine(&waiter{e: *e, bytes: e.payloadBytes()}) {
 		case mpsc.Closed:
 			return true, nil
 		case mpsc.Pushed:
 			return false, nil
 		}
 	}
-	return false, c.refuse(e, ErrMailboxFull)
+	return false, b.refuse(e, ErrMailboxFull)
 }
 
 // refuse counts a message that did not get into the mailbox, and returns err.
-func (c *cell) refuse(e *envelope, err error) error {
+func (b *mailbox) refuse(e *envelope, err error) error {
 	if e.m == flushMethod {
 		return err // which is no message of a user, and comes again
 	}
-	letter := DeadLetter{To: c.ref(), Method: e.m.Info().Name, Reason: err}
+	letter := DeadLetter{To: b.ref(), Method: e.m.Info().Name, Reason: err}
 	if e.meta != nil {
 		letter.From = e.meta.from
 	}
-	c.kind.count(CountDropFull, 1)
-	c.kind.node.deadLetter(letter)
+	b.kind.count(CountDropFull, 1)
+	b.kind.node.deadLetter(letter)
 	return err
 }
 
 // deliver puts a message into the mailbox for somebody who must not wait: the reader of
 // a connection, a timer. It takes the message over and answers it if there is no room.
 // An error says that there is no such actor any more; nobody was told.
-func (c *cell) deliver(e envelope) error {
+func (b *mailbox) deliver(e envelope) error {
 	for {
 		closed, err := false, error(nil)
-		switch c.push(&e) {
+		switch b.push(&e) {
 		case mpsc.PushedFirst:
-			c.schedule()
+			b.cell().schedule()
 		case mpsc.Full:
-			closed, err = c.full(&e, bearer{waits: messageWaits})
+			closed, err = b.full(&e, bearer{waits: messageWaits})
 		case mpsc.Closed:
 			closed = true
 		}
@@ -187,29 +236,31 @@ func (c *cell) deliver(e envelope) error {
 		case !closed:
 			return nil
 		}
-		if c, err = c.kind.resolve(c.ref()); err != nil {
+		next, err := b.kind.resolve(b.ref())
+		if err != nil {
 			e.m.drop(e)
 			return err
 		}
+		b = &next.mailbox
 		if e.meta == nil {
 			continue
 		}
 		if r, ok := e.meta.remote.(*remoteReply); ok {
-			r.target = c
+			r.target = next
 		}
 	}
 }
 
 // offer puts a message into the mailbox if there is room.
-func (c *cell) offer(e envelope) {
-	switch r := c.push(&e); r {
+func (b *mailbox) offer(e envelope) {
+	switch r := b.push(&e); r {
 	case mpsc.Full:
-		_, err := c.full(&e, bearer{})
+		_, err := b.full(&e, bearer{})
 		e.refused(err)
 	case mpsc.Closed:
-		c.discard(&e, CountDropStopped, ErrActorStopped)
+		b.discard(&e, CountDropStopped, ErrActorStopped)
 	default:
-		c.pushedUncommonly(r, nil)
+		b.pushedUncommonly(r, nil)
 	}
 }
 
@@ -247,8 +298,8 @@ func (x *cellExt) crowded() bool { return x.inLine.Load() > 0 }
 
 // standInLine lets a message wait for room. The result is Full if too many wait already,
 // Closed if the cell is gone, and Pushed otherwise.
-func (c *cell) standInLine(w *waiter) mpsc.PushResult {
-	x := c.extra()
+func (b *mailbox) standInLine(w *waiter) mpsc.PushResult {
+	x := b.extra()
 	if x.line.Load() == nil {
 		x.line.CompareAndSwap(nil, new(line))
 	}
@@ -258,18 +309,18 @@ func (c *cell) standInLine(w *waiter) mpsc.PushResult {
 	if l.closed {
 		return mpsc.Closed
 	}
-	if w.in == nil && !c.mayStand(l, w.bytes) {
+	if w.in == nil && !b.mayStand(l, w.bytes) {
 		return mpsc.Full
 	}
 	if len(l.queue) == 0 {
-		l.since.Store(c.kind.node.now())
+		l.since.Store(b.kind.node.now())
 	}
 	l.queue = append(l.queue, w)
 	x.inLine.Store(int32(len(l.queue)))
 	l.bytes += w.bytes
-	l.lookLater(c)
-	if c.queue.Len() <= c.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
-		l.letIn(c) // L2
+	l.lookLater(b)
+	if b.queue.Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
+		l.letIn(b) // L2
 	}
 	if l.closed && w.in == nil {
 		return mpsc.Closed // not by way of the line, which was new
@@ -279,8 +330,8 @@ func (c *cell) standInLine(w *waiter) mpsc.PushResult {
 
 // mayStand bounds what other nodes may have in line: each is told when to go on (see
 // lead), but for those of version 1, and what a node passes on when it has to.
-func (c *cell) mayStand(l *line, bytes int64) bool {
-	k, nodes := c.kind, 1
+func (b *mailbox) mayStand(l *line, bytes int64) bool {
+	k, nodes := b.kind, 1
 	if cl := k.node.cluster; cl != nil {
 		nodes += len(cl.view.Load().session)
 	}
@@ -288,15 +339,15 @@ func (c *cell) mayStand(l *line, bytes int64) bool {
 }
 
 // letIn moves messages into the mailbox while there is room. The caller holds the lock.
-func (l *line) letIn(c *cell) {
+func (l *line) letIn(b *mailbox) {
 	n, first := 0, false
 	for ; n < len(l.queue); n++ {
 		w := l.queue[n]
-		if w.e.wantsRoom() && !c.extra().gathered.Load() {
+		if w.e.wantsRoom() && !b.extra().gathered.Load() {
 			w.e.meta.remote.reply(flushMethod, nil, nil)
 			continue
 		}
-		r := c.insert(&w.e)
+		r := b.insert(&w.e)
 		if r == mpsc.Full {
 			break
 		}
@@ -316,15 +367,15 @@ func (l *line) letIn(c *cell) {
 	if l.queue = l.queue[n:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	c.extra().inLine.Store(int32(len(l.queue)))
+	b.extra().inLine.Store(int32(len(l.queue)))
 	if first {
-		c.schedule()
+		b.cell().schedule()
 	}
 }
 
 // lookLater lets those in line in after a while, if the consumer has not: one that was quick
 // looks seldom, also when its next turns take long. The caller holds the lock.
-func (l *line) lookLater(c *cell) {
+func (l *line) lookLater(b *mailbox) {
 	if l.timed || len(l.queue) == 0 {
 		return
 	}
@@ -333,20 +384,20 @@ func (l *line) lookLater(c *cell) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.timed = false
-		l.letIn(c)
-		l.lookLater(c)
+		l.letIn(b)
+		l.lookLater(b)
 	})
 }
 
 // leave takes a message whose sender has given up out of the line. It reports false if
 // it has left before.
-func (l *line) leave(c *cell, w *waiter) bool {
+func (l *line) leave(b *mailbox, w *waiter) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, other := range l.queue {
 		if other == w {
 			l.queue = append(l.queue[:i:i], l.queue[i+1:]...)
-			c.extra().inLine.Store(int32(len(l.queue)))
+			b.extra().inLine.Store(int32(len(l.queue)))
 			return true
 		}
 	}
@@ -355,7 +406,7 @@ func (l *line) leave(c *cell, w *waiter) bool {
 
 // sendAway makes the senders in line look for the next cell of the id, and lets the
 // other messages share the fate of those in the mailbox.
-func (l *line) sendAway(c *cell) {
+func (l *line) sendAway(b *mailbox) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	left := l.queue[:0]
@@ -368,16 +419,16 @@ func (l *line) sendAway(c *cell) {
 	}
 	clear(l.queue[len(left):])
 	l.queue = left
-	c.extra().inLine.Store(int32(len(left)))
+	b.extra().inLine.Store(int32(len(left)))
 }
 
 // giveRoom lets in who waits for room. It is called by the consumer.
-func (x *cellExt) giveRoom(c *cell) {
+func (x *cellExt) giveRoom(b *mailbox) {
 	l := x.line.Load()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.since.Store(c.kind.node.now())
-	l.letIn(c)
+	l.since.Store(b.kind.node.now())
+	l.letIn(b)
 }
 
 // giveRoomEvery is how long those in line wait while less than half of the room is free.
@@ -387,25 +438,25 @@ const giveRoomEvery = 5 * time.Millisecond
 // madeRoom is called by the consumer for each message that it has taken out while
 // somebody waits. To look costs as much as a short turn: a quick actor looks once in some
 // 64 messages, a slow one each time.
-func (x *cellExt) madeRoom(c *cell) {
+func (x *cellExt) madeRoom(b *mailbox) {
 	l := x.line.Load()
-	now := c.kind.node.now()
+	now := b.kind.node.now()
 	x.stride = 0
 	if now-l.looked < int64(giveRoomEvery/64) {
-		x.stride = int32(min(64, c.kind.limit/4))
+		x.stride = int32(min(64, b.kind.limit/4))
 	}
 	x.skip = x.stride
 	l.looked = now
-	if c.queue.Len() <= c.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
-		x.giveRoom(c)
+	if b.queue.Len() <= b.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
+		x.giveRoom(b)
 	}
 }
 
 // tryClose closes a mailbox that has a line (L3).
-func (l *line) tryClose(c *cell) bool {
+func (l *line) tryClose(b *mailbox) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.queue) > 0 || !c.queue.TryClose() {
+	if len(l.queue) > 0 || !b.queue.TryClose() {
 		return false
 	}
 	l.closed = true
@@ -414,14 +465,14 @@ func (l *line) tryClose(c *cell) bool {
 
 // waitForRoom is for senders on this node. It reports that the cell is gone, and the
 // message is still the caller's.
-func (c *cell) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed bool, err error) {
-	ctx, cancel := c.kind.node.patience(ctx)
+func (b *mailbox) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed bool, err error) {
+	ctx, cancel := b.kind.node.patience(ctx)
 	defer cancel()
 	if from != nil {
 		from.turn.handOn()
 	}
 	w := &waiter{e: *e, in: make(chan bool, 1)}
-	if c.standInLine(w) == mpsc.Closed {
+	if b.standInLine(w) == mpsc.Closed {
 		return true, nil
 	}
 	select {
@@ -429,10 +480,10 @@ func (c *cell) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed
 		return !in, nil
 	case <-ctx.Done():
 	}
-	if !c.extra().line.Load().leave(c, w) {
+	if !b.extra().line.Load().leave(b, w) {
 		return !<-w.in, nil
 	}
-	return false, c.noRoomUntil(e)
+	return false, b.noRoomUntil(e)
 }
 
 // patience bounds how long a sender waits for room: until ctx ends, which may be nil,
@@ -448,9 +499,9 @@ func (n *Node) patience(ctx context.Context) (context.Context, context.CancelFun
 }
 
 // noRoomUntil refuses e to a sender that has waited long enough.
-func (c *cell) noRoomUntil(e *envelope) error {
-	err := c.refuse(e, ErrMailboxFull)
-	if c.kind.node.base.Err() != nil {
+func (b *mailbox) noRoomUntil(e *envelope) error {
+	err := b.refuse(e, ErrMailboxFull)
+	if b.kind.node.base.Err() != nil {
 		return ErrStopped
 	}
 	return err
@@ -537,34 +588,6 @@ type replier interface {
 	moved(m erased)
 }
 
-// TraceContext is a W3C trace context: it travels with calls and sends from
-// handlers whose own message carried one, and is found again with TraceOf.
-type TraceContext struct {
-	TraceID [16]byte
-	SpanID  [8]byte
-	Flags   byte
-}
-
-// waitsIn reports whether c waits in the chain. It compares pointers only and
-// is the check of local calls.
-func (c *cell) waitsIn(l *chainLink) bool {
-	for ; l != nil; l = l.next {
-		if l.cell == c {
-			return true
-		}
-	}
-	return false
-}
-
-// rests reports whether the actor is certainly here and has no turn under way, so that
-// it cannot wait for a call.
-func (c *cell) rests() bool {
-	if x := c.ext.Load(); x != nil && (x.foreign != "" || x.ring != nil) {
-		return false
-	}
-	return (!c.kind.clustered || c.where.Load() == whereHere) && c.queue.Idle()
-}
-
 // sysMsg is an entry of the system lane.
 type sysMsg struct {
 	next *sysMsg
@@ -573,33 +596,33 @@ type sysMsg struct {
 
 // pushSystem appends to the system lane and sees to it that it runs. It
 // reports false when the cell is gone; run is then not called.
-func (c *cell) pushSystem(run func(c *cell)) bool {
+func (b *mailbox) pushSystem(run func(c *cell)) bool {
 	m := &sysMsg{run: run}
 	for {
-		head := c.sys.Load()
+		head := b.sys.Load()
 		if head == &laneClosed {
 			return false
 		}
 		m.next = head
-		if c.sys.CompareAndSwap(head, m) {
+		if b.sys.CompareAndSwap(head, m) {
 			break
 		}
 	}
 	// The entry is visible before the check: a consumer that goes idle after
 	// it looks at the lane once more (see run).
-	if c.tryAcquire() || c.unhold() {
-		c.schedule()
+	if b.tryAcquire() || b.cell().unhold() {
+		b.cell().schedule()
 	}
 	return true
 }
 
 // pushSystemOwned is pushSystem for the consumer itself, who will look at the
 // lane before it gives the cell up.
-func (c *cell) pushSystemOwned(run func(c *cell)) {
+func (b *mailbox) pushSystemOwned(run func(c *cell)) {
 	m := &sysMsg{run: run}
 	for {
-		m.next = c.sys.Load()
-		if m.next == &laneClosed || c.sys.CompareAndSwap(m.next, m) {
+		m.next = b.sys.Load()
+		if m.next == &laneClosed || b.sys.CompareAndSwap(m.next, m) {
 			return
 		}
 	}
@@ -608,73 +631,43 @@ func (c *cell) pushSystemOwned(run func(c *cell)) {
 // laneClosed ends the system lane of a cell that is gone.
 var laneClosed sysMsg
 
-// runSystem runs what is in the system lane, oldest first.
-func (c *cell) runSystem() {
-	for {
-		newest := c.sys.Load()
-		if newest == nil || newest == &laneClosed {
-			return
-		}
-		if !c.sys.CompareAndSwap(newest, nil) {
-			continue
-		}
-		var oldest *sysMsg
-		for m := newest; m != nil; {
-			m, m.next, oldest = m.next, oldest, m
-		}
-		for m := oldest; m != nil; m = m.next {
-			c.runOneSystem(m)
-		}
-	}
-}
-
-func (c *cell) runOneSystem(m *sysMsg) {
-	defer func() {
-		if v := recover(); v != nil {
-			c.fail(newPanicError(c, "system", v))
-		}
-	}()
-	defer c.endTurn(c.beginTurn())
-	m.run(c)
-}
-
-func (c *cell) tryAcquire() bool {
-	if x := c.ext.Load(); x != nil && x.ring != nil {
+func (b *mailbox) tryAcquire() bool {
+	if x := b.ext.Load(); x != nil && x.ring != nil {
 		return x.ring.TryAcquire()
 	}
-	return c.queue.TryAcquire()
+	return b.queue.TryAcquire()
 }
 
-func (c *cell) tryIdle() bool {
-	if x := c.ext.Load(); x != nil && x.ring != nil {
+func (b *mailbox) tryIdle() bool {
+	if x := b.ext.Load(); x != nil && x.ring != nil {
 		return x.ring.TryIdle()
 	}
-	return c.queue.TryIdle()
+	return b.queue.TryIdle()
 }
 
-func (c *cell) tryClose() bool {
-	x := c.ext.Load()
+func (b *mailbox) tryClose() bool {
+	x := b.ext.Load()
 	switch {
 	case x == nil:
 	case x.ring != nil:
 		return x.ring.TryClose()
 	case x.line.Load() != nil:
-		return x.line.Load().tryClose(c)
+		return x.line.Load().tryClose(b)
 	}
-	return c.queue.TryClose()
+	return b.queue.TryClose()
 }
 
-func (c *cell) pop(e *envelope) mpsc.PopResult {
-	x := c.ext.Load()
+func (b *mailbox) pop(e *envelope) mpsc.PopResult {
+	x := b.ext.Load()
 	if x == nil {
-		return c.queue.Pop(e)
+		return b.queue.Pop(e)
 	}
-	return x.pop(c, e)
+	return x.pop(b, e)
 }
 
 // discard refuses one message that is not going to be handled.
-func (c *cell) discard(e *envelope, reason Counter, err error) {
-	c.kind.discard(c.ref(), e, reason, err)
+func (b *mailbox) discard(e *envelope, reason Counter, err error) {
+	b.kind.discard(b.ref(), e, reason, err)
 }
 
 func (k *kind) discard(to Ref, e *envelope, reason Counter, err error) {
@@ -703,12 +696,12 @@ func (e *envelope) refused(err error) {
 
 // refuseAll answers everything in the mailbox with err. Pending messages are
 // waited for: their producers are about to write them.
-func (c *cell) refuseAll(reason Counter, err error) {
+func (b *mailbox) refuseAll(reason Counter, err error) {
 	var e envelope
 	for {
-		switch c.pop(&e) {
+		switch b.pop(&e) {
 		case mpsc.Popped:
-			c.discard(&e, reason, err)
+			b.discard(&e, reason, err)
 		case mpsc.Pending:
 			runtime.Gosched()
 		case mpsc.Empty:
@@ -717,82 +710,42 @@ func (c *cell) refuseAll(reason Counter, err error) {
 	}
 }
 
-// close ends a gone cell: it answers what is left and closes both lanes.
-func (c *cell) close(reason Counter, err error) {
-	c.state = stateGone
-	if x := c.ext.Load(); x != nil {
-		for i := range x.again {
-			c.discard(&x.again[i], reason, err)
-		}
-		x.again = nil
-		if l := x.line.Load(); l != nil {
-			l.sendAway(c)
-		}
-	}
-	for {
-		c.refuseAll(reason, err)
-		if c.tryClose() {
-			break
-		}
-	}
-	c.closeLane()
-}
-
-// closeLane closes the system lane of a gone cell. Entries that came too late
-// still run: each looks at the state first, and stop requests are answered.
-func (c *cell) closeLane() {
-	for {
-		c.runSystem()
-		if c.sys.CompareAndSwap(nil, &laneClosed) {
-			break
-		}
-	}
-	x := c.ext.Load()
-	if x == nil || x.stopping == nil {
-		return
-	}
-	for _, done := range x.stopping.done {
-		done()
-	}
-	x.stopping.done = nil
-}
-
 // depth is the number of messages that wait, for metrics.
-func (c *cell) depth() int {
-	x := c.ext.Load()
+func (b *mailbox) depth() int {
+	x := b.ext.Load()
 	switch {
 	case x == nil:
 	case x.ring != nil:
 		return x.ring.Len()
 	case x.crowded():
-		return c.queue.Len() + int(x.inLine.Load())
+		return b.queue.Len() + int(x.inLine.Load())
 	}
-	return c.queue.Len()
+	return b.queue.Len()
 }
 
-// pop is cell.pop for a cell with an ext.
-func (x *cellExt) pop(c *cell, e *envelope) mpsc.PopResult {
+// pop is mailbox.pop for one with an ext.
+func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 	if x.ring != nil {
 		return x.ring.Pop(e)
 	}
-	r := c.queue.Pop(e)
+	r := b.queue.Pop(e)
 	if r == mpsc.Empty && x.crowded() {
-		x.giveRoom(c)
-		r = c.queue.Pop(e)
+		x.giveRoom(b)
+		r = b.queue.Pop(e)
 	}
 	if r == mpsc.Popped {
-		x.took(c, e)
+		x.took(b, e)
 	}
 	return r
 }
 
 // took counts a message that was popped.
-func (x *cellExt) took(c *cell, e *envelope) {
+func (x *cellExt) took(b *mailbox, e *envelope) {
 	if x.bytes.Load() != 0 {
 		// Given back in groups of what is known to have come, a few
 		// messages, unless a sender could notice.
 		x.freed += e.payloadBytes()
-		if x.freed > 0 && (!c.queue.Ready() || x.freed > c.kind.limitBytes/64) {
+		if x.freed > 0 && (!b.queue.Ready() || x.freed > b.kind.limitBytes/64) {
 			x.bytes.Add(-x.freed)
 			x.freed = 0
 		}
@@ -800,30 +753,30 @@ func (x *cellExt) took(c *cell, e *envelope) {
 	if x.skip > 0 {
 		x.skip--
 	} else if x.crowded() {
-		x.madeRoom(c)
+		x.madeRoom(b)
 	} else {
 		x.skip = x.stride / 4
 	}
 }
 
 // deliverMany is deliver for one-way messages.
-func (c *cell) deliverMany(es []envelope) {
+func (b *mailbox) deliverMany(es []envelope) {
 	n := 0
-	if c.kind.direct {
-		n = c.pushMany(es)
+	if b.kind.direct {
+		n = b.pushMany(es)
 	}
 	for _, e := range es[n:] {
 		m := e.m
-		if err := c.deliver(e); err != nil {
-			c.kind.lost(c.ref(), m.Info().Number, err)
+		if err := b.deliver(e); err != nil {
+			b.kind.lost(b.ref(), m.Info().Number, err)
 		}
 	}
 }
 
 // pushMany puts messages into the mailbox of a direct kind, and returns how many
 // it took. The rest is to be pushed one by one, which tells why.
-func (c *cell) pushMany(es []envelope) int {
-	size, limit, x := int64(0), c.kind.limitBytes, c.extra()
+func (b *mailbox) pushMany(es []envelope) int {
+	size, limit, x := int64(0), b.kind.limitBytes, b.extra()
 	if x.crowded() {
 		return 0 // L1
 	}
@@ -834,12 +787,12 @@ func (c *cell) pushMany(es []envelope) int {
 		x.bytes.Add(-size)
 		return 0
 	}
-	n, first, r := c.queue.PushMany(es)
+	n, first, r := b.queue.PushMany(es)
 	if size > 0 && !r.OK() {
 		x.bytes.Add(-payloadSum(es[n:]))
 	}
 	if first {
-		c.schedule()
+		b.cell().schedule()
 	}
 	if r == mpsc.PushedAhead {
 		runtime.Gosched() // let the actor run before its mailbox leaves the cache

@@ -17,7 +17,7 @@ func TestRegistryForgetsOftenUsed(t *testing.T) {
 	r.init()
 	var readers sync.WaitGroup
 	for range 500 {
-		c := &cell{id: 7}
+		c := &cell{mailbox: mailbox{id: 7}}
 		r.add(c)
 		for range 4 * oftenOdds {
 			require.Same(t, c, r.get(7, ""))

@@ -316,7 +316,7 @@ const pendingSpins = 64
 func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 	c.turnEnd()
 	if x := c.ext.Load(); x != nil && x.crowded() {
-		x.giveRoom(c)
+		x.giveRoom(&c.mailbox)
 		return false
 	}
 	if c.finishStop(turns > 0) {
@@ -415,7 +415,7 @@ func (c *cell) serveSome(t *runner, most int) (n int, r mpsc.PopResult) {
 		}
 		e := c.queue.Take()
 		if x := c.ext.Load(); x != nil {
-			x.took(c, e)
+			x.took(&c.mailbox, e)
 		}
 		t.handOn()
 		n++
@@ -443,7 +443,7 @@ func (c *cell) serveOwned(t *runner, most int) (n int, r mpsc.PopResult) {
 			}
 		}
 		e := c.queue.Take()
-		x.took(c, e)
+		x.took(&c.mailbox, e)
 		t.handOn()
 		if !c.allowed(x, e.meta, &row) {
 			t.env, *e = *e, envelope{}
@@ -795,4 +795,34 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 	result, err := c.invoke(tc, t, nil)
 	c.failLater(t)
 	answer(method, m, result, err)
+}
+
+// runSystem runs what is in the system lane, oldest first.
+func (c *cell) runSystem() {
+	for {
+		newest := c.sys.Load()
+		if newest == nil || newest == &laneClosed {
+			return
+		}
+		if !c.sys.CompareAndSwap(newest, nil) {
+			continue
+		}
+		var oldest *sysMsg
+		for m := newest; m != nil; {
+			m, m.next, oldest = m.next, oldest, m
+		}
+		for m := oldest; m != nil; m = m.next {
+			c.runOneSystem(m)
+		}
+	}
+}
+
+func (c *cell) runOneSystem(m *sysMsg) {
+	defer func() {
+		if v := recover(); v != nil {
+			c.fail(newPanicError(c, "system", v))
+		}
+	}()
+	defer c.endTurn(c.beginTurn())
+	m.run(c)
 }
