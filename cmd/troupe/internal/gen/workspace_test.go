@@ -55,7 +55,7 @@ func newWorkspace(t *testing.T, files []txtar.File) workspace {
 	requires, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	check(t, err)
 	_, list, _ := strings.Cut(string(requires), "\nrequire (")
-	w.write("go.mod", "module example.com/game\n\ngo 1.25.0\n\nrequire github.com/troupe-go/troupe v0.0.0\n\n"+
+	w.write("go.mod", "module example.com/game\n\ngo 1.26.0\n\nrequire github.com/troupe-go/troupe v0.0.0\n\n"+
 		"replace github.com/troupe-go/troupe => "+root+"\n\nrequire ("+list)
 	for _, f := range files {
 		w.write(f.Name, string(f.Data))
