@@ -353,7 +353,7 @@ const (
 )
 
 // waitForOwner keeps what is sent to the actor here, since its node cannot be reached: it may
-// be dead, and then nobody else owns the id before its lease is over. O6: one question for all
+// be dead, and then nobody else owns the id before its lease is over. OL6: one question for all
 // who call, when the member has left, the connection is back, or the directory names another
 // owner. Calls end at their deadlines. It is called on the turn of a remote cell.
 func (c *cell) waitForOwner() {

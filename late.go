@@ -130,10 +130,10 @@ func (p *pulse) comeBack(now int64) time.Duration {
 // being late; the others wait, and have touched nothing yet. While the node never was late,
 // on is false and nothing is counted.
 //
-// O1: what has begun ends: calls of handlers do not come here. O2: a line that stands still
+// OL1: what has begun ends: calls of handlers do not come here. OL2: a line that stands still
 // opens: the limit only falls while the node is late and calls end, and rises otherwise while it
-// is used up; those inside may wait for a database, or for somebody in the line. O4: who
-// waits is kept until its deadline. O5: the newest goes first, since the oldest are the
+// is used up; those inside may wait for a database, or for somebody in the line. OL4: who
+// waits is kept until its deadline. OL5: the newest goes first, since the oldest are the
 // likeliest to give up.
 //
 // It knows no clock and starts nothing: beat tells it the time and how late the node is.

@@ -166,12 +166,12 @@ func (m *lineModel) look() {
 	for i, w := range slices.Backward(m.waiting) {
 		if w.place >= 0 {
 			if i > 0 && m.waiting[i-1].place == -1 {
-				m.Fatalf("O5: an older one went first")
+				m.Fatalf("OL5: an older one went first")
 			}
 			continue
 		}
 		if i != len(m.waiting)-1 {
-			m.Fatalf("O5: the newest still waits")
+			m.Fatalf("OL5: the newest still waits")
 		}
 		m.waiting = m.waiting[:i]
 		m.inside++
@@ -219,13 +219,13 @@ func TestLineModel(t *testing.T) {
 			"beat": func(t *rapid.T) { m.beat(rapid.Bool().Draw(t, "late")) },
 		})
 		late := rapid.Bool().Draw(t, "late")
-		for range 150 { // O2: nobody inside ends
+		for range 150 { // OL2: nobody inside ends
 			if len(m.waiting) > 0 {
 				m.beat(late)
 			}
 		}
 		if len(m.waiting) > 0 {
-			t.Fatalf("O2: %d still wait behind %d", len(m.waiting), m.inside)
+			t.Fatalf("OL2: %d still wait behind %d", len(m.waiting), m.inside)
 		}
 		for range lineOver/int64(sweepPeriod) + 1 {
 			m.beat(false)

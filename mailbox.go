@@ -129,7 +129,7 @@ func (b *mailbox) pushedUncommonly(r mpsc.PushResult, from *cell) {
 func (b *mailbox) push(e *envelope) mpsc.PushResult {
 	if b.kind.overflow == Wait {
 		if x := b.ext.Load(); x != nil && x.crowded() {
-			return mpsc.Full // L1
+			return mpsc.Full // K1
 		}
 	}
 	return b.insert(e)
@@ -268,11 +268,11 @@ func (b *mailbox) offer(e envelope) {
 // order in which they came: those of this node with their senders, those of other nodes
 // by themselves, because the reader of their connection has others to bring.
 //
-// L1: while somebody waits, nobody else gets room, but by the fast path of Post. So
-// messages of one sender stay in order. L2: whoever joins tries again once it can be
+// K1: while somebody waits, nobody else gets room, but by the fast path of Post. So
+// messages of one sender stay in order. K2: whoever joins tries again once it can be
 // seen that he waits, unless half of the room is taken, and the consumer looks at the
 // line after it has made room, at the latest when it has become idle, and a timer does it
-// for one that has slowed down: so nobody waits beside an empty mailbox. L3: a mailbox is
+// for one that has slowed down: so nobody waits beside an empty mailbox. K3: a mailbox is
 // closed under the line's lock, and only while nobody waits.
 type line struct {
 	mu     sync.Mutex
@@ -320,7 +320,7 @@ func (b *mailbox) standInLine(w *waiter) mpsc.PushResult {
 	l.bytes += w.bytes
 	l.lookLater(b)
 	if b.queue.Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
-		l.letIn(b) // L2
+		l.letIn(b) // K2
 	}
 	if l.closed && w.in == nil {
 		return mpsc.Closed // not by way of the line, which was new
@@ -452,7 +452,7 @@ func (x *cellExt) madeRoom(b *mailbox) {
 	}
 }
 
-// tryClose closes a mailbox that has a line (L3).
+// tryClose closes a mailbox that has a line (K3).
 func (l *line) tryClose(b *mailbox) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -778,7 +778,7 @@ func (b *mailbox) deliverMany(es []envelope) {
 func (b *mailbox) pushMany(es []envelope) int {
 	size, limit, x := int64(0), b.kind.limitBytes, b.extra()
 	if x.crowded() {
-		return 0 // L1
+		return 0 // K1
 	}
 	if limit >= 0 {
 		size = payloadSum(es)

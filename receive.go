@@ -122,7 +122,7 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 const versionLater = 2
 
 // putOff lets a call from outside of actors in, or answers it with "later" before it is decoded,
-// if this node is late and has as many of them under way as it can do. O1: what has begun ends,
+// if this node is late and has as many of them under way as it can do. OL1: what has begun ends,
 // so calls of handlers, flushes and calls of AccessSystem methods go on. line is where the call
 // has a place, nil if nobody counts it.
 func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (line *callLine, off bool) {

@@ -135,7 +135,7 @@ func TestClusterBackpressure(t *testing.T) {
 }
 
 // TestClusterLater: a late node lets calls from outside of actors come back later. Calls of
-// handlers, and those of nodes that do not know the word, are served at once (O1).
+// handlers, and those of nodes that do not know the word, are served at once (OL1).
 func TestClusterLater(t *testing.T) {
 	cfg := troupetest.Config{Kinds: remoteKinds, Node: func(i int, cfg *troupe.Config) {
 		if i == 2 {

@@ -498,13 +498,13 @@ var _ = [1]struct{}{}[CoalesceCatchUp-Coalesce(wheel.CatchUp)]
 //
 // Daylight saving time and other steps of a zone's offset:
 //
-//	C1  A time that does not exist, because clocks went forward over it, fires
-//	    at the first instant after the gap. Several such times fire once.
-//	C2  A time that exists twice, because clocks went back, fires the first
-//	    time only.
-//	C3  A schedule for every hour (an hour field that matches all 24) follows
-//	    the time that passes instead: "*/5 * * * *" fires every five minutes
-//	    through a repeated hour, and gains nothing from a gap.
+//	CR1  A time that does not exist, because clocks went forward over it, fires
+//	     at the first instant after the gap. Several such times fire once.
+//	CR2  A time that exists twice, because clocks went back, fires the first
+//	     time only.
+//	CR3  A schedule for every hour (an hour field that matches all 24) follows
+//	     the time that passes instead: "*/5 * * * *" fires every five minutes
+//	     through a repeated hour, and gains nothing from a gap.
 //
 // An @every schedule is a plain interval: zones do not matter to it.
 type CronSchedule struct{ schedule cron.Schedule }

@@ -338,7 +338,7 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 		c.turn = t
 		return false
 	}
-	if x := c.ext.Load(); (c.sys.Load() != nil || x != nil && x.crowded()) && c.tryAcquire() { // L2
+	if x := c.ext.Load(); (c.sys.Load() != nil || x != nil && x.crowded()) && c.tryAcquire() { // K2
 		c.turn = t
 		return false
 	}

@@ -9,7 +9,7 @@ type Source struct {
 	Note  string
 	Vars  []Named // variables of the chart: numbers and yes or no, with their first values
 	// Moved says where saved runs go on that were in a box which is gone: its id, and
-	// that of the box that takes its place (C6).
+	// that of the box that takes its place (FC6).
 	Moved []Named
 	Root  *Box
 }

@@ -6,7 +6,7 @@
 // A box runs, and ends as done or failed:
 //
 //	steps   one after another; next and else lead to a sister step or to "end"
-//	first   the first child that does not fail; a more urgent one takes over (C3)
+//	first   the first child that does not fail; a more urgent one takes over (FC3)
 //	all     all children at once, until all are done or one fails
 //	race    all children at once, until one ends, with its result
 //	pick    one child at random, by weight
@@ -24,16 +24,16 @@
 //
 // Rules, which the tests are named after:
 //
-//	C1  A step visits a box at most once: going back (repeat, a jump backwards)
-//	    waits for the next step. So a step ends, whatever was drawn.
-//	C2  A while that says no stops its box, which has then failed. What runs in it
-//	    is stopped first, the last child before the others.
-//	C3  In first, a child above the running one takes over when its questions say
-//	    yes; one without questions never does. One that took over and failed may not
-//	    try again before its questions have said no.
-//	C4  An event is heard by on boxes that wait already.
-//	C5  State has all that a run needs to go on: saved together with what the run
-//	    did, a reward is neither lost nor doubled.
-//	C6  A run with saved state never begins anew by itself: if a box that it was in is
-//	    gone, it stands still until the chart's moved says where it goes on.
+//	FC1  A step visits a box at most once: going back (repeat, a jump backwards)
+//	     waits for the next step. So a step ends, whatever was drawn.
+//	FC2  A while that says no stops its box, which has then failed. What runs in it
+//	     is stopped first, the last child before the others.
+//	FC3  In first, a child above the running one takes over when its questions say
+//	     yes; one without questions never does. One that took over and failed may not
+//	     try again before its questions have said no.
+//	FC4  An event is heard by on boxes that wait already.
+//	FC5  State has all that a run needs to go on: saved together with what the run
+//	     did, a reward is neither lost nor doubled.
+//	FC6  A run with saved state never begins anew by itself: if a box that it was in is
+//	     gone, it stands still until the chart's moved says where it goes on.
 package flow

@@ -149,7 +149,7 @@ func TestMonster(t *testing.T) {
 	require.Equal(t, int64(3), b.health, "a bite a second, once it is there")
 }
 
-// TestStopsInOrder is C2: the last one first, and stopping before starting.
+// TestStopsInOrder is FC2: the last one first, and stopping before starting.
 func TestStopsInOrder(t *testing.T) {
 	r := begin(t, `{"id": "r", "first": [{"id": "x", "if": [{"ask": "yes"}], "do": "c"}, {"id": "y", "all": [{"id": "a", "do": "a"}, {"id": "b", "do": "b"}]}]}`)
 	yes := false
@@ -160,7 +160,7 @@ func TestStopsInOrder(t *testing.T) {
 	require.Equal(t, []string{"a", "b", "stop b", "stop a", "c"}, b.did)
 }
 
-// TestTakesOverOnce is C3: what has taken over and failed does not restart the others
+// TestTakesOverOnce is FC3: what has taken over and failed does not restart the others
 // at every step.
 func TestTakesOverOnce(t *testing.T) {
 	r := begin(t, `{"id": "r", "first": [{"id": "x", "while": [{"ask": "yes"}], "do": "c"}, {"id": "y", "do": "a"}]}`)
@@ -194,7 +194,7 @@ func count(list []string, word string) (n int) {
 	return n
 }
 
-// TestEvents is C4: an event is heard by those that wait already.
+// TestEvents is FC4: an event is heard by those that wait already.
 func TestEvents(t *testing.T) {
 	r := begin(t, `{"id": "r", "steps": [{"id": "o", "on": "slain", "where": {"monster": 2}, "times": 2}, {"id": "b", "do": "bite"}]}`)
 	b := &beast{}

@@ -287,8 +287,8 @@ func chart(random *rand.Rand) *Source {
 	return &Source{Chart: "test", Self: "beast", Root: box(4)}
 }
 
-// FuzzCharts: a step visits each box at most once (C1) and does what the model does;
-// a run that was saved and loaded at every step goes on as one that was not (C5); the
+// FuzzCharts: a step visits each box at most once (FC1) and does what the model does;
+// a run that was saved and loaded at every step goes on as one that was not (FC5); the
 // canonical form is stable.
 func FuzzCharts(f *testing.F) {
 	for seed := range uint64(60) {

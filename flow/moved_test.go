@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestMoved is C6: where a saved run goes on whose box is gone.
+// TestMoved is FC6: where a saved run goes on whose box is gone.
 func TestMoved(t *testing.T) {
 	wait := func(id string) string { return `{"id": "` + id + `", "on": "slain"}` }
 	both := func(left string) string {

@@ -23,7 +23,7 @@ type run struct {
 	seed    uint64
 	serial  uint32   // actions that have ended
 	counted uint32   // in which round of a census
-	keep    bool     // its state is saved: it never begins anew by itself (C6)
+	keep    bool     // its state is saved: it never begins anew by itself (FC6)
 	held    *program // the version for which it stands still, or stays on an older one
 	last    int64    // when it was stepped, in ms
 }
@@ -225,7 +225,7 @@ func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
 		return r.first(self, t, o, c.end, uint32(*cell>>32)|1<<c.bit)
 	case o.kind == kindRepeat:
 		if *cell++; o.n == 0 || *cell <= o.n {
-			r.wake = t.now // again at the next step (C1)
+			r.wake = t.now // again at the next step (FC1)
 			return Running
 		}
 	}
@@ -284,7 +284,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		*cell = 0
 		return Done
 	case kindOn:
-		if *cell == 0 { // what happens now, happened before (C4)
+		if *cell == 0 { // what happens now, happened before (FC4)
 			*cell = 1
 			return Running
 		}
@@ -390,7 +390,7 @@ func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 			to = c.end
 		case to < 0:
 			to = o.end
-		case to <= child: // back: at the next step (C1)
+		case to <= child: // back: at the next step (FC1)
 			*cell, r.wake = int64(to), t.now
 			return Running
 		}
@@ -404,7 +404,7 @@ func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 }
 
 // first begins the first one that does not fail, from child on. The cell has the child that runs in
-// its lower half, and in its upper half, barred, those that have taken over and failed (C3).
+// its lower half, and in its upper half, barred, those that have taken over and failed (FC3).
 func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status {
 	cell := &r.cells[o.cell]
 	for ; child < o.end; child = r.p.ops[child].end {
@@ -491,7 +491,7 @@ func (r *run) all(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	return Done
 }
 
-// stop ends a box and what runs in it, the last one first (C2).
+// stop ends a box and what runs in it, the last one first (FC2).
 func (r *run) stop(self any, t *Turn, i int32) {
 	o := &r.p.ops[i]
 	if o.tidies {
@@ -625,7 +625,7 @@ func (o *op) fits(what any) bool {
 // clock and no goroutine, and is not safe for concurrent use.
 type Run[T any] struct{ run run }
 
-// Step runs the chart once: each of its boxes at most once (C1). A chart that has ended
+// Step runs the chart once: each of its boxes at most once (FC1). A chart that has ended
 // begins anew with the next step. It costs some 50 ns and no allocation besides the
 // chart's functions.
 func (r *Run[T]) Step(self *T, now time.Time) Status {

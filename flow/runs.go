@@ -69,7 +69,7 @@ type Runs[T any] struct {
 
 // item is a run and its place in the document.
 type item[T any] struct {
-	run   *Run[T] // nil: it stands still (C6)
+	run   *Run[T] // nil: it stands still (FC6)
 	held  *program
 	pause int64 // it was busy: not before
 	post  *post
@@ -199,7 +199,7 @@ func (r *Runs[T]) step(event any, only *Run[T]) {
 	r.plan(now, false)
 }
 
-// settle steps a run while it wants to go on at once (C4), and puts its state into the
+// settle steps a run while it wants to go on at once (FC4), and puts its state into the
 // document.
 func (r *Runs[T]) settle(it *item[T], now time.Time, event any) {
 	at := slices.Index(r.list, it)

@@ -23,7 +23,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// heroData has the runs beside what they change, so both are saved together (C5).
+// heroData has the runs beside what they change, so both are saved together (FC5).
 type heroData struct {
 	Gold, Wolves int64
 	Hurt         bool
@@ -156,7 +156,7 @@ func TestQuestForAWeek(t *testing.T) {
 	})
 }
 
-// TestRewardsAndProgressAgree is C5: whenever the node dies.
+// TestRewardsAndProgressAgree is FC5: whenever the node dies.
 func TestRewardsAndProgressAgree(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, 1))
@@ -239,7 +239,7 @@ func TestRunsHearOfVersions(t *testing.T) {
 	})
 }
 
-// TestRunsStandStill is C6: a run whose box is gone waits for a chart that has it, or
+// TestRunsStandStill is FC6: a run whose box is gone waits for a chart that has it, or
 // says where it goes on.
 func TestRunsStandStill(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 // State is where a run is, as a document keeps it. It names boxes by their ids, so a
 // newer version of the chart goes on with it. Save it together with what the run did
-// (C5).
+// (FC5).
 type State struct {
 	Chart   string
 	Version string // that it ran on

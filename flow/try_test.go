@@ -9,7 +9,7 @@ import (
 )
 
 // TestTry plays a monster's chart: actions that take time, questions whose answers change, and
-// a step that has to wait for the next one (C1).
+// a step that has to wait for the next one (FC1).
 func TestTry(t *testing.T) {
 	c, err := open("wolf", common, "busy", `{"id": "r", "repeat": {"id": "a", "do": "a"}}`)
 	require.NoError(t, err)

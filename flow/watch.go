@@ -19,7 +19,7 @@ type Census struct {
 	// Charts is another number for each Charts: nodes of one process may share them.
 	Charts uint64
 	Runs   int
-	Held   int            // runs of saved state whose box or chart is gone: they stand still (C6)
+	Held   int            // runs of saved state whose box or chart is gone: they stand still (FC6)
 	In     map[string]int // how many runs are in a box
 	// Reached are the boxes that began, or went on, since somebody looks.
 	Reached []string

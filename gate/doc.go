@@ -28,5 +28,5 @@
 // What a client gets is numbered, kept until it is acknowledged, and sent again
 // after a reconnect, also at another gate: exactly once and in order, or the
 // client is told to reload. What a client asks is numbered too and runs once.
-// See resume.go for the rules R1 to R3.
+// See resume.go for the rules GS1 to GS3.
 package gate

@@ -18,10 +18,10 @@ import "github.com/troupe-go/troupe/gate/internal/frame"
 //
 // Invariants, used by the tests:
 //
-//	O1 window holds exactly the sequence numbers (acked, next), without gaps.
-//	O2 the sequenced entries of queue are a suffix of window.
-//	O3 windowBytes and queueBytes are the sums of entry.cost.
-//	O4 largest is the cost of the largest reply in window, or 0.
+//	GB1 window holds exactly the sequence numbers (acked, next), without gaps.
+//	GB2 the sequenced entries of queue are a suffix of window.
+//	GB3 windowBytes and queueBytes are the sums of entry.cost.
+//	GB4 largest is the cost of the largest reply in window, or 0.
 //
 // An outbox decides and starts nothing. It is guarded by the session's lock.
 type outbox struct {

@@ -14,7 +14,7 @@ import (
 // TestOutboxModel drives an outbox and a client with random pushes, writes,
 // losses, acknowledgements and resumes. The reference is the list of
 // everything that was pushed: the client must have a prefix of it at any time,
-// each entry once, and all of it in the end (R1).
+// each entry once, and all of it in the end (GS1).
 func TestOutboxModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		out := newOutbox()
@@ -40,7 +40,7 @@ func TestOutboxModel(t *testing.T) {
 					continue
 				}
 				if p.Seq != lastSeq+1 {
-					t.Fatalf("R1: got %d after %d", p.Seq, lastSeq)
+					t.Fatalf("GS1: got %d after %d", p.Seq, lastSeq)
 				}
 				lastSeq = p.Seq
 				seen = append(seen, string(p.Data))
@@ -104,14 +104,14 @@ func TestOutboxModel(t *testing.T) {
 		write(1 << 30)
 		receive(len(wire))
 		if len(seen) != len(pushed) {
-			t.Fatalf("R1: got %d of %d", len(seen), len(pushed))
+			t.Fatalf("GS1: got %d of %d", len(seen), len(pushed))
 		}
 	})
 }
 
 func checkOutbox(t *rapid.T, o *outbox, pushed, seen []string) {
 	if uint64(len(o.window)) != o.next-1-o.acked {
-		t.Fatalf("O1: window of %d, acked %d, next %d", len(o.window), o.acked, o.next)
+		t.Fatalf("GB1: window of %d, acked %d, next %d", len(o.window), o.acked, o.next)
 	}
 	window, queue, largest := 0, 0, 0
 	for i, e := range o.window {
@@ -120,7 +120,7 @@ func checkOutbox(t *rapid.T, o *outbox, pushed, seen []string) {
 			largest = max(largest, e.cost())
 		}
 		if e.seq != o.acked+1+uint64(i) {
-			t.Fatalf("O1: window[%d] is %d", i, e.seq)
+			t.Fatalf("GB1: window[%d] is %d", i, e.seq)
 		}
 	}
 	last := o.next
@@ -128,20 +128,20 @@ func checkOutbox(t *rapid.T, o *outbox, pushed, seen []string) {
 		queue += o.queue[i].cost()
 		if seq := o.queue[i].seq; seq != 0 {
 			if seq != last-1 {
-				t.Fatalf("O2: queue has %d before %d", seq, last)
+				t.Fatalf("GB2: queue has %d before %d", seq, last)
 			}
 			last = seq
 		}
 	}
 	if window != o.windowBytes || queue != o.queueBytes {
-		t.Fatalf("O3: window %d, counted %d; queue %d, counted %d", window, o.windowBytes, queue, o.queueBytes)
+		t.Fatalf("GB3: window %d, counted %d; queue %d, counted %d", window, o.windowBytes, queue, o.queueBytes)
 	}
 	if largest != o.largest {
-		t.Fatalf("O4: largest reply %d, noted %d", largest, o.largest)
+		t.Fatalf("GB4: largest reply %d, noted %d", largest, o.largest)
 	}
 	for i := range seen {
 		if seen[i] != pushed[i] {
-			t.Fatalf("R1: seen[%d] = %q, want %q", i, seen[i], pushed[i])
+			t.Fatalf("GS1: seen[%d] = %q, want %q", i, seen[i], pushed[i])
 		}
 	}
 }

@@ -21,9 +21,9 @@ import (
 // who knows that it will wait calls cover before, and check finds the others. After a slow
 // turn every turn is covered for a while, since where one handler waits others do.
 //
-// Invariants: P1 a connection is run by one goroutine at a time (polledConn.state). P2 while
+// Invariants: GR1 a connection is run by one goroutine at a time (polledConn.state). GR2 while
 // connections are watched, a worker waits for them, is on its way to do so, or runs one; then
-// check looks after it. P3 Stop waits until the epoll is closed, not for workers: one may be in a
+// check looks after it. GR3 Stop waits until the epoll is closed, not for workers: one may be in a
 // handler, which is the node's affair.
 type readerPool struct {
 	g    *Gate
@@ -109,7 +109,7 @@ func (p *readerPool) openLocked() bool {
 		return false
 	}
 	p.epoll, p.bell = epoll, int(bell)
-	p.g.wg.Add(1) // P3
+	p.g.wg.Add(1) // GR3
 	return true
 }
 

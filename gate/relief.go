@@ -18,8 +18,8 @@ import (
 // longer than reliefAfter, because a handler is slow or the client does not read, another
 // goroutine reads on, and the first one leaves when it is done.
 //
-// Invariants: R1 one goroutine reads at a time, and only it touches what the reader owns. R2
-// the one that reads counts among those that Stop waits for. R3 a request is answered once:
+// Invariants: GL1 one goroutine reads at a time, and only it touches what the reader owns. GL2
+// the one that reads counts among those that Stop waits for. GL3 a request is answered once:
 // by who executes it, or, when its time is over, by giveUp.
 
 // reliefAfter is how long a reader may be away, and at most as long again.

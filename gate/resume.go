@@ -13,12 +13,12 @@ import (
 
 // Resuming keeps these, which the tests number:
 //
-//	R1 Every sequenced frame reaches the client exactly once and in order, or
-//	   the client is told to reload.
-//	R2 Every request is executed at most once per session; exactly once when
-//	   the session lives until its reply.
-//	R3 A resume token is good for one connection that the client has seen
-//	   succeed. It is bound to the session, the device and the holder.
+//	GS1 Every sequenced frame reaches the client exactly once and in order, or
+//	    the client is told to reload.
+//	GS2 Every request is executed at most once per session; exactly once when
+//	    the session lives until its reply.
+//	GS3 A resume token is good for one connection that the client has seen
+//	    succeed. It is bound to the session, the device and the holder.
 //
 // A client that reconnects to another gate finds its session there because
 // that gate asks the holder named in the token to release it: the whole state
@@ -167,7 +167,7 @@ func (g *Gate) claim(ctx context.Context, r ReleaseRequest) (s *session, to stri
 	return nil, "", errBusy
 }
 
-// redeem checks a resume token against the session (R3), once that is not on its way to another
+// redeem checks a resume token against the session (GS3), once that is not on its way to another
 // gate any more. The error is ErrToken, or errMoving if the session is not here.
 func (s *session) redeem(ctx context.Context, serial uint64, device string) error {
 	s.mu.Lock()

@@ -17,7 +17,7 @@ import (
 
 // resumeModel is a client of two gates that share sessions, with everything
 // that was pushed and asked as the reference. What the client sees must be
-// exactly that (R1, R2), or a reload after which it starts from nothing.
+// exactly that (GS1, GS2), or a reload after which it starts from nothing.
 type resumeModel struct {
 	t     *rapid.T
 	b     *fakeBackend
@@ -99,7 +99,7 @@ func (m *resumeModel) sync(ack uint64) {
 			require.NoError(m.t, err)
 			m.sequenced(r.Seq)
 			m.answered++
-			require.EqualValues(m.t, m.answered, r.Request, "R2: replies in order")
+			require.EqualValues(m.t, m.answered, r.Request, "GS2: replies in order")
 			require.Equal(m.t, fmt.Sprint("r", r.Request), string(r.Data))
 		case frame.KindPong:
 			return
@@ -124,7 +124,7 @@ func (m *resumeModel) haunted(kind frame.Kind, body []byte, err error) bool {
 }
 
 func (m *resumeModel) sequenced(seq uint64) {
-	require.Equal(m.t, m.lastSeq+1, seq, "R1: consecutive")
+	require.Equal(m.t, m.lastSeq+1, seq, "GS1: consecutive")
 	m.lastSeq = seq
 }
 
@@ -173,9 +173,9 @@ func (m *resumeModel) resume(gate string) {
 func (m *resumeModel) check(complete bool) {
 	executed := m.b.log()[m.base:]
 	for i, line := range executed {
-		require.Equal(m.t, fmt.Sprint("player/7 r", i+1), line, "R2: once and in order")
+		require.Equal(m.t, fmt.Sprint("player/7 r", i+1), line, "GS2: once and in order")
 	}
-	require.True(m.t, slices.Equal(m.pushed[:min(len(m.got), len(m.pushed))], m.got), "R1: got %v of %v", m.got, m.pushed)
+	require.True(m.t, slices.Equal(m.pushed[:min(len(m.got), len(m.pushed))], m.got), "GS1: got %v of %v", m.got, m.pushed)
 	if complete {
 		require.Len(m.t, m.got, len(m.pushed))
 		require.Len(m.t, executed, m.asked)

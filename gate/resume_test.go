@@ -14,7 +14,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// TestResumeSendsWhatWasMissed: R1 and R2 by example.
+// TestResumeSendsWhatWasMissed: GS1 and GS2 by example.
 func TestResumeSendsWhatWasMissed(t *testing.T) {
 	b := newFakeBackend()
 	g := newTestGate(t, b, nil)
@@ -64,7 +64,7 @@ func TestResumeSendsWhatWasMissed(t *testing.T) {
 }
 
 // TestResumeTokens: replay, reorder, duplicate, cross-session, other device,
-// tampering, after logout (R3).
+// tampering, after logout (GS3).
 func TestResumeTokens(t *testing.T) {
 	setup := func(t *testing.T) (string, *rawConn, frame.Welcome, *Gate) {
 		g := newTestGate(t, newFakeBackend(), nil)

@@ -17,8 +17,8 @@ import (
 // may block for as long as Timeouts.Write, so when nothing was taken for
 // stuckAfter there is one more, until the queue moves.
 //
-// Invariants: Q1 a link is in the queue or with one worker, never both (its
-// writing flag). Q2 for each link in the queue a worker is on its way, or the timer is set.
+// Invariants: GW1 a link is in the queue or with one worker, never both (its
+// writing flag). GW2 for each link in the queue a worker is on its way, or the timer is set.
 type writerPool struct {
 	g *Gate
 

@@ -15,7 +15,7 @@ import (
 )
 
 // TestPushBehindClientsThatDoNotRead: one push to several clients finds the writers idle, and
-// holds up all of them. The last client does not wait for that, although no push follows (Q2).
+// holds up all of them. The last client does not wait for that, although no push follows (GW2).
 func TestPushBehindClientsThatDoNotRead(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // no writer runs before all links are queued
 	synctest.Test(t, func(t *testing.T) {

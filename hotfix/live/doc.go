@@ -15,17 +15,17 @@
 //
 // Rules, whose numbers the code has:
 //
-//   - H1: what decides is one byte, and between two steps every processor core takes notice.
-//   - H2: bytes behind a trap change only when a profile taken after it has nobody there. If a
+//   - HF1: what decides is one byte, and between two steps every processor core takes notice.
+//   - HF2: bytes behind a trap change only when a profile taken after it has nobody there. If a
 //     function begins with a look at its stack, "there" is up to the end of that. Otherwise it
 //     calls nobody, but may jump back to its first bytes: then it is the whole function. Who does
 //     jump back ends in new code, with what the loop has made of the arguments.
-//   - H3: each function has one active version, and its copies in the program and in all fixes
+//   - HF3: each function has one active version, and its copies in the program and in all fixes
 //     lead there: closures that an older fix has made follow, too.
-//   - H6: a jump leads to code by way of an address nearby, never to a closure, which the garbage
+//   - HF6: a jump leads to code by way of an address nearby, never to a closure, which the garbage
 //     collector would free. A trap leads straight to the new code: on the way between, the
 //     runtime could not stop a goroutine.
-//   - H7: while messages wait, nothing gives up its processor: system calls are raw, and names
+//   - HF7: while messages wait, nothing gives up its processor: system calls are raw, and names
 //     are looked up before.
 //
 // All of it is one for the process, as its code is.

@@ -73,7 +73,7 @@ func Load(path string, functions []string) (*Code, error) {
 		}
 	}
 	loaded = append(loaded, c)
-	for _, m := range modules() { // now: see H7, and a fix that is in force has to go again
+	for _, m := range modules() { // now: see HF7, and a fix that is in force has to go again
 		for _, other := range loaded {
 			for _, name := range other.functions {
 				if at := m.find(name); at != 0 {
@@ -96,7 +96,7 @@ func modules() []*module {
 	return all
 }
 
-// Use makes c the code that is active, or that of the program if c is nil (H3). It calls hold when all
+// Use makes c the code that is active, or that of the program if c is nil (HF3). It calls hold when all
 // is ready for that, and the function that hold returns as soon as every call runs it. For left
 // functions calls are slow until Settle returns 0.
 func Use(c *Code, hold func() (open func())) (left int, err error) {

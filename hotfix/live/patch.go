@@ -44,7 +44,7 @@ const (
 // place is a function whose first bytes may change.
 type place struct {
 	at    uintptr
-	end   uintptr // of what H2 is about
+	end   uintptr // of what HF2 is about
 	own   [jumpSize]byte
 	jump  [jumpSize]byte
 	to    *uint64 // where the jump leads: eight aligned bytes, so one store switches it
@@ -112,7 +112,7 @@ func begin() error {
 	return nil
 }
 
-// barrier returns when every core has taken notice of what was written (H1).
+// barrier returns when every core has taken notice of what was written (HF1).
 func barrier() error {
 	if _, _, err := syscall.RawSyscall(sysMembarrier, barrierSyncCore, 0, 0); err != 0 {
 		return fmt.Errorf("hotfix: barrier: %w", err)
@@ -120,7 +120,7 @@ func barrier() error {
 	return nil
 }
 
-// protect changes what may be done with pages. The system calls are raw: see H7.
+// protect changes what may be done with pages. The system calls are raw: see HF7.
 func protect(pages []uintptr, rights uintptr) error {
 	for _, page := range pages {
 		if _, _, err := syscall.RawSyscall(syscall.SYS_MPROTECT, page, pageSize, rights); err != 0 {
@@ -176,7 +176,7 @@ var stackChecks = [][]byte{
 	{0x4C, 0x8D, 0xA4, 0x24},
 }
 
-// danger returns the end of the bytes in which nobody may stand (H2).
+// danger returns the end of the bytes in which nobody may stand (HF2).
 func (p *place) danger(f *runtime.Func) uintptr {
 	for _, check := range stackChecks {
 		if bytes.HasPrefix(p.own[:], check) {
@@ -206,7 +206,7 @@ const (
 	bridgeRoom = pageSize / bridgeStep
 )
 
-// connect gives the place a jump to code nearby that leads anywhere (H6).
+// connect gives the place a jump to code nearby that leads anywhere (HF6).
 func (p *place) connect() error {
 	var b *bridge
 	for _, other := range bridges {
@@ -339,7 +339,7 @@ func restore(ps []*place) error {
 	return errors.Join(err, barrier())
 }
 
-// rest writes what is behind the traps (H2).
+// rest writes what is behind the traps (HF2).
 func rest(ps []*place, text func(*place) []byte) error {
 	if len(ps) == 0 {
 		return nil

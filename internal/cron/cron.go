@@ -10,7 +10,7 @@ import (
 )
 
 // Schedule says when something happens by the calendar; the zero value never fires. Its
-// rules C1 to C3 for steps of a zone's offset are in the comment of troupe.CronSchedule.
+// rules CR1 to CR3 for steps of a zone's offset are in the comment of troupe.CronSchedule.
 type Schedule struct {
 	second, minute uint64 // bit n: value n matches
 	hour, day      uint32
@@ -57,7 +57,7 @@ func (s Schedule) Next(after time.Time) (time.Time, bool) {
 	start, end := segment(at)
 	local := after.Unix() + 1 + int64(offset)
 	if s.hour != allHours && !start.IsZero() {
-		local = max(local, start.Unix()+int64(offsetAt(start.Add(-1)))) // C2
+		local = max(local, start.Unix()+int64(offsetAt(start.Add(-1)))) // CR2
 	}
 	for {
 		found, ok := s.nextLocal(local)
@@ -70,11 +70,11 @@ func (s Schedule) Next(after time.Time) (time.Time, bool) {
 		at = end
 		_, offset = at.Zone()
 		switch _, end = segment(at); {
-		case s.hour == allHours: // C3
+		case s.hour == allHours: // CR3
 			local = at.Unix() + int64(offset)
-		case found < at.Unix()+int64(offset): // C1
+		case found < at.Unix()+int64(offset): // CR1
 			return at, true
-		default: // C2: whatever was passed before the step is not found again
+		default: // CR2: whatever was passed before the step is not found again
 			local = found
 		}
 	}

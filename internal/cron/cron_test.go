@@ -50,7 +50,7 @@ func TestCronNext(t *testing.T) {
 		{"  TZ=Asia/Tokyo\t0 5 * * *  ", "UTC", "2026-01-01 00:00:00", "2026-01-01 20:00:00"},
 		{"CRON_TZ=Asia/Kolkata @daily", "UTC", "2026-01-01 00:00:00", "2026-01-01 18:30:00"},
 
-		// C1: the gap. Berlin 2026-03-29 02:00 -> 03:00.
+		// CR1: the gap. Berlin 2026-03-29 02:00 -> 03:00.
 		{"30 2 * * *", "Europe/Berlin", "2026-03-28 12:00:00", "2026-03-29 03:00:00"},
 		{"30 2 * * *", "Europe/Berlin", "2026-03-29 03:00:00", "2026-03-30 02:30:00"},
 		{"0,20,40 2 * * *", "Europe/Berlin", "2026-03-29 01:59:59", "2026-03-29 03:00:00"},
@@ -61,7 +61,7 @@ func TestCronNext(t *testing.T) {
 		{"15 2 * * *", "Australia/Lord_Howe", "2026-10-04 01:00:00", "2026-10-04 02:30:00"}, // half an hour
 		{"30 0 * * *", "America/Sao_Paulo", "2018-11-03 12:00:00", "2018-11-04 01:00:00"},   // at midnight
 		{"0 12 30 12 *", "Pacific/Apia", "2011-12-29 23:00:00", "2011-12-31 00:00:00"},      // a whole day
-		// C3: 02:15 does not exist, and nothing comes instead.
+		// CR3: 02:15 does not exist, and nothing comes instead.
 		{"15 * * * *", "Europe/Berlin", "2026-03-29 01:15:00", "2026-03-29 03:15:00"},
 	} {
 		t.Run(c.spec+" "+c.zone, func(t *testing.T) {
@@ -107,16 +107,16 @@ func TestCronRepeatedHour(t *testing.T) {
 		want                       []string
 	}{
 		// Berlin, 2026-10-25: 02:00-03:00 is 00:00-01:00 UTC and 01:00-02:00 UTC.
-		{"C2 once", "30 2 * * *", berlin, "2026-10-24 23:00", "2026-10-25 04:00", []string{"00:30"}},
-		{"C2 hours", "0 1-4 * * *", berlin, "2026-10-24 22:00", "2026-10-25 04:00", []string{"23:00", "00:00", "02:00", "03:00"}},
-		{"C2 starting in the second pass", "30 2 * * *", berlin, "2026-10-25 01:10", "2026-10-25 04:00", nil},
-		{"C2 starting at the second pass", "*/30 2-3 * * *", berlin, "2026-10-25 01:00", "2026-10-25 03:00", []string{"02:00", "02:30"}},
-		{"C3 both", "30 * * * *", berlin, "2026-10-24 23:00", "2026-10-25 03:00", []string{"23:30", "00:30", "01:30", "02:30"}},
-		{"C3 from the second pass", "*/20 * * * *", berlin, "2026-10-25 01:10", "2026-10-25 02:30", []string{"01:20", "01:40", "02:00", "02:20"}},
+		{"CR2 once", "30 2 * * *", berlin, "2026-10-24 23:00", "2026-10-25 04:00", []string{"00:30"}},
+		{"CR2 hours", "0 1-4 * * *", berlin, "2026-10-24 22:00", "2026-10-25 04:00", []string{"23:00", "00:00", "02:00", "03:00"}},
+		{"CR2 starting in the second pass", "30 2 * * *", berlin, "2026-10-25 01:10", "2026-10-25 04:00", nil},
+		{"CR2 starting at the second pass", "*/30 2-3 * * *", berlin, "2026-10-25 01:00", "2026-10-25 03:00", []string{"02:00", "02:30"}},
+		{"CR3 both", "30 * * * *", berlin, "2026-10-24 23:00", "2026-10-25 03:00", []string{"23:30", "00:30", "01:30", "02:30"}},
+		{"CR3 from the second pass", "*/20 * * * *", berlin, "2026-10-25 01:10", "2026-10-25 02:30", []string{"01:20", "01:40", "02:00", "02:20"}},
 		// Lord Howe, 2026-04-05: 01:30-02:00 is repeated, from 15:00 UTC on the day before.
-		{"C2 half hour", "45 1 * * *", lordHowe, "2026-04-04 12:00", "2026-04-04 20:00", []string{"14:45"}},
-		{"C2 half hour, not repeated", "15 1 * * *", lordHowe, "2026-04-04 12:00", "2026-04-04 20:00", []string{"14:15"}},
-		{"C3 half hour", "45 * * * *", lordHowe, "2026-04-04 14:00", "2026-04-04 17:00", []string{"14:45", "15:15", "16:15"}},
+		{"CR2 half hour", "45 1 * * *", lordHowe, "2026-04-04 12:00", "2026-04-04 20:00", []string{"14:45"}},
+		{"CR2 half hour, not repeated", "15 1 * * *", lordHowe, "2026-04-04 12:00", "2026-04-04 20:00", []string{"14:15"}},
+		{"CR3 half hour", "45 * * * *", lordHowe, "2026-04-04 14:00", "2026-04-04 17:00", []string{"14:45", "15:15", "16:15"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			require.Equal(t, c.want, cronTimes(t, c.spec, c.zone, c.from, c.to))
@@ -398,7 +398,7 @@ func TestCronDays(t *testing.T) {
 	require.ErrorAs(t, err, new(*Error))
 }
 
-// TestCronClocks follows the rules C1 to C3 of Schedule through both nights of a year.
+// TestCronClocks follows the rules CR1 to CR3 of Schedule through both nights of a year.
 func TestCronClocks(t *testing.T) {
 	ny, err := time.LoadLocation("America/New_York")
 	require.NoError(t, err)
@@ -407,9 +407,9 @@ func TestCronClocks(t *testing.T) {
 		from time.Time
 		want string
 	}{
-		{"*/20 1 * * *", time.Date(2026, 11, 1, 0, 30, 0, 0, ny), " 01T01:00-04 01T01:20-04 01T01:40-04 02T01:00-05"}, // C2
-		{"*/20 2 * * *", time.Date(2026, 3, 8, 1, 30, 0, 0, ny), " 08T03:00-04 09T02:00-04 09T02:20-04 09T02:40-04"},  // C1
-		{"0 * * * *", time.Date(2026, 11, 1, 0, 30, 0, 0, ny), " 01T01:00-04 01T01:00-05 01T02:00-05 01T03:00-05"},    // C3
+		{"*/20 1 * * *", time.Date(2026, 11, 1, 0, 30, 0, 0, ny), " 01T01:00-04 01T01:20-04 01T01:40-04 02T01:00-05"}, // CR2
+		{"*/20 2 * * *", time.Date(2026, 3, 8, 1, 30, 0, 0, ny), " 08T03:00-04 09T02:00-04 09T02:20-04 09T02:40-04"},  // CR1
+		{"0 * * * *", time.Date(2026, 11, 1, 0, 30, 0, 0, ny), " 01T01:00-04 01T01:00-05 01T02:00-05 01T03:00-05"},    // CR3
 	} {
 		s, err := Parse(tc.spec, ny)
 		require.NoError(t, err)

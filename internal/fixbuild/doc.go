@@ -8,7 +8,7 @@
 // exported. In it, functions call the plugin's own, and all data, types included, is the
 // program's. That is why what describes data may not change.
 //
-// A function that the compiler has put into others is fixed there, too (rule H4): its own list
+// A function that the compiler has put into others is fixed there, too (rule HF4): its own list
 // says where, since machine code does not always show it.
 package fixbuild
 

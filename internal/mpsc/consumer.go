@@ -126,7 +126,7 @@ func (q *Queue[T]) advance() PopResult {
 	}
 	q.enter(next)
 	// All slots of last were published and its next is known: no producer has
-	// any business with it (I2, I3).
+	// any business with it (MP2, MP3).
 	q.pool.put(last, q.shard)
 	return Popped
 }

@@ -34,38 +34,38 @@
 //
 // # Invariants
 //
-//	I1  A producer owns a slot from its claim, the one change of the word that
-//	    counted the slot, to the store of the slot's state. After it the
-//	    consumer owns the slot. Claims of a segment are given out in order.
-//	I2  The consumer leaves a slot behind only when it is published. So a
-//	    segment with a claimed and unpublished slot is in no pool, and the
-//	    producer that claimed it finds the segment as the word named it.
-//	I3  The consumer leaves a full segment only when its next is known, and the
-//	    producer that installed the next one, which is the only one to touch
-//	    the full segment afterwards, stores it last.
-//	I4  The consumer rests only by a swap that finds the word as it was when
-//	    everything claimed had been popped. A push that claimed before it makes
-//	    it fail; a push that comes after it finds the rest, and ends it.
-//	I5  Exactly one push ends a rest, because only one swap of the word can
-//	    replace it; that push alone reports PushedFirst, and only if the rest
-//	    was idle. So there is never a second consumer, and never mail without
-//	    one.
-//	I6  A refused push claims nothing: near the limit, and at rest, every index
-//	    of the word is above the last slot, so that the add of the fast path
-//	    is no claim.
-//	I7  base of the last segment plus the claims in it is the number of all
-//	    claims; consumed never exceeds it. Claims by add are open only if a
-//	    whole segment fits under the limit.
+//	MP1  A producer owns a slot from its claim, the one change of the word that
+//	     counted the slot, to the store of the slot's state. After it the
+//	     consumer owns the slot. Claims of a segment are given out in order.
+//	MP2  The consumer leaves a slot behind only when it is published. So a
+//	     segment with a claimed and unpublished slot is in no pool, and the
+//	     producer that claimed it finds the segment as the word named it.
+//	MP3  The consumer leaves a full segment only when its next is known, and the
+//	     producer that installed the next one, which is the only one to touch
+//	     the full segment afterwards, stores it last.
+//	MP4  The consumer rests only by a swap that finds the word as it was when
+//	     everything claimed had been popped. A push that claimed before it makes
+//	     it fail; a push that comes after it finds the rest, and ends it.
+//	MP5  Exactly one push ends a rest, because only one swap of the word can
+//	     replace it; that push alone reports PushedFirst, and only if the rest
+//	     was idle. So there is never a second consumer, and never mail without
+//	     one.
+//	MP6  A refused push claims nothing: near the limit, and at rest, every index
+//	     of the word is above the last slot, so that the add of the fast path
+//	     is no claim.
+//	MP7  base of the last segment plus the claims in it is the number of all
+//	     claims; consumed never exceeds it. Claims by add are open only if a
+//	     whole segment fits under the limit.
 //
 // Why an equal word is as good as an unchanged one: every swap depends on the
 // word only, which is the whole state. What a producer derived from it before
-// and had to read elsewhere (base) it reads again after the swap, when I2 and I3
+// and had to read elsewhere (base) it reads again after the swap, when MP2 and MP3
 // hold the segment in place. The generation in the word makes this rare.
 //
 // # Memory order
 //
-// All hand-overs are atomic operations: of a slot by its state (I1), of a full
-// segment by next (I3), of a segment to the pool and back by the head of the
+// All hand-overs are atomic operations: of a slot by its state (MP1), of a full
+// segment by next (MP3), of a segment to the pool and back by the head of the
 // free list, of the consumer's fields by the word: they are written before the
 // swap that rests, and the next consumer is called by the push that saw it.
 // The stores are releases (see storeRelease); wherever a later load must not

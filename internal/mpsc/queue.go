@@ -124,7 +124,7 @@ func (q *Queue[T]) PushOrAcquire(v *T) PushResult { return q.push(v, true) }
 func (q *Queue[T]) push(v *T, acquire bool) PushResult {
 	// One add both finds out where the queue ends and claims that place: the
 	// segment that the word names cannot be left by the consumer, let alone be
-	// used again, before the claimed slot is published (I2).
+	// used again, before the claimed slot is published (MP2).
 	tuning.Point()
 	s := q.hint.Load()
 	tuning.Point()

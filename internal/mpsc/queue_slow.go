@@ -88,7 +88,7 @@ func (q *Queue[T]) pushBehind(w word, s *segment[T], v *T) (PushResult, *segment
 	if !q.swap(w, q.opening(s, depth)) {
 		return Full, s, false
 	}
-	// The full segment stays where it is until its next is known (I3), so this
+	// The full segment stays where it is until its next is known (MP3), so this
 	// is the right base even if w had come back in between.
 	last := q.pool.segment(w.handle())
 	if b := last.before() + uint64(len(last.slots)); b != base {

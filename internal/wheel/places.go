@@ -8,11 +8,11 @@ import "time"
 // place whose timer was cancelled or has fired is the next timer's: programs that
 // arm and cancel all the time make no garbage. Invariants:
 //
-//	T1  a timer is named by its place and its generation. Each timer of a place
-//	    has another one, so that a handle or a firing that outlives its timer
-//	    does nothing. A place whose generations are used up is left to the
-//	    garbage collector.
-//	T2  a free place refers to nothing.
+//	WP1  a timer is named by its place and its generation. Each timer of a place
+//	     has another one, so that a handle or a firing that outlives its timer
+//	     does nothing. A place whose generations are used up is left to the
+//	     garbage collector.
+//	WP2  a free place refers to nothing.
 //
 // The places are allocated a few at a time, for a third of the cost. The price: a
 // place that is not kept for reuse is memory again only when its neighbours are

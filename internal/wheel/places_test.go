@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-// T1: what is left of a timer does not touch the one that has its place now.
+// WP1: what is left of a timer does not touch the one that has its place now.
 func TestTimerPlaceIsUsedAgain(t *testing.T) {
 	var fired []Firing[string]
 	d := NewDriver(0, 1, func(batch []Firing[string]) { fired = append(fired, batch...) })
@@ -25,7 +25,7 @@ func TestTimerPlaceIsUsedAgain(t *testing.T) {
 
 	place, first := add("cancelled")
 	require.True(t, d.CancelLife(place, first))
-	require.Empty(t, place.Value, "T2")
+	require.Empty(t, place.Value, "WP2")
 	again, second := add("expired and cancelled")
 	require.Same(t, place, again)
 	require.False(t, d.CancelLife(place, first))
@@ -42,7 +42,7 @@ func TestTimerPlaceIsUsedAgain(t *testing.T) {
 	require.Equal(t, 1, fired[1].Timer.Begin(fired[1].Gen))
 	require.False(t, d.End(fired[1], 1))
 	require.False(t, d.CancelLife(place, third))
-	require.Empty(t, place.Value, "T2")
+	require.Empty(t, place.Value, "WP2")
 	require.Len(t, d.shards[0].places.free, 1)
 }
 
