@@ -62,7 +62,10 @@ var listed = []mutant{
 	{name: "wall-clock", layer: "L0", edits: []edit{
 		{"internal/metastore/clock_linux.go", "unix.ClockGettime(unix.CLOCK_BOOTTIME,", "unix.ClockGettime(unix.CLOCK_REALTIME,"},
 	}, check: []string{"./internal/metastore", "-run", "TestClockCountsFromBoot"}},
-	{name: "verify-leader-grants", layer: "L2", edits: granting("n.raft.VerifyLeader().Error() == nil"), check: raftNodes()},
+	{
+		name: "verify-leader-grants", layer: "L0", edits: granting("n.raft.VerifyLeader().Error() == nil"),
+		check: []string{"./internal/metastore", "-run", "TestConfirmedLeaderGrantsNothing"},
+	},
 	{name: "state-leader-grants", layer: "L2", edits: granting("n.raft.State() == raft.Leader"), check: raftNodes(), fast: true},
 	{name: "gate", layer: "L1", ablation: true, check: model("gate")},
 	{name: "release-before-flush", layer: "L2", edits: []edit{

@@ -4,6 +4,7 @@ package metastore
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"sync"
 	"testing"
@@ -90,6 +91,44 @@ func TestDiskHang(t *testing.T) {
 		close(hang)
 		c.stop(lead)
 		c.sameHash()
+	})
+}
+
+// TestConfirmedLeaderGrantsNothing: followers whose disks hang still answer heartbeats, so
+// raft.VerifyLeader confirms a leader whose last entries its successor will never see. Only a
+// commit may answer a claim. The simulation's network has no delay, and seldom comes here.
+func TestConfirmedLeaderGrantsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, stores, _ := faultyCluster(t)
+		sessions := map[string]*Session{}
+		for name := range c.nodes {
+			sessions[name] = c.open1(name)
+		}
+		lead, hang := c.leader(""), make(chan struct{})
+		time.Sleep(3 * time.Second)
+		synctest.Wait() // no other entry is on its way
+		for name, store := range stores {
+			if name != lead {
+				store.mu.Lock()
+				store.hang = hang
+				store.mu.Unlock()
+			}
+		}
+		claim := func(k int64) bool {
+			ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+			defer cancel()
+			g, err := sessions[lead].Claim(ctx, id(k))
+			return err == nil && g[0].Err == nil
+		}
+		claim(1) // the followers are stuck in this one, and do not read the next
+		granted := claim(2)
+		confirmed := c.nodes[lead].raft.VerifyLeader().Error()
+		c.net.isolate(lead, true)
+		close(hang)
+		require.NoError(t, confirmed)
+
+		require.NoError(t, c.claim(sessions[c.leader(lead)], 2).Err, "the entry was to be lost")
+		require.False(t, granted, "I1: %v has two claims", id(2))
 	})
 }
 
