@@ -17,9 +17,9 @@ WORKSPACE    := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 LIBRARY      := . ./mq ./gate ./orm/sqlite ./cmd/troupe ./console ./flow/editor ./hotfix ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres
 RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./orm/mongo/ferrettest ./orm/ormbench ./orm/sqlite,$(MODULES))
 
-# A first run is mostly compiling. The compiler may trade memory for time, the tests do not. Tables
-# for a debugger would take a sixth of its time; stack traces do not need them. In GOFLAGS, so that
-# the go commands which tests start find the same packages in the cache.
+# A first run is mostly compiling. The compiler may trade memory for time, and wastes less on one
+# processor, with a package for each. Tables for a debugger would take a sixth of its time; stack
+# traces do not need them. In GOFLAGS, so that the go commands which tests start share the cache.
 ifeq ($(MAKELEVEL),0)
 export GOFLAGS := $(shell go env GOFLAGS) -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400 GOMAXPROCS=1'
 endif
