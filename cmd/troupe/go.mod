@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225204846-53f30dd4cd0a
+require github.com/troupe-go/troupe v0.0.0-20261225232150-250811cc7cbe
 
 replace github.com/troupe-go/troupe => ../..
