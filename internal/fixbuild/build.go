@@ -284,7 +284,12 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 	if err := errors.Join(os.WriteFile(main, []byte(source), 0o600), os.WriteFile(script, []byte("{ local: *..stmp_*; };\n"), 0o600)); err != nil {
 		return nil, "", err
 	}
-	overlay, err := m.writeOverlay("now.json", map[string]string{filepath.Join(m.root, dir, "main.go"): main})
+	added, err := m.methodValues(p)
+	if err != nil {
+		return nil, "", err
+	}
+	added[filepath.Join(m.root, dir, "main.go")] = main
+	overlay, err := m.writeOverlay("now.json", added)
 	if err != nil {
 		return nil, "", err
 	}
@@ -309,6 +314,28 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 	}
 	code, err = os.ReadFile(out)
 	return code, "", err
+}
+
+// methodValues returns files for an overlay that take methods as values. The compiler makes the
+// function behind such a value, M-fm, in the packages that take it, which the plugin may not have.
+func (m *maker) methodValues(p *plan) (map[string]string, error) {
+	files := make(map[string]string)
+	for n, name := range slices.Sorted(maps.Keys(p.replace)) {
+		symbol, ok := strings.CutSuffix(name, "-fm")
+		if !ok {
+			continue
+		}
+		in := m.now.pkgs[m.packageOf(symbol)]
+		receiver, method, _ := strings.Cut(strings.TrimPrefix(symbol, in.path+"."), ".")
+		taker := fmt.Sprint("troupeFixValue", n)
+		file := filepath.Join(m.tmp, taker+".go")
+		text := fmt.Sprintf("package %s\n\nfunc %s(r %s) interface{} { return r.%s }\n", in.name, taker, receiver, method)
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			return nil, err
+		}
+		files[filepath.Join(m.root, filepath.FromSlash(in.dir), taker+".go")] = file
+	}
+	return files, nil
 }
 
 // packageOf returns the package of the module in which a function is.

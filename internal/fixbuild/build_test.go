@@ -35,6 +35,7 @@ var live = []change{
 	{"what an old closure calls", gameFile, "return n * 0 }", "return n * 100 }", "fix game.reward changed"},
 	{"a promoted method, behind an interface", gameFile, "a.HP -= n; return a.HP }", "a.HP -= 2 * n; return a.HP }", "fix game.(*Animal).Hurt changed"},
 	{"a method that is held as a value", gameFile, `return w.Name + "!" }`, `return w.Name + " howls" }`, "fix game.(*Wolf).Howl changed"},
+	{"one that only package main takes as a value", gameFile, `return w.Name + "?" }`, `return w.Name + " barks" }`, "fix game.(*Wolf).Bark changed"},
 	{"a method with a value receiver", gameFile, "return w.HP + 1 }", "return w.HP + 2 }", "fix game.Wolf.Size changed"},
 	{"a closure in a function", gameFile, "return m + n }", "return m * n }", "fix game.Closure changed"},
 	{"named results, defer and recover", gameFile, "	r = 100 / n", "	if n == 0 {\n		return -1, nil\n	}\n	r = 100 / n", "fix game.Named changed"},
@@ -294,7 +295,8 @@ func TestAsFresh(t *testing.T) {
 	}
 	t.Setenv("GOWORK", "off")
 	server, fresh, fix := filepath.Join(dir, "server.bin"), filepath.Join(dir, "fresh.bin"), filepath.Join(dir, "fix.so")
-	run("go", "build", "-trimpath", "-buildvcs=false", "-o", server, "./server")
+	// Flags for some packages must not hide what is compiled into the others.
+	run("go", "build", "-trimpath", "-buildvcs=false", "-gcflags=example.com/game/server=-l", "-o", server, "./server")
 	now := apply(t, old, live...)
 	for name, text := range now {
 		if old[name] != text {

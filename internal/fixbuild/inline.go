@@ -45,15 +45,14 @@ func (m *maker) inlined(ctx context.Context, changed map[string]string) (inlinin
 	if err != nil || len(packages) == 0 {
 		return nil, err
 	}
-	args := []string{"build", "-overlay", m.overlay, "-buildvcs=false"}
-	own := "-gcflags=-m"
+	// The last -gcflags that matches a package counts, and the program's may match only some.
+	args := slices.Concat([]string{"build", "-overlay", m.overlay, "-buildvcs=false"}, m.program.flags, []string{"-gcflags=-m"})
 	for _, flag := range m.program.flags {
 		if value, ok := strings.CutPrefix(flag, "-gcflags="); ok {
-			own = "-gcflags=" + strings.TrimPrefix(value, "all=") + " -m"
+			args = append(args, "-gcflags="+strings.TrimPrefix(value, "all=")+" -m")
 		}
-		args = append(args, flag)
 	}
-	_, text, err := m.output(ctx, "go", append(append(args, own, "-o", "/dev/null"), packages...)...)
+	_, text, err := m.output(ctx, "go", append(append(args, "-o", "/dev/null"), packages...)...)
 	if err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, text[:min(len(text), 4000)])
 	}

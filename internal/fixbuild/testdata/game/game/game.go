@@ -51,6 +51,7 @@ type Wolf struct {
 }
 
 func (w *Wolf) Howl() string { return w.Name + "!" }
+func (w *Wolf) Bark() string { return w.Name + "?" }
 
 func (w Wolf) Size() int64 { return w.HP + 1 }
 

@@ -15,11 +15,12 @@ type Held struct {
 	Howl   func() string
 	Price  func(int64) int64
 	Cards  []game.Card
+	Bark   func() string // package main sets it
 }
 
 func Hold() *Held {
 	w := &game.Wolf{Name: "grey"}
-	return &Held{game.Later(5), game.NewHurter(), w.Howl, game.Price, game.Cards()}
+	return &Held{game.Later(5), game.NewHurter(), w.Howl, game.Price, game.Cards(), nil}
 }
 
 // Direct has game.Inlines compiled into it.
@@ -37,6 +38,7 @@ func All(h *Held) []string {
 	say("later", h.Later(), game.Later(5)())
 	say("hurt", h.Hurter.Hurt(10)-h.Hurter.Hurt(10), game.NewHurter().Hurt(10))
 	say("howl", h.Howl(), w.Howl(), w.Size())
+	say("bark", h.Bark())
 	say("closure", game.Closure(4))
 	say("named", named, err)
 	say("fallen", errors.Is(game.Fallen(-5), game.ErrFallen), game.Fallen(-20))

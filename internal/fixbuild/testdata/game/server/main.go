@@ -7,12 +7,14 @@ import (
 	"os"
 	"strings"
 
+	"example.com/game/game"
 	"example.com/game/live"
 	"example.com/game/probe"
 )
 
 func main() {
 	held := probe.Hold()
+	held.Bark = (&game.Wolf{Name: "red"}).Bark
 	fmt.Println(strings.Join(probe.All(held), "\n"))
 	if len(os.Args) < 2 {
 		return
