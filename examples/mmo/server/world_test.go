@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
@@ -129,12 +130,19 @@ func TestPlayersCrossBetweenNodes(t *testing.T) {
 	require.NoError(t, s.Teleport(t.Context(), walker.id, from, game.ZoneSize-30, 600))
 	require.NoError(t, s.Teleport(t.Context(), stayer.id, from, game.ZoneSize-60, 600))
 	require.NoError(t, s.Teleport(t.Context(), native.id, to, 60, 600))
-	eventually(t, func() bool { return walker.now().Zone == from && stayer.sees(walker.id) }, "both are in zone %d", from)
+	// By the place: all have begun in one zone, which may be this one, and the next zone's
+	// welcome could overtake the second one of this.
+	eventually(t, func() bool {
+		return walker.now().Zone == from && walker.now().X == game.ZoneSize-30 && stayer.sees(walker.id)
+	}, "both are in zone %d", from)
 	require.Equal(t, nodes[from], walker.now().Node)
 	eventually(t, func() bool { return !native.sees(walker.id) }, "where they met before is forgotten")
 
 	require.NoError(t, walker.SendMove((game.ZoneSize-2)*game.Scale, 600*game.Scale, 1))
-	eventually(t, func() bool { return walker.now().Zone == to }, "crossing to zone %d", to)
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		where, err := walker.Where(t.Context())
+		assert.Equal(c, to, walker.now().Zone, "the player's actor says %+v, %v", where, err)
+	}, patience, 20*time.Millisecond)
 	require.Equal(t, nodes[to], walker.now().Node)
 	eventually(t, func() bool { return native.sees(walker.id) && walker.sees(native.id) }, "they see each other")
 	eventually(t, func() bool { return !stayer.sees(walker.id) }, "gone from the first zone")
