@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261225232150-250811cc7cbe
+require github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
 
 replace github.com/troupe-go/troupe => ../..

@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/sqlite
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261225232150-250811cc7cbe
+	github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
 )

@@ -3,9 +3,9 @@ module github.com/troupe-go/troupe/bench/peers/orm
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261225232150-250811cc7cbe
-	github.com/troupe-go/troupe/bench v0.0.0-20261225232150-250811cc7cbe
-	github.com/troupe-go/troupe/orm/ormbench v0.0.0-20261225232150-250811cc7cbe
+	github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe/bench v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe/orm/ormbench v0.0.0-20261226024554-75170f84c3a3
 )
 
 require (
@@ -33,9 +33,9 @@ require (
 	github.com/mattn/go-isatty v0.0.24 // indirect
 	github.com/ncruces/go-strftime v1.0.0 // indirect
 	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261225232150-250811cc7cbe // indirect
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261225232150-250811cc7cbe // indirect
-	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20261225232150-250811cc7cbe // indirect
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261226024554-75170f84c3a3 // indirect
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261226024554-75170f84c3a3 // indirect
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20261226024554-75170f84c3a3 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/sys v0.49.0 // indirect
