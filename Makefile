@@ -13,8 +13,6 @@ ALL_MODULES := $(patsubst %/,%,$(dir $(sort $(shell find . -name go.mod \
 MODULES      := $(filter-out ./tools,$(ALL_MODULES))
 # Those of go.work, which one command can load together.
 WORKSPACE    := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
-# The others: they build other frameworks and databases.
-APART        := $(filter-out $(WORKSPACE),$(MODULES))
 # What users take with `go get`. Tests start in this order: those that take longest come first.
 LIBRARY      := . ./mq ./gate ./orm/sqlite ./cmd/troupe ./console ./flow/editor ./hotfix ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres
 RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./orm/mongo/ferrettest ./orm/ormbench ./orm/sqlite,$(MODULES))
@@ -23,7 +21,7 @@ RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./
 # processor, with a package for each. Tables for a debugger would take a sixth of its time; stack
 # traces do not need them. In GOFLAGS, so that the go commands which tests start share the cache.
 ifeq ($(MAKELEVEL),0)
-export GOFLAGS := -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400 GOMAXPROCS=1' $(shell go env GOFLAGS)
+export GOFLAGS := $(shell go env GOFLAGS) -gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=400 GOMAXPROCS=1'
 endif
 
 FUZZTIME  ?= 5s
@@ -47,7 +45,6 @@ help: ## list the targets
 
 # `go vet` is left to `make lint`.
 .PHONY: test
-test: export GOGC := 400
 test: ## tests of the library's modules, in a few minutes; with CI=true the long ones too
 ifdef CI
 # The root module is tested with the versions that its users get; the workspace may raise
@@ -57,45 +54,33 @@ ifdef CI
 else
 # Without models, simulations and tests that build programs. The others wait half of their
 # time, so twice as many packages run as there are processors.
-	@go test -vet=off -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN))) $(TESTFLAGS) \
+	@GOGC=400 go test -vet=off -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN))) $(TESTFLAGS) \
 		$$(go list $(patsubst %,%/...,$(LIBRARY)) | grep -Ev '/internal/(coresim|model|sim)$$')
 endif
 
 .PHONY: test-all
-test-all: test test-examples test-apart test-tools ## tests of all modules
-
-.PHONY: test-examples
-test-examples: ## tests of the workspace's other modules: examples, chaos, what was released
+test-all: test test-tools ## tests of all modules, with those that build other frameworks
 	@go test -vet=off $(TESTFLAGS) $(patsubst %,%/...,$(filter-out $(LIBRARY),$(WORKSPACE)))
-
-.PHONY: test-apart
-test-apart: ## tests of the modules that build other frameworks
-	@$(call each,$(APART),go test -vet=off $(TESTFLAGS) ./...)
+	@$(call each,$(filter-out $(WORKSPACE),$(MODULES)),go test -vet=off $(TESTFLAGS) ./...)
 
 .PHONY: test-tools
 test-tools: ## tests of the programs that check the repository
 	@go -C tools test -vet=off -timeout 30m $(TESTFLAGS) ./...
 
 # Without the long simulations and loads: they take ten times as long with it. One command for
-# all modules of the workspace, so that one compiles while another waits. The detector would
-# sleep for a second at the end of each program.
-RACE    = GOGC=400 GORACE=atexit_sleep_ms=0 go test -race -vet=off -short -timeout 30m $(TESTFLAGS)
-VIRTUAL := ./flow ./internal/coresim ./internal/model ./internal/sim ./rollout ./troupetest
+# all modules of the workspace, so that one compiles while another waits.
+RACE = go test -race -vet=off -short -timeout 30m $(TESTFLAGS)
 .PHONY: race
-race: race-virtual race-real ## tests under the race detector
+race: ## tests under the race detector
+	@$(RACE) $(patsubst %,%/...,$(RACE_MODULES))
 
 .PHONY: race-virtual
-race-virtual: ## those of them that run in virtual time
-	@$(RACE) $(VIRTUAL)
+race-virtual: ## those of them that run in virtual time; race finds their results in Go's cache
+	@$(RACE) ./flow ./internal/coresim ./internal/model ./internal/sim ./rollout ./troupetest
 
-.PHONY: race-real
-race-real: ## those of them that need a clock
-	@$(RACE) $$(go list $(patsubst %,%/...,$(RACE_MODULES)) | grep -vxF "$$(go list $(VIRTUAL))")
-
-.PHONY: ahead
-ahead: ## compile what race and test-apart need
+.PHONY: race-build
+race-build: ## compile what race needs
 	@go list -race -test -export $(patsubst %,%/...,$(RACE_MODULES)) >/dev/null
-	@$(call each,$(APART),go list -test -export ./... >/dev/null)
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (5s)
@@ -140,7 +125,7 @@ LIGHT := ./bench/peers/% ./orm/mongo/ferrettest ./orm/ormbench
 lint: $(GOLANGCI) ## linters and format of all modules
 	@failed=0; lint() { echo "== $$1: lint"; (cd $$1 && $(GOLANGCI) run --config $(CURDIR)/.golangci.yml "$${@:2}") || failed=1; }; \
 	lint . $(patsubst %,%/...,$(WORKSPACE)); \
-	for m in $(filter-out $(LIGHT),$(APART)) ./tools; do lint $$m ./...; done; \
+	for m in $(filter-out $(WORKSPACE) $(LIGHT),$(MODULES)) ./tools; do lint $$m ./...; done; \
 	for m in $(filter $(LIGHT),$(MODULES)); do lint $$m --disable staticcheck,unparam ./...; done; exit $$failed
 
 .PHONY: verify
@@ -234,9 +219,9 @@ prove: ## all proofs: model, simulation, real faults, mutants, with a report
 .PHONY: static
 static: vet verify api gen-check lint ## the checks that run no test
 
-# Cheap checks first, and last what `ahead` compiles meanwhile in .ci/run.
+# Cheap checks first; the race run is last so that the log ends with its result.
 .PHONY: ci
-ci: static test test-examples test-tools model web test-386 proof test-apart bench-once fuzz race ## all that CI runs
+ci: static test-all model web test-386 bench-once proof fuzz race ## all that CI runs
 
 $(GOLANGCI):
 	@mkdir -p bin tmp && rm -rf tmp/lint
