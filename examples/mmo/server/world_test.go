@@ -130,8 +130,8 @@ func TestPlayersCrossBetweenNodes(t *testing.T) {
 	require.NoError(t, s.Teleport(t.Context(), walker.id, from, game.ZoneSize-30, 600))
 	require.NoError(t, s.Teleport(t.Context(), stayer.id, from, game.ZoneSize-60, 600))
 	require.NoError(t, s.Teleport(t.Context(), native.id, to, 60, 600))
-	// By the place: all have begun in one zone, which may be this one, and the next zone's
-	// welcome could overtake the second one of this.
+	// The walker may have begun in this zone, so only its place shows that it has heard of the
+	// teleport. If it moved before, that news could arrive after the next zone's.
 	eventually(t, func() bool {
 		return walker.now().Zone == from && walker.now().X == game.ZoneSize-30 && stayer.sees(walker.id)
 	}, "both are in zone %d", from)
