@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/troupe-go/troupe/internal/livetag"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -125,7 +126,7 @@ type place struct {
 	offset uintptr
 	path   string
 	group  int32
-	tag    liveTag
+	tag    livetag.Tag
 	stored bool
 	secret bool
 }
@@ -134,11 +135,11 @@ type place struct {
 func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
-		tag, err := parseLive(sf.Tag.Get("live"), in.tag)
+		tag, err := livetag.Parse(sf.Tag.Get("live"), in.tag)
 		if err != nil {
 			return c.plans.fail(path, err.Error())
 		}
-		if tag.hidden {
+		if tag.Who == livetag.Hidden {
 			return nil
 		}
 		opt, err := parseTag(sf.Tag.Get("orm"))
@@ -147,8 +148,8 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 		}
 		at := place{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.skip, in.secret || show.Secret(sf.Tag)}
 		m := member{number: number, offset: sf.Offset, name: sf.Name, secret: at.secret}
-		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && !tag.each {
-			if tag.steps != 0 || tag.pack {
+		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && tag.Who != livetag.Each {
+			if tag.Steps != 0 || tag.Pack {
 				return c.plans.fail(path, "step and pack are for floats")
 			}
 			at.group = int32(len(c.sight.groups))
@@ -162,13 +163,13 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 			}
 			return err
 		}
-		if tag.who == 0 && !tag.each && !tag.audit {
+		if tag.Who == "" && !tag.Audit {
 			return nil
 		}
 		if m.v, err = c.spotValue(sf.Type, tag, path); err != nil {
 			return err
 		}
-		if tag.who != 0 || tag.each {
+		if tag.Who != "" {
 			v.members = append(v.members, m)
 		}
 		c.spot(sf.Type, at, number, m.v)
@@ -180,47 +181,37 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 func (c *sightCompiler) spot(t reflect.Type, in place, number uint64, v *value) {
 	s := spot{
 		offset: in.offset, size: t.Size(), front: number<<3 | v.wire(), v: v, group: in.group, kind: v.kind,
-		who: in.tag.who, to: outOf(in.tag.who), each: in.tag.each, stored: in.stored,
+		who: audienceOf(in.tag.Who), to: outOf(audienceOf(in.tag.Who)), each: in.tag.Who == livetag.Each, stored: in.stored,
 	}
 	if v.kind <= kindFloat {
 		s.width = uint8(s.size)
 	} else if v.kind == kindPack && s.size == 8 && v.plan.Len == 2 && s.front < 0x80 {
 		s.per = float32(v.steps)
 	}
-	who := "nobody"
-	switch {
-	case s.each:
-		who = "each"
-	case s.who&All != 0:
-		who = "all"
-	case s.who == Owner:
-		who = "owner"
-	case s.who == Team:
-		who = "team"
-	}
+	who := cmp.Or(string(in.tag.Who), "nobody")
 	c.sight.spots = append(c.sight.spots, s)
-	c.sight.details = append(c.sight.details, Detail{strings.TrimPrefix(in.path, "."), who, in.tag.audit, in.secret})
+	c.sight.details = append(c.sight.details, Detail{strings.TrimPrefix(in.path, "."), who, in.tag.Audit, in.secret})
 }
 
 func (t *spot) end() uintptr { return t.offset + t.size }
 
-func (c *sightCompiler) spotValue(t reflect.Type, tag liveTag, path string) (*value, error) {
+func (c *sightCompiler) spotValue(t reflect.Type, tag livetag.Tag, path string) (*value, error) {
 	v, err := c.value(t, path)
 	switch {
 	case err != nil:
 		return nil, err
-	case tag.each && (v.kind != kindMap || !isPlayerID(t.Key())):
+	case tag.Who == livetag.Each && (v.kind != kindMap || !isPlayerID(t.Key())):
 		return nil, c.plans.fail(path, "each is for maps from player to value: their keys are int64 or strings, as the ids of actors")
-	case tag.pack:
+	case tag.Pack:
 		elem := v.elem
 		if v.kind != kindArray || elem.kind != kindFloat || v.plan.Len < 2 || v.plan.Len > 4 {
 			return nil, c.plans.fail(path, "pack is for arrays of 2 to 4 floats")
 		}
-		v.kind, v.steps = kindPack, cmp.Or(tag.steps, 1)
-	case tag.steps != 0 && v.kind != kindFloat:
+		v.kind, v.steps = kindPack, cmp.Or(tag.Steps, 1)
+	case tag.Steps != 0 && v.kind != kindFloat:
 		return nil, c.plans.fail(path, "step is for floats")
-	case tag.steps != 0:
-		v.kind, v.steps = kindSteps, tag.steps
+	case tag.Steps != 0:
+		v.kind, v.steps = kindSteps, tag.Steps
 	}
 	return v, nil
 }

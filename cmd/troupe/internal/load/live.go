@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/internal/livetag"
 )
 
 // viewScanner describes one struct that is marked //troupe:live. It follows the rules of
@@ -40,7 +41,7 @@ func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 		return nil
 	}
 	v := &viewScanner{scanner: s, pos: pos, space: d.space}
-	members := v.shown(st, obj.Name(), liveTag{})
+	members := v.shown(st, obj.Name(), livetag.Tag{})
 	if len(members) == 0 && !v.audits {
 		s.errs.add(pos, "%s shows nothing: tag its fields, as in `live:\"owner\"`", obj.Name())
 		return nil
@@ -54,21 +55,21 @@ func (v *viewScanner) refuse(path, format string, args ...any) *model.Shown {
 }
 
 // shown describes the fields of a struct that is shown by value.
-func (v *viewScanner) shown(st *types.Struct, path string, around liveTag) (members []*model.Member) {
+func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (members []*model.Member) {
 	v.numbered(st, path, func(f *types.Var, num int32, text reflect.StructTag, path string) {
-		tag, err := parseLive(text.Get("live"), around)
+		tag, err := livetag.Parse(text.Get("live"), around)
 		if err != nil {
 			v.refuse(path, "%v", err)
 			return
 		}
-		if tag.who == "-" {
+		if tag.Who == livetag.Hidden {
 			return
 		}
 		v.suits(tag, path)
 		m := &model.Member{Name: f.Name(), Num: num}
 		inner, isStruct := f.Type().Underlying().(*types.Struct)
-		if isStruct && !isNamed(f.Type(), "time", "Time") && tag.who != "each" {
-			if tag.steps != 0 || tag.pack {
+		if isStruct && !isNamed(f.Type(), "time", "Time") && tag.Who != livetag.Each {
+			if tag.Steps != 0 || tag.Pack {
 				v.refuse(path, "step and pack are for floats")
 			}
 			m.Shape = &model.Shown{Kind: model.ShownStruct, Type: typeName(f.Type()), Members: v.shown(inner, path, tag)}
@@ -77,17 +78,17 @@ func (v *viewScanner) shown(st *types.Struct, path string, around liveTag) (memb
 			}
 			return
 		}
-		if tag.who == "" && !tag.audit {
+		if tag.Who == "" && !tag.Audit {
 			return
 		}
-		v.audits = v.audits || tag.audit
+		v.audits = v.audits || tag.Audit
 		if m.Shape = v.value(f.Type(), path); m.Shape == nil {
 			return
 		}
-		if tag.who == "each" && (m.Shape.Kind != model.ShownMap || m.Shape.Key.Kind != model.ShownText && !isInt64(f.Type())) {
+		if tag.Who == livetag.Each && (m.Shape.Kind != model.ShownMap || m.Shape.Key.Kind != model.ShownText && !isInt64(f.Type())) {
 			v.refuse(path, "each is for maps from player to value: their keys are int64 or strings, as the ids of actors")
 		}
-		if m.Shape = v.coarse(m.Shape, tag, path); m.Shape != nil && tag.who != "" {
+		if m.Shape = v.coarse(m.Shape, tag, path); m.Shape != nil && tag.Who != "" {
 			members = append(members, m)
 		}
 	})
@@ -95,8 +96,8 @@ func (v *viewScanner) shown(st *types.Struct, path string, around liveTag) (memb
 }
 
 // suits refuses what has a meaning only in a space, or only elsewhere.
-func (v *viewScanner) suits(tag liveTag, path string) {
-	if v.space && (tag.who == "owner" || tag.who == "each" || tag.audit) || !v.space && tag.who == "team" {
+func (v *viewScanner) suits(tag livetag.Tag, path string) {
+	if v.space && (tag.Who == livetag.Owner || tag.Who == livetag.Each || tag.Audit) || !v.space && tag.Who == livetag.Team {
 		v.refuse(path, "its live tag has no meaning here: team is for //troupe:live with the word space; owner, each and audit for those without")
 	}
 }
@@ -112,16 +113,16 @@ func isInt64(t types.Type) bool {
 }
 
 // coarse takes step= and pack=16 into account.
-func (v *viewScanner) coarse(s *model.Shown, tag liveTag, path string) *model.Shown {
+func (v *viewScanner) coarse(s *model.Shown, tag livetag.Tag, path string) *model.Shown {
 	switch {
-	case tag.pack && (s.Kind != model.ShownList || s.Len < 2 || s.Len > 4 || !isFloat(s.Elem)):
+	case tag.Pack && (s.Kind != model.ShownList || s.Len < 2 || s.Len > 4 || !isFloat(s.Elem)):
 		return v.refuse(path, "pack is for arrays of 2 to 4 floats")
-	case tag.pack:
-		return &model.Shown{Kind: model.ShownPack, Steps: cmp.Or(tag.steps, 1), Len: s.Len}
-	case tag.steps != 0 && !isFloat(s):
+	case tag.Pack:
+		return &model.Shown{Kind: model.ShownPack, Steps: cmp.Or(tag.Steps, 1), Len: s.Len}
+	case tag.Steps != 0 && !isFloat(s):
 		return v.refuse(path, "step is for floats")
-	case tag.steps != 0:
-		return &model.Shown{Kind: model.ShownSteps, Steps: tag.steps}
+	case tag.Steps != 0:
+		return &model.Shown{Kind: model.ShownSteps, Steps: tag.Steps}
 	}
 	return s
 }
@@ -236,4 +237,21 @@ func typeName(t types.Type) string {
 		return named.Obj().Name()
 	}
 	return ""
+}
+
+// wantsLive reports whether a field that no client can know says that it is shown.
+func wantsLive(f *types.Var, tag reflect.StructTag) bool {
+	if live := tag.Get("live"); live != "" && live != "-" {
+		return true
+	}
+	st, ok := f.Type().Underlying().(*types.Struct)
+	if !ok || !f.Embedded() {
+		return false
+	}
+	for i := range st.NumFields() {
+		if wantsLive(st.Field(i), reflect.StructTag(st.Tag(i))) {
+			return true
+		}
+	}
+	return false
 }

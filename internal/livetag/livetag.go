@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MIT
+
+// Package livetag parses the `live:"..."` struct tags of state synchronization. The code
+// generator and the runtime both use it, so they accept the same tags.
+//
+// The module cmd/troupe imports this package: treat its exported names as released.
+package livetag
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+)
+
+// Who is the audience of a field, as its tag spells it. It is empty if no client sees the field.
+type Who string
+
+// The audiences.
+const (
+	All    Who = "all"
+	Owner  Who = "owner"
+	Team   Who = "team"
+	Each   Who = "each" // a map in which each player sees only that player's entry
+	Hidden Who = "-"    // no client sees the field or anything inside it
+)
+
+// Tag holds the options of a field, including those inherited from the enclosing structs.
+type Tag struct {
+	Who   Who
+	Audit bool
+	Steps float64 // quantization steps per unit; 0 means exact
+	Pack  bool
+}
+
+// Parse reads the tag of a field. The field inherits Who and Audit from outer, the tag of the
+// enclosing struct, and may narrow the audience but not widen it.
+func Parse(tag string, outer Tag) (Tag, error) {
+	out := Tag{Who: outer.Who, Audit: outer.Audit}
+	if tag == "" {
+		return out, nil
+	}
+	var named Who
+	for part := range strings.SplitSeq(tag, ",") {
+		part = strings.TrimSpace(part)
+		step, isStep := strings.CutPrefix(part, "step=")
+		switch who := Who(part); {
+		case part == "audit":
+			out.Audit = true
+		case part == "pack=16":
+			out.Pack = true
+		case isStep:
+			var err error
+			if out.Steps, err = parseStep(step); err != nil {
+				return out, err
+			}
+		case who != All && who != Owner && who != Each && who != Team && who != Hidden:
+			return out, fmt.Errorf("unknown option %q in the live tag: known are all, owner, each, team, audit, -, step=, pack=16", part)
+		case named != "":
+			return out, fmt.Errorf("the live tag says both %s and %s", named, part)
+		default:
+			named, out.Who = who, who
+		}
+	}
+	switch {
+	case outer.Who == Owner && (named == All || named == Team), outer.Who == Team && (named == All || named == Owner):
+		return out, errors.New("the tag shows more than that of the struct around it, which may only be narrowed")
+	case out.Who == "" && !out.Audit:
+		return out, errors.New("the live tag does not say who sees the field: add all, owner, each or team")
+	}
+	return out, nil
+}
+
+// parseStep reads "0.5" or "1/32" and returns the number of steps per unit.
+func parseStep(s string) (float64, error) {
+	num, den, isRatio := strings.Cut(s, "/")
+	if !isRatio {
+		den = "1"
+	}
+	a, errA := strconv.ParseFloat(strings.TrimSpace(num), 64)
+	b, errB := strconv.ParseFloat(strings.TrimSpace(den), 64)
+	if steps := b / a; errA == nil && errB == nil && steps > 0 && !math.IsInf(steps, 0) {
+		return steps, nil
+	}
+	return 0, fmt.Errorf("step=%s is no positive number or ratio, such as 0.5 or 1/32", s)
+}
