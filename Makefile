@@ -15,7 +15,7 @@ MODULES      := $(filter-out ./tools,$(ALL_MODULES))
 WORKSPACE    := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 # What users take with `go get`. Tests start in this order: those that take longest come first.
 LIBRARY      := . ./mq ./gate ./orm/sqlite ./cmd/troupe ./console ./flow/editor ./hotfix ./observe/prom ./orm/mongo ./orm/mysql ./orm/postgres
-RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./orm/mongo/ferrettest ./orm/ormbench ./orm/sqlite,$(MODULES))
+RACE_MODULES := $(filter-out ./bench ./bench/peers/% ./cmd/troupe ./orm/mongo ./orm/mongo/ferrettest ./orm/sqlite,$(MODULES))
 
 # A first run is mostly compiling. The compiler may trade memory for time, and wastes less on one
 # processor, with a package for each. Tables for a debugger would take a sixth of its time; stack
@@ -97,8 +97,8 @@ bench: ## comparison with channels and other libraries, as a table
 .PHONY: bench-once
 bench-once: ## every benchmark once: they must run, whatever the figures
 	@go test -vet=off -run '^$$' -bench . -benchtime 1x \
-		$(patsubst %,./%,$(sort $(dir $(shell git grep -l '^func Benchmark' -- '*_test.go' ':!orm/ormbench'))))
-	@go -C orm/ormbench test -vet=off -run '^$$' -bench . -benchtime 1x ./...
+		$(patsubst %,./%,$(sort $(dir $(shell git grep -l '^func Benchmark' -- '*_test.go' ':!bench/peers'))))
+	@go -C bench/peers/orm test -vet=off -run '^$$' -bench . -benchtime 1x ./...
 	@if [ -d bench ]; then go -C bench run ./cmd/compare -smoke; fi
 
 .PHONY: fmt
@@ -120,7 +120,7 @@ test-386: ## the lock-free packages' tests on 386, where the kernel runs such pr
 
 # Two of the linters read all that a module depends on. They are left out where that is a
 # database or another framework, and our own code a page.
-LIGHT := ./bench/peers/% ./orm/mongo/ferrettest ./orm/ormbench
+LIGHT := ./bench/peers/% ./orm/mongo/ferrettest
 .PHONY: lint
 lint: $(GOLANGCI) ## linters and format of all modules
 	@failed=0; lint() { echo "== $$1: lint"; (cd $$1 && $(GOLANGCI) run --config $(CURDIR)/.golangci.yml "$${@:2}") || failed=1; }; \

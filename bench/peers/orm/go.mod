@@ -3,9 +3,17 @@ module github.com/troupe-go/troupe/bench/peers/orm
 go 1.26.0
 
 require (
+	github.com/go-sql-driver/mysql v1.10.1
+	github.com/jackc/pgx/v5 v5.12.0
 	github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
 	github.com/troupe-go/troupe/bench v0.0.0-20261226024554-75170f84c3a3
-	github.com/troupe-go/troupe/orm/ormbench v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20261226024554-75170f84c3a3
+	go.etcd.io/bbolt v1.5.0
+	gorm.io/driver/mysql v1.6.0
+	gorm.io/driver/postgres v1.6.0
+	gorm.io/gorm v1.31.2
 )
 
 require (
@@ -14,7 +22,6 @@ require (
 	github.com/boltdb/bolt v1.3.1 // indirect
 	github.com/dustin/go-humanize v1.0.1 // indirect
 	github.com/fatih/color v1.14.1 // indirect
-	github.com/go-sql-driver/mysql v1.10.1 // indirect
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/hashicorp/go-hclog v1.6.2 // indirect
 	github.com/hashicorp/go-immutable-radix v1.3.1 // indirect
@@ -25,7 +32,6 @@ require (
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1 // indirect
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
-	github.com/jackc/pgx/v5 v5.12.0 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
 	github.com/jinzhu/inflection v1.0.0 // indirect
 	github.com/jinzhu/now v1.1.5 // indirect
@@ -33,17 +39,10 @@ require (
 	github.com/mattn/go-isatty v0.0.24 // indirect
 	github.com/ncruces/go-strftime v1.0.0 // indirect
 	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261226024554-75170f84c3a3 // indirect
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261226024554-75170f84c3a3 // indirect
-	github.com/troupe-go/troupe/orm/sqlite v0.0.0-20261226024554-75170f84c3a3 // indirect
-	go.etcd.io/bbolt v1.5.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/sys v0.49.0 // indirect
 	golang.org/x/text v0.43.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
-	gorm.io/driver/mysql v1.6.0 // indirect
-	gorm.io/driver/postgres v1.6.0 // indirect
-	gorm.io/gorm v1.31.2 // indirect
 	modernc.org/libc v1.77.1 // indirect
 	modernc.org/mathutil v1.7.1 // indirect
 	modernc.org/memory v1.12.1 // indirect
@@ -56,7 +55,6 @@ replace (
 	github.com/troupe-go/troupe => ../../..
 	github.com/troupe-go/troupe/bench => ../..
 	github.com/troupe-go/troupe/orm/mysql => ../../../orm/mysql
-	github.com/troupe-go/troupe/orm/ormbench => ../../../orm/ormbench
 	github.com/troupe-go/troupe/orm/postgres => ../../../orm/postgres
 	github.com/troupe-go/troupe/orm/sqlite => ../../../orm/sqlite
 )

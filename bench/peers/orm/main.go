@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"github.com/troupe-go/troupe/bench/compare"
-	"github.com/troupe-go/troupe/orm/ormbench"
+	"github.com/troupe-go/troupe/bench/peers/orm/ormbench"
 )
 
 func main() {

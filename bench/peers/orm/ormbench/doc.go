@@ -5,8 +5,8 @@
 // database with the same durability.
 //
 // All contenders run the same load: Actors goroutines, each of which changes a
-// 2 KiB document and waits until it is durable, again and again. The commands
-// under cmd and the comparison in bench call Run.
+// 2 KiB document and waits until it is durable, again and again. The comparison
+// in the parent directory uses the same contenders.
 package ormbench
 
 import (
