@@ -16,13 +16,17 @@ import (
 // RootPath is the root module; those of the other modules begin with it.
 const RootPath = "github.com/troupe-go/troupe"
 
-// private are the modules that nobody takes with `go get`: programs of this repository.
-var private = []string{"bench", "bench/peers/orm", "chaos", "examples/mmo", "examples/room", "internal/compat", "orm/mongo/ferrettest", "orm/ormbench", "tools", "web"}
+// public lists the modules that users install with `go get`. Only these are released and
+// checked for API changes.
+var public = []string{
+	".", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq",
+	"observe/prom", "orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite",
+}
 
-// Public returns the directories of the modules that users take, in order.
+// Public returns the directories of the public modules that exist below root, in order.
 func Public(root string) ([]string, error) {
 	dirs, err := Modules(root)
-	return slices.DeleteFunc(dirs, func(dir string) bool { return slices.Contains(private, dir) }), err
+	return slices.DeleteFunc(dirs, func(dir string) bool { return !slices.Contains(public, dir) }), err
 }
 
 // ModulePath is the path of the module in dir.
