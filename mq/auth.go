@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+// Authentication and access rules of the embedded NATS servers.
+
 package mq
 
 import (

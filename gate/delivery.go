@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+// Delivery tracking: detects pushes and session commands that were lost between nodes.
+
 package gate
 
 import (

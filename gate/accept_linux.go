@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Batched accepts: during a burst of logins, the listener accepts several connections per
+// wake-up.
+
 package gate
 
 import (

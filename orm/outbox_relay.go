@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+// The outbox relay: forwards an actor's saved durable messages to the message broker.
+
 package orm
 
 import (

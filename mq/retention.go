@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+// Retention: decides when processed messages and events are purged from the stream.
+
 package mq
 
 import (

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Store health: a node whose database is down freezes its persistent actors, and later moves
+// them to nodes that can save.
+
 package troupe
 
 import (

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Inline execution: a request runs on the goroutine that read it, and a watchdog replaces
+// readers that are blocked in a handler.
+
 package gate
 
 import (

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Network partitions: a gate that is isolated from the cluster disconnects its clients, so
+// that they reconnect to another gate.
+
 package gate
 
 import (

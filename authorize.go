@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+// Authorization and fencing of messages between nodes.
+
 package troupe
 
 import (

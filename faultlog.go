@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: MIT
+
+// The fault log: a buffer of the node's recent warnings and errors, and hooks for dead letters
+// and failed calls.
+
+package troupe
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Fault is a warning or an error in the node's log: panics with their stacks, failed
+// activations, what happens to the cluster, and whatever actors log by Actor.Logger.
+type Fault struct {
+	At    time.Time  `json:"at"`
+	Level slog.Level `json:"level"`
+	Text  string     `json:"text"`
+	// About has the attributes of the line: "actor", "err", "stack".
+	About map[string]string `json:"about"`
+}
+
+// Faults returns the last warnings and errors, the newest first; at most 256.
+func (i Inspector) Faults() []Fault {
+	b := i.node.notebook()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	faults := make([]Fault, 0, len(b.faults))
+	for at := range b.faults {
+		faults = append(faults, b.faults[(b.next+len(b.faults)-1-at)%len(b.faults)])
+	}
+	return faults
+}
+
+// OnDeadLetter makes the node call f with each dead letter, beside Config.DeadLetter and under the
+// same rules. It has to be called before Start.
+func (i Inspector) OnDeadLetter(f func(DeadLetter)) {
+	n := i.node
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.state.Load() != nodeNew {
+		return
+	}
+	if others := n.cfg.DeadLetter; others != nil {
+		n.cfg.DeadLetter = func(d DeadLetter) {
+			f(d)
+			others(d)
+		}
+		return
+	}
+	n.cfg.DeadLetter = f
+}
+
+const (
+	keptFaults   = 256
+	maxFaultText = 8 << 10 // bytes of one attribute
+)
+
+// OnFailure makes the node call f when a call or a message of its actors, or of code on it, fails:
+// for want of time, of room or of an actor, or by a panic. A handler's own error is none. In a storm
+// f hears of one failure in a millisecond. It must not block. OnFailure has to be called before Start.
+func (i Inspector) OnFailure(f func(from Ref, err *CallError)) {
+	if i.node.state.Load() == nodeNew {
+		i.node.notebook().failures = &failures{hear: f}
+	}
+}
+
+// failures tells somebody of some failures. Those who fail share a load, and seldom more.
+type failures struct {
+	due  atomic.Int64 // node time from which on the next one is told
+	hear func(from Ref, err *CallError)
+}
+
+const failurePause = time.Millisecond
+
+// noted returns err, of which somebody may want to hear.
+func (h *Handle) noted(err *CallError) error {
+	if h.node == nil {
+		return err
+	}
+	w := h.node.notebook().failures
+	if w == nil || err.Sent && !isFailure(err.Err) || err.Method == flushMethod.Info().Name {
+		return err
+	}
+	now, due := h.node.now(), w.due.Load()
+	if now < due || !w.due.CompareAndSwap(due, now+int64(failurePause)) {
+		return err
+	}
+	var from Ref
+	if h.from != nil {
+		from = h.from.ref()
+	}
+	h.node.guard("Inspector.OnFailure", func() { w.hear(from, err) })
+	return err
+}
+
+// isFailure reports whether a call that has reached its target has failed there otherwise than by
+// the error of a handler. It is quick: some handlers fail often.
+func isFailure(err error) bool {
+	switch err.(type) { //nolint:errorlint // what a handler has wrapped is its own
+	case *sentinel, *remoteError, *panicError, *poisonError, *activationError, *CycleError:
+		return err != ErrCanceled //nolint:errorlint // as contextError returns it
+	}
+	return err == errBlindWait //nolint:errorlint // as explainTimeout returns it
+}
+
+// notebook is what a node keeps for those who look: its last faults, and who is listened to.
+type notebook struct {
+	failures *failures // constant after Start; nil: nobody wants to hear
+
+	mu     sync.Mutex
+	faults []Fault
+	next   int // where the next one goes, once there are keptFaults
+	taps   map[*cell]*tap
+}
+
+// notebook returns that of the node, which hangs on its logger.
+func (n *Node) notebook() *notebook {
+	if r, ok := n.log.Handler().(*faultKeeper); ok {
+		return r.book
+	}
+	return new(notebook) // cannot be: see New
+}
+
+func (b *notebook) add(f Fault) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if len(b.faults) < keptFaults {
+		b.faults = append(b.faults, f)
+		return
+	}
+	b.faults[b.next] = f
+	b.next = (b.next + 1) % keptFaults
+}
+
+// faultKeeper is the handler of a node's log: it keeps warnings and errors, and passes
+// everything on.
+type faultKeeper struct {
+	slog.Handler
+	book   *notebook
+	prefix string // of open groups
+	about  []slog.Attr
+}
+
+// recorded returns a logger that writes to log and keeps what Faults returns.
+func recorded(log *slog.Logger) *slog.Logger {
+	return slog.New(&faultKeeper{Handler: log.Handler(), book: new(notebook)})
+}
+
+// Enabled implements slog.Handler.
+func (r *faultKeeper) Enabled(ctx context.Context, level slog.Level) bool {
+	return level >= slog.LevelWarn || r.Handler.Enabled(ctx, level)
+}
+
+// Handle implements slog.Handler.
+func (r *faultKeeper) Handle(ctx context.Context, line slog.Record) error {
+	if line.Level >= slog.LevelWarn {
+		f := Fault{At: line.Time, Level: line.Level, Text: line.Message, About: make(map[string]string)}
+		note := func(a slog.Attr) bool {
+			text := a.Value.Resolve().String()
+			f.About[r.prefix+a.Key] = strings.ToValidUTF8(text[:min(len(text), maxFaultText)], "")
+			return true
+		}
+		line.Attrs(note)
+		for _, a := range r.about {
+			f.About[a.Key] = a.Value.String()
+		}
+		r.book.add(f)
+	}
+	if !r.Handler.Enabled(ctx, line.Level) {
+		return nil
+	}
+	return r.Handler.Handle(ctx, line)
+}
+
+// WithAttrs implements slog.Handler.
+func (r *faultKeeper) WithAttrs(attrs []slog.Attr) slog.Handler {
+	about := slices.Clip(r.about)
+	for _, a := range attrs {
+		about = append(about, slog.String(r.prefix+a.Key, a.Value.Resolve().String()))
+	}
+	return &faultKeeper{r.Handler.WithAttrs(attrs), r.book, r.prefix, about}
+}
+
+// WithGroup implements slog.Handler.
+func (r *faultKeeper) WithGroup(name string) slog.Handler {
+	return &faultKeeper{r.Handler.WithGroup(name), r.book, r.prefix + name + ".", r.about}
+}
