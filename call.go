@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -167,7 +168,7 @@ type callTable struct {
 	shards [callShards]callShard
 
 	crowd func()                        // many calls are under way
-	beat  func(late int64) (again bool) // nanoseconds; see pulse
+	beat  func(late int64) (again bool) // nanoseconds; see overload.Monitor.Sample
 
 	parked atomic.Bool
 	wake   chan struct{}
@@ -177,8 +178,8 @@ type callTable struct {
 
 const (
 	callShards   = 64
-	crowdedShard = 32 // calls in one shard: 2,048 in all
-	sweepPeriod  = 10 * time.Millisecond
+	crowdedShard = 32                    // calls in one shard: 2,048 in all
+	sweepPeriod  = overload.SamplePeriod // the sweeper also samples scheduler latency
 )
 
 type callShard struct {

@@ -106,16 +106,10 @@ func LateHandOff(n *Node, ref Ref, to string) (transfer func()) {
 
 // SetLate makes a node believe that it is late and has a million calls of other nodes under way,
 // which takes the limit 1.5 s to reach, while somebody calls.
-func SetLate(n *Node) {
-	l := &n.pulse.far
-	l.begin(n.now())
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.inside, l.limit = 1<<20, lineFirst
-}
+func SetLate(n *Node) { n.monitor.Remote.Saturate(n.now(), 1<<20) }
 
 // LinesThere is for how many other nodes n has a line of callers.
-func LinesThere(n *Node) int { return int(n.pulse.there.Load()) }
+func LinesThere(n *Node) int { return int(n.monitor.Peers.Load()) }
 
 // Passivate and StopActor do what Actor.Passivate and Actor.Stop do, to an actor of n.
 func Passivate(n *Node, ref Ref) { n.kindOf(ref.Kind).registry.get(ref.ID, ref.Name).passivate() }

@@ -4,9 +4,11 @@ package troupe
 
 import (
 	"context"
+	"errors"
 	"runtime"
 
 	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/overload"
 )
 
 // Caller is what messages are sent from: a *Node, or an actor (any struct that
@@ -160,8 +162,8 @@ func (h *Handle) failed(e envelope, err error) error {
 	name := e.m.Info().Name
 	e.m.drop(e)
 	failed := &CallError{To: h.ref, Method: name, Err: err}
-	if err == ErrBusy { //nolint:errorlint // as line returns it
-		failed.After = h.node.pulse.comeBack(h.node.now())
+	if err == ErrBusy { //nolint:errorlint // admissionError does not wrap it
+		failed.After = h.node.monitor.RetryAfter(h.node.now())
 	}
 	return h.noted(failed)
 }
@@ -242,19 +244,19 @@ type waiting struct {
 	call    *call  // nil: inline is the result
 	inline  result // of a call that needed no waiting
 	done    <-chan struct{}
-	release func()       // takes the turn of a reentrant actor again
-	came    bool         // call.ch has been received from
-	err     error        // it was not sent, or has failed on this goroutine
-	lines   [2]*callLine // in which it has a place inside: of the target's node, of this one
+	release func()               // takes the turn of a reentrant actor again
+	came    bool                 // call.ch has been received from
+	err     error                // it was not sent, or has failed on this goroutine
+	slots   [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
 }
 
-// leave gives the places in the lines up.
+// leave releases the limiter slots that the call holds.
 func (w *waiting) leave() {
-	if w.lines[0] != nil {
-		w.lines[0].leave()
+	if w.slots[0] != nil {
+		w.slots[0].Release()
 	}
-	if w.lines[1] != nil {
-		w.lines[1].leave()
+	if w.slots[1] != nil {
+		w.slots[1].Release()
 	}
 }
 
@@ -304,7 +306,7 @@ func (h *Handle) alone(ctx context.Context) bool {
 		h.to = h.kind.find(h.ref)
 	}
 	c, k := h.to, h.kind
-	return c != nil && !h.node.pulse.line.on.Load() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
+	return c != nil && !h.node.monitor.Local.Active() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
 }
 
 // begin returns the record of a call that is alone.
@@ -321,8 +323,8 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	}
 	n := h.node
 	from := n.inherit(ctx)
-	if h.from == nil && from.cell == nil && (n.pulse.line.on.Load() || n.pulse.there.Load() > 0) && e.m.Info().Access != AccessSystem {
-		if err := h.standInLines(ctx, w); err != nil {
+	if h.from == nil && from.cell == nil && (n.monitor.Local.Active() || n.monitor.Peers.Load() > 0) && e.m.Info().Access != AccessSystem {
+		if err := h.acquireSlots(ctx, w); err != nil {
 			return h.failed(*e, err)
 		}
 	}
@@ -394,27 +396,35 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	return nil
 }
 
-// standInLines lets a call from outside of actors wait for its turn: at the node of its
-// target, if that has said "later", and at this one.
-func (h *Handle) standInLines(ctx context.Context, w *waiting) error {
+// acquireSlots waits until an external call is admitted: first by the limiter for the target's
+// node, if that node is shedding calls, and then by this node's limiter.
+func (h *Handle) acquireSlots(ctx context.Context, w *waiting) error {
 	n := h.node
-	lines := [2]*callLine{nil, &n.pulse.line}
+	limiters := [2]*overload.Limiter{nil, &n.monitor.Local}
 	if h.to == nil {
 		h.to = h.kind.find(h.ref)
 	}
 	if h.to != nil && h.to.where.Load() == whereRemote {
-		lines[0] = &h.to.extra().towards.Load().line
+		limiters[0] = &h.to.extra().towards.Load().limiter
 	}
-	for i, l := range lines {
-		if l == nil || !l.on.Load() {
+	for i, l := range limiters {
+		if l == nil || !l.Active() {
 			continue
 		}
-		if err := l.enter(ctx, n.now(), n.cfg.CallTimeout); err != nil {
-			return err
+		if err := l.Acquire(ctx, n.now(), n.cfg.CallTimeout); err != nil {
+			return admissionError(err)
 		}
-		w.lines[i] = l
+		w.slots[i] = l
 	}
 	return nil
+}
+
+// admissionError maps an error of overload.Limiter.Acquire to the public error.
+func admissionError(err error) error {
+	if errors.Is(err, overload.ErrCanceled) {
+		return ErrCanceled
+	}
+	return ErrBusy
 }
 
 // submit sends e, whose reply is for cl.
@@ -442,7 +452,7 @@ func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, er
 	} else if err = contextError(ctx); err == ErrTimeout { //nolint:errorlint // as it is
 		err = w.call.err
 	}
-	if w.lines[0] != nil || w.lines[1] != nil {
+	if w.slots[0] != nil || w.slots[1] != nil {
 		w.leave()
 	}
 	if w.release != nil {
@@ -466,7 +476,7 @@ func (h *Handle) callFailed(m erased, err error) error {
 	}
 	failed := &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}
 	if ok && err == ErrBusy { //nolint:errorlint // as in errPutOff
-		failed.After = h.node.pulse.comeBack(h.node.now())
+		failed.After = h.node.monitor.RetryAfter(h.node.now())
 	}
 	return h.noted(failed)
 }

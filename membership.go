@@ -17,6 +17,7 @@ import (
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -222,8 +223,8 @@ func (cl *cluster) closeDeadLinks() {
 	dead, over := cl.takeDeadLinks()
 	for _, l := range over {
 		l.wake()
-		if l.line.end() {
-			cl.node.pulse.there.Add(-1)
+		if l.limiter.Stop() {
+			cl.node.monitor.Peers.Add(-1)
 		}
 	}
 	if len(dead) == 0 {
@@ -304,10 +305,9 @@ type peerLink struct {
 	// down: there is no connection, or not yet. What actors there are to be sent waits in
 	// their cells here, see waitForOwner.
 	down atomic.Bool
-	// line is where calls from outside of actors here wait while the node says "later", told
-	// whether it has since the last beat.
-	line callLine
-	told atomic.Bool
+	// limiter queues this node's external calls to the peer while the peer sheds calls.
+	limiter overload.Limiter
+	shed    atomic.Bool // whether the peer has shed a call since the last sample
 
 	mu      sync.Mutex
 	waiting map[*cell]struct{} // for the connection, or for the end of the session

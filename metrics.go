@@ -168,8 +168,8 @@ var stateNames = [...]string{"new", "running", "stopping", "stopped"}
 func (n *Node) Health() Health {
 	state := n.state.Load()
 	h := Health{Node: n.name, State: stateNames[state], Ready: state == nodeRunning, Quorum: true, Members: 1}
-	h.Late, h.Line = time.Duration(n.pulse.late.Load()), n.pulse.line.wait(n.now())
-	h.Full = n.pulse.full.Load() > 0
+	h.Late, h.Line = n.monitor.Latency(), n.monitor.Local.QueueDelay(n.now())
+	h.Full = n.monitor.Full()
 	cl := n.cluster
 	if cl == nil {
 		return h

@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/overload"
 )
 
 // Node is one process's place for actors, and the only thing that has to be
@@ -41,7 +42,7 @@ type Node struct {
 	sched    scheduler
 	sampler  sampler
 	calls    *callTable
-	pulse    pulse
+	monitor  overload.Monitor
 	timers   *nodeTimers
 	topics   topicTable
 	offTurn  offTurnWork
@@ -106,14 +107,14 @@ func New(cfg Config) (*Node, error) {
 	n.sampler.on, n.sampler.now = !off, func() time.Duration { return time.Duration(n.now()) }
 	n.sampler.watch(nil)
 	n.calls = newCallTable(n.now, cfg.CallTimeout)
-	n.pulse.limit, n.pulse.fullAt = int64(cfg.Late), int64(cfg.FullAt)
+	n.monitor.SetThresholds(cfg.Late, cfg.FullAt)
 	n.calls.beat = func(late int64) bool {
-		if n.pulse.there.Load() > 0 {
-			n.cluster.beatLines(n.now())
+		if n.monitor.Peers.Load() > 0 {
+			n.cluster.samplePeerLimiters(n.now())
 		}
-		return n.pulse.beat(late, n.now(), n.log)
+		return n.monitor.Sample(late, n.now(), n.log)
 	}
-	n.calls.crowd = func() { n.pulse.crowd(n.now()) }
+	n.calls.crowd = func() { n.monitor.Burst(n.now()) }
 	n.timers = newNodeTimers(n)
 	n.topics.init(n)
 	if cfg.Cluster != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/metastore"
+	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -84,10 +85,10 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	if err := frame.ParseMessage(b[1:], &msg); err != nil {
 		return err
 	}
-	var line *callLine
+	var slot *overload.Limiter
 	if msg.Call != 0 {
 		off := false
-		if line, off = cl.putOff(from, &msg); off {
+		if slot, off = cl.putOff(from, &msg); off {
 			return nil
 		}
 	}
@@ -95,8 +96,8 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	e, c, err := cl.accept(from, &msg)
 	if err == nil {
 		s.begin(b, &msg, c, &e)
-		if line != nil {
-			e.meta.remote.(*remoteReply).line = line
+		if slot != nil {
+			e.meta.remote.(*remoteReply).slot = slot
 		}
 		err = cl.receive(c, e)
 	}
@@ -105,7 +106,7 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	}
 	if msg.Call != 0 {
 		if !errors.Is(err, errReentrantCall) {
-			r := &remoteReply{cl: cl, link: from, call: msg.Call, line: line}
+			r := &remoteReply{cl: cl, link: from, call: msg.Call, slot: slot}
 			r.reply(nil, nil, &refusal{err})
 		}
 		return nil
@@ -123,15 +124,15 @@ const versionLater = 2
 
 // putOff lets a call from outside of actors in, or answers it with "later" before it is decoded,
 // if this node is late and has as many of them under way as it can do. OL1: what has begun ends,
-// so calls of handlers, flushes and calls of AccessSystem methods go on. line is where the call
-// has a place, nil if nobody counts it.
-func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (line *callLine, off bool) {
+// so calls of handlers, flushes and calls of AccessSystem methods go on. slot is the limiter in
+// which the call holds a slot, or nil if the call is not limited.
+func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (slot *overload.Limiter, off bool) {
 	n := cl.node
 	if n.calls.parked.Load() {
 		n.calls.unpark() // who measures how late the node is
 	}
-	far := &n.pulse.far
-	if !far.on.Load() || msg.Method == 0 || msg.From.Kind != 0 || len(msg.Chain) > 0 {
+	limiter := &n.monitor.Remote
+	if !limiter.Active() || msg.Method == 0 || msg.From.Kind != 0 || len(msg.Chain) > 0 {
 		return nil, false
 	}
 	v := cl.view.Load()
@@ -143,9 +144,9 @@ func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (line *callLi
 	} else if m, ok := k.method(msg.Method); !ok || m.Info().Access == AccessSystem {
 		return nil, false
 	}
-	after, ok := far.slipIn()
+	after, ok := limiter.TryAcquire()
 	if ok {
-		return far, false
+		return limiter, false
 	}
 	p := frame.Reply{Call: msg.Call, Status: frame.ReplyLater}
 	b := binary.AppendUvarint(p.AppendHead(nil), uint64(after.Milliseconds()))
@@ -158,9 +159,9 @@ func (cl *cluster) comeLater(call *call, serial uint32, rest []byte) {
 	r := fields.Reader{Rest: rest}
 	after := time.Duration(min(r.Uvarint(), 10_000)) * time.Millisecond
 	if link := call.link.Load(); link != nil {
-		link.told.Store(true)
-		if link.line.begin(cl.node.now()) {
-			cl.node.pulse.there.Add(1)
+		link.shed.Store(true)
+		if link.limiter.Start(cl.node.now()) {
+			cl.node.monitor.Peers.Add(1)
 		}
 	}
 	if !call.again(serial, callPutOff) {
@@ -173,17 +174,17 @@ func (cl *cluster) comeLater(call *call, serial uint32, rest []byte) {
 	cl.sendAgain(call, serial, callPutOff, e, target, after+rand.N(after/2+time.Millisecond))
 }
 
-// beatLines is called every sweepPeriod while there is a line for another node.
-func (cl *cluster) beatLines(now int64) {
+// samplePeerLimiters is called every sweepPeriod while the limiter for any peer is active.
+func (cl *cluster) samplePeerLimiters(now int64) {
 	cl.mu.Lock()
 	links := slices.Collect(maps.Values(cl.links))
 	cl.mu.Unlock()
 	for _, l := range links {
-		if !l.line.on.Load() {
+		if !l.limiter.Active() {
 			continue
 		}
-		if _, ended := l.line.beat(l.told.Swap(false), now); ended {
-			cl.node.pulse.there.Add(-1)
+		if _, stopped := l.limiter.Sample(l.shed.Swap(false), now); stopped {
+			cl.node.monitor.Peers.Add(-1)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/overload"
 	"github.com/troupe-go/troupe/internal/tuning"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -356,14 +357,14 @@ type remoteReply struct {
 	link   transport.Link
 	call   uint64
 	target *cell
-	line   *callLine // in which the call has a place inside, or nil
+	slot   *overload.Limiter // limiter in which the call holds a slot, or nil
 }
 
-// leave gives the place in the line up.
+// leave releases the limiter slot that the call holds.
 func (r *remoteReply) leave() {
-	if l := r.line; l != nil {
-		r.line = nil
-		l.leave()
+	if l := r.slot; l != nil {
+		r.slot = nil
+		l.Release()
 	}
 }
 

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: MIT
+
+// Package overload detects that a node is overloaded and limits the number of concurrent
+// external calls, which are calls that do not come from an actor's handler.
+//
+// The package reads no clock and starts no goroutine. The node passes in its monotonic time,
+// in nanoseconds, and a latency sample once per SamplePeriod. The invariants OL1 to OL7 are
+// listed in docs/ARCHITECTURE.md.
+package overload
+
+import (
+	"log/slog"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+)
+
+// SamplePeriod is the expected interval between two calls of Sample.
+const SamplePeriod = 10 * time.Millisecond
+
+// A Monitor tracks scheduler latency: the time a runnable goroutine waits for a CPU. Every
+// heartbeat incurs this latency several times, so the Monitor starts its limiters before the
+// latency costs the node its lease. CPU time lost to other processes or to a quota is not
+// counted, because admitting fewer calls would not help.
+//
+// Only one goroutine may call Sample. The other methods, except SetThresholds, are safe for
+// concurrent use.
+type Monitor struct {
+	overloadAt int64        // latency above which the node is overloaded; negative: never
+	fullAt     int64        // latency above which a sample counts towards Full
+	latency    atomic.Int64 // moving average
+
+	// Local limits the external calls that start on this node. Excess calls are queued.
+	Local Limiter
+	// Remote limits the external calls that arrive from other nodes. Excess calls are shed.
+	Remote Limiter
+	// Peers counts the active limiters that the node keeps for calls to overloaded peers.
+	Peers atomic.Int32
+
+	episode   episode
+	slowShare int32        // recent share of samples above fullAt, in units of 1/shareScale
+	fullFor   atomic.Int32 // number of samples for which the node remains full
+}
+
+const (
+	shareScale = 1 << 16
+	// A node is full while more than fullShare of about the last shareWindow samples exceed
+	// fullAt. The size of the excess is ignored: a GC pause causes a few very slow samples,
+	// whereas too many players cause many slightly slow ones.
+	shareWindow = 128
+	fullShare   = shareScale / 16
+	// fullPerSample is the number of samples by which each slow sample extends the full state.
+	// Players who have just logged in do not yet cause their whole load, so the state has to
+	// outlast the latency. A short stall extends it only briefly.
+	fullPerSample = 10
+	maxFullFor    = 2000 // about 20 s
+)
+
+// SetThresholds sets the latency above which the node is overloaded, and the latency above
+// which a sample counts towards Full. A negative overloadAt disables both. SetThresholds must
+// be called before any other method.
+func (m *Monitor) SetThresholds(overloadAt, fullAt time.Duration) {
+	m.overloadAt, m.fullAt = int64(overloadAt), int64(fullAt)
+}
+
+// Latency returns the moving average of the scheduler latency.
+func (m *Monitor) Latency() time.Duration { return time.Duration(m.latency.Load()) }
+
+// Full reports whether gateways should reject new logins.
+func (m *Monitor) Full() bool { return m.fullFor.Load() > 0 }
+
+// Sample records one measurement of scheduler latency, in nanoseconds, and adjusts Local and
+// Remote. The node samples only while calls are in flight, so that an idle node wakes no
+// goroutine. Sample reports whether another sample is needed even if no call is in flight.
+func (m *Monitor) Sample(latency, now int64, log *slog.Logger) (again bool) {
+	old, slow := m.latency.Load(), latency > m.fullAt
+	if latency > old {
+		latency = (old + latency) / 2
+	} else {
+		latency = (3*old + latency) / 4
+	}
+	if latency != old {
+		m.latency.Store(latency)
+	}
+	if m.overloadAt < 0 {
+		return false
+	}
+	m.updateFull(slow)
+	remote, _ := m.Remote.Sample(latency > m.overloadAt, now)
+	local, _ := m.Local.Sample(latency > m.overloadAt, now)
+	m.episode.queued += local.delayed
+	m.episode.rejected += local.rejected
+	m.episode.shed += remote.delayed
+	ongoing := m.episode.update(m.Local.Active() || m.Remote.Active(), latency, now, log)
+	// A full node may receive no calls, and needs samples to leave that state.
+	return ongoing || m.Peers.Load() > 0 || m.Full()
+}
+
+// updateFull updates the full state. slow is whether the current sample exceeds fullAt.
+func (m *Monitor) updateFull(slow bool) {
+	m.slowShare -= m.slowShare / shareWindow
+	if slow {
+		m.slowShare = min(m.slowShare+shareScale/shareWindow, 2*fullShare)
+	}
+	switch left := m.fullFor.Load(); {
+	case m.slowShare > fullShare && slow:
+		m.fullFor.Store(min(left+fullPerSample, maxFullFor))
+	case m.slowShare <= fullShare && left > 0:
+		m.fullFor.Store(left - 1)
+	}
+}
+
+// Burst starts the Local limiter without waiting for a slow sample. The node calls Burst when
+// thousands of calls are in flight.
+func (m *Monitor) Burst(now int64) {
+	if m.overloadAt >= 0 {
+		m.Local.Start(now)
+	}
+}
+
+// RetryAfter returns how long a rejected caller should wait. The result includes jitter, so
+// that callers do not all retry at once.
+func (m *Monitor) RetryAfter(now int64) time.Duration {
+	least := min(max(m.Local.QueueDelay(now), time.Second), 10*time.Second)
+	return least + rand.N(least/2)
+}
+
+// An episode is a series of overloads that are less than recoveryTime apart. The log has one
+// line for its start and one for its end.
+type episode struct {
+	since    int64 // start; 0 if there is no episode
+	last     int64 // last time at which a limiter was active
+	queued   int   // local calls that were queued
+	rejected int   // queued calls that were never admitted
+	shed     int   // calls from other nodes that were shed
+}
+
+// recoveryTime is how long the limiters must be inactive before an episode ends.
+const recoveryTime = int64(time.Minute)
+
+// update starts, extends or ends the episode, and reports whether it is ongoing.
+func (e *episode) update(limiting bool, latency, now int64, log *slog.Logger) bool {
+	switch {
+	case limiting && e.since == 0:
+		e.since = now
+		log.Warn("troupe: the node has more to do than it can, calls from outside wait for their turn", "late", time.Duration(latency))
+		fallthrough
+	case limiting:
+		e.last = now
+	case e.since != 0 && now-e.last >= recoveryTime:
+		log.Info("troupe: the node keeps up again, for a minute now", "after", time.Duration(e.last-e.since).Round(time.Millisecond),
+			"waited", e.queued, "refused", e.rejected, "sentBack", e.shed)
+		*e = episode{}
+	}
+	return e.since != 0
+}

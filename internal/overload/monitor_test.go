@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: MIT
+
+package overload
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Repeated overloads log one warning, and one summary after a minute without overload.
+func TestEpisodeIsLoggedOnce(t *testing.T) {
+	var text strings.Builder
+	log := slog.New(slog.NewTextHandler(&text, nil))
+	var m Monitor
+	m.SetThresholds(10*time.Millisecond, 10*time.Millisecond)
+	now := int64(time.Hour)
+	sample := func(latency time.Duration, times int) (again bool) {
+		for range times {
+			now += int64(SamplePeriod)
+			again = m.Sample(int64(latency), now, log)
+		}
+		return again
+	}
+	for range 10 {
+		sample(time.Second, 50)
+		if _, ok := m.Remote.TryAcquire(); !ok {
+			t.Fatal("no slot, want a free slot")
+		}
+		m.Remote.limit = 0
+		m.Remote.TryAcquire()
+		if !sample(0, 3000) {
+			t.Fatal("the episode ended before a minute had passed")
+		}
+	}
+	if sample(0, 6000) {
+		t.Error("an idle monitor still requests samples")
+	}
+	if got := text.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "sentBack=10") {
+		t.Errorf("got %s", got)
+	}
+}
+
+// The full state depends on the share of slow samples.
+func TestFullByShare(t *testing.T) {
+	for every, full := range map[int]bool{50: false, 8: true} {
+		var m Monitor
+		for i := range 1000 {
+			m.updateFull(i%every == 0)
+		}
+		if m.Full() != full {
+			t.Errorf("1 of %d samples is slow: want Full() = %v", every, full)
+		}
+	}
+}
