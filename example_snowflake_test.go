@@ -43,3 +43,16 @@ func ExampleSnowflakes() {
 	// true troupe: clock stepped backwards: 10s behind, at most 1s tolerated
 	// 1 <nil>
 }
+
+// How do I show an id to a player? A code is short, and a typing mistake gives an error
+// instead of another player's id.
+func ExampleFormatSnowflake() {
+	code, err := troupe.FormatSnowflake(2006515713438674944)
+	fmt.Println(code, err)
+	fmt.Println(troupe.ParseSnowflake("BZSRU PR8HY HYYS"))
+	fmt.Println(troupe.ParseSnowflake("bzsru-pr8hy-yhys"))
+	// Output:
+	// bzsru-pr8hy-hyys <nil>
+	// 2006515713438674944 <nil>
+	// 0 troupe: invalid snowflake code: the check character does not match; look for a typing mistake
+}
