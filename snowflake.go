@@ -79,8 +79,11 @@ type SnowflakeConfig struct {
 	Worker int64
 
 	// Origin is the zero time of ids, in whole milliseconds. It must not change
-	// once ids exist. Defaults to that of github.com/bwmarrin/snowflake, and in the virtual
-	// time of testing/synctest, which begins earlier, to its beginning.
+	// once ids exist. Defaults to that of github.com/bwmarrin/snowflake, in 2010.
+	//
+	// If the clock is earlier than that default, a test binary uses 2000-01-01, where
+	// the virtual time of testing/synctest begins. Any other program gets
+	// ErrSnowflakeConfig, because its clock is wrong.
 	Origin time.Time
 
 	// WorkerBits defaults to 10, -1 means none. SequenceBits defaults to 12, at
@@ -171,6 +174,8 @@ func NewSnowflakes(c SnowflakeConfig) (*Snowflakes, error) {
 		return nil, err
 	}
 	now := g.clock().UnixMilli()
+	// The date alone does not identify virtual time: a hardware clock that lost power often
+	// restarts at 2000-01-01 too, and ids from that origin would be issued again later.
 	if c.Origin.IsZero() && g.origin > now && flag.Lookup("test.v") != nil {
 		g.origin = bubbleBegin
 	}
