@@ -107,6 +107,8 @@ func (a *Actor) Fence() Fence {
 // more, and storage may leave out what it does against that. It is false whenever this
 // node cannot tell, as after a crash or a lost lease, and on nodes by themselves. For
 // handlers and hooks.
+//
+// Used by packages that attach state to actors, such as orm; applications do not need it.
 func (a *Actor) Undisturbed(since Fence) bool {
 	if a.cell == nil || !a.cell.kind.clustered {
 		return false
@@ -135,6 +137,8 @@ func (a *Actor) Passivate() {
 // Fenced ends the activation at once because storage has seen a newer one. No
 // hook runs, nothing is flushed, queued messages are refused with ErrFenced
 // where their callers wait. Any goroutine may call it.
+//
+// Used by packages that attach state to actors, such as orm; applications do not need it.
 func (a *Actor) Fenced() {
 	if c := a.cell; c != nil {
 		c.pushSystem(func(c *cell) { c.fenced() })
@@ -165,6 +169,8 @@ func (a *Actor) Do(fn func(ctx context.Context)) error {
 }
 
 // Attach ties att to this instance of the actor.
+//
+// Used by packages that attach state to actors, such as orm; applications do not need it.
 func (a *Actor) Attach(att Attachment) {
 	if a.cell != nil {
 		x := a.cell.extra()
@@ -309,6 +315,8 @@ type Deactivator interface {
 // Attachment is something that lives with an actor's instance and is told about
 // its turns: documents are attached this way. Its methods are called on the
 // actor's turn.
+//
+// Used by packages that attach state to actors, such as orm; applications do not need it.
 type Attachment interface {
 	// TurnEnd is called after each run of turns. It must be quick.
 	TurnEnd()
@@ -321,6 +329,8 @@ type Attachment interface {
 // Ender is implemented by attachments that want to know when the instance is gone:
 // deactivated, or lost by a panic, a failed OnActivate or the end of a lease.
 // InstanceEnded is called on the actor's turn, and must be quick.
+//
+// Used by packages that attach state to actors, such as orm; applications do not need it.
 type Ender interface{ InstanceEnded() }
 
 // TerminationWatcher is implemented by actors that Watch others. cause is nil

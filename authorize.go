@@ -41,6 +41,8 @@ var systemRoles = []string{"gm", "system"}
 // GateCall marks an argument type as one that gates send on their own account.
 // A handler with such an argument may be called by nodes whose only role is
 // "gate", although clients may not call it. gate.SessionEvent is one.
+//
+// Used by package gate and other entry points; game logic does not need it.
 type GateCall interface {
 	// GateCall is not called.
 	GateCall()

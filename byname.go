@@ -85,6 +85,8 @@ func prepare(from Caller, ref Ref, method string, args []any) (Handle, envelope,
 }
 
 // MethodByNumber returns a handler of a kind by its wire number.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func (n *Node) MethodByNumber(kindName string, number int32) (AnyMethod, bool) {
 	k := n.kindOf(kindName)
 	if k == nil {
@@ -100,6 +102,8 @@ func (n *Node) MethodByNumber(kindName string, number int32) (AnyMethod, bool) {
 // CallEncoded calls a method with encoded arguments and returns the encoded
 // results: the path of gateways and of other nodes. access is the class of the
 // caller; a method of a higher class is refused with ErrAccess.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
 	return n.callEncoded(ctx, false, ref, number, args, access)
 }
@@ -107,6 +111,8 @@ func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []by
 // CallEncodedHere is CallEncoded for a caller who is not held up by a slow handler: if the
 // actor is on this node and idle, the caller's goroutine runs its turn, as for an Inline kind,
 // and no other has to wake. The call then returns when the handler has, whatever ctx says.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func (n *Node) CallEncodedHere(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
 	return n.callEncoded(ctx, true, ref, number, args, access)
 }
@@ -134,6 +140,8 @@ func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32
 }
 
 // SendEncoded is CallEncoded one way.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func (n *Node) SendEncoded(ref Ref, number int32, args []byte, access Access) error {
 	h, e, err := n.prepareEncoded(ref, number, args, access)
 	if err != nil {
@@ -147,6 +155,8 @@ func (n *Node) SendEncoded(ref Ref, number int32, args []byte, access Access) er
 // that one sends, so that no other goroutine has to wake. The message counts as sent, but the
 // actor does nothing until turn is called: call it at once, and once. It takes as long as those
 // actors have messages.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func (n *Node) SendEncodedHere(ref Ref, number int32, args []byte, access Access) (turn func(), err error) {
 	h, e, err := n.prepareEncoded(ref, number, args, access)
 	if err != nil {
@@ -200,11 +210,15 @@ func (a Access) reaches(m Access) bool {
 
 // EncodeError returns the wire form of an error: its code, the user's code if
 // it is a Coder, and its text.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func EncodeError(err error) (code Code, userCode int32, text string) {
 	return errorCode(soundError(err))
 }
 
 // DecodeError is the inverse of EncodeError.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func DecodeError(code Code, userCode int32, text string) error {
 	return errorFromCode(code, userCode, text)
 }
@@ -218,6 +232,8 @@ type resultList []any
 // Text is an argument of a call by name as somebody typed it, for consoles: it is
 // read as the type of the parameter wants it. Strings need no quotes, durations are
 // written 1h30m, and everything else, such as lists and structs, is JSON.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Text string
 
 // set reads t into dst.

@@ -241,6 +241,24 @@
 // message that nobody took. Config.Logger is a *slog.Logger; the library writes
 // nowhere else. A W3C trace context travels with calls (WithTrace, TraceOf).
 //
+// # Support API
+//
+// About a fifth of the exported names serve generated code and troupe's other packages. They
+// follow the same compatibility policy as the rest, and each doc comment names its audience.
+// A first reading can skip them:
+//
+//   - Generated code: [Handle], [HandleOf], [Invoke], [Post], [Broadcast], [PostDurable],
+//     [WithdrawDurable], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
+//   - The console and other operations tools: [Node.Inspect], [Inspector], [Lookout],
+//     [ActorInfo], [Argument], [Busy], [Depth], [Document], [Fault], [Message], [Running], [Text].
+//   - Durable messages in packages mq and orm: [Postbox], [WithPostbox], [Carrier], [Letter],
+//     [Arrival], [Taken], [Mark], [DeliverLetters], [Hopeless].
+//   - Package gate and other entry points: [Node.CallEncoded], [Node.CallEncodedHere],
+//     [Node.SendEncoded], [Node.SendEncodedHere], [Node.MethodByNumber], [Node.WhileDraining],
+//     [EncodeError], [DecodeError], [GateCall].
+//   - Packages that attach state to actors, such as orm: [Attachment], [Ender], [Saver],
+//     [Actor.Attach], [Actor.Fenced], [Actor.Undisturbed].
+//
 // # Where to look next
 //
 // The examples of this package answer one question each. examples/hello and

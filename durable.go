@@ -38,6 +38,8 @@ var (
 
 // Mark is a place among all letters that a Carrier has stored. The zero Mark is before the
 // first one.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 type Mark struct {
 	// Era grows when the carrier has lost what it had stored, and counts anew.
 	Era uint64 `troupe:"1"`
@@ -45,9 +47,13 @@ type Mark struct {
 }
 
 // Less orders marks as their letters were stored.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 func (m Mark) Less(o Mark) bool { return m.Era < o.Era || m.Era == o.Era && m.Seq < o.Seq }
 
 // Letter is a durable message in its sender's documents.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 type Letter struct {
 	// Number counts the letters of one sender from 1. 0: it waits for its time.
 	Number uint64
@@ -64,6 +70,8 @@ type Letter struct {
 // Carrier brings durable messages from the documents of their senders to their targets, to
 // which it gives them with DeliverLetters. Provide one to each node as a Carrier. Package mq has
 // one; troupetest has one in memory.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 type Carrier interface {
 	// Carry stores letters of one sender, which are in its documents for good, in order. last
 	// is where the sender's last letter lies as far as its documents know. They may be behind:
@@ -78,6 +86,8 @@ type Carrier interface {
 }
 
 // Arrival is a letter as its target gets it.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 type Arrival struct {
 	At Mark `troupe:"1"`
 	// From says who has sent it, for people.
@@ -91,6 +101,8 @@ type Arrival struct {
 }
 
 // Taken says what became of arrivals.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 type Taken struct {
 	// Done: everything up to there is in the target's documents, and they are saved.
 	Done Mark `troupe:"1"`
@@ -103,6 +115,8 @@ type Taken struct {
 // Postbox is what the documents of an actor do for durable messages. Attachments that can do
 // that have a method Postbox() Postbox, which returns nil if they have no outbox. All methods
 // belong to the actor's turn.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 type Postbox interface {
 	// Post puts a letter without a number into the outbox. It leaves after the save that it is
 	// in (Q1), and not before its time.
@@ -121,6 +135,8 @@ type Postbox interface {
 //
 // Errors: ErrNoOutbox, ErrOutboxFull, ErrTooLarge, and those of messages that cannot be sent at
 // all. Nothing has changed then.
+//
+// Used by generated code; applications rarely need it.
 func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) error {
 	l, box, err := letterFor(&h, m, &args)
 	if err == nil {
@@ -162,6 +178,8 @@ type postboxKey struct{}
 
 // WithPostbox returns a context whose references, see Handle.With, send durable messages through
 // box: for senders that are no actors. mq.Queue.As makes such contexts.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 func WithPostbox(ctx context.Context, box Postbox) context.Context {
 	return context.WithValue(ctx, postboxKey{}, box)
 }
@@ -169,6 +187,8 @@ func WithPostbox(ctx context.Context, box Postbox) context.Context {
 // WithdrawDurable takes back what the sender has sent for later, with the same arguments to the
 // same handler of the same actor, and has not left yet. It returns how many messages that were:
 // none if it is too late. Like the message, that is for good when the documents are saved.
+//
+// Used by generated code; applications rarely need it.
 func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
 	l, box, err := letterFor(&h, m, &args)
 	if err != nil {
@@ -234,6 +254,8 @@ func postboxOf(c *cell) Postbox {
 // in the target's documents. Letters that come again are skipped, so after an error, or from
 // two carriers at once, they may be given again. No letters only wake the target, which then
 // sends what is due.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival) (Taken, error) {
 	return Invoke(ctx, HandleOf(from, to), takeMethod, takeArgs{letters})
 }
@@ -268,6 +290,8 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 var errHopeless = errors.New("arguments")
 
 // Hopeless reports whether a letter that failed with err will fail each time. For Postbox.Take.
+//
+// Used by packages mq and orm for durable messages; applications do not need it.
 func Hopeless(err error) bool { return errors.Is(err, errHopeless) }
 
 // open runs the handler that a letter is for.

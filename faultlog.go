@@ -17,6 +17,8 @@ import (
 
 // Fault is a warning or an error in the node's log: panics with their stacks, failed
 // activations, what happens to the cluster, and whatever actors log by Actor.Logger.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Fault struct {
 	At    time.Time  `json:"at"`
 	Level slog.Level `json:"level"`
@@ -26,6 +28,8 @@ type Fault struct {
 }
 
 // Faults returns the last warnings and errors, the newest first; at most 256.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Faults() []Fault {
 	b := i.node.notebook()
 	b.mu.Lock()
@@ -39,6 +43,8 @@ func (i Inspector) Faults() []Fault {
 
 // OnDeadLetter makes the node call f with each dead letter, beside Config.DeadLetter and under the
 // same rules. It has to be called before Start.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) OnDeadLetter(f func(DeadLetter)) {
 	n := i.node
 	n.mu.Lock()
@@ -64,6 +70,8 @@ const (
 // OnFailure makes the node call f when a call or a message of its actors, or of code on it, fails:
 // for want of time, of room or of an actor, or by a panic. A handler's own error is none. In a storm
 // f hears of one failure in a millisecond. It must not block. OnFailure has to be called before Start.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) OnFailure(f func(from Ref, err *CallError)) {
 	if i.node.state.Load() == nodeNew {
 		i.node.notebook().failures = &failures{hear: f}

@@ -26,6 +26,8 @@ type Caller interface {
 // is passivated, restarted or moved.
 //
 // The zero Handle refuses everything with ErrNoActor.
+//
+// Used by generated code; applications rarely need it.
 type Handle struct {
 	node *Node
 	from *cell // nil when sent from the node
@@ -41,6 +43,8 @@ type Handle struct {
 
 // HandleOf returns a handle to ref. It never fails: an unknown kind is reported
 // by the first message.
+//
+// Used by generated code; applications rarely need it.
 func HandleOf(from Caller, ref Ref) Handle {
 	if from == nil {
 		return Handle{ref: ref}
@@ -57,10 +61,14 @@ func HandleOf(from Caller, ref Ref) Handle {
 }
 
 // Ref returns the actor the handle leads to.
+//
+// Used by generated code; applications rarely need it.
 func (h Handle) Ref() Ref { return h.ref }
 
 // With returns a handle whose one-way sends end with ctx when they have to wait
 // for room (see Wait), and carry its trace context.
+//
+// Used by generated code; applications rarely need it.
 func (h Handle) With(ctx context.Context) Handle {
 	h.ctx = ctx
 	return h
@@ -71,6 +79,8 @@ func (h Handle) With(ctx context.Context) Handle {
 // error is no promise that the handler succeeds. Post allocates nothing for an
 // actor on the same node when the arguments fit into the envelope or their
 // pooled struct. It blocks only under the Wait policy.
+//
+// Used by generated code; applications rarely need it.
 func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 	e := envelope{m: &m.core}
 	at := m.core.inside(&e)
@@ -119,6 +129,8 @@ func (h *Handle) goesOut() bool {
 // The deadline is that of ctx, or Config.CallTimeout from now. Errors are
 // *CallError; a handler's own error comes back as it is on the same node, and
 // as *UserError from another.
+//
+// Used by generated code; applications rarely need it.
 func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (reply R, err error) {
 	e, w := envelope{m: &m.core}, waiting{}
 	at := m.core.inside(&e)

@@ -23,17 +23,25 @@ import (
 
 // Inspector looks into a running node, for consoles and tests: see Node.Inspect. Who looks
 // pays: nothing of it costs anything while nobody calls it. Any goroutine may use it.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Inspector struct{ node *Node }
 
 // Inspect returns the Inspector of the node.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (n *Node) Inspect() Inspector { return Inspector{n} }
 
 // Context ends when the node does, after its actors were stopped: for goroutines that look after
 // a node. It is there before Start.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Context() context.Context { return i.node.base }
 
 // Where returns the node on which an actor is active, as far as this one knows. It reports
 // false if there is none: the next message to a virtual actor would activate it.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Where(ref Ref) (node string, ok bool) {
 	n := i.node
 	k := n.kindOf(ref.Kind)
@@ -101,6 +109,8 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 }
 
 // ActorInfo is a picture of an actor.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type ActorInfo struct {
 	Ref  Ref    `json:"ref"`
 	Node string `json:"node"`
@@ -126,6 +136,8 @@ type ActorInfo struct {
 }
 
 // Document is the data of an actor's field.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Document struct {
 	Field string          `json:"field"`
 	Type  string          `json:"type"`
@@ -138,6 +150,8 @@ const documentRoom = 16 << 10
 // Actor describes an actor that is active on this node. It is asked on its own turn, so what
 // it says is of one moment; one that does not answer until ctx ends is described from
 // outside. ErrNoActor: it is not here.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Actor(ctx context.Context, ref Ref) (ActorInfo, error) {
 	info := ActorInfo{Ref: ref, Node: i.node.name, State: "busy", Documents: []Document{}}
 	if k := i.node.kindOf(ref.Kind); k != nil {
@@ -213,6 +227,8 @@ var ErrEdited = errors.New("troupe: the field has another value by now")
 // anew. If saving fails, the field has its old value again.
 //
 // A handler of the game is the better way, where there is one: it knows the rules.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.RawMessage, next Text) error {
 	var failed error
 	err := i.onTurn(ctx, ref, func(c *cell) {
@@ -319,6 +335,8 @@ func findField(actor reflect.Value, path []string) (holder, at reflect.Value, er
 
 // Attachments calls see, on the turn of an actor of this node, for each of its attachments.
 // see must be quick. ErrTimeout: the actor is busy.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Attachments(ctx context.Context, ref Ref, see func(Attachment)) error {
 	return i.onTurn(ctx, ref, func(c *cell) {
 		if x := c.ext.Load(); x != nil {
@@ -332,6 +350,8 @@ func (i Inspector) Attachments(ctx context.Context, ref Ref, see func(Attachment
 // Passivate makes a virtual actor of this node leave memory once its mailbox is empty, after it
 // was saved: the next message activates it anew. ErrNoActor: it is not here. For others see
 // Actor.Stop.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Passivate(ctx context.Context, ref Ref) error {
 	if k := i.node.kindOf(ref.Kind); k != nil && k.class != classVirtual {
 		return fmt.Errorf("%w: %v is of a %s kind, and stays", ErrBadArguments, ref, classNames[k.class])
@@ -346,6 +366,8 @@ const movePatience = 5 * time.Second
 // saved, and its messages follow it. It returns when the actor has left. ErrBadArguments: its kind
 // is placed by hash, which would bring it back, or it does not move at all. ErrNoHost: the other
 // node does not take it.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	k := i.node.kindOf(ref.Kind)
 	switch {
@@ -389,6 +411,8 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 }
 
 // Message is one that an actor has handled while somebody listened: see Inspector.Messages.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Message struct {
 	// Number is greater than that of the messages before it.
 	Number uint64    `json:"number"`
@@ -408,6 +432,8 @@ type Message struct {
 }
 
 // Argument is one of a message.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Argument struct {
 	Name  string          `json:"name"`
 	Value json.RawMessage `json:"value"`
@@ -436,6 +462,8 @@ const (
 // It costs the actor what it takes to write its messages down, and up to 8 ms before it handles one
 // that finds it idle; others nothing. ErrNoActor: it is not active here. ErrBusy:
 // somebody listens to 20 actors of this node already.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Messages(ctx context.Context, ref Ref, after uint64) ([]Message, error) {
 	book := i.node.notebook()
 	var t *tap
@@ -662,6 +690,8 @@ func (m *reflectMethod) argsIn(e *envelope) reflect.Value { return (*reflectStru
 
 // Wait sends an actor of this node an empty message and returns how long that had to wait for
 // its turn. ErrNoActor: it is not here, or not active.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Wait(ctx context.Context, ref Ref) (time.Duration, error) {
 	if node, ok := i.Where(ref); !ok || node != i.node.name {
 		return 0, fmt.Errorf("%w: %v is not active on %s", ErrNoActor, ref, i.node.name)

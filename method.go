@@ -37,6 +37,8 @@ func (a Access) String() string {
 }
 
 // MethodInfo is what is known of a handler without its types.
+//
+// Used by generated code; applications rarely need it.
 type MethodInfo struct {
 	// Name is the Go method's name.
 	Name string
@@ -64,6 +66,8 @@ type MethodInfo struct {
 // Generated code declares one Method variable per handler and returns them
 // from TroupeMethods; hand-written code may do the same. A Method must not be
 // copied after first use, and its fields must not change.
+//
+// Used by generated code; applications rarely need it.
 type Method[A, R any] struct {
 	MethodInfo
 	// Invoke calls the handler. self is the pointer to the actor's struct.
@@ -125,12 +129,16 @@ type scratch [8]uint64
 // Dispatcher is implemented (by generated code) by actor types whose handlers
 // need no reflection. TroupeMethods returns the same slice at each call. The
 // methods it lists are all the handlers of the type.
+//
+// Used by generated code; applications rarely need it.
 type Dispatcher interface {
 	TroupeMethods() []AnyMethod
 }
 
 // AnyMethod is a *Method[A, R] with its types erased. It cannot be implemented
 // outside this package.
+//
+// Used by generated code; applications rarely need it.
 type AnyMethod interface {
 	// Info returns the method's description. The result is read-only.
 	Info() *MethodInfo
@@ -185,12 +193,18 @@ type sizedField struct {
 }
 
 // Info implements AnyMethod.
+//
+// Used by generated code; applications rarely need it.
 func (m *Method[A, R]) Info() *MethodInfo { return &m.MethodInfo }
 
 // ArgsType implements AnyMethod.
+//
+// Used by generated code; applications rarely need it.
 func (m *Method[A, R]) ArgsType() reflect.Type { return m.untyped().ArgsType() }
 
 // ReplyType implements AnyMethod.
+//
+// Used by generated code; applications rarely need it.
 func (m *Method[A, R]) ReplyType() reflect.Type { return m.untyped().ReplyType() }
 
 func (m *Method[A, R]) untyped() erased { return m.core.know((*A)(nil), (*R)(nil)) }

@@ -600,6 +600,8 @@ func (d drainingCaller) callerOf() (*Node, *cell) { return d.node, nil }
 // runs beside the actors and has to finish, such as a gate: HandleOf and Publish
 // take it, and what is built on them. Any goroutine may use it, at any time; it
 // costs nothing to make.
+//
+// Used by package gate and other entry points; game logic does not need it.
 func (n *Node) WhileDraining() Caller { return drainingCaller{n} }
 
 // takenWhileDraining reports whether messages from a Caller are taken while the node drains:

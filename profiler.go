@@ -23,6 +23,8 @@ import (
 // mailboxes at random moments meets an actor as often as it runs. Those it has met are measured
 // from then on, as long as it looks. Slow, busy and stuck ones show up alike. It belongs to one
 // goroutine.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Lookout struct {
 	node  *Node
 	met   []met
@@ -44,6 +46,8 @@ type crowd struct {
 // Running is how many actors of each kind a Lookout has found running, added up over all its walks
 // through the mailboxes. Divided by their number it is how many run at a time, and divided by the
 // messages a second, the time that one takes.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Running struct {
 	Walks int64
 	Kinds map[string]int64
@@ -71,14 +75,20 @@ const (
 )
 
 // Lookout returns a Lookout that has seen nothing yet.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Lookout() *Lookout {
 	return &Lookout{node: i.node, found: Running{Kinds: make(map[string]int64)}}
 }
 
 // Running returns what all walks since the beginning have found.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Running() Running { return Running{l.found.Walks, maps.Clone(l.found.Kinds)} }
 
 // Busy is an actor that takes time.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Busy struct {
 	Ref Ref `json:"ref"`
 	// Share is the part of the time in which it was running, from 0 to 1.
@@ -91,6 +101,8 @@ type Busy struct {
 
 // Look looks for a while, or until ctx ends, on the caller's goroutine. It takes less than 1% of
 // a core. After 5 s the shares are right within some points of 100.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Look(ctx context.Context, d time.Duration) {
 	pause := time.NewTimer(time.Hour) // never one that is due: see Reset
 	defer pause.Stop()
@@ -210,6 +222,8 @@ func (l *Lookout) order() {
 
 // Busiest returns the n actors with the greatest shares, those that were never found running
 // left out.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Busiest(n int) []Busy {
 	busy := []Busy{}
 	l.order()
@@ -294,6 +308,8 @@ func (l *Lookout) unwatch(some []met) {
 }
 
 // Depth is how many messages wait for an actor.
+//
+// Used by the console and other operations tools; game logic does not need it.
 type Depth struct {
 	Ref    Ref `json:"ref"`
 	Queued int `json:"queued"`
@@ -301,6 +317,8 @@ type Depth struct {
 
 // Deepest returns the actors of this node for which most messages wait, at most n. It looks
 // at all mailboxes: a hundred thousand take some 20 ms.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Deepest(n int) []Depth {
 	type deep struct {
 		c      *cell
@@ -339,6 +357,8 @@ const maxStacks = 64 << 20
 // Stack returns the stack of the goroutine on which an actor of this node runs, "" if it does
 // not run. All goroutines stand still meanwhile: 5,000 of them for 10 ms, so ask on request
 // only.
+//
+// Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Stack(ref Ref) string {
 	k := i.node.kindOf(ref.Kind)
 	if k == nil {

@@ -18,6 +18,8 @@ import (
 // Saver is implemented by a service that keeps the state of actors elsewhere, such
 // as *orm.DB: what Provide was given before Start is asked. Methods may be called by
 // any goroutine. One that panics counts as a node that saves, but will not vouch for it.
+//
+// Used by packages that attach state to actors, such as orm; applications do not need it.
 type Saver interface {
 	// CannotSaveSince returns since when nothing could be saved although something
 	// has to be, and zero while saving works. It must not block.

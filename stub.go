@@ -45,6 +45,8 @@ func kindCount(from Caller, kindName string) int {
 // Broadcast posts a message to every shard of a stub kind, wherever it lives, or to
 // every member of this node's pool; to reach all nodes, publish to a topic. It returns
 // the first error after trying all.
+//
+// Used by generated code; applications rarely need it.
 func Broadcast[A, R any](from Caller, kindName string, m *Method[A, R], args A) error {
 	n, _ := callerNode(from)
 	if n == nil {
