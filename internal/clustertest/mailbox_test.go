@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -59,17 +58,17 @@ func (b *box) wait(timers int64) {
 }
 
 var (
-	boxNote = troupe.Method[counterValue, counterNone]{
+	boxNote = troupe.Method[counterValue, CounterNone]{
 		MethodInfo: troupe.MethodInfo{Name: "Note", Number: 1},
-		Invoke: func(_ context.Context, self any, a *counterValue, _ *counterNone) error {
+		Invoke: func(_ context.Context, self any, a *counterValue, _ *CounterNone) error {
 			self.(*box).note(a.V)
 			return nil
 		},
 		AppendArgs: appendValue, ParseArgs: parseValue, AppendReply: appendNone, ParseReply: parseNone,
 	}
-	boxWait = troupe.Method[counterValue, counterNone]{
+	boxWait = troupe.Method[counterValue, CounterNone]{
 		MethodInfo: troupe.MethodInfo{Name: "Wait", Number: 2},
-		Invoke: func(_ context.Context, self any, a *counterValue, _ *counterNone) error {
+		Invoke: func(_ context.Context, self any, a *counterValue, _ *CounterNone) error {
 			self.(*box).wait(a.V)
 			return nil
 		},
@@ -82,28 +81,22 @@ var (
 func (*box) TroupeMethods() []troupe.AnyMethod { return boxMethods }
 
 // withBoxes runs test in a cluster whose node n1 has all boxes.
-func withBoxes(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, w *world, d *door), options ...troupe.Option) {
+func withBoxes(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, w *World, d *door), options ...troupe.Option) {
 	d := &door{}
 	cfg := troupetest.Config{
 		Nodes: 2,
 		Kinds: func(int) []troupe.Kind {
 			return []troupe.Kind{
-				troupe.Virtual[box]("box", append([]troupe.Option{onNode("n1")}, options...)...),
-				troupe.Virtual[notes]("notes", onNode("n1")),
+				troupe.Virtual[box]("box", append([]troupe.Option{OnNode("n1")}, options...)...),
+				troupe.Virtual[Notes]("notes", OnNode("n1")),
 			}
 		},
 		Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, d) },
 	}
-	inClusterAlone(t, cfg, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InClusterAlone(t, cfg, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		d.open = make(chan struct{})
 		test(t, c, w, d)
 	})
-}
-
-func (w *world) letters() []troupe.DeadLetter {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.lost)
 }
 
 // upTo returns the numbers from one to another.
@@ -141,7 +134,7 @@ func TestFullMailbox(t *testing.T) {
 	for policy, name := range []string{"refuse", "drop oldest", "wait"} {
 		for way, test := range ways {
 			t.Run(name+"/"+way, func(t *testing.T) {
-				withBoxes(t, func(t *testing.T, c *troupetest.Cluster, w *world, d *door) {
+				withBoxes(t, func(t *testing.T, c *troupetest.Cluster, w *World, d *door) {
 					from, to := c.Node(test.from), c.Node(1)
 					timers := int64(0)
 					if test.free {
@@ -199,7 +192,7 @@ func TestFullMailbox(t *testing.T) {
 func TestWaitForRoomOnAnotherNode(t *testing.T) {
 	const sent = 4000
 	ref := troupe.ID("box", 1)
-	withBoxes(t, func(t *testing.T, c *troupetest.Cluster, w *world, d *door) {
+	withBoxes(t, func(t *testing.T, c *troupetest.Cluster, w *World, d *door) {
 		from, to := c.Node(0), c.Node(1)
 		require.NoError(t, to.Send(ref, "Wait", int64(0)))
 		var at atomic.Int64
@@ -216,7 +209,7 @@ func TestWaitForRoomOnAnotherNode(t *testing.T) {
 		synctest.Wait()
 		require.Less(t, at.Load(), int64(2000), "it waits")
 		for i := range int64(20) {
-			where, err := where(from, troupe.ID("notes", i))
+			where, err := Where(from, troupe.ID("notes", i))
 			require.NoError(t, err)
 			require.Equal(t, "n1", where)
 		}
@@ -231,7 +224,7 @@ func TestWaitForRoomOnAnotherNode(t *testing.T) {
 // Who waits for room longer than a call may take is refused, and counted once.
 func TestNoRoomOnAnotherNode(t *testing.T) {
 	ref := troupe.ID("box", 1)
-	withBoxes(t, func(t *testing.T, c *troupetest.Cluster, w *world, d *door) {
+	withBoxes(t, func(t *testing.T, c *troupetest.Cluster, w *World, d *door) {
 		from, to := c.Node(0), c.Node(1)
 		require.NoError(t, to.Send(ref, "Wait", int64(0)))
 		accepted, err := int64(0), error(nil)
@@ -257,7 +250,7 @@ func TestWaitForRoomWhileActorMoves(t *testing.T) {
 	}
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			inCluster(t, troupetest.Config{Kinds: kinds, Seed: seed + 1}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+			InCluster(t, troupetest.Config{Kinds: kinds, Seed: seed + 1}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 				refs := []troupe.Ref{troupe.ID("notes", 1), troupe.ID("notes", 2)}
 				var senders sync.WaitGroup
 				for i := range 2 {
@@ -278,8 +271,8 @@ func TestWaitForRoomWhileActorMoves(t *testing.T) {
 				c.Stop(2)
 				senders.Wait()
 				time.Sleep(20 * time.Second)
-				w.checkOrder(true)
-				require.Equal(t, 2*2*2*500, w.count())
+				w.CheckOrder(true)
+				require.Equal(t, 2*2*2*500, w.Count())
 				require.Empty(t, w.letters())
 			})
 		})
@@ -287,9 +280,9 @@ func TestWaitForRoomWhileActorMoves(t *testing.T) {
 }
 
 // slowNotes takes its time.
-type slowNotes struct{ notes }
+type slowNotes struct{ Notes }
 
 func (a *slowNotes) Note(ctx context.Context, sender, seq int64) error {
 	time.Sleep(time.Millisecond)
-	return a.notes.Note(ctx, sender, seq)
+	return a.Notes.Note(ctx, sender, seq)
 }

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -30,13 +29,13 @@ func TestEndlessRecursion(t *testing.T) {
 	for name, place := range map[string]troupe.Placement{"one node": nil, "two nodes": byID} {
 		t.Run(name, func(t *testing.T) {
 			cfg := troupetest.Config{Nodes: 2, Kinds: func(int) []troupe.Kind {
-				k := troupe.Virtual[diver]("diver", onNode("n0"))
+				k := troupe.Virtual[diver]("diver", OnNode("n0"))
 				if place != nil {
 					k = troupe.Virtual[diver]("diver", troupe.PlaceBy(place))
 				}
 				return []troupe.Kind{k}
 			}}
-			inCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+			InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 				ctx, cancel := context.WithTimeout(bg, 1e12)
 				defer cancel()
 				var depth int64

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -15,40 +15,19 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-func someRefs(n int) []troupe.Ref {
-	var refs []troupe.Ref
-	for i := range n {
-		refs = append(refs, troupe.ID("notes", int64(i+1)))
-	}
-	return refs
-}
-
-func requireNoErrors(t *testing.T, errs []error) {
-	t.Helper()
-	for i, err := range errs {
-		if i == 10 {
-			break
-		}
-		t.Error(err)
-	}
-	if len(errs) > 0 {
-		t.Fatalf("%d errors", len(errs))
-	}
-}
-
 // TestClusterStopUnderLoad stops nodes gracefully while the others send: every
 // message runs once, in order, and no call fails.
 func TestClusterStopUnderLoad(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		l := startLoad(c, []int{0, 1, 2}, someRefs(12), true)
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		l := StartLoad(c, []int{0, 1, 2}, SomeRefs(12), true)
 		time.Sleep(300 * time.Millisecond)
 		c.Stop(3)
 		time.Sleep(300 * time.Millisecond)
-		requireNoErrors(t, l.end())
+		RequireNoErrors(t, l.End())
 		time.Sleep(time.Second)
-		w.checkOrder(true)
-		l.checkAll(w)
-		for _, r := range w.snapshot()[max(0, w.count()-36):] {
+		w.CheckOrder(true)
+		l.CheckAll(w)
+		for _, r := range w.Snapshot()[max(0, w.Count()-36):] {
 			require.NotEqual(t, "n3", r.node)
 		}
 	})
@@ -59,13 +38,13 @@ func TestClusterJoinUnderLoad(t *testing.T) {
 	if testing.Short() {
 		t.Skip("virtual minutes of load")
 	}
-	inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		refs := someRefs(20)
+	InCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		refs := SomeRefs(20)
 		for shard := range 16 {
 			refs = append(refs, troupe.ID("shard", int64(shard)))
 		}
 		time.Sleep(10 * time.Second) // the shards are where they belong
-		l := startLoad(c, []int{0, 1, 2}, refs, true)
+		l := StartLoad(c, []int{0, 1, 2}, refs, true)
 		time.Sleep(300 * time.Millisecond)
 		moved := shardMoves(t, c, func() { c.Add() })
 		require.LessOrEqual(t, moved, 16/4*5/4+1)
@@ -73,13 +52,13 @@ func TestClusterJoinUnderLoad(t *testing.T) {
 		moved = shardMoves(t, c, func() { c.Add() })
 		require.LessOrEqual(t, moved, 16/5*5/4+2)
 		require.Positive(t, moved)
-		requireNoErrors(t, l.end())
+		RequireNoErrors(t, l.End())
 		time.Sleep(time.Second)
-		w.checkOrder(true)
-		l.checkAll(w)
+		w.CheckOrder(true)
+		l.CheckAll(w)
 		on := map[string]int{}
 		for _, ref := range refs[:20] {
-			at, err := where(c.Node(0), ref)
+			at, err := Where(c.Node(0), ref)
 			require.NoError(t, err)
 			on[at]++
 		}
@@ -108,7 +87,7 @@ func shardNodes(t *testing.T, c *troupetest.Cluster, from int) [16]string {
 	var at [16]string
 	for shard := range at {
 		var err error
-		at[shard], err = where(c.Node(from), troupe.ID("shard", int64(shard)))
+		at[shard], err = Where(c.Node(from), troupe.ID("shard", int64(shard)))
 		require.NoError(t, err)
 	}
 	return at
@@ -117,8 +96,8 @@ func shardNodes(t *testing.T, c *troupetest.Cluster, from int) [16]string {
 // TestClusterRollingRestart restarts all nodes one by one under load from the
 // ones that run.
 func TestClusterRollingRestart(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		l := startLoad(c, []int{3}, someRefs(15), true)
+	InCluster(t, troupetest.Config{Nodes: 4, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		l := StartLoad(c, []int{3}, SomeRefs(15), true)
 		time.Sleep(200 * time.Millisecond)
 		for i := range 3 {
 			c.Stop(i)
@@ -127,10 +106,10 @@ func TestClusterRollingRestart(t *testing.T) {
 			c.WaitMembers(4)
 			time.Sleep(time.Second)
 		}
-		requireNoErrors(t, l.end())
+		RequireNoErrors(t, l.End())
 		time.Sleep(time.Second)
-		w.checkOrder(true)
-		l.checkAll(w)
+		w.CheckOrder(true)
+		l.CheckAll(w)
 		// The state went from hand to hand.
 		var n int64
 		require.NoError(t, c.Node(0).Call(bg, troupe.ID("notes", 1), "Count", &n))
@@ -144,12 +123,12 @@ func TestClusterRollingRestart(t *testing.T) {
 func TestClusterStopCutOff(t *testing.T) {
 	for name, test := range map[string]struct{ late, busy time.Duration }{
 		"in time":       {},
-		"in a hurry":    {late: ttl - ttl/8}, // it asks the majority for a part of what is left
-		"turn too long": {late: ttl - ttl/8, busy: ttl / 4},
+		"in a hurry":    {late: TTL - TTL/8}, // it asks the majority for a part of what is left
+		"turn too long": {late: TTL - TTL/8, busy: TTL / 4},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-				ref := ownedBy(t, c, 0, c.Name(3), 1)[0]
+			InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+				ref := OwnedBy(t, c, 0, c.Name(3), 1)[0]
 				require.NoError(t, c.Node(0).Call(bg, ref, "Note", nil, 1, 1))
 				node := c.Node(3)
 				c.Isolate(3)
@@ -161,7 +140,7 @@ func TestClusterStopCutOff(t *testing.T) {
 				ctx, cancel := context.WithTimeout(bg, time.Minute)
 				defer cancel()
 				err := node.Stop(ctx)
-				require.Less(t, time.Since(cut), ttl+5*time.Second)
+				require.Less(t, time.Since(cut), TTL+5*time.Second)
 				saved := int64(1)
 				if test.busy == 0 {
 					require.NoError(t, err)
@@ -171,7 +150,7 @@ func TestClusterStopCutOff(t *testing.T) {
 					require.NotErrorIs(t, err, context.Canceled)
 					require.NotErrorIs(t, err, troupe.ErrNoQuorum, "nobody asked for the session any more")
 				}
-				awayFor(t, c.Node(1), ref, 2*ttl)
+				AwayFor(t, c.Node(1), ref, 2*TTL)
 				var count int64
 				require.NoError(t, c.Node(1).Call(bg, ref, "Count", &count))
 				require.Equal(t, saved, count)
@@ -188,8 +167,8 @@ func TestClusterDrainGaps(t *testing.T) {
 		t.Skip("virtual minutes of load")
 	}
 	const size, limit = 5, 250 * time.Millisecond
-	inCluster(t, troupetest.Config{Nodes: size, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		refs := someRefs(32)
+	InCluster(t, troupetest.Config{Nodes: size, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		refs := SomeRefs(32)
 		var mu sync.Mutex
 		down := -1
 		stop := make(chan struct{})
@@ -203,7 +182,7 @@ func TestClusterDrainGaps(t *testing.T) {
 			n := c.Node(i)
 			mu.Unlock()
 			begin := time.Now()
-			if _, err := where(n, ref); err != nil {
+			if _, err := Where(n, ref); err != nil {
 				t.Errorf("%v from %s: %v", ref, n.Name(), err)
 			} else if away := time.Since(begin); away > limit {
 				t.Errorf("%v was away for %v, asked by %s", ref, away, n.Name())
@@ -245,8 +224,8 @@ func TestClusterDrainGaps(t *testing.T) {
 // a commit takes as long as on a busy disk.
 func TestClusterDrainAtOnce(t *testing.T) {
 	const size, leaving = 8, 7
-	inCluster(t, troupetest.Config{Nodes: size}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
-		refs := ownedBy(t, c, 0, c.Name(leaving), 40)
+	InCluster(t, troupetest.Config{Nodes: size}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+		refs := OwnedBy(t, c, 0, c.Name(leaving), 40)
 		c.Network().SetAll(memory.Faults{Delay: 10 * time.Millisecond})
 		time.Sleep(time.Second)
 		var callers sync.WaitGroup
@@ -256,7 +235,7 @@ func TestClusterDrainAtOnce(t *testing.T) {
 			callers.Go(func() {
 				for {
 					begin := time.Now()
-					_, err := where(c.Node(i%leaving), ref)
+					_, err := Where(c.Node(i%leaving), ref)
 					if err != nil {
 						t.Errorf("%v: %v", ref, err)
 					}
@@ -274,141 +253,6 @@ func TestClusterDrainAtOnce(t *testing.T) {
 		close(stopped)
 		callers.Wait()
 		require.Less(t, slices.Max(away), 400*time.Millisecond) // one after the other took 0.7 s
-	})
-}
-
-// TestClusterPassivationEndsHandOff is H3: whoever waits for the hand-off of an
-// actor that was passivated meanwhile does not wait for ever.
-func TestClusterPassivationEndsHandOff(t *testing.T) {
-	inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		ref := ownedBy(t, c, 0, c.Name(1), 1)[0]
-		ended := troupe.PassivateInHandOff(c.Node(1), "notes", ref.ID, c.Name(2))
-		select {
-		case <-ended:
-		case <-time.After(10 * time.Second):
-			t.Fatal("the hand-off has not ended")
-		}
-		_, err := where(c.Node(0), ref)
-		require.NoError(t, err)
-	})
-}
-
-// TestClusterLateHandOff is H1: a claim that a node has lost with its session while the
-// transfer waited is not moved later, when the actor is active there again.
-func TestClusterLateHandOff(t *testing.T) {
-	for name, kind := range map[string]troupe.Kind{
-		"virtual": troupe.Virtual[notes]("notes", onNode("n1")),
-		"shard":   troupe.Singleton[notes]("notes", troupe.Role("home")),
-	} {
-		t.Run(name, func(t *testing.T) {
-			kinds := func(int) []troupe.Kind { return []troupe.Kind{kind} }
-			roles := func(i int) []string {
-				if i == 1 {
-					return []string{"home"}
-				}
-				return nil
-			}
-			inCluster(t, troupetest.Config{Kinds: kinds, Roles: roles}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-				ref := troupe.ID("notes", 0)
-				awayFor(t, c.Node(0), ref, time.Minute)
-				transfer := troupe.LateHandOff(c.Node(1), ref, c.Name(2))
-				time.Sleep(time.Second)
-				c.Isolate(1)
-				time.Sleep(2 * ttl)
-				c.Heal()
-				c.WaitMembers(3)
-				awayFor(t, c.Node(0), ref, time.Minute)
-				at, err := where(c.Node(0), ref)
-				require.NoError(t, err)
-				require.Equal(t, c.Name(1), at)
-				require.NoError(t, c.Node(0).Call(bg, ref, "Note", nil, 1, 1))
-				transfer()
-				time.Sleep(time.Second)
-				var count int64
-				require.NoError(t, c.Node(0).Call(bg, ref, "Count", &count))
-				require.EqualValues(t, 1, count, "it was dropped with what it had in memory")
-			})
-		})
-	}
-}
-
-// TestClusterStopInParting is H1 and H2: an actor that is told to stop while its claim is on
-// its way to another node, or back, has stopped already. The next activation begins when
-// the claim has arrived, and gets what waits.
-func TestClusterStopInParting(t *testing.T) {
-	inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		refs := ownedBy(t, c, 0, c.Name(1), 2)
-		c.Network().SetAll(memory.Faults{Delay: 20 * time.Millisecond}) // of each commit
-		home := c.Node(1)
-		for name, part := range map[string]func(ref troupe.Ref) (end func()){
-			"release":  func(ref troupe.Ref) func() { troupe.Passivate(home, ref); return func() {} },
-			"transfer": func(ref troupe.Ref) func() { return troupe.LateHandOff(home, ref, c.Name(2)) },
-		} {
-			ref := refs[0]
-			refs = refs[1:]
-			require.NoError(t, home.Call(bg, ref, "Note", nil, 1, 1))
-			end := part(ref)
-			time.Sleep(time.Millisecond)
-			waiting := make(chan error, 1)
-			go func() { waiting <- home.Call(bg, ref, "Note", nil, 1, 2) }()
-			time.Sleep(time.Millisecond)
-			troupe.StopActor(home, ref)
-			time.Sleep(time.Millisecond)
-			require.NoError(t, home.Send(ref, "Note", 1, 3), name)
-			end()
-			require.NoError(t, <-waiting, name)
-			time.Sleep(time.Second)
-			var count int64
-			require.NoError(t, home.Call(bg, ref, "Count", &count))
-			require.EqualValues(t, 3, count, name)
-		}
-		w.checkOrder(true)
-	})
-}
-
-// fan hears a topic, and takes its time to leave.
-type fan struct {
-	troupe.Actor
-	heard int64
-}
-
-func (f *fan) OnActivate(context.Context) error {
-	_, err := troupe.Subscribe(f, "news", func(context.Context, news) { f.heard++ })
-	return err
-}
-
-func (f *fan) OnDeactivate(context.Context) error {
-	time.Sleep(50 * time.Millisecond)
-	return nil
-}
-
-func (f *fan) Where(context.Context) (string, error) { return f.Node().Name(), nil }
-
-// TestClusterPublishedDuringHandOff: what was published to an activation that was about to
-// move does not travel with it, and does no harm.
-func TestClusterPublishedDuringHandOff(t *testing.T) {
-	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[fan]("fan")} }
-	inCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
-		ref := troupe.ID("fan", 1)
-		var at string
-		require.NoError(t, c.Node(0).Call(bg, ref, "Where", &at))
-		from := slices.IndexFunc([]int{0, 1, 2}, func(i int) bool { return c.Name(i) == at })
-		to := (from + 1) % 3
-		go func() {
-			time.Sleep(10 * time.Millisecond)
-			require.NoError(t, c.Node(from).Send(ref, "Where"))
-			for range 3 {
-				require.NoError(t, troupe.Publish(c.Node(from), "news", news{}))
-			}
-		}()
-		troupe.HandOver(c.Node(from), ref, c.Name(to))
-		require.NoError(t, c.Node(0).Call(bg, ref, "Where", &at))
-		require.Equal(t, c.Name(to), at)
-		time.Sleep(time.Second)
-		require.EqualValues(t, 3, c.Node(from).Count("fan", troupe.CountDropStopped))
-		for i := range 3 {
-			require.Zero(t, c.Node(i).Count("fan", troupe.CountPanics)+c.Node(i).Count("fan", troupe.CountRestarts))
-		}
 	})
 }
 
@@ -443,12 +287,12 @@ func (s *saver) Hello(context.Context) error { return nil }
 func TestClusterDrainSomeAtATime(t *testing.T) {
 	const savers = 4000
 	e := &ends{at: map[time.Time]int{}}
-	inCluster(t, troupetest.Config{
+	InCluster(t, troupetest.Config{
 		Kinds: func(int) []troupe.Kind {
 			return []troupe.Kind{troupe.Virtual[saver]("saver", troupe.PlaceBy(troupe.PlaceLocal))}
 		},
 		Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, e) },
-	}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		var calls sync.WaitGroup
 		for g := range 500 {
 			calls.Go(func() {
@@ -474,17 +318,17 @@ func TestClusterDrainSomeAtATime(t *testing.T) {
 // fragile is an actor that panics when it is told to.
 type fragile struct {
 	troupe.Actor
-	w *world
+	w *World
 }
 
 func (f *fragile) OnActivate(context.Context) error {
-	f.w, _ = troupe.Service[*world](f)
+	f.w, _ = troupe.Service[*World](f)
 	return nil
 }
 
 // Note records a message, and panics after a while if that is wanted.
 func (f *fragile) Note(_ context.Context, seq int64, panics bool) error {
-	f.w.note(run{ref: f.Ref(), node: f.Node().Name(), epoch: f.Fence().Epoch, sender: 1, seq: seq})
+	f.w.note(run{ref: f.Ref(), node: f.Node().Name(), epoch: f.Fence().Epoch, Sender: 1, Seq: seq})
 	time.Sleep(50 * time.Millisecond)
 	if panics {
 		panic("as told")
@@ -499,7 +343,7 @@ func TestClusterPanicInHandOff(t *testing.T) {
 		return []troupe.Kind{troupe.Virtual[fragile]("fragile", troupe.PlaceBy(troupe.PlaceLocal),
 			troupe.Supervise(troupe.Supervision{MaxRestarts: -1, Backoff: 5 * time.Millisecond, MaxBackoff: 5 * time.Millisecond}))}
 	}
-	inCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		ref, seq := troupe.ID("fragile", 1), int64(0)
 		note := func(from int, panics bool) {
 			seq++
@@ -524,9 +368,9 @@ func TestClusterPanicInHandOff(t *testing.T) {
 		}
 		stop.Wait()
 		time.Sleep(5 * time.Second)
-		w.checkOrder(true)
-		require.EqualValues(t, seq, w.count())
-		runs := w.snapshot()
+		w.CheckOrder(true)
+		require.EqualValues(t, seq, w.Count())
+		runs := w.Snapshot()
 		require.NotEqual(t, "n2", runs[len(runs)-1].node)
 	})
 }

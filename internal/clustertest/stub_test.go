@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -18,7 +18,7 @@ import (
 // TestClusterLeases: one holder at a time, epochs that grow, loss with a crash
 // and with the TTL.
 func TestClusterLeases(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		a, err := c.Node(3).AcquireLease(bg, "ranking", 0)
 		require.NoError(t, err)
 		_, err = c.Node(3).AcquireLease(bg, "ranking", 0)
@@ -52,7 +52,7 @@ func TestClusterLeases(t *testing.T) {
 // TestClusterLock: who waits for a lease gets it when its holder lets go or dies, and
 // not before.
 func TestClusterLock(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		held, err := c.Node(3).WaitLease(bg, "lock", 0)
 		require.NoError(t, err)
 		short, cancel := context.WithTimeout(bg, time.Second)
@@ -91,7 +91,7 @@ func TestClusterLock(t *testing.T) {
 
 // TestClusterIDs: ids are unique across nodes, crashes and restarts (I9).
 func TestClusterIDs(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4, Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		seen := map[int64]bool{}
 		mint := func(s *troupe.IDSource, n int) {
 			t.Helper()
@@ -160,7 +160,7 @@ func TestClusterIDsFromTheStart(t *testing.T) {
 		troupe.Provide(n, ids)
 	}
 	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Stub[minter]("minter")} }
-	inCluster(t, troupetest.Config{Setup: setup, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Setup: setup, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		seen := map[int64]bool{}
 		for i := range int64(64) {
 			var id int64
@@ -173,27 +173,25 @@ func TestClusterIDsFromTheStart(t *testing.T) {
 
 type listener struct {
 	troupe.Actor
-	w *world
+	w *World
 }
 
 func (l *listener) OnActivate(context.Context) error {
-	l.w, _ = troupe.Service[*world](l)
-	_, err := troupe.Subscribe(l, "news", func(_ context.Context, m news) {
-		l.w.note(run{ref: l.Ref(), node: l.Node().Name(), epoch: l.Fence().Epoch, sender: m.Sender, seq: m.Seq})
+	l.w, _ = troupe.Service[*World](l)
+	_, err := troupe.Subscribe(l, "news", func(_ context.Context, m News) {
+		l.w.note(run{ref: l.Ref(), node: l.Node().Name(), epoch: l.Fence().Epoch, Sender: m.Sender, Seq: m.Seq})
 	})
 	return err
 }
 
 func (l *listener) Listen(context.Context) error { return nil }
 
-type news struct{ Sender, Seq int64 }
-
 // TestClusterTopics: subscribers on all nodes hear all publishers in order.
 func TestClusterTopics(t *testing.T) {
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[listener]("listener", troupe.PlaceBy(byID))}
 	}
-	inCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		for i := range int64(6) {
 			require.NoError(t, c.Node(0).Call(bg, troupe.ID("listener", 10+i), "Listen", nil))
 		}
@@ -202,7 +200,7 @@ func TestClusterTopics(t *testing.T) {
 		for i := range 3 {
 			wg.Go(func() {
 				for seq := range int64(50) {
-					if err := troupe.Publish(c.Node(i), "news", news{int64(i + 1), seq + 1}); err != nil {
+					if err := troupe.Publish(c.Node(i), "news", News{int64(i + 1), seq + 1}); err != nil {
 						t.Error(err)
 					}
 				}
@@ -210,14 +208,14 @@ func TestClusterTopics(t *testing.T) {
 		}
 		wg.Wait()
 		time.Sleep(time.Second)
-		require.Equal(t, 6*3*50, w.count())
-		w.checkOrder(true)
+		require.Equal(t, 6*3*50, w.Count())
+		w.CheckOrder(true)
 	})
 }
 
 // TestClusterMembers: joins and departures are seen, and health follows.
 func TestClusterMembers(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		var mu sync.Mutex
 		var events []troupe.MemberEvent
 		cancel := c.Node(0).WatchMembers(func(e troupe.MemberEvent) {
@@ -245,7 +243,7 @@ func TestClusterMembers(t *testing.T) {
 		c.Node(0).HealthHandler().ServeHTTP(answer, httptest.NewRequest("GET", "/healthz", nil))
 		require.Equal(t, 200, answer.Code, answer.Body.String())
 		c.Isolate(0)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		answer = httptest.NewRecorder()
 		c.Node(0).HealthHandler().ServeHTTP(answer, httptest.NewRequest("GET", "/healthz", nil))
 		require.Equal(t, 503, answer.Code)
@@ -255,12 +253,12 @@ func TestClusterMembers(t *testing.T) {
 // TestClusterShardsAfterCrash: each shard has one owner, at rest and after one
 // owner died, and few have moved (I14).
 func TestClusterShardsAfterCrash(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		time.Sleep(20 * time.Second) // shards move one at a time
 		before := shardNodes(t, c, 0)
 		require.Equal(t, before, shardNodes(t, c, 3))
 		c.Crash(3)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		after := shardNodes(t, c, 0)
 		require.Equal(t, after, shardNodes(t, c, 1))
 		// Who claims the shards may know of some claims only, and fill a host
@@ -283,10 +281,10 @@ func disabledOn3(node int) []troupe.Kind {
 		shard = append(shard, troupe.Disabled())
 	}
 	return []troupe.Kind{
-		troupe.Stub[notes]("shard", shard...),
-		troupe.Stub[notes]("event", troupe.Shards(4), troupe.Disabled()),
-		troupe.Stub[notes]("gm", troupe.Shards(4), troupe.Role("gm"), troupe.Disabled()),
-		troupe.Virtual[notes]("notes"),
+		troupe.Stub[Notes]("shard", shard...),
+		troupe.Stub[Notes]("event", troupe.Shards(4), troupe.Disabled()),
+		troupe.Stub[Notes]("gm", troupe.Shards(4), troupe.Role("gm"), troupe.Disabled()),
+		troupe.Virtual[Notes]("notes"),
 	}
 }
 
@@ -295,7 +293,7 @@ func shardsOn(t *testing.T, c *troupetest.Cluster, from int, kind string, shards
 	t.Helper()
 	count := 0
 	for shard := range int64(shards) {
-		at, err := where(c.Node(from), troupe.ID(kind, shard))
+		at, err := Where(c.Node(from), troupe.ID(kind, shard))
 		require.NoError(t, err)
 		if at == node {
 			count++
@@ -307,33 +305,33 @@ func shardsOn(t *testing.T, c *troupetest.Cluster, from int, kind string, shards
 // TestClusterEnable: a node that starts without a stub kind takes its share of
 // the shards when it is told to, and no message is lost on their way.
 func TestClusterEnable(t *testing.T) {
-	long(t)
-	inCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	SkipIfShort(t)
+	InCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		time.Sleep(10 * time.Second)
 		require.Zero(t, shardsOn(t, c, 3, "shard", 16, "n3"))
-		_, err := where(c.Node(3), troupe.ID("event", 1))
+		_, err := Where(c.Node(3), troupe.ID("event", 1))
 		require.ErrorIs(t, err, troupe.ErrNoHost)
 
 		var refs []troupe.Ref
 		for shard := range int64(16) {
 			refs = append(refs, troupe.ID("shard", shard))
 		}
-		l := startLoad(c, []int{0, 3}, refs, true)
+		l := StartLoad(c, []int{0, 3}, refs, true)
 		time.Sleep(time.Second)
 		require.NoError(t, c.Node(3).Enable(bg, "shard"))
 		require.NoError(t, c.Node(3).Enable(bg, "shard"), "it may be repeated")
 		require.NoError(t, c.Node(3).Enable(bg, "event"))
 		time.Sleep(20 * time.Second)
-		requireNoErrors(t, l.end())
+		RequireNoErrors(t, l.End())
 		time.Sleep(time.Second)
-		w.checkOrder(true)
-		l.checkAll(w)
+		w.CheckOrder(true)
+		l.CheckAll(w)
 		require.Equal(t, 4, shardsOn(t, c, 0, "shard", 16, "n3"), "its share")
 		require.Equal(t, 4, shardsOn(t, c, 0, "event", 4, "n3"), "all of them")
 
 		// It is the node's for good, also under its next session.
 		c.Isolate(3)
-		time.Sleep(3 * ttl)
+		time.Sleep(3 * TTL)
 		c.Heal()
 		c.WaitMembers(4)
 		time.Sleep(10 * time.Second)
@@ -350,7 +348,7 @@ func TestClusterEnableRefused(t *testing.T) {
 		}
 		return nil
 	}
-	inCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3, Roles: roles}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3, Roles: roles}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		n := c.Node(3)
 		require.ErrorIs(t, n.Enable(bg, "nothing"), troupe.ErrUnknownKind)
 		require.ErrorIs(t, n.Enable(bg, "notes"), troupe.ErrBadConfig)
@@ -380,7 +378,7 @@ func TestClusterEnableRefused(t *testing.T) {
 
 // TestEnableIsSeen: those who watch the members hear of it, once, and not of loads.
 func TestEnableIsSeen(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Nodes: 4, Kinds: disabledOn3}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		time.Sleep(time.Second)
 		var mu sync.Mutex
 		var events []troupe.MemberEvent
@@ -391,7 +389,7 @@ func TestEnableIsSeen(t *testing.T) {
 		})()
 		require.NoError(t, c.Node(3).Enable(bg, "event"))
 		for id := range int64(100) {
-			_, err := where(c.Node(1), troupe.ID("notes", id))
+			_, err := Where(c.Node(1), troupe.ID("notes", id))
 			require.NoError(t, err)
 		}
 		time.Sleep(20 * time.Second)
@@ -408,13 +406,13 @@ func TestEnableIsSeen(t *testing.T) {
 func TestEnableAlone(t *testing.T) {
 	n, err := troupe.New(troupe.Config{})
 	require.NoError(t, err)
-	troupe.Provide(n, &world{t: t, kv: map[string]int64{}})
+	troupe.Provide(n, &World{t: t, KV: map[string]int64{}})
 	require.NoError(t, n.Register(disabledOn3(3)...))
 	require.ErrorIs(t, n.Enable(bg, "event"), troupe.ErrStopped)
 	require.NoError(t, n.Start(bg))
 	defer func() { require.NoError(t, n.Stop(bg)) }()
 	require.NoError(t, n.Enable(bg, "event"))
-	_, err = where(n, troupe.ID("event", 1))
+	_, err = Where(n, troupe.ID("event", 1))
 	require.NoError(t, err)
-	require.ErrorIs(t, n.Register(troupe.Virtual[notes]("v", troupe.Disabled())), troupe.ErrStarted)
+	require.ErrorIs(t, n.Register(troupe.Virtual[Notes]("v", troupe.Disabled())), troupe.ErrStarted)
 }

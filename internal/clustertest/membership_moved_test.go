@@ -4,7 +4,7 @@
 
 // See moved_all_test.go of the metastore for the reason.
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -37,7 +36,7 @@ func TestVotersMove(t *testing.T) {
 		start := func(name, addr string, found ...string) chan error {
 			n, err := troupe.New(troupe.Config{Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: &troupe.ClusterConfig{
 				Name: "moving", Listen: addr, Advertise: addr, Dev: true, Voter: true, DataDir: dirs[name],
-				LowDisk: -1, Ballast: -1, Bootstrap: first, TTL: ttl,
+				LowDisk: -1, Ballast: -1, Bootstrap: first, TTL: TTL,
 				Discover:  func(context.Context) ([]string, error) { return found, nil },
 				Clock:     func() int64 { return int64(time.Since(begin)) + 1 },
 				Transport: func(tc transport.Config) transport.Config { return network.Config(addr, tc) },
@@ -62,7 +61,7 @@ func TestVotersMove(t *testing.T) {
 			}
 			for i, name := range names {
 				require.Equal(t, want[i], at[name])
-				_, err := where(nodes[name], troupe.ID("remote", 1))
+				_, err := Where(nodes[name], troupe.ID("remote", 1))
 				require.NoError(t, err)
 			}
 		}

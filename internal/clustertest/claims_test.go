@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -16,10 +16,10 @@ import (
 // TestClusterNewIDsAfterCrash: ids that nobody owned when a node died do not wait for
 // the end of its lease, although it may be their place.
 func TestClusterNewIDsAfterCrash(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		for _, ref := range someRefs(40) { // all nodes know each other
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		for _, ref := range SomeRefs(40) { // all nodes know each other
 			for i := range 3 {
-				_, err := where(c.Node(i), ref)
+				_, err := Where(c.Node(i), ref)
 				require.NoError(t, err)
 			}
 		}
@@ -27,7 +27,7 @@ func TestClusterNewIDsAfterCrash(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 		var slowest time.Duration
 		for i := range int64(200) {
-			ctx, cancel := context.WithTimeout(bg, 2*ttl)
+			ctx, cancel := context.WithTimeout(bg, 2*TTL)
 			begin := time.Now()
 			var home string
 			err := c.Node(int(i%3)).Call(ctx, troupe.ID("notes", 1000+i), "Where", &home)
@@ -36,7 +36,7 @@ func TestClusterNewIDsAfterCrash(t *testing.T) {
 			slowest = max(slowest, time.Since(begin))
 		}
 		t.Log("slowest", slowest)
-		require.Less(t, slowest, ttl/10)
+		require.Less(t, slowest, TTL/10)
 	})
 }
 
@@ -53,7 +53,7 @@ func TestClusterIdleClaimsLeave(t *testing.T) {
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[guest]("guest", troupe.PlaceBy(troupe.PlaceLocal), troupe.IdleAfter(10*time.Second))}
 	}
-	inCluster(t, troupetest.Config{Nodes: 4, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Nodes: 4, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		var calls sync.WaitGroup
 		for g := range 500 {
 			calls.Go(func() {
@@ -76,7 +76,7 @@ func TestClusterIdleClaimsLeave(t *testing.T) {
 			for c.Node(0).Call(bg, troupe.ID("guest", i*guests/100), "Hello", nil) != nil {
 				time.Sleep(20 * time.Millisecond)
 			}
-			require.Less(t, time.Since(begin), ttl/3)
+			require.Less(t, time.Since(begin), TTL/3)
 		}
 	})
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"bytes"
@@ -41,12 +41,12 @@ func voterNames(n *troupe.Node) []string {
 // one takes its place; then the cluster survives the loss of an old one.
 func TestClusterReplaceVoter(t *testing.T) {
 	var dirs [8]string
-	inCluster(t, troupetest.Config{Disk: true, Node: votersFrom3(&dirs)}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Disk: true, Node: votersFrom3(&dirs)}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		lead := leader(t, c, 0)
 		ask := (lead + 1) % 3 // not the leader: it must be found
 		lost := (lead + 2) % 3
 		c.Crash(lost)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		require.NoError(t, c.Node(ask).RemoveMember(bg, c.Name(lost)))
 		require.NoError(t, c.Node(ask).RemoveMember(bg, c.Name(lost)), "it may be repeated")
 		require.ElementsMatch(t, []string{c.Name(lead), c.Name(ask)}, voterNames(c.Node(lead)))
@@ -54,9 +54,9 @@ func TestClusterReplaceVoter(t *testing.T) {
 		added := c.Add()
 		require.ElementsMatch(t, []string{c.Name(lead), c.Name(ask), c.Name(added)}, voterNames(c.Node(lead)))
 		c.Crash(lead)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		for id := range int64(10) {
-			_, err := where(c.Node(ask), troupe.ID("notes", id))
+			_, err := Where(c.Node(ask), troupe.ID("notes", id))
 			require.NoError(t, err, "two of three voters are there")
 		}
 	})
@@ -66,11 +66,11 @@ func TestClusterReplaceVoter(t *testing.T) {
 // its old name, and starts with the directory.
 func TestClusterForgottenVoter(t *testing.T) {
 	var lost *troupe.Config
-	inCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) {
+	InCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) {
 		if i == 2 {
 			lost = cfg
 		}
-	}}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	}}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		c.Stop(2)
 		cc := *lost.Cluster
 		cc.DataDir = t.TempDir()
@@ -88,11 +88,11 @@ func TestClusterForgottenVoter(t *testing.T) {
 // is refused, and starts with the one that it had.
 func TestClusterStaleDirectory(t *testing.T) {
 	var restored *troupe.Config
-	inCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) {
+	InCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) {
 		if i == 2 {
 			restored = cfg
 		}
-	}}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	}}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		c.Stop(2)
 		copied := filepath.Join(t.TempDir(), "copy")
 		require.NoError(t, os.CopyFS(copied, os.DirFS(restored.Cluster.DataDir)))
@@ -114,10 +114,10 @@ func TestClusterStaleDirectory(t *testing.T) {
 // TestClusterRemoveRefused: a removal that could take the majority away, and
 // one that makes no sense, change nothing.
 func TestClusterRemoveRefused(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		lead := leader(t, c, 0)
 		c.Crash((lead + 1) % 3)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		n := c.Node(lead)
 		require.ErrorIs(t, n.RemoveMember(bg, c.Name((lead+2)%3)), troupe.ErrNoQuorum, "of the two that remain one runs")
 		require.ErrorIs(t, n.RemoveMember(bg, n.Name()), troupe.ErrBadConfig, "itself")
@@ -127,7 +127,7 @@ func TestClusterRemoveRefused(t *testing.T) {
 		require.Nil(t, c.Node(3).Voters())
 
 		c.Isolate(lead)
-		time.Sleep(10 * ttl)
+		time.Sleep(10 * TTL)
 		ctx, cancel := context.WithTimeout(bg, 20*time.Second)
 		defer cancel()
 		require.ErrorIs(t, n.RemoveMember(ctx, c.Name((lead+1)%3)), troupe.ErrNoQuorum)
@@ -138,9 +138,9 @@ func TestClusterRemoveRefused(t *testing.T) {
 // on alone, under a new generation, and others join it under new names.
 func TestClusterRecover(t *testing.T) {
 	var dirs [8]string
-	inCluster(t, troupetest.Config{Disk: true, Node: votersFrom3(&dirs)}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Disk: true, Node: votersFrom3(&dirs)}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		ref := troupe.ID("notes", 1)
-		_, err := where(c.Node(0), ref)
+		_, err := Where(c.Node(0), ref)
 		require.NoError(t, err)
 		cfg := troupe.Config{Name: "n2", Cluster: &troupe.ClusterConfig{
 			Name: "test", Listen: "n2", Voter: true, DataDir: dirs[2],
@@ -165,7 +165,7 @@ func TestClusterRecover(t *testing.T) {
 
 		time.Sleep(time.Minute)
 		c.Restart(2)
-		awayFor(t, c.Node(2), ref, 4*ttl)
+		AwayFor(t, c.Node(2), ref, 4*TTL)
 		require.Equal(t, []string{"n2"}, voterNames(c.Node(2)))
 		var fence uint64
 		require.NoError(t, c.Node(2).Call(bg, ref, "Generation", &fence))
@@ -175,8 +175,8 @@ func TestClusterRecover(t *testing.T) {
 		require.ElementsMatch(t, []string{"n2", "n3", "n4"}, voterNames(c.Node(2)))
 		c.WaitMembers(3)
 		c.Crash(2)
-		time.Sleep(2 * ttl)
-		_, err = where(c.Node(3), ref)
+		time.Sleep(2 * TTL)
+		_, err = Where(c.Node(3), ref)
 		require.NoError(t, err, "it survives a loss again")
 		require.NoError(t, c.Node(3).Call(bg, ref, "Generation", &fence))
 		require.Equal(t, generation, fence)
@@ -218,7 +218,7 @@ func TestClusterLooksAtDisk(t *testing.T) {
 			cfg.Cluster.LowDisk, cfg.Cluster.Ballast = 0, 1<<20
 		}
 	}
-	inCluster(t, troupetest.Config{Disk: true, Node: look}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Disk: true, Node: look}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		time.Sleep(5 * time.Second)
 		h := c.Node(0).Health()
 		require.Contains(t, []string{"ok", "low", "full"}, h.Disk, "whatever this machine has")
@@ -234,15 +234,15 @@ func TestClusterRemovedVoterFollows(t *testing.T) {
 	var dirs [8]string
 	voters := votersFrom3(&dirs)
 	removed := -1
-	inCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) {
+	InCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) {
 		if voters(i, cfg); i == removed {
 			cfg.Cluster.Voter, cfg.Cluster.DataDir, cfg.Cluster.Bootstrap = false, "", nil
 		}
-	}}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	}}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		lead := leader(t, c, 0)
 		removed = (lead + 2) % 3
 		c.Crash(removed)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		require.NoError(t, c.Node(lead).RemoveMember(bg, c.Name(removed)))
 		c.Add()
 		c.Restart(removed)
@@ -250,7 +250,7 @@ func TestClusterRemovedVoterFollows(t *testing.T) {
 		require.Len(t, voterNames(c.Node(lead)), 3)
 		require.True(t, c.Node(removed).Health().Ready)
 		for id := range int64(20) {
-			_, err := where(c.Node(removed), troupe.ID("notes", id))
+			_, err := Where(c.Node(removed), troupe.ID("notes", id))
 			require.NoError(t, err)
 		}
 	})
@@ -281,7 +281,7 @@ func (l *logText) take() []string {
 func TestClusterLogsMembers(t *testing.T) {
 	log := &logText{}
 	cfg := troupetest.Config{Disk: true, Logger: slog.New(slog.NewTextHandler(log, nil))}
-	inCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		away := (leader(t, c, 0) + 1) % 3 // without an election, which has lines of its own
 		// count returns how many lines the others have written, and those that say what.
 		count := func(what string) (all, about int) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -33,14 +33,14 @@ func TestClusterChaos(t *testing.T) {
 }
 
 func chaos(t *testing.T, seed uint64) {
-	inCluster(t, troupetest.Config{Nodes: 5, Disk: true, Seed: seed}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 5, Disk: true, Seed: seed}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		rng := rand.New(rand.NewPCG(seed, 5))
-		refs := someRefs(10)
+		refs := SomeRefs(10)
 		for shard := range 4 {
 			refs = append(refs, troupe.ID("shard", int64(shard)))
 		}
 		c.Network().SetAll(memory.Faults{Delay: time.Millisecond, Jitter: 2 * time.Millisecond})
-		l := startLoad(c, []int{4}, refs, false) // the node that is never hurt
+		l := StartLoad(c, []int{4}, refs, false) // the node that is never hurt
 		for range 20 {
 			switch victim := rng.IntN(4); rng.IntN(6) {
 			case 0:
@@ -64,54 +64,52 @@ func chaos(t *testing.T, seed uint64) {
 			time.Sleep(time.Duration(rng.IntN(5000)) * time.Millisecond)
 			c.Heal() // one fault at a time leaves a quorum
 		}
-		time.Sleep(3 * ttl)
-		l.end() // errors are allowed: nodes were away
+		time.Sleep(3 * TTL)
+		l.End() // errors are allowed: nodes were away
 		c.WaitMembers(5)
 		for _, ref := range refs {
 			at := map[string]bool{}
 			for i := range 5 {
-				node, err := where(c.Node(i), ref)
+				node, err := Where(c.Node(i), ref)
 				require.NoError(t, err, "I13: seed %d", seed)
 				at[node] = true
 			}
 			require.Len(t, at, 1, "%v", ref)
 		}
-		w.checkOrder(false)
+		w.CheckOrder(false)
 	})
 }
-
-const ttl = 3 * time.Second
 
 // TestClusterCrash kills the owner, the leader, and a node that is both.
 func TestClusterCrash(t *testing.T) {
 	for _, what := range []string{"owner", "leader", "both"} {
 		t.Run(what, func(t *testing.T) {
-			inCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+			InCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 				lead := leader(t, c, 4)
 				victim := lead
 				if what == "owner" {
 					victim = (lead + 1) % 3
 				}
 				ask := (lead + 2) % 3
-				owned := ownedBy(t, c, ask, c.Name(victim), 3)
-				other := ownedBy(t, c, ask, c.Name(3), 3)
+				owned := OwnedBy(t, c, ask, c.Name(victim), 3)
+				other := OwnedBy(t, c, ask, c.Name(3), 3)
 				time.Sleep(10 * time.Second) // nothing moves any more
 				before := c.Node(3).Count("notes", troupe.CountDeactivations)
 				c.Crash(victim)
 				for _, ref := range other {
-					at, err := where(c.Node(4), ref)
+					at, err := Where(c.Node(4), ref)
 					require.NoError(t, err)
 					require.Equal(t, c.Name(3), at, "a leader's death moves nothing")
 				}
 				if what == "leader" {
-					time.Sleep(2 * ttl)
+					time.Sleep(2 * TTL)
 					require.Equal(t, before, c.Node(3).Count("notes", troupe.CountDeactivations))
 					return
 				}
 				for _, ref := range owned {
-					away := awayFor(t, c.Node(ask), ref, 2*ttl)
+					away := AwayFor(t, c.Node(ask), ref, 2*TTL)
 					// The grantor counts TTL plus 1 %; a new leader starts over.
-					limit := ttl + time.Second
+					limit := TTL + time.Second
 					if what == "both" {
 						limit += 2 * time.Second // the election, see RELIABILITY 2.3
 					}
@@ -125,13 +123,13 @@ func TestClusterCrash(t *testing.T) {
 // TestClusterLeaderCrash: the death of the log's leader costs nobody else his lease, and what it
 // owned answers elsewhere soon after its own is over.
 func TestClusterLeaderCrash(t *testing.T) {
-	for _, lease := range []time.Duration{ttl, 5 * time.Second} {
+	for _, lease := range []time.Duration{TTL, 5 * time.Second} {
 		for seed := range *chaosSeeds {
 			t.Run(fmt.Sprintf("ttl=%v/seed=%d", lease, seed+1), func(t *testing.T) {
-				inCluster(t, troupetest.Config{Nodes: 5, TTL: lease, Seed: seed + 1}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+				InCluster(t, troupetest.Config{Nodes: 5, TTL: lease, Seed: seed + 1}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 					time.Sleep(time.Duration(seed) * 37 * time.Millisecond) // renewals are at other moments
 					victim := leader(t, c, 4)
-					owned := ownedBy(t, c, 4, c.Name(victim), 1)[0]
+					owned := OwnedBy(t, c, 4, c.Name(victim), 1)[0]
 					sessions := func() map[string]uint64 {
 						s := map[string]uint64{}
 						for _, m := range c.Node(4).Members() {
@@ -143,7 +141,7 @@ func TestClusterLeaderCrash(t *testing.T) {
 					}
 					before := sessions()
 					c.Crash(victim)
-					require.Less(t, awayFor(t, c.Node(4), owned, 3*lease), lease+3*time.Second)
+					require.Less(t, AwayFor(t, c.Node(4), owned, 3*lease), lease+3*time.Second)
 					time.Sleep(2 * lease)
 					require.Equal(t, before, sessions())
 				})
@@ -155,10 +153,10 @@ func TestClusterLeaderCrash(t *testing.T) {
 // TestClusterDeadOwner: who calls the actors of a killed node is answered by the next owner.
 // Nobody fails, each id is claimed once, and what each caller has sent arrives in order.
 func TestClusterDeadOwner(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		const victim, callers = 3, 10_000
-		refs := ownedBy(t, c, 0, c.Name(victim), 100)
-		before := w.count()
+		refs := OwnedBy(t, c, 0, c.Name(victim), 100)
+		before := w.Count()
 		c.Crash(victim)
 		killed := time.Now()
 		time.Sleep(10 * time.Millisecond) // until the connections have broken
@@ -167,7 +165,7 @@ func TestClusterDeadOwner(t *testing.T) {
 		for i := range callers {
 			n, ref := c.Node(4*(i%2)), refs[i/2%len(refs)]
 			all.Go(func() {
-				ctx, cancel := context.WithTimeout(bg, 3*ttl)
+				ctx, cancel := context.WithTimeout(bg, 3*TTL)
 				defer cancel()
 				errs <- n.Send(ref, "Note", 1000+i, 1)
 				errs <- n.Call(ctx, ref, "Note", nil, 1000+i, 2)
@@ -178,9 +176,9 @@ func TestClusterDeadOwner(t *testing.T) {
 		for err := range errs {
 			require.NoError(t, err)
 		}
-		require.Less(t, time.Since(killed), ttl+time.Second)
-		w.checkOrder(true)
-		after := w.snapshot()[before:]
+		require.Less(t, time.Since(killed), TTL+time.Second)
+		w.CheckOrder(true)
+		after := w.Snapshot()[before:]
 		require.Len(t, after, 2*callers)
 		epochs := map[troupe.Ref]uint64{}
 		for _, r := range after {
@@ -196,10 +194,10 @@ func TestClusterDeadOwner(t *testing.T) {
 // TestClusterZombie isolates an owner for longer than its lease: it must stop
 // handling by itself, and what it did late must not be heard.
 func TestClusterZombie(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		zombie := 3
-		refs := ownedBy(t, c, 0, c.Name(zombie), 2)
-		target := ownedBy(t, c, 0, c.Name(0), 1)[0]
+		refs := OwnedBy(t, c, 0, c.Name(zombie), 2)
+		target := OwnedBy(t, c, 0, c.Name(0), 1)[0]
 		require.NoError(t, c.Node(zombie).Call(bg, refs[0], "Tick", nil))
 		// A handler that outlives the lease and speaks then.
 		slow := make(chan error, 1)
@@ -212,26 +210,26 @@ func TestClusterZombie(t *testing.T) {
 		c.Isolate(zombie)
 		cut := time.Now()
 		for _, ref := range refs {
-			awayFor(t, c.Node(1), ref, 2*ttl)
+			AwayFor(t, c.Node(1), ref, 2*TTL)
 		}
-		require.Less(t, time.Since(cut), ttl+time.Second)
+		require.Less(t, time.Since(cut), TTL+time.Second)
 		w.checkEpochs()
-		time.Sleep(2 * ttl)
-		for _, r := range w.snapshot() {
-			require.False(t, r.node == c.Name(zombie) && r.at.Sub(cut) > ttl, "%v ran on the zombie %v after the cut", r.ref, r.at.Sub(cut))
+		time.Sleep(2 * TTL)
+		for _, r := range w.Snapshot() {
+			require.False(t, r.node == c.Name(zombie) && r.at.Sub(cut) > TTL, "%v ran on the zombie %v after the cut", r.ref, r.at.Sub(cut))
 		}
-		time.Sleep(ttl)
+		time.Sleep(TTL)
 		<-slow
 		c.Heal()
-		time.Sleep(2 * ttl)
-		for _, r := range w.snapshot() {
-			require.NotEqual(t, int64(7), r.sender, "the zombie was heard")
+		time.Sleep(2 * TTL)
+		for _, r := range w.Snapshot() {
+			require.NotEqual(t, int64(7), r.Sender, "the zombie was heard")
 		}
 		c.WaitMembers(4)
 		for i := range 4 {
-			a, err := where(c.Node(i), refs[0])
+			a, err := Where(c.Node(i), refs[0])
 			require.NoError(t, err)
-			b, err := where(c.Node((i+1)%4), refs[0])
+			b, err := Where(c.Node((i+1)%4), refs[0])
 			require.NoError(t, err)
 			require.Equal(t, a, b)
 		}
@@ -241,14 +239,14 @@ func TestClusterZombie(t *testing.T) {
 // TestClusterShortCut isolates an owner for less than its lease: it keeps what
 // it owns.
 func TestClusterShortCut(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		ref := ownedBy(t, c, 0, c.Name(3), 1)[0]
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		ref := OwnedBy(t, c, 0, c.Name(3), 1)[0]
 		require.NoError(t, c.Node(0).Call(bg, ref, "Note", nil, 1, 1))
 		c.Isolate(3)
-		time.Sleep(ttl / 3)
+		time.Sleep(TTL / 3)
 		c.Heal()
-		time.Sleep(ttl)
-		at, err := where(c.Node(0), ref)
+		time.Sleep(TTL)
+		at, err := Where(c.Node(0), ref)
 		require.NoError(t, err)
 		require.Equal(t, c.Name(3), at)
 		var n int64
@@ -261,8 +259,8 @@ func TestClusterShortCut(t *testing.T) {
 func TestClusterOneWay(t *testing.T) {
 	for _, in := range []bool{true, false} {
 		t.Run(map[bool]string{true: "in", false: "out"}[in], func(t *testing.T) {
-			inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-				ref := ownedBy(t, c, 0, c.Name(3), 1)[0]
+			InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+				ref := OwnedBy(t, c, 0, c.Name(3), 1)[0]
 				require.NoError(t, c.Node(0).Call(bg, ref, "Tick", nil))
 				for i := range 3 {
 					if in {
@@ -271,13 +269,13 @@ func TestClusterOneWay(t *testing.T) {
 						c.Network().Cut(c.Name(3), c.Name(i))
 					}
 				}
-				away := awayFor(t, c.Node(0), ref, 10*ttl)
+				away := AwayFor(t, c.Node(0), ref, 10*TTL)
 				t.Log("away for", away)
 				c.Heal()
-				time.Sleep(3 * ttl)
+				time.Sleep(3 * TTL)
 				c.WaitMembers(4)
 				for i := range 4 {
-					_, err := where(c.Node(i), ref)
+					_, err := Where(c.Node(i), ref)
 					require.NoError(t, err)
 				}
 			})
@@ -288,9 +286,9 @@ func TestClusterOneWay(t *testing.T) {
 // TestClusterMinority: a node without the others says so in bounded time.
 func TestClusterMinority(t *testing.T) {
 	kinds := func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Virtual[notes]("local", troupe.PlaceBy(troupe.PlaceLocal))}
+		return []troupe.Kind{troupe.Virtual[Notes]("local", troupe.PlaceBy(troupe.PlaceLocal))}
 	}
-	inCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		c.Isolate(0)
 		time.Sleep(10 * time.Millisecond)
 		for wait := range 3 {
@@ -301,12 +299,12 @@ func TestClusterMinority(t *testing.T) {
 			cancel()
 			require.ErrorIs(t, err, troupe.ErrNoQuorum)
 			require.Less(t, time.Since(begin), 12*time.Second)
-			time.Sleep(ttl)
+			time.Sleep(TTL)
 		}
 		require.False(t, c.Node(0).Health().Ready)
 		c.Heal()
-		time.Sleep(2 * ttl)
-		_, err := where(c.Node(0), troupe.ID("local", 1))
+		time.Sleep(2 * TTL)
+		_, err := Where(c.Node(0), troupe.ID("local", 1))
 		require.NoError(t, err)
 		require.True(t, c.Node(0).Health().Ready)
 	})
@@ -315,33 +313,33 @@ func TestClusterMinority(t *testing.T) {
 // TestClusterRestart restarts a crashed voter before its lease is over: the
 // secret in its data directory lets it take its own place at once.
 func TestClusterRestart(t *testing.T) {
-	inCluster(t, troupetest.Config{Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		ref := ownedBy(t, c, 0, c.Name(2), 1)[0]
+	InCluster(t, troupetest.Config{Disk: true}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		ref := OwnedBy(t, c, 0, c.Name(2), 1)[0]
 		c.Crash(2)
 		begin := time.Now()
 		c.Restart(2)
-		require.Less(t, time.Since(begin), ttl, "it waited for its own lease")
-		awayFor(t, c.Node(0), ref, ttl)
-		require.Less(t, time.Since(begin), ttl)
+		require.Less(t, time.Since(begin), TTL, "it waited for its own lease")
+		AwayFor(t, c.Node(0), ref, TTL)
+		require.Less(t, time.Since(begin), TTL)
 		c.WaitMembers(3)
 	})
 }
 
 // TestClusterCrashSavesNothing: a crash does not run OnDeactivate.
 func TestClusterCrashSavesNothing(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		ref := ownedBy(t, c, 0, c.Name(3), 1)[0]
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		ref := OwnedBy(t, c, 0, c.Name(3), 1)[0]
 		require.NoError(t, c.Node(0).Call(bg, ref, "Note", nil, 1, 1))
-		n := w.count()
+		n := w.Count()
 		for range 50 {
 			_ = c.Node(3).Send(ref, "Note", 2, 1) // queued
 		}
 		c.Crash(3)
-		require.LessOrEqual(t, w.count(), n+50)
-		done := w.count()
+		require.LessOrEqual(t, w.Count(), n+50)
+		done := w.Count()
 		time.Sleep(time.Second)
-		require.Equal(t, done, w.count())
-		require.NotContains(t, w.kv, ref.String(), "OnDeactivate ran")
+		require.Equal(t, done, w.Count())
+		require.NotContains(t, w.KV, ref.String(), "OnDeactivate ran")
 	})
 }
 
@@ -349,11 +347,11 @@ func TestClusterCrashSavesNothing(t *testing.T) {
 // longer. It loses its actors in the second case only, and is not heard while
 // it stands still.
 func TestClusterPause(t *testing.T) {
-	for name, d := range map[string]time.Duration{"below the lease": ttl / 2, "above the lease": 3 * ttl} {
+	for name, d := range map[string]time.Duration{"below the lease": TTL / 2, "above the lease": 3 * TTL} {
 		t.Run(name, func(t *testing.T) {
-			inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+			InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 				const owner = 3
-				ref := ownedBy(t, c, 0, c.Name(owner), 1)[0]
+				ref := OwnedBy(t, c, 0, c.Name(owner), 1)[0]
 				require.NoError(t, c.Node(0).Call(bg, ref, "Tick", nil))
 				time.Sleep(time.Second)
 				c.Pause(owner)
@@ -361,17 +359,17 @@ func TestClusterPause(t *testing.T) {
 				time.Sleep(d)
 				require.Equal(t, before, ranOn(w, ref, c.Name(owner)), "handlers began in a process that stood still")
 				c.Resume(owner)
-				time.Sleep(ttl)
-				at, err := where(c.Node(1), ref)
+				time.Sleep(TTL)
+				at, err := Where(c.Node(1), ref)
 				require.NoError(t, err)
-				if d < ttl {
+				if d < TTL {
 					require.Equal(t, c.Name(owner), at)
 					require.Greater(t, ranOn(w, ref, c.Name(owner)), before+10, "its timer goes on")
 					return
 				}
 				require.NotEqual(t, before, 0)
 				epochs := map[uint64]bool{}
-				for _, r := range w.snapshot() {
+				for _, r := range w.Snapshot() {
 					if r.ref == ref {
 						epochs[r.epoch] = true
 					}
@@ -383,9 +381,9 @@ func TestClusterPause(t *testing.T) {
 }
 
 // ranOn counts what ref has run on a node.
-func ranOn(w *world, ref troupe.Ref, node string) int {
+func ranOn(w *World, ref troupe.Ref, node string) int {
 	count := 0
-	for _, r := range w.snapshot() {
+	for _, r := range w.Snapshot() {
 		if r.ref == ref && r.node == node {
 			count++
 		}
@@ -408,9 +406,9 @@ func TestClusterUndisturbed(t *testing.T) {
 		t.Skip("virtual minutes of load")
 	}
 	kinds := func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Virtual[heir]("heir", troupe.IdleAfter(time.Minute), onNode("n0"))}
+		return []troupe.Kind{troupe.Virtual[heir]("heir", troupe.IdleAfter(time.Minute), OnNode("n0"))}
 	}
-	inCluster(t, troupetest.Config{Nodes: 3, Disk: true, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Nodes: 3, Disk: true, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		ask := func(since troupe.Fence) (own troupe.Fence, calm bool) {
 			require.NoError(t, c.Node(1).Call(bg, troupe.ID("heir", 1), "Compare", troupe.Results(&own, &calm), since))
 			return own, calm
@@ -449,8 +447,8 @@ func TestClusterUndisturbed(t *testing.T) {
 func TestClusterStopsAsAWhole(t *testing.T) {
 	for name, pause := range map[string]time.Duration{"at once": 0, "a moment apart": 20 * time.Millisecond, "in turn": time.Minute} {
 		t.Run(name, func(t *testing.T) {
-			inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-				refs := someRefs(30)
+			InCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+				refs := SomeRefs(30)
 				for i, ref := range refs {
 					require.NoError(t, c.Node(i%3).Call(bg, ref, "Note", nil, 1, 1))
 				}
@@ -473,11 +471,11 @@ func TestClusterStopsAsAWhole(t *testing.T) {
 				for range c.Size() {
 					require.NoError(t, <-errs)
 				}
-				require.Less(t, time.Since(began), 3*ttl)
-				w.mu.Lock()
-				defer w.mu.Unlock()
+				require.Less(t, time.Since(began), 3*TTL)
+				w.Mu.Lock()
+				defer w.Mu.Unlock()
 				for _, ref := range refs {
-					require.Equal(t, int64(1), w.kv[ref.String()], "%v was not saved", ref)
+					require.Equal(t, int64(1), w.KV[ref.String()], "%v was not saved", ref)
 				}
 			})
 		})

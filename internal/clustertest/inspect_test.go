@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"bytes"
@@ -306,7 +306,8 @@ func TestWhoLooksHarmsNobody(t *testing.T) {
 
 type quiet struct{}
 
-func (quiet) TurnEnd()                         {}
+func (quiet) TurnEnd() {}
+
 func (quiet) Deactivate(context.Context) error { return nil }
 
 func TestFaults(t *testing.T) {

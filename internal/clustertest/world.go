@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -20,19 +21,19 @@ import (
 )
 
 var (
-	clusterSeed = flag.Uint64("cluster.seed", 1, "seed of the cluster tests' network")
-	clusterLog  = flag.Bool("cluster.log", false, "print the log of the nodes")
+	Seed       = flag.Uint64("cluster.seed", 1, "seed of the cluster tests' network")
+	clusterLog = flag.Bool("cluster.log", false, "print the log of the nodes")
 )
 
 var bg = context.Background()
 
-// world is what all nodes of a test share: it sees every handler begin.
-type world struct {
+// World is what all nodes of a test share: it sees every handler begin.
+type World struct {
 	t *testing.T
 
-	mu   sync.Mutex
+	Mu   sync.Mutex
 	runs []run
-	kv   map[string]int64 // what OnDeactivate saved
+	KV   map[string]int64 // what OnDeactivate saved
 	lost []troupe.DeadLetter
 }
 
@@ -41,36 +42,36 @@ type run struct {
 	ref    troupe.Ref
 	node   string
 	epoch  uint64
-	sender int64
-	seq    int64
+	Sender int64
+	Seq    int64
 	at     time.Time
 }
 
-func (w *world) note(r run) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (w *World) note(r run) {
+	w.Mu.Lock()
+	defer w.Mu.Unlock()
 	r.at = time.Now()
 	w.runs = append(w.runs, r)
 }
 
-func (w *world) snapshot() []run {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (w *World) Snapshot() []run {
+	w.Mu.Lock()
+	defer w.Mu.Unlock()
 	return append([]run(nil), w.runs...)
 }
 
-func (w *world) count() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (w *World) Count() int {
+	w.Mu.Lock()
+	defer w.Mu.Unlock()
 	return len(w.runs)
 }
 
 // checkEpochs asserts I1 and I4: per actor, handlers begin under epochs that
 // never decrease, and one epoch is one node's.
-func (w *world) checkEpochs() {
+func (w *World) checkEpochs() {
 	w.t.Helper()
 	newest := map[troupe.Ref]run{}
-	for _, r := range w.snapshot() {
+	for _, r := range w.Snapshot() {
 		last, ok := newest[r.ref]
 		if ok && r.epoch < last.epoch {
 			w.t.Errorf("I4: %v ran on %s under epoch %d at %v after %s had run it under %d at %v",
@@ -83,9 +84,9 @@ func (w *world) checkEpochs() {
 	}
 }
 
-// checkOrder asserts I11: what one sender sent to one actor ran in the order it
+// CheckOrder asserts I11: what one sender sent to one actor ran in the order it
 // was sent, at most once; with lossless also at least once.
-func (w *world) checkOrder(lossless bool) {
+func (w *World) CheckOrder(lossless bool) {
 	w.t.Helper()
 	type flow struct {
 		ref    troupe.Ref
@@ -93,109 +94,109 @@ func (w *world) checkOrder(lossless bool) {
 	}
 	last := map[flow]int64{}
 	bad := 0
-	for _, r := range w.snapshot() {
-		if r.sender == 0 {
+	for _, r := range w.Snapshot() {
+		if r.Sender == 0 {
 			continue
 		}
-		f := flow{r.ref, r.sender}
+		f := flow{r.ref, r.Sender}
 		want := last[f] + 1
-		if r.seq < want || lossless && r.seq != want {
+		if r.Seq < want || lossless && r.Seq != want {
 			if bad++; bad < 10 {
-				w.t.Errorf("I11: %v from sender %d: message %d ran on %s, expected %d", r.ref, r.sender, r.seq, r.node, want)
+				w.t.Errorf("I11: %v from sender %d: message %d ran on %s, expected %d", r.ref, r.Sender, r.Seq, r.node, want)
 			}
 		}
-		last[f] = max(last[f], r.seq)
+		last[f] = max(last[f], r.Seq)
 	}
 }
 
-// notes is the actor of most tests.
-type notes struct {
+// Notes is the actor of most tests.
+type Notes struct {
 	troupe.Actor
-	w *world
+	w *World
 	n int64
 }
 
-func (a *notes) OnActivate(context.Context) error {
-	a.w, _ = troupe.Service[*world](a)
-	a.w.mu.Lock()
-	defer a.w.mu.Unlock()
-	a.n = a.w.kv[a.Ref().String()]
+func (a *Notes) OnActivate(context.Context) error {
+	a.w, _ = troupe.Service[*World](a)
+	a.w.Mu.Lock()
+	defer a.w.Mu.Unlock()
+	a.n = a.w.KV[a.Ref().String()]
 	return nil
 }
 
-func (a *notes) OnDeactivate(context.Context) error {
-	a.w.mu.Lock()
-	defer a.w.mu.Unlock()
-	a.w.kv[a.Ref().String()] = a.n
+func (a *Notes) OnDeactivate(context.Context) error {
+	a.w.Mu.Lock()
+	defer a.w.Mu.Unlock()
+	a.w.KV[a.Ref().String()] = a.n
 	return nil
 }
 
 // Note records a message.
-func (a *notes) Note(_ context.Context, sender, seq int64) error {
+func (a *Notes) Note(_ context.Context, sender, seq int64) error {
 	a.n++
-	a.w.note(run{ref: a.Ref(), node: a.Node().Name(), epoch: a.Fence().Epoch, sender: sender, seq: seq})
+	a.w.note(run{ref: a.Ref(), node: a.Node().Name(), epoch: a.Fence().Epoch, Sender: sender, Seq: seq})
 	return nil
 }
 
 // Where records a call and returns the node.
-func (a *notes) Where(context.Context) (string, error) {
+func (a *Notes) Where(context.Context) (string, error) {
 	a.w.note(run{ref: a.Ref(), node: a.Node().Name(), epoch: a.Fence().Epoch})
 	return a.Node().Name(), nil
 }
 
 // Count returns how many messages this activation, and those that handed over
 // to it, have seen.
-func (a *notes) Count(context.Context) (int64, error) { return a.n, nil }
+func (a *Notes) Count(context.Context) (int64, error) { return a.n, nil }
 
 // Generation returns the generation of the activation's fence.
-func (a *notes) Generation(context.Context) (uint64, error) { return a.Fence().Generation, nil }
+func (a *Notes) Generation(context.Context) (uint64, error) { return a.Fence().Generation, nil }
 
 // Pass sends a message on to another actor, as this one.
-func (a *notes) Pass(_ context.Context, to int64, sender, seq int64) error {
+func (a *Notes) Pass(_ context.Context, to int64, sender, seq int64) error {
 	return troupe.SendFrom(a, troupe.ID("notes", to), "Note", sender, seq)
 }
 
 // PassAfter sends a message on when d has passed, on the same turn.
-func (a *notes) PassAfter(_ context.Context, to, sender, seq, millis int64) (string, error) {
+func (a *Notes) PassAfter(_ context.Context, to, sender, seq, millis int64) (string, error) {
 	time.Sleep(time.Duration(millis) * time.Millisecond)
 	err := troupe.SendFrom(a, troupe.ID("notes", to), "Note", sender, seq)
 	return a.Node().Name(), err
 }
 
 // Tick makes the actor note something every 100 ms.
-func (a *notes) Tick(context.Context) error {
+func (a *Notes) Tick(context.Context) error {
 	_, err := a.Every(100*time.Millisecond, func(context.Context) {
 		a.w.note(run{ref: a.Ref(), node: a.Node().Name(), epoch: a.Fence().Epoch})
 	})
 	return err
 }
 
-// long skips what takes seconds, and ten times as long with the race detector.
-func long(t *testing.T) {
+// SkipIfShort skips a long test under -short.
+func SkipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("long: run it without -short")
 	}
 }
 
-// inCluster runs a test with a cluster in a bubble, beside other tests.
-func inCluster(t *testing.T, cfg troupetest.Config, test func(t *testing.T, c *troupetest.Cluster, w *world)) {
+// InCluster runs a test with a cluster in a bubble, beside other tests.
+func InCluster(t *testing.T, cfg troupetest.Config, test func(t *testing.T, c *troupetest.Cluster, w *World)) {
 	t.Helper()
 	t.Parallel()
-	inClusterAlone(t, cfg, test)
+	InClusterAlone(t, cfg, test)
 }
 
-// inClusterAlone is inCluster for tests that measure the process.
-func inClusterAlone(t *testing.T, cfg troupetest.Config, test func(t *testing.T, c *troupetest.Cluster, w *world)) {
+// InClusterAlone is InCluster for tests that measure the process.
+func InClusterAlone(t *testing.T, cfg troupetest.Config, test func(t *testing.T, c *troupetest.Cluster, w *World)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, kv: map[string]int64{}}
+		w := &World{t: t, KV: map[string]int64{}}
 		if cfg.Seed == 0 {
-			cfg.Seed = *clusterSeed
+			cfg.Seed = *Seed
 		}
 		if cfg.Kinds == nil {
 			cfg.Kinds = func(int) []troupe.Kind {
-				return []troupe.Kind{troupe.Virtual[notes]("notes"), troupe.Stub[notes]("shard", troupe.Shards(16))}
+				return []troupe.Kind{troupe.Virtual[Notes]("notes"), troupe.Stub[Notes]("shard", troupe.Shards(16))}
 			}
 		}
 		setup := cfg.Setup
@@ -208,8 +209,8 @@ func inClusterAlone(t *testing.T, cfg troupetest.Config, test func(t *testing.T,
 		change := cfg.Node
 		cfg.Node = func(i int, nc *troupe.Config) {
 			nc.DeadLetter = func(d troupe.DeadLetter) {
-				w.mu.Lock()
-				defer w.mu.Unlock()
+				w.Mu.Lock()
+				defer w.Mu.Unlock()
 				w.lost = append(w.lost, d)
 			}
 			if change != nil {
@@ -224,8 +225,8 @@ func inClusterAlone(t *testing.T, cfg troupetest.Config, test func(t *testing.T,
 	})
 }
 
-// where calls an actor from a node.
-func where(n *troupe.Node, ref troupe.Ref) (string, error) {
+// Where calls an actor from a node.
+func Where(n *troupe.Node, ref troupe.Ref) (string, error) {
 	ctx, cancel := context.WithTimeout(bg, 2*time.Second)
 	defer cancel()
 	var at string
@@ -233,13 +234,13 @@ func where(n *troupe.Node, ref troupe.Ref) (string, error) {
 	return at, err
 }
 
-// ownedBy finds ids that live on a node.
-func ownedBy(t *testing.T, c *troupetest.Cluster, from int, node string, count int) []troupe.Ref {
+// OwnedBy finds ids that live on a node.
+func OwnedBy(t *testing.T, c *troupetest.Cluster, from int, node string, count int) []troupe.Ref {
 	t.Helper()
 	var refs []troupe.Ref
 	for id := int64(1); len(refs) < count; id++ {
 		require.Less(t, id, int64(1000), "no ids on %s", node)
-		at, err := where(c.Node(from), troupe.ID("notes", id))
+		at, err := Where(c.Node(from), troupe.ID("notes", id))
 		require.NoError(t, err)
 		if at == node {
 			refs = append(refs, troupe.ID("notes", id))
@@ -261,12 +262,12 @@ func leader(t *testing.T, c *troupetest.Cluster, ask int) int {
 	return -1
 }
 
-// awayFor calls ref from a node until it answers and returns how long it took.
-func awayFor(t *testing.T, n *troupe.Node, ref troupe.Ref, limit time.Duration) time.Duration {
+// AwayFor calls ref from a node until it answers and returns how long it took.
+func AwayFor(t *testing.T, n *troupe.Node, ref troupe.Ref, limit time.Duration) time.Duration {
 	t.Helper()
 	begin := time.Now()
 	for {
-		_, err := where(n, ref)
+		_, err := Where(n, ref)
 		away := time.Since(begin)
 		if err == nil {
 			return away
@@ -278,7 +279,7 @@ func awayFor(t *testing.T, n *troupe.Node, ref troupe.Ref, limit time.Duration) 
 	}
 }
 
-// load sends numbered messages and calls until stop; see world.checkOrder.
+// load sends numbered messages and calls until stop; see World.CheckOrder.
 type load struct {
 	stop chan struct{}
 	wg   sync.WaitGroup
@@ -287,9 +288,9 @@ type load struct {
 	sent map[int64]int64
 }
 
-// startLoad lets one sender per node and actor send a message and make a call
+// StartLoad lets one sender per node and actor send a message and make a call
 // every millisecond or so. Nodes that stop are left out.
-func startLoad(c *troupetest.Cluster, nodes []int, refs []troupe.Ref, calls bool) *load {
+func StartLoad(c *troupetest.Cluster, nodes []int, refs []troupe.Ref, calls bool) *load {
 	l := &load{stop: make(chan struct{}), sent: map[int64]int64{}}
 	for _, i := range nodes {
 		n := c.Node(i)
@@ -327,19 +328,19 @@ func (l *load) send(n *troupe.Node, ref troupe.Ref, sender int64, calls bool) {
 	}
 }
 
-// end stops the load and returns its errors.
-func (l *load) end() []error {
+// End stops the load and returns its errors.
+func (l *load) End() []error {
 	close(l.stop)
 	l.wg.Wait()
 	return l.errs
 }
 
-// checkAll asserts that everything sent has run.
-func (l *load) checkAll(w *world) {
+// CheckAll asserts that everything sent has run.
+func (l *load) CheckAll(w *World) {
 	w.t.Helper()
 	last := map[int64]int64{}
-	for _, r := range w.snapshot() {
-		last[r.sender] = max(last[r.sender], r.seq)
+	for _, r := range w.Snapshot() {
+		last[r.Sender] = max(last[r.Sender], r.Seq)
 	}
 	for sender, seq := range l.sent {
 		if last[sender] < seq {
@@ -347,3 +348,32 @@ func (l *load) checkAll(w *world) {
 		}
 	}
 }
+
+func SomeRefs(n int) []troupe.Ref {
+	var refs []troupe.Ref
+	for i := range n {
+		refs = append(refs, troupe.ID("notes", int64(i+1)))
+	}
+	return refs
+}
+
+func RequireNoErrors(t *testing.T, errs []error) {
+	t.Helper()
+	for i, err := range errs {
+		if i == 10 {
+			break
+		}
+		t.Error(err)
+	}
+	if len(errs) > 0 {
+		t.Fatalf("%d errors", len(errs))
+	}
+}
+
+func (w *World) letters() []troupe.DeadLetter {
+	w.Mu.Lock()
+	defer w.Mu.Unlock()
+	return slices.Clone(w.lost)
+}
+
+const TTL = 3 * time.Second

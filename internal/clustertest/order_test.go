@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -48,9 +48,9 @@ func TestClusterPlacementsDisagree(t *testing.T) {
 // disagree has all nodes send to the same ids at once.
 func disagree(t *testing.T, size int, seed uint64, place troupe.Placement) {
 	kinds := func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Virtual[notes]("notes", troupe.PlaceBy(place))}
+		return []troupe.Kind{troupe.Virtual[Notes]("notes", troupe.PlaceBy(place))}
 	}
-	inCluster(t, troupetest.Config{Nodes: size, Kinds: kinds, Seed: seed}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: size, Kinds: kinds, Seed: seed}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		const ids, count = 20, 10
 		var senders sync.WaitGroup
 		for node := range size {
@@ -67,44 +67,18 @@ func disagree(t *testing.T, size int, seed uint64, place troupe.Placement) {
 		senders.Wait()
 		start := time.Now()
 		for id := range int64(ids) {
-			owner, err := where(c.Node(0), troupe.ID("notes", id))
+			owner, err := Where(c.Node(0), troupe.ID("notes", id))
 			require.NoError(t, err)
 			for node := 1; node < size; node++ {
-				at, err := where(c.Node(node), troupe.ID("notes", id))
+				at, err := Where(c.Node(node), troupe.ID("notes", id))
 				require.NoError(t, err)
 				require.Equal(t, owner, at)
 			}
 		}
 		require.Less(t, time.Since(start), 5*time.Second)
 		time.Sleep(time.Second)
-		w.checkOrder(true)
-		require.Equal(t, size*ids*count+size*ids, w.count(), "messages were lost")
-	})
-}
-
-// TestClusterFlushComesBack: an actor comes back to a node that had it before
-// others did. What that node sent the old way has to arrive first, and the old way
-// leads back to itself by now: its answer, still under the epoch that it had
-// then, must not be refused by a node that has heard a newer one.
-func TestClusterFlushComesBack(t *testing.T) {
-	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[notes]("notes", onNode("n0"))} }
-	inCluster(t, troupetest.Config{Nodes: 3, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
-		ref := troupe.ID("notes", 1)
-		is := func(asked, want int) {
-			t.Helper()
-			at, err := where(c.Node(asked), ref)
-			require.NoError(t, err)
-			require.Equal(t, c.Name(want), at)
-		}
-		is(1, 0)
-		troupe.HandOver(c.Node(0), ref, c.Name(2))
-		is(1, 2) // node 1 hears the second epoch
-		troupe.HandOver(c.Node(2), ref, c.Name(1))
-		is(0, 1) // node 0's way leads to node 1
-		troupe.HandOver(c.Node(1), ref, c.Name(0))
-		start := time.Now()
-		is(0, 0)
-		require.Less(t, time.Since(start), time.Second)
+		w.CheckOrder(true)
+		require.Equal(t, size*ids*count+size*ids, w.Count(), "messages were lost")
 	})
 }
 
@@ -115,14 +89,14 @@ const ringDesks = 20
 // ringDesk is a shard that sends numbered notes to two others when it serves.
 type ringDesk struct {
 	troupe.Actor
-	w    *world
+	w    *World
 	life int64 // tells activations apart, also those of one epoch
 	sent [ringDesks]int64
 }
 
 func (d *ringDesk) OnActivate(context.Context) error {
-	d.w, _ = troupe.Service[*world](d)
-	d.life = int64(d.w.count() + 1)
+	d.w, _ = troupe.Service[*World](d)
+	d.life = int64(d.w.Count() + 1)
 	return nil
 }
 
@@ -140,7 +114,7 @@ func (d *ringDesk) Serve(context.Context) error {
 
 // Hear records a note.
 func (d *ringDesk) Hear(_ context.Context, sender, seq int64) error {
-	d.w.note(run{ref: d.Ref(), node: d.Node().Name(), epoch: d.Fence().Epoch, sender: sender, seq: seq})
+	d.w.note(run{ref: d.Ref(), node: d.Node().Name(), epoch: d.Fence().Epoch, Sender: sender, Seq: seq})
 	return nil
 }
 
@@ -190,7 +164,7 @@ func flushRing(t *testing.T, seed uint64) {
 	if !*clusterLog {
 		cfg.Logger = slog.New(log)
 	}
-	inCluster(t, cfg, func(_ *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, cfg, func(_ *testing.T, c *troupetest.Cluster, w *World) {
 		c.Network().SetAll(memory.Faults{Delay: time.Millisecond, Jitter: 4 * time.Millisecond})
 		stop := make(chan struct{})
 		var callers sync.WaitGroup
@@ -207,7 +181,7 @@ func flushRing(t *testing.T, seed uint64) {
 		time.Sleep(20 * time.Second) // longer than a flush is repeated
 		close(stop)
 		callers.Wait()
-		w.checkOrder(false)
+		w.CheckOrder(false)
 	})
 	for _, text := range log.list {
 		t.Error(text)
@@ -238,11 +212,11 @@ func hurt(c *troupetest.Cluster, rng *rand.Rand) {
 	switch rng.IntN(6) {
 	case 0:
 		c.Crash(victim)
-		pause(2 * ttl)
+		pause(2 * TTL)
 		c.Restart(victim)
 	case 1:
 		c.Isolate(victim)
-		pause(3 * ttl)
+		pause(3 * TTL)
 		c.Heal()
 	case 2:
 		c.Stop(victim)
@@ -250,8 +224,8 @@ func hurt(c *troupetest.Cluster, rng *rand.Rand) {
 		c.Restart(victim)
 	default:
 		c.Pause(victim)
-		time.Sleep(ttl)
-		pause(2 * ttl)
+		time.Sleep(TTL)
+		pause(2 * TTL)
 		c.Resume(victim)
 	}
 }
@@ -261,32 +235,32 @@ func hurt(c *troupetest.Cluster, rng *rand.Rand) {
 // the next owner. It must not be heard there after the sender's successor spoke
 // (I2), whoever passes it on.
 func TestClusterZombiesQueue(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		const zombie = 3
-		refs := ownedBy(t, c, 0, c.Name(zombie), 2)
+		refs := OwnedBy(t, c, 0, c.Name(zombie), 2)
 		sender, target := refs[0], refs[1]
 		ctx, cancel := context.WithTimeout(bg, time.Minute)
 		defer cancel()
 		busy := make(chan struct{})
 		go func() { // the target's turn lasts longer than the lease
 			defer close(busy)
-			_ = c.Node(zombie).Call(ctx, target, "PassAfter", nil, int64(999), 9, 1, 3*ttl.Milliseconds())
+			_ = c.Node(zombie).Call(ctx, target, "PassAfter", nil, int64(999), 9, 1, 3*TTL.Milliseconds())
 		}()
 		time.Sleep(50 * time.Millisecond)
 		require.NoError(t, c.Node(zombie).Call(bg, sender, "Pass", nil, target.ID, 7, 1))
 		c.Isolate(zombie)
-		awayFor(t, c.Node(1), sender, 2*ttl)
-		awayFor(t, c.Node(1), target, 2*ttl)
+		AwayFor(t, c.Node(1), sender, 2*TTL)
+		AwayFor(t, c.Node(1), target, 2*TTL)
 		require.NoError(t, c.Node(1).Call(bg, sender, "Pass", nil, target.ID, 7, 2))
-		time.Sleep(ttl)
+		time.Sleep(TTL)
 		c.Heal()
 		<-busy
 		c.WaitMembers(4)
-		time.Sleep(2 * ttl)
+		time.Sleep(2 * TTL)
 		heard := []int64{}
-		for _, r := range w.snapshot() {
-			if r.sender == 7 {
-				heard = append(heard, r.seq)
+		for _, r := range w.Snapshot() {
+			if r.Sender == 7 {
+				heard = append(heard, r.Seq)
 			}
 		}
 		require.Equal(t, []int64{2}, heard, "the zombie was heard after its successor")
@@ -295,66 +269,5 @@ func TestClusterZombiesQueue(t *testing.T) {
 			stale += c.Node(i).Count("notes", troupe.CountDropStale)
 		}
 		require.Positive(t, stale, "the zombie's message was lost without a count")
-	})
-}
-
-// TestClusterPassedOnTooLate: what a node has passed on and the network held up is
-// not heard when that node's session is over: its sender knows that, and has gone on
-// to send to the owner itself (I11).
-func TestClusterPassedOnTooLate(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		to := ownedBy(t, c, 0, c.Name(0), 1)[0]
-		arrive, err := troupe.PassedOn(c.Node(0), c.Name(3), to, "Where")
-		require.NoError(t, err)
-		before := w.count()
-		arrive()
-		time.Sleep(time.Millisecond)
-		require.Equal(t, before+1, w.count())
-		c.Isolate(3)
-		time.Sleep(2 * ttl)
-		arrive()
-		time.Sleep(time.Millisecond)
-		require.Equal(t, before+1, w.count())
-		require.EqualValues(t, 1, c.Node(0).Count("notes", troupe.CountDropStale))
-	})
-}
-
-// TestClusterWayRoundIsLater: an actor moves away and comes back. A message was
-// sent straight to where it was, and is, and the next one by way of the node that
-// had it meanwhile: its sender does not know yet that the actor is back. Both wait
-// there, and the one that came through more nodes is the later one (I11).
-func TestClusterWayRoundIsLater(t *testing.T) {
-	const sender, home, other = 3, 4, 5
-	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[notes]("notes", onNode("n4"))} }
-	inCluster(t, troupetest.Config{Nodes: 6, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		ref, net := troupe.ID("notes", 1), c.Network()
-		at, err := where(c.Node(sender), ref)
-		require.NoError(t, err)
-		require.Equal(t, c.Name(home), at)
-
-		slow := memory.Faults{Delay: 40 * time.Millisecond}
-		net.Set(c.Name(sender), c.Name(home), slow)
-		require.NoError(t, c.Node(sender).Send(ref, "Note", int64(7), int64(1)))
-		troupe.HandOver(c.Node(home), ref, c.Name(other))
-		at, err = where(c.Node(0), ref)
-		require.NoError(t, err)
-		require.Equal(t, c.Name(other), at)
-		time.Sleep(10 * time.Millisecond) // the sender's directory knows that, and nothing of what follows
-		for voter := range 3 {
-			net.Cut(c.Name(voter), c.Name(sender))
-		}
-		troupe.HandOver(c.Node(other), ref, c.Name(home))
-		net.Set(c.Name(home), c.Name(other), slow) // it waits for what it sent there
-		require.NoError(t, c.Node(sender).Send(ref, "Note", int64(7), int64(2)))
-		time.Sleep(time.Second)
-		c.Heal()
-		time.Sleep(time.Second)
-		heard := []int64{}
-		for _, r := range w.snapshot() {
-			if r.sender == 7 {
-				heard = append(heard, r.seq)
-			}
-		}
-		require.Equal(t, []int64{1, 2}, heard)
 	})
 }

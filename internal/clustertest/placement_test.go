@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"fmt"
@@ -24,21 +24,21 @@ func TestClusterBalanceLoad(t *testing.T) {
 	const actors, rate = 240, 20
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{
-			troupe.Virtual[notes]("notes", troupe.PlaceBy(troupe.PlaceLeastLoaded), troupe.BalanceLoad()),
-			troupe.Virtual[notes]("local", troupe.PlaceBy(troupe.PlaceLocal)),
+			troupe.Virtual[Notes]("notes", troupe.PlaceBy(troupe.PlaceLeastLoaded), troupe.BalanceLoad()),
+			troupe.Virtual[Notes]("local", troupe.PlaceBy(troupe.PlaceLocal)),
 		}
 	}
 	slow := func(_ int, cfg *troupe.Config) { cfg.Cluster.RebalanceRate = rate }
-	inCluster(t, troupetest.Config{Kinds: kinds, Node: slow}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Kinds: kinds, Node: slow}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		keepActive := func() {
 			for id := range int64(actors) {
-				_, err := where(c.Node(int(id%3)), troupe.ID("notes", id))
+				_, err := Where(c.Node(int(id%3)), troupe.ID("notes", id))
 				require.NoError(t, err)
 			}
 		}
 		keepActive()
 		for id := range int64(9) {
-			_, err := where(c.Node(0), troupe.ID("local", id))
+			_, err := Where(c.Node(0), troupe.ID("local", id))
 			require.NoError(t, err)
 		}
 		moved := func() (n int64) {
@@ -49,7 +49,7 @@ func TestClusterBalanceLoad(t *testing.T) {
 		}
 		time.Sleep(10 * time.Second)
 		before := moved()
-		l := startLoad(c, []int{0, 1, 2}, someRefs(20), true)
+		l := StartLoad(c, []int{0, 1, 2}, SomeRefs(20), true)
 		c.Add()
 		joined := time.Now()
 		for time.Since(joined) < 20*time.Second {
@@ -58,9 +58,9 @@ func TestClusterBalanceLoad(t *testing.T) {
 			keepActive() // those that moved, too
 			require.LessOrEqual(t, moved()-was, int64(2*3*rate), "a second of three nodes, and the edges of two")
 		}
-		requireNoErrors(t, l.end())
-		l.checkAll(w)
-		w.checkOrder(true)
+		RequireNoErrors(t, l.End())
+		l.CheckAll(w)
+		w.CheckOrder(true)
 		settled := moved()
 		require.Greater(t, settled, before)
 		for i := range 4 {
@@ -76,7 +76,7 @@ func TestClusterBalanceLoad(t *testing.T) {
 func TestBalanceLoadNeedsPlaceBy(t *testing.T) {
 	n, err := troupe.New(troupe.Config{})
 	require.NoError(t, err)
-	require.ErrorIs(t, n.Register(troupe.Virtual[notes]("notes", troupe.BalanceLoad())), troupe.ErrBadConfig)
+	require.ErrorIs(t, n.Register(troupe.Virtual[Notes]("notes", troupe.BalanceLoad())), troupe.ErrBadConfig)
 }
 
 // TestClusterPlacementPanics: a placement that panics costs nobody anything, its ids
@@ -85,10 +85,10 @@ func TestClusterPlacementPanics(t *testing.T) {
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[remote]("lost", troupe.PlaceBy(func(troupe.Ref, []troupe.Host, int) int { panic("no map") }))}
 	}
-	inCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		homes := map[string]bool{}
 		for id := range int64(20) {
-			at, err := where(c.Node(0), troupe.ID("lost", id))
+			at, err := Where(c.Node(0), troupe.ID("lost", id))
 			require.NoError(t, err)
 			homes[at] = true
 		}
@@ -101,11 +101,11 @@ func TestShardsAreNoted(t *testing.T) {
 	log := new(logText)
 	cfg := troupetest.Config{
 		Kinds: func(i int) []troupe.Kind {
-			return []troupe.Kind{troupe.Stub[notes](fmt.Sprint("guild", i), troupe.Shards(4))}
+			return []troupe.Kind{troupe.Stub[Notes](fmt.Sprint("guild", i), troupe.Shards(4))}
 		},
 		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}
-	inCluster(t, cfg, func(*testing.T, *troupetest.Cluster, *world) { time.Sleep(time.Second) })
+	InCluster(t, cfg, func(*testing.T, *troupetest.Cluster, *World) { time.Sleep(time.Second) })
 	all := strings.Join(log.take(), "\n")
 	require.NotEmpty(t, all)
 	require.NotContains(t, all, "number of shards not noted")
@@ -116,11 +116,11 @@ func TestShardsAreNoted(t *testing.T) {
 func TestShardsChanged(t *testing.T) {
 	shards := 4
 	kinds := func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Stub[notes]("guild", troupe.Shards(shards)), troupe.Stub[notes]("chat", troupe.Shards(2))}
+		return []troupe.Kind{troupe.Stub[Notes]("guild", troupe.Shards(shards)), troupe.Stub[Notes]("chat", troupe.Shards(2))}
 	}
 	log := new(logText)
 	cfg := troupetest.Config{Nodes: 1, Disk: true, Kinds: kinds, Logger: slog.New(slog.NewTextHandler(log, nil))}
-	inCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		for _, step := range []struct{ shards, warnings int }{{4, 0}, {8, 1}, {8, 0}} {
 			time.Sleep(time.Second)
 			c.Stop(0)

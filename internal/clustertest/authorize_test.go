@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"bytes"
@@ -11,7 +11,6 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,152 +24,20 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-// fromGate is an argument that gates send on their own account.
-type fromGate struct{ Text string }
-
-func (fromGate) GateCall() {}
-
-type fromGateArgs struct{ A0 fromGate }
-
-// marked has a method of each sort.
-type marked struct{ troupe.Actor }
-
-func markedMethod(name string, number int32, access troupe.Access) troupe.AnyMethod {
-	return &troupe.Method[struct{}, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: name, Number: number, Access: access},
-		Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
-	}
-}
-
-var markedMethods = []troupe.AnyMethod{
-	markedMethod("Say", 1, troupe.AccessClient),
-	markedMethod("GiveGold", 2, troupe.AccessServer),
-	markedMethod("Ban", 3, troupe.AccessSystem),
-	&troupe.Method[fromGateArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Session", Number: 4},
-		Invoke:     func(context.Context, any, *fromGateArgs, *struct{}) error { return nil },
-	},
-}
-
-func (*marked) TroupeMethods() []troupe.AnyMethod { return markedMethods }
-
 // openMethods are those of marked that a node which is only a gate may call.
 var openMethods = map[string]bool{"Say": true, "Session": true}
-
-// plainMethods has methods by reflection: none is marked.
-type plainMethods struct{ troupe.Actor }
-
-func (*plainMethods) Reset(context.Context) error { return nil }
-
-func (*plainMethods) Set(context.Context, string) error { return nil }
-
-func (*plainMethods) Stats(context.Context) (string, error) { return "", nil }
-
-func (p *plainMethods) Listen(context.Context) (bool, error) { return true, listenTo(p) }
-
-// heard counts what came through the topics.
-type heard struct {
-	mu   sync.Mutex
-	from map[string]int
-}
-
-func (h *heard) count(topic string) int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.from[topic]
-}
-
-func listenTo(p *plainMethods) error {
-	h, _ := troupe.Service[*heard](p)
-	for _, topic := range []string{"gate.x", "world"} {
-		_, err := troupe.Subscribe(p, topic, func(context.Context, int) {
-			h.mu.Lock()
-			defer h.mu.Unlock()
-			h.from[topic]++
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// callerKinds are the kinds of every node. hosts limits those without a Role.
-func callerKinds(hosts ...troupe.Option) []troupe.Kind {
-	return []troupe.Kind{
-		troupe.Virtual[marked]("player", hosts...),
-		troupe.Virtual[marked]("game-only", troupe.Role("game")),
-		troupe.Stub[marked]("stub", troupe.Shards(4), troupe.Role("game")),
-		troupe.Singleton[plainMethods]("single", troupe.Role("game")),
-		troupe.Pool[marked]("pool", troupe.Size(1)),
-		troupe.Local[marked]("local"),
-		troupe.Virtual[plainMethods]("plain", hosts...),
-		troupe.Virtual[marked]("gm-calls", troupe.Role("game"), troupe.Callers("gm")),
-		troupe.Virtual[marked]("gate-calls", troupe.Role("game"), troupe.Callers("gate")),
-	}
-}
-
-// callersWorld is a cluster over real TLS: n0 hosts, the others call.
-type callersWorld struct {
-	t     *testing.T
-	ca    *certs.CA
-	boot  []troupe.Server
-	drops chan troupe.DeadLetter
-	heard *heard
-}
-
-func (w *callersWorld) start(name string, granted, claimed []string, hosts ...troupe.Option) *troupe.Node {
-	n := w.make(name, granted, claimed, hosts...)
-	require.NoError(w.t, n.Start(bg))
-	w.t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(bg, 2*time.Second)
-		defer cancel()
-		_ = n.Stop(ctx) // the last voter alone cannot hand anything over
-	})
-	return n
-}
-
-func (w *callersWorld) make(name string, granted, claimed []string, hosts ...troupe.Option) *troupe.Node {
-	creds, err := w.ca.Credentials(name, granted, time.Hour)
-	require.NoError(w.t, err)
-	cfg := &troupe.ClusterConfig{
-		Name: "secure", Listen: "127.0.0.1:0", Credentials: creds, TTL: 2 * time.Second,
-		Join: []string{w.boot[0].Addr}, StartTimeout: 20 * time.Second, Roles: claimed,
-	}
-	if name == w.boot[0].Name {
-		cfg.Voter, cfg.Bootstrap, cfg.Listen, cfg.Join = true, w.boot, w.boot[0].Addr, nil
-	}
-	n, err := troupe.New(troupe.Config{
-		Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: cfg,
-		DeadLetter: func(d troupe.DeadLetter) { w.drops <- d },
-	})
-	require.NoError(w.t, err)
-	require.NoError(w.t, n.Register(callerKinds(hosts...)...))
-	troupe.Provide(n, w.heard)
-	return n
-}
-
-func startCallers(t *testing.T) (*callersWorld, *troupe.Node) {
-	ca, err := certs.NewCA("secure", time.Hour)
-	require.NoError(t, err)
-	w := &callersWorld{
-		t: t, ca: ca, boot: []troupe.Server{{Name: "n0", Addr: freeAddr(t)}},
-		drops: make(chan troupe.DeadLetter, 100), heard: &heard{from: make(map[string]int)},
-	}
-	return w, w.start("n0", []string{"voter", "game"}, []string{"game"})
-}
 
 // TestClusterGateMayCallWhatClientsMay: from a node whose certificate says gate,
 // every exported method of every kind is refused unless it is marked, also when
 // the node claims to be something else.
 func TestClusterGateMayCallWhatClientsMay(t *testing.T) {
-	w, game := startCallers(t)
+	w, game := StartCallers(t)
 	local, err := troupe.Spawn[marked](game, "local", nil)
 	require.NoError(t, err)
 	require.NoError(t, game.Call(bg, troupe.ID("single", 0), "Listen", nil))
 	for _, gate := range []*troupe.Node{
-		w.start("g1", []string{"gate"}, []string{"gate"}),
-		w.start("g2", []string{"gate"}, nil, troupe.Role("game")),
+		w.Start("g1", []string{"gate"}, []string{"gate"}),
+		w.Start("g2", []string{"gate"}, nil, troupe.Role("game")),
 	} {
 		for _, m := range game.Members() {
 			if m.Name == gate.Name() {
@@ -215,7 +82,7 @@ func TestClusterGateMayCallWhatClientsMay(t *testing.T) {
 // TestClusterGateMayNotHost: with the certificate of a gate a node hosts only
 // what names its role, whatever it says about itself.
 func TestClusterGateMayNotHost(t *testing.T) {
-	w, _ := startCallers(t)
+	w, _ := StartCallers(t)
 	err := w.make("g1", []string{"gate"}, nil).Start(bg)
 	require.ErrorContains(t, err, `"g1" wants to host "plain"`)
 }
@@ -223,10 +90,10 @@ func TestClusterGateMayNotHost(t *testing.T) {
 // TestClusterGateMayPublishToGates: topics of the game are not for gates.
 func TestClusterGateMayPublishToGates(t *testing.T) {
 	const patience = 30 * time.Second // a node that lost its lease on a busy machine is back by then
-	w, game := startCallers(t)
+	w, game := StartCallers(t)
 	require.NoError(t, game.Call(bg, troupe.ID("single", 0), "Listen", nil))
-	gate := w.start("g1", []string{"gate"}, nil, troupe.Role("game"))
-	tools := w.start("t1", []string{"tools"}, []string{"tools"})
+	gate := w.Start("g1", []string{"gate"}, nil, troupe.Role("game"))
+	tools := w.Start("t1", []string{"tools"}, []string{"tools"})
 	publish := func(n *troupe.Node, topic string) {
 		t.Helper()
 		require.NoError(t, troupe.Publish(n, topic, 1))
@@ -246,9 +113,9 @@ func TestClusterGateMayPublishToGates(t *testing.T) {
 // TestClusterCallers: a kind names the roles that may call it, and system
 // methods are for those who run the cluster.
 func TestClusterCallers(t *testing.T) {
-	w, game := startCallers(t)
-	tools := w.start("t1", []string{"tools"}, []string{"tools"})
-	gm := w.start("m1", []string{"gm"}, []string{"gm"})
+	w, game := StartCallers(t)
+	tools := w.Start("t1", []string{"tools"}, []string{"tools"})
+	gm := w.Start("m1", []string{"gm"}, []string{"gm"})
 	for _, row := range []struct {
 		from         *troupe.Node
 		kind, method string
@@ -274,70 +141,6 @@ func TestClusterCallers(t *testing.T) {
 	}
 }
 
-// TestClusterNobodyPretends: a node speaks for no actor that it may not host, and passes
-// on no message that cannot have come to it.
-func TestClusterNobodyPretends(t *testing.T) {
-	w, game := startCallers(t)
-	for _, n := range []*troupe.Node{
-		w.start("g1", []string{"gate"}, []string{"gate"}),
-		w.start("t1", []string{"tools"}, []string{"tools"}),
-		w.start("n1", []string{"game"}, []string{"game"}),
-	} {
-		require.NoError(t, n.Call(bg, troupe.Ref{Kind: "pool", Node: "n0"}, "Say", nil), "it is connected")
-	}
-	const huge = 1 << 62
-	nobody, other := troupe.Ref{}, troupe.ID("game-only", 2)
-	for _, row := range []struct {
-		node, to, method string
-		from             troupe.Ref
-		hops             uint64
-		ok               bool
-	}{
-		{"g1", "player", "Say", nobody, 1, true},
-		{"g1", "player", "Say", other, 1, false},
-		{"g1", "player", "Say", other, 2, false},
-		{"t1", "player", "Say", other, 1, false},
-		{"t1", "game-only", "Say", other, 2, false},
-		{"t1", "game-only", "Ban", nobody, 2, false},
-		{"t1", "pool", "Ban", nobody, 2, false},
-		{"n1", "game-only", "Ban", nobody, 2, true},
-	} {
-		err := troupe.Pretend(game, row.node, troupe.ID(row.to, 1), row.method, row.from, huge, row.hops)
-		if row.ok {
-			require.NoError(t, err, "%+v", row)
-		} else {
-			require.ErrorIs(t, err, troupe.ErrAccess, "%+v", row)
-		}
-	}
-	require.NoError(t, troupe.Heard(game, other, 1), "the real one is still heard")
-	require.NoError(t, troupe.Pretend(game, "n1", other, "Say", other, huge, 1), "of a node that may host it")
-}
-
-// TestClusterOnlyTheAskedAnswer: a reply counts only if it comes from the node that the
-// call went to.
-func TestClusterOnlyTheAskedAnswer(t *testing.T) {
-	inCluster(t, troupetest.Config{Kinds: remoteKinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
-		done := make(chan error, 1)
-		call := func(id int64) {
-			ctx, cancel := context.WithTimeout(bg, time.Minute)
-			defer cancel()
-			done <- c.Node(0).Call(ctx, troupe.ID("remote", id), "Block", nil)
-		}
-		for _, test := range []struct {
-			from string
-			want error
-		}{{"n2", context.DeadlineExceeded}, {"n1", nil}} {
-			go call(1)
-			time.Sleep(time.Second)
-			synctest.Wait()
-			calls, err := troupe.Answer(c.Node(0), test.from)
-			require.NoError(t, err)
-			require.Equal(t, 1, calls)
-			require.ErrorIs(t, <-done, test.want, test.from)
-		}
-	})
-}
-
 // What the metadata store's requests look like; see internal/metastore/rpc.go.
 const (
 	requestStatus  = 1
@@ -358,15 +161,6 @@ func (silent) HandleBatchEnd(transport.Link, transport.Lane) {}
 func (silent) HandleDrop(transport.Link, transport.Lane, []byte, error) {}
 
 func (silent) HandlePeer(transport.PeerEvent) {}
-
-// freeAddr returns an address on loopback on which nobody listens.
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer ln.Close()
-	return ln.Addr().String()
-}
 
 // TestClusterGateCertificate: who has the certificate of a gate, over real TLS,
 // can be a member and reach actors, and nothing else: neither reach the log, nor
@@ -408,7 +202,7 @@ func TestClusterGateCertificate(t *testing.T) {
 
 	// What a gate needs; TestClusterGateMayCallWhatClientsMay has the rest.
 	require.Eventually(t, func() bool { return len(game.Members()) == 2 }, 10*time.Second, 10*time.Millisecond)
-	_, err = where(gate, troupe.ID("remote", 1))
+	_, err = Where(gate, troupe.ID("remote", 1))
 	require.ErrorIs(t, err, troupe.ErrAccess, "the node that has the actor answered")
 
 	// What it does not.
@@ -519,7 +313,7 @@ func single(t *testing.T, net *memory.Network, name, cluster, dir string, join .
 	t.Helper()
 	begin := time.Now()
 	n, err := troupe.New(troupe.Config{Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: &troupe.ClusterConfig{
-		Name: cluster, Listen: name, Voter: true, DataDir: dir, Dev: true, TTL: ttl, StartTimeout: 5 * time.Second,
+		Name: cluster, Listen: name, Voter: true, DataDir: dir, Dev: true, TTL: TTL, StartTimeout: 5 * time.Second,
 		Bootstrap: []troupe.Server{{Name: name, Addr: name}}, Join: join,
 		Clock:     func() int64 { return int64(time.Since(begin)) },
 		Transport: func(tc transport.Config) transport.Config { return net.Config(name, tc) },
@@ -569,19 +363,19 @@ func TestClusterSecondBootstrap(t *testing.T) {
 // TestClusterTwins: two processes with one name. The second waits for the
 // first's lease and gives up; the first goes on.
 func TestClusterTwins(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *world) {
-		ref := ownedBy(t, c, 0, "n3", 1)[0]
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+		ref := OwnedBy(t, c, 0, "n3", 1)[0]
 		begin := time.Now()
 		twin, err := troupe.New(troupe.Config{Name: "n3", Logger: slog.New(slog.DiscardHandler), Cluster: &troupe.ClusterConfig{
-			Name: "test", Listen: "n3b", Dev: true, TTL: ttl, StartTimeout: 4 * ttl, Join: []string{"n0", "n1", "n2"},
+			Name: "test", Listen: "n3b", Dev: true, TTL: TTL, StartTimeout: 4 * TTL, Join: []string{"n0", "n1", "n2"},
 			Clock:     func() int64 { return int64(time.Since(begin)) },
 			Transport: func(tc transport.Config) transport.Config { return c.Network().Config("n3b", tc) },
 		}})
 		require.NoError(t, err)
-		ctx, cancel := context.WithTimeout(bg, 4*ttl)
+		ctx, cancel := context.WithTimeout(bg, 4*TTL)
 		defer cancel()
 		require.Error(t, twin.Start(ctx))
-		at, err := where(c.Node(0), ref)
+		at, err := Where(c.Node(0), ref)
 		require.NoError(t, err)
 		require.Equal(t, "n3", at)
 		require.Len(t, c.Node(0).Members(), 4)
@@ -609,7 +403,7 @@ func TestClusterTLS(t *testing.T) {
 			Name: "secure", Listen: s.Addr, Voter: true, Bootstrap: servers, Credentials: creds, TTL: 2 * time.Second,
 		}})
 		require.NoError(t, err)
-		require.NoError(t, n.Register(troupe.Virtual[remote]("remote", onNode("n1"))))
+		require.NoError(t, n.Register(troupe.Virtual[remote]("remote", OnNode("n1"))))
 		nodes = append(nodes, n)
 		go func() { errs <- n.Start(bg) }()
 	}
@@ -624,7 +418,7 @@ func TestClusterTLS(t *testing.T) {
 		}
 	}()
 	require.Eventually(t, func() bool { return len(nodes[0].Members()) == len(nodes) }, 10*time.Second, 10*time.Millisecond)
-	at, err := where(nodes[0], troupe.ID("remote", 1))
+	at, err := Where(nodes[0], troupe.ID("remote", 1))
 	require.NoError(t, err)
 	require.Equal(t, "n1", at)
 
@@ -653,25 +447,4 @@ func TestClusterTLS(t *testing.T) {
 	}
 	require.Error(t, err)
 	require.NotErrorIs(t, err, context.DeadlineExceeded, "a foreign certificate was not refused")
-}
-
-// TestClusterMalformedFrame: what cannot be read ends its connection with the reason, and
-// the next connection works.
-func TestClusterMalformedFrame(t *testing.T) {
-	inCluster(t, troupetest.Config{Kinds: remoteKinds}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
-		_, err := where(c.Node(0), troupe.ID("remote", 2))
-		require.NoError(t, err)
-		for _, frame := range [][]byte{{99}, {1, 0xff}, {1, 0, 1}, {2, 77}, {3, 9}, {4}} {
-			ended := make(chan error, 1)
-			go func() { ended <- c.Node(0).Call(bg, troupe.ID("remote", 1), "Block", nil) }()
-			synctest.Wait()
-			require.NoError(t, troupe.SendFrame(c.Node(0), "n1", frame))
-			err := <-ended
-			require.ErrorIs(t, err, troupe.ErrUnreachable, "%v", frame)
-			require.ErrorIs(t, err, transport.ErrMalformed, "%v", frame)
-			at, err := where(c.Node(0), troupe.ID("remote", 2))
-			require.NoError(t, err)
-			require.Equal(t, "n1", at)
-		}
-	})
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 // TestClusterLeaseGivenUp: a lease that the log grants after the caller's context has
 // ended is given back.
 func TestClusterLeaseGivenUp(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		c.Isolate(leader(t, c, 4))
 		short, cancel := context.WithTimeout(bg, 300*time.Millisecond)
 		defer cancel()
@@ -38,7 +38,7 @@ func TestClusterLeaseGivenUp(t *testing.T) {
 // TestClusterLeaseCutOff: a lease ends with its node's session, also while a renewal is
 // under way: another node may have it from then on.
 func TestClusterLeaseCutOff(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		l, err := c.Node(3).AcquireLease(bg, "x", 10*time.Second)
 		require.NoError(t, err)
 		time.Sleep(2400 * time.Millisecond) // just before it is renewed
@@ -47,18 +47,6 @@ func TestClusterLeaseCutOff(t *testing.T) {
 		require.NoError(t, err)
 		require.Greater(t, next.Epoch(), l.Epoch())
 		require.ErrorIs(t, l.Err(), troupe.ErrLeaseLost, "two holders")
-	})
-}
-
-// TestClusterLeaseRefused: when the log says that the lease is another's, or nobody's,
-// it is lost at once.
-func TestClusterLeaseRefused(t *testing.T) {
-	inCluster(t, troupetest.Config{Nodes: 4}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
-		l, err := c.Node(3).AcquireLease(bg, "x", 20*time.Second)
-		require.NoError(t, err)
-		require.NoError(t, troupe.DropLease(c.Node(3), l))
-		time.Sleep(6 * time.Second) // it is renewed every 5 s
-		require.ErrorIs(t, l.Err(), troupe.ErrLeaseLost)
 	})
 }
 
@@ -77,7 +65,7 @@ func TestClusterAskedWhileJoining(t *testing.T) {
 				}
 				_ = n.Send(troupe.ID("notes", 1), "Note", 0, 0)
 				_ = n.Send(troupe.ID("asker", 0), "Ask")
-				_ = troupe.Publish(n, "news", news{})
+				_ = troupe.Publish(n, "news", News{})
 				_, _ = n.Members(), n.Voters()
 				_, err := n.AcquireLease(bg, "x", 0)
 				_, err2 := n.NewIDSource(bg, "items", since1999)
@@ -88,12 +76,12 @@ func TestClusterAskedWhileJoining(t *testing.T) {
 		}()
 	}
 	kinds := func(int) []troupe.Kind {
-		return []troupe.Kind{troupe.Virtual[notes]("notes"), troupe.Pool[asker]("asker")}
+		return []troupe.Kind{troupe.Virtual[Notes]("notes"), troupe.Pool[asker]("asker")}
 	}
-	inCluster(t, troupetest.Config{Setup: setup, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *world) {
+	InCluster(t, troupetest.Config{Setup: setup, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		time.Sleep(3 * time.Second) // locateLater pauses for up to a second, and the claim follows
 		require.NotZero(t, refused)
-		require.GreaterOrEqual(t, w.count(), refused, "what was sent meanwhile has waited")
+		require.GreaterOrEqual(t, w.Count(), refused, "what was sent meanwhile has waited")
 		_, err := c.Node(0).NewIDSource(bg, "items", since1999)
 		require.NoError(t, err)
 	})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"sync"
@@ -65,7 +65,7 @@ func TestClusterIDsOfOnePool(t *testing.T) {
 			require.Same(t, early, again)
 		}
 	}
-	inCluster(t, troupetest.Config{Setup: setup}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	InCluster(t, troupetest.Config{Setup: setup}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		late, err := c.Node(0).NewIDSource(bg, "early", since1999)
 		require.NoError(t, err)
 		mintBoth(t, early, late)
@@ -95,7 +95,7 @@ func TestClusterIDsOfOnePool(t *testing.T) {
 func TestClusterIDsWhenTheClockIsSet(t *testing.T) {
 	for _, wrong := range []time.Duration{20 * time.Second, time.Hour, 30 * 24 * time.Hour} {
 		t.Run(wrong.String(), func(t *testing.T) {
-			inCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+			InCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 				var ahead atomic.Int64
 				clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 				ids, err := c.Node(1).NewIDSource(t.Context(), "items", troupe.SnowflakeConfig{Clock: clock})
@@ -121,7 +121,7 @@ func TestClusterIDsWhenTheClockIsSet(t *testing.T) {
 func TestClusterIDsAfterCut(t *testing.T) {
 	for name, ttl := range map[string]time.Duration{"lease lost": 3 * time.Second, "lease kept": 30 * time.Second} {
 		t.Run(name, func(t *testing.T) {
-			inCluster(t, troupetest.Config{TTL: ttl}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+			InCluster(t, troupetest.Config{TTL: ttl}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 				ids, err := c.Node(2).NewIDSource(bg, "items", since1999)
 				require.NoError(t, err)
 				c.Isolate(2)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package troupe_test
+package clustertest
 
 import (
 	"context"
@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -46,7 +45,7 @@ func (s *sticky) Hang(context.Context) error {
 // that stay on the node from saving, nor the others from taking over at once.
 func TestStopAndActorThatCannotMove(t *testing.T) {
 	var hang chan struct{}
-	inCluster(t, troupetest.Config{
+	InCluster(t, troupetest.Config{
 		Kinds: func(int) []troupe.Kind {
 			return []troupe.Kind{troupe.Virtual[sticky]("notes"), troupe.Pool[till]("till", troupe.Size(3))}
 		},
@@ -56,9 +55,9 @@ func TestStopAndActorThatCannotMove(t *testing.T) {
 			}
 			troupe.Provide(n, hang)
 		},
-	}, func(t *testing.T, c *troupetest.Cluster, _ *world) {
+	}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		defer close(hang)
-		stuck := ownedBy(t, c, 0, c.Name(0), 1)[0]
+		stuck := OwnedBy(t, c, 0, c.Name(0), 1)[0]
 		require.NoError(t, c.Node(0).Send(stuck, "Hang"))
 		for id := range int64(3) {
 			require.NoError(t, c.Node(0).Send(troupe.ID("till", id), "Note"))
@@ -71,7 +70,7 @@ func TestStopAndActorThatCannotMove(t *testing.T) {
 		require.ErrorContains(t, err, "1 actor ")
 		require.Equal(t, int64(3), tillsSaved.Load())
 		began := time.Now()
-		at, err := where(c.Node(1), stuck)
+		at, err := Where(c.Node(1), stuck)
 		require.NoError(t, err)
 		require.NotEqual(t, c.Name(0), at)
 		require.Less(t, time.Since(began), time.Second, "the session was closed")
