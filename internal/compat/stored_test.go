@@ -30,9 +30,11 @@ import (
 )
 
 // write is how a version that counts as released stores its world, once, from a checkout
-// of that version. The folder must not exist:
+// of that version. Each program has its own test and its own folders. The folder must not
+// exist:
 //
-//	go test -run Stored -write testdata/v2 .
+//	go test -run 'TestStored$' -write testdata/v3 .
+//	go test -run 'TestStoredB20e2b3$' -write b20e2b3/testdata/v3 .
 var write = flag.String("write", "", "store a new world in this `folder`")
 
 // prefix is what the names of tables begin with in the dumps.
@@ -107,7 +109,7 @@ func TestStored(t *testing.T) {
 			t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
 				log := filepath.Join(t.TempDir(), "log")
 				unpack(t, filepath.Join(dir, d.name+".log.tar.gz"), log)
-				address, tables := d.restore(t, dir)
+				address, tables := d.restore(t, dir, Types())
 				for range 2 { // what is written today opens, too
 					visit(t, log, func() (orm.Store, error) { return d.open(t.Context(), address, tables) })
 				}
@@ -177,7 +179,7 @@ func normal(s Sheet) Sheet {
 }
 
 // restore brings a stored database back and returns where it is.
-func (d database) restore(t *testing.T, dir string) (address, tables string) {
+func (d database) restore(t *testing.T, dir string, types []*orm.Type) (address, tables string) {
 	if d.variable == "" {
 		address = filepath.Join(t.TempDir(), "world.db")
 		if err := os.WriteFile(address, gunzip(t, filepath.Join(dir, d.name+".db.gz")), 0o644); err != nil {
@@ -187,13 +189,7 @@ func (d database) restore(t *testing.T, dir string) (address, tables string) {
 	}
 	address = server(t, d)
 	tables = prefix + strings.ToLower(rand.Text()[:8]) + "_"
-	t.Cleanup(func() {
-		for _, typ := range Types() {
-			if err := d.run(context.Background(), address, "drop table if exists "+tables+typ.Name()); err != nil {
-				t.Error(err)
-			}
-		}
-	})
+	t.Cleanup(func() { d.drop(t, address, tables, types) })
 	text, err := os.ReadFile(filepath.Join(dir, d.name+".sql"))
 	if err == nil {
 		err = d.run(t.Context(), address, strings.ReplaceAll(string(text), prefix, tables))
@@ -202,6 +198,56 @@ func (d database) restore(t *testing.T, dir string) (address, tables string) {
 		t.Fatal(err)
 	}
 	return address, tables
+}
+
+// drop removes the tables of the document types from a server.
+func (d database) drop(t *testing.T, address, tables string, types []*orm.Type) {
+	for _, typ := range types {
+		if err := d.run(context.Background(), address, "drop table if exists "+tables+typ.Name()); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// create returns the address for a new world, whose tables begin with prefix.
+func (d database) create(t *testing.T, types []*orm.Type) string {
+	if d.variable == "" {
+		return filepath.Join(t.TempDir(), "world.db")
+	}
+	address := server(t, d)
+	t.Cleanup(func() { d.drop(t, address, prefix, types) })
+	return address
+}
+
+// save writes the documents of a new world into dir, for restore.
+func (d database) save(t *testing.T, address, dir string, types []*orm.Type) {
+	if d.variable == "" {
+		data, err := os.ReadFile(address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		gzipTo(t, filepath.Join(dir, d.name+".db.gz"), data)
+		return
+	}
+	args := append(d.dump[1:], address)
+	if d.name == "mariadb" {
+		cfg, err := mysql.ParseDSN(address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		args = append(d.dump[1:], "--user="+cfg.User, cfg.DBName)
+		for _, typ := range types {
+			args = append(args, prefix+typ.Name())
+		}
+	}
+	out, err := exec.Command(d.dump[0], args...).Output()
+	if err != nil {
+		t.Fatal(d.dump[0], err)
+	}
+	out = regexp.MustCompile(`(?m)^\\.*\n`).ReplaceAll(out, nil) // commands of psql
+	if err := os.WriteFile(filepath.Join(dir, d.name+".sql"), out, 0o644); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func server(t *testing.T, d database) string {
@@ -223,10 +269,7 @@ func store(t *testing.T, dir string) {
 	}
 	for _, d := range databases {
 		log := filepath.Join(t.TempDir(), "log")
-		address := filepath.Join(t.TempDir(), "world.db")
-		if d.variable != "" {
-			address = server(t, d)
-		}
+		address := d.create(t, Types())
 		for range 2 { // the second time with a log that has a history
 			s, err := d.open(ctx, address, prefix)
 			if err != nil {
@@ -242,33 +285,7 @@ func store(t *testing.T, dir string) {
 			}
 		}
 		pack(t, log, filepath.Join(dir, d.name+".log.tar.gz"))
-		if d.variable == "" {
-			data, err := os.ReadFile(address)
-			if err != nil {
-				t.Fatal(err)
-			}
-			gzipTo(t, filepath.Join(dir, d.name+".db.gz"), data)
-			continue
-		}
-		args := append(d.dump[1:], address)
-		if d.name == "mariadb" {
-			cfg, err := mysql.ParseDSN(address)
-			if err != nil {
-				t.Fatal(err)
-			}
-			args = append(d.dump[1:], "--user="+cfg.User, cfg.DBName, prefix+"sheet", prefix+"diary")
-		}
-		out, err := exec.Command(d.dump[0], args...).Output()
-		if err != nil {
-			t.Fatal(d.dump[0], err)
-		}
-		out = regexp.MustCompile(`(?m)^\\.*\n`).ReplaceAll(out, nil) // commands of psql
-		if err := os.WriteFile(filepath.Join(dir, d.name+".sql"), out, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		if err := d.run(ctx, address, "drop table "+prefix+"sheet, "+prefix+"diary"); err != nil {
-			t.Fatal(err)
-		}
+		d.save(t, address, dir, Types())
 	}
 }
 
@@ -322,6 +339,9 @@ func unpack(t *testing.T, file, dir string) {
 		}
 		path := filepath.Join(dir, filepath.FromSlash(h.Name))
 		if h.FileInfo().IsDir() {
+			if err := os.MkdirAll(path, 0o755); err != nil {
+				t.Fatal(err)
+			}
 			continue
 		}
 		data, err := io.ReadAll(r)
