@@ -75,18 +75,22 @@ func TestStoredB20e2b3(t *testing.T) {
 	if err != nil || len(versions) == 0 {
 		t.Fatal("there is no stored world", err)
 	}
+	// The subtests mostly wait for timers, so they run concurrently regardless of -parallel.
+	var all sync.WaitGroup
 	for _, dir := range versions {
 		for _, d := range databases {
-			t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
-				t.Parallel()
-				s := site{database: d, dir: t.TempDir()}
-				unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-				s.address, s.tables = d.restore(t, dir, game.Types())
-				gifts := resume(t, s)
-				reopen(t, s, gifts)
+			all.Go(func() {
+				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
+					s := site{database: d, dir: t.TempDir()}
+					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
+					s.address, s.tables = d.restore(t, dir, game.Types())
+					gifts := resume(t, s)
+					reopen(t, s, gifts)
+				})
 			})
 		}
 	}
+	all.Wait()
 }
 
 // resume opens the stored world. It returns the gifts that the players have afterwards.
