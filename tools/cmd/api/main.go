@@ -1,80 +1,70 @@
 // SPDX-License-Identifier: MIT
 
-// Api compares the public API of all modules with that of an older commit. What a program
-// of a user could trip over is an error, unless a file lists it with the reason.
+// Api compares the API of the public modules with that of released commits. An incompatible
+// change is an error, unless the exceptions file lists it with a reason.
 package main
 
 import (
 	"errors"
 	"flag"
 	"fmt"
-	"go/types"
+	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/packages"
-
-	"github.com/troupe-go/troupe/tools/internal/repo"
 )
 
 func main() {
 	root := flag.String("root", ".", "top of the repository")
-	since := flag.String("since", "", "the `commit` to compare with")
-	except := flag.String("except", "", "`file` of changes that are meant, each below a comment with its reason")
+	since := flag.String("since", "", "comma-separated `commits` to compare with")
+	except := flag.String("except", "", "`file` of intended changes, each below a comment with its reason")
 	flag.Parse()
 	if err := run(*root, *since, *except); err != nil {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		os.Exit(1)
 	}
+	fmt.Printf("the public API is compatible with %s\n", *since)
 }
 
-func run(root, since, except string) (err error) {
+func run(root, since, except string) error {
+	commits := strings.Split(since, ",")
+	if slices.Contains(commits, "") {
+		return fmt.Errorf("-since %q: want one or more commits, separated by commas", since)
+	}
 	text, err := os.ReadFile(except)
 	if err != nil {
 		return err
 	}
-	meant, err := exceptions(string(text))
+	intended, err := exceptions(string(text))
 	if err != nil {
 		return fmt.Errorf("%s: %w", except, err)
 	}
-	tmp, err := os.MkdirTemp("", "api")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
-	old := filepath.Join(tmp, "old")
-	if err := repo.Export(root, since, old); err != nil {
-		return err
-	}
-	dirs, err := repo.Public(old)
+	l := newLoader()
+	now, err := l.load(root)
 	if err != nil {
 		return err
 	}
 	var errs []error
-	for _, dir := range dirs {
-		found, err := changes(filepath.Join(old, dir), filepath.Join(root, dir))
+	unused := slices.Clone(intended)
+	for _, commit := range commits {
+		old, err := l.loadCommit(root, commit)
 		if err != nil {
-			return err
+			return fmt.Errorf("commit %s: %w", commit, err)
 		}
-		for _, change := range found {
-			if i := slices.Index(meant, change); i >= 0 {
-				meant = slices.Delete(meant, i, i+1)
-				continue
-			}
-			errs = append(errs, errors.New(change))
+		found := changes(old, now)
+		unused = slices.DeleteFunc(unused, func(change string) bool { return slices.Contains(found, change) })
+		found = slices.DeleteFunc(found, func(change string) bool { return slices.Contains(intended, change) })
+		if len(found) > 0 {
+			errs = append(errs, fmt.Errorf("incompatible changes since %s; restore the old API, or list each change in %s with a reason:\n%s",
+				commit, except, strings.Join(found, "\n")))
 		}
 	}
-	if len(errs) > 0 {
-		return fmt.Errorf("since %s, programs of users would break; add, deprecate, or list in %s with the reason:\n%w", since, except, errors.Join(errs...))
+	if len(unused) > 0 {
+		errs = append(errs, fmt.Errorf("%s lists changes that no comparison found: %q", except, unused))
 	}
-	if len(meant) > 0 {
-		return fmt.Errorf("%s lists what is no change: %q", except, meant)
-	}
-	fmt.Printf("the API of %d modules has all that that of %s has\n", len(dirs), since)
-	return nil
+	return errors.Join(errs...)
 }
 
 // exceptions returns the lines of a file that are not comments. Each paragraph begins with
@@ -95,55 +85,19 @@ func exceptions(text string) ([]string, error) {
 	return list, nil
 }
 
-// changes returns what the module in now lacks of the module in old.
-func changes(old, now string) ([]string, error) {
-	from, err := load(old)
-	if err != nil {
-		return nil, err
-	}
-	to, err := load(now)
-	if err != nil {
-		return nil, err
-	}
+// changes returns the incompatible changes from old to now. Package apidiff compares the
+// types of other packages by name only, so it misses changes behind an alias of an internal type.
+func changes(old, now api) []string {
 	var list []string
-	for _, c := range apidiff.ModuleChanges(from, to).Changes {
-		if !c.Compatible {
-			list = append(list, strings.ReplaceAll(c.Message, "\n", " "))
+	for _, path := range slices.Sorted(maps.Keys(old)) {
+		from, to := &apidiff.Module{Path: path, Packages: old[path]}, &apidiff.Module{Path: path, Packages: now[path]}
+		first := len(list)
+		for _, c := range apidiff.ModuleChanges(from, to).Changes {
+			if !c.Compatible {
+				list = append(list, strings.ReplaceAll(c.Message, "\n", " "))
+			}
 		}
+		slices.Sort(list[first:])
 	}
-	slices.Sort(list)
-	return list, nil
-}
-
-// load returns the packages of a module that users can import.
-func load(dir string) (*apidiff.Module, error) {
-	config := &packages.Config{Mode: packages.NeedName | packages.NeedModule, Dir: dir}
-	all, err := packages.Load(config, "./...") // names first: what has types is compiled
-	if err != nil {
-		return nil, err
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("%s has no packages", dir)
-	}
-	var public []string
-	for _, p := range all {
-		if p.Name != "main" && !slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
-			public = append(public, p.PkgPath)
-		}
-	}
-	var loaded []*packages.Package
-	if len(public) > 0 {
-		config.Mode |= packages.NeedTypes
-		if loaded, err = packages.Load(config, public...); err != nil {
-			return nil, err
-		}
-	}
-	var list []*types.Package
-	for _, p := range loaded {
-		for _, e := range p.Errors {
-			return nil, fmt.Errorf("%s: %w", p.PkgPath, e)
-		}
-		list = append(list, p.Types)
-	}
-	return &apidiff.Module{Path: all[0].Module.Path, Packages: list}, nil
+	return list
 }
