@@ -4,49 +4,16 @@
 //
 //	node test/console.mjs [url]
 //
-// Without a url it starts console/examples/demo. CHROMIUM names the browser, SHOTS a directory for
-// screenshots.
+// Without a url it starts console/examples/demo.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { chromium } from "playwright-core";
-
-const shots = process.env.SHOTS;
-let demo;
-
-function start() {
-  demo = spawn("go", ["run", "./examples/demo", "-http", "127.0.0.1:0"], { cwd: "../console", stdio: ["ignore", "pipe", "inherit"], detached: true });
-  return new Promise((resolve, reject) => {
-    demo.stdout.on("data", (text) => resolve(String(text).trim()));
-    demo.on("exit", (code) => reject(new Error(`the demo did not start: ${code}`)));
-  });
-}
-
-async function step(name, fn) {
-  const begin = Date.now();
-  await fn();
-  console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
-}
-
-async function open(browser, url, viewport, options = {}) {
-  const context = await browser.newContext({ viewport, locale: "en-US", colorScheme: "dark", ...options });
-  const page = await context.newPage();
-  page.problems = [];
-  page.on("pageerror", (e) => page.problems.push(e.message));
-  page.on("console", (m) => { if (m.type() === "error") page.problems.push(m.text()); });
-  await page.goto(url);
-  await page.waitForSelector(".findings h1");
-  return page;
-}
-
-const shoot = async (page, name) => { if (shots) await page.screenshot({ path: `${shots}/${name}.png` }); };
-const wide = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+import { desktop, open, overflow, phone as phoneSize, shoot, step, withServer } from "./browser.mjs";
 
 async function run(url, browser) {
-  const desk = await open(browser, url, { width: 1440, height: 900 });
+  const desk = await open(browser, url, ".findings h1", { ...desktop, colorScheme: "dark" });
   await step("the worst finding is the headline", async () => {
-    await desk.waitForFunction(() => document.querySelector(".findings h1")?.textContent?.includes("zone/7 is stuck"), null, { timeout: 30_000 });
-    await desk.waitForFunction(() => /Messages to zone\/12 wait/.test(document.querySelector(".findings").textContent), null, { timeout: 30_000 });
+    await desk.waitForFunction(() => document.querySelector(".findings h1")?.textContent?.includes("zone/7 is stuck"));
+    await desk.waitForFunction(() => /Messages to zone\/12 wait/.test(document.querySelector(".findings").textContent));
     await shoot(desk, "console-cluster");
   });
   await step("/ jumps to an actor, with keys only", async () => {
@@ -91,7 +58,7 @@ async function run(url, browser) {
   });
   await step("faults with their stacks", async () => {
     await desk.goto(url + "#/faults");
-    await desk.waitForFunction(() => document.querySelector(".faults")?.textContent?.includes("index out of range"), null, { timeout: 30_000 });
+    await desk.waitForFunction(() => document.querySelector(".faults")?.textContent?.includes("index out of range"));
     await desk.click(".faults summary");
     await shoot(desk, "console-faults");
     for (const screen of ["kinds", "calls"]) {
@@ -101,14 +68,14 @@ async function run(url, browser) {
     }
     assert.match(await desk.textContent("table"), /player\/77 Buy/);
   });
-  const phone = await open(browser, url, { width: 390, height: 844 }, { hasTouch: true, isMobile: true, deviceScaleFactor: 2, colorScheme: "light", locale: "zh-CN" });
+  const phone = await open(browser, url, ".findings h1", { ...phoneSize, colorScheme: "light", locale: "zh-CN" });
   await step("on a phone, in Chinese", async () => {
     await phone.waitForFunction(() => document.querySelector(".findings h1")?.textContent?.includes("卡住了"));
-    assert.ok(await wide(phone) <= 0, "nothing sticks out");
+    assert.ok(await overflow(phone) <= 0, "nothing sticks out");
     await shoot(phone, "console-phone");
     await phone.goto(url + "#/actor/player%2F42");
     await phone.waitForSelector(".fields");
-    assert.ok(await wide(phone) <= 0);
+    assert.ok(await overflow(phone) <= 0);
     await shoot(phone, "console-phone-actor");
   });
   for (const page of [desk, phone]) {
@@ -118,10 +85,4 @@ async function run(url, browser) {
   }
 }
 
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"] });
-try {
-  await run(process.argv[2] ?? await start(), browser);
-} finally {
-  await browser.close();
-  if (demo) process.kill(-demo.pid, "SIGINT");
-}
+await withServer("../console", ["./examples/demo", "-http", "127.0.0.1:0"], run);

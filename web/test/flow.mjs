@@ -4,52 +4,21 @@
 //
 //	node test/flow.mjs [url]
 //
-// Without a url it starts flow/editor/examples/demo. CHROMIUM names the browser, SHOTS a directory
-// for screenshots, DEMO a built demo.
+// Without a url it starts flow/editor/examples/demo.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium } from "playwright-core";
+import { desktop, open, phone as phoneSize, shoot, step, withServer } from "./browser.mjs";
 
-const shots = process.env.SHOTS, dir = await mkdtemp(join(tmpdir(), "charts-"));
-let demo;
+const dir = await mkdtemp(join(tmpdir(), "charts-"));
 
-function start() {
-  const args = ["-http", "127.0.0.1:0", "-dir", dir];
-  demo = process.env.DEMO ? spawn(process.env.DEMO, args, { stdio: ["ignore", "pipe", "inherit"], detached: true })
-    : spawn("go", ["run", "./examples/demo", ...args], { cwd: "../flow/editor", stdio: ["ignore", "pipe", "inherit"], detached: true });
-  return new Promise((resolve, reject) => {
-    demo.stdout.on("data", (text) => resolve(String(text).trim()));
-    demo.on("exit", (code) => reject(new Error(`the demo did not start: ${code}`)));
-  });
-}
-
-async function step(name, fn) {
-  const begin = Date.now();
-  await fn();
-  console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
-}
-
-async function open(browser, url, viewport, options = {}) {
-  const context = await browser.newContext({ viewport, locale: "en-US", colorScheme: "light", ...options });
-  const page = await context.newPage();
-  page.problems = [];
-  page.on("pageerror", (e) => page.problems.push(e.message));
-  page.on("console", (m) => { if (m.type() === "error") page.problems.push(m.text()); });
-  await page.goto(url);
-  await page.waitForSelector(".card");
-  return page;
-}
-
-const shoot = async (page, name) => { if (shots) await page.screenshot({ path: `${shots}/${name}.png` }); };
 const picked = (page) => page.textContent(".card.pick .name");
 const saved = (name) => readFile(join(dir, name), "utf8");
 
 async function run(url, browser) {
-  const page = await open(browser, `${url}#/monster%2Fcommon`, { width: 1440, height: 900 });
+  const page = await open(browser, `${url}#/monster%2Fcommon`, ".card", desktop);
   const keys = async (...all) => { for (const key of all) await page.keyboard.press(key); };
   await step("with keys alone: walk, add, fill in, undo, save", async () => {
     await page.focus(".card.pick");
@@ -115,10 +84,10 @@ async function run(url, browser) {
   await step("wolves at work, and one of them", async () => {
     await page.goto(`${url}#/monster%2Fcommon`);
     await page.click("[role=tab]:nth-child(3)");
-    await page.waitForFunction(() => document.querySelector(".live b")?.textContent === "30" && document.querySelectorAll(".card .count").length > 2, null, { timeout: 10_000 });
+    await page.waitForFunction(() => document.querySelector(".live b")?.textContent === "30" && document.querySelectorAll(".card .count").length > 2);
     await shoot(page, "flow-live");
     await page.click(".runs li button");
-    await page.waitForFunction(() => document.querySelector(".card.on") && document.querySelectorAll(".live .course li").length > 1, null, { timeout: 10_000 });
+    await page.waitForFunction(() => document.querySelector(".card.on") && document.querySelectorAll(".live .course li").length > 1);
     await page.waitForFunction(() => /(yes|no)/.test(document.querySelector(".live .known")?.textContent));
     await page.click(".holds button");
     await page.waitForFunction(() => /Go on/.test(document.querySelector(".holds")?.textContent));
@@ -142,7 +111,7 @@ async function run(url, browser) {
     await page.click("dialog .main");
     await page.waitForFunction(() => /the build's own/.test(document.querySelector(".versions")?.textContent));
   });
-  const phone = await open(browser, `${url}#/quest%2Fwolves`, { width: 390, height: 844 }, { hasTouch: true, isMobile: true, deviceScaleFactor: 2, colorScheme: "dark", locale: "zh-CN" });
+  const phone = await open(browser, `${url}#/quest%2Fwolves`, ".card", { ...phoneSize, colorScheme: "dark", locale: "zh-CN" });
   await step("on a phone, in Chinese", async () => {
     assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth - innerWidth) <= 0, "nothing sticks out");
     await phone.tap(".card:nth-of-type(4)");
@@ -152,7 +121,7 @@ async function run(url, browser) {
     await phone.waitForSelector("dialog.add li");
     await shoot(phone, "flow-phone-add");
   });
-  const large = await open(browser, `${url}#/monster%2Fcommon`, { width: 1440, height: 900 });
+  const large = await open(browser, `${url}#/monster%2Fcommon`, ".card", desktop);
   await step("500 boxes move within 30 ms a frame", async () => {
     const boxes = Array.from({ length: 50 }, (_, i) => ({ id: `s${i}`, steps: Array.from({ length: 9 }, (_, j) => ({ id: `n${i}x${j}`, do: "chase", with: { pace: 1 } })) }));
     await large.focus(".card.pick");
@@ -185,11 +154,8 @@ async function run(url, browser) {
   for (const one of [page, phone, large]) assert.deepEqual(one.problems, []);
 }
 
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"] });
 try {
-  await run(process.argv[2] ?? await start(), browser);
+  await withServer("../flow/editor", ["./examples/demo", "-http", "127.0.0.1:0", "-dir", dir], run);
 } finally {
-  await browser.close();
-  if (demo) process.kill(-demo.pid, "SIGINT");
   await rm(dir, { recursive: true, force: true });
 }

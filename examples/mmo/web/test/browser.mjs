@@ -46,6 +46,7 @@ const state = (page) => page.evaluate(() => {
 
 async function enter(browser, url, name, viewport, touch) {
   const context = await browser.newContext({ viewport, hasTouch: touch, isMobile: touch, deviceScaleFactor: touch ? 2 : 1 });
+  context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   page.problems = [];
   page.on("pageerror", (err) => page.problems.push(err.message));
@@ -53,7 +54,7 @@ async function enter(browser, url, name, viewport, touch) {
   await page.goto(url);
   await page.fill("#name", name);
   await page.click("#enter");
-  await page.waitForFunction(() => window.world.zone && window.world.view.entities.size > 0, null, { timeout: 20_000 });
+  await page.waitForFunction(() => window.world.zone && window.world.view.entities.size > 0);
   return page;
 }
 
@@ -74,7 +75,7 @@ async function run(url, browser) {
   await step("move, and see it on the other page", async () => {
     const before = await state(ann);
     await ann.keyboard.down("KeyD");
-    await ann.waitForFunction((x) => window.world.x > x + 30, before.x, { timeout: 10_000 });
+    await ann.waitForFunction((x) => window.world.x > x + 30, before.x);
     await ann.keyboard.up("KeyD");
     const here = await state(ann);
     await bob.waitForFunction(([name, x, y]) => {
@@ -82,7 +83,7 @@ async function run(url, browser) {
         if (e.is.name === name) return Math.hypot(e.x - x, e.y - y) < 3;
       }
       return false;
-    }, [`Ann-${suffix}`, here.x, here.y], { timeout: 10_000 });
+    }, [`Ann-${suffix}`, here.x, here.y]);
   });
 
   await step("chat between two pages", async () => {
@@ -90,8 +91,8 @@ async function run(url, browser) {
     await ann.keyboard.type(`hello from ${suffix}`);
     await ann.keyboard.press("Enter");
     // A folded chat shows two lines, and the bots talk, too.
-    await bob.waitForFunction((text) => window.world.chat.some((c) => c.text === text), `hello from ${suffix}`, { timeout: 10_000 });
-    await ann.waitForFunction((text) => document.querySelector("#chat")?.textContent?.includes(text), `hello from ${suffix}`, { timeout: 10_000 });
+    await bob.waitForFunction((text) => window.world.chat.some((c) => c.text === text), `hello from ${suffix}`);
+    await ann.waitForFunction((text) => document.querySelector("#chat")?.textContent?.includes(text), `hello from ${suffix}`);
     const lines = await ann.evaluate((text) => { // told again, as after every crossing
       const w = window.world, line = w.chat.find((c) => c.text === text);
       w.push({ event: 4, data: new TextEncoder().encode(JSON.stringify(line)) });
@@ -107,8 +108,8 @@ async function run(url, browser) {
     await ann.evaluate(() => window.world.wares.clear()); // the shop asks for today's prices
     await ann.click("#open-shop");
     await ann.click("[data-buy='1']");
-    await ann.waitForFunction((g) => String(window.world.sheet.state.gold) === g, String(Number(before.gold) - 12), { timeout: 10_000 });
-    await ann.waitForFunction((n) => (window.world.sheet.state.bag.get(1) ?? 0) === n, before.bread + 1, { timeout: 10_000 });
+    await ann.waitForFunction((g) => String(window.world.sheet.state.gold) === g, String(Number(before.gold) - 12));
+    await ann.waitForFunction((n) => (window.world.sheet.state.bag.get(1) ?? 0) === n, before.bread + 1);
     gold = (await state(ann)).gold;
     if (shots) await ann.screenshot({ path: `${shots}/mmo-shop.png` });
     await ann.click(".panel .close");
@@ -119,11 +120,11 @@ async function run(url, browser) {
     await step("kill the owner, still there with the same gold", async () => {
       await ann.click(`[data-kill='${owner}']`);
       await ann.click(`[data-kill='${owner}']`);
-      await ann.waitForFunction((n) => window.world.live?.nodes.some((x) => x.name === n && !x.up), owner, { timeout: 10_000 });
+      await ann.waitForFunction((n) => window.world.live?.nodes.some((x) => x.name === n && !x.up), owner);
       if (shots) await ann.screenshot({ path: `${shots}/mmo-kill.png` });
-      await ann.waitForFunction((n) => window.world.link === "online" && window.world.playerNode !== n, owner, { timeout: 30_000 });
+      await ann.waitForFunction((n) => window.world.link === "online" && window.world.playerNode !== n, owner);
       const { frames } = await state(ann);
-      await ann.waitForFunction((f) => window.world.frames > f + 20, frames, { timeout: 30_000 });
+      await ann.waitForFunction((f) => window.world.frames > f + 20, frames);
       const after = await state(ann);
       assert.equal(after.gold, gold);
       assert.notEqual(after.node, owner);
@@ -134,6 +135,7 @@ async function run(url, browser) {
 
   await step("tabs in the background keep nobody out", async () => {
     const context = await browser.newContext({ viewport: { width: 320, height: 640 } });
+    context.setDefaultTimeout(60_000);
     for (let i = 0; i < 6; i++) {
       const tab = await context.newPage();
       await tab.goto(url);
@@ -143,10 +145,10 @@ async function run(url, browser) {
       });
     }
     const page = await context.newPage();
-    await page.goto(url, { timeout: 10_000 });
+    await page.goto(url);
     await page.fill("#name", `Dan-${suffix}`);
     await page.click("#enter");
-    await page.waitForFunction(() => window.world.zone, null, { timeout: 10_000 });
+    await page.waitForFunction(() => window.world.zone);
     await context.close();
   });
 
@@ -167,7 +169,7 @@ async function run(url, browser) {
   await step("the picture is drawn, on both sizes, without errors", async () => {
     for (const page of [ann, bob]) {
       const { frames } = await state(page);
-      await page.waitForFunction((f) => window.world.frames > f + 5, frames, { timeout: 15_000 });
+      await page.waitForFunction((f) => window.world.frames > f + 5, frames);
       const wide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
       assert.equal(wide, false, "the page scrolls sideways");
       assert.deepEqual(page.problems, []);

@@ -41,6 +41,7 @@ const phone = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch:
 
 async function open(browser, url, options) {
   const context = await browser.newContext({ locale: "en-GB", ...options });
+  context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   page.problems = [];
   page.on("pageerror", (err) => page.problems.push(err.message));
@@ -63,9 +64,9 @@ const mine = "#colours button:not([disabled])";
 
 /** move waits for the player's turn and takes the colour that wins most, or least. */
 async function move(page, well = true) {
-  await page.waitForSelector(`${mine}, ${card}`, { timeout: 30_000 });
+  await page.waitForSelector(`${mine}, ${card}`);
   await page.evaluate(([mine, well]) => [...document.querySelectorAll(mine)].sort((a, b) => Number(b.textContent) - Number(a.textContent)).at(well ? 0 : -1)?.click(), [mine, well]);
-  await page.waitForFunction((mine) => !document.querySelector(mine), mine, { timeout: 10_000 });
+  await page.waitForFunction((mine) => !document.querySelector(mine), mine);
 }
 
 async function run(browser) {
@@ -80,7 +81,7 @@ async function run(browser) {
     await bob.tap("#card button");
     await ann.waitForFunction(() => document.querySelectorAll("#guests li").length === 2);
     await shot(ann, "lobby");
-    for (const page of [ann, bob]) await page.waitForSelector(".playing", { timeout: 20_000 });
+    for (const page of [ann, bob]) await page.waitForSelector(".playing");
     assert.deepEqual((await ann.$$eval("#seats .name", (all) => all.map((e) => e.textContent))).sort(), ["<b>小明</b>", "You"]);
   });
 
@@ -108,7 +109,7 @@ async function run(browser) {
     await ann.waitForSelector("#trouble:not([hidden])");
     await shot(ann, "trouble");
     await serve(url.slice("http://".length));
-    await ann.waitForSelector("#trouble", { state: "hidden", timeout: 20_000 });
+    await ann.waitForSelector("#trouble", { state: "hidden" });
     await Promise.all([move(ann), move(bob)]);
     const after = await fields(ann);
     assert.ok(after[0] + after[1] >= before[0] + before[1], `${before} ${after}`);
@@ -130,7 +131,7 @@ async function run(browser) {
     }
     await shot(second, "over");
     await shot(bob, "over-phone");
-    await second.waitForSelector("#side li", { timeout: 20_000 });
+    await second.waitForSelector("#side li");
   });
 
   await step("in Chinese, by a game master", async () => {

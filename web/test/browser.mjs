@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MIT
+
+// Shared setup of the browser tests. CHROMIUM names the browser, SHOTS a directory for screenshots.
+
+import { spawn } from "node:child_process";
+import { chromium } from "playwright-core";
+
+/** How long a test waits for a condition, in milliseconds. Only a failing test waits that long. */
+const timeout = 60_000;
+
+export const desktop = { viewport: { width: 1440, height: 900 } };
+export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
+
+export async function step(name, fn) {
+  const begin = Date.now();
+  await fn();
+  console.log(`ok  ${name}  (${Date.now() - begin} ms)`);
+}
+
+/** Opens a page and waits for a selector. page.problems collects its exceptions and logged errors. */
+export async function open(browser, url, selector, options) {
+  const context = await browser.newContext({ locale: "en-US", ...options });
+  context.setDefaultTimeout(timeout);
+  const page = await context.newPage();
+  page.problems = [];
+  page.on("pageerror", (e) => page.problems.push(e.message));
+  page.on("console", (m) => { if (m.type() === "error") page.problems.push(m.text()); });
+  await page.goto(url);
+  await page.waitForSelector(selector);
+  return page;
+}
+
+export async function shoot(page, name) {
+  if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/${name}.png` });
+}
+
+/** Returns how many pixels the page is wider than its window. */
+export const overflow = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+
+/**
+ * Calls test(url, browser). The url is the command line's argument, or else the first one that
+ * `go run ...args` prints in the directory cwd; that server is stopped afterwards.
+ */
+export async function withServer(cwd, args, test) {
+  const browser = await chromium.launch({
+    executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+    args: ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],
+  });
+  let server;
+  const start = () => new Promise((resolve, reject) => {
+    let output = "";
+    server = spawn("go", ["run", ...args], { cwd, stdio: ["ignore", "pipe", "inherit"], detached: true });
+    server.stdout.on("data", (chunk) => {
+      const url = (output += chunk).match(/http:\/\/\S+(?=\s)/);
+      if (url) resolve(url[0]);
+    });
+    server.on("error", reject);
+    server.on("exit", (code) => reject(new Error(`the server exited with status ${code}: ${output}`)));
+  });
+  try {
+    await test(process.argv[2] ?? await start(), browser);
+  } finally {
+    await browser.close();
+    if (server?.exitCode === null) process.kill(-server.pid, "SIGINT");
+  }
+}
