@@ -109,7 +109,7 @@ async function ticks() {
 
 async function theirClient() {
   const { Decoder, Callbacks } = await import("@colyseus/schema");
-  const { state, encoder, step, Zone } = await walkers();
+  const { encoder, step, Zone } = await walkers();
   const first = encoder.encodeAll().slice();
   encoder.discardChanges();
   const frames = [];

@@ -14,7 +14,7 @@ export interface Seen<T> {
 
 const NEAR = 1 << 16;
 
-const CHANGED = 0, ONE = 1, ENTERED = 2, LEFT = 3; // what a record says
+const ONE = 1, ENTERED = 2, LEFT = 3; // record types; 0 is a change of several fields
 
 /** Entry is a Seen with what the space has to remember of it. */
 class Entry<T> implements Seen<T> {
