@@ -37,15 +37,14 @@ func main() {
 	each := flag.Duration("time", 10*time.Second, "how long to fuzz each target")
 	jobs := flag.Int("jobs", 2, "targets at a time; each uses one worker")
 	match := flag.String("run", "", "only targets whose dir:name matches this expression")
-	guided := flag.Bool("guided", true, "let coverage choose the inputs: worth its build, of all dependencies, from some seconds per target")
 	flag.Parse()
-	if err := run(*root, *each, *jobs, *match, *guided); err != nil {
+	if err := run(*root, *each, *jobs, *match); err != nil {
 		fmt.Fprintln(os.Stderr, "fuzz:", err)
 		os.Exit(1)
 	}
 }
 
-func run(root string, each time.Duration, jobs int, match string, guided bool) error {
+func run(root string, each time.Duration, jobs int, match string) error {
 	only, err := regexp.Compile(match)
 	if err != nil {
 		return err
@@ -63,7 +62,7 @@ func run(root string, each time.Duration, jobs int, match string, guided bool) e
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	if err := build(targets, tmp, jobs, guided); err != nil {
+	if err := build(targets, tmp, jobs); err != nil {
 		return err
 	}
 	fmt.Printf("fuzzing %d targets for %v each, %d at a time\n", len(targets), each, jobs)
@@ -107,11 +106,8 @@ func discover(root string, only *regexp.Regexp) ([]target, error) {
 
 // build compiles one test binary per package, some at a time, and notes it in the targets:
 // linking keeps one processor busy.
-func build(targets []target, tmp string, jobs int, guided bool) error {
-	args := []string{"test", "-vet=off", "-c"}
-	if guided {
-		args = append(args, "-fuzz=.") // instruments them
-	}
+func build(targets []target, tmp string, jobs int) error {
+	args := []string{"test", "-vet=off", "-c", "-fuzz=."} // -fuzz adds coverage instrumentation
 	bins := make(map[string]string)
 	var all errgroup.Group
 	all.SetLimit(max(jobs, 1))

@@ -1,0 +1,15 @@
+name: Full suite
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  full:
+    uses: ./.github/workflows/check.yml
+    with:
+      targets: ci
