@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
+require github.com/troupe-go/troupe v0.0.0-20261226072904-957da4da86b9
 
 replace github.com/troupe-go/troupe => ../..

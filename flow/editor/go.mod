@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe v0.0.0-20261226072904-957da4da86b9
 	go.uber.org/goleak v1.3.0
 )
 

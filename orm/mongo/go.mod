@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226024554-75170f84c3a3
+	github.com/troupe-go/troupe v0.0.0-20261226072904-957da4da86b9
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 
