@@ -109,7 +109,7 @@ linters:
       - std-error-handling
     rules:
       # Programs may print and exit; the rule is for libraries.
-      - path: (^|/)(cmd|examples|bench|tools|chaos|internal/sim/mutants)/
+      - path: (^|/)(cmd|examples|bench|tools|chaos)/
         linters: [forbidigo, gochecknoinits]
       # Methods there implement other libraries' interfaces, or are handlers,
       # which return an error whether they need it or not.
@@ -154,5 +154,5 @@ issues:
 #   godot       full stops at the end of comments do not hide bugs.
 #   noctx       its findings were all in tests that talk to loopback.
 #   goimports   covered by the compiler and gofumpt.
-#   wrapcheck   asks for a wrap at every return; STYLE asks for one per layer.
+#   wrapcheck   asks for a wrap at every return; we wrap once per layer.
 #   exhaustive  enums on the wire must accept unknown values.
