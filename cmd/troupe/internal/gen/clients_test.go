@@ -17,7 +17,7 @@ const everything = "../../../../internal/wire/gentest"
 func samples(t *testing.T) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "samples")
-	run(t, everything, "env", "TROUPE_SAMPLES="+name, "go", "test", "-count=1", "-run=TestWriteSamples", ".")
+	run(t, everything, "env", "TROUPE_SAMPLES="+name, "go", "test", "-count=1", "-vet=off", "-run=TestWriteSamples", ".")
 	return name
 }
 

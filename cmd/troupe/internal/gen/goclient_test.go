@@ -10,22 +10,12 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
 )
 
-// useGate lets the workspace use package gate/client as it is in this repository.
-func (w workspace) useGate() {
-	w.Helper()
-	gate, err := filepath.Abs("../../../../gate")
-	check(w, err)
-	w.write("go.mod", w.read("go.mod")+"\nrequire github.com/troupe-go/troupe/gate v0.0.0\n\nreplace github.com/troupe-go/troupe/gate => "+gate+"\n")
-	w.write("go.sum", w.read("go.sum")+workspace{w.T, gate}.read("go.sum"))
-}
-
 // TestGoClient lets the client of every type read and write what the server's code wrote.
 func TestGoClient(t *testing.T) {
 	long(t)
 	t.Parallel()
 	file := samples(t)
 	w := newWorkspace(t, nil)
-	w.useGate()
 	workspace{t, everything}.mustGen("-proto", "gentest.proto", "-go", filepath.Join(w.dir, "load-bots", "all.go"))
 	w.write("load-bots/all_test.go", `package loadbots
 

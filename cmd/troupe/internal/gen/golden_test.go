@@ -26,7 +26,6 @@ func TestGolden(t *testing.T) {
 	archive := parseArchive(t, "shop.txtar")
 	sources := sourcesOf(archive)
 	w := newWorkspace(t, sources)
-	w.useGate()
 	w.write("it/it_test.go", "package it\n") // a package of tests only has nothing to generate
 	w.mustGen("-proto", "shop.proto", "-ts", "shop.ts", "-cs", "Shop.cs", "-go", "bots/shop.go", "./...")
 	w.write("list.txt", w.mustGen("-list", "./..."))

@@ -5,11 +5,12 @@ package gen_test
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -21,8 +22,7 @@ import (
 // TestMain sets what all workspaces need; a test that sets it could not run in
 // parallel with others.
 func TestMain(m *testing.M) {
-	err := errors.Join(os.Setenv("GOWORK", "off"), os.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -mod=mod"))
-	if err != nil {
+	if err := os.Setenv("GOWORK", "auto"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -44,19 +44,21 @@ func long(t *testing.T) {
 	}
 }
 
+// newWorkspace returns a module in a Go workspace with the modules of this repository, so that it
+// shares their build cache entries. With a replace directive the go command would compile the
+// library again: under -trimpath, the module version is part of the cache key.
 func newWorkspace(t *testing.T, files []txtar.File) workspace {
 	t.Helper()
 	root, err := filepath.Abs("../../../..")
 	check(t, err)
 	w := workspace{t, t.TempDir()}
-	sums, err := os.ReadFile(filepath.Join(root, "go.sum"))
+	work, err := os.ReadFile(filepath.Join(root, "go.work"))
 	check(t, err)
-	w.write("go.sum", string(sums))
-	requires, err := os.ReadFile(filepath.Join(root, "go.mod"))
-	check(t, err)
-	_, list, _ := strings.Cut(string(requires), "\nrequire (")
-	w.write("go.mod", "module example.com/game\n\ngo 1.26.0\n\nrequire github.com/troupe-go/troupe v0.0.0\n\n"+
-		"replace github.com/troupe-go/troupe => "+root+"\n\nrequire ("+list)
+	modules := regexp.MustCompile(`(?m)^\t\.\S*`).ReplaceAllStringFunc(string(work), func(dir string) string {
+		return strconv.Quote(filepath.Join(root, strings.TrimSpace(dir)))
+	})
+	w.write("go.work", modules+"\nuse .\n")
+	w.write("go.mod", "module example.com/game\n\ngo 1.26.0\n")
 	for _, f := range files {
 		w.write(f.Name, string(f.Data))
 	}
