@@ -69,8 +69,7 @@ func (c *cluster) tryOpen(cfg Config) (*Node, error) {
 		return refuseIf(OfVoter(key) && !strings.HasSuffix(key, "/"+from.Node))
 	}
 	if cfg.Clock == nil {
-		start := time.Now()
-		cfg.Clock = func() int64 { return int64(time.Since(start)) + 1 }
+		cfg.Clock = testClock()
 	}
 	n, err := Open(cfg)
 	if err != nil {
@@ -81,6 +80,12 @@ func (c *cluster) tryOpen(cfg Config) (*Node, error) {
 	defer c.mu.Unlock()
 	c.nodes[cfg.ID] = n
 	return n, nil
+}
+
+// testClock returns a Config.Clock that follows virtual time. The default clock does not.
+func testClock() func() int64 {
+	start := time.Now()
+	return func() int64 { return int64(time.Since(start)) + 1 }
 }
 
 func refuseIf(forbidden bool) error {

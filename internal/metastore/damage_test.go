@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,6 +23,7 @@ import (
 func lone(dir string) (*Node, error) {
 	return Open(Config{
 		ID: "n1", Addr: "n1", DataDir: dir, Voter: true, Ballast: -1, LowDisk: -1, SnapshotEvery: 1 << 20, TrailingLogs: 5,
+		Clock:     testClock(),
 		Bootstrap: &Bootstrap{Cluster: core.ClusterID{1}, Servers: []Server{{"n1", "n1"}}},
 	})
 }
@@ -77,39 +79,43 @@ func TestDamagedSnapshot(t *testing.T) {
 		"lost state":  func(t *testing.T, f string) { require.NoError(t, os.Remove(filepath.Join(f, "state.bin"))) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			folders := snapshots(t, dir)
-			damage(t, folders[1])
-			expectLast(t, dir)
-			require.NoDirExists(t, folders[1])
-			expectLast(t, dir)
+			synctest.Test(t, func(t *testing.T) {
+				dir := t.TempDir()
+				folders := snapshots(t, dir)
+				damage(t, folders[1])
+				expectLast(t, dir)
+				require.NoDirExists(t, folders[1])
+				expectLast(t, dir)
 
-			damage(t, folders[0]) // now nothing is left to begin with
-			n, err := lone(dir)
-			if err == nil {
-				_ = n.Close()
-			}
-			require.ErrorIs(t, err, ErrDamaged)
-			require.ErrorContains(t, err, folders[0])
-			require.DirExists(t, folders[0])
+				damage(t, folders[0]) // now nothing is left to begin with
+				n, err := lone(dir)
+				if err == nil {
+					_ = n.Close()
+				}
+				require.ErrorIs(t, err, ErrDamaged)
+				require.ErrorContains(t, err, folders[0])
+				require.DirExists(t, folders[0])
+			})
 		})
 	}
 }
 
 // What a crash has left of a snapshot is removed.
 func TestSnapshotLeftover(t *testing.T) {
-	dir := t.TempDir()
-	folders := snapshots(t, dir)
-	left := filepath.Join(dir, snapshotsDir, "2-10-1700000000000.tmp")
-	require.NoError(t, os.CopyFS(left, os.DirFS(folders[1])))
-	expectLast(t, dir)
-	require.NoDirExists(t, left)
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		folders := snapshots(t, dir)
+		left := filepath.Join(dir, snapshotsDir, "2-10-1700000000000.tmp")
+		require.NoError(t, os.CopyFS(left, os.DirFS(folders[1])))
+		expectLast(t, dir)
+		require.NoDirExists(t, left)
+	})
 }
 
 // A voter whose log is damaged says so, or has what it had; it never panics.
 func TestDamagedLog(t *testing.T) {
 	clean := t.TempDir()
-	snapshots(t, clean)
+	synctest.Test(t, func(t *testing.T) { snapshots(t, clean) })
 	whole, err := os.ReadFile(filepath.Join(clean, logFile))
 	require.NoError(t, err)
 	used := len(bytes.TrimRight(whole, "\x00")) // the file grows ahead
@@ -147,17 +153,19 @@ func TestDamagedLog(t *testing.T) {
 // Entries that a snapshot has replaced leave the log, those behind the older of two
 // snapshots stay.
 func TestLogBehindOlderSnapshot(t *testing.T) {
-	dir := t.TempDir()
-	snapshots(t, dir)
-	s, err := openStores(dir, nil, newLogBridge(slog.New(slog.DiscardHandler)).hclogger())
-	require.NoError(t, err)
-	defer s.log.Close()
-	list, err := s.snaps.List()
-	require.NoError(t, err)
-	first, err := s.log.FirstIndex()
-	require.NoError(t, err)
-	require.Equal(t, list[1].Index+1, first)
-	for i := range first {
-		require.ErrorIs(t, s.log.GetLog(i, new(raft.Log)), raft.ErrLogNotFound)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		snapshots(t, dir)
+		s, err := openStores(dir, nil, newLogBridge(slog.New(slog.DiscardHandler)).hclogger())
+		require.NoError(t, err)
+		defer s.log.Close()
+		list, err := s.snaps.List()
+		require.NoError(t, err)
+		first, err := s.log.FirstIndex()
+		require.NoError(t, err)
+		require.Equal(t, list[1].Index+1, first)
+		for i := range first {
+			require.ErrorIs(t, s.log.GetLog(i, new(raft.Log)), raft.ErrLogNotFound)
+		}
+	})
 }

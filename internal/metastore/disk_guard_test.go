@@ -90,39 +90,41 @@ func TestLowDiskLeads(t *testing.T) {
 // TestBallast: the ballast is made in the data directory, deleted when nothing is
 // left, and made again when there is room; the log is short meanwhile.
 func TestBallast(t *testing.T) {
-	dir := t.TempDir()
-	var v volume
-	v.free.Store(large / 2)
-	n, err := Open(Config{
-		ID: "n1", Voter: true, DataDir: dir, Ballast: mb, ElectionTimeout: 50 * time.Millisecond, space: v.look,
-		Bootstrap: &Bootstrap{Cluster: testCluster, Servers: []Server{{ID: "n1"}}},
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		var v volume
+		v.free.Store(large / 2)
+		n, err := Open(Config{
+			ID: "n1", Voter: true, DataDir: dir, Ballast: mb, ElectionTimeout: 50 * time.Millisecond, space: v.look, Clock: testClock(),
+			Bootstrap: &Bootstrap{Cluster: testCluster, Servers: []Server{{ID: "n1"}}},
+		})
+		require.NoError(t, err)
+		defer n.Close()
+		require.NoError(t, n.WaitReady(shortly(t)))
+		file := filepath.Join(dir, "ballast")
+		exists := func() bool { _, err := os.Stat(file); return err == nil }
+		require.Eventually(t, exists, 30*time.Second, 10*time.Millisecond)
+		s, err := n.OpenSession(shortly(t), core.Info{})
+		require.NoError(t, err)
+		for k := range int64(200) {
+			_, err := s.Claim(shortly(t), id(k))
+			require.NoError(t, err)
+		}
+		first := func() uint64 {
+			i, err := n.stores.log.FirstIndex()
+			require.NoError(t, err)
+			return i
+		}
+		require.EqualValues(t, 1, first())
+		v.free.Store(mb)
+		require.Eventually(t, func() bool { return !exists() && first() > 1 }, 10*time.Second, 10*time.Millisecond)
+		require.Equal(t, ballast.Full, n.Status().Disk)
+		_, err = s.Claim(shortly(t), id(1000))
+		require.NoError(t, err)
+		v.free.Store(large / 2)
+		require.Eventually(t, exists, 30*time.Second, 10*time.Millisecond)
+		require.Eventually(t, func() bool { return n.Status().Disk == ballast.OK }, 30*time.Second, 10*time.Millisecond)
 	})
-	require.NoError(t, err)
-	defer n.Close()
-	require.NoError(t, n.WaitReady(shortly(t)))
-	file := filepath.Join(dir, "ballast")
-	exists := func() bool { _, err := os.Stat(file); return err == nil }
-	require.Eventually(t, exists, 30*time.Second, 10*time.Millisecond)
-	s, err := n.OpenSession(shortly(t), core.Info{})
-	require.NoError(t, err)
-	for k := range int64(200) {
-		_, err := s.Claim(shortly(t), id(k))
-		require.NoError(t, err)
-	}
-	first := func() uint64 {
-		i, err := n.stores.log.FirstIndex()
-		require.NoError(t, err)
-		return i
-	}
-	require.EqualValues(t, 1, first())
-	v.free.Store(mb)
-	require.Eventually(t, func() bool { return !exists() && first() > 1 }, 10*time.Second, 10*time.Millisecond)
-	require.Equal(t, ballast.Full, n.Status().Disk)
-	_, err = s.Claim(shortly(t), id(1000))
-	require.NoError(t, err)
-	v.free.Store(large / 2)
-	require.Eventually(t, exists, 30*time.Second, 10*time.Millisecond)
-	require.Eventually(t, func() bool { return n.Status().Disk == ballast.OK }, 30*time.Second, 10*time.Millisecond)
 }
 
 // fullStore has no room until the ballast is gone.
@@ -147,35 +149,37 @@ func (f *fullStore) StoreLogs(l []*raft.Log) error {
 func TestDiskFullWrite(t *testing.T) {
 	for op, survives := range map[string]bool{"write": true, "sync": false} {
 		t.Run(op, func(t *testing.T) {
-			dir := t.TempDir()
-			file := filepath.Join(dir, "ballast")
-			f := &fullStore{op: op, freed: func() bool { _, err := os.Stat(file); return err != nil }}
-			fatal := make(chan error, 1)
-			var v volume
-			v.free.Store(large / 2)
-			n, err := Open(Config{
-				ID: "n1", Voter: true, DataDir: dir, Ballast: mb, ElectionTimeout: 50 * time.Millisecond, space: v.look,
-				Bootstrap: &Bootstrap{Cluster: testCluster, Servers: []Server{{ID: "n1"}}},
-				wrapStore: func(s logStore) logStore { f.logStore = s; return f },
-				OnFatal:   func(err error) { fatal <- err },
-			})
-			require.NoError(t, err)
-			defer n.Close()
-			require.NoError(t, n.WaitReady(shortly(t)))
-			s, err := n.OpenSession(shortly(t), core.Info{})
-			require.NoError(t, err)
-			require.Eventually(t, func() bool { return !f.freed() }, 30*time.Second, 10*time.Millisecond)
-			v.free.Store(100 * mb) // it looks as if there were some
-			f.full.Store(true)
-			_, err = s.Claim(shortly(t), id(1))
-			if survives {
+			synctest.Test(t, func(t *testing.T) {
+				dir := t.TempDir()
+				file := filepath.Join(dir, "ballast")
+				f := &fullStore{op: op, freed: func() bool { _, err := os.Stat(file); return err != nil }}
+				fatal := make(chan error, 1)
+				var v volume
+				v.free.Store(large / 2)
+				n, err := Open(Config{
+					ID: "n1", Voter: true, DataDir: dir, Ballast: mb, ElectionTimeout: 50 * time.Millisecond, space: v.look, Clock: testClock(),
+					Bootstrap: &Bootstrap{Cluster: testCluster, Servers: []Server{{ID: "n1"}}},
+					wrapStore: func(s logStore) logStore { f.logStore = s; return f },
+					OnFatal:   func(err error) { fatal <- err },
+				})
 				require.NoError(t, err)
-				require.EqualValues(t, 1, f.failed.Load())
-				require.NoError(t, n.Status().Err)
-				return
-			}
-			require.Error(t, err)
-			require.ErrorIs(t, <-fatal, ErrStore)
+				defer n.Close()
+				require.NoError(t, n.WaitReady(shortly(t)))
+				s, err := n.OpenSession(shortly(t), core.Info{})
+				require.NoError(t, err)
+				require.Eventually(t, func() bool { return !f.freed() }, 30*time.Second, 10*time.Millisecond)
+				v.free.Store(100 * mb) // it looks as if there were some
+				f.full.Store(true)
+				_, err = s.Claim(shortly(t), id(1))
+				if survives {
+					require.NoError(t, err)
+					require.EqualValues(t, 1, f.failed.Load())
+					require.NoError(t, n.Status().Err)
+					return
+				}
+				require.Error(t, err)
+				require.ErrorIs(t, <-fatal, ErrStore)
+			})
 		})
 	}
 }

@@ -64,8 +64,12 @@ func TestSnapshotInstallUnderLoad(t *testing.T) {
 				}
 			})
 		}
-		// Snapshots are looked for every two minutes and more.
-		time.Sleep(4 * time.Minute)
+		// The leader takes a snapshot within twice snapshotLook. A longer absence adds state.
+		away := 4 * time.Minute
+		if testing.Short() {
+			away = 20 * snapshotLook
+		}
+		time.Sleep(away)
 		require.Zero(t, restored.Load())
 		before := claimed.Load()
 		c.net.isolate(behind, false)

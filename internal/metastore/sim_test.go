@@ -3,6 +3,7 @@
 package metastore
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -19,7 +20,7 @@ import (
 )
 
 var (
-	simSeeds = flag.Int("sim.seeds", 3, "number of seeds of TestSimulation")
+	simSeeds = flag.Int("sim.seeds", 0, "number of seeds of TestSimulation (default 3, or 1 with -short)")
 	simFirst = flag.Uint64("sim.first", 1, "first seed of TestSimulation")
 	simFor   = flag.Duration("sim.for", time.Minute, "virtual time per seed")
 )
@@ -28,7 +29,11 @@ var (
 // partitions, one-way links, restarts and drifting clocks, and checks I1, I4, I12 and I13. synctest gives fake time, not determinism: a
 // seed fixes the faults, not the interleaving.
 func TestSimulation(t *testing.T) {
-	for i := range *simSeeds {
+	seeds := cmp.Or(*simSeeds, 3)
+	if testing.Short() {
+		seeds = cmp.Or(*simSeeds, 1)
+	}
+	for i := range seeds {
 		seed := *simFirst + uint64(i)
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { simulate(t, seed) })
