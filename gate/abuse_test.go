@@ -80,7 +80,7 @@ func TestPlainTextStaysOnLoopback(t *testing.T) {
 				// That it is served shows in the answer, or the end of the connection.
 				conn, err := net.Dial("tcp", net.JoinHostPort("127.0.0.1", port(t, l)))
 				require.NoError(t, err)
-				require.NoError(t, conn.SetReadDeadline(time.Now().Add(10*time.Second)))
+				require.NoError(t, conn.SetReadDeadline(time.Now().Add(patience)))
 				_, _ = conn.Write([]byte("x\r\n\r\n")) // nonsense to all three
 				_, err = conn.Read(make([]byte, 1))
 				require.NotErrorIs(t, err, os.ErrDeadlineExceeded, name)

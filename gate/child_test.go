@@ -195,7 +195,7 @@ func testIdleSessionMemory(t *testing.T, n int, env ...string) {
 				var sessions int
 				after, now, sessions = g.memory(t)
 				return sessions == n+1 && now-goroutines <= n+n/20
-			}, 10*time.Second, 100*time.Millisecond)
+			}, patience, 100*time.Millisecond)
 			perSession := (after - before) / n
 			t.Logf("%d bytes and %.2f goroutines per idle session", perSession, float64(now-goroutines)/float64(n))
 			require.Less(t, perSession, 20<<10)
@@ -234,9 +234,13 @@ func TestPendingConnectionMemory(t *testing.T) {
 				sends = append(sends, open(t, g))
 			}
 			perConnection := func() int {
-				time.Sleep(300 * time.Millisecond) // the gate reads what is there
-				after, now, _ := g.memory(t)
-				require.GreaterOrEqual(t, now-goroutines, n, "connections are gone")
+				var after int
+				require.Eventually(t, func() bool {
+					time.Sleep(300 * time.Millisecond) // the gate reads what is there
+					var now int
+					after, now, _ = g.memory(t)
+					return now-goroutines >= n
+				}, patience, time.Millisecond, "the gate has fewer connections than were opened")
 				return (after - before) / n
 			}
 			silent := perConnection()

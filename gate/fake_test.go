@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"os"
 	"sync"
 	"testing"
 	"time"
@@ -149,11 +150,19 @@ func (p *fakePeers) Elsewhere() (Info, bool) {
 
 func quietLog() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
+const (
+	// patience bounds waiting on the real clock. Only a failing test waits that long.
+	patience = 30 * time.Second
+	// testLinger is also the deadline for writing a goodbye, so it must outlast a stalled goroutine.
+	// A gate waits that long only for clients that leave their connections open.
+	testLinger = 10 * time.Second
+)
+
 // newTestGate starts a gate that ends with the test.
 func newTestGate(t testing.TB, b Backend, change func(*Config)) *Gate {
 	t.Helper()
 	cfg := Config{Name: "gate-1", Backend: b, Keys: testKeys, Logger: quietLog(), Metrics: new(Counters)}
-	cfg.Timeouts.Linger = 100 * time.Millisecond
+	cfg.Timeouts.Linger = testLinger
 	if change != nil {
 		change(&cfg)
 	}
@@ -164,7 +173,7 @@ func newTestGate(t testing.TB, b Backend, change func(*Config)) *Gate {
 }
 
 func stopGate(t testing.TB, g *Gate) {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	require.NoError(t, g.Stop(ctx))
 }
@@ -199,7 +208,7 @@ func serve(t testing.TB, g *Gate, f func() error) {
 			if err != nil && !errors.Is(err, net.ErrClosed) {
 				t.Errorf("serve: %v", err)
 			}
-		case <-time.After(10 * time.Second):
+		case <-time.After(patience):
 			t.Error("listener did not end")
 		}
 	})
@@ -222,7 +231,7 @@ func dialClient(t testing.TB, addr string, player troupe.Ref, change func(*clien
 	if change != nil {
 		change(&cfg)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	c, err := client.Dial(ctx, cfg)
 	require.NoError(t, err)
@@ -263,7 +272,7 @@ func (c *rawConn) send(b []byte) {
 
 // next returns the next frame, or the error of the connection.
 func (c *rawConn) next() (frame.Kind, []byte, error) {
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetReadDeadline(time.Now().Add(patience))
 	payload, err := c.r.Next()
 	if err != nil {
 		return 0, nil, err
@@ -297,6 +306,8 @@ func (c *rawConn) expectGoodbye(want frame.Reason) frame.Goodbye {
 	require.Equal(c.t, want, bye.Reason, "%+v", bye)
 	_, _, err = c.next()
 	require.Error(c.t, err)
+	require.NotErrorIs(c.t, err, os.ErrDeadlineExceeded, "the gate must end the connection")
+	_ = c.Close() // so that the gate does not linger
 	return bye
 }
 

@@ -112,7 +112,7 @@ func TestDrainMovesClients(t *testing.T) {
 				}
 			}
 		}()
-		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()
 		drained := make(chan error, 1)
 		for i := range 200 {

@@ -31,7 +31,6 @@ func TestHammer(t *testing.T) {
 			c.Name = name
 			c.Peers = &fakePeers{self: name, gates: gates}
 			c.Limits = Limits{MessagesPerSecond: -1, ConnsPerIP: -1, HandshakesPerIP: -1}
-			c.Timeouts.Linger = 20 * time.Millisecond
 		})
 	}
 	tcp := map[string]string{"a": listenTCP(t, gates["a"]), "b": listenTCP(t, gates["b"])}
@@ -39,7 +38,7 @@ func TestHammer(t *testing.T) {
 	for name, g := range gates {
 		g.cfg.TCPAddr, g.cfg.WebSocketURL = tcp[name], ws[name]
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*patience)
 	defer cancel()
 	var all sync.WaitGroup
 	for i := range clients {

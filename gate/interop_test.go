@@ -4,6 +4,7 @@ package gate
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -18,6 +19,9 @@ import (
 func TestTypeScriptClient(t *testing.T) {
 	node, err := exec.LookPath("node")
 	if _, built := os.Stat("../clients/ts/dist/index.js"); err != nil || built != nil {
+		if os.Getenv("CI") != "" {
+			t.Fatal(errors.Join(err, built))
+		}
 		t.Skip("no node, or clients/ts is not built (npm install && npm run build)")
 	}
 	b := newFakeBackend()

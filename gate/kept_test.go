@@ -172,7 +172,7 @@ func TestLoginRefusedByAnActor(t *testing.T) {
 		c.Authenticate = func(ctx context.Context, _ AuthRequest) (Identity, error) { return poor(ctx) }
 	})
 	at := listenTCP(t, g)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	_, err = client.Dial(ctx, client.Config{Login: func(context.Context) (client.Ticket, error) {
 		return client.Ticket{Addr: at, Token: "any"}, nil

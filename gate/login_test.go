@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -122,13 +123,15 @@ func TestClientLogin(t *testing.T) {
 
 // TestDialSaysWhy it did not get in until its context ended.
 func TestDialSaysWhy(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	_, err := client.Dial(ctx, client.Config{BackoffMin: time.Millisecond, Login: func(context.Context) (client.Ticket, error) {
-		return client.Ticket{}, errors.New("no gate is open")
-	}})
-	require.ErrorIs(t, err, context.DeadlineExceeded)
-	require.ErrorContains(t, err, "no gate is open")
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+		defer cancel()
+		_, err := client.Dial(ctx, client.Config{BackoffMin: time.Millisecond, Login: func(context.Context) (client.Ticket, error) {
+			return client.Ticket{}, errors.New("no gate is open")
+		}})
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		require.ErrorContains(t, err, "no gate is open")
+	})
 }
 
 func TestLeastLoaded(t *testing.T) {
@@ -173,7 +176,7 @@ func TestRefusedLogins(t *testing.T) {
 		{&StatusError{Code: CodeDenied, Text: "banned"}, "denied"},
 	} {
 		b.refuse = row.err
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		_, err := client.Dial(ctx, client.Config{Login: func(context.Context) (client.Ticket, error) {
 			return client.Ticket{Addr: addr, Token: loginToken(player7)}, nil
 		}})

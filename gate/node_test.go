@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
@@ -156,7 +155,7 @@ func startNode(t *testing.T, name string, change func(*Config), more ...troupe.K
 	require.NoError(t, node.Register(more...))
 	cluster, err := Join(node)
 	require.NoError(t, err)
-	cfg := Config{Keys: testKeys, Logger: quietLog(), Limits: Limits{MessagesPerSecond: -1}, Timeouts: Timeouts{Linger: 50 * time.Millisecond}}
+	cfg := Config{Keys: testKeys, Logger: quietLog(), Limits: Limits{MessagesPerSecond: -1}, Timeouts: Timeouts{Linger: testLinger}}
 	if change != nil {
 		change(&cfg)
 	}

@@ -70,7 +70,7 @@ func TestIdleSessionsHaveNoGoroutine(t *testing.T) {
 		return len(files)
 	}
 	b := newFakeBackend()
-	g := newTestGate(t, b, func(c *Config) { c.Timeouts.Linger = 100 * time.Millisecond })
+	g := newTestGate(t, b, nil)
 	before, goroutines := open(), runtime.NumGoroutine()
 	const clients = 100
 	conns := logInMany(t, g, clients)
@@ -88,7 +88,7 @@ func TestIdleSessionsHaveNoGoroutine(t *testing.T) {
 			require.NoError(t, g.Kick(sessionOf(t, g, int64(i)), "you"))
 			c.expectGoodbye(frame.ReasonKicked)
 		}
-		require.NoError(t, c.Close())
+		_ = c.Close() // expectGoodbye has closed some
 	}
 	stopGate(t, g)
 	require.Eventually(t, func() bool { return open() <= before }, 30*time.Second, time.Millisecond)
@@ -123,14 +123,22 @@ func TestWatchedClientThatDoesNotRead(t *testing.T) {
 
 // TestWatchedDeadlines: who is silent for too long, or in the middle of a frame, is parted with.
 func TestWatchedDeadlines(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), func(c *Config) {
-		c.Timeouts.Idle, c.Timeouts.Frame, c.Timeouts.Linger = 400*time.Millisecond, 200*time.Millisecond, 50*time.Millisecond
-	})
-	conns := logInMany(t, g, 2)
-	conns[0].send([]byte{0, 0}) // half a length
-	for _, c := range conns {
+	t.Run("idle", func(t *testing.T) {
+		g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Idle = 200 * time.Millisecond })
+		c := dialRaw(t, listenTCP(t, g))
+		s := g.find(c.login(player7).Session)
+		s.mu.Lock()
+		unwatched := s.link != nil && s.link.watched == nil // the timeout may have removed the link already
+		s.mu.Unlock()
+		require.False(t, unwatched)
 		c.expectGoodbye(frame.ReasonTimeout)
-	}
+	})
+	t.Run("frame", func(t *testing.T) {
+		g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Idle, c.Timeouts.Frame = time.Hour, 200*time.Millisecond })
+		c := logInMany(t, g, 1)[0]
+		c.send([]byte{0, 0}) // half a length
+		c.expectGoodbye(frame.ReasonTimeout)
+	})
 }
 
 // TestWatchedStreams sends frames in pieces of all sizes, each of which may be an arrival.
@@ -212,7 +220,8 @@ func TestOneWayHandlerHoldsNobody(t *testing.T) {
 		t.Run(end, func(t *testing.T) {
 			byReader, goOn := make(chan bool), make(chan struct{})
 			defer close(goOn)
-			node, g, addr := startNode(t, "n1", nil, troupe.Local[oneWayPlayer]("oneway"))
+			impatient := func(c *Config) { c.Timeouts.Linger = 50 * time.Millisecond } // the clients stay connected during Stop
+			node, g, addr := startNode(t, "n1", impatient, troupe.Local[oneWayPlayer]("oneway"))
 			do := func() {
 				here := strings.Contains(string(debug.Stack()), "readerPool")
 				if byReader <- here; here && end == "exits" {

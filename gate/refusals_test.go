@@ -51,7 +51,7 @@ func askForWebSocket(t *testing.T, addr string, headers ...string) int {
 		"Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Protocol: troupe.v1\r\n"+
 		strings.Join(append(headers, "", ""), "\r\n"))
 	require.NoError(t, err)
-	_ = conn.SetReadDeadline(time.Now().Add(10 * time.Second))
+	_ = conn.SetReadDeadline(time.Now().Add(patience))
 	r, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	require.NoError(t, err)
 	return r.StatusCode
@@ -76,14 +76,14 @@ func TestRefusalsAreExplained(t *testing.T) {
 	c := dialRaw(t, tcp)
 	c.send((&frame.Hello{MinVersion: 1, MaxVersion: 1, Token: "t"}).Append(nil))
 	c.expectGoodbye(frame.ReasonDenied)
-	require.Eventually(t, func() bool { n, _ := log.lines("denied"); return n == 1 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { n, _ := log.lines("denied"); return n == 1 }, patience, time.Millisecond)
 
 	for range 10 {
 		conn, err := net.Dial("tcp", tcp)
 		require.NoError(t, err)
 		defer conn.Close()
 	}
-	require.Eventually(t, func() bool { n, line = log.lines("address"); return n == 1 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { n, line = log.lines("address"); return n == 1 }, patience, time.Millisecond)
 	require.Contains(t, line, "ConnsPerIP")
 }
 

@@ -62,7 +62,7 @@ func TestTLS(t *testing.T) {
 		for name, addr := range map[string]string{"tcp": listenTCP(t, slow), "websocket": strings.Split(web, "/")[0]} {
 			conn, err := net.Dial("tcp", addr)
 			require.NoError(t, err, name)
-			require.NoError(t, conn.SetReadDeadline(time.Now().Add(10*time.Second)))
+			require.NoError(t, conn.SetReadDeadline(time.Now().Add(patience)))
 			_, err = io.Copy(io.Discard, conn) // the gate gives up
 			require.NotErrorIs(t, err, os.ErrDeadlineExceeded, name)
 			_ = conn.Close()

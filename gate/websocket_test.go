@@ -4,10 +4,12 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -18,7 +20,9 @@ import (
 // TestSilentHTTPClients: who asks for something else than a WebSocket, and then does not
 // end the request, does not keep a connection of the gate.
 func TestSilentHTTPClients(t *testing.T) {
-	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Handshake = 50 * time.Millisecond })
+	g := newTestGate(t, newFakeBackend(), func(c *Config) {
+		c.Timeouts.Handshake, c.Timeouts.Linger, c.Timeouts.Login = 50*time.Millisecond, 100*time.Millisecond, time.Hour
+	})
 	addr := strings.TrimSuffix(strings.TrimPrefix(listenWebSocket(t, g), "ws://"), "/")
 	for _, request := range []string{
 		"POST / HTTP/1.1\r\nHost: g\r\nContent-Length: 1\r\n\r\n", // and no byte
@@ -32,9 +36,11 @@ func TestSilentHTTPClients(t *testing.T) {
 			t.Cleanup(func() { _ = conn.Close() })
 			_, err = conn.Write([]byte(request))
 			require.NoError(t, err)
-			_ = conn.SetReadDeadline(time.Now().Add(5 * time.Second))
+			_ = conn.SetReadDeadline(time.Now().Add(patience))
 			_, err = io.Copy(io.Discard, conn)
-			require.NoError(t, err)
+			if !errors.Is(err, syscall.ECONNRESET) { // a request that arrives after the timeout causes a reset
+				require.NoError(t, err)
+			}
 			require.Eventually(t, func() bool { return g.open.Load() == 0 }, 30*time.Second, time.Millisecond)
 		})
 	}
@@ -44,10 +50,13 @@ func TestSilentHTTPClients(t *testing.T) {
 func TestWebSocketRules(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Origins = []string{"game.example"} })
 	url := listenWebSocket(t, g)
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	dial := func(origin string, protocols ...string) (*websocket.Conn, error) {
 		ws, _, err := websocket.Dial(ctx, url, &websocket.DialOptions{Subprotocols: protocols, HTTPHeader: map[string][]string{"Origin": {origin}}})
+		if err == nil {
+			t.Cleanup(func() { _ = ws.CloseNow() })
+		}
 		return ws, err
 	}
 	_, err := dial("https://evil.example", Subprotocol)

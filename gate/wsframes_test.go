@@ -96,7 +96,7 @@ func TestWebSocketFloods(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g := newTestGate(t, newFakeBackend(), nil)
 			url := listenWebSocket(t, g)
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
 			tap := new(tappedTransport)
 			ws, _, err := websocket.Dial(ctx, url, &websocket.DialOptions{Subprotocols: []string{Subprotocol}, HTTPClient: &http.Client{Transport: tap.transport()}})

@@ -147,6 +147,7 @@ func csharp(t *testing.T) string {
 
 // TestCSharp runs the tests of clients/cs.
 func TestCSharp(t *testing.T) {
+	t.Parallel()
 	dll := csharp(t)
 	if dll == "" {
 		t.Skip("no dotnet")

@@ -35,10 +35,12 @@ func newWorld(t *testing.T, resume time.Duration) *world {
 	t.Helper()
 	w := &world{t: t, tape: new(tape)}
 	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[talk.Player]("player")} }
-	w.Cluster = gatetest.Start(t, troupetest.Config{Nodes: 2, Voters: 1, Kinds: kinds}, func(i int, cfg *gate.Config) {
+	// This cluster runs on the real clock. No script waits for a lease, and a stall must not end one.
+	w.Cluster = gatetest.Start(t, troupetest.Config{Nodes: 2, Voters: 1, TTL: patience, Kinds: kinds}, func(i int, cfg *gate.Config) {
 		name := "n" + strconv.Itoa(i)
 		cfg.TCPAddr, cfg.WebSocketURL = url(name, false), url(name, true)
 		cfg.Timeouts.Resume = resume
+		cfg.Timeouts.Linger = 10 * time.Second // also the deadline for writing a goodbye
 	})
 	for i := range 2 {
 		g := w.Gate(i)
@@ -199,6 +201,7 @@ type speaks struct {
 // TestWithGates plays each script with each client and real gates, also with the client of
 // the first release.
 func TestWithGates(t *testing.T) {
+	t.Parallel()
 	for _, s := range scripts(t) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()

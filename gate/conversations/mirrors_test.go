@@ -26,6 +26,7 @@ import (
 // and C#: whole, cut off, and with changed bytes. What the one in Go takes, the others read
 // alike; what is cut off, none takes.
 func TestMirrorsAgree(t *testing.T) {
+	t.Parallel()
 	cases := append(changed(t, "views.json"), changed(t, "spaces.json")...)
 	var input strings.Builder
 	want := make([]string, len(cases))

@@ -54,6 +54,7 @@ func TestUnityPackage(t *testing.T) {
 
 // TestBrowserSocket runs the part of the package that is JavaScript, for WebGL builds.
 func TestBrowserSocket(t *testing.T) {
+	t.Parallel()
 	if !has(t, "node", "", "") {
 		t.Skip("no node")
 	}

@@ -21,6 +21,7 @@ var update = flag.Bool("update", false, "record the conversations anew")
 // TestRecorded plays each script with each client and the frames of the recording: the
 // client has to write the same bytes as the Go client did.
 func TestRecorded(t *testing.T) {
+	t.Parallel()
 	for _, s := range scripts(t) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
