@@ -50,7 +50,7 @@ func (o *outside) Post(l troupe.Letter) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(o.ctx, 2*apiTime)
+	ctx, cancel := context.WithTimeout(o.ctx, 2*o.q.cfg.requestTimeout)
 	defer cancel()
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
 	_, err = s.js.PublishMsg(ctx, &nats.Msg{

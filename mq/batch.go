@@ -25,7 +25,7 @@ const maxBatches = 1000
 
 // appendAll is append for several letters, and returns where the last one lies.
 func (s *stream) appendAll(ctx context.Context, sender string, letters []troupe.Letter, last uint64) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	id := rand.Text()
 	for i := range letters {

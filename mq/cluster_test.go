@@ -61,6 +61,9 @@ func startMemberNode(t *testing.T, store orm.Store, dir string, ports []int, i i
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError}))
 	cluster := &troupe.ClusterConfig{Name: "test", TTL: 2 * time.Second, Listen: addr(i), LowDisk: -1, Ballast: -1, Credentials: cfg.Credentials}
 	cluster.Dev = cfg.Credentials == nil
+	if len(ports) == 1 { // no other node takes over, and a stall must not end the lease
+		cluster.TTL = patience
+	}
 	if i < 3 {
 		cluster.Voter, cluster.DataDir = true, filepath.Join(dir, name(i))
 	}

@@ -63,7 +63,8 @@ type Config struct {
 	// Metrics receives measurements. Defaults to none.
 	Metrics Metrics
 
-	lookEvery time.Duration // for tests; 0: see there
+	lookEvery      time.Duration // for tests; 0: see there
+	requestTimeout time.Duration // for tests; 0: apiTime
 }
 
 // Program is what a program outside of the cluster may do.
@@ -120,6 +121,9 @@ func (c Config) withDefaults() (Config, error) {
 		if *n.at == 0 {
 			*n.at = n.def
 		}
+	}
+	if c.requestTimeout == 0 {
+		c.requestTimeout = apiTime
 	}
 	if c.Metrics == nil {
 		c.Metrics = noMetrics{}

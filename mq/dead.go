@@ -41,7 +41,7 @@ const maxReason = 1 << 10
 
 // bury keeps a letter that was given up (M7).
 func (s *stream) bury(ctx context.Context, d deadLetter) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	why := headerText(d.why)
 	m := &nats.Msg{
@@ -134,7 +134,7 @@ func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]Dead
 
 // deadFrom returns the dead letter of a number, or with later the next one.
 func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	var options []jetstream.GetMsgOpt
 	if later {
@@ -185,7 +185,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if d.JSON {
 		m.Header.Set(headerType, typeJSON)
 	}
-	publish, cancel := context.WithTimeout(ctx, apiTime)
+	publish, cancel := context.WithTimeout(ctx, q.cfg.requestTimeout)
 	defer cancel()
 	_, err = s.js.PublishMsg(publish, m)
 	if err != nil && !isBehind(err) { // else it was sent already
@@ -200,7 +200,7 @@ func (q *Queue) ThrowAway(ctx context.Context, number uint64) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, q.cfg.requestTimeout)
 	defer cancel()
 	err = s.dead.DeleteMsg(ctx, number)
 	var refused *jetstream.APIError

@@ -46,8 +46,7 @@ func TestPowerCut(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, syscall.Unmount(disk, syscall.MNT_DETACH)) })
 	p := newPlace(t, Config{DataDir: filepath.Join(disk, "queue"), MaxBytes: 16 << 20})
 	defer p.stop() // before the disk goes
-	waiting.Store(true)
-	defer waiting.Store(false)
+	p.waiting.Store(true)
 	p.ready()
 	for round := range int64(3) {
 		p.write(1, 10+round, "wait")
@@ -61,7 +60,7 @@ func TestPowerCut(t *testing.T) {
 		require.NoError(t, run("mount", "-o", "loop", file, disk))
 		p.start()
 	}
-	waiting.Store(false)
+	p.waiting.Store(false)
 	for round := range int64(3) {
 		p.want(10+round, "wait")
 	}

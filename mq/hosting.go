@@ -261,7 +261,7 @@ func (q *Queue) connect(next site, addresses []string) (err error) {
 	if next.nc, err = nats.Connect(next.addresses, options...); err != nil {
 		return fmt.Errorf("mq: connect: %w", err)
 	}
-	if next.js, err = jetstream.New(next.nc, jetstream.WithDefaultTimeout(apiTime)); err != nil {
+	if next.js, err = jetstream.New(next.nc, jetstream.WithDefaultTimeout(q.cfg.requestTimeout)); err != nil {
 		next.nc.Close()
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 // TestPage: the page and its figures; a dead letter is sent again and thrown away by whoever
 // may, and what is no request is refused with the reason.
 func TestPage(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{Tries: 1})
 	p.write(1, 2, "bad")
 	p.write(1, 2, "good")

@@ -27,6 +27,7 @@ import (
 // TestProgram: a program in another language hears of a purchase and sends what was bought, with
 // a certificate that lets it do that and nothing else.
 func TestProgram(t *testing.T) {
+	t.Parallel()
 	shop, err := filepath.Abs("testdata/shop")
 	require.NoError(t, err)
 	if _, err := os.Stat(filepath.Join(shop, "node_modules")); err != nil && os.Getenv("CI") == "" {
@@ -86,7 +87,7 @@ func TestProgram(t *testing.T) {
 	nc, err := nats.Connect(address, nats.Secure(&tls.Config{Certificates: []tls.Certificate{pair}, RootCAs: roots, MinVersion: tls.VersionTLS13}))
 	require.NoError(t, err)
 	defer nc.Close()
-	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(time.Second))
+	js, err := jetstream.New(nc, jetstream.WithDefaultTimeout(patience))
 	require.NoError(t, err)
 	for _, subject := range []string{"game.box.1.to.box.2.Take", "game.shop.eu1.to.mq.0.Where", "game_dead.box.2.Take"} {
 		_, err = js.Publish(ctx, subject, nil, jetstream.WithRetryAttempts(0))

@@ -103,7 +103,7 @@ func (q *Queue) Wait(ctx context.Context) error {
 	}
 }
 
-// apiTime bounds one request to the servers.
+// apiTime bounds one request to the servers. Tests can set Config.requestTimeout instead.
 const apiTime = 2 * time.Second
 
 // open returns the stream, which it makes if there is none. It fails while the servers have no

@@ -5,6 +5,7 @@ package mq
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -29,6 +30,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	// The tests mostly wait for timers of the queue. A -parallel argument overrides this default.
+	if err := flag.Set("test.parallel", "6"); err != nil {
+		panic(err)
+	}
 	// A server that has stopped waits for half a minute for an answer about the source of a stream.
 	const waits = "github.com/nats-io/nats-server/v2/server.(*stream).trySetupSourceConsumer.func3"
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(waits))
@@ -64,16 +69,14 @@ var boxWrite = &troupe.Method[note, nothing]{
 	},
 }
 
-// waiting: boxes refuse "wait".
-var waiting atomic.Bool
-
 var boxTake = &troupe.Method[note, nothing]{
 	MethodInfo: troupe.MethodInfo{Name: "Take", Number: 2, Durable: true, ArgNames: []string{"to", "text"}},
 	Invoke: func(_ context.Context, self any, n *note, _ *nothing) error {
-		if n.Text == "bad" || n.Text == "wait" && waiting.Load() {
+		b := self.(*box)
+		waiting, ok := troupe.Service[*atomic.Bool](b) // place.waiting
+		if n.Text == "bad" || n.Text == "wait" && ok && waiting.Load() {
 			return errors.New("a bad one")
 		}
-		b := self.(*box)
 		b.doc.Data.Texts = append(b.doc.Data.Texts, n.Text)
 		return nil
 	},
@@ -92,6 +95,8 @@ type place struct {
 	db    *orm.DB
 	queue *Queue
 	desk  *admin.Desk
+
+	waiting atomic.Bool // boxes refuse the text "wait"
 }
 
 func newPlace(t *testing.T, cfg Config) *place { return openPlace(t, cfg, "") }
@@ -101,6 +106,9 @@ func openPlace(t *testing.T, cfg Config, file string) *place {
 	p := &place{t: t, dir: t.TempDir(), store: ormtest.NewMemory(), cfg: cfg, file: file}
 	if len(cfg.Servers) == 0 && cfg.DataDir == "" {
 		p.cfg.DataDir = filepath.Join(p.dir, "queue")
+	}
+	if cfg.requestTimeout == 0 { // a slow disk must not fail a request; tests that lose requests set apiTime
+		p.cfg.requestTimeout = patience / 3
 	}
 	p.start()
 	t.Cleanup(p.stop)
@@ -119,6 +127,7 @@ func (p *place) start() {
 	node, err := troupe.New(troupe.Config{Logger: log})
 	require.NoError(p.t, err)
 	troupe.Provide(node, db)
+	troupe.Provide(node, &p.waiting)
 	queue, err := Join(node, p.cfg)
 	require.NoError(p.t, err)
 	p.desk, err = admin.Join(node, admin.Config{Dev: true})
@@ -180,7 +189,7 @@ func textsOf(t *testing.T, db *orm.DB, id int64) []string {
 
 // patience bounds failures only.
 const (
-	patience = 20 * time.Second
+	patience = time.Minute
 	poll     = 5 * time.Millisecond
 )
 
@@ -202,6 +211,7 @@ func assertSoon(ok func() bool) bool {
 
 // TestLettersArrive: before the queue is there, across crashes, once and in order.
 func TestLettersArrive(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{})
 	p.write(1, 2, "a") // the server may not run yet
 	p.write(1, 2, "b")
@@ -230,7 +240,7 @@ func TestAppendedOnce(t *testing.T) {
 			t.Skip("three servers")
 		}
 		servers, _ := ownServers(t)
-		appendedOnce(t, Config{Servers: addressesOf(servers)})
+		appendedOnce(t, Config{Servers: addressesOf(servers), requestTimeout: apiTime})
 	})
 }
 
@@ -288,6 +298,7 @@ func (s *stream) count(t *testing.T, subject string) (n int) {
 // TestDeadLetters: a letter that fails always is kept with the reason, can be sent again once,
 // however often one clicks, and thrown away; others go on.
 func TestDeadLetters(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{Tries: 2})
 	p.write(1, 2, "bad")
 	p.write(1, 2, "good")
@@ -316,6 +327,7 @@ func TestDeadLetters(t *testing.T) {
 // TestStrangersLetters: what other programs publish is taken in, or a dead letter with the
 // reason; nobody waits for it.
 func TestStrangersLetters(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{Tries: 1})
 	s := p.ready()
 	publish := func(subject, data string) {
@@ -346,6 +358,7 @@ func TestStrangersLetters(t *testing.T) {
 // TestNonsenseHoldsNobodyUp: not when it is as large as a letter can be, nor when there is no room
 // for more dead ones.
 func TestNonsenseHoldsNobodyUp(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{MaxBytes: 8 << 20})
 	s := p.ready()
 	nonsense := make([]byte, s.js.Conn().MaxPayload())
@@ -370,6 +383,7 @@ func TestNonsenseHoldsNobodyUp(t *testing.T) {
 // TestInDoubt: a letter that is older than what the stream has forgotten is not stored: nobody
 // knows whether it was there (M8).
 func TestInDoubt(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{Keep: time.Minute})
 	s := p.ready()
 	ctx := t.Context()
@@ -390,6 +404,7 @@ func TestInDoubt(t *testing.T) {
 
 // TestForgets: what is done leaves the stream after Keep, never what is not done.
 func TestForgets(t *testing.T) {
+	t.Parallel()
 	m := memory{keep: 10 * time.Minute}
 	begin := time.Now()
 	for minute := range uint64(30) {
@@ -413,6 +428,7 @@ func TestForgets(t *testing.T) {
 // TestLostStream: the queue's files are gone, or those of a backup are back. Letters go on
 // both ways, and none is taken in twice (M9).
 func TestLostStream(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{})
 	p.write(1, 2, "a")
 	p.want(2, "a")
@@ -452,6 +468,7 @@ var boxBuy = &troupe.Method[note, nothing]{
 // TestOutside: events are worked on once or more, by one of each group; what is sent from
 // outside of actors arrives once under its id. All of it on servers of the user's own.
 func TestOutside(t *testing.T) {
+	t.Parallel()
 	s, err := startServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, StoreDir: t.TempDir()}, &Config{MaxBytes: 1 << 30}, slog.Default())
 	require.NoError(t, err)
 	defer stopServer(s)

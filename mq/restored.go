@@ -34,7 +34,7 @@ var errRestored = errors.New("the database is older than the queue: senders wait
 
 // witnessed returns how far the database once knew of the reader.
 func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m, err := s.letters.GetLastMsgForSubject(ctx, s.name+witnessSubject)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
@@ -48,7 +48,7 @@ func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
 
 // testify is the reverse of witnessed.
 func (s *stream) testify(ctx context.Context, at troupe.Mark) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	_, err := s.js.Publish(ctx, s.name+witnessSubject, fmt.Append(nil, at.Era, " ", at.Seq))
 	return err
@@ -57,7 +57,7 @@ func (s *stream) testify(ctx context.Context, at troupe.Mark) error {
 // catchUp returns when the server that answers has all that the stream had: it has to, to add something. A
 // full stream adds nothing, and then it is not certain.
 func (s *stream) catchUp(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	_, err := s.js.Publish(ctx, s.name+barrierSubject, nil)
 	var refused *jetstream.APIError
@@ -190,7 +190,7 @@ const buryAtOnce = 64
 func (r *reading) buryUnknown(s *stream, list []uint64) error {
 	const why = "in doubt: the documents of its sender do not know it, since the database was restored to an earlier state"
 	bury := func(seq uint64) error {
-		ctx, cancel := context.WithTimeout(r.ctx, 3*apiTime)
+		ctx, cancel := context.WithTimeout(r.ctx, 3*s.timeout)
 		defer cancel()
 		m, err := s.letters.GetMsg(ctx, seq)
 		if errors.Is(err, jetstream.ErrMsgNotFound) {

@@ -28,10 +28,10 @@ func (p *place) reasons() map[string][]string {
 // TestRestoredDatabase: the database goes back to a backup, the queue does not. What was sent since
 // then is in no document, so it is not taken in either; what was on its way at that time is (M10).
 func TestRestoredDatabase(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "world.db")
 	p := openPlace(t, Config{}, file)
-	waiting.Store(true)
-	defer waiting.Store(false)
+	p.waiting.Store(true)
 	p.write(1, 2, "a")
 	p.write(5, 4, "wait")
 	p.want(2, "a")
@@ -50,7 +50,7 @@ func TestRestoredDatabase(t *testing.T) {
 	require.NoError(t, p.store.(*bolt.Store).Backup(backup))
 	require.NoError(t, backup.Close())
 
-	waiting.Store(false)
+	p.waiting.Store(false)
 	p.want(4, "wait")
 	p.write(1, 2, "b")
 	p.want(2, "a", "b") // letters of several senders come in any order
@@ -103,9 +103,9 @@ func TestKnown(t *testing.T) {
 // taken in since then is not taken in twice, and what was on its way when the files were copied, and
 // may still be, is a dead letter (M9).
 func TestRestoredQueue(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{})
-	waiting.Store(true)
-	defer waiting.Store(false)
+	p.waiting.Store(true)
 	p.write(1, 2, "a")
 	p.write(5, 4, "wait") // the handler still refuses it when the files come back
 	p.want(2, "a")
@@ -122,7 +122,7 @@ func TestRestoredQueue(t *testing.T) {
 	require.NoError(t, os.RemoveAll(p.cfg.DataDir))
 	require.NoError(t, os.Rename(backup, p.cfg.DataDir))
 	p.start()
-	waiting.Store(false)
+	p.waiting.Store(false)
 	p.write(1, 2, "d")
 	p.write(5, 4, "e")
 	p.want(2, "a", "b", "d")

@@ -63,7 +63,7 @@ func (r *reading) forget(s *stream, p *postman.Postman, m *memory) error {
 	if err := s.note(r.ctx, map[string]uint64{metaForgotten: uint64(old.at.Add(m.keep / 10).UnixMicro())}); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, apiTime)
+	ctx, cancel := context.WithTimeout(r.ctx, s.timeout)
 	defer cancel()
 	if err := s.letters.Purge(ctx, jetstream.WithPurgeSequence(old.done+1)); err != nil {
 		return err
@@ -78,7 +78,7 @@ func (s *stream) isOld(ctx context.Context, state jetstream.StreamState, seq uin
 	if at == 0 || state.LastSeq < seq {
 		return at != 0, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m, err := s.letters.GetMsg(ctx, seq)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
@@ -93,7 +93,7 @@ func (s *stream) before(ctx context.Context, state jetstream.StreamState, at int
 	low, high := state.FirstSeq, state.LastSeq+1 // the answer is in [low-1, high)
 	for low < high {
 		middle := low + (high-low)/2
-		get, cancel := context.WithTimeout(ctx, apiTime)
+		get, cancel := context.WithTimeout(ctx, s.timeout)
 		m, err := s.letters.GetMsg(get, middle, jetstream.WithGetMsgSubject(s.name+".>"))
 		cancel()
 		switch {

@@ -32,6 +32,8 @@ type stream struct {
 	agrees atomic.Bool
 	// together: letters can be stored together, see appendAll.
 	together bool
+	// timeout bounds one request to the servers.
+	timeout time.Duration
 }
 
 // What the names of the other streams end with.
@@ -63,9 +65,9 @@ const (
 )
 
 func openStream(ctx context.Context, js jetstream.JetStream, cfg *Config, replicas int) (*stream, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*apiTime)
+	ctx, cancel := context.WithTimeout(ctx, 2*cfg.requestTimeout)
 	defer cancel()
-	s := &stream{name: cfg.Name, js: js}
+	s := &stream{name: cfg.Name, js: js, timeout: cfg.requestTimeout}
 	counts := []int{replicas}
 	if replicas == replicasOwn {
 		counts = []int{3, 1} // what they can
@@ -216,7 +218,7 @@ var errBehind = errors.New("the stream has other letters of this sender")
 
 // append stores a letter behind the sender's last one, which is at last; 0: there is none (M2).
 func (s *stream) append(ctx context.Context, sender string, l *troupe.Letter, last uint64) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m := s.message(sender, l)
 	s.expect(m, sender, last)
@@ -265,7 +267,7 @@ func isBehind(err error) bool {
 // last returns the sender's last letter, its number and time, and where it lies; 0 if there is
 // none.
 func (s *stream) last(ctx context.Context, sender string) (troupe.Letter, uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m, err := s.letters.GetLastMsgForSubject(ctx, s.name+"."+sender+".>")
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
@@ -292,7 +294,7 @@ func (s *stream) subjectTo(to troupe.Ref) string { return s.name + ".*.*.to." + 
 
 // next returns the first letter with such a subject from a place on, nil if there is none.
 func (s *stream) next(ctx context.Context, subject string, from uint64) (*jetstream.RawStreamMsg, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m, err := s.letters.GetMsg(ctx, max(from, 1), jetstream.WithGetMsgSubject(subject))
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
@@ -346,7 +348,7 @@ func (s *stream) nextOf(ctx context.Context, subject string, from, last uint64) 
 
 // leader returns the name of the server that answers. It fails if that has not all letters up to last.
 func (s *stream) leader(ctx context.Context, last uint64) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime)
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	info, err := s.letters.Info(ctx)
 	switch {

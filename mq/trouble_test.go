@@ -24,6 +24,7 @@ import (
 // TestServersAway: the game goes on without the servers, until an outbox is full, and then all
 // letters arrive once and in order (Q6).
 func TestServersAway(t *testing.T) {
+	t.Parallel()
 	dir, port := t.TempDir(), freePorts(t, 1)[0]
 	open := func() *server.Server {
 		s, err := startServer(&server.Options{Host: "127.0.0.1", Port: port, StoreDir: dir}, &Config{MaxBytes: 1 << 30, SyncLater: true}, slog.Default())
@@ -31,7 +32,7 @@ func TestServersAway(t *testing.T) {
 		return s
 	}
 	s := open()
-	p := newPlace(t, Config{Servers: []string{s.ClientURL()}})
+	p := newPlace(t, Config{Servers: []string{s.ClientURL()}, requestTimeout: apiTime})
 	defer p.stop()
 	p.write(1, 2, "0")
 	p.want(2, "0")
@@ -96,7 +97,7 @@ func TestLastServer(t *testing.T) {
 	servers, open := ownCluster(t)
 	open(0)
 	open(1)
-	p := newPlace(t, Config{Servers: addressesOf(servers[:2])})
+	p := newPlace(t, Config{Servers: addressesOf(servers[:2]), requestTimeout: apiTime})
 	defer p.stop()
 	p.write(1, 2, "a")
 	require.True(t, assertSoon(func() bool {
@@ -119,7 +120,7 @@ func TestMinority(t *testing.T) {
 		t.Skip("three servers")
 	}
 	servers, open := ownServers(t)
-	p := newPlace(t, Config{Servers: addressesOf(servers)})
+	p := newPlace(t, Config{Servers: addressesOf(servers), requestTimeout: apiTime})
 	defer p.stop()
 	p.write(1, 2, "a")
 	p.want(2, "a")
@@ -150,6 +151,7 @@ func TestMinority(t *testing.T) {
 // TestFullStream: a stream that has reached MaxBytes takes nothing and loses nothing, and goes on
 // when there is room.
 func TestFullStream(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{MaxBytes: 1 << 20})
 	s := p.ready()
 	ctx := t.Context()
@@ -172,8 +174,9 @@ func TestFullStream(t *testing.T) {
 
 // TestFullDisk: a server whose disk is almost full stops, and starts when there is room.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	dir := smallDisk(t)
-	p := newPlace(t, Config{DataDir: filepath.Join(dir, "queue"), lookEvery: 20 * time.Millisecond})
+	p := newPlace(t, Config{DataDir: filepath.Join(dir, "queue"), lookEvery: 20 * time.Millisecond, requestTimeout: apiTime})
 	defer p.stop() // before the disk goes
 	p.write(1, 2, "a")
 	p.want(2, "a")
@@ -215,12 +218,13 @@ func (l *lagging) Info(ctx context.Context, opts ...jetstream.StreamInfoOpt) (*j
 
 // TestLaggingLeader: no letter is taken for done because the server that answers does not have it yet.
 func TestLaggingLeader(t *testing.T) {
+	t.Parallel()
 	p := newPlace(t, Config{})
 	s := p.ready()
 	m, err := s.js.Publish(t.Context(), "game.shop.eu1.to.box.2.Take", []byte("{}"))
 	require.NoError(t, err)
 	lags := &lagging{Stream: s.letters, behind: 1}
-	slow := &stream{name: s.name, js: s.js, letters: lags, era: s.era}
+	slow := &stream{name: s.name, js: s.js, letters: lags, era: s.era, timeout: s.timeout}
 	found, err := slow.fetch(t.Context(), troupe.ID("box", 2), 1, m.Sequence, 10)
 	require.NoError(t, err)
 	require.Len(t, found, 1)
