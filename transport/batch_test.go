@@ -71,7 +71,7 @@ func TestBatches(t *testing.T) {
 			require.EqualValues(t, i, v)
 		}
 		require.Less(t, got.calls, count)
-	case <-time.After(10 * time.Second):
+	case <-time.After(wait):
 		t.Fatal("not all frames arrived")
 	}
 }

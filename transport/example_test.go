@@ -87,7 +87,7 @@ func ExampleEndpoint_Stream() {
 		return streamLayer{ln, dial}
 	}
 	from, to := open(a), open(b)
-	out, err := from.Dial("b", time.Second)
+	out, err := from.Dial("b", 30*time.Second)
 	if err != nil {
 		fmt.Println(err)
 		return

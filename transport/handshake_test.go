@@ -306,13 +306,18 @@ func TestIdleIsClosed(t *testing.T) {
 			down <- ev.Err
 		}
 	}})
-	nc := joined(t, e) // never says a word
+	joined(t, e) // never says a word
 	if err := <-down; !errors.Is(err, ErrIdle) {
 		t.Errorf("got %v, want ErrIdle", err)
 	}
-	pings, _ := io.ReadAll(nc)
-	if !bytes.HasPrefix(pings, pingFrame) {
-		t.Errorf("got %x, want pings", pings)
+}
+
+func TestIdleIsPinged(t *testing.T) {
+	cfg := devConfig("a")
+	cfg.PingEvery, cfg.IdleTimeout = 20*time.Millisecond, time.Hour
+	got := make([]byte, len(pingFrame))
+	if _, err := io.ReadFull(joined(t, start(t, cfg, &funcHandler{})), got); err != nil || !bytes.Equal(got, pingFrame) {
+		t.Errorf("got %x, %v, want a ping", got, err)
 	}
 }
 

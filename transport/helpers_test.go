@@ -20,7 +20,7 @@ func TestMain(m *testing.M) {
 }
 
 // wait bounds what a test waits for; it is never what a test measures.
-const wait = 10 * time.Second
+const wait = 30 * time.Second
 
 // funcHandler calls its fields, if set.
 type funcHandler struct {
@@ -59,6 +59,8 @@ func devConfig(node string) Config {
 		Self:   Peer{NodeID: node, Incarnation: 1, ClusterID: "test", Roles: []string{"voter"}},
 		Listen: "127.0.0.1:0",
 		Dev:    true,
+
+		UnreachableAfter: wait, // a slow handshake must not drop the queue
 	}
 }
 

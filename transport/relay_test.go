@@ -69,7 +69,6 @@ func TestRelay(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		cfg := tlsConfig(name, credentials(t, pair(t, ca, name, time.Hour, "voter"), ca.Roots()), "voter")
 		cfg.Relay = members.relay(name)
-		cfg.UnreachableAfter = 0
 		if name == "a" {
 			cfg.Network = wall
 		}

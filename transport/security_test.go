@@ -12,14 +12,16 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
+	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/transport/transporttest"
 )
 
-const patience = 20 * time.Second
+const patience = time.Minute
 
 func newCA(t *testing.T, cluster string) *certs.CA {
 	t.Helper()
@@ -54,7 +56,7 @@ func tlsConfig(node string, cred *transport.Credentials, roles ...string) transp
 		Listen:      "127.0.0.1:0",
 		Credentials: cred,
 		BackoffMin:  5 * time.Millisecond, BackoffMax: 50 * time.Millisecond,
-		UnreachableAfter: 200 * time.Millisecond,
+		UnreachableAfter: patience, // a slow handshake must not drop the queue
 	}
 }
 
@@ -113,6 +115,9 @@ func TestIntruders(t *testing.T) {
 			test.self.Incarnation = 1
 			cfg := tlsConfig(test.self.NodeID, credentials(t, test.pair, test.roots))
 			cfg.Self = test.self
+			if test.rpcToo {
+				cfg.UnreachableAfter = 200 * time.Millisecond
+			}
 			var mine transporttest.Recorder
 			evil := startTLS(t, cfg, &mine)
 			_, dial, err := evil.Stream("raft")
@@ -337,7 +342,9 @@ func TestCertificateReload(t *testing.T) {
 	talk(c, 3) // only the new authority is trusted by c
 
 	var lost transporttest.Recorder
-	d := startTLS(t, tlsConfig("d", load(write("d", oldCA, oldCA, newerCA)), "game"), &lost)
+	refused := tlsConfig("d", load(write("d", oldCA, oldCA, newerCA)), "game")
+	refused.UnreachableAfter = 200 * time.Millisecond
+	d := startTLS(t, refused, &lost)
 	l, err := d.Connect(b.Self())
 	if err != nil {
 		t.Fatal(err)
@@ -361,24 +368,27 @@ func TestCertificateReload(t *testing.T) {
 
 // TestCertificateEnds warns before the end and cuts connections at the end.
 func TestCertificateEnds(t *testing.T) {
-	ca := newCA(t, "c1")
-	warned := make(chan time.Time, 1)
-	cfg := tlsConfig("a", credentials(t, pair(t, ca, "a", 1500*time.Millisecond, "game"), ca.Roots()), "game")
-	cfg.PingEvery = 50 * time.Millisecond
-	cfg.OnCertExpiring = func(end time.Time) { warned <- end }
-	a := startTLS(t, cfg, &transporttest.Recorder{})
-	var rb transporttest.Recorder
-	cfg = tlsConfig("b", credentials(t, pair(t, ca, "b", time.Hour, "game"), ca.Roots()), "game")
-	cfg.PingEvery = 50 * time.Millisecond
-	b := startTLS(t, cfg, &rb)
-	l, err := a.Connect(b.Self())
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = l.Send(transport.Meta{}, []byte("x"))
-	rb.WaitFrames(t, 1)
-	if reason := rb.WaitDown(t); !errors.Is(reason, transport.ErrCertExpired) {
-		t.Errorf("reason %v, want ErrCertExpired", reason)
-	}
-	<-warned
+	synctest.Test(t, func(t *testing.T) {
+		ca := newCA(t, "c1")
+		network := memory.New(1)
+		warned := make(chan time.Time, 1)
+		cfg := tlsConfig("a", credentials(t, pair(t, ca, "a", 1500*time.Millisecond, "game"), ca.Roots()), "game")
+		cfg.PingEvery = 50 * time.Millisecond
+		cfg.OnCertExpiring = func(end time.Time) { warned <- end }
+		a := startTLS(t, network.Config("a", cfg), &transporttest.Recorder{})
+		var rb transporttest.Recorder
+		cfg = tlsConfig("b", credentials(t, pair(t, ca, "b", time.Hour, "game"), ca.Roots()), "game")
+		cfg.PingEvery = 50 * time.Millisecond
+		b := startTLS(t, network.Config("b", cfg), &rb)
+		l, err := a.Connect(b.Self())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = l.Send(transport.Meta{}, []byte("x"))
+		rb.WaitFrames(t, 1)
+		if reason := rb.WaitDown(t); !errors.Is(reason, transport.ErrCertExpired) {
+			t.Errorf("reason %v, want ErrCertExpired", reason)
+		}
+		<-warned
+	})
 }

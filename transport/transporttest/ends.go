@@ -14,7 +14,7 @@ import (
 
 func testCloseFlushes(t *testing.T, f Fixture) {
 	var ra, rb Recorder
-	a, b := f.start(t, config("a", 1), &ra), f.start(t, config("b", 1), &rb)
+	a, b := f.start(t, flushing("a", 1), &ra), f.start(t, config("b", 1), &rb)
 	l := connect(t, a, b.Self())
 	send(t, l, transport.Meta{}, []byte("up"))
 	rb.WaitFrames(t, 1)
@@ -34,7 +34,7 @@ func testCloseFlushes(t *testing.T, f Fixture) {
 
 func testCloseTells(t *testing.T, f Fixture) {
 	var ra, rb Recorder
-	a, b := f.start(t, config("a", 1), &ra), f.start(t, config("b", 1), &rb)
+	a, b := f.start(t, flushing("a", 1), &ra), f.start(t, config("b", 1), &rb)
 	send(t, connect(t, a, b.Self()), transport.Meta{}, []byte("up"))
 	rb.WaitFrames(t, 1)
 	_ = a.Close()

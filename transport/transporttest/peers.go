@@ -74,13 +74,28 @@ func testDuplicateNode(t *testing.T, f Fixture) {
 	send(t, connect(t, b, a.Self()), transport.Meta{}, []byte("first"))
 	ra.WaitFrames(t, 1)
 	c := f.start(t, impatient("b", 2), &rc)
-	send(t, connect(t, c, a.Self()), transport.Meta{}, []byte("second"))
-	rc.Until(t, "the second incarnation is refused", func(_, drops []Frame, _ []transport.PeerEvent) bool {
-		return len(drops) == 1 && errors.Is(drops[0].Err, transport.ErrDuplicateNode)
-	})
-	_ = b.Close() // now the id is free
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
+	for n := 1; ; n++ {
+		l := connect(t, c, a.Self())
+		send(t, l, transport.Meta{}, []byte("second"))
+		var reason error
+		rc.Until(t, "the second incarnation is refused", func(_, drops []Frame, _ []transport.PeerEvent) bool {
+			if len(drops) == n {
+				reason = drops[n-1].Err
+			}
+			return len(drops) == n
+		})
+		if errors.Is(reason, transport.ErrDuplicateNode) {
+			break
+		}
+		// ErrConnLost means that UnreachableAfter passed before the first handshake ended.
+		if !errors.Is(reason, transport.ErrConnLost) || ctx.Err() != nil {
+			t.Fatalf("dropped for %v, want ErrDuplicateNode", reason)
+		}
+		l.Close(nil)
+	}
+	_ = b.Close() // now the id is free
 	l := connect(t, c, a.Self())
 	for ctx.Err() == nil && l.Send(transport.Meta{}, []byte("third")) != nil {
 		rest(ctx, 10*time.Millisecond)

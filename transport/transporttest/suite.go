@@ -29,7 +29,7 @@ type Fixture struct {
 }
 
 // patience bounds waiting; no test measures it.
-const patience = 20 * time.Second
+const patience = time.Minute
 
 // Run runs the suite.
 func Run(t *testing.T, fixture func(t *testing.T) Fixture) {
@@ -71,6 +71,13 @@ func config(node string, incarnation uint64) transport.Config {
 		BackoffMin: 5 * time.Millisecond, BackoffMax: 50 * time.Millisecond,
 		UnreachableAfter: patience, // a slow machine must not drop the queue
 	}
+}
+
+// flushing is a config for tests that need Close to deliver everything.
+func flushing(node string, incarnation uint64) transport.Config {
+	cfg := config(node, incarnation)
+	cfg.CloseTimeout = patience
+	return cfg
 }
 
 // impatient is a config for tests that wait for a peer to be unreachable.
