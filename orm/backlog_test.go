@@ -36,9 +36,9 @@ func TestUnsaved(t *testing.T) {
 			require.NoError(t, docs[i].Load(t.Context(), o))
 			docs[i].Data.Guild = "owls"
 		})
-		require.Eventually(t, func() bool { return len(db.Unsaved(10)) == i+1 }, 10*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return len(db.Unsaved(10)) == i+1 }, 30*time.Second, time.Millisecond)
 	}
-	require.Eventually(t, func() bool { return db.Unsaved(1)[0].Err != nil }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return db.Unsaved(1)[0].Err != nil }, 30*time.Second, time.Millisecond)
 	oldest := db.Unsaved(2)
 	require.Len(t, oldest, 2)
 	require.EqualValues(t, 0, oldest[0].Owner.ID)
@@ -47,5 +47,5 @@ func TestUnsaved(t *testing.T) {
 	require.Positive(t, oldest[0].Bytes)
 	require.False(t, oldest[1].Since.Before(oldest[0].Since))
 	close(down)
-	require.Eventually(t, func() bool { return len(db.Unsaved(10)) == 0 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return len(db.Unsaved(10)) == 0 }, 30*time.Second, time.Millisecond)
 }

@@ -97,6 +97,7 @@ func TestRefillBesideSaves(t *testing.T) {
 
 	again, seen, saved := *table, 0, make(chan struct{})
 	var during atomic.Bool
+	pause := 2 * time.Millisecond
 	again.Refill = true
 	again.Extract = func(int, []byte) ([]any, error) {
 		if seen == 0 {
@@ -105,14 +106,14 @@ func TestRefillBesideSaves(t *testing.T) {
 				save("b/1")
 			}()
 		}
-		if seen++; seen%refillPage == 1 {
-			time.Sleep(2 * time.Millisecond) // who has waited for 1 ms is next, see sync.Mutex
-		}
-		if seen == len(keys) {
+		// The refill pauses on each page until the save is done, for longer each time. The save must
+		// wait for the lock for 1 ms to be next (see sync.Mutex), and its goroutine may be stalled.
+		if seen++; seen%refillPage == 1 || seen == len(keys) {
 			select {
 			case <-saved:
 				during.Store(true)
-			default:
+			case <-time.After(pause):
+				pause = min(3*pause, 10*time.Second)
 			}
 		}
 		return []any{int64(2)}, nil

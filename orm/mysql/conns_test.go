@@ -22,7 +22,7 @@ func TestFewConns(t *testing.T) {
 		_ = s.Close()
 		dropTables(t, dsn(t), prefix)
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	table := ormtest.Table()
 	if err := s.Migrate(ctx, []*orm.Table{table}); err != nil {

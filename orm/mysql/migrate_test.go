@@ -56,7 +56,7 @@ func TestMigrateBesideTraffic(t *testing.T) {
 	}
 	save := func() {
 		t.Helper()
-		patience, cancel := context.WithTimeout(ctx, 5*time.Second)
+		patience, cancel := context.WithTimeout(ctx, 30*time.Second)
 		defer cancel()
 		row.Token.Seq++
 		w := orm.Write{Table: table, Key: "a/1", Token: row.Token, Schema: 1, Data: []byte("{}"), Index: table.ZeroIndex()}

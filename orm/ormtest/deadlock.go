@@ -27,23 +27,25 @@ type Locker interface {
 func RunDeadlock(t *testing.T, store orm.Store, begin func(ctx context.Context, table *orm.Table) (Locker, error)) {
 	f := newFixture(t, func(*testing.T) orm.Store { return store })
 	first, second := f.load("a/1", fence(1, 1)), f.load("a/2", fence(1, 1))
-	// The order in which a statement locks is the database's.
-	for _, order := range [][2]string{{"a/2", "a/1"}, {"a/1", "a/2"}} {
+	// The order in which a statement locks is the database's. A slow Save looks like the other
+	// order, so each attempt probes for twice as long.
+	orders := [][2]string{{"a/2", "a/1"}, {"a/1", "a/2"}}
+	for attempt := range 6 {
 		first.Token, second.Token = next(first.Token), next(second.Token)
 		group := orm.Group{f.write("a/1", first.Token, doc(1)), f.write("a/2", second.Token, doc(2))}
-		if f.crosswise(begin, group, order) {
+		if f.crosswise(begin, group, orders[attempt%2], 100<<attempt) {
 			f.expect("a/1", doc(1))
 			f.expect("a/2", doc(2))
 			return
 		}
 	}
-	t.Fatal("the two transactions never locked crosswise: the test proves nothing")
+	t.Fatal("the two transactions never locked crosswise with the Save as the victim: the test proves nothing")
 }
 
 // crosswise locks the first row by hand, lets a Save of both wait for it, and
 // then locks the second, which the Save has. It reports false when the Save did
-// not have it.
-func (f *fixture) crosswise(begin func(context.Context, *orm.Table) (Locker, error), group orm.Group, rows [2]string) bool {
+// not have it in any of the probes, which are 5 ms apart, or was not the victim.
+func (f *fixture) crosswise(begin func(context.Context, *orm.Table) (Locker, error), group orm.Group, rows [2]string, probes int) bool {
 	f.t.Helper()
 	must := func(err error) {
 		f.t.Helper()
@@ -65,7 +67,7 @@ func (f *fixture) crosswise(begin func(context.Context, *orm.Table) (Locker, err
 		saved <- err
 	}()
 	crossed := false
-	for range 100 { // until the Save has the second row, or surely will not
+	for range probes { // until the Save has the second row, or surely will not
 		if crossed, err = probe.Locked(f.ctx, rows[1]); crossed || err != nil {
 			break
 		}
@@ -74,7 +76,12 @@ func (f *fixture) crosswise(begin func(context.Context, *orm.Table) (Locker, err
 	must(err)
 	must(probe.Rollback(f.ctx))
 	if crossed {
-		must(tx.Lock(f.ctx, rows[1])) // succeeds only because the Save was the victim
+		// The lock is granted only if the Save was the victim. PostgreSQL checks a waiting
+		// transaction once, so it ends tx instead if this goroutine closes the cycle late.
+		if err := tx.Lock(f.ctx, rows[1]); err != nil {
+			f.t.Logf("the Save was not the victim: %v", err)
+			crossed = false
+		}
 	}
 	must(tx.Rollback(f.ctx))
 	must(<-saved)

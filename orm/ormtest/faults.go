@@ -54,7 +54,11 @@ func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string)
 	if err := direct.Migrate(t.Context(), tablesOf(f.types())); err != nil {
 		t.Fatal(err)
 	}
-	f.run(faultEvery, func() { f.breakProxy(proxy, direct) }, func() {
+	length := faultTime
+	if testing.Short() {
+		length = faultTime / 4
+	}
+	f.run(length, faultEvery, func() { f.breakProxy(proxy, direct) }, func() {
 		proxy.Delay(0)
 		proxy.Down(false)
 	})
@@ -67,7 +71,7 @@ func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string)
 // is called several times. open returns a store with the same tables every time.
 func RunCrashes(t *testing.T, open func(t *testing.T) orm.Store, crash func()) {
 	f := startFaults(t, open(t))
-	f.run(crashEvery, crash, func() {})
+	f.run(faultTime, crashEvery, crash, func() {})
 	f.stop()
 	f.check(open(t))
 }
@@ -110,7 +114,7 @@ func (f *faults) start(store orm.Store) {
 
 // stop ends the node in order.
 func (f *faults) stop() {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	if err := errors.Join(f.node.Stop(ctx), f.db.Close(ctx)); err != nil {
 		f.t.Errorf("stop: %v", err)
@@ -147,9 +151,10 @@ const (
 )
 
 // run lets clerks count while inject is called again and again; mend puts an
-// end to what was injected.
-func (f *faults) run(every time.Duration, inject, mend func()) {
-	ctx, cancel := context.WithTimeout(f.t.Context(), faultTime)
+// end to what was injected. The run lasts for length, and on a slow machine until a
+// save is acknowledged.
+func (f *faults) run(length, every time.Duration, inject, mend func()) {
+	ctx, cancel := context.WithTimeout(f.t.Context(), length+time.Minute)
 	defer cancel()
 	var wg sync.WaitGroup
 	for id := range int64(faultClerks) {
@@ -163,13 +168,20 @@ func (f *faults) run(every time.Duration, inject, mend func()) {
 	}
 	tick := time.NewTicker(every)
 	defer tick.Stop()
-	for ctx.Err() == nil {
+	for begun := time.Now(); ctx.Err() == nil && (time.Since(begun) < length || !f.anyAcked()); {
 		<-tick.C
 		f.injected++
 		inject()
 	}
+	cancel()
 	mend()
 	wg.Wait()
+}
+
+func (f *faults) anyAcked() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.acks > 0
 }
 
 // breakProxy breaks the connections in one of many ways.

@@ -114,11 +114,12 @@ type momentStore struct {
 
 func (s momentStore) Close() error { return nil }
 
-func (s momentStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
+func (s momentStore) Install(_ context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	if s.k.installs.Add(1) == s.k.moment {
 		s.k.then()
 	}
-	return s.FenceLater.Install(ctx, fences)
+	// The DB allows an Install 2 s and then fails the load. A slow machine must not cause that here.
+	return s.FenceLater.Install(s.k.ctx, fences)
 }
 
 // newTakeover leaves the old owner with one purchase acknowledged and the flush of

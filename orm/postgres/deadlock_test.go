@@ -21,7 +21,7 @@ func TestDeadlock(t *testing.T) {
 			return nil, err
 		}
 		// Whoever looks first ends itself: the Save, after the default of 1 s.
-		_, err = tx.Exec(ctx, "SET LOCAL deadlock_timeout = '1min'")
+		_, err = tx.Exec(ctx, "SET LOCAL deadlock_timeout = '5s'")
 		return &locker{tx, s.statements(table).Quoted()}, err
 	})
 }

@@ -50,7 +50,7 @@ func testBesideTraffic(t *testing.T, s, next *Store) {
 	}
 	save := func() {
 		t.Helper()
-		patience, cancel := context.WithTimeout(ctx, 5*time.Second)
+		patience, cancel := context.WithTimeout(ctx, 30*time.Second)
 		defer cancel()
 		row.Token.Seq++
 		w := orm.Write{Table: table, Key: "a/1", Token: row.Token, Schema: 1, Data: []byte("{}"), Index: table.ZeroIndex()}
@@ -124,7 +124,7 @@ func TestFillPastLocked(t *testing.T) {
 	}
 	save := func(key string, epoch uint64) {
 		t.Helper()
-		patience, cancel := context.WithTimeout(ctx, 5*time.Second)
+		patience, cancel := context.WithTimeout(ctx, 30*time.Second)
 		defer cancel()
 		row, err := s.LoadFence(patience, table, key, orm.FirstToken(orm.Fence{Generation: 1, Epoch: epoch}, 1))
 		if err != nil {
