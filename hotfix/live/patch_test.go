@@ -115,7 +115,7 @@ func TestPatch(t *testing.T) {
 		limit = time.Second
 	}
 	rounds, slow := 0, 0
-	for begun := time.Now(); rounds < 1000 && time.Since(begun) < limit; rounds++ {
+	for begun := time.Now(); rounds < 2 || rounds < 1000 && time.Since(begun) < limit; rounds++ {
 		if err := lead(jumps); err != nil {
 			t.Fatal(err)
 		}
@@ -142,8 +142,5 @@ func TestPatch(t *testing.T) {
 	t.Logf("%d rounds, %d of %d functions slow at first, %d calls, %d traps", rounds, slow, 4*rounds, calls.Load(), Traps())
 	if wrong.Load() > 0 {
 		t.Errorf("%d wrong results", wrong.Load())
-	}
-	if rounds < 2 {
-		t.Error("no time for two rounds")
 	}
 }
