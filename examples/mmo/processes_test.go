@@ -99,6 +99,7 @@ func TestProcessesRoll(t *testing.T) {
 	f := bots.Run(bots.Config{Count: players, Seed: 1, PerSecond: 4, Tables: tables.Tables, Login: c.login}) // slow enough for the gates to tell how full they are
 	defer f.Stop(t.Context())
 	time.Sleep(12 * time.Second)
+	require.Eventually(t, func() bool { return f.Totals().Joined >= players }, time.Minute, 100*time.Millisecond)
 	for index := range c.nodes {
 		before := f.Report(1, f.Totals().Joined)
 		require.EqualValues(t, players, before.Players)
@@ -106,6 +107,10 @@ func TestProcessesRoll(t *testing.T) {
 		c.start(t, index)
 		time.Sleep(8 * time.Second)
 		after := f.Report(1, f.Totals().Joined)
+		for begun := time.Now(); (after.Resumed == before.Resumed || after.Acked == before.Acked) && time.Since(begun) < time.Minute; {
+			time.Sleep(100 * time.Millisecond)
+			after = f.Report(1, f.Totals().Joined)
+		}
 		require.Greater(t, after.Resumed, before.Resumed, "nobody was at the gate of process %d", index+1)
 		require.Greater(t, after.Acked, before.Acked)
 		require.Empty(t, after.Errors, "process %d", index+1)

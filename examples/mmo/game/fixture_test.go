@@ -151,6 +151,6 @@ func count(bag []Stack, item int32) int32 {
 // How long tests wait for what happens on another actor's turn. It bounds
 // failures only.
 const (
-	patience = 10 * time.Second
+	patience = 30 * time.Second
 	poll     = 5 * time.Millisecond
 )

@@ -134,7 +134,7 @@ func (i *Instance) openGate(ctx context.Context, s *Server) error {
 			ConnsPerIP: -1, HandshakesPerIP: 2000, HandshakeBurst: 4000, // all clients come from this machine
 			Pending: 4096,
 		},
-		Timeouts: gate.Timeouts{Announce: time.Second, Call: 2 * time.Second, Linger: 300 * time.Millisecond},
+		Timeouts: gate.Timeouts{Announce: time.Second, Call: s.cfg.CallTimeout, Linger: 300 * time.Millisecond},
 	})
 	if err != nil {
 		return errors.Join(err, tcp.Close(), ws.Close())

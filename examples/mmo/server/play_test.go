@@ -43,7 +43,7 @@ func TestFightAndLoot(t *testing.T) {
 		table += fmt.Sprintf(`{"id": %d, "name": "Straw", "look": 1, "hp": 1, "damage": 0, "speed": 0, "aggro": 0, "xp": 8, "gold": 6, "respawn": 600, "drops": [{"item": 7, "chance": 1}]},`, id+1)
 	}
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "monsters.json"), []byte("["+table[:len(table)-1]+"]"), 0o600))
-	s, err := server.Start(t.Context(), server.Config{Nodes: 1, HTTP: "127.0.0.1:0", ContentDir: dir})
+	s, err := server.Start(t.Context(), server.Config{Nodes: 1, TTL: patience, CallTimeout: patience, HTTP: "127.0.0.1:0", ContentDir: dir})
 	require.NoError(t, err)
 	defer stop(t, s)
 	defer http.DefaultClient.CloseIdleConnections()

@@ -44,6 +44,8 @@ type Config struct {
 	DataDir string
 	// TTL is the lease of a node. Defaults to 3 s.
 	TTL time.Duration
+	// CallTimeout bounds one request of a client. Defaults to 2 s.
+	CallTimeout time.Duration
 	// Database is a file, or "memory:" for one that is removed at the end,
 	// which is the default.
 	Database string
@@ -102,6 +104,9 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	s.cfg.Nodes = max(s.cfg.Nodes, 1)
 	if s.cfg.Node > 0 {
 		s.cfg.Nodes = 1
+	}
+	if s.cfg.CallTimeout == 0 {
+		s.cfg.CallTimeout = 2 * time.Second
 	}
 	if s.cfg.TTL == 0 {
 		s.cfg.TTL = 3 * time.Second

@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreAnyFunction("github.com/nats-io/nats-server/v2/server/ats.Register.func1"))
 }
 
-const patience = 30 * time.Second
+const patience = time.Minute
 
 // After a kill the world stands still for some players until the lease of the node
 // has ended, and takeoverTime longer. busyTime is for machines that do more than
@@ -41,9 +41,14 @@ const (
 	busyTime     = 4 * time.Second
 )
 
+// start runs a world in which no lease or request times out while the machine stalls.
 func start(t *testing.T, nodes int) *server.Server {
-	page := fstest.MapFS{"index.html": {Data: []byte("<title>mmo</title>")}}
-	s, err := server.Start(t.Context(), server.Config{Nodes: nodes, TTL: ttl, HTTP: "127.0.0.1:0", Page: page})
+	return startWith(t, server.Config{Nodes: nodes, TTL: patience, CallTimeout: patience})
+}
+
+func startWith(t *testing.T, cfg server.Config) *server.Server {
+	cfg.HTTP, cfg.Page = "127.0.0.1:0", fstest.MapFS{"index.html": {Data: []byte("<title>mmo</title>")}}
+	s, err := server.Start(t.Context(), cfg)
 	require.NoError(t, err)
 	return s
 }
@@ -85,7 +90,7 @@ func TestKilledNodeLosesNoPurchase(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes the lease of a node")
 	}
-	s := start(t, 3)
+	s := startWith(t, server.Config{Nodes: 3, TTL: ttl})
 	f := fleet(s, 12)
 	require.Eventually(t, func() bool { return f.Totals().Acked >= 12 }, patience, 20*time.Millisecond)
 	f.NoteKill()

@@ -127,6 +127,8 @@ func TestPlayersCrossBetweenNodes(t *testing.T) {
 	require.NotZero(t, from, "neighbours on different nodes: %v", nodes)
 
 	walker, stayer, native := enter(t, s, "Walker"), enter(t, s, "Stayer"), enter(t, s, "Native")
+	// Pushes of different zones arrive in any order, so the first zone's must arrive before the teleport.
+	eventually(t, func() bool { return walker.now().Zone != 0 }, "the walker is in its first zone")
 	require.NoError(t, s.Teleport(t.Context(), walker.id, from, game.ZoneSize-30, 600))
 	require.NoError(t, s.Teleport(t.Context(), stayer.id, from, game.ZoneSize-60, 600))
 	require.NoError(t, s.Teleport(t.Context(), native.id, to, 60, 600))
@@ -174,7 +176,7 @@ func post(t *testing.T, s *server.Server, path, body string) int {
 // price; a bad file changes nothing.
 func TestContentIsReloadedWhileRunning(t *testing.T) {
 	dir := t.TempDir()
-	s, err := server.Start(t.Context(), server.Config{Nodes: 1, HTTP: "127.0.0.1:0", ContentDir: dir})
+	s, err := server.Start(t.Context(), server.Config{Nodes: 1, TTL: patience, CallTimeout: patience, HTTP: "127.0.0.1:0", ContentDir: dir})
 	require.NoError(t, err)
 	defer stop(t, s)
 	defer http.DefaultClient.CloseIdleConnections()
