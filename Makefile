@@ -45,7 +45,6 @@ test: ## short tests of the library's modules
 	@$(SHORT) $(TESTFLAGS) $$(go list $(call packages,$(LIBRARY)) | grep -Ev '/internal/(coresim|model|sim)$$')
 	@$(call skipped,TROUPE_TEST_POSTGRES,the PostgreSQL store tests in orm/postgres)
 	@$(call skipped,TROUPE_TEST_MYSQL,the MySQL store tests in orm/mysql)
-	@$(call skipped,TROUPE_TEST_NATS,the tests of mq with an external NATS server)
 	@echo "NOT RUN: the MongoDB store tests; make test-all runs them, on TROUPE_TEST_MONGO or an embedded FerretDB"
 
 .PHONY: compat
