@@ -123,15 +123,17 @@ func TestAttachmentPanics(t *testing.T) {
 
 // TestWorkThatExits: done hears of it, and the actor can be passivated.
 func TestWorkThatExits(t *testing.T) {
-	n := startNode(t, Config{}, Virtual[insider]("insider"))
-	told := make(chan error, 1)
-	require.NoError(t, n.Call(bg, ID("insider", 1), "ExitWork", nil, told))
-	select {
-	case err := <-told:
-		require.ErrorIs(t, err, ErrPanic)
-	case <-time.After(5 * time.Second):
-		t.Fatal("nobody is told")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[insider]("insider"))
+		told := make(chan error, 1)
+		require.NoError(t, n.Call(bg, ID("insider", 1), "ExitWork", nil, told))
+		select {
+		case err := <-told:
+			require.ErrorIs(t, err, ErrPanic)
+		case <-time.After(5 * time.Second):
+			t.Fatal("nobody is told")
+		}
+	})
 }
 
 // Work that an actor has given to Go keeps it in memory until done has run.

@@ -29,40 +29,43 @@ var bg = context.Background()
 // TestClusterNobodyPretends: a node speaks for no actor that it may not host, and passes
 // on no message that cannot have come to it.
 func TestClusterNobodyPretends(t *testing.T) {
-	w, game := clustertest.StartCallers(t)
-	for _, n := range []*troupe.Node{
-		w.Start("g1", []string{"gate"}, []string{"gate"}),
-		w.Start("t1", []string{"tools"}, []string{"tools"}),
-		w.Start("n1", []string{"game"}, []string{"game"}),
-	} {
-		require.NoError(t, n.Call(bg, troupe.Ref{Kind: "pool", Node: "n0"}, "Say", nil), "it is connected")
-	}
-	const huge = 1 << 62
-	nobody, other := troupe.Ref{}, troupe.ID("game-only", 2)
-	for _, row := range []struct {
-		node, to, method string
-		from             troupe.Ref
-		hops             uint64
-		ok               bool
-	}{
-		{"g1", "player", "Say", nobody, 1, true},
-		{"g1", "player", "Say", other, 1, false},
-		{"g1", "player", "Say", other, 2, false},
-		{"t1", "player", "Say", other, 1, false},
-		{"t1", "game-only", "Say", other, 2, false},
-		{"t1", "game-only", "Ban", nobody, 2, false},
-		{"t1", "pool", "Ban", nobody, 2, false},
-		{"n1", "game-only", "Ban", nobody, 2, true},
-	} {
-		err := troupe.Pretend(game, row.node, troupe.ID(row.to, 1), row.method, row.from, huge, row.hops)
-		if row.ok {
-			require.NoError(t, err, "%+v", row)
-		} else {
-			require.ErrorIs(t, err, troupe.ErrAccess, "%+v", row)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, game := clustertest.StartCallers(t)
+		for _, n := range []*troupe.Node{
+			w.Start("g1", []string{"gate"}, []string{"gate"}),
+			w.Start("t1", []string{"tools"}, []string{"tools"}),
+			w.Start("n1", []string{"game"}, []string{"game"}),
+		} {
+			require.NoError(t, n.Call(bg, troupe.Ref{Kind: "pool", Node: "n0"}, "Say", nil), "it is connected")
 		}
-	}
-	require.NoError(t, troupe.Heard(game, other, 1), "the real one is still heard")
-	require.NoError(t, troupe.Pretend(game, "n1", other, "Say", other, huge, 1), "of a node that may host it")
+		const huge = 1 << 62
+		nobody, other := troupe.Ref{}, troupe.ID("game-only", 2)
+		for _, row := range []struct {
+			node, to, method string
+			from             troupe.Ref
+			hops             uint64
+			ok               bool
+		}{
+			{"g1", "player", "Say", nobody, 1, true},
+			{"g1", "player", "Say", other, 1, false},
+			{"g1", "player", "Say", other, 2, false},
+			{"t1", "player", "Say", other, 1, false},
+			{"t1", "game-only", "Say", other, 2, false},
+			{"t1", "game-only", "Ban", nobody, 2, false},
+			{"t1", "pool", "Ban", nobody, 2, false},
+			{"n1", "game-only", "Ban", nobody, 2, true},
+		} {
+			err := troupe.Pretend(game, row.node, troupe.ID(row.to, 1), row.method, row.from, huge, row.hops)
+			if row.ok {
+				require.NoError(t, err, "%+v", row)
+			} else {
+				require.ErrorIs(t, err, troupe.ErrAccess, "%+v", row)
+			}
+		}
+		require.NoError(t, troupe.Heard(game, other, 1), "the real one is still heard")
+		require.NoError(t, troupe.Pretend(game, "n1", other, "Say", other, huge, 1), "of a node that may host it")
+	})
 }
 
 // TestClusterOnlyTheAskedAnswer: a reply counts only if it comes from the node that the

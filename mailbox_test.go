@@ -87,50 +87,52 @@ func TestOrderFromOneSender(t *testing.T) {
 func TestMailboxBounds(t *testing.T) {
 	for _, policy := range []Overflow{Refuse, DropOldest, Wait} {
 		t.Run(fmt.Sprint(policy), func(t *testing.T) {
-			var mu sync.Mutex
-			var dead []DeadLetter
-			n := startNode(t, Config{DeadLetter: letters(&dead, &mu), CallTimeout: 300 * time.Millisecond},
-				Virtual[probe]("probe", MailboxLimit(10), OnFull(policy)))
-			ref := ID("probe", 1)
-			started, release := make(chan struct{}), make(chan struct{})
-			require.NoError(t, n.Send(ref, "Run", func(context.Context, *probe) error {
-				close(started)
-				<-release
-				return nil
-			}))
-			<-started
-			for i := range 10 {
-				require.NoError(t, n.Send(ref, "Note", i))
-			}
-			var want []int64
-			switch policy {
-			case Refuse:
-				require.ErrorIs(t, n.Send(ref, "Note", 10), ErrMailboxFull)
-				require.ErrorIs(t, n.Call(bg, ref, "Note", nil, 10), ErrMailboxFull)
-				want = []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}
-			case DropOldest:
-				require.NoError(t, n.Send(ref, "Note", 10))
-				want = []int64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}
-			case Wait:
-				require.ErrorIs(t, n.Send(ref, "Note", 99), ErrMailboxFull, "after CallTimeout")
-				sent := make(chan error)
-				go func() { sent <- n.Send(ref, "Note", 10) }()
-				want = []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}
-				close(release)
-				require.NoError(t, <-sent)
-			}
-			if policy != Wait {
-				close(release)
-			}
-			c := n.kindOf("probe").registry.get(1, "")
-			require.Eventually(t, func() bool { return c.depth() == 0 }, 30*time.Second, time.Millisecond)
-			var log []int64
-			require.NoError(t, n.Call(bg, ref, "Log", &log))
-			require.Equal(t, want, log)
-			mu.Lock()
-			defer mu.Unlock()
-			require.NotEmpty(t, dead)
-			require.ErrorIs(t, dead[0].Reason, ErrMailboxFull)
+			synctest.Test(t, func(t *testing.T) {
+				var mu sync.Mutex
+				var dead []DeadLetter
+				n := startNode(t, Config{DeadLetter: letters(&dead, &mu), CallTimeout: 300 * time.Millisecond},
+					Virtual[probe]("probe", MailboxLimit(10), OnFull(policy)))
+				ref := ID("probe", 1)
+				started, release := make(chan struct{}), make(chan struct{})
+				require.NoError(t, n.Send(ref, "Run", func(context.Context, *probe) error {
+					close(started)
+					<-release
+					return nil
+				}))
+				<-started
+				for i := range 10 {
+					require.NoError(t, n.Send(ref, "Note", i))
+				}
+				var want []int64
+				switch policy {
+				case Refuse:
+					require.ErrorIs(t, n.Send(ref, "Note", 10), ErrMailboxFull)
+					require.ErrorIs(t, n.Call(bg, ref, "Note", nil, 10), ErrMailboxFull)
+					want = []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}
+				case DropOldest:
+					require.NoError(t, n.Send(ref, "Note", 10))
+					want = []int64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}
+				case Wait:
+					require.ErrorIs(t, n.Send(ref, "Note", 99), ErrMailboxFull, "after CallTimeout")
+					sent := make(chan error)
+					go func() { sent <- n.Send(ref, "Note", 10) }()
+					want = []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}
+					close(release)
+					require.NoError(t, <-sent)
+				}
+				if policy != Wait {
+					close(release)
+				}
+				synctest.Wait()
+				require.Zero(t, n.kindOf("probe").registry.get(1, "").depth())
+				var log []int64
+				require.NoError(t, n.Call(bg, ref, "Log", &log))
+				require.Equal(t, want, log)
+				mu.Lock()
+				defer mu.Unlock()
+				require.NotEmpty(t, dead)
+				require.ErrorIs(t, dead[0].Reason, ErrMailboxFull)
+			})
 		})
 	}
 }

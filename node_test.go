@@ -69,29 +69,30 @@ func TestStopDrains(t *testing.T) {
 }
 
 func TestStopGivesUp(t *testing.T) {
-	n, err := New(Config{Logger: slog.New(slog.DiscardHandler)})
-	require.NoError(t, err)
-	require.NoError(t, n.Register(Virtual[probe]("probe")))
-	require.NoError(t, n.Start(bg))
-	started := make(chan struct{})
-	result := make(chan error, 2)
-	go func() {
-		result <- do(t, n, ID("probe", 1), func(ctx context.Context, _ *probe) error {
-			close(started)
-			<-ctx.Done()
-			return ctx.Err()
-		})
-	}()
-	<-started
-	go func() { result <- n.Call(bg, ID("probe", 1), "Log", nil) }()
-	for n.kindOf("probe").registry.get(1, "").depth() == 0 {
-		runtime.Gosched()
-	}
-	ctx, cancel := context.WithTimeout(bg, 20*time.Millisecond)
-	defer cancel()
-	require.ErrorIs(t, n.Stop(ctx), context.DeadlineExceeded)
-	require.Error(t, <-result)
-	require.Error(t, <-result)
+	synctest.Test(t, func(t *testing.T) {
+		n, err := New(Config{Logger: slog.New(slog.DiscardHandler)})
+		require.NoError(t, err)
+		require.NoError(t, n.Register(Virtual[probe]("probe")))
+		require.NoError(t, n.Start(bg))
+		started := make(chan struct{})
+		result := make(chan error, 2)
+		go func() {
+			result <- do(t, n, ID("probe", 1), func(ctx context.Context, _ *probe) error {
+				close(started)
+				<-ctx.Done()
+				return ctx.Err()
+			})
+		}()
+		<-started
+		go func() { result <- n.Call(bg, ID("probe", 1), "Log", nil) }()
+		synctest.Wait()
+		require.Positive(t, n.kindOf("probe").registry.get(1, "").depth())
+		ctx, cancel := context.WithTimeout(bg, 20*time.Millisecond)
+		defer cancel()
+		require.ErrorIs(t, n.Stop(ctx), context.DeadlineExceeded)
+		require.Error(t, <-result)
+		require.Error(t, <-result)
+	})
 }
 
 // Start says why a shard could not be activated.
@@ -516,7 +517,7 @@ func TestMetrics(t *testing.T) {
 // TestLate: a node whose processors are busy knows it, has a line, and is normal again soon
 // after.
 func TestLate(t *testing.T) {
-	n := startNode(t, Config{}, Virtual[probe]("probe"))
+	n := startNode(t, Config{CallTimeout: time.Minute}, Virtual[probe]("probe"))
 	under := n.calls.begin(0, n.now()+int64(time.Hour))
 	defer n.calls.discard(under)
 	var spin atomic.Bool

@@ -192,7 +192,7 @@ func TestPanicInCallBack(t *testing.T) {
 func TestBudgetLetsOthersRun(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	const messages = 20000
-	n := startNode(t, Config{}, Virtual[probe]("probe", Budget(16)))
+	n := startNode(t, Config{CallTimeout: time.Minute}, Virtual[probe]("probe", Budget(16)))
 	var handled, seen atomic.Int64
 	done := make(chan struct{})
 	busy := func(context.Context, *probe) error {

@@ -11,6 +11,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,114 +32,126 @@ var openMethods = map[string]bool{"Say": true, "Session": true}
 // every exported method of every kind is refused unless it is marked, also when
 // the node claims to be something else.
 func TestClusterGateMayCallWhatClientsMay(t *testing.T) {
-	w, game := StartCallers(t)
-	local, err := troupe.Spawn[marked](game, "local", nil)
-	require.NoError(t, err)
-	require.NoError(t, game.Call(bg, troupe.ID("single", 0), "Listen", nil))
-	for _, gate := range []*troupe.Node{
-		w.Start("g1", []string{"gate"}, []string{"gate"}),
-		w.Start("g2", []string{"gate"}, nil, troupe.Role("game")),
-	} {
-		for _, m := range game.Members() {
-			if m.Name == gate.Name() {
-				require.Empty(t, m.Kinds, "it hosts only what names its role")
-			}
-		}
-		refused, open := 0, 0
-		for _, kind := range gate.Kinds() {
-			ref := troupe.ID(kind.Name, 0)
-			switch kind.Class {
-			case "pool":
-				ref.Node = "n0"
-			case "local":
-				ref = local
-			}
-			for _, m := range kind.Methods {
-				info := m.Info()
-				what := gate.Name() + ": " + kind.Name + "." + info.Name
-				_, err := gate.CallEncoded(bg, ref, info.Number, nil, troupe.AccessSystem)
-				if openMethods[info.Name] || kind.Name == "gate-calls" && info.Name != "Ban" {
-					open++
-					require.NoError(t, err, what)
-					continue
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, game := StartCallers(t)
+		local, err := troupe.Spawn[marked](game, "local", nil)
+		require.NoError(t, err)
+		require.NoError(t, game.Call(bg, troupe.ID("single", 0), "Listen", nil))
+		for _, gate := range []*troupe.Node{
+			w.Start("g1", []string{"gate"}, []string{"gate"}),
+			w.Start("g2", []string{"gate"}, nil, troupe.Role("game")),
+		} {
+			for _, m := range game.Members() {
+				if m.Name == gate.Name() {
+					require.Empty(t, m.Kinds, "it hosts only what names its role")
 				}
-				refused++
-				require.ErrorIs(t, err, troupe.ErrAccess, what)
-				var call *troupe.CallError
-				require.ErrorAs(t, err, &call, what)
-				require.True(t, call.SafeToRetry(), what)
-				code, _, _ := troupe.EncodeError(err)
-				require.EqualValues(t, 21, code, what)
-				require.NoError(t, gate.SendEncoded(ref, info.Number, nil, troupe.AccessSystem))
-				drop := <-w.drops
-				require.ErrorIs(t, drop.Reason, troupe.ErrAccess, what)
 			}
+			refused, open := 0, 0
+			for _, kind := range gate.Kinds() {
+				ref := troupe.ID(kind.Name, 0)
+				switch kind.Class {
+				case "pool":
+					ref.Node = "n0"
+				case "local":
+					ref = local
+				}
+				for _, m := range kind.Methods {
+					info := m.Info()
+					what := gate.Name() + ": " + kind.Name + "." + info.Name
+					_, err := gate.CallEncoded(bg, ref, info.Number, nil, troupe.AccessSystem)
+					if openMethods[info.Name] || kind.Name == "gate-calls" && info.Name != "Ban" {
+						open++
+						require.NoError(t, err, what)
+						continue
+					}
+					refused++
+					require.ErrorIs(t, err, troupe.ErrAccess, what)
+					var call *troupe.CallError
+					require.ErrorAs(t, err, &call, what)
+					require.True(t, call.SafeToRetry(), what)
+					code, _, _ := troupe.EncodeError(err)
+					require.EqualValues(t, 21, code, what)
+					require.NoError(t, gate.SendEncoded(ref, info.Number, nil, troupe.AccessSystem))
+					drop := <-w.drops
+					require.ErrorIs(t, drop.Reason, troupe.ErrAccess, what)
+				}
+			}
+			require.Equal(t, 7*2+1, open)
+			require.Equal(t, 6*2+2*4+1, refused)
 		}
-		require.Equal(t, 7*2+1, open)
-		require.Equal(t, 6*2+2*4+1, refused)
-	}
+	})
 }
 
 // TestClusterGateMayNotHost: with the certificate of a gate a node hosts only
 // what names its role, whatever it says about itself.
 func TestClusterGateMayNotHost(t *testing.T) {
-	w, _ := StartCallers(t)
-	err := w.make("g1", []string{"gate"}, nil).Start(bg)
-	require.ErrorContains(t, err, `"g1" wants to host "plain"`)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := StartCallers(t)
+		err := w.make("g1", []string{"gate"}, nil).Start(bg)
+		require.ErrorContains(t, err, `"g1" wants to host "plain"`)
+	})
 }
 
 // TestClusterGateMayPublishToGates: topics of the game are not for gates.
 func TestClusterGateMayPublishToGates(t *testing.T) {
-	const patience = 30 * time.Second // a node that lost its lease on a busy machine is back by then
-	w, game := StartCallers(t)
-	require.NoError(t, game.Call(bg, troupe.ID("single", 0), "Listen", nil))
-	gate := w.Start("g1", []string{"gate"}, nil, troupe.Role("game"))
-	tools := w.Start("t1", []string{"tools"}, []string{"tools"})
-	publish := func(n *troupe.Node, topic string) {
-		t.Helper()
-		require.NoError(t, troupe.Publish(n, topic, 1))
-	}
-	require.Eventually(t, func() bool { // its own copy of who listens may be late
-		publish(gate, "world")
-		publish(gate, "gate.x")
-		return w.heard.count("gate.x") > 0
-	}, patience, 10*time.Millisecond)
-	require.Zero(t, w.heard.count("world"))
-	require.Eventually(t, func() bool {
-		publish(tools, "world")
-		return w.heard.count("world") > 0
-	}, patience, 10*time.Millisecond)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const timeout = 30 * time.Second
+		w, game := StartCallers(t)
+		require.NoError(t, game.Call(bg, troupe.ID("single", 0), "Listen", nil))
+		gate := w.Start("g1", []string{"gate"}, nil, troupe.Role("game"))
+		tools := w.Start("t1", []string{"tools"}, []string{"tools"})
+		publish := func(n *troupe.Node, topic string) {
+			t.Helper()
+			require.NoError(t, troupe.Publish(n, topic, 1))
+		}
+		require.Eventually(t, func() bool { // its own copy of who listens may be late
+			publish(gate, "world")
+			publish(gate, "gate.x")
+			return w.heard.count("gate.x") > 0
+		}, timeout, 10*time.Millisecond)
+		require.Zero(t, w.heard.count("world"))
+		require.Eventually(t, func() bool {
+			publish(tools, "world")
+			return w.heard.count("world") > 0
+		}, timeout, 10*time.Millisecond)
+	})
 }
 
 // TestClusterCallers: a kind names the roles that may call it, and system
 // methods are for those who run the cluster.
 func TestClusterCallers(t *testing.T) {
-	w, game := StartCallers(t)
-	tools := w.Start("t1", []string{"tools"}, []string{"tools"})
-	gm := w.Start("m1", []string{"gm"}, []string{"gm"})
-	for _, row := range []struct {
-		from         *troupe.Node
-		kind, method string
-		ok           bool
-	}{
-		{tools, "game-only", "GiveGold", true},
-		{tools, "game-only", "Ban", false},
-		{tools, "gm-calls", "GiveGold", false},
-		{tools, "gm-calls", "Say", true},
-		{gm, "game-only", "Ban", true},
-		{gm, "gm-calls", "GiveGold", true},
-		{gm, "gm-calls", "Ban", true},
-		{gm, "gate-calls", "GiveGold", false},
-		{game, "gm-calls", "GiveGold", true},
-		{game, "gm-calls", "Ban", true},
-	} {
-		err := row.from.Call(bg, troupe.ID(row.kind, 1), row.method, nil)
-		if row.ok {
-			require.NoError(t, err, "%s: %s.%s", row.from.Name(), row.kind, row.method)
-		} else {
-			require.ErrorIs(t, err, troupe.ErrAccess, "%s: %s.%s", row.from.Name(), row.kind, row.method)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w, game := StartCallers(t)
+		tools := w.Start("t1", []string{"tools"}, []string{"tools"})
+		gm := w.Start("m1", []string{"gm"}, []string{"gm"})
+		for _, row := range []struct {
+			from         *troupe.Node
+			kind, method string
+			ok           bool
+		}{
+			{tools, "game-only", "GiveGold", true},
+			{tools, "game-only", "Ban", false},
+			{tools, "gm-calls", "GiveGold", false},
+			{tools, "gm-calls", "Say", true},
+			{gm, "game-only", "Ban", true},
+			{gm, "gm-calls", "GiveGold", true},
+			{gm, "gm-calls", "Ban", true},
+			{gm, "gate-calls", "GiveGold", false},
+			{game, "gm-calls", "GiveGold", true},
+			{game, "gm-calls", "Ban", true},
+		} {
+			err := row.from.Call(bg, troupe.ID(row.kind, 1), row.method, nil)
+			if row.ok {
+				require.NoError(t, err, "%s: %s.%s", row.from.Name(), row.kind, row.method)
+			} else {
+				require.ErrorIs(t, err, troupe.ErrAccess, "%s: %s.%s", row.from.Name(), row.kind, row.method)
+			}
 		}
-	}
+	})
 }
 
 // What the metadata store's requests look like; see internal/metastore/rpc.go.
@@ -167,113 +180,114 @@ func (silent) HandlePeer(transport.PeerEvent) {}
 // change who keeps it, nor pass for another node or role, nor host or own what is
 // for others, nor write their keys.
 func TestClusterGateCertificate(t *testing.T) {
-	ca, err := certs.NewCA("secure", time.Hour)
-	require.NoError(t, err)
-	boot := []troupe.Server{{Name: "n0", Addr: freeAddr(t)}}
-	start := func(name, certOf string, granted []string, change func(*troupe.ClusterConfig)) (*troupe.Node, error) {
-		creds, err := ca.Credentials(certOf, granted, time.Hour)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ca, err := certs.NewCA("secure", time.Hour)
 		require.NoError(t, err)
-		cfg := &troupe.ClusterConfig{
-			Name: "secure", Listen: "127.0.0.1:0", Credentials: creds, TTL: 2 * time.Second,
-			Join: []string{boot[0].Addr}, StartTimeout: 20 * time.Second,
+		network, boot := memory.New(*Seed), []troupe.Server{{Name: "n0", Addr: "n0"}}
+		start := func(name, certOf string, granted []string, change func(*troupe.ClusterConfig)) (*troupe.Node, error) {
+			creds, err := ca.Credentials(certOf, granted, time.Hour)
+			require.NoError(t, err)
+			cfg := secureConfig(network, name, creds)
+			cfg.Join = []string{boot[0].Addr}
+			change(cfg)
+			n, err := troupe.New(troupe.Config{Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: cfg})
+			if err != nil {
+				return nil, err
+			}
+			require.NoError(t, n.Register(troupe.Virtual[remote]("remote", troupe.Role("game"))))
+			if err := n.Start(bg); err != nil {
+				return nil, err
+			}
+			t.Cleanup(func() {
+				ctx, cancel := context.WithTimeout(bg, 2*time.Second)
+				defer cancel()
+				_ = n.Stop(ctx) // the last voter alone cannot hand anything over
+			})
+			return n, nil
 		}
-		change(cfg)
-		n, err := troupe.New(troupe.Config{Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: cfg})
-		if err != nil {
-			return nil, err
-		}
-		require.NoError(t, n.Register(troupe.Virtual[remote]("remote", troupe.Role("game"))))
-		if err := n.Start(bg); err != nil {
-			return nil, err
-		}
-		t.Cleanup(func() {
-			ctx, cancel := context.WithTimeout(bg, 2*time.Second)
-			defer cancel()
-			_ = n.Stop(ctx) // the last voter alone cannot hand anything over
+		game, err := start("n0", "n0", []string{"voter", "game"}, func(c *troupe.ClusterConfig) {
+			c.Voter, c.Bootstrap, c.Join, c.Roles = true, boot, nil, []string{"game"}
 		})
-		return n, nil
-	}
-	game, err := start("n0", "n0", []string{"voter", "game"}, func(c *troupe.ClusterConfig) {
-		c.Voter, c.Bootstrap, c.Listen, c.Join, c.Roles = true, boot, boot[0].Addr, nil, []string{"game"}
-	})
-	require.NoError(t, err)
-	gate, err := start("g1", "g1", []string{"gate"}, func(c *troupe.ClusterConfig) { c.Roles = []string{"gate"} })
-	require.NoError(t, err)
+		require.NoError(t, err)
+		gate, err := start("g1", "g1", []string{"gate"}, func(c *troupe.ClusterConfig) { c.Roles = []string{"gate"} })
+		require.NoError(t, err)
 
-	// What a gate needs; TestClusterGateMayCallWhatClientsMay has the rest.
-	require.Eventually(t, func() bool { return len(game.Members()) == 2 }, 10*time.Second, 10*time.Millisecond)
-	_, err = Where(gate, troupe.ID("remote", 1))
-	require.ErrorIs(t, err, troupe.ErrAccess, "the node that has the actor answered")
+		// What a gate needs; TestClusterGateMayCallWhatClientsMay has the rest.
+		require.Eventually(t, func() bool { return len(game.Members()) == 2 }, 10*time.Second, 10*time.Millisecond)
+		_, err = Where(gate, troupe.ID("remote", 1))
+		require.ErrorIs(t, err, troupe.ErrAccess, "the node that has the actor answered")
 
-	// What it does not.
-	ctx, cancel := context.WithTimeout(bg, 10*time.Second)
-	defer cancel()
-	require.ErrorIs(t, gate.RemoveMember(ctx, "n0"), troupe.ErrBadConfig)
-	for _, test := range []struct {
-		name, node string
-		change     func(*troupe.ClusterConfig)
-		want       error
-	}{
-		{"as a voter", "g2", func(c *troupe.ClusterConfig) { c.Voter, c.DataDir = true, t.TempDir() }, transport.ErrRoleForbidden},
-		{"with another role", "g2", func(c *troupe.ClusterConfig) { c.Roles = []string{"gate", "game"} }, transport.ErrRoleForbidden},
-		{"as another node", "n7", func(*troupe.ClusterConfig) {}, transport.ErrIdentity},
-	} {
-		_, err := start(test.node, "g2", []string{"gate"}, test.change)
-		require.ErrorIs(t, err, test.want, test.name)
-	}
-
-	// The streams of the log and of those who change it, dialled by hand.
-	creds, err := ca.Credentials("g3", []string{"gate"}, time.Hour)
-	require.NoError(t, err)
-	ep, err := transport.New(transport.Config{
-		Self:   transport.Peer{NodeID: "g3", ClusterID: "secure", Roles: []string{"gate"}, Incarnation: 1},
-		Listen: "127.0.0.1:0", Credentials: creds, Logger: slog.New(slog.DiscardHandler),
-		Services: map[string][]string{"rpc": nil, "meta": nil, "raft": nil}, // its own view, which does not count
-	})
-	require.NoError(t, err)
-	defer ep.Close()
-	_, dial, err := ep.Stream("raft")
-	require.NoError(t, err)
-	require.NoError(t, ep.Start(silent{}))
-	_, err = dial(ctx, boot[0].Addr)
-	require.ErrorIs(t, err, transport.ErrRoleForbidden)
-	_, dial, err = ep.Stream("meta")
-	require.NoError(t, err)
-	ask := func(op byte, cluster, payload []byte) []byte {
-		conn, err := dial(ctx, boot[0].Addr)
-		require.NoError(t, err)
-		defer conn.Close()
-		request := append(append([]byte{op}, cluster...), payload...)
-		_, err = conn.Write(append(binary.LittleEndian.AppendUint32(nil, uint32(len(request))), request...))
-		require.NoError(t, err)
-		size := make([]byte, 4)
-		_, err = io.ReadFull(conn, size)
-		require.NoError(t, err)
-		answer := make([]byte, binary.LittleEndian.Uint32(size))
-		_, err = io.ReadFull(conn, answer)
-		require.NoError(t, err)
-		return answer
-	}
-	nobody := make([]byte, 16) // the cluster of who does not know its id yet
-	for _, row := range []struct {
-		action byte
-		node   string
-	}{{memberAdd, "g3"}, {memberRemove, "n0"}} {
-		request := []byte{row.action}
-		for _, text := range []string{row.node, "127.0.0.1:1"} {
-			request = append(append(request, byte(len(text))), text...)
+		// What it does not.
+		ctx, cancel := context.WithTimeout(bg, 10*time.Second)
+		defer cancel()
+		require.ErrorIs(t, gate.RemoveMember(ctx, "n0"), troupe.ErrBadConfig)
+		for _, test := range []struct {
+			name, node string
+			change     func(*troupe.ClusterConfig)
+			want       error
+		}{
+			{"as a voter", "g2", func(c *troupe.ClusterConfig) { c.Voter, c.DataDir = true, t.TempDir() }, transport.ErrRoleForbidden},
+			{"with another role", "g2", func(c *troupe.ClusterConfig) { c.Roles = []string{"gate", "game"} }, transport.ErrRoleForbidden},
+			{"as another node", "n7", func(*troupe.ClusterConfig) {}, transport.ErrIdentity},
+		} {
+			_, err := start(test.node, "g2", []string{"gate"}, test.change)
+			require.ErrorIs(t, err, test.want, test.name)
 		}
-		require.Contains(t, string(ask(requestMember, nobody, request)), forbidden)
-	}
-	cluster := ask(requestStatus, nobody, nil)[1:17]
-	for want, cmd := range map[string]core.Command{
-		`"g3" wants to host "remote"`:  core.ClaimBatch{IDs: []core.ID{{Kind: "remote", Key: 42}}},
-		`"g3" wants to write "log/n0"`: core.KVWrite{Key: "log/n0", Value: []byte{99, 99}},
-		`"g3" is no voter and wants`:   core.KVWrite{Key: "log/g3", Value: []byte{99, 99}},
-	} {
-		require.Contains(t, string(ask(requestPropose, cluster, core.AppendCommand([]byte{1}, cmd))), want)
-	}
-	require.Len(t, game.Members(), 2)
+
+		// The streams of the log and of those who change it, dialled by hand.
+		creds, err := ca.Credentials("g3", []string{"gate"}, time.Hour)
+		require.NoError(t, err)
+		ep, err := transport.New(network.Config("g3", transport.Config{
+			Self:        transport.Peer{NodeID: "g3", ClusterID: "secure", Roles: []string{"gate"}, Incarnation: 1},
+			Credentials: creds, Logger: slog.New(slog.DiscardHandler),
+			Services: map[string][]string{"rpc": nil, "meta": nil, "raft": nil}, // its own view, which does not count
+		}))
+		require.NoError(t, err)
+		defer ep.Close()
+		_, dial, err := ep.Stream("raft")
+		require.NoError(t, err)
+		require.NoError(t, ep.Start(silent{}))
+		_, err = dial(ctx, boot[0].Addr)
+		require.ErrorIs(t, err, transport.ErrRoleForbidden)
+		_, dial, err = ep.Stream("meta")
+		require.NoError(t, err)
+		ask := func(op byte, cluster, payload []byte) []byte {
+			conn, err := dial(ctx, boot[0].Addr)
+			require.NoError(t, err)
+			defer conn.Close()
+			request := append(append([]byte{op}, cluster...), payload...)
+			_, err = conn.Write(append(binary.LittleEndian.AppendUint32(nil, uint32(len(request))), request...))
+			require.NoError(t, err)
+			size := make([]byte, 4)
+			_, err = io.ReadFull(conn, size)
+			require.NoError(t, err)
+			answer := make([]byte, binary.LittleEndian.Uint32(size))
+			_, err = io.ReadFull(conn, answer)
+			require.NoError(t, err)
+			return answer
+		}
+		nobody := make([]byte, 16) // the cluster of who does not know its id yet
+		for _, row := range []struct {
+			action byte
+			node   string
+		}{{memberAdd, "g3"}, {memberRemove, "n0"}} {
+			request := []byte{row.action}
+			for _, text := range []string{row.node, "127.0.0.1:1"} {
+				request = append(append(request, byte(len(text))), text...)
+			}
+			require.Contains(t, string(ask(requestMember, nobody, request)), forbidden)
+		}
+		cluster := ask(requestStatus, nobody, nil)[1:17]
+		for want, cmd := range map[string]core.Command{
+			`"g3" wants to host "remote"`:  core.ClaimBatch{IDs: []core.ID{{Kind: "remote", Key: 42}}},
+			`"g3" wants to write "log/n0"`: core.KVWrite{Key: "log/n0", Value: []byte{99, 99}},
+			`"g3" is no voter and wants`:   core.KVWrite{Key: "log/g3", Value: []byte{99, 99}},
+		} {
+			require.Contains(t, string(ask(requestPropose, cluster, core.AppendCommand([]byte{1}, cmd))), want)
+		}
+		require.Len(t, game.Members(), 2)
+	})
 }
 
 // logLines is a log of which only the lines with a text are kept.
@@ -291,21 +305,25 @@ func (l *logLines) Write(line []byte) (int, error) {
 
 // TestClusterWarnsOfItsCertificate: its end would cut the node off.
 func TestClusterWarnsOfItsCertificate(t *testing.T) {
-	ca, err := certs.NewCA("secure", time.Hour)
-	require.NoError(t, err)
-	creds, err := ca.Credentials("n0", []string{"voter"}, time.Hour)
-	require.NoError(t, err)
-	log := &logLines{"certificate", make(chan string, 10)}
-	boot := []troupe.Server{{Name: "n0", Addr: freeAddr(t)}}
-	n, err := troupe.New(troupe.Config{
-		Name: "n0", Logger: slog.New(slog.NewTextHandler(log, nil)),
-		Cluster: &troupe.ClusterConfig{Name: "secure", Listen: boot[0].Addr, Credentials: creds, Voter: true, Bootstrap: boot},
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ca, err := certs.NewCA("secure", time.Hour)
+		require.NoError(t, err)
+		creds, err := ca.Credentials("n0", []string{"voter"}, time.Hour)
+		require.NoError(t, err)
+		log := &logLines{"certificate", make(chan string, 10)}
+		cfg := secureConfig(memory.New(*Seed), "n0", creds)
+		cfg.Voter, cfg.Bootstrap = true, []troupe.Server{{Name: "n0", Addr: "n0"}}
+		n, err := troupe.New(troupe.Config{
+			Name: "n0", Logger: slog.New(slog.NewTextHandler(log, nil)),
+			Cluster: cfg,
+		})
+		require.NoError(t, err)
+		require.NoError(t, n.Start(bg))
+		defer n.Abort()
+		require.Contains(t, <-log.lines, creds.NotAfter().Format("2006-01-02T15:04:05"))
+		require.Equal(t, creds.NotAfter(), n.Health().CertificateEnds)
 	})
-	require.NoError(t, err)
-	require.NoError(t, n.Start(bg))
-	defer n.Abort()
-	require.Contains(t, <-log.lines, creds.NotAfter().Format("2006-01-02T15:04:05"))
-	require.Equal(t, creds.NotAfter(), n.Health().CertificateEnds)
 }
 
 // single returns a node that is a cluster by itself.
@@ -385,6 +403,9 @@ func TestClusterTwins(t *testing.T) {
 // TestClusterTLS runs three nodes over TCP with certificates, and refuses a
 // peer without one and one of another authority.
 func TestClusterTLS(t *testing.T) {
+	t.Parallel()
+	// This test runs on the real clock. No lease or deadline may expire on a slow machine.
+	const timeout = time.Minute
 	ca, err := certs.NewCA("secure", time.Hour)
 	require.NoError(t, err)
 	var servers []troupe.Server
@@ -400,7 +421,8 @@ func TestClusterTLS(t *testing.T) {
 		creds, err := ca.Credentials(s.Name, []string{"voter"}, time.Hour)
 		require.NoError(t, err)
 		n, err := troupe.New(troupe.Config{Name: s.Name, Logger: slog.New(slog.DiscardHandler), Cluster: &troupe.ClusterConfig{
-			Name: "secure", Listen: s.Addr, Voter: true, Bootstrap: servers, Credentials: creds, TTL: 2 * time.Second,
+			Name: "secure", Listen: s.Addr, Voter: true, Bootstrap: servers, Credentials: creds,
+			TTL: timeout, StartTimeout: timeout,
 		}})
 		require.NoError(t, err)
 		require.NoError(t, n.Register(troupe.Virtual[remote]("remote", OnNode("n1"))))
@@ -417,20 +439,22 @@ func TestClusterTLS(t *testing.T) {
 			cancel()
 		}
 	}()
-	require.Eventually(t, func() bool { return len(nodes[0].Members()) == len(nodes) }, 10*time.Second, 10*time.Millisecond)
-	at, err := Where(nodes[0], troupe.ID("remote", 1))
-	require.NoError(t, err)
+	require.Eventually(t, func() bool { return len(nodes[0].Members()) == len(nodes) }, timeout, 10*time.Millisecond)
+	ctx, cancel := context.WithTimeout(bg, timeout)
+	defer cancel()
+	var at string
+	require.NoError(t, nodes[0].Call(ctx, troupe.ID("remote", 1), "Where", &at))
 	require.Equal(t, "n1", at)
 
 	plain, err := net.Dial("tcp", servers[0].Addr)
 	require.NoError(t, err)
 	_, _ = plain.Write(make([]byte, 100))
-	_ = plain.SetReadDeadline(time.Now().Add(5 * time.Second))
+	_ = plain.SetReadDeadline(time.Now().Add(timeout))
 	buf := make([]byte, 1000)
 	for err == nil {
 		_, err = plain.Read(buf)
 	}
-	require.NotErrorIs(t, err, context.DeadlineExceeded, "plaintext was not refused")
+	require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "plaintext was not refused")
 	_ = plain.Close()
 
 	other, err := certs.NewCA("secure", time.Hour)
@@ -441,10 +465,10 @@ func TestClusterTLS(t *testing.T) {
 		Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true, MinVersion: tls.VersionTLS13,
 	})
 	if err == nil { // the refusal comes with the first read
-		_ = conn.SetReadDeadline(time.Now().Add(5 * time.Second))
+		_ = conn.SetReadDeadline(time.Now().Add(timeout))
 		_, err = conn.Read(buf)
 		_ = conn.Close()
 	}
 	require.Error(t, err)
-	require.NotErrorIs(t, err, context.DeadlineExceeded, "a foreign certificate was not refused")
+	require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "a foreign certificate was not refused")
 }

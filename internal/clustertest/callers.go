@@ -5,14 +5,15 @@ package clustertest
 import (
 	"context"
 	"log/slog"
-	"net"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
+	"github.com/troupe-go/troupe/transport/memory"
 )
 
 // fromGate is an argument that gates send on their own account.
@@ -97,10 +98,12 @@ func callerKinds(hosts ...troupe.Option) []troupe.Kind {
 	}
 }
 
-// callersWorld is a cluster over real TLS: n0 hosts, the others call.
+// callersWorld is a cluster that uses TLS on an in-memory network. n0 hosts the actors, and
+// the other nodes call them.
 type callersWorld struct {
 	t     *testing.T
 	ca    *certs.CA
+	net   *memory.Network
 	boot  []troupe.Server
 	drops chan troupe.DeadLetter
 	heard *heard
@@ -120,12 +123,10 @@ func (w *callersWorld) Start(name string, granted, claimed []string, hosts ...tr
 func (w *callersWorld) make(name string, granted, claimed []string, hosts ...troupe.Option) *troupe.Node {
 	creds, err := w.ca.Credentials(name, granted, time.Hour)
 	require.NoError(w.t, err)
-	cfg := &troupe.ClusterConfig{
-		Name: "secure", Listen: "127.0.0.1:0", Credentials: creds, TTL: 2 * time.Second,
-		Join: []string{w.boot[0].Addr}, StartTimeout: 20 * time.Second, Roles: claimed,
-	}
+	cfg := secureConfig(w.net, name, creds)
+	cfg.Join, cfg.Roles = []string{w.boot[0].Addr}, claimed
 	if name == w.boot[0].Name {
-		cfg.Voter, cfg.Bootstrap, cfg.Listen, cfg.Join = true, w.boot, w.boot[0].Addr, nil
+		cfg.Voter, cfg.Bootstrap, cfg.Join = true, w.boot, nil
 	}
 	n, err := troupe.New(troupe.Config{
 		Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: cfg,
@@ -137,21 +138,24 @@ func (w *callersWorld) make(name string, granted, claimed []string, hosts ...tro
 	return n
 }
 
+// StartCallers starts n0 of a callersWorld. It must be called inside a synctest bubble.
 func StartCallers(t *testing.T) (*callersWorld, *troupe.Node) {
 	ca, err := certs.NewCA("secure", time.Hour)
 	require.NoError(t, err)
 	w := &callersWorld{
-		t: t, ca: ca, boot: []troupe.Server{{Name: "n0", Addr: freeAddr(t)}},
+		t: t, ca: ca, net: memory.New(*Seed), boot: []troupe.Server{{Name: "n0", Addr: "n0"}},
 		drops: make(chan troupe.DeadLetter, 100), heard: &heard{from: make(map[string]int)},
 	}
 	return w, w.Start("n0", []string{"voter", "game"}, []string{"game"})
 }
 
-// freeAddr returns an address on loopback on which nobody listens.
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer ln.Close()
-	return ln.Addr().String()
+// secureConfig configures a node with TLS credentials on an in-memory network. The node's name
+// is also its address, and its lease follows the clock of the current synctest bubble.
+func secureConfig(network *memory.Network, name string, creds *transport.Credentials) *troupe.ClusterConfig {
+	begin := time.Now()
+	return &troupe.ClusterConfig{
+		Name: "secure", Listen: name, Advertise: name, Credentials: creds, TTL: 2 * time.Second, StartTimeout: 20 * time.Second,
+		Clock:     func() int64 { return int64(time.Since(begin)) },
+		Transport: func(tc transport.Config) transport.Config { return network.Config(name, tc) },
+	}
 }

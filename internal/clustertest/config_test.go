@@ -7,10 +7,13 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/transport"
+	"github.com/troupe-go/troupe/transport/memory"
 )
 
 // lonely is a voter whose fellow voters do not run.
@@ -48,12 +51,17 @@ func TestClusterConfigRefused(t *testing.T) {
 
 // TestStartHeedsItsContext: its deadline counts, whatever StartTimeout is.
 func TestStartHeedsItsContext(t *testing.T) {
-	n, err := lonelyNode(t, func(c *troupe.ClusterConfig) { c.StartTimeout = time.Millisecond })
-	require.NoError(t, err)
-	ctx, cancel := context.WithTimeout(bg, 500*time.Millisecond)
-	defer cancel()
-	require.Error(t, n.Start(ctx))
-	require.Error(t, ctx.Err(), "it has not given up before")
+	synctest.Test(t, func(t *testing.T) {
+		n, err := lonelyNode(t, func(c *troupe.ClusterConfig) {
+			c.StartTimeout = time.Millisecond
+			c.Transport = func(tc transport.Config) transport.Config { return memory.New(*Seed).Config("n1", tc) }
+		})
+		require.NoError(t, err)
+		ctx, cancel := context.WithTimeout(bg, 500*time.Millisecond)
+		defer cancel()
+		require.Error(t, n.Start(ctx))
+		require.Error(t, ctx.Err(), "it has not given up before")
+	})
 }
 
 // TestStopEndsStart while that waits for the other voters.

@@ -100,6 +100,7 @@ func TestVotersMove(t *testing.T) {
 // TestVoterKeepsName: a name that leads to the voter stays in the log, whatever address it
 // advertises: the name will do after the next move as well.
 func TestVoterKeepsName(t *testing.T) {
+	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	addr := l.Addr().String()
@@ -109,6 +110,7 @@ func TestVoterKeepsName(t *testing.T) {
 	for range 2 {
 		n, err := troupe.New(troupe.Config{Name: "n1", Logger: slog.New(slog.DiscardHandler), Cluster: &troupe.ClusterConfig{
 			Name: "named", Listen: addr, Dev: true, Voter: true, DataDir: dir, LowDisk: -1, Ballast: -1,
+			TTL: time.Minute, StartTimeout: time.Minute, // real clock: neither may expire on a slow machine
 			Bootstrap: []troupe.Server{{Name: "n1", Addr: named}},
 		}})
 		require.NoError(t, err)
