@@ -74,7 +74,7 @@ func TestClusterOnlyTheAskedAnswer(t *testing.T) {
 	clustertest.InCluster(t, troupetest.Config{Kinds: clustertest.RemoteKinds}, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
 		done := make(chan error, 1)
 		call := func(id int64) {
-			ctx, cancel := context.WithTimeout(bg, time.Minute)
+			ctx, cancel := context.WithTimeout(bg, 5*time.Second)
 			defer cancel()
 			done <- c.Node(0).Call(ctx, troupe.ID("remote", id), "Block", nil)
 		}
@@ -146,6 +146,7 @@ func TestClusterLeavesNothing(t *testing.T) {
 // behind either: nobody goes on dialing it.
 func TestClusterForgetsCallers(t *testing.T) {
 	cfg := troupetest.Config{
+		Voters: clustertest.IdleVoters(),
 		Kinds: func(int) []troupe.Kind {
 			return []troupe.Kind{troupe.Virtual[clustertest.Notes]("notes", troupe.Role("game"))}
 		},
@@ -308,7 +309,7 @@ func (b *builds) start(c *troupetest.Cluster, i int, name string, build uint32) 
 // the next version is active when the last old one has left, and not before.
 func TestClusterRollingUpgrade(t *testing.T) {
 	inUpgrade(t, func(t *testing.T, c *troupetest.Cluster, w *clustertest.World, b *builds) {
-		l := clustertest.StartLoad(c, []int{3}, clustertest.SomeRefs(10), true)
+		l := clustertest.StartLoad(c, []int{3}, clustertest.SomeRefs(clustertest.Size(3, 10)), true)
 		for i := range 3 {
 			b.upgrade(t, c, i)
 			requireActive(t, c, 1)
@@ -381,7 +382,7 @@ func TestClusterUpgradeWaitsForVoters(t *testing.T) {
 		}
 		c.Crash(2)
 		c.WaitMembers(3)
-		time.Sleep(time.Minute)
+		time.Sleep(time.Duration(clustertest.Size(20, 60)) * time.Second)
 		for _, i := range []int{0, 1, 3} {
 			require.Equal(t, uint32(1), c.Node(i).ActiveVersion())
 		}
@@ -805,7 +806,7 @@ func TestClusterTopicAgain(t *testing.T) {
 // TestClusterManyTopics: the other nodes know thousands of topics in a moment, that they are
 // gone as well, and all of them again after the session was lost.
 func TestClusterManyTopics(t *testing.T) {
-	const topics = 5000
+	topics := clustertest.Size(2000, 5000)
 	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Local[clustertest.Reader]("reader")} }
 	clustertest.InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
 		known := func() (known int) {

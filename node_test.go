@@ -325,7 +325,10 @@ func stopIn(n *Node, patience time.Duration) (took time.Duration, err error) {
 // TestStopAndWorkWithoutEnd: what makes work for itself does not keep a node from
 // stopping, with or without a deadline, and everybody can save.
 func TestStopAndWorkWithoutEnd(t *testing.T) {
-	const rooms = 50
+	rooms := int64(50)
+	if testing.Short() {
+		rooms = 10
+	}
 	busy := func(context.Context) { time.Sleep(2 * time.Millisecond) }
 	for name, tc := range map[string]struct {
 		begin func(ctx context.Context, p *probe) error
@@ -351,14 +354,14 @@ func TestStopAndWorkWithoutEnd(t *testing.T) {
 		for _, patience := range []time.Duration{time.Hour, 5 * time.Second} {
 			t.Run(name+" "+patience.String(), func(t *testing.T) {
 				retiring(t, time.Millisecond, func(t *testing.T, n *Node, saved *atomic.Int64) {
-					for id := range int64(rooms) {
+					for id := range rooms {
 						require.NoError(t, do(t, n, ID("probe", id), tc.begin))
 					}
 					time.Sleep(time.Second)
 					took, err := stopIn(n, patience)
 					require.NoError(t, err)
 					require.LessOrEqual(t, took, min(tc.most, patience))
-					require.Equal(t, int64(rooms), saved.Load())
+					require.Equal(t, rooms, saved.Load())
 				})
 			})
 		}

@@ -77,7 +77,11 @@ func TestUnsubscribe(t *testing.T) {
 // TestTopicOfManySubscribers: what a subscription and its end cost does not grow with the
 // number of subscribers. Copies of their list would show in the bytes allocated.
 func TestTopicOfManySubscribers(t *testing.T) {
-	const subscribers, each = 50_000, 4 << 10 // bytes; a list of half of them has 200 KB
+	const each = 4 << 10 // bytes; a list of half of the subscribers takes 40 KB or more
+	subscribers := 50_000
+	if testing.Short() {
+		subscribers = 10_000
+	}
 	n := startNode(t, Config{CallTimeout: 5 * time.Minute}, Virtual[probe]("probe"))
 	allocated := func() uint64 {
 		var m runtime.MemStats

@@ -53,7 +53,7 @@ func TestClusterIdleClaimsLeave(t *testing.T) {
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[guest]("guest", troupe.PlaceBy(troupe.PlaceLocal), troupe.IdleAfter(10*time.Second))}
 	}
-	InCluster(t, troupetest.Config{Nodes: 4, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+	InCluster(t, troupetest.Config{Nodes: 4, Voters: IdleVoters(), Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 		var calls sync.WaitGroup
 		for g := range 500 {
 			calls.Go(func() {

@@ -130,7 +130,7 @@ func SavedCluster(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, d
 	var mu sync.Mutex
 	dbs := make([]*Database, 4)
 	InCluster(t, troupetest.Config{
-		Nodes: 4,
+		Nodes: 4, Voters: IdleVoters(),
 		Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[saved]("saved")} },
 		Node:  func(_ int, cfg *troupe.Config) { cfg.Cluster.UnsavedLimit = UnsavedLimit },
 		Setup: func(i int, n *troupe.Node) {

@@ -248,7 +248,7 @@ func TestWaitForRoomWhileActorMoves(t *testing.T) {
 	kinds := func(int) []troupe.Kind {
 		return []troupe.Kind{troupe.Virtual[slowNotes]("notes", troupe.MailboxLimit(8), troupe.OnFull(troupe.Wait), troupe.PlaceBy(byID))}
 	}
-	for seed := range uint64(4) {
+	for seed := range uint64(Size(2, 4)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			InCluster(t, troupetest.Config{Kinds: kinds, Seed: seed + 1}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 				refs := []troupe.Ref{troupe.ID("notes", 1), troupe.ID("notes", 2)}

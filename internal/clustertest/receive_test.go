@@ -85,7 +85,7 @@ func TestClusterLeastLoaded(t *testing.T) {
 			troupe.Virtual[remote]("light", troupe.PlaceBy(troupe.PlaceLeastLoaded)),
 		}
 	}
-	InCluster(t, troupetest.Config{Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+	InCluster(t, troupetest.Config{Voters: IdleVoters(), Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		for id := range int64(60) {
 			_, err := Where(c.Node(1), troupe.ID("heavy", id))
 			require.NoError(t, err)

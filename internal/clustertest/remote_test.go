@@ -307,7 +307,7 @@ func TestClusterMajorityLostInDrain(t *testing.T) {
 // in a handler that takes long: the others move all the same.
 func TestClusterSlowMoves(t *testing.T) {
 	oneASecond := func(_ int, cfg *troupe.Config) { cfg.Cluster.RebalanceRate = 1 }
-	InCluster(t, troupetest.Config{Node: oneASecond}, func(t *testing.T, c *troupetest.Cluster, w *World) {
+	InCluster(t, troupetest.Config{Voters: IdleVoters(), Node: oneASecond}, func(t *testing.T, c *troupetest.Cluster, w *World) {
 		time.Sleep(10 * time.Second) // the shards are where they belong
 		refs := SomeRefs(40)
 		for shard := range 16 {

@@ -93,9 +93,10 @@ func TestClusterIDsOfOnePool(t *testing.T) {
 // TestClusterIDsWhenTheClockIsSet: a source whose clock was ahead and has been set right makes ids
 // again within a minute, and none twice.
 func TestClusterIDsWhenTheClockIsSet(t *testing.T) {
+	cfg := troupetest.Config{Nodes: Size(2, 3), Voters: IdleVoters()}
 	for _, wrong := range []time.Duration{20 * time.Second, time.Hour, 30 * 24 * time.Hour} {
 		t.Run(wrong.String(), func(t *testing.T) {
-			InCluster(t, troupetest.Config{}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+			InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {
 				var ahead atomic.Int64
 				clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 				ids, err := c.Node(1).NewIDSource(t.Context(), "items", troupe.SnowflakeConfig{Clock: clock})

@@ -154,7 +154,8 @@ func TestClusterLeaderCrash(t *testing.T) {
 // Nobody fails, each id is claimed once, and what each caller has sent arrives in order.
 func TestClusterDeadOwner(t *testing.T) {
 	InCluster(t, troupetest.Config{Nodes: 5}, func(t *testing.T, c *troupetest.Cluster, w *World) {
-		const victim, callers = 3, 10_000
+		const victim = 3
+		callers := Size(1000, 10_000)
 		refs := OwnedBy(t, c, 0, c.Name(victim), 100)
 		before := w.Count()
 		c.Crash(victim)

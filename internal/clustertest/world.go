@@ -179,6 +179,19 @@ func SkipIfShort(t *testing.T) {
 	}
 }
 
+// Size returns short under -short, and full otherwise.
+func Size(short, full int) int {
+	if testing.Short() {
+		return short
+	}
+	return full
+}
+
+// IdleVoters returns the number of voters for a test that spends much virtual time and injects
+// no fault into a voter: one under -short, and three otherwise. Raft heartbeats between voters
+// cause most of the CPU cost of an idle cluster.
+func IdleVoters() int { return Size(1, 3) }
+
 // InCluster runs a test with a cluster in a bubble, beside other tests.
 func InCluster(t *testing.T, cfg troupetest.Config, test func(t *testing.T, c *troupetest.Cluster, w *World)) {
 	t.Helper()
