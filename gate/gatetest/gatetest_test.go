@@ -26,9 +26,9 @@ func kinds(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[counting.Pla
 
 var ann = troupe.ID("player", 7)
 
-// TestCallsAndPushes is in real time.
+// TestCallsAndPushes is in real time. Its lease is long, so that a stall does not end it.
 func TestCallsAndPushes(t *testing.T) {
-	c := gatetest.Start(t, troupetest.Config{Nodes: 1, Kinds: kinds})
+	c := gatetest.Start(t, troupetest.Config{Nodes: 1, TTL: time.Minute, Kinds: kinds})
 	sums := make(chan bots.Sum, 2)
 	player := bots.NewPlayerClient(c.Dial(ann, client.Config{OnPush: func(p client.Push) {
 		var sum bots.Sum
@@ -51,18 +51,20 @@ func TestCallsAndPushes(t *testing.T) {
 
 // TestRoutes calls another player's actor, with and without waiting.
 func TestRoutes(t *testing.T) {
-	c := gatetest.Start(t, troupetest.Config{Nodes: 1, Kinds: kinds}, func(_ int, g *gate.Config) {
-		g.Routes = map[string]gate.Route{"friend": {Kind: "player", Authorize: func(context.Context, gate.Identity, troupe.Ref) error { return nil }}}
+	synctest.Test(t, func(t *testing.T) {
+		c := gatetest.Start(t, troupetest.Config{Nodes: 1, Kinds: kinds}, func(_ int, g *gate.Config) {
+			g.Routes = map[string]gate.Route{"friend": {Kind: "player", Authorize: func(context.Context, gate.Identity, troupe.Ref) error { return nil }}}
+		})
+		session := c.Dial(ann, client.Config{})
+		friend := bots.NewPlayerClientAt(session, client.Route{Name: "friend", ID: 8})
+		require.NoError(t, friend.SendAdd(2))
+		total, err := friend.Add(t.Context(), 3)
+		require.NoError(t, err)
+		require.EqualValues(t, 5, total)
+		total, err = bots.NewPlayerClient(session).Add(t.Context(), 1)
+		require.NoError(t, err)
+		require.EqualValues(t, 1, total)
 	})
-	session := c.Dial(ann, client.Config{})
-	friend := bots.NewPlayerClientAt(session, client.Route{Name: "friend", ID: 8})
-	require.NoError(t, friend.SendAdd(2))
-	total, err := friend.Add(t.Context(), 3)
-	require.NoError(t, err)
-	require.EqualValues(t, 5, total)
-	total, err = bots.NewPlayerClient(session).Add(t.Context(), 1)
-	require.NoError(t, err)
-	require.EqualValues(t, 1, total)
 }
 
 // TestNodesEnd: the client goes on at another gate when its node is stopped, and when
@@ -109,8 +111,10 @@ func TestNodesEnd(t *testing.T) {
 
 // TestNoGate: a client hears that there is none.
 func TestNoGate(t *testing.T) {
-	c := gatetest.Start(t, troupetest.Config{Nodes: 1, Kinds: kinds})
-	_, err := c.Login(gate.Claims{Player: ann, Gate: "n5"})(t.Context())
-	require.ErrorContains(t, err, "no gate takes clients")
-	require.False(t, errors.Is(err, client.ErrRefused))
+	synctest.Test(t, func(t *testing.T) {
+		c := gatetest.Start(t, troupetest.Config{Nodes: 1, Kinds: kinds})
+		_, err := c.Login(gate.Claims{Player: ann, Gate: "n5"})(t.Context())
+		require.ErrorContains(t, err, "no gate takes clients")
+		require.False(t, errors.Is(err, client.ErrRefused))
+	})
 }
