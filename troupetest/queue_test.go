@@ -98,7 +98,11 @@ func (c *chance) fail(p float64) error {
 // cut off, with a database and a queue that lose questions and answers. A model counts: no
 // payment is lost, doubled or out of order (Q1 to Q3).
 func TestPaymentsSurvive(t *testing.T) {
-	for seed := range uint64(4) {
+	seeds := uint64(4)
+	if testing.Short() {
+		seeds = 2
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { paymentsSurvive(t, seed) })
 		})
