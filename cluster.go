@@ -300,6 +300,7 @@ func (cl *cluster) openMeta(ctx context.Context) error {
 	cl.opened.Store(cl.meta)
 	cl.rpc.Handle = cl.meta.Handle
 	cl.meta.Subscribe(cl.onChanges)
+	cl.topics.reload() // the store may have restored a snapshot or applied entries already
 	return nil
 }
 

@@ -379,7 +379,9 @@ func (t *clusterTopics) onChanges(changes []core.Change) {
 		switch c := &changes[i]; c.Type {
 		case core.ChangeKey, core.ChangeKeyGone:
 			if strings.HasPrefix(c.Key, topicPrefix) {
+				t.mu.Lock()
 				t.note(c.Key, c.Session, c.Type == core.ChangeKey)
+				t.mu.Unlock()
 			}
 		case core.ChangeSessionDead:
 			t.forget(c.Session) // its keys died with it
@@ -389,13 +391,12 @@ func (t *clusterTopics) onChanges(changes []core.Change) {
 	}
 }
 
+// note records whether a session has subscribers of the topic in key. t.mu is held.
 func (t *clusterTopics) note(key string, session uint64, on bool) {
 	_, topic, ok := strings.Cut(strings.TrimPrefix(key, topicPrefix), "/")
 	if !ok {
 		return
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	if !on {
 		delete(t.nodes[topic], session)
 		if len(t.nodes[topic]) == 0 {
@@ -419,10 +420,12 @@ func (t *clusterTopics) forget(session uint64) {
 	}
 }
 
+// reload reads all topics from the metadata store. It holds the lock throughout, so a publisher
+// never sees a partial table, and concurrent changes are applied after it.
 func (t *clusterTopics) reload() {
 	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.nodes = make(map[string]map[uint64]struct{})
-	t.mu.Unlock()
 	for _, kv := range t.cl.meta.List(topicPrefix) {
 		t.note(kv.Key, kv.Session, true)
 	}

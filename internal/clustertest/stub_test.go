@@ -5,6 +5,7 @@ package clustertest
 import (
 	"context"
 	"net/http/httptest"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -210,6 +211,45 @@ func TestClusterTopics(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Equal(t, 6*3*50, w.Count())
 		w.CheckOrder(true)
+	})
+}
+
+// TestClusterTopicsInSnapshot: a voter that restarts from a Raft snapshot publishes to the
+// subscribers that the snapshot lists.
+func TestClusterTopicsInSnapshot(t *testing.T) {
+	SkipIfShort(t)
+	var dataDir string
+	cfg := troupetest.Config{
+		Disk:  true,
+		Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Local[Reader]("reader")} },
+		Node: func(node int, cfg *troupe.Config) {
+			if node == 0 {
+				dataDir = cfg.Cluster.DataDir
+			}
+		},
+	}
+	InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+		var reader *Reader
+		ref, err := troupe.Spawn(c.Node(1), "reader", func(r *Reader) { reader = r })
+		require.NoError(t, err)
+		require.NoError(t, c.Node(1).Call(bg, ref, "Subscribe", nil))
+		const snapshotEvery = 8192 // log entries
+		for range snapshotEvery / 2 {
+			lease, err := c.Node(1).AcquireLease(bg, "filler", time.Minute)
+			require.NoError(t, err)
+			require.NoError(t, lease.Release(bg))
+		}
+		time.Sleep(5 * time.Second)
+		snapshots, err := filepath.Glob(filepath.Join(dataDir, "snapshots", "*"))
+		require.NoError(t, err)
+		require.NotEmpty(t, snapshots)
+
+		c.Stop(0)
+		c.Restart(0)
+		c.WaitMembers(3)
+		require.NoError(t, troupe.Publish(c.Node(0), "news", News{}))
+		time.Sleep(time.Second)
+		require.EqualValues(t, 1, reader.heard.Load())
 	})
 }
 
