@@ -36,7 +36,10 @@ export function fakes() {
       queueMicrotask(() => { this.readyState = 1; this.onopen?.(); });
     }
     send(raw) { this.sent.push(raw); }
-    close() { this.readyState = 3; }
+    close() {
+      if (this.readyState !== 3) queueMicrotask(() => this.onclose?.());
+      this.readyState = 3;
+    }
     hear(data) { this.onmessage?.({ data }); }
     /** kinds of the frames that the client sent. */
     get kinds() { return this.sent.map((raw) => raw[4]); }
