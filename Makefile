@@ -30,7 +30,7 @@ SHORT := $(TEST) -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
 # each runs a command in every directory of a list, and stops at the first failure.
-each = for m in $(1); do echo "== $$m: $(strip $(2))"; (cd $$m && $(2)) || exit 1; done
+each = for m in $(1); do echo "== $$m"; (cd $$m && $(2)) || exit 1; done
 # skipped reports tests that did not run because the variable with a server's address is empty.
 skipped = $(if $($(1)),:,echo "SKIPPED: $(2), because $(1) is not set (see CONTRIBUTING.md)")
 
