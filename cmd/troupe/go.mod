@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261226072904-957da4da86b9
+require github.com/troupe-go/troupe v0.0.0-20261226081156-93589d28f8ce
 
 replace github.com/troupe-go/troupe => ../..
