@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { chromium } from "playwright-core";
 
 /** How long a test waits for a condition, in milliseconds. Only a failing test waits that long. */
-const timeout = 60_000;
+export const timeout = 60_000;
 
 export const desktop = { viewport: { width: 1440, height: 900 } };
 export const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };

@@ -7,7 +7,18 @@
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
+import { desktop, open, overflow, phone, shoot, step, timeout, withServer } from "./browser.mjs";
+
+/** Waits for the queue, which starts in the background after the server has printed its address. */
+async function queueReady(page, admin) {
+  const deadline = Date.now() + timeout;
+  for (;;) {
+    const state = await (await page.request.get(`${admin}queue/overview`)).json();
+    if (state.ready && state.servers?.every((s) => s.current)) return;
+    assert.ok(Date.now() < deadline, `the queue is not ready: ${JSON.stringify(state)}`);
+    await page.waitForTimeout(200);
+  }
+}
 
 async function run(url, browser) {
   const admin = new URL("/admin/", url).href;
@@ -30,8 +41,10 @@ async function run(url, browser) {
     await shoot(page, "live");
   });
   await step("queue: the page reports the state of the queue and its dead letters", async () => {
+    await queueReady(page, admin);
     await page.goto(`${admin}queue/`);
     await page.waitForSelector("text=Everything has arrived.");
+    await page.waitForSelector("text=Kept by node-1, node-2, node-3");
     await page.waitForSelector("text=/read on \\S+/");
     await page.waitForSelector("text=No letter was given up.");
     await shoot(page, "queue");
