@@ -79,7 +79,8 @@ bin/troupe:
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
 # are a whole database or framework, and our own code is a few files.
 LIGHT := ./bench/peers/% ./orm/mongo/ferrettest
-LINT  := $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
+# Fewer garbage collections make the linter about 25 % faster.
+LINT  := GOGC=400 GOMEMLIMIT=6GiB $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
 .PHONY: lint
 lint: $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint all Go, TypeScript, JavaScript, shell scripts and workflows
 	@$(ACTIONLINT)
@@ -125,9 +126,11 @@ fuzz: ## every fuzz target for FUZZTIME (5s)
 	@go -C tools run ./cmd/fuzz -root .. -time $(FUZZTIME) -jobs $(FUZZJOBS)
 
 .PHONY: vet
-vet: ## go vet for 32 bits and for the mailbox model
+vet: ## go vet for 32 bits, code behind build tags, and the programs in the documents
 	@CGO_ENABLED=0 GOARCH=386 go vet ./...
 	@go vet -tags mpscmodel ./internal/mpsc
+	@go vet -tags hotfix ./examples/mmo/server
+	@go -C tools run ./cmd/doccheck -root .. -vet
 
 .PHONY: test-386
 test-386: export CGO_ENABLED := 0

@@ -56,7 +56,7 @@ func goBlocks(file, text string) []block {
 
 // compile builds the blocks that are programs, each as a package of its own
 // below the ignored folder tmp/, inside the workspace. It returns how many.
-func compile(root string, blocks []block) (int, error) {
+func compile(root string, blocks []block, vet bool) (int, error) {
 	dir := filepath.Join(root, "tmp", "doccheck")
 	if err := os.RemoveAll(dir); err != nil {
 		return 0, err
@@ -84,7 +84,11 @@ func compile(root string, blocks []block) (int, error) {
 	if count == 0 {
 		return 0, nil
 	}
-	cmd := exec.Command("go", "vet", "./tmp/doccheck/...")
+	args := []string{"list", "-test", "-export", "-f", `{{""}}`} // compiles without linking or printing
+	if vet {
+		args = []string{"vet"}
+	}
+	cmd := exec.Command("go", append(args, "./tmp/doccheck/...")...)
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return count, fmt.Errorf("a document's program does not compile: %w\n%s", err, out)

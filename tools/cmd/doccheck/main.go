@@ -19,14 +19,15 @@ import (
 
 func main() {
 	root := flag.String("root", ".", "top of the repository")
+	vet := flag.Bool("vet", false, "also run go vet on the programs; slow, because it analyzes all their dependencies")
 	flag.Parse()
-	if err := run(*root); err != nil {
+	if err := run(*root, *vet); err != nil {
 		fmt.Fprintln(os.Stderr, "doccheck:", err)
 		os.Exit(1)
 	}
 }
 
-func run(root string) error {
+func run(root string, vet bool) error {
 	files, err := trackedFiles(root)
 	if err != nil {
 		return err
@@ -56,7 +57,7 @@ func run(root string) error {
 		}
 	}
 	errs = append(errs, checkTranslation(root, "README.md", "README.zh-CN.md"))
-	programs, err := compile(root, blocks)
+	programs, err := compile(root, blocks, vet)
 	errs = append(errs, err)
 	fmt.Printf("documents: %d Go blocks, %d of them compiled\n", len(blocks), programs)
 	return errors.Join(errs...)
