@@ -36,8 +36,8 @@ func TestSnowflakeMatchesBwmarrin(t *testing.T) {
 	}
 }
 
-// TestSnowflakeCodeDetectsTypos: codes of all lengths parse back, and none does with one wrong
-// character or two neighbors swapped.
+// TestSnowflakeCodeDetectsTypos: codes of ids of all sizes parse back, and none does with one
+// wrong, missing or extra character, or with two neighbors swapped.
 func TestSnowflakeCodeDetectsTypos(t *testing.T) {
 	ids := []int64{0, 31, 32, math.MaxInt64}
 	random := rand.New(rand.NewPCG(1, 2))
@@ -52,12 +52,15 @@ func TestSnowflakeCodeDetectsTypos(t *testing.T) {
 		require.Equal(t, id, got)
 
 		plain := strings.ReplaceAll(code, "-", "")
-		require.Equal(t, snowflake.ID(id).Base32(), plain[:len(plain)-1])
+		theirs, err := snowflake.ParseBase32([]byte(plain[:codeDigits]))
+		require.NoError(t, err)
+		require.Equal(t, id, theirs.Int64())
 		var typos []string
 		for i := range len(plain) {
 			for _, c := range codeAlphabet {
-				typos = append(typos, plain[:i]+string(c)+plain[i+1:])
+				typos = append(typos, plain[:i]+string(c)+plain[i+1:], plain[:i+1]+string(c)+plain[i+1:])
 			}
+			typos = append(typos, plain[:i]+plain[i+1:])
 			if i > 0 {
 				typos = append(typos, plain[:i-1]+plain[i:i+1]+plain[i-1:i]+plain[i+1:])
 			}
@@ -72,7 +75,7 @@ func TestSnowflakeCodeDetectsTypos(t *testing.T) {
 
 func TestSnowflakeCodeAsTyped(t *testing.T) {
 	withCheck := func(digits string) string { return digits + string(checkCharacter([]byte(digits))) }
-	code := withCheck("bo1uzdrfg8ejk")
+	code := withCheck("bo1uzdrfg8eik")
 	want, err := ParseSnowflake(code)
 	require.NoError(t, err)
 	for _, typed := range []string{
@@ -80,6 +83,8 @@ func TestSnowflakeCodeAsTyped(t *testing.T) {
 		"\ufeff " + code[:5] + "\u00a0– " + code[5:] + "\u200b\r\n",
 		"Ｂｏ１－" + code[3:],
 		"b0lv2" + code[5:],
+		code[:5] + "ー" + code[5:] + "\ufe0f",
+		strings.ReplaceAll(code, "i", "ı"),
 	} {
 		got, err := ParseSnowflake(typed)
 		assert.NoError(t, err, typed)
@@ -97,7 +102,6 @@ func TestSnowflakeCodeAsTyped(t *testing.T) {
 		"n" + code[1:]:                  "check character",
 		withCheck("eyyyyyyyyyyyy"):      "overflows", // 1<<63
 		withCheck("tyyyyyyyyyyyb"):      "overflows", // wraps around to a positive number
-		withCheck("yb"):                 "leading zero",
 		code + strings.Repeat(" ", 256): "longer than 256",
 	} {
 		_, err := ParseSnowflake(text)
