@@ -29,6 +29,9 @@ import (
 // subscribe in OnActivate. The other nodes of a cluster learn a moment later that
 // this node has a subscriber: what they publish until then does not come. In a cluster
 // a topic of more than about 900 bytes is refused.
+//
+// A published message does not activate an actor. A virtual actor that was passivated, or moved to
+// another node, receives nothing until a call or send activates it and it subscribes again.
 func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, message M)) (unsubscribe func(), err error) {
 	c := a.actorBase().cell
 	if c == nil {
