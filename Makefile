@@ -9,8 +9,10 @@ MAKEFLAGS   += --no-print-directory
 LIBRARY    := . ./mq ./gate ./orm/postgres ./orm/mysql ./cmd/troupe ./console ./orm/sqlite ./flow/editor ./hotfix ./observe/prom ./orm/mongo
 # The modules of go.work, which one go command can load together, and all the others.
 WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
-SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,./%,$(shell git ls-files '*/go.mod' ':!*/testdata/*')))
-NPM        := $(patsubst %/package-lock.json,%,$(shell git ls-files '*/package-lock.json' ':!bench'))
+SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \
+	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*'))))
+# The npm packages that tests use. The examples import the first.
+NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
@@ -212,7 +214,10 @@ tidy: work ## tidy the module files of all modules
 # Tools.
 
 .PHONY: node-modules
-node-modules: $(NPM:%=%/node_modules) ## install the npm packages that tests use
+node-modules: $(NPM:%=%/node_modules) clients/ts/dist/index.js ## install the npm packages, and build the TypeScript client
+
+clients/ts/dist/index.js: $(wildcard clients/ts/src/*) | clients/ts/node_modules
+	@npm --prefix clients/ts run --silent build
 
 %/node_modules: %/package-lock.json
 	@cd $* && npm ci --no-audit --no-fund --silent

@@ -23,5 +23,6 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: 1.26.x
-      - name: Build all modules of the workspace
-        run: go build work
+      - name: Build the workspace without chaos, which needs Linux
+        shell: bash
+        run: go list work | grep -v /troupe/chaos | xargs go build
