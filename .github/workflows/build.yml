@@ -25,4 +25,4 @@ jobs:
           go-version: 1.26.x
       - name: Build the workspace without chaos, which needs Linux
         shell: bash
-        run: go list work | grep -v /troupe/chaos | xargs go build
+        run: go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' work | grep -v /troupe/chaos | xargs go build
