@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226081156-93589d28f8ce
+	github.com/troupe-go/troupe v0.0.0-20261226092012-49e886fa960b
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 
