@@ -4,12 +4,12 @@ package troupe
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"math"
 	"reflect"
-	"strings"
-	"time"
+
+	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // Send sends a one-way message by method name; see Call for the rules and Post
@@ -229,44 +229,28 @@ func Results(pointers ...any) any { return resultList(pointers) }
 
 type resultList []any
 
-// Text is an argument of a call by name as somebody typed it, for consoles: it is
-// read as the type of the parameter wants it. Strings need no quotes, durations are
-// written 1h30m, and everything else, such as lists and structs, is JSON.
+// Text is an argument of a call by name as a person typed it. It is parsed as the type of the
+// parameter. Strings need no quotes, durations are written 1h30m or 7d, and times 2026-01-31 18:30
+// (UTC unless a zone follows). Lists, maps and structs are JSON; unknown members and arrays of
+// another length are refused. Errors quote the text only if the handler takes no secret.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Text string
 
-// set reads t into dst.
-func (t Text) set(dst reflect.Value) error {
-	value := reflect.New(dst.Type())
-	var err error
-	switch d, isDuration := value.Interface().(*time.Duration); {
-	case isDuration:
-		*d, err = time.ParseDuration(string(t))
-	case dst.Kind() == reflect.String && !strings.HasPrefix(string(t), `"`):
-		value.Elem().SetString(string(t))
-	default:
-		if err = json.Unmarshal([]byte(t), value.Interface()); err != nil {
-			quoted, _ := json.Marshal(string(t)) // a time, for example
-			err = json.Unmarshal(quoted, value.Interface())
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("want %s, got %q", dst.Type(), string(t))
-	}
-	dst.Set(value.Elem())
-	return nil
-}
-
 // assignArgs sets the fields of dst, an argument struct, from by-name
 // arguments. Numbers convert when the value survives exactly; everything else
 // must be assignable. The error names the first argument that does not fit.
-func assignArgs(method string, dst reflect.Value, args []any) error {
+func assignArgs(info *MethodInfo, dst reflect.Value, args []any) error {
+	method := info.Name
 	if len(args) != dst.NumField() {
 		return fmt.Errorf("%w: %s takes %s, got %d", ErrBadArguments, method, plural(dst.NumField(), "argument"), len(args))
 	}
 	for i, arg := range args {
 		if err := assign(dst.Field(i), arg); err != nil {
+			// One secret hides all arguments: they may have been given in the wrong order.
+			if t, ok := arg.(Text); ok && len(info.Secret) == 0 && !show.HasSecrets(dst.Type()) {
+				err = typed.Quote(err, string(t))
+			}
 			return fmt.Errorf("%w: %s: argument %d: %w", ErrBadArguments, method, i+1, err)
 		}
 	}
@@ -360,7 +344,7 @@ func checkResult(method string, i int, src reflect.Type, pointer any) error {
 
 func assign(dst reflect.Value, arg any) error {
 	if t, ok := arg.(Text); ok {
-		return t.set(dst)
+		return typed.Text(dst, string(t))
 	}
 	if arg == nil {
 		switch dst.Kind() {

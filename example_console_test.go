@@ -61,6 +61,6 @@ func ExampleParseRef_console() {
 	// 12 <nil>
 	// <nil> <nil>
 	// [8h0m0s map[bread:12]] <nil>
-	// <nil> call bakery/7.Open: troupe: bad arguments: Open: argument 1: want time.Duration, got "late"
+	// <nil> call bakery/7.Open: troupe: bad arguments: Open: argument 1: want time.Duration, got "late"; write a number with a unit, such as 500ms, 1h30m or 7d
 	// <nil> troupe: bad arguments: "bakery" is not of the form kind/key or kind@node/key
 }

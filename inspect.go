@@ -19,6 +19,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // Inspector looks into a running node, for consoles and tests: see Node.Inspect. Who looks
@@ -254,7 +255,7 @@ func (i Inspector) edit(c *cell, field string, old json.RawMessage, next Text) e
 	}
 	before := reflect.New(at.Type()).Elem()
 	before.Set(at)
-	if err := next.set(at); err != nil {
+	if err := typed.Text(at, string(next)); err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrBadArguments, field, err)
 	}
 	if err = checkEdit(holder.FieldByName("Data"), at, before); err == nil {

@@ -478,7 +478,7 @@ func (m *typeless) decodeReply(b []byte) (unsafe.Pointer, error) {
 
 func (m *typeless) setArgs(args []any) (envelope, error) {
 	a := m.newArgs()
-	if err := assignArgs(m.whole().Name, reflect.NewAt(m.argsType, a).Elem(), args); err != nil {
+	if err := assignArgs(&m.whole().MethodInfo, reflect.NewAt(m.argsType, a).Elem(), args); err != nil {
 		return envelope{}, err
 	}
 	e := envelope{m: m}

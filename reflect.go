@@ -339,7 +339,7 @@ func (m *reflectMethod) decodeReply(b []byte) (unsafe.Pointer, error) {
 
 func (m *reflectMethod) setArgs(args []any) (envelope, error) {
 	s := m.newArgs()
-	if err := assignArgs(m.info.Name, s.v, args); err != nil {
+	if err := assignArgs(&m.info, s.v, args); err != nil {
 		giveStruct(&m.argsPool, s)
 		return envelope{}, err
 	}
@@ -532,7 +532,7 @@ func (m *directMethod) setArgs(args []any) (envelope, error) {
 		}
 	}
 	p := m.newArgs()
-	if err := assignArgs(m.info.Name, m.argsAt(p), args); err != nil {
+	if err := assignArgs(&m.info, m.argsAt(p), args); err != nil {
 		giveMemory(&m.argsPool, m.params, p)
 		return envelope{}, err
 	}

@@ -139,7 +139,7 @@ func (w *writer) known(v reflect.Value) bool {
 		w.text(x.String())
 		return true
 	case encoding.TextMarshaler:
-		if v.Kind() == reflect.Struct && hasSecrets(v.Type(), 0) {
+		if HasSecrets(reflect.TypeOf(x)) {
 			return false
 		}
 		if b, err := x.MarshalText(); err == nil {
@@ -150,13 +150,26 @@ func (w *writer) known(v reflect.Value) bool {
 	return false
 }
 
-func hasSecrets(t reflect.Type, depth int) bool {
-	if t.Kind() != reflect.Struct || depth > maxDepth {
+// HasSecrets reports whether values of a type have secret fields, at any depth.
+func HasSecrets(t reflect.Type) bool { return hasSecrets(t, make(map[reflect.Type]bool)) }
+
+func hasSecrets(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if seen[t] {
 		return false
 	}
-	for i := range t.NumField() {
-		if f := t.Field(i); Secret(f.Tag) || hasSecrets(f.Type, depth+1) {
-			return true
+	switch t.Kind() {
+	case reflect.Map:
+		seen[t] = true
+		return hasSecrets(t.Key(), seen) || hasSecrets(t.Elem(), seen)
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		seen[t] = true
+		return hasSecrets(t.Elem(), seen)
+	case reflect.Struct:
+		seen[t] = true
+		for f := range t.Fields() {
+			if Secret(f.Tag) || hasSecrets(f.Type, seen) {
+				return true
+			}
 		}
 	}
 	return false
