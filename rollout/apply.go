@@ -40,6 +40,12 @@ func Only(refs ...troupe.Ref) Option {
 // AtOnce gives a version to everybody.
 func AtOnce() Option { return func(q *request) error { q.Once = true; return nil } }
 
+// BasedOn makes Apply fail with ErrStale unless the active version and the one being tried are
+// still those of status. It keeps two operators from overwriting each other's changes.
+func BasedOn(status Status) Option {
+	return func(q *request) error { q.Based, q.Active, q.Trying = true, status.Active, status.Trying; return nil }
+}
+
 // By names who acts, for Status.
 func By(user string) Option { return func(q *request) error { q.By = user; return nil } }
 
@@ -69,7 +75,7 @@ const readyTime = 10 * time.Second
 // first go by it; those that cannot be reached follow later. To apply what everybody has
 // already does nothing.
 //
-// Errors: ErrRefused, ErrConfig, troupe.ErrTooLarge; others are those of reaching the actor that
+// Errors: ErrRefused, ErrStale, ErrConfig, troupe.ErrTooLarge; others are those of reaching the actor that
 // keeps the set, or of its database: then nobody knows, and Apply may be repeated.
 func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, options ...Option) error {
 	q, err := newRequest(why, options)
@@ -102,7 +108,8 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 }
 
 // Undo takes the last version back, from everybody at once: the one before is active again. While
-// a version is being tried, that one goes.
+// a version is being tried, that one goes. Undo can go back 32 versions; beyond that it returns
+// ErrNothing.
 func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
 	q, err := newRequest(why, options)
 	if err != nil {
@@ -177,6 +184,10 @@ func (s *Set) change(ctx context.Context, q *request) error {
 		return fmt.Errorf("rollout: %s: %w", s.name, err)
 	case done.Missing:
 		return errMissing
+	case done.Stale:
+		return ErrStale
+	case done.Nothing && done.Error != "":
+		return fmt.Errorf("%w to go back to: %s", ErrNothing, done.Error)
 	case done.Nothing:
 		return ErrNothing
 	case done.Error != "":

@@ -41,11 +41,13 @@
 // on that node at once and then everywhere: the version before is active again, and Status
 // says which node it was, and why. The same happens when Switch fails on a node while the
 // version spreads. A node that dies within a minute of a Switch starts without that version; with
-// the second such node it is taken back everywhere.
+// the second such node it is taken back everywhere. An orderly Stop is not a crash, even when the
+// whole cluster stops. Once a version has run on all nodes for a minute, crashes no longer count
+// against it.
 //
 // # Where it is kept
 //
-// One actor in the cluster keeps the versions and the last 1,000 acts. With an *orm.DB,
+// One actor in the cluster keeps the last 100 versions and the last 1,000 acts. With an *orm.DB,
 // which all nodes Provide before Join and which was opened with the types of Documents, they
 // outlive everything, and Join reads what is active before the first actor comes to life.
 // Without one they live as long as a node does, and a new node asks right after its Start.

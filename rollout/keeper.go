@@ -160,9 +160,14 @@ func (k *keeper) leaves(ctx context.Context, node string) {
 	}
 }
 
+// draining reports whether a node has begun to stop in order. Its end is then no crash.
+func (k *keeper) draining(node string) bool {
+	return slices.ContainsFunc(k.Node().Members(), func(m troupe.Member) bool { return m.Name == node && m.Draining })
+}
+
 // Take notes what a node is about to switch to. When it returns, that is durable.
 func (k *keeper) Take(ctx context.Context, r report) error {
-	k.doc.Data.hear(r.Node, r.Born, r.As, true, time.Now())
+	k.doc.Data.hear(r.Node, r.Born, r.As, !k.draining(r.Node), time.Now())
 	if k.db == nil {
 		return nil
 	}
@@ -170,22 +175,21 @@ func (k *keeper) Take(ctx context.Context, r report) error {
 }
 
 // Look takes a node's report and says what is to be active.
-func (k *keeper) Look(_ context.Context, r report) (answer, error) {
+func (k *keeper) Look(ctx context.Context, r report) (answer, error) {
 	k.heard[r.Node] = heard{r, time.Now()}
 	d := &k.doc.Data
-	d.hear(r.Node, r.Born, r.As, r.Young, time.Now())
+	d.hear(r.Node, r.Born, r.As, r.Young && !k.draining(r.Node), time.Now())
 	switch {
 	case r.Seq == d.Seq:
 		return answer{Same: true}, nil
 	case r.Seq > d.Seq && k.db == nil:
 		return answer{Forgotten: true}, nil
 	}
-	before := d.Before
-	const most = 8
-	if len(before) > most {
-		before = before[len(before)-most:]
+	if err := d.excuse(ctx, k.db, func(t taken) bool { return t.Node == r.Node }); err != nil {
+		return answer{}, err
 	}
-	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(before), d.killed(r.Node)}}, nil
+	const most = 8
+	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(tail(d.Before, most)), d.killed(r.Node)}}, nil
 }
 
 // Knows reports whether the files of a version are here.
@@ -248,6 +252,7 @@ type outcome struct {
 	Error   string // the request cannot be
 	Nothing bool   // there was nothing to undo
 	Missing bool   // the files are not here: the keeper has moved since
+	Stale   bool   // the request is based on another version
 }
 
 var errMissing = errors.New("the files are not here")
@@ -257,6 +262,9 @@ func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 	err := k.commit(ctx, func(r record) (record, error) {
 		if q.Undo {
 			return r.undo(q.By, q.Why, time.Now())
+		}
+		if q.Based && !r.isBase(&q) {
+			return r, ErrStale
 		}
 		packed := k.packed[q.ID]
 		if q.ID != "" && packed == nil && !r.keeps(q.ID) {
@@ -278,6 +286,10 @@ func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 	switch {
 	case errors.Is(err, errNothing):
 		return outcome{Nothing: true}, nil
+	case errors.Is(err, errOldest):
+		return outcome{Nothing: true, Error: err.Error()}, nil
+	case errors.Is(err, ErrStale):
+		return outcome{Stale: true}, nil
 	case errors.Is(err, errMissing):
 		return outcome{Missing: true}, nil
 	case errors.Is(err, ErrConfig):
@@ -344,6 +356,7 @@ func (k *keeper) commit(ctx context.Context, change func(record) (record, error)
 		return err
 	}
 	gone := now.trim()
+	now.forgetCrashes()
 	if k.db != nil {
 		for _, v := range now.Kept {
 			if packed := k.packed[v.ID]; packed != nil && !was.keeps(v.ID) {
@@ -377,6 +390,13 @@ func (k *keeper) tick(ctx context.Context) {
 		clear(k.packed)
 	}
 	nodes := k.there()
+	if v, _ := k.doc.Data.deadly(); v.ID != "" {
+		if err := k.doc.Data.excuse(ctx, k.db, func(t taken) bool { return t.Issue == v }); err != nil {
+			k.Logger().Warn("rollout: failed to read clean shutdowns", "version", v.ID, "err", err)
+			return
+		}
+	}
+	k.prove(nodes)
 	if v, died := k.doc.Data.deadly(); v.ID != "" {
 		if err := k.Halt(ctx, harm{v, "rollout", "nodes died within a minute of taking it: " + died}); err != nil {
 			k.Logger().Warn("rollout: a version that kills nodes could not be taken back yet", "version", v.ID, "err", err)
@@ -400,6 +420,23 @@ func (k *keeper) tick(ctx context.Context) {
 	}
 	if err := k.commit(ctx, func(record) (record, error) { return next, nil }); err != nil {
 		k.Logger().Warn("rollout: a version does not spread, since that cannot be saved", "version", target.ID, "err", err)
+	}
+}
+
+// prove ends the probation of the active version once every node that can run it has done so
+// for a minute.
+func (k *keeper) prove(nodes []joined) {
+	d, survived := &k.doc.Data, false
+	for _, n := range nodes {
+		switch h := k.heard[n.Node]; {
+		case h.Active == d.Base.ID && h.As == d.Base && !h.Young:
+			survived = true
+		case h.Missing == "":
+			return
+		}
+	}
+	if survived && d.Base.ID != "" && !d.proven() {
+		d.Taken = append(slices.Clone(d.Taken), d.proof())
 	}
 }
 
@@ -515,10 +552,12 @@ func (h *herald) OnActivate(context.Context) error {
 	return err
 }
 
-func (h *herald) set(name string) *Set {
-	all, _ := troupe.Service[*sets](h)
-	return all.of(name)
+func (h *herald) sets() *sets {
+	all, _ := troupe.Service[*sets](h) // Join has provided it with this kind
+	return all
 }
+
+func (h *herald) set(name string) *Set { return h.sets().of(name) }
 
 // Listen brings the first one to life.
 func (h *herald) Listen(context.Context) error { return nil }

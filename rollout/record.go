@@ -14,10 +14,14 @@ import (
 )
 
 const (
-	// keptActs and keptBytes bound what is remembered. Versions that are active, or that Undo
+	// keptActs, keptVersions and keptBytes bound what is remembered. Versions that are active, or that Undo
 	// leads to, are kept in any case.
-	keptActs  = 1000
-	keptBytes = 64 << 20
+	keptActs     = 1000
+	keptVersions = 100
+	keptBytes    = 64 << 20
+	// trimAtOnce bounds the versions that one change erases for their number: older records
+	// may have thousands.
+	trimAtOnce = 8
 	// keptBefore is how often Undo can go back.
 	keptBefore = 32
 
@@ -72,7 +76,8 @@ type record struct {
 	Before []issue
 	Kept   []kept
 	Acts   []Act
-	// Taken are the nodes that take a version, or have had it for less than a minute.
+	// Taken are the nodes that take a version, or have had it for less than a minute. One
+	// entry may be the proof of Base.
 	Taken []taken
 }
 
@@ -102,6 +107,9 @@ type request struct {
 	Once    bool
 	// Ready are the nodes that can take the version.
 	Ready []joined
+	// Based: the request is valid only while Active and Trying are those of the record.
+	Based          bool
+	Active, Trying string
 }
 
 // joined is a node with the set. Those of one Group change together.
@@ -109,6 +117,15 @@ type joined struct{ Node, Group string }
 
 // errNothing: see ErrNothing, which users get.
 var errNothing = errors.New("nothing is applied")
+
+// errOldest: Undo has reached the end of the history.
+var errOldest = errors.New("the version before the active one is no longer kept")
+
+// isBase reports whether the record is as a request expects it. A request that is repeated after
+// it has succeeded finds its own version.
+func (r *record) isBase(q *request) bool {
+	return r.Base.ID == q.Active && (r.Next.ID == q.Trying || r.Next.ID == q.ID) || r.Base.ID == q.ID && r.Next.ID == ""
+}
 
 // begin copies what changes, and numbers the change.
 func (r record) begin(now time.Time) record {
@@ -175,6 +192,9 @@ func (r *record) settle(v issue) {
 func (r record) undo(by, why string, now time.Time) (record, error) {
 	if r.Next.ID == "" && r.Base.ID == "" && len(r.Before) == 0 {
 		return r, errNothing
+	}
+	if r.Next.ID == "" && len(r.Before) == 0 { // the first version has an empty issue before it
+		return r, errOldest
 	}
 	r = r.begin(now)
 	r.note(Act{At: now, By: by, Do: "undo", Version: r.back(), Why: why})
@@ -256,9 +276,16 @@ func (r record) spread(nodes []joined, settled func(node string) bool, now time.
 // probation is how long a node has to live with a version, or it is to blame.
 const probation = time.Minute
 
+// proof is the entry of Taken which says that Base has run on all nodes for a minute, so that
+// crashes no longer count against it. It is not a field, because older nodes refuse a record with
+// a field that they do not know. They ignore this entry, which names no node and no version.
+func (r *record) proof() taken { return taken{Issue: issue{Act: r.Base.Act}, Died: true} }
+
+func (r *record) proven() bool { return slices.Contains(r.Taken, r.proof()) }
+
 // hear notes which version a node has. young: not for long.
 func (r *record) hear(node, born string, v issue, young bool, now time.Time) {
-	known := !young || v.ID == ""
+	known := !young || v.ID == "" || v == r.Base && r.proven()
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
 		if t.Node != node || t.Born != born {
 			return false
@@ -319,16 +346,30 @@ func (r *record) trim() (gone []string) {
 	for _, k := range r.Kept {
 		bytes += k.Bytes
 	}
+	surplus := min(len(r.Kept)-keptVersions, trimAtOnce)
 	r.Kept = slices.DeleteFunc(slices.Clone(r.Kept), func(k kept) bool {
-		if bytes <= keptBytes || needed(k.ID) {
+		tooMany := len(gone) < surplus && !slices.ContainsFunc(r.Before, func(v issue) bool { return v.ID == k.ID })
+		if bytes <= keptBytes && !tooMany || needed(k.ID) {
 			return false
 		}
 		bytes -= k.Bytes
 		gone = append(gone, k.ID)
 		return true
 	})
-	r.Before = slices.DeleteFunc(slices.Clone(r.Before), func(v issue) bool { return slices.Contains(gone, v.ID) })
+	for i, v := range slices.Backward(r.Before) {
+		if slices.Contains(gone, v.ID) { // Undo must not skip it
+			r.Before = slices.Clone(r.Before[i+1:])
+			break
+		}
+	}
 	return gone
+}
+
+// forgetCrashes removes the crashes of versions that cannot become active again.
+func (r *record) forgetCrashes() {
+	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
+		return t.Died && t != r.proof() && t.Issue != r.Base && t.Issue != r.Next && !slices.Contains(r.Before, t.Issue)
+	})
 }
 
 func (r *record) keeps(id string) bool {

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -45,6 +44,7 @@ func (w *wolf) Howl(context.Context) error { panic("howls too loud") }
 func start(t *testing.T, hooks func(node int) []rollout.Hook, setup func(node int, n *troupe.Node)) *world {
 	w := &world{t: t, sets: make(map[string]*rollout.Set)}
 	w.Cluster = troupetest.Start(t, troupetest.Config{
+		Disk:  true,
 		Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[wolf]("wolf")} },
 		Setup: func(i int, n *troupe.Node) {
 			if setup != nil {
@@ -122,6 +122,40 @@ func TestApplyAndUndo(t *testing.T) {
 	})
 }
 
+func TestHistoryIsBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := start(t, nil, nil), t.Context()
+		for i := range 110 {
+			require.NoError(t, w.set(0).Apply(ctx, rules(fmt.Sprint(i)), "", rollout.AtOnce()))
+		}
+		status, err := w.set(0).Status(ctx)
+		require.NoError(t, err)
+		require.Len(t, status.Versions, 100)
+		for range 32 {
+			require.NoError(t, w.set(0).Undo(ctx, ""))
+		}
+		err = w.set(0).Undo(ctx, "")
+		require.ErrorIs(t, err, rollout.ErrNothing)
+		require.ErrorContains(t, err, "no longer kept")
+		require.Equal(t, "77 77 77", w.active(), "not the files of the build")
+	})
+}
+
+func TestBasedOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := start(t, nil, nil), t.Context()
+		status, err := w.set(0).Status(ctx)
+		require.NoError(t, err)
+		for range 2 { // a call may be repeated
+			require.NoError(t, w.set(0).Apply(ctx, rules("a"), "", rollout.AtOnce(), rollout.BasedOn(status)))
+		}
+		for i := range w.Size() {
+			require.ErrorIs(t, w.set(i).Apply(ctx, rules("b"), "", rollout.AtOnce(), rollout.BasedOn(status)), rollout.ErrStale)
+		}
+		require.Equal(t, "a a a", w.active())
+	})
+}
+
 func TestSpreads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := start(t, nil, nil), t.Context()
@@ -158,15 +192,7 @@ func TestSpreads(t *testing.T) {
 // and the others get it in time.
 func TestRestartsWhileSpreading(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store := ormtest.NewMemory()
-		w := start(t, func(int) []rollout.Hook {
-			return []rollout.Hook{rollout.Switch(func(context.Context, *rollout.Version) error { return nil })}
-		}, func(_ int, n *troupe.Node) {
-			db, err := orm.Open(t.Context(), store, orm.Config{Types: rollout.Documents(), Logger: slog.New(slog.DiscardHandler)})
-			require.NoError(t, err)
-			t.Cleanup(func() { _ = db.Close(context.Background()) })
-			troupe.Provide(n, db)
-		})
+		w := startDurable(t)
 		ctx, first, last := t.Context(), w.Add(), w.Add()
 		require.NoError(t, w.set(0).Apply(ctx, rules("a"), "", rollout.First(w.Name(first))))
 		require.Equal(t, "- - - a -", w.active())
@@ -362,15 +388,7 @@ func TestDatabase(t *testing.T) {
 // TestKills: a version with which nodes die is left alone by them, and then by all.
 func TestKills(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store := ormtest.NewMemory()
-		w := start(t, func(int) []rollout.Hook {
-			return []rollout.Hook{rollout.Switch(func(context.Context, *rollout.Version) error { return nil })}
-		}, func(_ int, n *troupe.Node) {
-			db, err := orm.Open(t.Context(), store, orm.Config{Types: rollout.Documents(), Logger: slog.New(slog.DiscardHandler)})
-			require.NoError(t, err)
-			t.Cleanup(func() { _ = db.Close(context.Background()) })
-			troupe.Provide(n, db)
-		})
+		w := startDurable(t)
 		ctx, first, second := t.Context(), w.Add(), w.Add()
 		require.NoError(t, w.set(0).Apply(ctx, rules("a"), "", rollout.AtOnce()))
 		time.Sleep(2 * time.Minute)

@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"runtime/debug"
 	"slices"
@@ -27,6 +28,8 @@ var (
 	ErrRefused = errors.New("rollout: refused")
 	// ErrNothing: there is nothing to undo.
 	ErrNothing = errors.New("rollout: nothing is applied")
+	// ErrStale: the active version is not the one that BasedOn names. Nothing changed.
+	ErrStale = errors.New("rollout: another version was applied meanwhile")
 	// ErrElsewhere: a Prepare wraps it for a version that is meant for other nodes, such as
 	// those of another build. This one goes by the version before, and hinders nobody.
 	ErrElsewhere = errors.New("not for this node")
@@ -51,7 +54,8 @@ type Set struct {
 	harms    []harm              // that the keeper does not know yet
 	switched time.Time           // when the node's version changed last
 
-	born string // no other life of the node has this one
+	born        string      // no other life of the node has this one
+	tookVersion atomic.Bool // Switch was called, so the keeper may take the node's end for a crash
 
 	watch watch // of the goroutine run
 }
@@ -127,6 +131,12 @@ func (s *sets) of(name string) *Set {
 	return s.list[name]
 }
 
+func (s *sets) all() []*Set {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Values(s.list))
+}
+
 var setName = regexp.MustCompile(`^[a-z][a-z0-9_.-]{0,39}$`)
 
 // Join makes a node take part in the set of that name, before its Start. With a database (see
@@ -187,6 +197,9 @@ func (s *Set) begin() error {
 	}
 	r := &page.Items[0].Data
 	r.end(s.node.Name(), false) // what is still noted there was not outlived
+	if err := r.excuse(ctx, s.db, func(t taken) bool { return t.Node == s.node.Name() }); err != nil {
+		return err
+	}
 	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.killed(s.node.Name())})
 }
 
@@ -212,8 +225,8 @@ func (s *Set) Active() *Version {
 	return v
 }
 
-// Version returns a version that was applied once, for what goes on by it. The last 64 MiB of
-// them are kept. It blocks if the files are not at hand.
+// Version returns a version that was applied once, for what goes on by it. The last 100 versions
+// are kept, up to 64 MiB. It blocks if the files are not at hand.
 func (s *Set) Version(ctx context.Context, id string) (*Version, error) { return s.obtain(ctx, id) }
 
 // Files returns the files of a version that was applied once, also if this node cannot take it.
@@ -361,6 +374,7 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 			break
 		}
 		if v != nil {
+			s.tookVersion.Store(true)
 			r := s.reportLocked()
 			r.As = as
 			_ = s.ask(ctx, "Take", nil, r) // or nobody can be told, as before Start

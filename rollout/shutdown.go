@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: MIT
+
+package rollout
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/orm"
+)
+
+// A node that stops in order cannot rely on the keeper to notice: when the whole cluster stops,
+// the keeper may be gone first. So each node records its clean shutdown in a document of its own.
+// The document is a PartData, which older versions have a table for and never look up by this key.
+
+// keptShutdowns is how many clean shutdowns of a node are remembered.
+const keptShutdowns = 8
+
+func shutdownKey(set, node string) string { return set + "/stopped/" + node }
+
+// OnDeactivate records the clean shutdown of the node. It does not run after a crash.
+func (h *herald) OnDeactivate(ctx context.Context) error {
+	if h.Node().Health().State != "stopping" {
+		return nil
+	}
+	for _, s := range h.sets().all() {
+		if s.db == nil || !s.tookVersion.Swap(false) {
+			continue
+		}
+		if err := s.recordShutdown(ctx, h); err != nil {
+			h.Logger().Warn("rollout: failed to record clean shutdown", "set", s.name, "node", s.node.Name(), "err", err)
+		}
+	}
+	return nil
+}
+
+func (s *Set) recordShutdown(ctx context.Context, owner orm.Owner) error {
+	key := shutdownKey(s.name, s.node.Name())
+	doc := new(orm.Doc[PartData])
+	if err := doc.LoadKey(ctx, owner, key); err != nil {
+		return err
+	}
+	lives := tail(append(strings.Fields(string(doc.Data.Data)), s.born), keptShutdowns)
+	doc.Data = PartData{Of: key, Data: []byte(strings.Join(lives, " "))}
+	return doc.Release(ctx)
+}
+
+// excuse removes the supposed crashes that were clean shutdowns, among those that concerns selects.
+// It does nothing without a database.
+func (r *record) excuse(ctx context.Context, db *orm.DB, concerns func(taken) bool) error {
+	if db == nil {
+		return nil
+	}
+	var errs []error
+	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
+		if !t.Died || !concerns(t) {
+			return false
+		}
+		page, err := orm.Find[PartData](ctx, db, orm.Where("Of", orm.Eq, shutdownKey(r.Set, t.Node)))
+		errs = append(errs, err)
+		return err == nil && len(page.Items) > 0 && slices.Contains(strings.Fields(string(page.Items[0].Data.Data)), t.Born)
+	})
+	return errors.Join(errs...)
+}
+
+// tail returns the last n elements of a list.
+func tail[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }
