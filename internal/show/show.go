@@ -22,7 +22,10 @@ import (
 const (
 	maxText  = 1 << 10 // bytes of one string
 	maxDepth = 16
-	exact    = 1 << 53 // integers up to here are exact in every reader of JSON
+	// maxScanned bounds the map keys that are read and sorted for one value. A larger map is shown
+	// by a sample of its entries.
+	maxScanned = 10_000
+	exact      = 1 << 53 // integers up to here are exact in every reader of JSON
 )
 
 // Secret reports whether a field has the tag `troupe:",secret"`.
@@ -31,8 +34,8 @@ func Secret(tag reflect.StructTag) bool {
 	return slices.Contains(strings.Split(options, ","), "secret")
 }
 
-// JSON writes the value at v, a pointer, in about room bytes: what does not fit is cut, and
-// lists say how much. Fields that are secret or not exported are left out, integers beyond
+// JSON writes the value at v, a pointer, in about room bytes. If it does not fit, the longest
+// maps and lists are cut first, and say how much is missing. Fields that are secret or not exported are left out, integers beyond
 // 53 bits are text. It reads memory that others may not write meanwhile.
 func JSON(v any, room int) json.RawMessage {
 	return Value(reflect.ValueOf(v), room)
@@ -41,20 +44,42 @@ func JSON(v any, room int) json.RawMessage {
 // Value is JSON for a value of package reflect, which may be of a field that is not exported
 // if it is addressable.
 func Value(v reflect.Value, room int) json.RawMessage {
-	w := writer{room: room}
-	w.value(v, 0)
-	return w.b
+	w := writer{room: room, most: room, scans: maxScanned}
+	for {
+		w.b, w.longest = w.b[:0], 0
+		w.value(v, 0)
+		if !w.full() || w.longest <= 1 {
+			return w.b
+		}
+		w.most = w.longest * 2 / 3
+	}
 }
 
 type writer struct {
-	b    []byte
-	room int
+	b       []byte
+	room    int
+	most    int                        // entries that are written of one collection
+	longest int                        // entries that were written of one collection in this pass
+	scans   int                        // map keys that may still be read only to sort them
+	keys    map[unsafe.Pointer][]entry // of the maps met in earlier passes
 }
 
 func (w *writer) full() bool { return len(w.b) >= w.room }
 
+// takes reports whether the entry of a collection with that index is written.
+func (w *writer) takes(i int) bool {
+	if i >= max(w.most, 1) || w.full() {
+		return false
+	}
+	w.longest = max(w.longest, i+1)
+	return true
+}
+
+// Cuts reports whether a string is too long to be written whole. It then ends with "…".
+func Cuts(s string) bool { return len(s) > maxText }
+
 func (w *writer) text(s string) {
-	if len(s) > maxText {
+	if Cuts(s) {
 		cut := maxText
 		for cut > 0 && !utf8.RuneStart(s[cut]) {
 			cut--
@@ -124,7 +149,7 @@ func (w *writer) integer(s string, asText bool) {
 
 // known writes types that have a form of their own, unless it could have secrets in it.
 func (w *writer) known(v reflect.Value) bool {
-	if !v.CanInterface() || v.Kind() == reflect.Pointer && v.IsNil() {
+	if !v.CanInterface() || v.Kind() == reflect.Pointer && v.IsNil() || v.Type().NumMethod() == 0 {
 		return false
 	}
 	switch x := v.Interface().(type) {
@@ -198,33 +223,61 @@ func (w *writer) fields(v reflect.Value, depth int) {
 	w.raw("}")
 }
 
-func (w *writer) entries(v reflect.Value, depth int) {
-	type entry struct {
-		name string
-		key  reflect.Value
+// entry is a key of a map.
+type entry struct {
+	key  reflect.Value
+	name string // empty for integers, which are sorted by value
+}
+
+// keysOf returns the keys of a map in order, or of a large map as many as can be shown.
+func (w *writer) keysOf(v reflect.Value) []entry {
+	if keys, ok := w.keys[v.UnsafePointer()]; ok || v.Len() == 0 || !v.CanInterface() {
+		return keys
 	}
-	entries := make([]entry, 0, v.Len())
-	for _, k := range v.MapKeys() {
-		entries = append(entries, entry{nameOf(k), k})
+	n := v.Len()
+	if n > w.scans {
+		const leastEntry = len(`"1":1,`)
+		n = min(n, max(0, w.room-len(w.b))/leastEntry+1)
 	}
-	slices.SortFunc(entries, func(a, b entry) int {
-		if a.key.CanInt() && b.key.CanInt() {
+	w.scans = max(0, w.scans-n)
+	store, keys := reflect.MakeSlice(reflect.SliceOf(v.Type().Key()), n, n), make([]entry, 0, n)
+	for at := v.MapRange(); len(keys) < n && at.Next(); {
+		e := entry{key: store.Index(len(keys))}
+		if e.key.SetIterKey(at); !e.key.CanInt() && !e.key.CanUint() {
+			e.name = nameOf(e.key)
+		}
+		keys = append(keys, e)
+	}
+	slices.SortFunc(keys, func(a, b entry) int {
+		switch {
+		case a.key.CanInt():
 			return cmp.Compare(a.key.Int(), b.key.Int())
+		case a.key.CanUint():
+			return cmp.Compare(a.key.Uint(), b.key.Uint())
 		}
 		return strings.Compare(a.name, b.name)
 	})
+	if w.keys == nil {
+		w.keys = make(map[unsafe.Pointer][]entry)
+	}
+	w.keys[v.UnsafePointer()] = keys
+	return keys
+}
+
+func (w *writer) entries(v reflect.Value, depth int) {
+	keys := w.keysOf(v)
 	w.raw("{")
-	for i, e := range entries {
+	for i := range v.Len() {
 		if i > 0 {
 			w.raw(",")
 		}
-		if w.full() {
-			w.raw(fmt.Sprintf(`"…":"%d more"`, len(entries)-i))
+		if i >= len(keys) || !w.takes(i) {
+			w.raw(fmt.Sprintf(`"…":"%d more"`, v.Len()-i))
 			break
 		}
-		w.text(e.name)
+		w.text(nameOf(keys[i].key))
 		w.raw(":")
-		w.value(v.MapIndex(e.key), depth+1)
+		w.value(v.MapIndex(keys[i].key), depth+1)
 	}
 	w.raw("}")
 }
@@ -263,7 +316,7 @@ func (w *writer) elements(v reflect.Value, depth int) {
 		if i > 0 {
 			w.raw(",")
 		}
-		if w.full() {
+		if !w.takes(i) {
 			w.text(fmt.Sprintf("… %d more", v.Len()-i))
 			break
 		}

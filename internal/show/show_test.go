@@ -5,6 +5,7 @@ package show
 import (
 	"encoding/json"
 	"math"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -83,4 +84,34 @@ func TestRoom(t *testing.T) {
 		require.Less(t, len(b), 5000)
 		require.Contains(t, string(b), "more")
 	}
+}
+
+func TestLargeCollectionsLeaveRoomForOtherFields(t *testing.T) {
+	var v struct {
+		Bag   map[uint32]int
+		Log   []string
+		Small []int
+		Gold  int
+	}
+	v.Bag, v.Log, v.Small, v.Gold = make(map[uint32]int), make([]string, 9000), []int{1, 2, 3}, 7
+	for i := range uint32(2000) {
+		v.Bag[i] = 1
+	}
+	b := JSON(&v, 4<<10)
+	require.True(t, json.Valid(b), "%s", b)
+	require.Less(t, len(b), 4<<10)
+	require.Greater(t, len(b), 2<<10, "the room is used")
+	require.Contains(t, string(b), `"8":1,"9":1,"10":1`)
+	require.Contains(t, string(b), ` more"],"Small":[1,2,3],"Gold":7}`)
+}
+
+func TestCostFollowsWhatIsShown(t *testing.T) {
+	cost := func(n int) float64 {
+		m := make(map[string]int, n)
+		for i := range n {
+			m[strconv.Itoa(1e6+i)] = 1
+		}
+		return testing.AllocsPerRun(1, func() { JSON(m, 1<<10) })
+	}
+	require.Less(t, cost(100_000), 2*cost(1000))
 }
