@@ -3,10 +3,8 @@
 package troupe
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"reflect"
 	"runtime"
@@ -19,7 +17,6 @@ import (
 
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/show"
-	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // Inspector looks into a running node, for consoles and tests: see Node.Inspect. Who looks
@@ -68,8 +65,8 @@ func (i Inspector) Where(ref Ref) (node string, ok bool) {
 }
 
 // onTurn runs f on the turn of an actor of this node, before queued messages. When ctx ends
-// first, f is not called any more, and the error is ErrTimeout: the actor is busy. To look at
-// an actor counts as using it, see IdleAfter.
+// first, f is not called any more, and the error is ErrTimeout: the actor is busy. This does
+// not count as use of the actor, see IdleAfter.
 func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 	k := i.node.kindOf(ref.Kind)
 	if k == nil {
@@ -82,8 +79,13 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 	var claimed atomic.Bool // by f, or by whoever does not wait for it any more
 	var failed error
 	done := make(chan struct{})
+	if x := c.ext.Load(); x != nil {
+		x.inspectors.Add(1)
+		defer x.inspectors.Add(-1)
+	}
 	ok := c.pushSystem(func(c *cell) {
 		defer close(done)
+		c.markInspected()
 		if !claimed.CompareAndSwap(false, true) {
 			return
 		}
@@ -106,6 +108,14 @@ func (i Inspector) onTurn(ctx context.Context, ref Ref, f func(c *cell)) error {
 		}
 		<-done
 		return failed
+	}
+}
+
+// markInspected tells the kind's lru that the running entry of the system lane is an inspection.
+func (c *cell) markInspected() {
+	if x := c.ext.Load(); x != nil {
+		x.inspected = true
+		x.systemRuns--
 	}
 }
 
@@ -145,8 +155,11 @@ type Document struct {
 	Data  json.RawMessage `json:"data"`
 }
 
-// documentRoom is how many bytes of JSON a document is cut to.
-const documentRoom = 16 << 10
+// Documents are cut to these many bytes of JSON.
+const (
+	documentRoom  = 16 << 10 // each
+	documentsRoom = 36 << 10 // all of one actor
+)
 
 // Actor describes an actor that is active on this node. It is asked on its own turn, so what
 // it says is of one moment; one that does not answer until ctx ends is described from
@@ -154,6 +167,17 @@ const documentRoom = 16 << 10
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Actor(ctx context.Context, ref Ref) (ActorInfo, error) {
+	return i.describe(ctx, ref, true)
+}
+
+// Status is Actor without the documents, and without the cost of writing them.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) Status(ctx context.Context, ref Ref) (ActorInfo, error) {
+	return i.describe(ctx, ref, false)
+}
+
+func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (ActorInfo, error) {
 	info := ActorInfo{Ref: ref, Node: i.node.name, State: "busy", Documents: []Document{}}
 	if k := i.node.kindOf(ref.Kind); k != nil {
 		info.Movable = k.clustered && k.class == classVirtual && k.placement != nil && len(i.node.cluster.view.Load().hosts[k.name]) > 1
@@ -179,9 +203,13 @@ func (i Inspector) Actor(ctx context.Context, ref Ref) (ActorInfo, error) {
 		info.Fence = i.node.fenceOf(c)
 		info.Since = c.begun()
 		info.Timers = int(c.actor.actorBase().later.Load())
-		for _, h := range holdersOf(reflect.ValueOf(c.actor).Elem()) {
-			data := h.value.FieldByName("Data")
-			info.Documents = append(info.Documents, Document{h.name, data.Type().String(), show.Value(data, documentRoom)})
+		if !documents {
+			return
+		}
+		holders := holdersOf(reflect.ValueOf(c.actor).Elem())
+		for _, h := range holders {
+			data, room := h.data(), min(documentRoom, documentsRoom/len(holders))
+			info.Documents = append(info.Documents, Document{h.name, data.Type().String(), show.Value(data, room)})
 		}
 	})
 	if info.State == "busy" && context.Cause(ctx) != nil {
@@ -196,6 +224,8 @@ type holder struct {
 	value reflect.Value
 }
 
+func (h holder) data() reflect.Value { return h.value.FieldByName("Data") }
+
 // holdersOf finds documents among the fields of an actor, and of what it embeds.
 func holdersOf(actor reflect.Value) (all []holder) {
 	for i := range actor.NumField() {
@@ -206,132 +236,14 @@ func holdersOf(actor reflect.Value) (all []holder) {
 		data, ok := f.Type.FieldByName("Data")
 		switch {
 		case ok && data.IsExported() && len(data.Index) == 1:
-			all = append(all, holder{f.Name, show.Open(v)})
+			if !show.Secret(data.Tag) {
+				all = append(all, holder{f.Name, show.Open(v)})
+			}
 		case f.Anonymous:
 			all = append(all, holdersOf(v)...)
 		}
 	}
 	return all
-}
-
-// ErrEdited: the field that was to be edited has another value by now.
-var ErrEdited = errors.New("troupe: the field has another value by now")
-
-// Edit assigns a field of a document (see ActorInfo.Documents) on the actor's turn: "Gold", or
-// "doc.Gold" if several documents have it, and "Pos.X" inside a struct. old is the value that
-// was seen, as ActorInfo shows it; ErrEdited says that it is another one by now. next is read as
-// the type wants it. Fields that are no number, text, bool, time or duration are refused, and so
-// are secret ones, with ErrBadArguments.
-//
-// If the document's type has a method CheckEdit(next *T) error, that may refuse. Then the actor is
-// saved, if its document can be, and leaves memory, so that OnActivate derives everything else
-// anew. If saving fails, the field has its old value again.
-//
-// A handler of the game is the better way, where there is one: it knows the rules.
-//
-// Used by the console and other operations tools; game logic does not need it.
-func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.RawMessage, next Text) error {
-	var failed error
-	err := i.onTurn(ctx, ref, func(c *cell) {
-		if c.state != stateActive || c.leaseOver() {
-			failed = fmt.Errorf("%w: %v is not active now", ErrNoActor, ref)
-			return
-		}
-		if failed = i.edit(c, field, old, next); failed == nil && c.kind.class == classVirtual {
-			c.passivate()
-		}
-	})
-	return cmp.Or(err, failed)
-}
-
-func (i Inspector) edit(c *cell, field string, old json.RawMessage, next Text) error {
-	holder, at, err := findField(reflect.ValueOf(c.actor).Elem(), strings.Split(field, "."))
-	if err != nil {
-		return fmt.Errorf("%w: %s", err, field)
-	}
-	var seen, now any
-	if json.Unmarshal(old, &seen) != nil || json.Unmarshal(show.Value(at, documentRoom), &now) != nil || !reflect.DeepEqual(seen, now) {
-		return fmt.Errorf("%w: %s is %v", ErrEdited, field, now)
-	}
-	before := reflect.New(at.Type()).Elem()
-	before.Set(at)
-	if err := typed.Text(at, string(next)); err != nil {
-		return fmt.Errorf("%w: %s: %w", ErrBadArguments, field, err)
-	}
-	if err = checkEdit(holder.FieldByName("Data"), at, before); err == nil {
-		if doc, ok := holder.Addr().Interface().(interface {
-			Save(ctx context.Context) error
-		}); ok {
-			ctx, cancel := c.hookContext()
-			defer cancel()
-			err = doc.Save(ctx)
-		}
-	}
-	if err != nil {
-		at.Set(before)
-	}
-	return err
-}
-
-// checkEdit asks the document whether it likes its new state, which at has already: the method
-// is called on a copy of the old one.
-func checkEdit(data, at, before reflect.Value) error {
-	check := reflect.New(data.Type()).MethodByName("CheckEdit")
-	if !check.IsValid() {
-		return nil
-	}
-	f := check.Type()
-	if f.NumIn() != 1 || f.In(0) != reflect.PointerTo(data.Type()) || f.NumOut() != 1 || f.Out(0) != reflect.TypeFor[error]() {
-		return fmt.Errorf("%w: %v.CheckEdit must be func(next *%v) error", ErrBadHandler, data.Type(), data.Type())
-	}
-	next := reflect.New(data.Type())
-	next.Elem().Set(data)
-	after := reflect.New(at.Type()).Elem()
-	after.Set(at)
-	at.Set(before)
-	present := reflect.New(data.Type())
-	present.Elem().Set(data)
-	at.Set(after)
-	err, _ := present.MethodByName("CheckEdit").Call([]reflect.Value{next})[0].Interface().(error)
-	return err
-}
-
-// findField returns a field of a document, and the field of the actor that holds the document.
-func findField(actor reflect.Value, path []string) (holder, at reflect.Value, err error) {
-	for _, doc := range holdersOf(actor) {
-		inside := path
-		if len(path) > 1 && path[0] == doc.name {
-			inside = path[1:]
-		}
-		found := doc.value.FieldByName("Data")
-		for _, name := range inside {
-			if found.Kind() != reflect.Struct || found.Type() == reflect.TypeFor[time.Time]() {
-				found = reflect.Value{}
-				break
-			}
-			f, ok := found.Type().FieldByName(name)
-			if !ok || !f.IsExported() || show.Secret(f.Tag) {
-				found = reflect.Value{}
-				break
-			}
-			found = found.FieldByIndex(f.Index)
-		}
-		switch {
-		case !found.IsValid():
-			continue
-		case at.IsValid():
-			return holder, at, fmt.Errorf("%w: several documents have this field: put the document's name before it", ErrBadArguments)
-		}
-		holder, at = doc.value, found
-	}
-	if !at.IsValid() {
-		return holder, at, fmt.Errorf("%w: no such field", ErrBadArguments)
-	}
-	switch k := at.Kind(); {
-	case k >= reflect.Bool && k <= reflect.Float64 && k != reflect.Uintptr, k == reflect.String, at.Type() == reflect.TypeFor[time.Time]():
-		return holder, at, nil
-	}
-	return holder, at, fmt.Errorf("%w: a %v is not edited by hand: write a handler that changes it", ErrBadArguments, at.Type())
 }
 
 // Attachments calls see, on the turn of an actor of this node, for each of its attachments.
@@ -504,6 +416,7 @@ func (b *notebook) listen(c *cell) *tap {
 		}
 		t = &tap{book: b, pause: tapPause, asked: time.Now(), last: uint64(time.Now().UnixMicro())}
 		b.taps[c] = t
+		c.extra().inspectors.Add(1)
 		c.pushSystemOwned(t.run)
 	}
 	b.mu.Unlock()
@@ -531,8 +444,10 @@ func (t *tap) run(c *cell) {
 			t.book.mu.Lock()
 			defer t.book.mu.Unlock()
 			delete(t.book.taps, c)
+			c.extra().inspectors.Add(-1)
 		}
 	}()
+	c.markInspected()
 	r, empty := c.turn, false
 	for n := 0; n < tapBatch && !empty && c.sys.Load() == nil; n++ {
 		if !t.wanted(c) {
@@ -551,11 +466,15 @@ func (t *tap) run(c *cell) {
 				e.m = &tapped{e.m, t}
 				c.kind.count(CountTurns, 1)
 			}
+			c.extra().systemRuns++ // a message is use
 			c.redeliver(e)
 		}
 	}
 	if !t.wanted(c) {
 		return
+	}
+	if c.kind.tracked() && c.state == stateActive {
+		c.kind.lru.touchAfterRun(c, c.extra(), 0) // the run does not end while the tap lasts
 	}
 	if r.handOn(); empty {
 		c.turnEnd()
@@ -619,7 +538,12 @@ func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratc
 	if !m.tap.wants(now) {
 		return m.erased.invoke(ctx, self, e, room)
 	}
-	note := Message{At: now, Method: m.Info().Name, Args: argumentsOf(m.erased, e), Error: "panic"}
+	note := Message{At: now, Method: m.Info().Name, Error: "panic"}
+	if m.erased == takeMethod.untyped() {
+		note.Args = lettersOf(self.(ActorHolder).actorBase().cell.kind, e)
+	} else {
+		note.Args = argumentsOf(m.erased, e, argumentRoom)
+	}
 	if e.meta != nil && !e.meta.from.IsZero() {
 		note.From = e.meta.from.String()
 	}
@@ -647,7 +571,7 @@ func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratc
 }
 
 // argumentsOf writes the arguments of a message down. A handler may change them.
-func argumentsOf(m erased, e *envelope) []Argument {
+func argumentsOf(m erased, e *envelope, room int) []Argument {
 	args := []Argument{}
 	holder, ok := m.(interface {
 		argsIn(e *envelope) reflect.Value
@@ -655,7 +579,7 @@ func argumentsOf(m erased, e *envelope) []Argument {
 	if !ok {
 		return args
 	}
-	info, v, room := m.Info(), holder.argsIn(e), argumentRoom
+	info, v := m.Info(), holder.argsIn(e)
 	for i := range v.NumField() {
 		a := Argument{Name: fmt.Sprint(i + 1)}
 		if i < len(info.ArgNames) {
@@ -670,6 +594,36 @@ func argumentsOf(m erased, e *envelope) []Argument {
 		args = append(args, a)
 	}
 	return args
+}
+
+// lettersOf describes a batch of durable messages: one argument per message, named after its handler.
+// They are decoded first, since their encoded form contains the secrets.
+func lettersOf(k *kind, e *envelope) []Argument {
+	letters := takeMethod.core.argsIn(e).Interface().(takeArgs).Letters
+	list, room := []Argument{}, argumentRoom
+	for i, a := range letters {
+		if room <= 0 {
+			return append(list, Argument{Name: "…", Value: show.JSON(fmt.Sprint(len(letters)-i, " more"), 0)})
+		}
+		one := Argument{Name: a.Method, Value: json.RawMessage(`"(unreadable)"`)}
+		if m, ok := k.byName[a.Method]; ok {
+			decode := m.decodeArgs
+			if a.JSON {
+				decode = func(data []byte) (envelope, error) { return namedArgs(m, data) }
+			}
+			if decoded, err := decode(a.Args); err == nil {
+				args := make(map[string]json.RawMessage)
+				for _, arg := range argumentsOf(m, &decoded, room) {
+					args[arg.Name] = arg.Value
+				}
+				m.drop(decoded)
+				one.Value, _ = json.Marshal(args) // the values are JSON
+			}
+		}
+		room -= len(one.Name) + len(one.Value)
+		list = append(list, one)
+	}
+	return list
 }
 
 // argsIn returns the arguments that lie in e, for a look.

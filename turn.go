@@ -327,7 +327,7 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 	}
 	k := c.kind
 	if x := c.ext.Load(); x != nil && k.tracked() && c.state == stateActive {
-		k.lru.touch(c, x)
+		k.lru.touchAfterRun(c, x, turns)
 	}
 	if turns > 1 {
 		c.crowd = crowdRuns
@@ -823,6 +823,9 @@ func (c *cell) runOneSystem(m *sysMsg) {
 			c.fail(newPanicError(c, "system", v))
 		}
 	}()
+	if x := c.ext.Load(); x != nil {
+		x.systemRuns++
+	}
 	defer c.endTurn(c.beginTurn())
 	m.run(c)
 }

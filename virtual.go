@@ -492,6 +492,15 @@ func (l *lru) touch(c *cell, x *cellExt) {
 	}
 }
 
+// touchAfterRun is touch, unless the run only served an Inspector: watching an actor must not
+// keep it in memory.
+func (l *lru) touchAfterRun(c *cell, x *cellExt, turns int) {
+	if turns > 0 || !x.inspected || x.systemRuns > 0 {
+		l.touch(c, x)
+	}
+	x.inspected, x.systemRuns = false, 0
+}
+
 // remove takes out a cell whose instance is gone.
 func (l *lru) remove(c *cell) {
 	x := c.extra()
@@ -615,7 +624,7 @@ func (l *lru) idle(k *kind) (leave []*cell) {
 		next := x.lruNext
 		last = c == young
 		switch {
-		case x.ran.Swap(false), !c.quiet():
+		case x.ran.Swap(false), !c.quiet() && x.inspectors.Load() == 0:
 			x.lastRun = now
 			l.unlinkLocked(x)
 			l.linkLocked(c, x)
@@ -685,4 +694,7 @@ type useExt struct {
 	bytesHeld        int64
 	lastRun          time.Duration
 	ran              atomic.Bool
+	inspectors       atomic.Int32 // inspections and taps that are under way
+	inspected        bool         // turn; since the last touch
+	systemRuns       int32        // turn; entries of the system lane since then, other than inspections
 }

@@ -195,12 +195,20 @@ type account struct {
 	Name  string
 	For   time.Duration
 	Bag   map[int]int
+	Pets  map[string][]*struct{ Age int }
 	Token string `troupe:",secret"`
+	Login `troupe:",secret"`
 }
+
+// Login is embedded as a secret.
+type Login struct{ Password string }
 
 func (a *account) CheckEdit(next *account) error {
 	if next.Gold > 10*a.Gold+100 {
 		return errors.New("that is too much")
+	}
+	if next.Bag[2] > a.Bag[2]+10 {
+		return errors.New("too many at once")
 	}
 	return nil
 }
@@ -274,7 +282,7 @@ func TestEdit(t *testing.T) {
 		require.Equal(t, 90*time.Minute, stored.For)
 		earn(0)
 		for field, want := range map[string]string{
-			"Token": "no such field", "Bag": "write a handler", "Gould": "no such field", "Name.X": "no such field", "": "no such field",
+			"Token": "no such field", "Password": "no such field", "Bag": "write a handler", "Gould": "no such field", "Name.X": "no such field", "": "no such field",
 		} {
 			err := edit(field, "null", "1")
 			require.ErrorIs(t, err, troupe.ErrBadArguments, field)
@@ -285,6 +293,37 @@ func TestEdit(t *testing.T) {
 		require.NoError(t, n.Call(bg, ref, "Break", nil, "the database is away"))
 		require.ErrorContains(t, edit("Gold", "52", "60"), "away")
 		require.EqualValues(t, 52, earn(0), "what cannot be saved is as it was")
+		require.NoError(t, n.Stop(bg))
+	})
+}
+
+func TestEditEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+		require.NoError(t, err)
+		stored := &account{Name: strings.Repeat("x", 2000), Bag: map[int]int{2: 1}, Pets: map[string][]*struct{ Age int }{"a.b": {{1}}}}
+		troupe.Provide(n, stored)
+		require.NoError(t, n.Register(troupe.Virtual[banker]("banker")))
+		require.NoError(t, n.Start(bg))
+		ref, look := troupe.ID("banker", 1), n.Inspect()
+		edit := func(field, next string) error {
+			defer synctest.Wait()
+			require.NoError(t, n.Call(bg, ref, "Earn", nil, 0))
+			old, _ := look.Field(bg, ref, field)
+			return look.Edit(bg, ref, field, old, troupe.Text(next))
+		}
+		require.NoError(t, edit("Bag[2]", "5"))
+		require.NoError(t, edit("doc.Bag.2", "9"))
+		require.ErrorContains(t, edit("Bag[2]", "99"), "too many", "CheckEdit sees the old and the new map")
+		require.Equal(t, map[int]int{2: 9}, stored.Bag)
+		require.NoError(t, edit(`Pets["a.b"][0].Age`, "4"))
+		require.Equal(t, 4, stored.Pets["a.b"][0].Age)
+		for field, cause := range map[string]string{
+			"Bag[3]": "no such entry", "Bag[x]": "want int", "Bag[2": "want a field", "Bag[2]x": "want a field", `Pets["a.b"][1].Age`: "no such entry",
+		} {
+			require.ErrorContains(t, edit(field, "1"), cause, field)
+		}
+		require.ErrorContains(t, edit("Name", "yxx…"), "shown truncated")
 		require.NoError(t, n.Stop(bg))
 	})
 }

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: MIT
+
+package troupe
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/internal/typed"
+)
+
+// ErrEdited: the field that was to be edited has another value by now.
+var ErrEdited = errors.New("troupe: the field has another value by now")
+
+// Edit assigns a field of a document (see ActorInfo.Documents) on the actor's turn: "Gold", or
+// "doc.Gold" if several documents have it, "Pos.X" inside a struct, and "Bag[2]" or "Bag.2" for an
+// existing entry of a map or list. old is the value that was seen, as ActorInfo or Field shows it;
+// ErrEdited says that it has changed since. next is parsed as the field's type. Fields that are no
+// number, text, bool, time or duration are refused with ErrBadArguments, and so are secret ones.
+//
+// If the document's type has a method CheckEdit(next *T) error, that may refuse. Then the actor is
+// saved, if its document can be, and leaves memory, so that OnActivate derives everything else
+// again. If saving fails, the field gets its old value back.
+//
+// Prefer a handler of the game where there is one: it knows the rules.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.RawMessage, next Text) error {
+	return i.onField(ctx, ref, field, func(c *cell, f *docField, now reflect.Value) error {
+		value, err := editedValue(field, now, old, string(next))
+		if err == nil {
+			err = f.check(value)
+		}
+		if err == nil {
+			err = f.save(c, now, value)
+		}
+		if err == nil && c.kind.class == classVirtual {
+			c.passivate()
+		}
+		return err
+	})
+}
+
+// Field returns the value of a field that Edit can assign, including one that ActorInfo leaves out
+// of a large document.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) Field(ctx context.Context, ref Ref, field string) (value json.RawMessage, err error) {
+	err = i.onField(ctx, ref, field, func(_ *cell, _ *docField, now reflect.Value) error {
+		value = show.Value(now, documentRoom)
+		return nil
+	})
+	return value, err
+}
+
+// Editable reports whether the actors of a kind have a field that Edit can assign, going by this
+// node's types. Such a field is not secret.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) Editable(kind, field string) bool {
+	k := i.node.kindOf(kind)
+	if k == nil {
+		return false
+	}
+	_, err := findField(reflect.New(k.typ.Elem()).Elem(), field)
+	return err == nil
+}
+
+// onField calls use on the actor's turn, with a copy of the field's value.
+func (i Inspector) onField(ctx context.Context, ref Ref, field string, use func(c *cell, f *docField, now reflect.Value) error) error {
+	var failed error
+	err := i.onTurn(ctx, ref, func(c *cell) {
+		if c.state != stateActive || c.leaseOver() {
+			failed = fmt.Errorf("%w: %v is not active now", ErrNoActor, ref)
+			return
+		}
+		f, err := findField(reflect.ValueOf(c.actor).Elem(), field)
+		if err != nil {
+			failed = fmt.Errorf("%w: %w", ErrBadArguments, err)
+			return
+		}
+		now := f.path.Get(f.doc.data())
+		if !now.IsValid() {
+			failed = fmt.Errorf("%w: no such entry: %s; only a handler can add one", ErrBadArguments, field)
+			return
+		}
+		failed = use(c, f, now)
+	})
+	return cmp.Or(err, failed)
+}
+
+// editedValue parses next, provided that the field still has the value old.
+func editedValue(field string, now reflect.Value, old json.RawMessage, next string) (reflect.Value, error) {
+	var seen, shown any
+	present := show.Value(now, documentRoom)
+	if json.Unmarshal(old, &seen) != nil || json.Unmarshal(present, &shown) != nil || !reflect.DeepEqual(seen, shown) {
+		return reflect.Value{}, fmt.Errorf("%w: %s is %s", ErrEdited, field, present)
+	}
+	value := reflect.New(now.Type()).Elem()
+	if err := typed.Text(value, next); err != nil {
+		return value, fmt.Errorf("%w: %s: %w", ErrBadArguments, field, typed.Quote(err, next))
+	}
+	if now.Kind() == reflect.String && show.Cuts(now.String()) && strings.HasSuffix(value.String(), "…") {
+		return value, fmt.Errorf("%w: %s is shown truncated, and the new value ends with that mark: give the whole text", ErrBadArguments, field)
+	}
+	return value, nil
+}
+
+// docField is a place in a document.
+type docField struct {
+	doc  holder
+	path typed.Path
+}
+
+// findField resolves a field by the types of an actor's documents.
+func findField(actor reflect.Value, field string) (*docField, error) {
+	names, err := typed.SplitPath(field)
+	if err != nil {
+		return nil, err
+	}
+	var found *docField
+	failed := fmt.Errorf("%w: %s", typed.ErrNoField, names[0])
+	for _, doc := range holdersOf(actor) {
+		inside, named := names, len(names) > 1 && names[0] == doc.name
+		if named {
+			inside = names[1:]
+		}
+		path, err := typed.Resolve(doc.data().Type(), inside)
+		switch {
+		case err != nil:
+			if named || len(path.Steps) > 0 {
+				failed = err
+			}
+		case found != nil:
+			return nil, fmt.Errorf("several documents have the field %s: put the document's name before it", field)
+		default:
+			found = &docField{doc, path}
+		}
+	}
+	if found == nil {
+		return nil, failed
+	}
+	t := found.path.Type
+	if isNumber(t.Kind()) || t.Kind() == reflect.Bool || t.Kind() == reflect.String || t == reflect.TypeFor[time.Time]() {
+		return found, nil
+	}
+	return nil, fmt.Errorf("%s is a %v: edit one of its entries or fields, or write a handler that changes it", field, t)
+}
+
+// check calls the document's CheckEdit, if it has one, on a copy of the document.
+func (f *docField) check(value reflect.Value) error {
+	data := f.doc.data()
+	present, next := reflect.New(data.Type()), reflect.New(data.Type())
+	check := present.MethodByName("CheckEdit")
+	if !check.IsValid() {
+		return nil
+	}
+	t := check.Type()
+	if t.NumIn() != 1 || t.In(0) != next.Type() || t.NumOut() != 1 || t.Out(0) != reflect.TypeFor[error]() {
+		return fmt.Errorf("%w: %v.CheckEdit must be func(next *%v) error", ErrBadHandler, data.Type(), data.Type())
+	}
+	present.Elem().Set(data)
+	next.Elem().Set(data)
+	f.path.SetInCopy(next.Elem(), value)
+	err, _ := check.Call([]reflect.Value{next})[0].Interface().(error)
+	return err
+}
+
+// save assigns the field and saves the document. If that fails, the field is before again.
+func (f *docField) save(c *cell, before, value reflect.Value) error {
+	f.path.Set(f.doc.data(), value)
+	doc, ok := f.doc.value.Addr().Interface().(interface {
+		Save(ctx context.Context) error
+	})
+	if !ok {
+		return nil
+	}
+	ctx, cancel := c.hookContext()
+	defer cancel()
+	err := doc.Save(ctx)
+	if err != nil {
+		f.path.Set(f.doc.data(), before)
+	}
+	return err
+}
