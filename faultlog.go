@@ -160,6 +160,9 @@ func recorded(log *slog.Logger) *slog.Logger {
 	return slog.New(&faultKeeper{Handler: log.Handler(), book: new(notebook)})
 }
 
+// Unwrap returns the handler of Config.Logger, for lines that are no faults at any level.
+func (r *faultKeeper) Unwrap() slog.Handler { return r.Handler }
+
 // Enabled implements slog.Handler.
 func (r *faultKeeper) Enabled(ctx context.Context, level slog.Level) bool {
 	return level >= slog.LevelWarn || r.Handler.Enabled(ctx, level)

@@ -230,6 +230,9 @@ func (d *Desk) Ask(ctx context.Context, ref troupe.Ref, name string, question, a
 		if a.Err == nil || node == before || ctx.Err() != nil {
 			return a.Read(answer)
 		}
+		if _, action := ctx.Deadline(); action && !errors.Is(a.Err, troupe.ErrNoActor) {
+			return a.Err // it may have taken effect, and must not run twice
+		}
 		if now, _ := d.node.Inspect().Where(ref); now == node {
 			return a.Err
 		}

@@ -34,9 +34,13 @@ type Entry struct {
 // auditPatience is how long an entry may take when whoever wanted the act has gone.
 const auditPatience = 10 * time.Second
 
-// logged is the default audit.
+// logged is the default audit. It writes to the log whatever the log's level is.
 func logged(log *slog.Logger) func(context.Context, Entry) error {
-	return func(_ context.Context, e Entry) error {
+	h := log.Handler()
+	if node, ok := h.(interface{ Unwrap() slog.Handler }); ok {
+		h = node.Unwrap() // a node keeps its warnings for the faults page, which needs only Look
+	}
+	return func(ctx context.Context, e Entry) error {
 		about := []any{"id", e.ID, "user", e.User, "do", e.Do, "why", e.Why}
 		if !e.Ref.IsZero() {
 			about = append(about, "actor", e.Ref.String())
@@ -47,16 +51,28 @@ func logged(log *slog.Logger) func(context.Context, Entry) error {
 		if e.Detail != "" {
 			about = append(about, "detail", e.Detail)
 		}
+		text := "admin: action started"
 		switch {
 		case e.Error != "":
-			log.Info("admin: an act has failed", append(about, "err", e.Error)...)
+			text, about = "admin: action failed", append(about, "err", e.Error)
 		case e.Done:
-			log.Info("admin: an act is done", append(about, "outcome", e.Outcome, "took", e.Took)...)
-		default:
-			log.Info("admin: somebody acts", about...)
+			text, about = "admin: action completed", append(about, "outcome", e.Outcome, "took", e.Took)
 		}
-		return nil
+		line := slog.NewRecord(e.At, lowestLevel(ctx, h), text, 0)
+		line.Add(about...)
+		return h.Handle(ctx, line)
 	}
+}
+
+// lowestLevel returns the lowest level from Info that h writes, since some handlers filter in
+// Handle as well.
+func lowestLevel(ctx context.Context, h slog.Handler) slog.Level {
+	for _, level := range []slog.Level{slog.LevelInfo, slog.LevelWarn} {
+		if h.Enabled(ctx, level) {
+			return level
+		}
+	}
+	return slog.LevelError
 }
 
 // Check asks whether the user of r has a right, and returns the user's name. It is for what

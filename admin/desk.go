@@ -28,7 +28,8 @@ type Config struct {
 	// ErrDenied, with its text. Nil: see the package.
 	Allow func(r *http.Request, act Act) (user string, err error)
 	// Audit gets an Entry before each act and one after it, and must have written it when it
-	// returns. If it fails before, nothing is done. Defaults to the log.
+	// returns. If it fails before, nothing is done. Defaults to Logger: at level Info, or
+	// at the lowest level above it that Logger writes.
 	Audit func(ctx context.Context, e Entry) error
 	// Label is shown on all pages, so that nobody takes one cluster for another:
 	// "production".
