@@ -87,9 +87,9 @@ func (l *letters) add(d troupe.DeadLetter, call bool, now time.Time) {
 	if now.Sub(f.Last) < time.Second {
 		return // one example is enough
 	}
-	f.Last, f.Ref, f.Sender = now, d.To.String(), ""
+	f.Last, f.Ref, f.Sender = now, admin.FormatRef(d.To), ""
 	if !d.From.IsZero() {
-		f.Sender = d.From.String()
+		f.Sender = admin.FormatRef(d.From)
 	}
 }
 

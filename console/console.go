@@ -13,9 +13,6 @@ package console
 import (
 	"context"
 	"embed"
-	"encoding/json"
-	"fmt"
-	"io"
 	"io/fs"
 	"net/http"
 	"os"
@@ -76,6 +73,7 @@ const (
 	askStack   = "console.stack"
 	askLeave   = "console.leave"
 	askEdit    = "console.edit"
+	askField   = "console.field"
 	askProfile = "console.profile"
 	askDrain   = "console.drain"
 	askHeard   = "console.heard"
@@ -112,6 +110,7 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 		}
 		return nil, c.node.Inspect().Edit(ctx, q.Ref, e.Field, e.Old, troupe.Text(e.New))
 	})
+	desk.Answer(askField, c.answerField)
 	desk.Answer(askHeard, c.answerHeard)
 	desk.Answer(askMove, func(ctx context.Context, q admin.Question) (any, error) {
 		var node string
@@ -134,6 +133,7 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 		"GET /api/cluster":           c.cluster,
 		"GET /api/actor/{ref...}":    c.actor,
 		"GET /api/stack/{ref...}":    c.stack,
+		"GET /api/field/{ref...}":    c.field,
 		"GET /api/profile/{node}":    c.profile,
 		"GET /api/messages/{ref...}": c.messages,
 		"GET /api/calls":             c.calls,
@@ -221,20 +221,6 @@ func (w *ways) add(node string, took time.Duration) time.Duration {
 	return sorted[(len(sorted)-1)/2]
 }
 
-// maxBody bounds requests.
-const maxBody = 1 << 20
-
-// read reads the body of a request into v. Fields that it does not know are refused: a typing
-// mistake must not turn into another act.
-func read(r *http.Request, v any) error {
-	d := json.NewDecoder(io.LimitReader(r.Body, maxBody))
-	d.DisallowUnknownFields()
-	if err := d.Decode(v); err != nil {
-		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
-	}
-	return nil
-}
-
 // find serves the actors that a text may mean.
 func (c *console) find(r *http.Request) (any, error) {
 	type row struct {
@@ -242,11 +228,11 @@ func (c *console) find(r *http.Request) (any, error) {
 		Name string `json:"name,omitempty"`
 	}
 	rows, text := []row{}, strings.TrimSpace(r.URL.Query().Get("q"))
-	if ref, err := troupe.ParseRef(text); err == nil {
+	if ref, err := admin.ParseRef(text); err == nil {
 		for _, k := range c.node.Kinds() {
 			if strings.EqualFold(k.Name, ref.Kind) {
 				ref.Kind = k.Name
-				rows = append(rows, row{Ref: ref.String()})
+				rows = append(rows, row{Ref: admin.FormatRef(ref)})
 			}
 		}
 	}
@@ -258,7 +244,7 @@ func (c *console) find(r *http.Request) (any, error) {
 	}
 	found, err := c.cfg.Find(r.Context(), text)
 	for _, f := range found[:min(len(found), 20)] {
-		rows = append(rows, row{f.Ref.String(), f.Name})
+		rows = append(rows, row{admin.FormatRef(f.Ref), f.Name})
 	}
 	return rows, err
 }

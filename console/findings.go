@@ -414,6 +414,18 @@ func sums(c *Cluster, names ...string) sum {
 	return s
 }
 
+// ofGame removes the library's own kinds from a sum: their callers retry by themselves.
+func ofGame(c *Cluster, s sum) sum {
+	for _, n := range c.Nodes {
+		for _, k := range n.Kinds {
+			if k.Internal {
+				delete(s.of, k.Name)
+			}
+		}
+	}
+	return s
+}
+
 // past is how much less a count weighs that does not grow any more: what is wrong now goes
 // first.
 const past = 45
@@ -454,7 +466,7 @@ func drops(c *Cluster) []Finding {
 			},
 		}
 	})
-	found = append(found, byKind(sums(c, "drop_expired"), func(kind string, n int64) Finding {
+	found = append(found, byKind(ofGame(c, sums(c, "drop_expired")), func(kind string, n int64) Finding {
 		return Finding{
 			Rule: "expired", Weight: 62,
 			What: Text{fmt.Sprintf("Callers of %s give up.", kind), fmt.Sprintf("%s 的调用方已放弃等待。", kind)},

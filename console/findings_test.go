@@ -209,3 +209,11 @@ func TestSpan(t *testing.T) {
 		require.Equal(t, want, [2]string{span(d), spanZh(d)})
 	}
 }
+
+func TestTimeoutsOfInternalKindsAreNoFindings(t *testing.T) {
+	c := healthy()
+	c.Nodes[0].Kinds = append(c.Nodes[0].Kinds, Kind{Name: "mq", Counts: map[string]int64{"drop_expired": 3}})
+	require.Len(t, Findings(c), 1)
+	c.Nodes[0].Kinds[2].Internal = true
+	require.Empty(t, Findings(c))
+}

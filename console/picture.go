@@ -62,10 +62,12 @@ type Node struct {
 // Kind is one kind of actors on a node. Counts are of the last 5 minutes, and have only what
 // is not zero.
 type Kind struct {
-	Name   string  `json:"name"`
-	Class  string  `json:"class"`
-	Active int     `json:"active"`
-	Rate   float64 `json:"rate"` // messages per second
+	Name  string `json:"name"`
+	Class string `json:"class"`
+	// Internal: the kind belongs to the library, not to the game.
+	Internal bool    `json:"internal,omitempty"`
+	Active   int     `json:"active"`
+	Rate     float64 `json:"rate"` // messages per second
 	// Turn is the time that a message takes, Seen how often an actor was found at it; the less,
 	// the less exact.
 	Turn   time.Duration    `json:"turn"` // in nanoseconds

@@ -30,9 +30,6 @@ type profileWish struct {
 // profile serves a profile of a node for `go tool pprof`: ?type=heap, ?seconds=30.
 func (c *console) profile(r *http.Request) (any, error) {
 	node := r.PathValue("node")
-	if _, err := c.desk.Check(r, admin.Act{Right: admin.Operate, Do: "profile", Detail: node}); err != nil {
-		return nil, err
-	}
 	wish := profileWish{Type: r.URL.Query().Get("type"), Seconds: profileUsual}
 	if wish.Type == "" {
 		wish.Type = "cpu"
@@ -44,10 +41,14 @@ func (c *console) profile(r *http.Request) (any, error) {
 		}
 		wish.Seconds = n
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), time.Duration(wish.Seconds)*time.Second+callPatience)
-	defer cancel()
 	var profile []byte
-	err := c.desk.AskNode(ctx, node, askProfile, wish, &profile)
+	act := admin.Act{Right: admin.Operate, Do: "profile", Detail: node, Why: diagnosisReason(r)}
+	err := c.desk.Do(r, act, func(ctx context.Context) (string, error) {
+		ctx, cancel := context.WithTimeout(ctx, time.Duration(wish.Seconds)*time.Second+callPatience)
+		defer cancel()
+		err := c.desk.AskNode(ctx, node, askProfile, wish, &profile)
+		return fmt.Sprintf("%s, %d bytes", wish.Type, len(profile)), err
+	})
 	return profile, err
 }
 

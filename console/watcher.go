@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -133,20 +134,29 @@ func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 	return true
 }
 
+// notableShare is the share of the time from which an actor's wait is measured, and from which one
+// of the library's own actors is listed.
+const notableShare = 0.2
+
 // inspect finds out what messages to the busiest wait, and who is stuck.
 func (w *watcher) inspect(ctx context.Context, found []troupe.Busy) []Busy {
+	internal := make(map[string]bool)
+	for _, k := range w.node.Kinds() {
+		internal[k.Name] = isInternal(k)
+	}
+	found = slices.DeleteFunc(found, func(b troupe.Busy) bool { return internal[b.Ref.Kind] && b.Share < notableShare })
 	busy := make([]Busy, len(found))
 	ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
 	defer cancel()
 	var all sync.WaitGroup
 	for i, b := range found {
-		busy[i].Busy, busy[i].Actor = b, b.Ref.String()
-		if i >= waitOf || b.Share < 0.2 {
+		busy[i].Busy, busy[i].Actor = b, admin.FormatRef(b.Ref)
+		if i >= waitOf || b.Share < notableShare {
 			continue
 		}
 		all.Go(func() {
 			if b.For >= stuckLimit {
-				info, err := w.node.Inspect().Actor(ctx, b.Ref)
+				info, err := w.node.Inspect().Status(ctx, b.Ref)
 				busy[i].Stuck = err == nil && info.State == "busy"
 			}
 			if !busy[i].Stuck {
@@ -316,7 +326,7 @@ func (w *watcher) kindsLocked(now time.Time) []Kind {
 		}
 	}
 	for _, info := range w.node.Kinds() {
-		k := Kind{Name: info.Name, Class: info.Class, Active: w.node.Active(info.Name), Counts: make(map[string]int64)}
+		k := Kind{Name: info.Name, Class: info.Class, Internal: isInternal(info), Active: w.node.Active(info.Name), Counts: make(map[string]int64)}
 		for i, c := range troupe.Counters() {
 			n := w.node.Count(info.Name, c)
 			if before := oldest.kinds[info.Name]; before != nil && n > before[i] {

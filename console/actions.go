@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: MIT
+
+package console
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/internal/typed"
+)
+
+const (
+	// callPatience is the timeout of an action.
+	callPatience = 10 * time.Second
+	// maxBody bounds requests.
+	maxBody = 1 << 20
+	// notRecorded stands in the audit for input that could not be checked for secrets.
+	notRecorded = "(not recorded)"
+)
+
+// diagnosisReason returns ?why= of a request for a stack or a profile, where it is optional.
+func diagnosisReason(r *http.Request) string {
+	return cmp.Or(strings.TrimSpace(r.URL.Query().Get("why")), "diagnosis")
+}
+
+// do runs an action with its timeout and its audit entries.
+func (c *console) do(r *http.Request, act admin.Act, fn func(ctx context.Context) (outcome string, err error)) error {
+	return c.desk.Do(r, act, func(ctx context.Context) (string, error) {
+		if act.Right < admin.Operate {
+			if _, err := c.gameKind(act.Ref.Kind); err != nil {
+				return "", err
+			}
+		}
+		ctx, cancel := context.WithTimeout(ctx, callPatience)
+		defer cancel()
+		return fn(ctx)
+	})
+}
+
+// call calls a handler with arguments as they were typed.
+func (c *console) call(r *http.Request) (any, error) {
+	var body struct {
+		Ref    string   `json:"ref"`
+		Method string   `json:"method"`
+		Args   []string `json:"args"`
+		Why    string   `json:"why"`
+	}
+	if err := admin.ReadJSON(r, maxBody, &body); err != nil {
+		return nil, err
+	}
+	ref, err := admin.ParseRef(body.Ref)
+	if err != nil {
+		return nil, err
+	}
+	args := make([]any, len(body.Args))
+	for i, a := range body.Args {
+		args[i] = troupe.Text(a)
+	}
+	var result any
+	name := typed.Trim(body.Method)
+	method := c.method(ref.Kind, name)
+	act := admin.Act{Right: admin.Change, Do: "call", Ref: ref, Method: name, Detail: auditedArgs(method, body.Args), Why: body.Why}
+	err = c.do(r, act, func(ctx context.Context) (string, error) {
+		err := c.node.Call(ctx, ref, name, &result, args...)
+		return string(show.JSON(result, 1<<10)), err
+	})
+	var failed *troupe.CallError
+	if errors.As(err, &failed) {
+		err = failed.Err // the user knows the actor and the handler
+	}
+	if method != nil && errors.Is(err, troupe.ErrBadArguments) {
+		err = &misfit{err, method.Info().ArgNames}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return map[string]any{"result": show.JSON(result, 256<<10)}, nil
+}
+
+// method returns a handler, or nil.
+func (c *console) method(kind, name string) troupe.AnyMethod {
+	k, _ := c.kind(kind) // an unknown kind has no handlers
+	if i := slices.IndexFunc(k.Methods, func(m troupe.AnyMethod) bool { return m.Info().Name == name }); i >= 0 {
+		return k.Methods[i]
+	}
+	return nil
+}
+
+// misfit is an error about arguments, which it calls by their names.
+type misfit struct {
+	error
+	names []string
+}
+
+func (m *misfit) Error() string {
+	text := m.error.Error()
+	for i, name := range m.names {
+		text = strings.Replace(text, fmt.Sprintf("argument %d:", i+1), name+":", 1)
+	}
+	return text
+}
+
+func (m *misfit) Unwrap() error { return m.error }
+
+// auditedArgs writes the arguments of a call without their secrets. If they do not fit the handler,
+// any of them may be a secret, and the call is refused anyway.
+func auditedArgs(m troupe.AnyMethod, args []string) string {
+	if len(args) == 0 {
+		return ""
+	}
+	if m == nil || len(args) != m.ArgsType().NumField() {
+		return notRecorded
+	}
+	shown := slices.Clone(args)
+	for i, p := range parameters(m) {
+		value := reflect.New(m.ArgsType().Field(i).Type).Elem()
+		switch {
+		case typed.Text(value, args[i]) != nil:
+			return notRecorded
+		case slices.Contains(m.Info().Secret, p.Name):
+			shown[i] = "(secret)"
+		case p.Secret:
+			shown[i] = string(show.Value(value, 16<<10))
+		}
+	}
+	return strings.Join(shown, ", ")
+}
+
+// edit is a field of a document with the value that the user saw, and the new one.
+type edit struct {
+	Ref   string          `json:"ref"`
+	Field string          `json:"field"`
+	Old   json.RawMessage `json:"old"`
+	New   string          `json:"new"`
+	Why   string          `json:"why"`
+}
+
+func (c *console) edit(r *http.Request) (any, error) {
+	var e edit
+	if err := admin.ReadJSON(r, maxBody, &e); err != nil {
+		return nil, err
+	}
+	ref, err := admin.ParseRef(e.Ref)
+	if err != nil {
+		return nil, err
+	}
+	act := admin.Act{Right: admin.Change, Do: "edit", Ref: ref, Detail: fmt.Sprintf("%s: %s to %s", e.Field, e.Old, e.New), Why: e.Why}
+	if !c.node.Inspect().Editable(ref.Kind, e.Field) { // a secret field, or a misspelt one
+		name, _, _ := strings.Cut(e.Field, "[")
+		act.Detail = name + ": " + notRecorded
+	}
+	return struct{}{}, c.do(r, act, func(ctx context.Context) (string, error) { return "", c.desk.Ask(ctx, ref, askEdit, e, new(any)) })
+}
+
+// act does what is not a handler's: "restart" saves a virtual actor and lets it leave memory,
+// "move" gives it to another node, "block" keeps a player out, "drain" stops a node gracefully.
+func (c *console) act(r *http.Request) (any, error) {
+	var body struct {
+		Do   string `json:"do"`
+		Ref  string `json:"ref"`
+		Node string `json:"node"`
+		Why  string `json:"why"`
+	}
+	if err := admin.ReadJSON(r, maxBody, &body); err != nil {
+		return nil, err
+	}
+	node := typed.Trim(body.Node)
+	act := admin.Act{Right: admin.Operate, Do: body.Do, Detail: node, Why: body.Why}
+	var do func(ctx context.Context) error
+	switch body.Do {
+	case "restart":
+		do = func(ctx context.Context) error { return c.desk.Ask(ctx, act.Ref, askLeave, nil, new(any)) }
+	case "move":
+		do = func(ctx context.Context) error { return c.desk.Ask(ctx, act.Ref, askMove, node, new(any)) }
+	case "block":
+		if c.cfg.Block == nil {
+			return nil, fmt.Errorf("%w: the game blocks nobody: set console.Config.Block", troupe.ErrBadArguments)
+		}
+		act.Right = admin.Change
+		do = func(ctx context.Context) error { return c.cfg.Block(ctx, act.Ref, body.Why) }
+	case "drain":
+		do = func(ctx context.Context) error { return c.desk.AskNode(ctx, node, askDrain, nil, new(any)) }
+	default:
+		return nil, fmt.Errorf("%w: %q: known are restart, move, block and drain", troupe.ErrBadArguments, body.Do)
+	}
+	var err error
+	switch needsNode := body.Do == "move" || body.Do == "drain"; {
+	case needsNode && node == "":
+		err = fmt.Errorf("%w: %s needs a node", troupe.ErrBadArguments, body.Do)
+	case !needsNode && node != "":
+		err = fmt.Errorf("%w: %s takes no node", troupe.ErrBadArguments, body.Do)
+	case body.Do != "drain":
+		act.Ref, err = admin.ParseRef(body.Ref)
+	case body.Ref != "":
+		err = fmt.Errorf("%w: drain takes no actor", troupe.ErrBadArguments)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return struct{}{}, c.do(r, act, func(ctx context.Context) (string, error) { return "", do(ctx) })
+}
