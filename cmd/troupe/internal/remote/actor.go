@@ -14,61 +14,6 @@ import (
 	"time"
 )
 
-// edit assigns a field of an actor's document. It reads the present value first, and the actor
-// refuses if that has changed meanwhile.
-func edit(ctx context.Context, c *client, o options, out io.Writer) error {
-	path, next, ok := strings.Cut(o.rest[2], "=")
-	if !ok || len(o.rest) > 3 {
-		return errors.New("want one Field=value, in quotes if there are spaces in it")
-	}
-	var a struct {
-		Active, Personal bool
-		Documents        []struct {
-			Field string
-			Data  json.RawMessage
-		}
-	}
-	if err := c.ask(ctx, "/api/actor/"+url.PathEscape(o.rest[1]), nil, &a); err != nil {
-		return err
-	}
-	switch {
-	case !a.Active:
-		return fmt.Errorf("%s is not in memory: call one of its handlers first", o.rest[1])
-	case a.Personal:
-		return errors.New("you may not read its documents, and so not change them")
-	}
-	var full string
-	var old json.RawMessage
-	for _, d := range a.Documents {
-		inside := strings.TrimPrefix(path, d.Field+".")
-		value := d.Data
-		for name := range strings.SplitSeq(inside, ".") {
-			var fields map[string]json.RawMessage
-			_ = json.Unmarshal(value, &fields) // no object: there is no such field
-			value = fields[name]
-		}
-		if value == nil {
-			continue
-		}
-		if old != nil {
-			return fmt.Errorf("several documents have a field %s: write %s.%s", path, d.Field, inside)
-		}
-		full, old = d.Field+"."+inside, value
-	}
-	if old == nil {
-		return fmt.Errorf("%s has no field %s", o.rest[1], path)
-	}
-	body := map[string]any{"ref": o.rest[1], "field": full, "old": old, "new": next, "why": o.why}
-	if o.json {
-		return raw(ctx, c, "/api/edit", body, out)
-	}
-	if err := c.ask(ctx, "/api/edit", body, new(any)); err != nil {
-		return err
-	}
-	fmt.Fprintf(out, "%s was %s\n", clean(path), clean(string(old)))
-	return nil
-}
-
 // message is one that an actor has handled.
 type message struct {
 	Number       uint64
@@ -88,9 +33,6 @@ var number = regexp.MustCompile(`^[0-9]+$`)
 
 func (m *message) String() string {
 	var b strings.Builder
-	if m.Skipped > 0 {
-		fmt.Fprintf(&b, "(%d more, too many to show)\n", m.Skipped)
-	}
 	args := make([]string, len(m.Args))
 	for i, a := range m.Args {
 		if args[i] = string(a.Value); !number.MatchString(a.Name) {
@@ -107,7 +49,10 @@ func (m *message) String() string {
 	if m.Error != "" {
 		b.WriteString("  ▲ " + m.Error)
 	}
-	return b.String()
+	if m.Skipped > 0 {
+		return fmt.Sprintf("(%d more, too many to show)\n%s", m.Skipped, clean(b.String()))
+	}
+	return clean(b.String())
 }
 
 // tap prints what an actor handles, until somebody has seen enough. One that is not in memory is
@@ -139,7 +84,7 @@ func tap(ctx context.Context, c *client, o options, out io.Writer) error {
 			if o.json {
 				fmt.Fprintln(out, string(line))
 			} else {
-				fmt.Fprintln(out, clean(m.String()))
+				fmt.Fprintln(out, m.String())
 			}
 		}
 		select {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"strings"
 )
 
 // Ask sends a request to the desk at to, or at TROUPE_TO, as the commands of this package do: with
@@ -18,5 +19,11 @@ func Ask(ctx context.Context, to, path string, body, v any) error {
 	return c.ask(ctx, path, body, v)
 }
 
-// Clean makes a text harmless for a terminal.
-func Clean(text string) string { return clean(text) }
+// Clean makes a text of several lines harmless for a terminal.
+func Clean(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = clean(line)
+	}
+	return strings.Join(lines, "\n")
+}

@@ -8,15 +8,21 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
+
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // patience bounds a request: the console itself gives up before, after a profile at the latest.
@@ -36,7 +42,7 @@ var errWhere = errors.New("say where the game is: -to with the socket or the URL
 
 // dial returns a client for a URL, or the path of a socket. It connects with the first request.
 func dial(to, token string) (*client, error) {
-	if to == "" {
+	if to, token = typed.Trim(to), typed.Trim(token); to == "" {
 		return nil, errWhere
 	}
 	c := &client{token: token, http: &http.Client{Timeout: patience}}
@@ -83,9 +89,12 @@ func (c *client) ask(ctx context.Context, path string, body, v any) error {
 		return err
 	}
 	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
 	if err != nil {
 		return err
+	}
+	if len(b) > maxAnswer {
+		return fmt.Errorf("the response is larger than the limit of %d bytes", maxAnswer)
 	}
 	if resp.StatusCode != http.StatusOK {
 		return refusal(resp, b)
@@ -127,14 +136,18 @@ func refusal(resp *http.Response, body []byte) error {
 	return &refused{said.Error, resp.StatusCode}
 }
 
-// clean makes a text harmless for a terminal: players choose their names.
+// clean makes a text harmless for a terminal, and keeps it on one line: players choose their names.
 func clean(s string) string {
+	const joiners = "\u200c\u200d" // part of emoji and of several scripts
 	return strings.Map(func(r rune) rune {
-		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
+		switch {
+		case r == '\t':
+			return ' '
+		case unicode.IsGraphic(r), strings.ContainsRune(joiners, r):
 			return r
 		}
 		return unicode.ReplacementChar
-	}, s)
+	}, strings.NewReplacer("\n", `\n`, "\r", `\r`).Replace(s))
 }
 
 // options are the flags of all commands. They may stand anywhere.
@@ -149,6 +162,10 @@ type options struct {
 // everything behind "--".
 func parse(args []string) (o options, err error) {
 	o.to = os.Getenv("TROUPE_TO")
+	if i := slices.IndexFunc(args, func(a string) bool { return !utf8.ValidString(a) }); i >= 0 {
+		return o, fmt.Errorf("word %d is not UTF-8; check the encoding of the terminal or script", i+1)
+	}
+	afterReason := false
 	for len(args) > 0 {
 		word := args[0]
 		args = args[1:]
@@ -157,16 +174,30 @@ func parse(args []string) (o options, err error) {
 			break
 		}
 		if len(word) < 2 || word[0] != '-' || word[1] >= '0' && word[1] <= '9' || word[1] == '.' {
-			o.rest = append(o.rest, word)
+			// In "call player/42 Grant -why ticket 5512", 5512 must not become the amount.
+			if afterReason && len(o.rest) >= 2 {
+				return o, errors.New("words follow the reason: put the reason in quotes, and arguments before -why")
+			}
+			o.rest, afterReason = append(o.rest, word), false
 			continue
 		}
 		name, value, given := strings.Cut(strings.TrimLeft(word, "-"), "=")
-		switch name {
-		case "json":
-			o.json = true
-			continue
-		case "f":
-			o.follow = true
+		afterReason = name == "why"
+		switch name = typed.Trim(name); name {
+		case "h", "help":
+			return o, flag.ErrHelp
+		case "json", "f":
+			on := true
+			if given {
+				if on, err = strconv.ParseBool(value); err != nil {
+					return o, fmt.Errorf("%s: want true or false", word)
+				}
+			}
+			if name == "f" {
+				o.follow = on
+			} else {
+				o.json = on
+			}
 			continue
 		case "to", "why":
 		default:

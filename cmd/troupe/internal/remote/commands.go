@@ -6,37 +6,55 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
+	"math"
 	"net/url"
 	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // command is one of those that talk to a desk.
 type command struct {
-	usage string
-	least int // words
-	run   func(ctx context.Context, c *client, o options, out io.Writer) error
+	usage       string
+	least, most int  // words
+	reads       bool // it changes nothing, so -f may repeat it
+	run         func(ctx context.Context, c *client, o options, out io.Writer) error
 }
 
 var commands = map[string]command{
-	"top":     {"troupe top [-f]", 0, top},
-	"actor":   {"troupe actor player/42 [-f]", 1, actor},
-	"call":    {`troupe call player/42 [Grant 100 0 0 -why "ticket 5512"]`, 1, call},
-	"edit":    {`troupe edit player/42 Gold=500 -why "ticket 5512"`, 2, edit},
-	"tap":     {"troupe tap player/42", 1, tap},
-	"faults":  {"troupe faults", 0, faults},
-	"calls":   {"troupe calls", 0, calls},
-	"unsaved": {"troupe unsaved", 0, unsaved},
-	"profile": {"troupe profile n3 [cpu|heap|goroutine] > n3.pb.gz", 1, profile},
-	"restart": {`troupe restart player/42 -why "..."`, 1, act},
-	"move":    {`troupe move player/42 n2 -why "..."`, 2, act},
-	"block":   {`troupe block player/42 -why "..."`, 1, act},
-	"drain":   {`troupe drain n3 -why "..."`, 1, act},
+	"top":     {"troupe top [-f]", 0, 0, true, top},
+	"actor":   {"troupe actor player/42 [-f]", 1, 1, true, actor},
+	"call":    {`troupe call player/42 [Grant 100 0 0 -why "ticket 5512"]`, 1, math.MaxInt, false, call},
+	"edit":    {`troupe edit player/42 Gold=500 -why "ticket 5512"`, 2, math.MaxInt, false, edit},
+	"tap":     {"troupe tap player/42", 1, 1, true, tap},
+	"faults":  {"troupe faults [-f]", 0, 0, true, faults},
+	"calls":   {"troupe calls [-f]", 0, 0, true, calls},
+	"unsaved": {"troupe unsaved [-f]", 0, 0, true, unsaved},
+	"profile": {"troupe profile n3 [cpu|heap|goroutine] > n3.pb.gz", 1, 2, false, profile},
+	"restart": {`troupe restart player/42 -why "..."`, 1, 1, false, act},
+	"move":    {`troupe move player/42 n2 -why "..."`, 2, 2, false, act},
+	"block":   {`troupe block player/42 -why "..."`, 1, 1, false, act},
+	"drain":   {`troupe drain n3 -why "..."`, 1, 1, false, act},
+}
+
+// check refuses words and flags that the command would ignore or misread.
+func (c command) check(o options) error {
+	switch {
+	case len(o.rest) < c.least:
+		return errors.New("usage: " + c.usage)
+	case len(o.rest) > c.most:
+		return fmt.Errorf("unexpected word %q; put text with spaces in quotes\nusage: %s", o.rest[c.most], c.usage)
+	case o.follow && !c.reads:
+		return errors.New("-f would repeat the action every second; it is for commands that only read")
+	}
+	return nil
 }
 
 // Names returns the commands, in order.
@@ -49,25 +67,30 @@ func Names() []string {
 	return names
 }
 
-const help = `
-  -to    the socket or the URL of the desk; TROUPE_TO if it is not given
-  -json  print what the desk answers
+func (c command) help() string {
+	follow := ""
+	if c.reads {
+		follow = "  -f     repeat once a second\n"
+	}
+	return "usage: " + c.usage + `
+
+  -to    the socket or the URL of the admin server; defaults to TROUPE_TO
+  -json  print the response as JSON
   -why   the reason, for the audit
-  -f     go on, once a second
-A token for a URL is read from TROUPE_TOKEN.
-`
+` + follow + "A token for a URL is read from TROUPE_TOKEN.\n"
+}
 
 // Run runs the command that args begins with, one of Names, and returns the exit code: 0, 1 for
 // a failure, 2 for wrong usage.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	cmd := commands[args[0]]
-	if slices.ContainsFunc(args, func(a string) bool { return a == "-h" || a == "-help" || a == "--help" }) {
-		fmt.Fprintf(stderr, "usage: %s\n%s", cmd.usage, help)
+	o, err := parse(args[1:])
+	if errors.Is(err, flag.ErrHelp) {
+		fmt.Fprint(stderr, cmd.help())
 		return 0
 	}
-	o, err := parse(args[1:])
-	if err == nil && len(o.rest) < cmd.least {
-		err = errors.New("usage: " + cmd.usage)
+	if err == nil {
+		err = cmd.check(o)
 	}
 	var c *client
 	if err == nil {
@@ -107,7 +130,7 @@ func table(out io.Writer, rows [][]string) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, row := range rows {
 		for i := range row {
-			row[i] = strings.NewReplacer("\t", " ", "\n", " ").Replace(clean(row[i]))
+			row[i] = clean(row[i])
 		}
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
@@ -287,7 +310,7 @@ func methods(ctx context.Context, c *client, ref string, out io.Writer) error {
 		Name string
 		Args []struct{ Name, Type string }
 	}
-	if err := c.ask(ctx, "/api/methods/"+url.PathEscape(kind), nil, &list); err != nil {
+	if err := c.ask(ctx, "/api/methods/"+url.PathEscape(typed.Trim(kind)), nil, &list); err != nil {
 		return err
 	}
 	rows := make([][]string, 0, len(list))
@@ -343,11 +366,11 @@ func faults(ctx context.Context, c *client, o options, out io.Writer) error {
 
 // profile prints a profile for `go tool pprof`.
 func profile(ctx context.Context, c *client, o options, out io.Writer) error {
-	path := "/api/profile/" + url.PathEscape(o.rest[1])
+	query := url.Values{"why": {o.why}}
 	if len(o.rest) > 2 {
-		path += "?type=" + url.QueryEscape(o.rest[2])
+		query.Set("type", typed.Trim(o.rest[2]))
 	}
-	return raw(ctx, c, path, nil, out)
+	return raw(ctx, c, "/api/profile/"+url.PathEscape(typed.Trim(o.rest[1]))+"?"+query.Encode(), nil, out)
 }
 
 // act is restart, move, block and drain.

@@ -80,6 +80,8 @@ func (d *desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case strings.Contains(path, "/api/messages/player/42"):
 		fmt.Fprint(w, `[]`)
 		d.enough()
+	case strings.HasSuffix(path, "/api/field/player/9") && r.URL.Query().Get("field") == `Flags["a=b"]`:
+		fmt.Fprintln(w, `7`)
 	case strings.HasSuffix(path, "/api/edit"):
 		fmt.Fprint(w, `{}`)
 	case strings.HasSuffix(path, "/api/calls"):
@@ -161,6 +163,48 @@ func TestEdit(t *testing.T) {
 		if code, _, errs := run(t, append([]string{"edit"}, strings.Fields(words)...)...); code != 1 || !strings.Contains(errs, want) {
 			t.Errorf("%s: %d, %q", words, code, errs)
 		}
+	}
+}
+
+func TestEditEntries(t *testing.T) {
+	d := &desk{t: t}
+	server := httptest.NewServer(d)
+	defer server.Close()
+	for assignment, want := range map[string]string{"Pos[X]=1": "doc.Pos[X] 2 1", `Flags["a=b"]=c=d`: `Flags["a=b"] 7 c=d`} {
+		code, _, errs := run(t, "edit", "player/9", assignment, "-to", server.URL)
+		if got := fmt.Sprint(d.body["field"], " ", d.body["old"], " ", d.body["new"]); code != 0 || got != want {
+			t.Errorf("%s: %d, %q, sent %s", assignment, code, errs, got)
+		}
+	}
+}
+
+func TestUnclearCommandsSendNothing(t *testing.T) {
+	d := &desk{t: t}
+	server := httptest.NewServer(d)
+	defer server.Close()
+	t.Setenv("TROUPE_TO", server.URL)
+	cases := map[string]string{
+		"call player/42 Grant -why ticket 5512": "reason in quotes", "drain n3 -why disk full": `unexpected word "full"`,
+		"restart player/1 player/2": `unexpected word "player/2"`, "block guild/red dragons": "unexpected word", "top n1": "unexpected word",
+		"call player/42 Say \xb5": "not UTF-8", "top -f=often": "true or false",
+	}
+	for _, words := range []string{"call player/42 Grant 1", "edit player/42 Gold=1", "restart player/42", "move player/42 n2", "block player/42", "drain n3", "profile n3"} {
+		cases[words+" -f"] = "-f would repeat"
+	}
+	for words, want := range cases {
+		if code, _, errs := run(t, strings.Split(words, " ")...); code != 2 || !strings.Contains(errs, want) || len(d.paths) > 0 {
+			t.Errorf("%s: %d, %q, sent %v", words, code, errs, d.paths)
+		}
+	}
+	if code, _, errs := run(t, "call", "player/42", "Say", "--", "-h"); code != 0 || fmt.Sprint(d.body["args"]) != "[-h]" {
+		t.Errorf("-h as an argument: %d, %q, %v", code, errs, d.body)
+	}
+}
+
+func TestPlayersTextStaysOnItsLine(t *testing.T) {
+	m := message{Method: "Whisper", Error: "李\u3000明 👩\u200d🚀\r\n12:00:00.000  Grant()\u2028\u202e"}
+	if got, want := m.String(), "李\u3000明 👩\u200d🚀"+`\r\n`+"12:00:00.000  Grant()\ufffd\ufffd"; !strings.HasSuffix(got, want) {
+		t.Errorf("got %q, want %q at its end", got, want)
 	}
 }
 
