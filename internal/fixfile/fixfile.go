@@ -18,8 +18,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/typed"
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // The errors of this package.
@@ -37,8 +39,9 @@ const (
 	// MaxBytes is the size of a file.
 	MaxBytes = 48 << 20
 	// MaxCode is that of a plugin.
-	MaxCode = 256 << 20
-	maxHead = 4 << 20
+	MaxCode    = 256 << 20
+	maxHead    = 4 << 20
+	maxKeyFile = 64 << 10
 )
 
 // Head is what is known of a fix.
@@ -194,13 +197,13 @@ func NewKey(path string) (string, error) {
 
 // ReadKey reads a private key: PKCS #8 in PEM, as NewKey and openssl write it.
 func ReadKey(path string) (ed25519.PrivateKey, error) {
-	text, err := os.ReadFile(path)
+	text, err := userfile.ReadText(path, maxKeyFile)
 	if err != nil {
 		return nil, err
 	}
-	block, _ := pem.Decode(text)
+	block, _ := pem.Decode(bytes.TrimSpace(text))
 	if block == nil {
-		return nil, fmt.Errorf("%w: %s has none in PEM", ErrKey, path)
+		return nil, fmt.Errorf("%w: %s has no PEM block that begins with -----BEGIN PRIVATE KEY-----", ErrKey, path)
 	}
 	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
@@ -215,7 +218,7 @@ func ReadKey(path string) (ed25519.PrivateKey, error) {
 
 // ParseKey reads a public key: 32 bytes in base64, as "troupe fix key" prints it.
 func ParseKey(text string) (ed25519.PublicKey, error) {
-	key, err := base64.StdEncoding.DecodeString(strings.TrimSpace(text))
+	key, err := base64.StdEncoding.DecodeString(typed.Trim(string(userfile.Decode([]byte(text)))))
 	if err != nil || len(key) != ed25519.PublicKeySize {
 		return nil, fmt.Errorf("%w: want %d bytes in base64", ErrKey, ed25519.PublicKeySize)
 	}

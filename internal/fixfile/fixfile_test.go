@@ -100,3 +100,22 @@ func TestBadKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysWithByteOrderMark(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "key")
+	text, err := fixfile.NewKey(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved, err := os.ReadFile(path)
+	if err = errors.Join(err, os.WriteFile(path, append([]byte("\ufeff"), saved...), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	private, err := fixfile.ReadKey(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if public, err := fixfile.ParseKey("\ufeff" + text); err != nil || !public.Equal(private.Public()) {
+		t.Errorf("the public key does not match: %v", err)
+	}
+}

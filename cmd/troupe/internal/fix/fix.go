@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	"github.com/troupe-go/troupe/internal/fixbuild"
 	"github.com/troupe-go/troupe/internal/fixfile"
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // options are the flags of all commands, and the words between them.
@@ -140,7 +141,7 @@ func key(_ context.Context, o *options, out io.Writer) error {
 }
 
 func read(name string) (*fixfile.File, []byte, error) {
-	b, err := os.ReadFile(name)
+	b, err := userfile.Read(name, fixfile.MaxBytes)
 	if err != nil {
 		return nil, nil, err
 	}

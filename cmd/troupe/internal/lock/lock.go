@@ -11,12 +11,12 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/internal/userfile"
 )
 
 // FileName is the lock's name in its package's directory.
@@ -66,12 +66,15 @@ type Field struct {
 	Type string `json:"type"`
 }
 
-const version = 1
+const (
+	version  = 1
+	maxBytes = 64 << 20
+)
 
 // Read returns the lock of a package, an empty one if the file is missing.
 func Read(dir string) (*File, error) {
 	name := filepath.Join(dir, FileName)
-	data, err := os.ReadFile(name)
+	data, err := userfile.ReadText(name, maxBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return &File{Version: version}, nil
 	}
@@ -86,6 +89,9 @@ func Read(dir string) (*File, error) {
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(f); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if len(bytes.TrimSpace(data[decoder.InputOffset():])) > 0 {
+		return nil, fmt.Errorf("%s: unexpected text after the closing brace at byte %d", name, decoder.InputOffset())
 	}
 	if f.Version != version {
 		return nil, fmt.Errorf("%s: version %d, this program knows %d", name, f.Version, version)
