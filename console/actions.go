@@ -157,8 +157,7 @@ func (c *console) edit(r *http.Request) (any, error) {
 	}
 	act := admin.Act{Right: admin.Change, Do: "edit", Ref: ref, Detail: fmt.Sprintf("%s: %s to %s", e.Field, e.Old, e.New), Why: e.Why}
 	if !c.node.Inspect().Editable(ref.Kind, e.Field) { // a secret field, or a misspelt one
-		name, _, _ := strings.Cut(e.Field, "[")
-		act.Detail = name + ": " + notRecorded
+		act.Detail = notRecorded // the error names the field, without the keys of a secret map
 	}
 	return struct{}{}, c.do(r, act, func(ctx context.Context) (string, error) { return "", c.desk.Ask(ctx, ref, askEdit, e, new(any)) })
 }

@@ -3,12 +3,14 @@
 package console_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 // standalone is a node with a console, whose audit is kept.
@@ -175,4 +178,26 @@ func TestWatchingKeepsNoActorInMemory(t *testing.T) {
 			}, troupe.Virtual[player]("player", options...))
 		})
 	}
+}
+
+// An action that fails after its actor has moved may have taken effect.
+func TestActionIsNotRepeatedAfterAMove(t *testing.T) {
+	inCluster(t, func(t *testing.T, c *troupetest.Cluster, ask asker) {
+		ref := troupe.ID("guest", 1)
+		require.NoError(t, c.Node(1).Call(bg, ref, "Grant", nil, 1))
+		time.Sleep(time.Second)
+		var runs atomic.Int32
+		for i := range 3 {
+			admin.Of(c.Node(i)).Answer("action", func(ctx context.Context, _ admin.Question) (any, error) {
+				runs.Add(1)
+				err := c.Node(i).Inspect().Move(ctx, ref, "n2")
+				time.Sleep(time.Second)
+				return nil, cmp.Or(err, troupe.ErrTimeout)
+			})
+		}
+		ctx, cancel := context.WithTimeout(bg, time.Minute)
+		defer cancel()
+		require.ErrorIs(t, ask.desk.Ask(ctx, ref, "action", nil, new(any)), troupe.ErrTimeout)
+		require.EqualValues(t, 1, runs.Load())
+	})
 }
