@@ -758,6 +758,7 @@ var namesReserve = troupe.Method[namesReserveArgs, namesReserveReply]{
 		Number:   1,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"name", "secret"},
+		Secret:   []string{"secret"},
 	},
 	Invoke:      namesInvokeReserve,
 	AppendArgs:  namesReserveAppendArgs,

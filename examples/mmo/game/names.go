@@ -50,6 +50,8 @@ func (n *Names) OnActivate(ctx context.Context) error {
 
 // Reserve returns the character of a name. A free name gets a new one, durably
 // (G5). The secret must be that of the first time.
+//
+//troupe:secret secret
 func (n *Names) Reserve(ctx context.Context, name, secret string) (int64, error) {
 	name, err := cleanName(name)
 	if err != nil {
