@@ -148,7 +148,8 @@ func run(ctx context.Context, o options, out, errOut io.Writer) error {
 		return err
 	}
 	if !o.json {
-		fmt.Fprintf(out, "\n  The world is open:  %s\n  Its console:        %s\n  %d nodes, %d bots. Ctrl-C ends it.\n\n", s.URL(), s.ConsoleURL(), o.nodes, o.bots)
+		fmt.Fprintf(out, "\n  The world is open:  %s\n  Its console:        %s\n  %d nodes, %d bots. Ctrl-C ends it. GM token: %s\n\n",
+			s.URL(), s.ConsoleURL(), o.nodes, o.bots, s.GMToken()) //nolint:staticcheck // scripts for the deprecated routes read it here
 	}
 	fleet := startBots(s, o, log)
 	begin := time.Now()

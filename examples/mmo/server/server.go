@@ -6,6 +6,7 @@ package server
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -72,6 +73,7 @@ type Server struct {
 	keys     *gate.Keys
 	database *database
 	begun    time.Time
+	gmToken  string
 	ctx      context.Context // ends with Stop
 	cancel   context.CancelFunc
 	page     *http.Server
@@ -96,7 +98,7 @@ var ErrDown = errors.New("no node is up; try again")
 
 // Start starts everything, or nothing and says why.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
-	s := &Server{cfg: cfg, log: cfg.Logger, keys: gate.NewKeys(), begun: time.Now()}
+	s := &Server{cfg: cfg, log: cfg.Logger, keys: gate.NewKeys(), begun: time.Now(), gmToken: rand.Text()}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}

@@ -5,9 +5,7 @@ package server
 import (
 	"context"
 	"embed"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net/http"
 
@@ -46,9 +44,9 @@ func (s *Server) tablesPage(desk *admin.Desk, i *Instance) http.Handler {
 	mux.HandleFunc("GET /tables", func(w http.ResponseWriter, _ *http.Request) { admin.WriteJSON(w, s.Tables()) })
 	mux.HandleFunc("POST /reload", func(w http.ResponseWriter, r *http.Request) {
 		var body struct{ Why string }
-		err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10)).Decode(&body)
+		err := admin.ReadJSON(r, 4<<10, &body)
 		if err != nil {
-			admin.WriteError(w, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err))
+			admin.WriteError(w, err)
 			return
 		}
 		err = desk.Do(r, admin.Act{Right: admin.Operate, Do: "reload the tables", Why: body.Why}, func(ctx context.Context) (string, error) {
