@@ -260,6 +260,14 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 			list.Slice(n, list.Len()).Clear()
 			list.SetLen(n)
 			i = min(i, n)
+		case tag == fieldRemove && v.kind == kindSlice:
+			removeElems(list, i, r.place(list.Len()-i))
+		case tag == fieldInsert && v.kind == kindSlice:
+			if n := r.uvarint(); n > uint64(len(r.b)) {
+				r.fail("%d elements are inserted, %d bytes left", n, len(r.b))
+			} else {
+				insertElems(list, i, int(n))
+			}
 		case tag == fieldIndex:
 			i = r.place(list.Len())
 		case tag>>3 == fieldValue>>3 && v.elem.takes(tag):
@@ -276,6 +284,21 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 			r.skip(tag, 0)
 		}
 	}
+}
+
+func removeElems(list reflect.Value, at, n int) {
+	end := list.Len()
+	reflect.Copy(list.Slice(at, end), list.Slice(at+n, end))
+	list.Slice(end-n, end).Clear()
+	list.SetLen(end - n)
+}
+
+func insertElems(list reflect.Value, at, n int) {
+	end := list.Len()
+	list.Grow(n)
+	list.SetLen(end + n)
+	reflect.Copy(list.Slice(at+n, end+n), list.Slice(at, end))
+	list.Slice(at, at+n).Clear()
 }
 
 // place reads where in a list of n elements something is. Records may come without the ones

@@ -28,6 +28,7 @@ const (
 // compiled. It is made once per type and only read afterwards.
 type Sight struct {
 	root    *value
+	edits   *Sight // see WithListEdits; nil in that one
 	spots   []spot // nested structs are flattened; neighbours in memory are neighbours here
 	details []Detail
 	shallow []uint64 // the spots that memory alone can tell apart, as bits
@@ -88,16 +89,30 @@ type sightCompiler struct {
 	plans compiler
 	sight *Sight
 	open  map[reflect.Type]bool // being compiled
+	edits bool                  // see WithListEdits
 }
 
 // CompileSight returns what is shown of a struct type, or a *TypeError.
 func CompileSight(t reflect.Type) (*Sight, error) {
+	s, err := compileSight(t, false)
+	if err == nil {
+		s.edits, err = compileSight(t, true)
+	}
+	return s, err
+}
+
+// WithListEdits returns the sight that writes removals from slices and insertions into them as
+// such, instead of every element that has shifted. Readers before client protocol 2 skip these
+// fields and end up with a wrong list. Both sights can share a shadow and a Look.
+func (s *Sight) WithListEdits() *Sight { return cmp.Or(s.edits, s) }
+
+func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	if t.Kind() != reflect.Struct || t == timeType {
 		return nil, &TypeError{Problem: fmt.Sprintf("only structs are shown, not %s", t)}
 	}
 	c := sightCompiler{
 		plans: compiler{prefix: func(string) []byte { return nil }, seen: make(map[reflect.Type]*Plan)},
-		sight: new(Sight), open: make(map[reflect.Type]bool),
+		sight: new(Sight), open: make(map[reflect.Type]bool), edits: edits,
 	}
 	root, err := c.shown(t, place{group: -1, stored: true})
 	if err != nil {
@@ -224,7 +239,7 @@ func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &value{plan: p, kind: kindOf[p.Form]}
+	v := &value{plan: p, kind: kindOf[p.Form], edits: c.edits}
 	if v.kind < kindStruct {
 		return v, nil
 	}

@@ -15,10 +15,12 @@ import (
 //	struct         group of its fields that changed
 //	map            group of fieldKey, then fieldValue; or fieldGone, the key of a removed entry
 //	slice, array   group of fieldLength after it shrank, fieldIndex if not the next, fieldValue
+//	slice          also fieldRemove and fieldInsert, see Sight.WithListEdits
 //	pointer        varint 0 for nil; else a struct, or a group of fieldValue
 type value struct {
 	plan    *Plan
 	kind    kind
+	edits   bool     // kindSlice: may be written with fieldRemove and fieldInsert
 	steps   float64  // kindSteps, kindPack: per 1
 	members []member // kindStruct
 	key     *value   // kindMap
@@ -64,6 +66,8 @@ const (
 	fieldIndex  = 2 << 3
 	fieldValue  = 3 << 3
 	fieldGone   = 4 << 3
+	fieldRemove = 5 << 3 // this many elements at the index
+	fieldInsert = 6 << 3 // this many zero elements at the index; a fieldValue follows for each
 )
 
 // wire returns the wire type of plain values.
@@ -265,6 +269,9 @@ func (v *value) diffElems(b []byte, x, y unsafe.Pointer, n int) (out []byte, nex
 }
 
 func (v *value) diffSlice(b []byte, x, y *SliceHeader) []byte {
+	if a := (alignment{elem: v.elem.plan, live: x, shadow: y}); v.edits && a.pays() {
+		return v.diffEdits(b, a)
+	}
 	if x.Len < y.Len {
 		b = binary.AppendUvarint(append(b, fieldLength), uint64(x.Len))
 		v.plan.cutSlice(y, x.Len)
