@@ -48,11 +48,19 @@ type entity[T any, K comparable] struct {
 	handle   int32
 	cell     int // -1: not shown yet
 	team     int64
-	gone     bool // removed since the last tick
 	again    bool // it has to be shown anew
 	events   []byte
 	watchers []*watcher[T, K]
 	only     *private[K] // nil: for everybody
+	listed   bool        // in Area.private
+	last     *final[T]   // set by Remove
+}
+
+// final is an entity as it was when it was removed.
+type final[T any] struct {
+	value T
+	cell  int
+	team  int64
 }
 
 type cell[T any, K comparable] struct {
@@ -89,6 +97,9 @@ func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen 
 	return a, nil
 }
 
+// SetSight changes the encoding from the next tick on. sight describes the same type.
+func (a *Area[T, K]) SetSight(sight *shadow.Sight) { a.sight = sight }
+
 // Add puts an entity into the area and returns its handle, 1 or more; 0 if there are
 // MaxEntities. It is shown from the next tick on.
 func (a *Area[T, K]) Add(live *T) int32 {
@@ -107,11 +118,12 @@ func (a *Area[T, K]) Add(live *T) int32 {
 	return e.handle
 }
 
-// Remove takes an entity out. Those who watch from it have to be taken out before; see
-// Watchers.
+// Remove takes an entity out. The next tick shows its present state and its events, then that it
+// left. Those who watch from it have to be taken out before; see Watchers and Last.
 func (a *Area[T, K]) Remove(handle int32) {
 	if e := a.find(handle); e != nil {
-		e.gone = true
+		e.last = &final[T]{value: *e.live, cell: a.grid.cell(a.at(e.live)), team: a.teamOf(e)}
+		e.live = &e.last.value // the caller may reuse its struct
 		a.count--
 	}
 }
@@ -120,7 +132,7 @@ func (a *Area[T, K]) find(handle int32) *entity[T, K] {
 	if handle < 1 || int(handle) > len(a.entities) {
 		return nil
 	}
-	if e := a.entities[handle-1]; e != nil && !e.gone {
+	if e := a.entities[handle-1]; e != nil && e.last == nil {
 		return e
 	}
 	return nil
@@ -143,7 +155,7 @@ func (a *Area[T, K]) Near(x, y float32) iter.Seq2[int32, *T] {
 		var room [9]int
 		for _, c := range a.grid.block(room[:0], a.grid.cell(x, y)) {
 			for _, e := range a.cells[c].members {
-				if !e.gone && !yield(e.handle, e.live) {
+				if e.last == nil && !yield(e.handle, e.live) {
 					return
 				}
 			}
@@ -170,8 +182,8 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 	for _, e := range a.entities {
 		switch {
 		case e == nil:
-		case e.gone:
-			a.leave(e, head, out)
+		case e.last != nil:
+			a.leave(e)
 		default:
 			to := a.grid.cell(a.at(e.live))
 			if to == e.cell && a.place != nil && !e.again && e.only == nil && len(e.events) == 0 {
@@ -182,7 +194,7 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 					continue
 				}
 			}
-			a.compare(e, to)
+			a.compare(e, to, a.teamOf(e))
 		}
 	}
 	a.arrivals(head, out)
@@ -208,12 +220,15 @@ func (a *Area[T, K]) records(e *entity[T, K]) *sections {
 	return a.now(e.cell)
 }
 
-// compare writes what has happened to one entity since the last tick. to is its cell now.
-func (a *Area[T, K]) compare(e *entity[T, K], to int) {
-	team := int64(0)
-	if a.team != nil {
-		team = a.team(e.live)
+func (a *Area[T, K]) teamOf(e *entity[T, K]) int64 {
+	if a.team == nil {
+		return 0
 	}
+	return a.team(e.live)
+}
+
+// compare writes what has happened to one entity since the last tick. to is its cell now.
+func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 	if to != e.cell || team != e.team || e.again {
 		a.move(e, to, team)
 		return
@@ -325,18 +340,11 @@ func (a *Area[T, K]) unlink(e *entity[T, K]) {
 	}
 }
 
-// leave ends an entity that was removed.
-func (a *Area[T, K]) leave(e *entity[T, K], head []byte, out Out[K]) {
+// leave writes the last changes and events of a removed entity, and that it left.
+func (a *Area[T, K]) leave(e *entity[T, K]) {
+	a.compare(e, e.last.cell, e.last.team)
+	a.records(e).all.open(e.handle, Left)
 	a.unlink(e)
 	a.entities[e.handle-1] = nil
 	a.resting = append(a.resting, resting{e.handle, a.tick})
-	if e.only != nil {
-		a.withdraw(e, head, out)
-	}
-	if e.cell < 0 || e.only != nil && !e.again {
-		return
-	}
-	r := &a.now(e.cell).all
-	r.events(e.handle, e.events)
-	r.open(e.handle, Left)
 }

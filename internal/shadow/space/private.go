@@ -10,7 +10,7 @@ import (
 
 // private is who may see an entity that is not for everybody.
 type private[K comparable] struct {
-	may   []K
+	may   map[K]struct{}
 	shown map[K]int // in which cell each of them sees it
 	now   sections  // of this tick
 }
@@ -22,11 +22,17 @@ func (a *Area[T, K]) Only(handle int32, who ...K) {
 		return
 	}
 	if e.only == nil {
-		e.only = &private[K]{shown: make(map[K]int)}
+		e.only = &private[K]{may: make(map[K]struct{}, len(who)), shown: make(map[K]int)}
 		e.again = e.cell >= 0
+	}
+	if !e.listed {
+		e.listed = true
 		a.private = append(a.private, e)
 	}
-	e.only.may = slices.Clone(who)
+	clear(e.only.may)
+	for _, k := range who {
+		e.only.may[k] = struct{}{}
+	}
 }
 
 // Everybody ends Only.
@@ -35,7 +41,6 @@ func (a *Area[T, K]) Everybody(handle int32) {
 	if e == nil || e.only == nil {
 		return
 	}
-	a.private = slices.DeleteFunc(a.private, func(other *entity[T, K]) bool { return other == e })
 	// One that has not been hidden yet is still shown, which to say again does no harm.
 	e.only, e.again = nil, true
 }
@@ -44,30 +49,38 @@ func (a *Area[T, K]) Everybody(handle int32) {
 func (a *Area[T, K]) confide(head []byte, out Out[K]) {
 	for _, e := range a.private {
 		p := e.only
-		if e.cell < 0 {
+		if p == nil {
 			continue
 		}
-		for _, k := range p.may {
+		for k := range p.may {
 			a.confideTo(k, e, head, out)
 		}
 		for _, w := range e.watchers {
-			if !slices.Contains(p.may, w.key) {
+			if _, done := p.may[w.key]; !done {
 				a.confideTo(w.key, e, head, out)
 			}
 		}
 		for k, cell := range p.shown {
 			if !a.mayWatch(e, k) {
-				a.hide(k, e, cell, nil, head, out)
+				a.hide(k, e, cell, head, out)
 			}
 		}
 		p.now.reset()
 		e.events = e.events[:0]
 	}
+	a.private = slices.DeleteFunc(a.private, func(e *entity[T, K]) bool {
+		e.listed = e.only != nil && e.last == nil
+		return !e.listed
+	})
 }
 
 func (a *Area[T, K]) mayWatch(e *entity[T, K], who K) bool {
 	w := a.watchers[who]
-	return w != nil && w.seen >= 0 && a.grid.sees(w.seen, e.cell) && (w.e == e || slices.Contains(e.only.may, who))
+	if w == nil || w.seen < 0 || !a.grid.sees(w.seen, e.cell) {
+		return false
+	}
+	_, named := e.only.may[who]
+	return named || w.e == e
 }
 
 func (a *Area[T, K]) confideTo(who K, e *entity[T, K], head []byte, out Out[K]) {
@@ -80,6 +93,9 @@ func (a *Area[T, K]) confideTo(who K, e *entity[T, K], head []byte, out Out[K]) 
 		s = new(sections)
 		a.write(s, e, &a.scratch)
 		s.all.events(e.handle, e.events)
+		if e.last != nil {
+			s.all.open(e.handle, Left)
+		}
 	}
 	p.shown[who] = e.cell
 	if s.has(w.team) {
@@ -88,22 +104,13 @@ func (a *Area[T, K]) confideTo(who K, e *entity[T, K], head []byte, out Out[K]) 
 	}
 }
 
-// withdraw tells those who see a private entity that it is gone.
-func (a *Area[T, K]) withdraw(e *entity[T, K], head []byte, out Out[K]) {
-	a.private = slices.DeleteFunc(a.private, func(other *entity[T, K]) bool { return other == e })
-	for k, cell := range e.only.shown {
-		a.hide(k, e, cell, e.events, head, out)
-	}
-}
-
-func (a *Area[T, K]) hide(who K, e *entity[T, K], cell int, events, head []byte, out Out[K]) {
+func (a *Area[T, K]) hide(who K, e *entity[T, K], cell int, head []byte, out Out[K]) {
 	delete(e.only.shown, who)
 	w := a.watchers[who]
 	if w == nil || w.seen < 0 {
 		return
 	}
 	var r records
-	r.events(e.handle, events)
 	r.open(e.handle, Left)
 	frame := binary.AppendUvarint(append([]byte(nil), head...), uint64(w.seen))
 	out.Changes(who, appendSection(frame, cell, r.b))

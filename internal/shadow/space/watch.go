@@ -85,6 +85,20 @@ func (a *Area[T, K]) Watchers(handle int32) (out []K) {
 	return out
 }
 
+// Last returns a frame with the present state and the pending events of the entity that a watcher
+// watches from, for a watcher that ends with it before the next tick. It is nil if the watcher
+// has not been shown anything. head is what all frames of changes begin with.
+func (a *Area[T, K]) Last(head []byte, who K) []byte {
+	w := a.watchers[who]
+	if w == nil || w.seen < 0 {
+		return nil
+	}
+	var s sections
+	a.write(&s, w.e, &a.scratch)
+	s.all.events(w.e.handle, w.e.events)
+	return s.append(binary.AppendUvarint(append([]byte(nil), head...), uint64(w.seen)), w.seen, w.team)
+}
+
 // release takes the watcher from its entity.
 func (w *watcher[T, K]) release() {
 	if w.e == nil {
@@ -191,7 +205,9 @@ func (a *Area[T, K]) arrive(w *watcher[T, K], head []byte, out Out[K]) {
 		return
 	}
 	for _, e := range a.private {
-		delete(e.only.shown, w.key)
+		if e.only != nil {
+			delete(e.only.shown, w.key)
+		}
 	}
 	out.Everything(w.key, b)
 }
