@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 // Identity is who a session belongs to. It comes from the auth hook or a
@@ -23,6 +24,17 @@ type Identity struct {
 	// its way does not end the session of one that was begun after it. 0: the
 	// login that arrives last wins.
 	Issued int64
+	// ListEdits is true for a client of protocol version 2, which applies removals from
+	// synchronized lists and insertions into them. The gate sets it from the hello.
+	ListEdits bool
+}
+
+// version returns the protocol version of the session.
+func (i *Identity) version() uint64 {
+	if i.ListEdits {
+		return frame.VersionListEdits
+	}
+	return frame.Version
 }
 
 // SessionRef names a session in the cluster. It is a plain value that can be
@@ -63,8 +75,8 @@ const (
 	// Missed: the client has lost pushes, because it read too slowly, and reads again. It
 	// was told so; see Presence.Missed.
 	Missed Change = 8
-	// Skipped: the client has lost volatile pushes only, because it read too slowly, and
-	// reads again. Who shows it something by these has to show everything again.
+	// Skipped: the client needs synchronized state again. It read too slowly and lost volatile
+	// pushes, or a room or zone that it may have been watching has moved, restarted or crashed.
 	Skipped Change = 9
 )
 

@@ -86,7 +86,12 @@ func Join(node *troupe.Node) (*Cluster, error) {
 		return nil, fmt.Errorf("gate: join: %w", err)
 	}
 	troupe.Provide(node, c)
-	node.WatchMembers(func(troupe.MemberEvent) { c.noteMembers() })
+	node.WatchMembers(func(e troupe.MemberEvent) {
+		c.noteMembers()
+		if g := c.local(); g != nil && e.Left {
+			g.nodeLeft(e.Member)
+		}
+	})
 	return c, nil
 }
 

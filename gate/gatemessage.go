@@ -23,6 +23,7 @@ type gateMessage struct {
 	Missed  *missedArgs   `troupe:"7"`
 	Sender  uint64        `troupe:"8"`
 	Number  uint64        `troupe:"9"`
+	Source  *sourceArgs   `troupe:"10"`
 }
 
 type deliverArgs struct {
@@ -136,6 +137,8 @@ func (c *Cluster) handle(m *gateMessage) error {
 		c.release(g, *m.Release)
 	case m.Follow != nil:
 		return c.follow(g, m)
+	case m.Source != nil:
+		return c.noteSource(g, m)
 	case m.Missed != nil:
 		if s := g.find(m.Missed.Session); s != nil {
 			s.miss(m.Missed.Count)

@@ -65,8 +65,8 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	if err != nil {
 		return protocolError(err.Error())
 	}
-	if hello.MinVersion > frame.Version || hello.MaxVersion < frame.Version {
-		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks version %d", frame.Version)}}
+	if hello.MinVersion > frame.VersionListEdits || hello.MaxVersion < frame.Version {
+		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionListEdits)}}
 	}
 	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Login)
 	defer cancel()
@@ -106,7 +106,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	if err != nil {
 		return loginError(err)
 	}
-	who.Device = hello.Device
+	who.Device, who.ListEdits = hello.Device, hello.MaxVersion >= frame.VersionListEdits
 	s := newSession(g, newSessionID(), who)
 	if err := g.admit(s); err != nil {
 		return loginError(err)

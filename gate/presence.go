@@ -45,6 +45,8 @@ type Presence struct {
 	settling bool      // a timer will look whether they still do
 	misses   int       // Missed events
 	viewer   uint64    // the number of the last Viewer
+	edits    bool      // Identity.ListEdits of the session
+	owned    string    // see Viewer.Owned
 }
 
 // While the gates are asked, pushes wait for findTimeout, and while those
@@ -138,7 +140,7 @@ func (p *Presence) overtook(issued int64) bool {
 // set notes the session and sends what waited for it.
 func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	s, former := e.Session, p.session
-	p.session, p.online = s, true
+	p.session, p.online, p.edits = s, true, e.Identity.ListEdits
 	p.heard, p.silence = true, 0
 	p.lookAfter(from)
 	p.issued = max(p.issued, e.Identity.Issued)

@@ -204,6 +204,8 @@ func (s *session) offer(p Push, body []byte) (err error) {
 	lim, cost := &s.g.cfg.Limits, len(body)+entryOverhead
 	if p.Volatile {
 		if s.link == nil {
+			// A resume renews the viewers, but the Opened event comes before the first connection.
+			s.skipped = s.skipped || s.issued == 0
 			return errOffline
 		}
 		if over(s.out.queueBytes, half(lim.QueueBytes)) {

@@ -48,6 +48,7 @@ type session struct {
 	expires  time.Time // when an offline session ends
 	announce time.Time // when the next Alive event is due
 	behind   backlog   // what out has over the limits
+	sources  sources
 	out      outbox
 	moved    sync.Cond // signals: inbox has room, worker stopped, link or state changed
 	who      Identity
@@ -129,7 +130,7 @@ func (s *session) attachLocked(l *link, resumed bool) {
 	s.moved.Broadcast()
 	s.issued++
 	welcome := frame.Welcome{
-		Version: frame.Version, Resumed: resumed, Session: s.id,
+		Version: s.who.version(), Resumed: resumed, Session: s.id,
 		Token:           s.resumeTokenLocked(),
 		LastRequest:     s.lastRequest,
 		HeartbeatMillis: uint64(s.g.cfg.Timeouts.Heartbeat.Milliseconds()),
@@ -260,10 +261,14 @@ func (s *session) upkeep(now time.Time) {
 	if due {
 		s.announce = now.Add(s.g.cfg.Timeouts.Announce)
 	}
+	renew := s.state == sessionOpen && s.link != nil && s.sources.renew(now)
 	keepsUp := !s.missed && !s.skipped && s.behind.bytes == 0 && s.g.cfg.Limits.backlogWith(&s.out, 0) == 0
 	s.mu.Unlock()
 	if !keepsUp {
 		s.tellMissed()
+	}
+	if renew {
+		s.renewViewers(now)
 	}
 	switch {
 	case expired:

@@ -3,6 +3,8 @@
 package gate
 
 import (
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -12,14 +14,49 @@ import (
 // changes. Package live takes it. It is a plain value that can be stored and sent in
 // messages.
 //
-// Whatever is shown to a later viewer of one player replaces what was shown to earlier
-// ones, wherever it comes from and however late.
+// A client has one mirror for each type and slot. The state shown to a later viewer of one
+// player replaces the state shown to earlier ones there, wherever it comes from and however late.
 type Viewer struct {
 	Player  troupe.Ref `troupe:"1"`
 	Session SessionRef `troupe:"2"`
 	// Fence and Number order the viewers of a player.
 	Fence  Fence  `troupe:"3"`
 	Number uint64 `troupe:"4"`
+	// Slot selects the client's mirror; see InSlot.
+	Slot uint8 `troupe:"5"`
+	// ListEdits is that of the client's Identity.
+	ListEdits bool `troupe:"6"`
+	// Owned lists the view numbers that the player's actor shows itself; see Owns.
+	Owned string `troupe:"7"`
+}
+
+// InSlot returns the viewer for another mirror of the client, to show several views or spaces of
+// one type at once: a friend's profile, the members of a party, the zone across a border. The
+// default slot is 0. One view or space shows itself to a player in one slot at a time.
+func (v Viewer) InSlot(slot uint8) Viewer {
+	v.Slot = slot
+	return v
+}
+
+// Owns reports whether the viewer's slot holds the player's own view with that number, which
+// no other view may replace.
+func (v Viewer) Owns(view int32) bool {
+	return v.Slot == 0 && v.Owned != "" && strings.Contains(v.Owned, ownedEntry(view))
+}
+
+// ownedEntry is a view number in Viewer.Owned, which is a string to keep Viewer comparable.
+func ownedEntry(view int32) string { return "(" + strconv.Itoa(int(view)) + ")" }
+
+// Own notes that the player's actor shows a view with that number to its client, or with
+// false that it has stopped. It reports whether that is a change.
+//
+// Used by package live; games do not need it.
+func (p *Presence) Own(view int32, shown bool) bool {
+	entry, before := ownedEntry(view), len(p.owned)
+	if p.owned = strings.Replace(p.owned, entry, "", 1); shown {
+		p.owned += entry
+	}
+	return len(p.owned) != before
 }
 
 // IsZero reports whether v is nobody.
@@ -47,8 +84,14 @@ func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	return Viewer{
 		Player: a.Ref(), Session: p.session,
 		Fence: Fence{Generation: f.Generation, Epoch: f.Epoch}, Number: p.viewer,
+		ListEdits: p.edits, Owned: p.owned,
 	}
 }
+
+// ListEdits returns Identity.ListEdits of the session.
+//
+// Used by package live; games do not need it.
+func (p *Presence) ListEdits() bool { return p.edits }
 
 // Missed returns how often the gate has said that the client lost pushes of this session.
 func (p *Presence) Missed() int { return p.misses }

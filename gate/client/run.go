@@ -234,7 +234,7 @@ func (c *Client) connect(ctx context.Context) (stream, error) {
 		c.ticket = Ticket{}
 		return nil, err
 	}
-	hello := frame.Hello{MinVersion: frame.Version, MaxVersion: frame.Version, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token}
+	hello := frame.Hello{MinVersion: frame.Version, MaxVersion: frame.VersionListEdits, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token}
 	c.mu.Lock()
 	if c.token != "" {
 		hello.Resume, hello.Token, hello.LastSeq = true, c.token, c.lastSeq

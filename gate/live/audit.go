@@ -112,7 +112,7 @@ type Stats struct {
 // Stats returns what the view has cost.
 func (v *View) Stats() Stats {
 	s := v.stats
-	s.Viewers = v.group.Len()
+	s.Viewers = v.group.len()
 	if v.owner() != nil && v.session != 0 && !v.refused {
 		s.Viewers++
 	}
@@ -139,7 +139,7 @@ const pictureRoom = 40 << 10
 
 // picture describes the view on the actor's turn, and makes it note changes for a while.
 func (v *View) picture() Picture {
-	p := Picture{Owner: v.owner() != nil, Guests: []string{}, Watching: len(v.guests), Changes: []Change{}}
+	p := Picture{Owner: v.owner() != nil, Guests: []string{}, Watching: v.Len(), Changes: []Change{}}
 	if v.subject.Live == nil {
 		return p
 	}
@@ -148,7 +148,7 @@ func (v *View) picture() Picture {
 	t.until = now.Add(traceFor)
 	p.Type, p.Stats = v.subject.Type.String(), v.Stats()
 	p.Bytes = v.typ.sight.Sizes(v.subject.Live, reflect.New(v.subject.Type).UnsafePointer(), shadow.Owner, "")
-	for player := range v.guests {
+	for player := range v.guests.viewers {
 		p.Guests = append(p.Guests, player.String())
 	}
 	slices.Sort(p.Guests)

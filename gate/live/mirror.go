@@ -16,6 +16,8 @@ type Mirror[T any] struct {
 	// State is what is shown now; its zero value while nothing is. Fields for others are
 	// zero. Collections change in place.
 	State T
+	// Slot selects the view that was given gate.Viewer.InSlot. Set it before the first push.
+	Slot uint8
 
 	typ   *shown
 	now   head // of the last push that counted; fence and number: of the last everything
@@ -43,7 +45,7 @@ func (m *Mirror[T]) Take(event int32, data []byte) (changed bool, err error) {
 		m.typ = typ
 	}
 	var h head
-	fields, ok, err := m.parts.open(&h, m.typ.number, data)
+	fields, ok, err := m.parts.open(&h, inSlot(m.typ.number, m.Slot), data)
 	if !ok {
 		return false, err
 	}

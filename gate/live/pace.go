@@ -14,18 +14,42 @@ type pace struct {
 	armed bool // a timer will fire
 	due   bool // it has
 	quiet bool // and nothing had changed: the next turn is looked at without a timer
+	idle  bool // nothing has changed since a timer fired
 	took  time.Duration
+
+	rest      time.Time // start of the rest period of the last look
+	restLooks int       // in that period
 }
 
 // maxPause bounds the pause after looks that took long.
 const maxPause = time.Second
 
+// Several views of one actor would still start each other's timers for ever. So at the start of
+// each restPeriod, by the clock that they share, idle views look at up to restLooks turns without
+// a timer. All running timers fire within restTime.
+const (
+	restPeriod = 16 * time.Second
+	restTime   = 3 * maxPause
+	restLooks  = 64
+)
+
+func (p *pace) resting(now time.Time) bool {
+	if !p.idle {
+		return false
+	}
+	if rest := now.Truncate(restPeriod); !rest.Equal(p.rest) {
+		p.rest, p.restLooks = rest, 0
+	}
+	return now.Sub(p.rest) < restTime && p.restLooks < restLooks
+}
+
 // wait returns how long to wait before the next look, 0: not at all.
 func (p *pace) wait(now time.Time) time.Duration {
-	if p.due || p.quiet {
+	wait := p.next.Sub(now)
+	if p.due || p.quiet || wait <= 0 || p.resting(now) {
 		return 0
 	}
-	return max(0, p.next.Sub(now))
+	return wait
 }
 
 // arm reports whether a timer has to be started.
@@ -46,5 +70,7 @@ func (p *pace) looked(start time.Time, took time.Duration, changed bool, every t
 		p.next = start.Add(max(every, pause))
 	}
 	p.quiet = p.due && !changed
+	p.idle = (p.idle || p.due) && !changed
 	p.due = false
+	p.restLooks++
 }

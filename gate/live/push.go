@@ -14,7 +14,7 @@ const Event = 127
 
 // What a push says about a view. Each begins with
 //
-//	uvarint  number of the view << 2 | what
+//	uvarint  (number of the view + slot << 20) << 2 | what
 //	uvarint  source: a random number of the View that sends
 //	uvarint  seq: grows with the changes of the source
 //
@@ -37,8 +37,17 @@ const (
 // maxPart is the most that one part has of a push, and a push that is not in parts.
 const maxPart = 16 << 10
 
-// inParts calls send with the push, or with its parts, until there is an error.
-func (h head) inParts(push []byte, send func([]byte) error) error {
+// inSlot returns the number by which clients know a view in a slot. Older clients ignore the
+// views in other slots than 0, as they do all unknown views.
+func inSlot(view uint64, slot uint8) uint64 { return view + uint64(slot)<<20 }
+
+// inParts calls send with the push for a slot, or with its parts, until there is an error.
+func (h head) inParts(slot uint8, push []byte, send func([]byte) error) error {
+	if slot != 0 {
+		h.view = inSlot(h.view, slot)
+		first, n := binary.Uvarint(push)
+		push = append(binary.AppendUvarint(nil, h.view<<2|first&3), push[n:]...)
+	}
 	if len(push) <= maxPart {
 		return send(push)
 	}

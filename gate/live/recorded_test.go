@@ -67,7 +67,7 @@ func TestRecordedPushes(t *testing.T) {
 	typ, err := typeOf(reflect.TypeFor[sample]())
 	require.NoError(t, err)
 	h := head{view: typ.number, what: sayEverything, source: 70000, fence: gate.Fence{Generation: 1, Epoch: 1 << 60}, number: 5}
-	three := int32(-3)
+	three, sight := int32(-3), typ.sight
 	var steps []step
 	for _, edit := range []func(){
 		func() { live.Text, live.I64 = "hé\U0001F409", -1<<62 },
@@ -85,11 +85,16 @@ func TestRecordedPushes(t *testing.T) {
 		func() { live.Grid[1], live.Best, live.Maybe = 5, &part{}, &three },
 		func() { live.Best, live.Maybe, live.Bag, live.When = nil, nil, nil, time.Time{} },
 		func() { delete(live.Parts, "a") },
+		func() {
+			live.List = []part{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d"}, {Name: "e"}, {Name: "f"}}
+		},
+		func() { sight, live.List = sight.WithListEdits(), append(live.List[2:], part{Name: "g"}) },
+		func() { live.List = append([]part{{}, {Power: 3}}, live.List[:4]...) },
 	} {
 		edit()
 		var l shadow.Look
 		l.Begin(shadow.All, "")
-		typ.sight.Diff(&l, unsafe.Pointer(&live), unsafe.Pointer(&seen))
+		sight.Diff(&l, unsafe.Pointer(&live), unsafe.Pointer(&seen))
 		push := h.with(l.For(shadow.All))
 		h.what, h.seq = sayChanges, h.seq+1
 		changed, err := m.Take(Event, push)

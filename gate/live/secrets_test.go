@@ -121,7 +121,7 @@ func TestSecrets(t *testing.T) {
 		}
 		show := func(who string) {
 			var viewer gate.Viewer
-			edit(refs[who], func(k *keeper) { viewer = k.client.Viewer(k) })
+			edit(refs[who], func(k *keeper) { viewer = k.client.Viewer(k).InSlot(uint8(len(who))) }) // slot 0 holds its own view
 			edit(owner, func(k *keeper) { k.view.Add(viewer) })
 		}
 		for who, ref := range refs {

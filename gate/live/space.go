@@ -4,9 +4,9 @@ package live
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"iter"
-	"math/rand/v2"
 	"reflect"
 
 	"github.com/troupe-go/troupe"
@@ -31,15 +31,17 @@ type Teamed interface{ LiveTeam() int64 }
 // a zone. The values are plain structs, which the actor goes on changing; Tick compares them.
 // Keep it in the actor's struct and use it on the actor's turn only.
 //
-// What a Space sends is volatile: a client that reads too slowly misses some of it. So give
-// Watch a new gate.Viewer after each session event for which Change.Renews.
+// Give Watch a new gate.Viewer after each session event for which Change.Renews. The player's
+// actor gets one when its client has missed frames, which are volatile, and when the instance of
+// the space's actor has ended or its node has crashed.
 type Space[T any] struct {
 	_    noCopy
 	area *space.Area[T, troupe.Ref]
 	cast cast
+	hook *spaceHook
 }
 
-// Open makes the space ready. at returns where a value is; it is called in each Tick.
+// Open makes the space ready. at returns where a value is; it is called in each Tick, and in Remove.
 //
 // Errors: ErrConfig for types that cannot be shown and grids that are none.
 func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) error {
@@ -60,10 +62,15 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrConfig, err)
 	}
-	s.cast = cast{
-		actor: actor, viewers: make(map[troupe.Ref]watch),
-		head: head{view: typ.number, source: 1 + uint64(rand.Uint32N(1<<21-1))},
+	if s.hook == nil {
+		s.hook = new(spaceHook)
+		if actor != nil { // tests of a zone's rules need none
+			actor.Attach(s.hook)
+		}
 	}
+	s.cast.end() // of an earlier Open
+	s.cast = cast{roster: newRoster(actor, typ), typ: typ, from: make(map[troupe.Ref]int32)}
+	s.cast.head = head{view: typ.number, source: s.cast.source}
 	return nil
 }
 
@@ -72,9 +79,13 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 // when a million values are there.
 func (s *Space[T]) Add(value *T) (handle int32) { return s.area.Add(value) }
 
-// Remove takes a value out, and Unwatches those who watch from it.
+// Remove takes a value out. Clients get its present state and its events, then it leaves: with
+// the next Tick, or at once for those who watch from it, which Remove Unwatches.
 func (s *Space[T]) Remove(handle int32) {
 	for _, player := range s.area.Watchers(handle) {
+		if frame := s.area.Last(s.cast.head.append(nil), player); frame != nil {
+			s.cast.push(s.cast.viewers[player], frame)
+		}
 		s.Unwatch(player)
 	}
 	s.area.Remove(handle)
@@ -95,13 +106,17 @@ func (s *Space[T]) Near(x, y float32) iter.Seq2[int32, *T] { return s.area.Near(
 // player is ignored.
 func (s *Space[T]) Watch(handle int32, who gate.Viewer) {
 	was, known := s.cast.viewers[who.Player]
-	if who.IsZero() || known && who.Before(was.Viewer) || was == (watch{who, handle}) || s.area.Get(handle) == nil {
+	if who.IsZero() || known && who.Before(was) || was == who && s.cast.from[who.Player] == handle || s.area.Get(handle) == nil {
 		return
 	}
-	if known {
-		s.cast.leave(s.area.Unwatch(who.Player), was.Viewer)
+	if known && was.Slot != who.Slot {
+		s.Unwatch(who.Player)
+	} else if known {
+		s.cast.leave(s.area.Unwatch(who.Player), was)
 	}
-	s.cast.viewers[who.Player] = watch{who, handle}
+	s.cast.add(who)
+	s.cast.from[who.Player] = handle
+	s.hook.tick, s.hook.roster = s.Tick, &s.cast.roster
 	s.area.Watch(handle, who.Player)
 }
 
@@ -111,11 +126,15 @@ func (s *Space[T]) Unwatch(player troupe.Ref) {
 	if !known {
 		return
 	}
-	s.cast.leave(s.area.Unwatch(player), was.Viewer)
-	delete(s.cast.viewers, player)
+	s.cast.leave(s.area.Unwatch(player), was)
+	delete(s.cast.from, player)
 	h := s.cast.head
 	h.what = sayGone
-	s.cast.check(was.Session.Push(s.cast.actor, Event, h.with()))
+	s.cast.push(was, h.with())
+	s.cast.remove(was)
+	if len(s.cast.viewers) == 0 {
+		*s.hook = spaceHook{}
+	}
 }
 
 // Only shows a value to these players only, and to those who watch from it: for stealth and
@@ -135,54 +154,75 @@ func (s *Space[T]) Tick() {
 	c := &s.cast
 	c.head.seq++
 	c.front = c.head.append(c.front[:0])
+	s.area.SetSight(c.typ.encoder(c.legacy == 0))
 	s.area.Tick(c.front, c)
 	c.check(c.news.Send(c.actor))
 }
 
-// A cast sends the frames of a space to gates.
-type cast struct {
-	actor   Actor
-	head    head // of changes
-	front   []byte
-	viewers map[troupe.Ref]watch
-	groups  []gate.Group // by the area's numbers
-	news    gate.Batch   // of this tick: one message for each gate
+// A spaceHook ties a space to its actor's instance. It is empty while the space has no viewers,
+// so that the actor does not keep a space that the game has dropped.
+type spaceHook struct {
+	tick   func()
+	roster *roster
 }
 
-// A watch is a client and the value from which it watches.
-type watch struct {
-	gate.Viewer
-	handle int32
+// TurnEnd implements troupe.Attachment.
+func (*spaceHook) TurnEnd() {}
+
+// Deactivate implements troupe.Attachment: the changes since the last Tick are shown, too.
+func (h *spaceHook) Deactivate(context.Context) error {
+	if h.tick != nil {
+		h.tick()
+	}
+	return nil
+}
+
+// InstanceEnded implements troupe.Ender.
+func (h *spaceHook) InstanceEnded() {
+	if h.roster != nil {
+		h.roster.end()
+	}
+}
+
+// A cast sends the frames of a space to gates.
+type cast struct {
+	roster
+	typ    *shown
+	head   head // of changes
+	front  []byte
+	from   map[troupe.Ref]int32 // the handle from which each viewer watches
+	groups []audience           // by the area's numbers
+	news   gate.Batch           // of this tick: one message for each gate
 }
 
 // Group implements space.Out.
 func (c *cast) Group(who troupe.Ref, from, to int) {
-	viewer := c.viewers[who].Viewer
+	viewer := c.viewers[who]
 	c.leave(from, viewer)
 	for len(c.groups) <= to {
-		c.groups = append(c.groups, gate.Group{})
+		c.groups = append(c.groups, nil)
 	}
-	c.groups[to].Add(viewer.Session)
+	c.groups[to].add(viewer)
 }
 
 func (c *cast) leave(group int, who gate.Viewer) {
 	if group >= 0 {
-		c.groups[group].Remove(who.Session)
+		c.groups[group].remove(who)
 	}
 }
 
 // Everything implements space.Out.
 func (c *cast) Everything(who troupe.Ref, frame []byte) {
-	viewer, h := c.viewers[who].Viewer, c.head
+	viewer, h := c.viewers[who], c.head
 	h.what, h.fence, h.number = sayEverything, viewer.Fence, viewer.Number
 	c.changes(viewer, h.with(frame))
 }
 
 // Changes implements space.Out.
-func (c *cast) Changes(who troupe.Ref, frame []byte) { c.changes(c.viewers[who].Viewer, frame) }
+func (c *cast) Changes(who troupe.Ref, frame []byte) { c.changes(c.viewers[who], frame) }
 
 func (c *cast) changes(who gate.Viewer, frame []byte) {
-	_ = c.head.inParts(frame, func(part []byte) error { // Tick has the batch's error
+	_ = c.head.inParts(who.Slot, frame, func(part []byte) error { // Tick has the batch's error
 		c.news.Session(c.actor, who.Session, Event, part, true)
 		return nil
 	})
@@ -190,15 +230,16 @@ func (c *cast) changes(who gate.Viewer, frame []byte) {
 
 // Shared implements space.Out.
 func (c *cast) Shared(group int, frame []byte) {
-	_ = c.head.inParts(frame, func(part []byte) error {
-		c.news.Group(c.actor, &c.groups[group], Event, part, true)
-		return nil
-	})
+	for i := range c.groups[group] {
+		g := &c.groups[group][i]
+		_ = c.head.inParts(g.slot, frame, func(part []byte) error {
+			c.news.Group(c.actor, &g.Group, Event, part, true)
+			return nil
+		})
+	}
 }
 
-// check notes that a gate could not be told: its clients go on with another session.
-func (c *cast) check(err error) {
-	if err != nil {
-		c.actor.Node().Logger().Debug("live: not shown", "actor", c.actor.Ref(), "error", err)
-	}
+// push sends a frame between two ticks. It is not volatile.
+func (c *cast) push(who gate.Viewer, frame []byte) {
+	c.check(c.head.inParts(who.Slot, frame, func(part []byte) error { return who.Session.Push(c.actor, Event, part) }))
 }

@@ -20,7 +20,7 @@ func TestSessionsMove(t *testing.T) {
 	me := s.Add(&beast{Pos: [2]float32{35, 35}})
 	members := func() (n int) {
 		for i := range s.cast.groups {
-			n += s.cast.groups[i].Len()
+			n += s.cast.groups[i].len()
 		}
 		return n
 	}
@@ -37,8 +37,8 @@ func TestSessionsMove(t *testing.T) {
 	s.Watch(me, viewer)
 	s.area.Tick(nil, &s.cast)
 	require.Equal(t, 1, members())
-	require.Equal(t, viewer, s.cast.viewers[viewer.Player].Viewer)
-	require.False(t, s.cast.groups[0].Has(gate.SessionRef{Gate: "a", ID: 7}))
+	require.Equal(t, viewer, s.cast.viewers[viewer.Player])
+	require.False(t, s.cast.groups[0].has(gate.Viewer{Session: gate.SessionRef{Gate: "a", ID: 7}}))
 	s.cast.leave(s.area.Unwatch(viewer.Player), viewer)
 	require.Zero(t, members())
 }

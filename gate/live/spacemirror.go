@@ -43,6 +43,8 @@ type SpaceMirror[T any] struct {
 	OnEnter, OnChange, OnLeave func(*Seen[T])
 	// OnEvent gets what Space.Emit was given. Data is valid during the call.
 	OnEvent func(e *Seen[T], event int32, data []byte)
+	// Slot selects the space that was given gate.Viewer.InSlot. Set it before the first push.
+	Slot uint8
 
 	typ    *shown
 	now    head // of the last push that counted; fence and number: of the last everything
@@ -112,7 +114,7 @@ func (m *SpaceMirror[T]) Take(event int32, data []byte) (counted bool, err error
 		m.typ = typ
 	}
 	var h head
-	frame, ok, err := m.parts.open(&h, m.typ.number, data)
+	frame, ok, err := m.parts.open(&h, inSlot(m.typ.number, m.Slot), data)
 	if !ok {
 		return false, err
 	}

@@ -370,3 +370,22 @@ func (*listener) Group(int, int, int)          {}
 func (l *listener) Everything(_ int, b []byte) { l.add(b) }
 func (l *listener) Changes(_ int, b []byte)    { l.add(b) }
 func (l *listener) Shared(_ int, b []byte)     { l.add(b) }
+
+// BenchmarkOnly is a tick without changes, with one value that all players are allowed to see.
+func BenchmarkOnly(b *testing.B) {
+	for _, players := range []int{200, 2000} {
+		b.Run(fmt.Sprint(players), func(b *testing.B) {
+			w, out := newWild(b), new(deaf)
+			var all []int
+			for i := range players {
+				w.area.Watch(w.area.Add(new(beast)), i)
+				all = append(all, i)
+			}
+			w.area.Only(w.area.Add(new(beast)), all...)
+			w.area.Tick(nil, out)
+			for b.Loop() {
+				w.area.Tick(nil, out)
+			}
+		})
+	}
+}

@@ -15,6 +15,9 @@ import (
 // ErrConfig: a view cannot be shown as it was asked for; the text names the field.
 var ErrConfig = errors.New("live: bad configuration")
 
+// ErrSlotTaken is returned for a viewer whose slot holds the player's own view of the same type.
+var ErrSlotTaken = errors.New("live: the client shows the player's own view of this type; use Viewer.InSlot")
+
 // Numbered is what the types that are shown have: the number by which clients know the
 // view, 1 or more, different for each type that one client sees. `troupe gen` writes the
 // method for types that are marked //troupe:live with a number.
@@ -62,6 +65,14 @@ type shown struct {
 type blank struct {
 	look shadow.Look
 	zero reflect.Value // pointer to it
+}
+
+// encoder returns the sight that writes changes, with list edits if all receivers apply them.
+func (s *shown) encoder(listEdits bool) *shadow.Sight {
+	if listEdits {
+		return s.sight.WithListEdits()
+	}
+	return s.sight
 }
 
 func (s *shown) blank() *blank { return s.blanks.Get().(*blank) }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"reflect"
 	"time"
 
@@ -38,7 +37,6 @@ type View struct {
 	typ     *shown
 	subject shadow.Subject
 	options options
-	source  uint64
 	seq     uint64
 	look    shadow.Look
 
@@ -48,21 +46,22 @@ type View struct {
 	refused bool      // the owner's client was told that there is too much to show
 	failed  time.Time // when the owner's gate could not be told
 
-	guests map[troupe.Ref]gate.Viewer
+	guests roster
 	fresh  []troupe.Ref // those among guests who have to get everything
-	group  gate.Group   // the other guests
+	group  audience     // the other guests
 
-	since  time.Time // when it was shown
 	pace   pace
 	traced *trace // nil: nobody looks, and there is no audit
 	stats  Stats
 	warned bool // there was too much to show
+	taken  bool // Add has logged ErrSlotTaken
 }
 
 // Show begins to show src. Call it in OnActivate, for a document after Load. Players are
 // shown everything as soon as they have a session.
 //
-// Errors: ErrConfig for types that cannot be shown, and what src says.
+// Errors: ErrConfig for types that cannot be shown and for a second view of one type with the
+// same Owner, and the error of src.
 func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 	if v.actor != nil && v.subject.Live != nil {
 		return fmt.Errorf("%w: the view shows something already", ErrConfig)
@@ -85,14 +84,17 @@ func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 	if err := o.resolve(typ.sight, subject); err != nil {
 		return err
 	}
+	if o.owner != nil && !o.owner.Own(int32(typ.number), true) {
+		return fmt.Errorf("%w: %v: the owner has a view with number %d already", ErrConfig, subject.Type, typ.number)
+	}
 	if v.actor == nil {
 		actor.Attach(v)
 	}
 	v.actor, v.typ, v.subject, v.options = actor, typ, subject, o
-	v.source, v.seq = 1+uint64(rand.Uint32N(1<<21-1)), 0
+	v.guests, v.seq = newRoster(actor, typ), 0
 	v.player = keyOf(actor.Ref())
-	v.session, v.refused, v.guests, v.fresh, v.group = 0, false, make(map[troupe.Ref]gate.Viewer), nil, gate.Group{}
-	v.traced, v.stats, v.warned, v.since = nil, Stats{}, false, time.Now()
+	v.session, v.refused, v.fresh, v.group = 0, false, nil, nil
+	v.traced, v.stats, v.warned, v.taken = nil, Stats{}, false, false
 	if o.owner != nil {
 		o.owner.Find(actor)
 	}
@@ -112,31 +114,51 @@ func keyOf(ref troupe.Ref) string {
 
 // Add shows everything to a client at the end of this turn, and from then on what changes.
 // A client that was added before is shown everything again if the viewer is newer. When the
-// actor's instance ends, each player's actor hears of a change that Renews, to add it again.
+// actor's instance ends or its node crashes, each player's actor gets a change that Renews, to
+// add it again.
+//
+// The view replaces another one of its type in the viewer's slot, except the player's own: Add
+// refuses that viewer and logs an error.
 func (v *View) Add(who gate.Viewer) {
-	was, known := v.guests[who.Player]
-	if who.IsZero() || v.subject.Live == nil || known && !was.Before(who) {
-		return
+	if err := v.TryAdd(who); err != nil && !v.taken {
+		v.taken = true
+		v.log().Error("live: viewer refused", "actor", v.actor.Ref(), "player", who.Player, "type", v.subject.Type.String(), "error", err)
 	}
-	v.group.Remove(was.Session)
-	v.guests[who.Player] = who
+}
+
+// TryAdd is Add that returns ErrSlotTaken instead of logging it.
+func (v *View) TryAdd(who gate.Viewer) error {
+	was, known := v.guests.viewers[who.Player]
+	if who.IsZero() || v.subject.Live == nil || known && (was == who || who.Before(was)) {
+		return nil
+	}
+	if who.Owns(v.guests.view) {
+		return ErrSlotTaken
+	}
+	if known && was.Slot != who.Slot {
+		v.Remove(who.Player)
+	}
+	v.group.remove(was)
+	v.guests.add(who)
 	v.fresh = append(v.fresh, who.Player)
+	return nil
 }
 
 // Remove ends what Add began: the client's mirror becomes empty, unless something else of
-// this type is shown to it by now.
+// this type is shown to it by now. If the view had replaced another one that still has the
+// client, the player's actor gets a change that Renews.
 func (v *View) Remove(player troupe.Ref) {
-	was, known := v.guests[player]
+	was, known := v.guests.viewers[player]
 	if !known {
 		return
 	}
-	delete(v.guests, player)
-	v.group.Remove(was.Session)
+	v.group.remove(was)
 	v.tell(was, v.gone())
+	v.guests.remove(was)
 }
 
 // Len returns how many clients were added and not removed.
-func (v *View) Len() int { return len(v.guests) }
+func (v *View) Len() int { return len(v.guests.viewers) }
 
 // Now shows the present state before the turn ends: a client of a gate on this node then has
 // it before the reply of the handler.
@@ -161,7 +183,7 @@ func (v *View) isNew() bool {
 }
 
 func (v *View) watched() bool {
-	return v.subject.Live != nil && (v.owner() != nil || len(v.guests) > 0 || len(v.options.hooks) > 0 || v.traced != nil)
+	return v.subject.Live != nil && (v.owner() != nil || v.Len() > 0 || len(v.options.hooks) > 0 || v.traced != nil)
 }
 
 // TurnEnd implements troupe.Attachment.
@@ -191,17 +213,7 @@ func (v *View) Deactivate(context.Context) error {
 
 // InstanceEnded implements troupe.Ender: the next instance of the actor does not know who was
 // added to this one. So their actors hear of a change that Renews, and add their clients again.
-func (v *View) InstanceEnded() {
-	if time.Since(v.since) < time.Second {
-		return // one that fails at once would be asked for ever
-	}
-	for player, who := range v.guests {
-		e := gate.SessionEvent{Change: gate.Skipped, Session: who.Session}
-		if err := v.actor.Node().Send(player, gate.SessionMethod, e); err != nil {
-			v.check(err)
-		}
-	}
-}
+func (v *View) InstanceEnded() { v.guests.end() }
 
 // Look implements shadow.Watcher.
 func (v *View) Look() {
@@ -213,8 +225,11 @@ func (v *View) Look() {
 // Gone implements shadow.Watcher.
 func (v *View) Gone() {
 	v.Look()
-	for player := range v.guests {
+	for player := range v.guests.viewers {
 		v.Remove(player)
+	}
+	if p := v.options.owner; p != nil {
+		p.Own(v.guests.view, false)
 	}
 	if p := v.owner(); p != nil {
 		v.tellOwner(p, v.gone())
@@ -229,6 +244,7 @@ func (v *View) run(now time.Time) {
 	changed := v.changes()
 	if v.isNew() {
 		p := v.owner()
+		p.Own(v.guests.view, true) // the game may have reset its Presence
 		v.session, v.misses = p.Session().ID, p.Missed()
 		data, ok := v.everything(p.Viewer(v.actor), shadow.Owner, v.player)
 		v.refused = !ok
@@ -238,14 +254,14 @@ func (v *View) run(now time.Time) {
 		}
 	}
 	for _, player := range v.fresh {
-		who, still := v.guests[player]
-		if !still || !v.group.Add(who.Session) {
+		who, still := v.guests.viewers[player]
+		if !still || !v.group.add(who) {
 			continue // added twice
 		}
 		data, ok := v.everything(who, shadow.All, keyOf(player))
 		v.tell(who, data)
 		if !ok {
-			v.group.Remove(who.Session)
+			v.group.remove(who)
 			v.tell(who, v.gone())
 		}
 	}
@@ -264,12 +280,12 @@ func (v *View) changes() bool {
 	if owner != nil && owner.Session().ID == v.session && !v.refused {
 		want |= shadow.Owner
 	}
-	if v.group.Len() > 0 {
+	if v.group.len() > 0 {
 		want |= shadow.All
 	}
 	l := &v.look
 	l.Begin(want, "")
-	v.typ.sight.Diff(l, v.subject.Live, v.subject.Shadow)
+	v.typ.encoder(v.guests.legacy == 0 && (owner == nil || owner.ListEdits())).Diff(l, v.subject.Live, v.subject.Shadow)
 	if l.Count() == 0 {
 		return false
 	}
@@ -303,37 +319,37 @@ func (v *View) changes() bool {
 // tellGuests pushes what all see, once for all, except for those who see something of their
 // own besides: they get both at once.
 func (v *View) tellGuests(h *head, all []byte, own map[string][]byte) {
-	var rest []gate.SessionRef
-	apart := false
+	rest := v.group
 	if len(own) > 0 {
-		for player, who := range v.guests {
-			if b, ok := own[keyOf(player)]; ok && v.group.Has(who.Session) {
-				apart = true
+		rest = nil
+		for player, who := range v.guests.viewers {
+			if !v.group.has(who) {
+				continue
+			}
+			if b, ok := own[keyOf(player)]; ok {
 				v.tell(who, h.with(all, b))
-			} else if v.group.Has(who.Session) {
-				rest = append(rest, who.Session)
+			} else if len(all) > 0 {
+				rest.add(who)
 			}
 		}
 	}
-	switch {
-	case len(all) == 0:
-	case apart:
-		data := h.with(all)
-		v.stats.Bytes += uint64(len(data) * len(rest))
-		v.check(h.inParts(data, func(b []byte) error {
-			return gate.Multicast(v.actor, rest, gate.Push{Event: Event, Data: b})
-		}))
-	default:
-		data := h.with(all)
-		v.stats.Bytes += uint64(len(data) * v.group.Len())
-		v.check(h.inParts(data, func(b []byte) error { return v.group.Push(v.actor, Event, b) }))
+	if len(all) == 0 {
+		return
+	}
+	data := h.with(all)
+	for i := range rest {
+		g := &rest[i]
+		if n := g.Len(); n > 0 {
+			v.stats.Bytes += uint64(len(data) * n)
+			v.guests.check(h.inParts(g.slot, data, func(b []byte) error { return g.Push(v.actor, Event, b) }))
+		}
 	}
 }
 
 // tell pushes to one guest.
 func (v *View) tell(who gate.Viewer, data []byte) {
 	v.stats.Bytes += uint64(len(data))
-	v.check(v.head(sayPart).inParts(data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
+	v.guests.check(v.head(sayPart).inParts(who.Slot, data, func(b []byte) error { return who.Session.Push(v.actor, Event, b) }))
 }
 
 // everything returns the push that shows the whole to one client. If that is too large, it
@@ -373,7 +389,7 @@ func (v *View) largest(audience shadow.Audience, player string) (path string) {
 }
 
 func (v *View) head(what uint64) *head {
-	return &head{view: v.typ.number, what: what, source: v.source, seq: v.seq}
+	return &head{view: v.typ.number, what: what, source: v.guests.source, seq: v.seq}
 }
 
 // gone returns the push after which a client sees nothing of this view.
@@ -385,18 +401,10 @@ func (v *View) gone() []byte {
 // tellOwner pushes to the owner's client. If that fails, it gets everything again.
 func (v *View) tellOwner(p *gate.Presence, data []byte) {
 	v.stats.Bytes += uint64(len(data))
-	err := v.head(sayPart).inParts(data, func(b []byte) error { return p.Push(v.actor, Event, b) })
+	err := v.head(sayPart).inParts(0, data, func(b []byte) error { return p.Push(v.actor, Event, b) })
 	if err != nil {
 		v.session, v.failed = 0, time.Now()
-		v.check(err)
-	}
-}
-
-// check notes that a gate could not be told. Its clients go on with another session, for
-// which there will be another viewer.
-func (v *View) check(err error) {
-	if err != nil {
-		v.log().Debug("live: not shown", "actor", v.actor.Ref(), "error", err)
+		v.guests.check(err)
 	}
 }
 

@@ -591,6 +591,9 @@ func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
 	if m.Issued != 0 {
 		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
 	}
+	if m.ListEdits {
+		b = append(b, 0x28, 1)
+	}
 	return b
 }
 
@@ -618,11 +621,13 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 			}
 		case 0x20: // Issued
 			m.Issued = int64(v)
+		case 0x28: // ListEdits
+			m.ListEdits = v != 0
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 5)
 		}
 		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued", tag, i)
+			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits", tag, i)
 		}
 	}
 	return nil

@@ -259,7 +259,7 @@ namespace Troupe
                 {
                     greeted = true;
                     var resume = token != "";
-                    writer.Hello(resume, resume ? token : ticket?.Token ?? "", device, options.Name, resume ? lastSeq : 0);
+                    writer.Hello(resume, resume ? token : ticket?.Token ?? "", device, options.Name, resume ? lastSeq : 0, options.ListEdits);
                     Write();
                 }
                 var more = 0;

@@ -27,6 +27,12 @@ namespace Troupe
         /// <summary>Name and version of the application, for the server's log.</summary>
         public string Name = "";
 
+        /// <summary>
+        /// Lets the server send removals from lists and insertions into them, instead of all shifted elements. Set it to
+        /// Views.ListEdits of the generated code. Older generated code lacks that constant and would show wrong lists.
+        /// </summary>
+        public bool ListEdits;
+
         /// <summary>How long a call may take.</summary>
         public TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 

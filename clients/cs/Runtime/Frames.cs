@@ -60,11 +60,11 @@ namespace Troupe
             return frame;
         }
 
-        internal void Hello(bool resume, string token, string device, string client, long lastSeq)
+        internal void Hello(bool resume, string token, string device, string client, long lastSeq, bool listEdits)
         {
             Begin(FrameKind.Hello);
             Number(Version);
-            Number(Version);
+            Number(listEdits ? 2UL : 1UL);
             Number(resume ? 1UL : 0UL);
             Text(token);
             Text(device);

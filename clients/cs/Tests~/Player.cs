@@ -75,6 +75,7 @@ namespace Troupe.Tests
             {
                 Device = words[1],
                 Name = "player",
+                ListEdits = Views.ListEdits,
                 CallTimeout = TimeSpan.FromMilliseconds(int.Parse(words[2])),
                 BackoffMin = TimeSpan.FromMilliseconds(5),
                 BackoffMax = TimeSpan.FromMilliseconds(50),

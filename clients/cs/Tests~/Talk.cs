@@ -392,11 +392,13 @@ namespace Troupe
     {
         private readonly Form<T> form;
         private readonly List<T> items = new List<T>();
+        private readonly bool isSlice;
 
         /// <summary>length: that of an array; a slice begins with 0.</summary>
         internal ShownList(Form<T> form, int length)
         {
             this.form = form;
+            isSlice = length == 0;
             while (items.Count < length) items.Add(form.Zero());
         }
 
@@ -414,6 +416,8 @@ namespace Troupe
             {
                 if (tag == 1 << 3) differs |= Cut(from.AtMost(items.Count));
                 else if (tag == 2 << 3) at = from.AtMost(items.Count);
+                else if (tag == 5 << 3 && isSlice) differs |= Remove(Math.Min(at, items.Count), from);
+                else if (tag == 6 << 3 && isSlice) differs |= Insert(Math.Min(at, items.Count), from);
                 else if (tag >> 3 != 3 || !form.Takes(tag)) from.Skip(tag);
                 else
                 {
@@ -433,6 +437,20 @@ namespace Troupe
             }
             if (differs) Version++;
             return differs;
+        }
+
+        private bool Remove(int at, Changes from)
+        {
+            var count = from.AtMost(items.Count - at);
+            items.RemoveRange(at, count);
+            return count > 0;
+        }
+
+        private bool Insert(int at, Changes from)
+        {
+            var count = from.Count();
+            for (var i = 0; i < count; i++) items.Insert(at + i, form.Zero());
+            return count > 0;
         }
 
         private bool Cut(int length)
@@ -766,6 +784,14 @@ namespace Troupe
 
         internal int AtMost(int most) { return (int)Math.Min(Number(), (ulong)most); }
 
+        /// <summary>Reads the number of values that follow, each of at least one byte.</summary>
+        internal int Count()
+        {
+            var count = Number();
+            if (count > (ulong)(end - At)) throw new MalformedException("changes are cut off");
+            return (int)count;
+        }
+
         /// <summary>Passes bytes and returns where they begin.</summary>
         private int Pass(ulong size)
         {
@@ -945,6 +971,9 @@ namespace Troupe
         /// <summary>By which the server knows it.</summary>
         public int Number { get; private set; }
 
+        /// <summary>The slot of the server's Viewer.InSlot, for several mirrors of one type. Set it before Views gets the mirror.</summary>
+        public byte Slot { get; set; }
+
         /// <summary>Whether the server shows something.</summary>
         public bool IsShown { get; internal set; }
 
@@ -1079,6 +1108,9 @@ namespace Troupe
     /// <summary>Gives the pushes of a session to the views they are for. Use it on one thread, that of the callbacks.</summary>
     public sealed class Views
     {
+        /// <summary>For ClientOptions.ListEdits: this code applies removals from lists and insertions into them.</summary>
+        public const bool ListEdits = true;
+
         private const int Event = 127;
 
         private readonly Dictionary<int, View> views = new Dictionary<int, View>();
@@ -1092,7 +1124,7 @@ namespace Troupe
         public Views(Action<string> reload, params View[] views)
         {
             this.reload = reload;
-            foreach (var view in views) this.views.Add(view.Number, view);
+            foreach (var view in views) this.views.Add(view.Number + (view.Slot << 20), view);
         }
 
         /// <summary>
@@ -1119,11 +1151,12 @@ namespace Troupe
             changes.Begin(data);
             var first = changes.Number();
             View view;
-            if (!views.TryGetValue((int)(first >> 2), out view)) return;
+            var number = (int)(first >> 2);
+            if (!views.TryGetValue(number, out view)) return;
             if ((first & 3) == View.Part)
             {
                 Whole whole;
-                if (!parts.TryGetValue(view.Number, out whole)) parts.Add(view.Number, whole = new Whole());
+                if (!parts.TryGetValue(number, out whole)) parts.Add(number, whole = new Whole());
                 var push = whole.Add(changes, data);
                 if (push == null) return;
                 changes.Begin(push);

@@ -26,6 +26,15 @@ namespace Troupe.Tests
         // Field 14, the bag: the entry of key 1 becomes value.
         private static byte[] Bag(int value) => new byte[] { 14 << 3 | 3, 1 << 3, 2, 3 << 3, (byte)(2 * value), 14 << 3 | 4 };
 
+        public static void SlotsTellMirrorsOfOneTypeApart()
+        {
+            SampleView own = new SampleView(), friend = new SampleView { Slot = 1 };
+            var views = new Views(own, friend);
+            views.Take(Event, Push(Everything, 1, 1, 5, Text("a")));
+            views.Take(Event, new byte[] { 0x8d, 0x80, 0x80, 0x02 }.Concat(Push(Everything, 2, 1, 6, Text("b")).Skip(1)).ToArray());
+            Check.Equal("a b", own.State.Text + " " + friend.State.Text);
+        }
+
         public static void ListenersHearOfRealDifferencesOnly()
         {
             var view = new SampleView();

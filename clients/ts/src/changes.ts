@@ -206,7 +206,7 @@ export class Changes {
     if ("steps" in shape) return this.signed() / shape.steps;
     const end = tag + CLOSE - OPEN;
     if ("struct" in shape) return this.struct(shape.struct, old as Struct, end);
-    if ("list" in shape) return this.list(shape.list, old as readonly unknown[], end);
+    if ("list" in shape) return this.list(shape, old as readonly unknown[], end);
     if ("map" in shape) return this.map(shape.map, old as ReadonlyMap<unknown, unknown>, end);
     if ((tag & 7) === VARINT) { this.number(); return undefined; }
     let now = old ?? zero(shape.pointer);
@@ -237,13 +237,17 @@ export class Changes {
     return shape === "string" ? decodeText(bytes) : bytes;
   }
 
-  private list(elem: Shape, old: readonly unknown[], end: number): readonly unknown[] {
-    const now = old.slice();
-    let at = 0;
+  private list({ list: elem, length }: { list: Shape; length: number }, old: readonly unknown[], end: number): readonly unknown[] {
+    let now = old.slice(), at = 0;
     for (let tag; (tag = this.next(end)) !== 0;) {
       if (tag === 1 << 3) now.length = Math.min(now.length, this.number());
       else if (tag === 2 << 3) at = Math.min(now.length, this.number());
-      else if (tag >> 3 === 3 && takes(elem, tag)) {
+      else if (tag === 5 << 3 && length === 0) now.splice(at, this.number());
+      else if (tag === 6 << 3 && length === 0) {
+        const count = this.number();
+        if (count > this.b.length - this.at) throw new Error("troupe: changes are cut off");
+        now = now.slice(0, at).concat(Array.from({ length: count }, () => zero(elem)), now.slice(at));
+      } else if (tag >> 3 === 3 && takes(elem, tag)) {
         now[at] = this.value(elem, at < now.length ? now[at] : zero(elem), tag);
         at++;
       } else this.skip(tag);

@@ -6,6 +6,8 @@
 import { decodeText, encodeText } from "./text.js";
 
 export const VERSION = 1;
+/** The newest version spoken here: pushes of views may remove list elements and insert them. */
+const VERSION_LIST_EDITS = 2;
 export const SUBPROTOCOL = "troupe.v1";
 
 export const Kind = {
@@ -91,7 +93,7 @@ class Writer {
 
 export function encodeHello(h: Hello) {
   const w = new Writer(Kind.Hello);
-  w.uvarint(VERSION); w.uvarint(VERSION); w.uvarint(h.resume ? 1 : 0);
+  w.uvarint(VERSION); w.uvarint(VERSION_LIST_EDITS); w.uvarint(h.resume ? 1 : 0);
   w.string(h.token); w.string(h.device); w.string(h.client); w.uvarint(h.lastSeq);
   return w.finish();
 }

@@ -2,7 +2,7 @@
 
 import { fieldsOf, keep, zero, type Changes, type Field, type Member } from "./changes.js";
 import { mistake } from "./client.js";
-import { CHANGES, EVERYTHING, GONE, NOBODY, readViewer, type Shown } from "./views.js";
+import { CHANGES, checkedSlot, EVERYTHING, GONE, NOBODY, readViewer, type Shown } from "./views.js";
 
 /** Seen is one value of a space, the same object for as long as this client sees it. */
 export interface Seen<T> {
@@ -53,6 +53,7 @@ class Listeners<A extends unknown[]> {
  * changed, for events, and for what is out of sight.
  */
 export class Space<T extends object> implements Shown {
+  slot = 0;
   private readonly entries = new Map<number, Entry<T>>();
   private readonly near: (Entry<T> | undefined)[] = []; // the same by handle, but for large ones
   private readonly entering = new Listeners<[Seen<T>]>();
@@ -80,6 +81,12 @@ export class Space<T extends object> implements Shown {
     this.spare = zero(shape) as T;
     this.fields = fieldsOf(shape.struct);
     this.place = this.fields.find((field) => field.per > 0);
+  }
+
+  /** inSlot makes this the mirror for the server's Viewer.InSlot(slot), 0 to 255. Call it before Views gets the mirror. */
+  inSlot(slot: number): this {
+    this.slot = checkedSlot(slot);
+    return this;
   }
 
   /** seen is what this client sees, by handle. */

@@ -21,9 +21,16 @@ export function readViewer(changes: Changes, last: Viewer): Viewer | undefined {
   return differs >= 0 && now[differs]! < last[differs]! ? undefined : now;
 }
 
+export function checkedSlot(slot: number): number {
+  if (!Number.isInteger(slot) || slot < 0 || slot > 255) throw new RangeError(`troupe: slot ${slot} is not an integer from 0 to 255`);
+  return slot;
+}
+
 /** Shown is what Views gives pushes to: a View or a Space. */
 export interface Shown {
   readonly number: number;
+  /** slot tells several mirrors of one type apart. Defaults to 0. */
+  readonly slot?: number;
   /**
    * take applies a push whose first number was read; what is none of its source's changes nothing. Viewers are in
    * order within one session of the client.
@@ -39,6 +46,7 @@ export interface Shown {
  * what differs.
  */
 export class View<T extends object> implements Shown {
+  slot = 0;
   private readonly empty: T;
   private current: T;
   private readonly listeners = new Set<() => void>();
@@ -50,6 +58,12 @@ export class View<T extends object> implements Shown {
   constructor(readonly number: number, private readonly shape: { readonly struct: readonly Member[] }) {
     this.empty = zero(shape) as T;
     this.current = this.empty;
+  }
+
+  /** inSlot makes this the mirror for the server's Viewer.InSlot(slot), 0 to 255. Call it before Views gets the mirror. */
+  inSlot(slot: number): this {
+    this.slot = checkedSlot(slot);
+    return this;
   }
 
   /** state is never changed in place: what differs is replaced, along its path. */
@@ -141,8 +155,10 @@ export class Views {
 
   constructor(...views: Shown[]) {
     for (const view of views) {
-      this.views.set(view.number, view);
-      this.parts.set(view.number, new Whole());
+      const number = view.number + (view.slot ?? 0) * 2 ** 20;
+      if ((this.views.get(number) ?? view) !== view) throw new Error(`troupe: two mirrors of view ${view.number} in one slot; use inSlot`);
+      this.views.set(number, view);
+      this.parts.set(number, new Whole());
     }
   }
 

@@ -118,3 +118,13 @@ function head(what, source, seq, viewer = []) {
   }
   return out;
 }
+
+test("mirrors of one type are told apart by their slots", () => {
+  const own = new View(3, sample), friend = new View(3, sample).inSlot(1), views = new Views(own, friend);
+  views.take(push(recorded[0].push));
+  assert.equal(friend.shown, false);
+  views.take(push("8d808002" + "0901" + "010101" + "4a0178")); // everything of view 3 in slot 1
+  assert.deepEqual([own.state.text, friend.state.text], ["hé\u{1F409}", "x"]);
+  assert.throws(() => new Views(own, new View(3, sample)), /use inSlot/);
+  assert.throws(() => own.inSlot(256), RangeError);
+});

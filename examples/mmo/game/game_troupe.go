@@ -7158,6 +7158,9 @@ func troupeAppendgateIdentity(b []byte, m *gate.Identity, depth int) []byte {
 	if m.Issued != 0 {
 		b = wire.PutVarint(b, 0x20, uint64(m.Issued))
 	}
+	if m.ListEdits {
+		b = append(b, 0x28, 1)
+	}
 	return b
 }
 
@@ -7185,11 +7188,13 @@ func troupeParsegateIdentity(b []byte, m *gate.Identity, depth int) error {
 			}
 		case 0x20: // Issued
 			m.Issued = int64(v)
+		case 0x28: // ListEdits
+			m.ListEdits = v != 0
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 5)
 		}
 		if i < 0 {
-			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued", tag, i)
+			return wire.Refused("gateIdentity 1:Player 2:Device 3:Level 4:Issued 5:ListEdits", tag, i)
 		}
 	}
 	return nil
@@ -7330,6 +7335,15 @@ func troupeAppendgateViewer(b []byte, m *gate.Viewer, depth int) []byte {
 	if m.Number != 0 {
 		b = wire.PutVarint(b, 0x20, m.Number)
 	}
+	if m.Slot != 0 {
+		b = wire.PutVarint(b, 0x28, uint64(m.Slot))
+	}
+	if m.ListEdits {
+		b = append(b, 0x30, 1)
+	}
+	if m.Owned != "" {
+		b = wire.PutString(b, 0x3a, m.Owned)
+	}
 	return b
 }
 
@@ -7364,11 +7378,20 @@ func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
 			}
 		case 0x20: // Number
 			m.Number = v
+		case 0x28: // Slot
+			m.Slot = uint8(v)
+			if uint64(m.Slot) != v {
+				i = wire.BadRange
+			}
+		case 0x30: // ListEdits
+			m.ListEdits = v != 0
+		case 0x3a: // Owned
+			m.Owned, i = wire.StringAt(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 7)
 		}
 		if i < 0 {
-			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number", tag, i)
+			return wire.Refused("gateViewer 1:Player 2:Session 3:Fence 4:Number 5:Slot 6:ListEdits 7:Owned", tag, i)
 		}
 	}
 	return nil

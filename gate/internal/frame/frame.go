@@ -10,9 +10,14 @@ import (
 	"errors"
 )
 
-// Version is the protocol version spoken here. A gate accepts a client whose
-// range [MinVersion, MaxVersion] contains a version the gate speaks.
-const Version = 1
+// The protocol versions spoken here. A gate accepts a client whose range
+// [MinVersion, MaxVersion] contains one of them.
+const (
+	Version = 1
+	// VersionListEdits has the same frames. The pushes of package live may remove list
+	// elements and insert them.
+	VersionListEdits = 2
+)
 
 // HeaderBytes is the size of the length prefix.
 const HeaderBytes = 4

@@ -180,7 +180,7 @@ func TestReadersShareBuffers(t *testing.T) {
 
 func TestGoldenFrames(t *testing.T) {
 	for want, raw := range map[string][]byte{
-		"000000120101010103746f6b0364657603636c69ac02":           (&Hello{MinVersion: 1, MaxVersion: 1, Resume: true, Token: "tok", Device: "dev", Client: "cli", LastSeq: 300}).Append(nil),
+		"000000120101020103746f6b0364657603636c69ac02":           (&Hello{MinVersion: 1, MaxVersion: 2, Resume: true, Token: "tok", Device: "dev", Client: "cli", LastSeq: 300}).Append(nil),
 		"00000006020102010361":                                   (&Request{Seq: 1, Ack: 2, Flags: FlagOneWay, Method: 3, Args: []byte("a")}).Append(nil),
 		"0000000f02010002ffffffff0f047a6f6e6509":                 (&Request{Seq: 1, Flags: FlagRouted, Method: 1<<32 - 1, Route: "zone", ID: -5}).Append(nil),
 		"0000000a0201000603017a016e00":                           (&Request{Seq: 1, Flags: FlagRouted | FlagNamed, Method: 3, Route: "z", Name: "n", Args: []byte{0}}).Append(nil),

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: MIT
+
+// Source tracking: renews a session's viewers when an actor that showed state to it is gone.
+
+package gate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// SourceChange is what a source of synchronized state reports with Viewer.Track.
+//
+// Used by package live; games do not need it.
+type SourceChange int32
+
+// The changes of a source.
+const (
+	// SourceAdded: the source shows its state to the viewer.
+	SourceAdded SourceChange = 1
+	// SourceRemoved: the source has removed the viewer.
+	SourceRemoved SourceChange = 2
+	// SourceEnded: the instance of the source's actor has ended with the viewer still added.
+	SourceEnded SourceChange = 3
+)
+
+// Track tells the viewer's gate about a source: a view or space of an actor on node, with its
+// view number and a number for its instance. When a source ends, or its node leaves the cluster,
+// the gate sends Skipped events to the player's actor until the viewer is added again.
+//
+// Used by package live; games do not need it.
+func (v Viewer) Track(node *troupe.Node, actor troupe.Ref, view int32, instance uint64, change SourceChange) error {
+	return tellGate(node.WhileDraining(), v.Session.Gate, &gateMessage{Source: &sourceArgs{
+		Session: v.Session.ID, Change: change, Actor: actor, Node: node.Name(), Instance: instance,
+		View: view, Slot: v.Slot, Fence: v.Fence, Number: v.Number,
+	}})
+}
+
+// sourceArgs is the message of Viewer.Track.
+type sourceArgs struct {
+	Session  uint64       `troupe:"1"`
+	Change   SourceChange `troupe:"2"`
+	Actor    troupe.Ref   `troupe:"3"`
+	Node     string       `troupe:"4"`
+	Instance uint64       `troupe:"5"`
+	View     int32        `troupe:"6"`
+	Slot     uint8        `troupe:"7"`
+	Fence    Fence        `troupe:"8"`
+	Number   uint64       `troupe:"9"`
+}
+
+// replaces reports whether a client shows a in place of b.
+func (a *sourceArgs) replaces(b *sourceArgs) bool {
+	return a.View == b.View && a.Slot == b.Slot &&
+		Viewer{Fence: b.Fence, Number: b.Number}.Before(Viewer{Fence: a.Fence, Number: a.Number})
+}
+
+// A source is a view or space that has added a session's client.
+type source struct {
+	sourceArgs
+	due      time.Time // of the next renewal; zero while the source lives
+	renewals int
+}
+
+const (
+	// maxSources bounds the sources of a session. The oldest is forgotten first.
+	maxSources = 512
+	// renewAfter gives the event that an ended source sends itself time to take effect, and the
+	// other nodes time to learn that a member has left.
+	renewAfter = 250 * time.Millisecond
+	// maxRenewals bounds the renewals for one lost source, since the game may not want it back. The
+	// pauses between them double from 2 s on and add up to more than 8 minutes.
+	maxRenewals = 9
+)
+
+// sources decides when the viewers of one session are renewed. It does not move to another gate
+// with the session: the Moved event renews all viewers.
+type sources struct {
+	list []source
+	due  time.Time // of a single renewal that no source has to confirm; zero: none
+}
+
+// note applies a report of a source.
+func (t *sources) note(a *sourceArgs, now time.Time) {
+	t.list = slices.DeleteFunc(t.list, func(s source) bool {
+		return s.Actor == a.Actor && s.View == a.View && s.Instance == a.Instance
+	})
+	switch a.Change {
+	case SourceAdded:
+		t.add(source{sourceArgs: *a})
+	case SourceEnded:
+		t.add(source{sourceArgs: *a, due: now.Add(renewAfter)})
+	case SourceRemoved:
+		if t.replaced(a) {
+			return
+		}
+		// The client's mirror is empty now. The sources that a had replaced may fill it again.
+		before := len(t.list)
+		if t.list = slices.DeleteFunc(t.list, func(s source) bool { return a.replaces(&s.sourceArgs) }); len(t.list) < before {
+			t.due = now
+		}
+	}
+}
+
+func (t *sources) add(s source) {
+	if len(t.list) == maxSources {
+		t.list = slices.Delete(t.list, 0, 1)
+	}
+	t.list = append(t.list, s)
+	t.dropSucceeded()
+}
+
+// dropSucceeded forgets the lost sources whose actor shows the same view again.
+func (t *sources) dropSucceeded() {
+	for i := len(t.list) - 1; i >= 0; i-- {
+		lost := &t.list[i]
+		if !lost.due.IsZero() && slices.ContainsFunc(t.list, func(s source) bool {
+			return s.Actor == lost.Actor && s.View == lost.View && s.Instance != lost.Instance &&
+				(s.due.IsZero() || s.replaces(&lost.sourceArgs))
+		}) {
+			t.list = slices.Delete(t.list, i, i+1)
+		}
+	}
+}
+
+// replaced reports whether the client shows another source in place of a.
+func (t *sources) replaced(a *sourceArgs) bool {
+	return slices.ContainsFunc(t.list, func(s source) bool { return s.replaces(a) })
+}
+
+// nodeLeft marks the sources on a node as lost. A crashed node may also have lost a viewer that
+// was on its way to a source, so a crash renews every session once.
+func (t *sources) nodeLeft(node string, crashed bool, now time.Time) {
+	if crashed {
+		t.due = now.Add(renewAfter)
+	}
+	for i := range t.list {
+		if s := &t.list[i]; s.Node == node {
+			s.due, s.renewals = now.Add(renewAfter), 0
+		}
+	}
+	t.dropSucceeded()
+}
+
+// renew reports whether a renewal is due, and schedules the next one.
+func (t *sources) renew(now time.Time) (due bool) {
+	if !t.due.IsZero() && !now.Before(t.due) {
+		t.due, due = time.Time{}, true
+	}
+	for i := range t.list {
+		s := &t.list[i]
+		if s.due.IsZero() || now.Before(s.due) || s.renewals == maxRenewals {
+			continue
+		}
+		s.renewals++
+		s.due = now.Add(time.Second << s.renewals)
+		due = due || !t.replaced(&s.sourceArgs)
+	}
+	return due
+}
+
+// noteSource applies a report to its session, here or where that went.
+func (c *Cluster) noteSource(g *Gate, m *gateMessage) error {
+	s := g.find(m.Source.Session)
+	if s == nil {
+		return c.passOn(g, m.Source.Session, m)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.sources.note(m.Source, time.Now())
+	return nil
+}
+
+// nodeLeft schedules the renewals after a member has left the cluster.
+func (g *Gate) nodeLeft(m troupe.Member) {
+	now := time.Now()
+	for _, s := range g.snapshot() {
+		s.mu.Lock()
+		s.sources.nodeLeft(m.Name, !m.Draining, now)
+		s.mu.Unlock()
+	}
+}
+
+// renewViewers asks the player's actor to hand out new viewers. Alive comes first, because the
+// actor may have been activated again and not know its session.
+func (s *session) renewViewers(now time.Time) {
+	s.g.tell(s, Alive, "")
+	if err := s.g.notify(s.g.ctx, s, Skipped, ""); err != nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.sources.due = now
+	}
+}
