@@ -140,7 +140,7 @@ func (e *editor) hold(r *http.Request) (any, error) {
 	var ref troupe.Ref
 	var err error
 	if q.Actor != "" {
-		if ref, err = troupe.ParseRef(q.Actor); err != nil {
+		if ref, err = admin.ParseRef(q.Actor); err != nil {
 			return nil, err
 		}
 	}
@@ -155,7 +155,7 @@ func (e *editor) watch(r *http.Request) (any, error) {
 	var ref troupe.Ref
 	var err error
 	if of := q.Get("actor"); of != "" {
-		if ref, err = troupe.ParseRef(of); err != nil {
+		if ref, err = admin.ParseRef(of); err != nil {
 			return nil, err
 		}
 	}

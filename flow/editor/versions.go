@@ -114,7 +114,7 @@ func reach(to string, share float64, only []string) ([]rollout.Option, error) {
 	options := []rollout.Option{rollout.Share(share)}
 	refs := make([]troupe.Ref, 0, len(only))
 	for _, text := range only {
-		ref, err := troupe.ParseRef(strings.TrimSpace(text))
+		ref, err := admin.ParseRef(text)
 		if err != nil {
 			return nil, err
 		}

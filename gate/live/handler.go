@@ -49,7 +49,7 @@ func Handler(node *troupe.Node) http.Handler {
 	})
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.HandleFunc("GET /views", func(w http.ResponseWriter, r *http.Request) {
-		ref, err := troupe.ParseRef(r.URL.Query().Get("actor"))
+		ref, err := admin.ParseRef(r.URL.Query().Get("actor"))
 		if err == nil {
 			_, err = desk.Check(r, admin.Act{Right: admin.Read, Ref: ref})
 		}
