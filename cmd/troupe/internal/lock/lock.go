@@ -84,10 +84,16 @@ func Read(dir string) (*File, error) {
 	if bytes.Contains(data, []byte("\n<<<<<<<")) {
 		return nil, fmt.Errorf("%s has the conflicts of a merge: keep the lines of one side, then run \"troupe gen\"", name)
 	}
+	if len(bytes.TrimSpace(data)) == 0 {
+		return nil, fmt.Errorf("%s is empty: restore it from version control", name)
+	}
 	f := new(File)
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(f); err != nil {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			name += ":" + strconv.Itoa(1+bytes.Count(data[:min(syntax.Offset, int64(len(data)))], []byte("\n")))
+		}
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	if len(bytes.TrimSpace(data[decoder.InputOffset():])) > 0 {
@@ -96,8 +102,26 @@ func Read(dir string) (*File, error) {
 	if f.Version != version {
 		return nil, fmt.Errorf("%s: version %d, this program knows %d", name, f.Version, version)
 	}
+	if err := f.checkNumbers(); err != nil {
+		return nil, fmt.Errorf("%s: %w: restore the file from version control", name, err)
+	}
 	f.unmerge()
 	return f, nil
+}
+
+// checkNumbers refuses entries whose wire numbers were lost in an edit.
+func (f *File) checkNumbers() error {
+	for kind, k := range f.Kinds {
+		if k == nil {
+			return fmt.Errorf("kind %s is null", kind)
+		}
+		for name, m := range k.Methods {
+			if m == nil || m.Number <= 0 {
+				return fmt.Errorf("%s.%s has no number", kind, name)
+			}
+		}
+	}
+	return nil
 }
 
 // unmerge forgets methods whose number another one has, so that they get a new one. Two
