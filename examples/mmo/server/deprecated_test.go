@@ -20,7 +20,7 @@ func TestDeprecatedGMRoutes(t *testing.T) {
 	s := startWith(t, server.Config{Nodes: 1, TTL: patience, CallTimeout: patience, ContentDir: dir})
 	defer stop(t, s)
 	defer http.DefaultClient.CloseIdleConnections()
-	token := s.GMToken() //nolint:staticcheck // under test
+	token := s.GMToken()
 	expect := func(token, path, body string, status int, want string) {
 		t.Helper()
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL()+path, strings.NewReader(body))

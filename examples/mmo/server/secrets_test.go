@@ -149,8 +149,12 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 	call("account/1", "setLogin", "store", login, marker)
 	call("acount/1", "SetLogin", "store", login, marker)
 	for _, args := range [][]string{
-		{"store", login, marker + "x"}, {marker, login}, {"store", marker, login}, {"store", login[:len(login)-1], marker},
-		{"store", strings.Replace(login, "Password", "Pasword", 1), marker}, {"store", `{"Password":` + marker + `}`, "1"},
+		{"store", login, marker + "x"},
+		{marker, login},
+		{"store", marker, login},
+		{"store", login[:len(login)-1], marker},
+		{"store", strings.Replace(login, "Password", "Pasword", 1), marker},
+		{"store", `{"Password":` + marker + `}`, "1"},
 	} {
 		call("account/1", "SetLogin", args...)
 	}
