@@ -46,6 +46,7 @@ type Config struct {
 	// Login returns a gate and a token. It is called for the first connection,
 	// when the session is gone, and when the gate cannot be reached. An error that is
 	// ErrRefused ends the client; see CheckLogin. After any other it tries again.
+	// It must return when ctx ends.
 	Login func(ctx context.Context) (Ticket, error)
 	// Device names this device; a session can be resumed by the same one only.
 	// Defaults to "go".
@@ -66,6 +67,9 @@ type Config struct {
 	// CallTimeout applies to calls whose context has no deadline. Defaults to
 	// 10 s.
 	CallTimeout time.Duration
+	// ConnectTimeout bounds Login, and then dialing with the TLS and WebSocket handshakes. The
+	// gate's answer to a login or resume may take half as long again. Defaults to 10 s.
+	ConnectTimeout time.Duration
 	// BackoffMin and BackoffMax bound the pause between attempts to connect.
 	// Default to 50 ms and 5 s.
 	BackoffMin, BackoffMax time.Duration
@@ -242,6 +246,9 @@ func setDefaults(cfg *Config) {
 	if cfg.CallTimeout == 0 {
 		cfg.CallTimeout = 10 * time.Second
 	}
+	if cfg.ConnectTimeout <= 0 {
+		cfg.ConnectTimeout = 10 * time.Second
+	}
 	if cfg.BackoffMin == 0 {
 		cfg.BackoffMin = 50 * time.Millisecond
 	}
@@ -398,9 +405,13 @@ func (c *Client) Err() error {
 // Done is closed when the client has ended, by Close or by the server.
 func (c *Client) Done() <-chan struct{} { return c.done }
 
+// closeTimeout bounds the wait for a gate that does not read the goodbye.
+const closeTimeout = time.Second
+
 // Close logs out and waits for the client's goroutine. Unanswered requests
 // fail with ErrClosed.
 func (c *Client) Close() error {
+	defer time.AfterFunc(closeTimeout, c.cancel).Stop() // closes the connection under a blocked write
 	c.mu.Lock()
 	if c.ready {
 		bye := frame.Goodbye{Reason: frame.ReasonBye}

@@ -168,16 +168,14 @@ func (c *Client) sleep(d time.Duration) bool {
 
 // session runs one connection to its end.
 func (c *Client) session() error {
-	ctx, cancel := context.WithTimeout(c.ctx, 10*time.Second)
-	conn, err := c.connect(ctx)
-	cancel()
+	conn, err := c.connect()
 	if err != nil {
 		return err
 	}
 	stop := context.AfterFunc(c.ctx, func() { _ = conn.Close() })
 	defer stop()
 	r := frame.Reader{Src: conn, MaxBytes: c.cfg.MaxFrameBytes, MinBytes: c.cfg.ReadBytes}
-	_ = conn.SetReadDeadline(time.Now().Add(15 * time.Second))
+	_ = conn.SetReadDeadline(time.Now().Add(c.cfg.ConnectTimeout).Add(c.cfg.ConnectTimeout / 2))
 	payload, err := r.Next()
 	if err != nil {
 		return err
@@ -221,14 +219,18 @@ func (c *Client) beat() *time.Timer {
 }
 
 // connect opens a connection and says hello.
-func (c *Client) connect(ctx context.Context) (stream, error) {
+func (c *Client) connect() (stream, error) {
 	if c.ticket.Token == "" {
+		ctx, cancel := context.WithTimeout(c.ctx, c.cfg.ConnectTimeout)
 		ticket, err := c.cfg.Login(ctx)
+		cancel()
 		if err != nil {
 			return nil, fmt.Errorf("client: login: %w", err)
 		}
 		c.ticket, c.addr = ticket, ticket.Addr
 	}
+	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.ConnectTimeout)
+	defer cancel()
 	conn, err := c.open(ctx, c.addr)
 	if err != nil {
 		c.ticket = Ticket{}

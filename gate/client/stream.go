@@ -60,10 +60,16 @@ func (c *Client) openWebSocket(ctx context.Context, addr string) (stream, error)
 		return nil, err
 	}
 	var below net.Conn
+	// net/http goes on dialing and shaking hands after its request has ended. So the dial gets the
+	// request's context, and release closes each connection.
+	owned, release := context.WithCancel(context.Background())
 	transport := &http.Transport{
-		DialContext: func(ctx context.Context, _, hostport string) (net.Conn, error) {
+		DialContext: func(_ context.Context, _, hostport string) (net.Conn, error) {
 			conn, err := c.cfg.Dial(ctx, hostport)
-			below = conn
+			if err == nil {
+				below = conn
+				context.AfterFunc(owned, func() { _ = conn.Close() })
+			}
 			return conn, err
 		},
 		TLSClientConfig: c.cfg.TLS,
@@ -74,10 +80,11 @@ func (c *Client) openWebSocket(ctx context.Context, addr string) (stream, error)
 		CompressionMode: websocket.CompressionDisabled,
 	})
 	if err != nil {
+		release()
 		return nil, err
 	}
 	ws.SetReadLimit(int64(c.cfg.MaxFrameBytes) + 4)
-	return &wsStream{ws: ws, Conn: below}, nil
+	return &wsStream{ws: ws, Conn: below, release: release}, nil
 }
 
 // wsStream is the stream of the payloads of binary messages.
@@ -85,6 +92,7 @@ type wsStream struct {
 	net.Conn // deadlines
 	ws       *websocket.Conn
 	msg      io.Reader
+	release  context.CancelFunc
 }
 
 func (s *wsStream) Read(p []byte) (int, error) {
@@ -111,4 +119,7 @@ func (s *wsStream) Write(p []byte) (int, error) {
 	return len(p), s.ws.Write(context.Background(), websocket.MessageBinary, p)
 }
 
-func (s *wsStream) Close() error { return s.ws.CloseNow() }
+func (s *wsStream) Close() error {
+	s.release()
+	return s.ws.CloseNow()
+}

@@ -25,9 +25,9 @@ namespace Troupe
         /// <summary>How many bytes one Update reads at most, more or less, so that a frame of the game stays short.</summary>
         private const int PerUpdate = 1 << 20;
 
-        // Milliseconds: how long a connection must hold to count as a success, how long it may take until its welcome,
+        // Milliseconds: how long a connection must hold to count as a success,
         // the pause between two updates after which it may have ended unnoticed, and how long it then has to answer.
-        private const long Lasting = 5000, Welcoming = 15000, Asleep = 5000, Awake = 5000;
+        private const long Lasting = 5000, Asleep = 5000, Awake = 5000;
 
         /// <summary>How often a client may give its session up by itself in so many milliseconds.</summary>
         private const int Reloads = 3, ReloadsIn = 60000;
@@ -216,8 +216,16 @@ namespace Troupe
             {
                 if (ticket == null)
                 {
-                    login ??= options.Login!();
-                    if (!login.IsCompleted) return;
+                    if (login == null)
+                    {
+                        begun = now;
+                        login = options.Login!();
+                    }
+                    if (!login.IsCompleted)
+                    {
+                        if (Overdue(options.LoginTimeout, now)) throw new TimeoutException("no answer in time");
+                        return;
+                    }
                     var asked = login;
                     login = null;
                     ticket = Ticket.Checked(asked.GetAwaiter().GetResult());
@@ -250,6 +258,9 @@ namespace Troupe
             begun = heard = now;
             inbox.Clear();
         }
+
+        /// <summary>Reports whether the login or the connection that is under way has taken too long.</summary>
+        private bool Overdue(TimeSpan limit, long now) => limit >= TimeSpan.Zero && now - begun > limit.TotalMilliseconds;
 
         private void Receive(ITransport from, long now)
         {
@@ -292,7 +303,7 @@ namespace Troupe
         {
             if (!ready)
             {
-                if (now - begun > Welcoming) Drop(default, "no welcome");
+                if (Overdue(options.ConnectTimeout, now)) Drop(default, "no welcome");
                 return;
             }
             if (!asked) awakeBy = long.MaxValue;

@@ -36,6 +36,12 @@ namespace Troupe
         /// <summary>How long a call may take.</summary>
         public TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
+        /// <summary>How long Login may take before it is called again. Negative: no limit, for a Login that waits for the player.</summary>
+        public TimeSpan LoginTimeout = TimeSpan.FromSeconds(15);
+
+        /// <summary>How long a connection may take until the gate's welcome, including all handshakes. Negative: no limit.</summary>
+        public TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
+
         /// <summary>Bounds of the pause between attempts to connect.</summary>
         public TimeSpan BackoffMin = TimeSpan.FromMilliseconds(100), BackoffMax = TimeSpan.FromSeconds(5);
 

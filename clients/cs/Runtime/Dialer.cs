@@ -5,6 +5,7 @@ using System;
 using System.Collections.Generic;
 using System.Net;
 using System.Net.Sockets;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Troupe
@@ -15,7 +16,8 @@ namespace Troupe
         /// <summary>How long an address has before the next one is tried beside it.</summary>
         private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(300);
 
-        internal static async Task<Socket> Dial(string host, int port)
+        /// <summary>cancel closes the sockets that are still connecting.</summary>
+        internal static async Task<Socket> Dial(string host, int port, CancellationToken cancel)
         {
             var addresses = await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
             var attempts = new List<Task<Socket>>();
@@ -25,7 +27,7 @@ namespace Troupe
                 Task? pause = null;
                 if (next < addresses.Length)
                 {
-                    attempts.Add(Dial(addresses[next++], port));
+                    attempts.Add(Dial(addresses[next++], port, cancel));
                     if (next < addresses.Length) pause = Task.Delay(HeadStart);
                 }
                 var waited = new List<Task>(attempts);
@@ -49,12 +51,12 @@ namespace Troupe
             else _ = attempt.Exception; // seen
         }
 
-        private static async Task<Socket> Dial(IPAddress address, int port)
+        private static async Task<Socket> Dial(IPAddress address, int port, CancellationToken cancel)
         {
             var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {
-                await socket.ConnectAsync(address, port).ConfigureAwait(false);
+                using (cancel.Register(socket.Dispose)) await socket.ConnectAsync(address, port).ConfigureAwait(false);
                 return socket;
             }
             catch

@@ -3,6 +3,7 @@
 #nullable enable
 using System;
 using System.Net.Sockets;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Troupe
@@ -13,12 +14,13 @@ namespace Troupe
         /// <summary>How long the gate has to read the last frames before the connection is gone.</summary>
         internal static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
+        private readonly CancellationTokenSource closed = new CancellationTokenSource();
         private readonly Task<Socket> dialing;
         private Socket? socket;
         private byte[] unsent = Array.Empty<byte>();
         private int waiting; // bytes of unsent
 
-        internal TcpTransport(string host, int port) { dialing = Dialer.Dial(host, port); }
+        internal TcpTransport(string host, int port) { dialing = Dialer.Dial(host, port, closed.Token); }
 
         public string? Error { get; private set; }
 
@@ -83,6 +85,7 @@ namespace Troupe
         {
             if (socket == null)
             {
+                closed.Cancel();
                 _ = dialing.ContinueWith(d => { if (d.Status == TaskStatus.RanToCompletion) d.Result.Dispose(); else _ = d.Exception; }, TaskScheduler.Default);
                 return;
             }

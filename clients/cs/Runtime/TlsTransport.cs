@@ -4,6 +4,7 @@
 using System;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Troupe
@@ -14,9 +15,9 @@ namespace Troupe
         private readonly string host;
         private readonly int port;
         private readonly object sync = new object();
+        private readonly CancellationTokenSource aborted = new CancellationTokenSource();
         private Socket? socket;
         private SslStream? stream;
-        private bool aborted;
 
         internal TlsTransport(string host, int port)
         {
@@ -27,11 +28,11 @@ namespace Troupe
 
         protected override async Task Opening()
         {
-            var dialed = await Dialer.Dial(host, port).ConfigureAwait(false);
+            var dialed = await Dialer.Dial(host, port, aborted.Token).ConfigureAwait(false);
             lock (sync)
             {
                 socket = dialed;
-                if (aborted) dialed.Dispose();
+                if (aborted.IsCancellationRequested) dialed.Dispose();
             }
             stream = new SslStream(new NetworkStream(dialed), false);
             await stream.AuthenticateAsClientAsync(host).ConfigureAwait(false);
@@ -49,11 +50,8 @@ namespace Troupe
 
         protected override void Abort()
         {
-            lock (sync)
-            {
-                aborted = true;
-                socket?.Dispose();
-            }
+            aborted.Cancel();
+            lock (sync) socket?.Dispose();
         }
     }
 }

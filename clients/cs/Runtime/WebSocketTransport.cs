@@ -12,6 +12,7 @@ namespace Troupe
     internal sealed class WebSocketTransport : StreamTransport
     {
         private readonly ClientWebSocket socket = new ClientWebSocket();
+        private readonly CancellationTokenSource aborted = new CancellationTokenSource();
         private readonly Uri url;
 
         internal WebSocketTransport(Uri url)
@@ -22,7 +23,7 @@ namespace Troupe
             Begin();
         }
 
-        protected override Task Opening() => socket.ConnectAsync(url, CancellationToken.None);
+        protected override Task Opening() => socket.ConnectAsync(url, aborted.Token);
 
         protected override async ValueTask<int> Read(Memory<byte> into)
         {
@@ -39,6 +40,10 @@ namespace Troupe
 
         protected override Task Finish() => socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, "", CancellationToken.None);
 
-        protected override void Abort() => socket.Dispose();
+        protected override void Abort()
+        {
+            aborted.Cancel(); // Dispose alone does not end a handshake
+            socket.Dispose();
+        }
     }
 }

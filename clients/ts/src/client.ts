@@ -39,6 +39,10 @@ export interface Options {
   onState?: (state: State) => void;
   /** Milliseconds a call may take. Defaults to 10,000. */
   callTimeout?: number;
+  /** Milliseconds for login, including the body of its answer; then the client tries again. Defaults to 15,000. */
+  loginTimeout?: number;
+  /** Milliseconds from opening a connection to the gate's welcome, including all handshakes. Defaults to 15,000. */
+  connectTimeout?: number;
   /** Bounds of the pause between attempts, in milliseconds. Default to 100 and 5,000. */
   backoffMin?: number;
   backoffMax?: number;
@@ -147,6 +151,7 @@ export class Client {
   private maxFrame = 64 << 10;
   private beat: ReturnType<typeof setInterval> | undefined;
   private awake: ReturnType<typeof setTimeout> | undefined;
+  private watchdog: ReturnType<typeof setTimeout> | undefined; // of the login, or of the connection until its welcome
   private retry: ReturnType<typeof setTimeout> | undefined;
   private readonly device: string;
   private readonly now = steady();
@@ -220,11 +225,25 @@ export class Client {
     }
   }
 
+  /** login asks for a ticket, and ignores an answer that comes too late. */
+  private async login(): Promise<Ticket> {
+    const late = new Promise<never>((_, reject) => this.watch(this.options.loginTimeout, () => reject(new Error("no answer in time"))));
+    try {
+      return await Promise.race([late, Promise.resolve(this.options.login()).then(ticketOf)]);
+    } finally {
+      clearTimeout(this.watchdog);
+    }
+  }
+
+  private watch(ms: number | undefined, expired: () => void) {
+    this.watchdog = setTimeout(expired, Math.min(ms ?? 15_000, LONGEST));
+  }
+
   private async connect() {
     if (this.ended) return;
     try {
       if (!this.ticket) {
-        this.ticket = await ticketOf(await this.options.login());
+        this.ticket = await this.login();
         this.url = this.ticket.url;
       }
     } catch (err) {
@@ -247,7 +266,7 @@ export class Client {
     this.heard = this.now();
     const splitter = new Splitter();
     let bye: Goodbye | undefined;
-    const watchdog = setTimeout(() => this.drop(socket, bye, "no welcome"), 15_000);
+    this.watch(this.options.connectTimeout, () => this.drop(socket, bye, "no welcome"));
     socket.onopen = () => {
       const resume = this.token !== "";
       socket.send(encodeHello({
@@ -267,7 +286,7 @@ export class Client {
             this.drop(socket, bye, "goodbye");
             return;
           }
-          if (message.kind === "welcome") clearTimeout(watchdog);
+          if (message.kind === "welcome") clearTimeout(this.watchdog);
           this.handle(message, payload.length);
         }
         // Browsers hold back the timers of hidden pages, but not this.
@@ -278,9 +297,9 @@ export class Client {
         else this.drop(socket, bye, String(err));
       }
     };
-    socket.onclose = () => { clearTimeout(watchdog); this.drop(socket, bye, "connection lost"); };
+    socket.onclose = () => this.drop(socket, bye, "connection lost");
     // onclose follows, except on Node.js 20 when there was no connection yet.
-    socket.onerror = () => { if (socket.readyState === 3) { clearTimeout(watchdog); this.drop(socket, bye, "connection lost"); } };
+    socket.onerror = () => { if (socket.readyState === 3) this.drop(socket, bye, "connection lost"); };
   }
 
   /** drop gives one connection up and decides what next, once per connection. */
@@ -291,6 +310,7 @@ export class Client {
     this.ready = false;
     clearInterval(this.beat);
     clearTimeout(this.awake);
+    clearTimeout(this.watchdog);
     socket.close();
     if (was && this.now() - this.since > LASTING) this.attempts = 0;
     if (bye) why = bye.text || reasonName(bye.reason);
@@ -453,6 +473,7 @@ export class Client {
     clearInterval(this.beat);
     clearTimeout(this.awake);
     clearTimeout(this.retry);
+    clearTimeout(this.watchdog);
     const socket = this.socket;
     this.socket = undefined;
     socket?.close();
