@@ -15,13 +15,13 @@ import (
 type Identity struct {
 	// Player is the actor that requests without a route go to.
 	Player troupe.Ref
-	// Device is what the client's hello said, at most 64 bytes. Informational,
-	// except that resume tokens are bound to it.
+	// Device is what the client's hello said, at most 64 bytes. Resume tokens are bound to it,
+	// and a login is never refused as a duplicate of a session of the same device.
 	Device string
 	// Level is the caller's rank, for methods marked //troupe:level and Config.Authorize.
 	Level int32
-	// Issued is the login token's Claims.Issued. A login that was held up on
-	// its way does not end the session of one that was begun after it. 0: the
+	// Issued is the login token's Claims.Issued. A login that was held up on its way does not
+	// end the session of one that was begun after it and opened less than 2 s ago. 0: the
 	// login that arrives last wins.
 	Issued int64
 	// ListEdits is true for a client of protocol version 2, which applies removals from

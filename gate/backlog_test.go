@@ -189,7 +189,7 @@ func TestMissingPushesAreTold(t *testing.T) {
 func TestPushesToASessionOnItsWay(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), nil)
 	s := newSession(g, 5, Identity{Player: player7})
-	_, err := g.expect(s.id, player7)
+	_, err := g.expect(s.id, player7, "")
 	require.NoError(t, err)
 	for i := range maxArrivalPushes + 3 {
 		_, err := g.Deliver(Push{Data: fmt.Append(nil, i)}, s.id)
@@ -207,7 +207,7 @@ func TestPushesToASessionOnItsWay(t *testing.T) {
 func TestPushOnItsWayIsACopy(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), nil)
 	s := newSession(g, 5, Identity{Player: player7})
-	_, err := g.expect(s.id, player7)
+	_, err := g.expect(s.id, player7, "")
 	require.NoError(t, err)
 	data := []byte("first")
 	require.NoError(t, g.deliverBatch(&batchArgs{Items: []batchItem{{Sessions: []uint64{s.id}, Event: 1, Data: data}}}))

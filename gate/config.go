@@ -101,7 +101,7 @@ type DuplicatePolicy int
 // The policies. ReplaceOld is the default.
 const (
 	ReplaceOld DuplicatePolicy = iota // the older session ends
-	RefuseNew                         // the newer login fails while the older is connected
+	RefuseNew                         // the newer login fails while the older is connected; see Presence.RefuseSecond
 )
 
 // SlowPolicy decides what happens to clients that do not read fast enough; see
@@ -298,6 +298,8 @@ func (c *Config) validate() error {
 	}
 	if c.TLS == nil {
 		c.Limits = c.Limits.behindProxy()
+	} else {
+		c.TLS = withoutHTTP2(c.TLS)
 	}
 	c.Limits, c.Timeouts = c.Limits.withDefaults(), c.Timeouts.withDefaults()
 	return nil

@@ -233,10 +233,13 @@ var wakeMethod = &troupe.Method[wakeArgs, struct{}]{
 // hasArgs asks whether the node's gate has a session.
 type hasArgs struct {
 	Session uint64 `troupe:"1"`
+	// Probe: the gate finds out whether the client is still there.
+	Probe bool `troupe:"2"`
 }
 
 type hasReply struct {
-	Has bool `troupe:"1"`
+	Has    bool     `troupe:"1"`
+	Client liveness `troupe:"2"`
 }
 
 // GateCall implements troupe.GateCall.
@@ -245,8 +248,9 @@ func (hasArgs) GateCall() {}
 var hasMethod = &troupe.Method[hasArgs, hasReply]{
 	MethodInfo: troupe.MethodInfo{Name: "Has", Number: 2},
 	Invoke: func(_ context.Context, self any, args *hasArgs, reply *hasReply) error {
-		c, ok := troupe.Service[*Cluster](self.(*hearActor))
-		reply.Has = ok && c.has(args.Session)
+		if c, ok := troupe.Service[*Cluster](self.(*hearActor)); ok {
+			*reply = c.has(*args)
+		}
 		return nil
 	},
 }

@@ -195,7 +195,7 @@ func (g *Gate) admit(s *session) error {
 	if a := g.arriving[s.id]; a != nil {
 		s.entered = a.entered
 	} else {
-		if err := g.roomLocked(s.who.Player); err != nil {
+		if err := g.roomLocked(s.who.Player, s.who.Device); err != nil {
 			return err
 		}
 		g.entered++
@@ -208,13 +208,19 @@ func (g *Gate) admit(s *session) error {
 }
 
 // roomLocked reports why there may not be another session of a player.
-func (g *Gate) roomLocked(player troupe.Ref) error {
+func (g *Gate) roomLocked(player troupe.Ref, device string) error {
 	old := g.players[player]
 	switch {
 	case old == nil && over(len(g.sessions)+len(g.arriving)+1, g.cfg.Limits.Sessions):
 		return errBusy
-	case old != nil && g.cfg.OnDuplicate == RefuseNew && old.online():
-		return ErrDuplicate
+	case old != nil && g.cfg.OnDuplicate == RefuseNew && !sameDevice(old.who.Device, device):
+		switch old.probe() {
+		case clientAlive:
+			return ErrDuplicate
+		case clientProbed:
+			return errBusy
+		case clientMissing:
+		}
 	}
 	return nil
 }
@@ -280,7 +286,7 @@ func (l *link) refuse(bye frame.Goodbye) {
 	if _, err := l.conn.Write(bye.Append(nil)); err != nil {
 		return
 	}
-	if l.conn.CloseWrite() == nil {
+	if l.conn.End(bye.Reason) == nil {
 		l.discard()
 	}
 }

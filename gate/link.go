@@ -31,8 +31,8 @@ type transport interface {
 	TryWrite(p []byte) bool
 	SetReadDeadline(t time.Time) error
 	SetWriteDeadline(t time.Time) error
-	// CloseWrite ends the writing half, so that the peer can read the rest.
-	CloseWrite() error
+	// End ends the writing half after a goodbye with that reason, so that the peer can read the rest.
+	End(why frame.Reason) error
 	Close() error
 	RemoteAddr() net.Addr
 	// Name is "tcp" or "websocket".
@@ -83,9 +83,10 @@ type link struct {
 	absences atomic.Uint32
 
 	// Guarded by s.mu.
-	writing bool   // a writer runs, or may not run any more
-	closing bool   // the goodbye is on its way
-	final   []byte // the goodbye
+	writing bool         // a writer runs, or may not run any more
+	closing bool         // the goodbye is on its way
+	final   []byte       // the goodbye
+	why     frame.Reason // of the goodbye; constant once closing is set
 }
 
 // begin has the link read from now on. It counts in g.wg.
@@ -251,7 +252,7 @@ func (l *link) sayGoodbyeLocked(out *outbox, bye frame.Goodbye) {
 	if l.closing {
 		return
 	}
-	l.closing = true
+	l.closing, l.why = true, bye.Reason
 	switch bye.Reason {
 	case frame.ReasonMove:
 	case frame.ReasonKicked:
@@ -279,7 +280,7 @@ func (l *link) write(buf []byte) []byte {
 		l.setWriteDeadline(len(batch))
 		_, err := l.conn.Write(batch)
 		if err == nil && last {
-			err = l.conn.CloseWrite()
+			err = l.conn.End(l.why)
 		}
 		if err != nil {
 			_ = l.conn.Close() // the reader sees it and detaches

@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 const (
@@ -76,7 +79,9 @@ func (p *greeterPool) give(conn net.Conn) {
 func (p *greeterPool) run(conn net.Conn) {
 	defer p.g.wg.Done()
 	for conn != nil {
-		p.serve(conn)
+		if m, ok := conn.(*meteredConn); !ok || m.admitLate() {
+			p.serve(conn)
+		}
 		conn = nil
 		if p.spare.Add(1) <= spareGreeters {
 			conn = <-p.next
@@ -142,7 +147,7 @@ func (c *streamConn) TryWrite(p []byte) bool {
 	return ok && m.tryWrite(p)
 }
 
-func (c *streamConn) CloseWrite() error {
+func (c *streamConn) End(frame.Reason) error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
@@ -166,7 +171,7 @@ func (g *Gate) listen(l net.Listener) (*limitedListener, error) {
 	return limited, nil
 }
 
-// A limitedListener drops connections over the per-address limits right after
+// A limitedListener drops TCP connections over the per-address limits right after
 // accept, before a byte is read or a buffer made, and survives errors that
 // pass. Its connections count their bytes.
 type limitedListener struct {
@@ -202,17 +207,16 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			_ = conn.Close()
 			continue
 		}
-		ip := ""
-		if lim := &l.g.cfg.Limits; lim.ConnsPerIP >= 0 || lim.HandshakesPerIP > 0 {
-			ip = remoteIP(conn.RemoteAddr())
-		}
-		if ip != "" && !l.g.ips.enter(ip, time.Now(), l.g.cfg.Limits) {
-			l.g.refused("address", "too many connections from one address, see Limits.ConnsPerIP and HandshakesPerIP, which a proxy or load balancer needs larger or off (-1)", "address", ip)
-			_ = conn.Close()
-			continue
-		}
 		l.g.open.Add(1)
-		m := &meteredConn{Conn: l.g.readers.pollable(conn), g: l.g, ip: ip}
+		m := &meteredConn{Conn: l.g.readers.pollable(conn), g: l.g}
+		switch conn.(type) {
+		case *net.TCPConn, watchedConn:
+			if !m.admit() {
+				continue
+			}
+		default:
+			m.late = true
+		}
 		if tcp, ok := conn.(syscall.Conn); ok { // or what wraps one
 			if m.raw, err = tcp.SyscallConn(); err == nil {
 				// Not Write: a client that reads nothing for a while, as in the background of a
@@ -251,8 +255,43 @@ type meteredConn struct {
 	g     *Gate
 	raw   syscall.RawConn // nil: there is none, or a watchedConn
 	ip    string          // empty: addresses are not counted
+	late  bool            // the limits per address are left to admitLate
 	rate  bucket          // owned by the reading goroutine
 	close sync.Once
+}
+
+// admit applies the limits per address, and closes a connection that exceeds them.
+func (c *meteredConn) admit() bool {
+	lim := &c.g.cfg.Limits
+	if lim.ConnsPerIP < 0 && lim.HandshakesPerIP <= 0 {
+		return true
+	}
+	ip := remoteIP(c.RemoteAddr())
+	if ip != "" && !c.g.ips.enter(ip, time.Now(), *lim) {
+		c.g.refused("address", "too many connections from one address, see Limits.ConnsPerIP and HandshakesPerIP, which a proxy or load balancer needs larger or off (-1)", "address", ip)
+		_ = c.Close()
+		return false
+	}
+	c.ip = ip
+	return true
+}
+
+// admitLate is admit on the connection's own goroutine. A listener for the PROXY protocol reads
+// its header in RemoteAddr, which must not hold up the accept loop.
+func (c *meteredConn) admitLate() bool {
+	if !c.late {
+		return true
+	}
+	ctx, cancel := within(c.g.ctx, c.g.cfg.Timeouts.Handshake)
+	defer cancel()
+	stop := context.AfterFunc(ctx, func() { _ = c.Conn.Close() })
+	c.RemoteAddr()
+	if !stop() {
+		c.g.metrics.Refused("no hello")
+		_ = c.Close()
+		return false
+	}
+	return c.admit()
 }
 
 // Read reads, then pauses as long as the byte rate is exceeded.

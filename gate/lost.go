@@ -82,29 +82,34 @@ func (p *Presence) lost(from troupe.Caller) bool {
 	return false
 }
 
-// gateHas asks a gate whether it has a session, or knows where it went. answers is false
-// when the gate says nothing.
-func gateHas(from troupe.Caller, s SessionRef) (has, answers bool) {
+// gateHas asks a gate whether it has a session, or knows where it went, and with probe whether
+// its client is still there. answers is false when the gate says nothing.
+func gateHas(from troupe.Caller, s SessionRef, probe bool) (reply hasReply, answers bool) {
 	c, ok := troupe.Service[*Cluster](from)
 	if !ok {
-		return true, true
+		return hasReply{Has: true}, true
 	}
+	args := hasArgs{Session: s.ID, Probe: probe}
 	if s.Gate == c.node.Name() {
-		return c.has(s.ID), true
+		return c.has(args), true
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: s.Gate})
-	reply, err := troupe.Invoke(ctx, to, hasMethod, hasArgs{Session: s.ID})
-	return reply.Has, err == nil
+	reply, err := troupe.Invoke(ctx, to, hasMethod, args)
+	return reply, err == nil
 }
 
-// has reports whether the local gate has a session, or knows where it went.
-func (c *Cluster) has(session uint64) bool {
+// has answers gateHas for the local gate.
+func (c *Cluster) has(args hasArgs) (reply hasReply) {
 	g := c.local()
 	if g == nil {
-		return false
+		return reply
 	}
-	_, moved := g.movedTo(session)
-	return moved || g.find(session) != nil
+	_, moved := g.movedTo(args.Session)
+	s := g.find(args.Session)
+	if reply.Has = moved || s != nil; s != nil && args.Probe {
+		reply.Client = s.probe()
+	}
+	return reply
 }

@@ -66,13 +66,13 @@ const maxArrivalPushes = 1024
 // expect announces that a player's session is being fetched, and keeps room for it:
 // when its gate has given it up it has to find its place. The error is errBusy if there is
 // none, and errMoving if it is being fetched already, or has come. The caller closes over.
-func (g *Gate) expect(id uint64, player troupe.Ref) (*arrival, error) {
+func (g *Gate) expect(id uint64, player troupe.Ref, device string) (*arrival, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.arriving[id] != nil || g.sessions[id] != nil {
 		return nil, errMoving
 	}
-	if err := g.roomLocked(player); err != nil {
+	if err := g.roomLocked(player, device); err != nil {
 		return nil, err
 	}
 	if g.arriving == nil {

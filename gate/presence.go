@@ -30,13 +30,19 @@ type Presence struct {
 	// Otherwise the newer login replaces the older. While the gate of the first
 	// does not answer, the second is told to try again; the actor's turn waits for
 	// that answer, for half a second at most.
+	//
+	// A login that names the same Device replaces the first all the same. So does any login if
+	// the first client is silent and does not answer the gate's probe within 3 s; until then the
+	// second is told to try again.
 	RefuseSecond bool
 
 	session  SessionRef
-	looking  bool  // a timer will look whether the session was heard of
-	heard    bool  // since the last look
-	silence  int   // looks in a row that found that it was not
-	issued   int64 // of the session's login
+	looking  bool      // a timer will look whether the session was heard of
+	heard    bool      // since the last look
+	silence  int       // looks in a row that found that it was not
+	issued   int64     // of the session's login
+	opened   time.Time // of the Opened event of the session; zero: before this activation
+	device   string
 	online   bool
 	asked    time.Time // when the gates were asked for the session
 	waiting  []Push
@@ -76,7 +82,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 			_ = p.session.replace(from) // its gate may be gone: that ends it, too
 		}
 		if !same {
-			p.missed = 0 // the client begins anew
+			p.missed, p.opened = 0, time.Now() // the client begins anew
 		}
 		p.set(from, e)
 	case Moved, Online, Alive:
@@ -114,13 +120,15 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 // refuse returns why a second session may not take the place of the first.
 func (p *Presence) refuse(from troupe.Caller, e SessionEvent) error {
 	late := p.overtook(e.Identity.Issued)
-	if !late && (!p.RefuseSecond || !p.online) {
+	if !late && (!p.RefuseSecond || !p.online || sameDevice(p.device, e.Identity.Device)) {
 		return nil
 	}
-	switch has, answers := gateHas(from, p.session); {
-	case answers && !has:
+	switch reply, answers := gateHas(from, p.session, !late); {
+	case answers && !reply.Has:
 		return nil // the gate has begun anew, or word of the end got lost
-	case answers || late:
+	case answers && reply.Client == clientMissing:
+		return nil
+	case answers && reply.Client == clientAlive || late:
 		return ErrDuplicate
 	}
 	return errSilent
@@ -131,17 +139,21 @@ func (p *Presence) refuse(from troupe.Caller, e SessionEvent) error {
 // disagree.
 const overtaken = time.Minute
 
-// overtook reports whether the session is of a later login than one issued then.
+// racing is how long after its start a session wins against a login with an older token. After
+// that it is established, and the next login is the later one, whatever the clocks say.
+const racing = 2 * time.Second
+
+// overtook reports whether the session is of a later login that raced with one issued then.
 func (p *Presence) overtook(issued int64) bool {
 	late := p.issued - issued
-	return issued != 0 && late > 0 && late < overtaken.Milliseconds()
+	return issued != 0 && late > 0 && late < overtaken.Milliseconds() && time.Since(p.opened) < racing
 }
 
 // set notes the session and sends what waited for it.
 func (p *Presence) set(from troupe.Caller, e SessionEvent) {
 	s, former := e.Session, p.session
 	p.session, p.online, p.edits = s, true, e.Identity.ListEdits
-	p.heard, p.silence = true, 0
+	p.heard, p.silence, p.device = true, 0, e.Identity.Device
 	p.lookAfter(from)
 	p.issued = max(p.issued, e.Identity.Issued)
 	switch {

@@ -62,7 +62,7 @@ func (l *link) heardLocked(seq uint64) error {
 	if s.link != l {
 		return errDetached
 	}
-	s.serial = s.issued
+	s.serial, s.pulse.silent = s.issued, 0
 	if seq == 0 {
 		return nil
 	}

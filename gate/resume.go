@@ -99,7 +99,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		if holder == "" {
 			holder = c.Gate
 		}
-		if came, err = g.expect(c.Session, c.Player); err == nil {
+		if came, err = g.expect(c.Session, c.Player, c.Device); err == nil {
 			if s, err = g.fetch(ctx, c, holder); err != nil {
 				close(came.over)
 			}

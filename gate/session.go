@@ -48,6 +48,7 @@ type session struct {
 	expires  time.Time // when an offline session ends
 	announce time.Time // when the next Alive event is due
 	behind   backlog   // what out has over the limits
+	pulse    pulse
 	sources  sources
 	out      outbox
 	moved    sync.Cond // signals: inbox has room, worker stopped, link or state changed
@@ -124,7 +125,7 @@ func (s *session) attach(l *link, serial, last uint64) error {
 }
 
 func (s *session) attachLocked(l *link, resumed bool) {
-	s.link, l.s = l, s
+	s.link, l.s, s.pulse = l, s, pulse{}
 	s.stats.transport, s.stats.remote = l.conn.Name(), l.conn.RemoteAddr()
 	s.stats.connections++
 	s.moved.Broadcast()
@@ -261,11 +262,18 @@ func (s *session) upkeep(now time.Time) {
 	if due {
 		s.announce = now.Add(s.g.cfg.Timeouts.Announce)
 	}
+	var idle *wsConn
+	if s.link != nil && s.pulse.tick() {
+		idle, _ = s.link.conn.(*wsConn)
+	}
 	renew := s.state == sessionOpen && s.link != nil && s.sources.renew(now)
 	keepsUp := !s.missed && !s.skipped && s.behind.bytes == 0 && s.g.cfg.Limits.backlogWith(&s.out, 0) == 0
 	s.mu.Unlock()
 	if !keepsUp {
 		s.tellMissed()
+	}
+	if idle != nil {
+		s.g.goUnlessStopped(idle.ping)
 	}
 	if renew {
 		s.renewViewers(now)

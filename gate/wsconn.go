@@ -9,6 +9,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 // wsConn is a WebSocket as a transport: the payloads of its binary messages
@@ -82,7 +84,10 @@ func (c *wsConn) finish() {
 	if c.patience > 0 {
 		_ = c.SetWriteDeadline(time.Now().Add(c.patience))
 	}
-	_, err := c.Conn.Write(b)
+	var err error
+	if !c.ended { // else this is the client's answer to End
+		_, err = c.Conn.Write(b)
+	}
 	c.ended = true
 	c.writing.Unlock()
 	if err == nil && c.linger > 0 && c.CloseWrite() == nil {
@@ -147,7 +152,9 @@ func (c *wsConn) sendAnswers() {
 		if c.patience > 0 {
 			_ = c.SetWriteDeadline(time.Now().Add(c.patience))
 		}
-		_, _ = c.Conn.Write(b) // if it fails, so does reading
+		if !c.ended {
+			_, _ = c.Conn.Write(b) // if it fails, so does reading
+		}
 		c.writing.Unlock()
 	}
 }
@@ -158,8 +165,44 @@ func (c *wsConn) asked() bool {
 	return len(c.answers) > 0
 }
 
-// CloseWrite leaves the closing handshake to the client, which has just read a
-// goodbye.
+// ping sends a WebSocket ping, which keeps a proxy from closing an idle connection. It may block.
+func (c *wsConn) ping() {
+	c.mu.Lock()
+	c.answers = wsHeader(c.answers, wsPing, 0)
+	c.mu.Unlock()
+	c.sendAnswers()
+}
+
+// End sends the closing frame behind a goodbye, under the goodbye's write deadline.
+func (c *wsConn) End(why frame.Reason) error {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	if !c.ended {
+		c.ended = true
+		if _, err := c.Conn.Write(binary.BigEndian.AppendUint16(wsHeader(nil, wsClose, 2), closeCode(why))); err != nil {
+			return err
+		}
+	}
+	return c.CloseWrite()
+}
+
+// closeCode returns the status code that follows a goodbye.
+func closeCode(why frame.Reason) uint16 {
+	switch why {
+	case frame.ReasonMove, frame.ReasonShutdown, frame.ReasonTimeout:
+		return wsGoingAway
+	case frame.ReasonProtocol, frame.ReasonVersion:
+		return wsProtocolError
+	case frame.ReasonDenied, frame.ReasonDuplicate, frame.ReasonSlow, frame.ReasonFlood:
+		return wsPolicy
+	case frame.ReasonBusy:
+		return wsTryLater
+	default:
+		return wsNormal
+	}
+}
+
+// CloseWrite ends the writing half of the connection below.
 func (c *wsConn) CloseWrite() error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()

@@ -30,15 +30,19 @@ const (
 // Why a WebSocket is closed: RFC 6455, section 7.4.1.
 const (
 	wsNormal        = 1000
+	wsGoingAway     = 1001
 	wsProtocolError = 1002
 	wsNoStatus      = 1005
 	wsPolicy        = 1008
+	wsTryLater      = 1013
 )
 
-// maxFragments is how many fragments a WebSocket message may have: those of the
-// largest frame in pieces of 256 bytes. Empty ones cost their sender two bytes and us a look
-// at each.
-const maxFragments = 256
+// A WebSocket message may have maxFragments fragments, and one more for each fragmentBytes that it
+// has brought so far. Empty ones cost their sender six bytes and us a look at each.
+const (
+	maxFragments  = 256
+	fragmentBytes = 16
+)
 
 // errWSFrame: the client has sent what no client may send.
 var errWSFrame = errors.New("gate: malformed WebSocket frame")
@@ -152,7 +156,7 @@ func (f *wsFrames) begin() error {
 		f.message, f.fragments = 0, 0
 	}
 	f.fragments++
-	if f.fragments > maxFragments {
+	if f.fragments > maxFragments+f.message/fragmentBytes {
 		return protocolError("message in too many fragments")
 	}
 	if length > uint64(f.most-f.message) {

@@ -36,12 +36,13 @@ func appendWSFrame(b []byte, final bool, opcode byte, length int) []byte {
 	return append(b, make([]byte, 4+length)...)
 }
 
-// TestFragmentCount: whatever the lengths and however the bytes arrive, a
-// message of maxFragments passes and one more does not.
+// TestFragmentCount: whatever the lengths and however the bytes arrive, a message of maxFragments
+// passes, and further fragments pass only if the message has brought enough bytes.
 func TestFragmentCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		lengths := rapid.SampledFrom([]int{0, 1, 125, 126, 127, 1 << 16})
-		fragments := rapid.IntRange(1, maxFragments+1).Draw(t, "fragments")
+		fragments := maxFragments + 50 - rapid.IntRange(0, maxFragments+49).Draw(t, "fewer fragments")
+		size, tooMany := 0, false
 		limits := Limits{}.withDefaults()
 		f := wsFrames{limits: &limits, now: func() time.Time { return time.Unix(1, 0) }, most: 1 << 30}
 		var stream []byte
@@ -60,6 +61,8 @@ func TestFragmentCount(t *testing.T) {
 			if i%64 == 0 {
 				length = lengths.Draw(t, "length")
 			}
+			tooMany = tooMany || i >= maxFragments+size/fragmentBytes
+			size += length
 			stream = appendWSFrame(stream, i == fragments-1, opcode, length)
 		}
 		var err error
@@ -68,7 +71,7 @@ func TestFragmentCount(t *testing.T) {
 			_, err = f.decode(stream[:n])
 			stream = stream[n:]
 		}
-		if (err != nil) != (fragments > maxFragments) {
+		if (err != nil) != tooMany {
 			t.Fatalf("%d fragments: %v", fragments, err)
 		}
 	})
@@ -183,4 +186,18 @@ func TestWebSocketAnswers(t *testing.T) {
 			require.Equal(t, row.out, string(f.answers))
 		})
 	}
+}
+
+// TestLargeMessageInSmallFragments: the number of fragments grows with Limits.FrameBytes.
+func TestLargeMessageInSmallFragments(t *testing.T) {
+	const fragments, size = 8000, 125
+	limits := Limits{FrameBytes: 1 << 20}.withDefaults()
+	f := wsFrames{limits: &limits, now: time.Now, most: limits.FrameBytes}
+	stream := appendWSFrame(nil, false, wsBinary, size)
+	for i := 2; i <= fragments; i++ {
+		stream = appendWSFrame(stream, i == fragments, wsContinued, size)
+	}
+	n, err := f.decode(stream)
+	require.NoError(t, err)
+	require.Equal(t, fragments*size, n)
 }

@@ -249,6 +249,7 @@ func (rule wsRule) check(t *testing.T) {
 		require.True(t, errors.Is(err, io.EOF), "%v", err)
 	}
 	require.Equal(t, rule.end, heard.end)
+	require.Equal(t, rule.end == saysGoodbye, heard.closed)
 	require.Equal(t, rule.echo, heard.echo)
 	require.Equal(t, rule.pongs, heard.pongs)
 }
@@ -260,6 +261,7 @@ type wsHeard struct {
 	echo    string
 	pongs   []string
 	end     uint16
+	closed  bool // a Close frame has followed the goodbye
 }
 
 // until reads frames, which a server does not mask, until done or the end.
@@ -290,6 +292,8 @@ func (h *wsHeard) until(done func() bool) error {
 
 func (h *wsHeard) hear(first byte, payload []byte) error {
 	switch {
+	case h.end == saysGoodbye && first == aClose && !h.closed:
+		h.closed = true
 	case h.end != 0:
 		return fmt.Errorf("%x %q after the end", first, payload)
 	case first == aPong:

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"crypto/tls"
+	"slices"
+)
+
+// withoutHTTP2 returns a configuration that follows cfg but never negotiates HTTP/2, which a gate
+// does not speak. It decides in each handshake: an http.Server that shares cfg adds "h2" when it
+// starts, and cfg may choose another configuration for each client.
+func withoutHTTP2(cfg *tls.Config) *tls.Config {
+	outer := cfg.Clone()
+	outer.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		chosen := cfg
+		if cfg.GetConfigForClient != nil {
+			own, err := cfg.GetConfigForClient(hello)
+			if err != nil {
+				return nil, err
+			}
+			if own != nil {
+				chosen = own
+			}
+		}
+		if i := slices.Index(chosen.NextProtos, "h2"); i >= 0 {
+			chosen = chosen.Clone()
+			chosen.NextProtos = slices.DeleteFunc(slices.Clone(chosen.NextProtos), func(p string) bool { return p == "h2" })
+			chosen.NextProtos = slices.Insert(chosen.NextProtos, i, "http/1.1")
+		}
+		return chosen, nil
+	}
+	return outer
+}
