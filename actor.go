@@ -326,6 +326,12 @@ type Attachment interface {
 	Deactivate(ctx context.Context) error
 }
 
+// Starter is implemented by attachments that have work to do before the actor's first message.
+// Activated is called on the actor's turn, after OnActivate has succeeded.
+//
+// Used by packages that attach state to actors, such as flow; applications do not need it.
+type Starter interface{ Activated() }
+
 // Ender is implemented by attachments that want to know when the instance is gone:
 // deactivated, or lost by a panic, a failed OnActivate or the end of a lease.
 // InstanceEnded is called on the actor's turn, and must be quick.

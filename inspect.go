@@ -36,6 +36,11 @@ func (n *Node) Inspect() Inspector { return Inspector{n} }
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Context() context.Context { return i.node.base }
 
+// Clustered reports whether the node was configured with a cluster. It is known before Start.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) Clustered() bool { return i.node.cluster != nil }
+
 // Where returns the node on which an actor is active, as far as this one knows. It reports
 // false if there is none: the next message to a virtual actor would activate it.
 //

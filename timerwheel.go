@@ -71,6 +71,29 @@ func (a *Actor) After(d time.Duration, fn func(ctx context.Context)) Timer {
 	return t
 }
 
+// Housekeep is After for work that does not count as use of the actor. The timer does not keep a
+// virtual actor in memory, and its turn does not restart IdleAfter. Neither do calls of Do that
+// follow it before the next message or ordinary timer, such as the saving of documents. fn may
+// still run if the timer expires just before Stop. Stop the timer when the instance ends.
+//
+// Used by packages that attach state to actors, such as flow; applications do not need it.
+func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Timer {
+	a := of.actorBase()
+	c := a.cell
+	if c == nil {
+		return Timer{}
+	}
+	turn := func(ctx context.Context) {
+		c.extra().housekeeping = true
+		fn(ctx)
+	}
+	t := Timer{driver: c.kind.node.timers.driver}
+	t.place, t.gen = t.driver.Add(uint64(c.id), timerTarget{fn: func(context.Context) {
+		_ = a.Do(turn) // or the actor is gone
+	}}, d, 0, wheel.Skip)
+	return t
+}
+
 // Every calls fn on the actor's turn every period without drift: firing n is
 // due at start + n periods. A period of zero or less is refused with
 // ErrBadPeriod, a period below the node's WheelTick is raised to it.
@@ -294,6 +317,9 @@ func (c *cell) runDue(f timerFiring) {
 		return
 	}
 	c.kind.count(CountTimers, int64(n))
+	if x := c.ext.Load(); x != nil {
+		x.housekeeping = false
+	}
 	ran := 0
 	for ran < n && f.Timer.Generation() == f.Gen {
 		ran++

@@ -150,6 +150,7 @@ func (n *Node) giveTurn(t *runner) {
 func (c *cell) leaveTurn() {
 	c.turn = nil
 	if x := c.ext.Load(); x != nil && c.state == stateActive && c.kind.tracked() {
+		x.housekeeping = false
 		c.kind.lru.touch(c, x)
 	}
 	if c.sys.Load() != nil || !c.tryIdle() || c.sys.Load() != nil && c.tryAcquire() {

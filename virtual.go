@@ -180,7 +180,17 @@ func (c *cell) runActivate() (err error) {
 	}
 	ctx, cancel := c.hookContext()
 	defer cancel()
-	return a.OnActivate(ctx)
+	if err := a.OnActivate(ctx); err != nil {
+		return err
+	}
+	if x := c.ext.Load(); x != nil {
+		for _, att := range x.attachments {
+			if s, ok := att.(Starter); ok {
+				s.Activated()
+			}
+		}
+	}
+	return nil
 }
 
 // refuseFresh answers the message in t.env, if there is one, and everything
@@ -492,10 +502,11 @@ func (l *lru) touch(c *cell, x *cellExt) {
 	}
 }
 
-// touchAfterRun is touch, unless the run only served an Inspector: watching an actor must not
-// keep it in memory.
+// touchAfterRun is touch, unless the run only served an Inspector or Housekeep: neither may
+// keep an actor in memory.
 func (l *lru) touchAfterRun(c *cell, x *cellExt, turns int) {
-	if turns > 0 || !x.inspected || x.systemRuns > 0 {
+	x.housekeeping = x.housekeeping && turns == 0
+	if turns > 0 || !x.housekeeping && (!x.inspected || x.systemRuns > 0) {
 		l.touch(c, x)
 	}
 	x.inspected, x.systemRuns = false, 0
@@ -685,6 +696,8 @@ type lifeExt struct {
 	pending     int // off-turn work whose done has not run
 	stopping    *stopRequest
 	restarts    restartState
+	// housekeeping: there was no message and no ordinary timer since a turn of Housekeep.
+	housekeeping bool
 }
 
 // useExt is owned by the kind's lru, under its lock.
