@@ -19,7 +19,7 @@ type Box struct {
 	ID     string // unique in the chart; four letters in files that an editor writes
 	Note   string
 	Off    bool    // left out, as if it were not there
-	Weight float64 // of a child of pick; 0 is 1
+	Weight float64 // of a child of pick; 0 is 1, unless ZeroWeight is set
 	If     []Ask   // asked when the box begins
 	While  []Ask   // asked when it begins and at every step
 	Within string  // a time after which the box fails
@@ -41,6 +41,8 @@ type Box struct {
 	Times int     // of On and Repeat; 0 is once, and for ever
 	To    *Arg    // of Set
 	Add   *Arg    // of Set
+
+	ZeroWeight bool // the file says "weight": 0, so pick never chooses the box
 }
 
 // Ask is a question: a function that answers with yes or no, or a value to compare.

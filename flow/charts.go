@@ -10,8 +10,6 @@ import (
 	"log/slog"
 	"maps"
 	"math/rand/v2"
-	"os"
-	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -31,11 +29,15 @@ var (
 // Errors are the problems of charts that cannot run.
 type Errors []Problem
 
-// Error implements error: a line for each problem.
+// Error implements error: a line for each of the first 100 problems.
 func (e Errors) Error() string {
 	lines := []string{ErrCharts.Error()}
-	for _, p := range e {
+	const most = 100
+	for _, p := range e[:min(len(e), most)] {
 		lines = append(lines, p.String())
+	}
+	if len(e) > most {
+		lines = append(lines, fmt.Sprintf("and %d more", len(e)-most))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -48,7 +50,7 @@ type Config struct {
 	Palettes []Palette // of the packages whose functions charts call
 	Files    fs.FS     // charts of this build, such as an embed.FS; name.json, in folders
 	// Dir is a folder whose files take the place of those in Files, one by one. It need
-	// not exist.
+	// not exist. In a cluster, they run once they are applied: see Join.
 	Dir    string
 	Lists  []List
 	Zone   *time.Location // of "cron ..."; nil is time.Local
@@ -67,11 +69,11 @@ type book struct {
 	number uint64 // see Census
 	events map[reflect.Type]*Event
 
-	saving  sync.Mutex          // for Save
-	mu      sync.Mutex          // for Reload
-	built   map[string]*program // of the files
-	applied bool                // another version has taken their place
-	news    map[string][]string // charts that a version has changed, by its id
+	saving  sync.Mutex             // for Save
+	mu      sync.Mutex             // for Reload
+	source  atomic.Pointer[source] // nil before Join
+	built   map[string]*program    // that run while no version is applied
+	news    map[string][]string    // charts that a version has changed, by its id
 	entries atomic.Pointer[map[string]*entry]
 	changes atomic.Uint64 // of entries and of what they have
 	gone    posts         // saved runs whose chart there is not
@@ -79,8 +81,9 @@ type book struct {
 
 // entry is a chart by its name. Runs look here for its active version.
 type entry struct {
+	name   string
 	charts *Charts
-	active atomic.Pointer[program]
+	active atomic.Pointer[program] // nil: the node's version does not have the chart
 	*shared
 	mine *reading // of the charts of one actor
 }
@@ -107,39 +110,46 @@ func Open(cfg Config) (*Charts, error) {
 }
 
 // Reload reads the charts again. Runs go on with the new versions at their next step, unless
-// others were applied to the cluster (see Join).
+// only Apply changes what runs (see Join): then Reload just checks the charts.
 // If one chart cannot run, all stay as they are, and the error is an [Errors].
 func (c *Charts) Reload() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	programs, problems := c.build(c.parse(c.files()))
+	programs, problems := c.build(c.drafted(nil))
 	if wrong := slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
 		return Errors(wrong)
 	}
 	for _, p := range problems {
 		c.cfg.Logger.Warn("flow: a chart has a warning", "problem", p.String())
 	}
-	if c.built = programs; !c.applied {
+	if !c.Pinned() {
+		c.built = programs
 		c.activate(programs)
 	}
 	return nil
 }
 
-// activate makes runs go on with programs. The caller holds mu.
+// activate makes runs go on with programs, and removes all other charts. The caller holds mu.
 func (c *Charts) activate(programs map[string]*program) {
-	next := maps.Clone(*c.entries.Load()) // a chart that is gone runs on where it runs
-	for name, p := range programs {
-		e := next[name]
-		if e == nil {
-			e = &entry{charts: c, shared: new(shared)}
-			next[name] = e
-		}
-		if old := e.active.Load(); old == nil || old.version != p.version {
+	c.register(programs)
+	for name, e := range *c.entries.Load() {
+		if old, p := e.active.Load(), programs[name]; old == nil || p == nil || old.version != p.version {
 			e.active.Store(p)
+			e.told.Clear()
+		}
+	}
+	c.changes.Add(1)
+}
+
+// register gives each chart an entry, without activating it. The caller holds mu.
+func (c *Charts) register(programs map[string]*program) {
+	next := maps.Clone(*c.entries.Load())
+	for name := range programs {
+		if next[name] == nil {
+			next[name] = &entry{name: name, charts: c, shared: new(shared)}
 		}
 	}
 	c.entries.Store(&next)
-	c.changes.Add(1)
 }
 
 // build makes programs of charts, in which problems were found already.
@@ -156,6 +166,9 @@ func (c *Charts) build(sources map[string]*Source, problems []Problem) (map[stri
 func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]*Source, []Problem) {
 	sources := make(map[string]*Source, len(files))
 	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if files[name] == nil && len(problems) > 0 { // they say why it was not read
+			continue
+		}
 		s, err := Parse(files[name])
 		if err != nil {
 			p := Problem{Chart: name, Text: err.Error()}
@@ -174,49 +187,18 @@ func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]
 	return sources, problems
 }
 
-// files returns the text of the charts, and what is wrong with their names.
-func (c *Charts) files() (map[string][]byte, []Problem) {
-	files := make(map[string][]byte)
-	var problems []Problem
-	folders := []fs.FS{c.cfg.Files}
-	if c.cfg.Dir != "" {
-		if _, err := os.Stat(c.cfg.Dir); err == nil {
-			folders = append(folders, os.DirFS(c.cfg.Dir))
-		}
-	}
-	for _, folder := range folders {
-		if folder == nil {
-			continue
-		}
-		seen := make(map[string]string) // small letters: some systems do not tell them apart
-		err := fs.WalkDir(folder, ".", func(file string, entry fs.DirEntry, err error) error {
-			name, isChart := strings.CutSuffix(file, ".json")
-			if err != nil || entry.IsDir() || !isChart || strings.HasSuffix(name, ".try") || strings.HasPrefix(path.Base(file), ".") {
-				return err
-			}
-			if other := seen[strings.ToLower(name)]; other != "" {
-				problems = append(problems, Problem{Chart: name, Text: other + ".json differs from it in capital letters only"})
-				return nil
-			}
-			seen[strings.ToLower(name)] = name
-			files[name], err = fs.ReadFile(folder, file)
-			return err
-		})
-		if err != nil {
-			problems = append(problems, Problem{Text: err.Error()})
-		}
-	}
-	return files, problems
+// Names returns the names of the charts in the node's active version, in order.
+func (c *Charts) Names() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(*c.entries.Load())), func(name string) bool { return c.Version(name) == "" })
 }
-
-// Names returns the names of all charts, in order.
-func (c *Charts) Names() []string { return slices.Sorted(maps.Keys(*c.entries.Load())) }
 
 // Version returns that of a chart: the beginning of a hash of its canonical text, and of
 // those that it puts in; "" if there is no such chart.
 func (c *Charts) Version(chart string) string {
 	if e := (*c.entries.Load())[chart]; e != nil {
-		return e.active.Load().version
+		if p := e.active.Load(); p != nil {
+			return p.version
+		}
 	}
 	return ""
 }
@@ -224,18 +206,15 @@ func (c *Charts) Version(chart string) string {
 // event returns the event of a value; nil for a type that no palette has.
 func (c *Charts) event(value any) *Event { return c.events[reflect.TypeOf(value)] }
 
-func (c *Charts) find(chart, self string) (*entry, error) {
-	e := (*c.entries.Load())[chart]
-	if e == nil {
-		return nil, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
-	}
-	if p := e.active.Load(); p.self != self {
-		return nil, fmt.Errorf("%w: %q is for %s, not for %s", ErrNoChart, chart, p.self, self)
+// entry returns a chart and the version of it that is to run; p is nil if there is none.
+func (c *Charts) entry(chart string) (e *entry, p *program) {
+	if e = (*c.entries.Load())[chart]; e == nil {
+		return nil, nil
 	}
 	if c.of != nil {
 		e = c.of.entry(c, e)
 	}
-	return e, nil
+	return e, e.program()
 }
 
 // panicked hears that a chart function panicked in a box, which only the chart knows.
@@ -253,11 +232,14 @@ func (e *entry) failed(p *program, box string, err error) {
 // Begin begins a chart for a T, whose functions it calls. The chart does nothing before
 // its first Step.
 func Begin[T any](c *Charts, chart string) (*Run[T], error) {
-	e, err := c.find(chart, reflect.TypeFor[T]().Name())
-	if err != nil {
-		return nil, err
+	e, p := c.entry(chart)
+	if p == nil {
+		return nil, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
 	}
-	r := &Run[T]{run: e.program().begin()}
+	if self := reflect.TypeFor[T]().Name(); p.self != self {
+		return nil, fmt.Errorf("%w: %q is for %s, not for %s", ErrNoChart, chart, p.self, self)
+	}
+	r := &Run[T]{run: p.begin()}
 	r.run.from = e
 	return r, nil
 }

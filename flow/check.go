@@ -51,7 +51,10 @@ type builder struct {
 	funcs    map[string]map[string]*Func // by Self and name, former names too
 	events   map[string]*Event
 	lists    map[string][]Choice
+	tables   map[string]*choiceSet // of lists, by their types
 	problems []Problem
+	known    map[Problem]bool     // problems
+	hints    map[[2]string]string // by the kind of name, and the misspelt name
 
 	// Of the chart that is built:
 	p     *program
@@ -59,6 +62,7 @@ type builder struct {
 	self  string
 	scope string // "x7aa/" in a chart that box x7aa has put in
 	vars  map[string]slot
+	saved map[string]bool // the names of all variables in saved state
 	zone  *time.Location
 	used  []string // charts that it is made of
 	stack []string // those that are put into each other
@@ -75,6 +79,7 @@ type leap struct {
 
 func newBuilder(palettes []Palette, lists []List, zone *time.Location, sources map[string]*Source) *builder {
 	b := &builder{sources: sources, zone: zone, funcs: map[string]map[string]*Func{}, events: map[string]*Event{}, lists: map[string][]Choice{}}
+	b.tables, b.known, b.hints = map[string]*choiceSet{}, map[Problem]bool{}, map[[2]string]string{}
 	for _, p := range palettes {
 		for i := range p.Funcs {
 			f := &p.Funcs[i]
@@ -97,6 +102,7 @@ func newBuilder(palettes []Palette, lists []List, zone *time.Location, sources m
 		}
 	}
 	for _, l := range lists {
+		b.tables[l.Type] = &choiceSet{list: l.Choices}
 		if b.lists[l.Type] = l.Choices(); b.lists[l.Type] == nil {
 			b.lists[l.Type] = []Choice{}
 		}
@@ -109,7 +115,8 @@ func (b *builder) tell(box *Box, field string, warning bool, format string, args
 	if box != nil {
 		p.Box, p.What = box.ID, box.what()
 	}
-	if !slices.Contains(b.problems, p) {
+	if !b.known[p] {
+		b.known[p] = true
 		b.problems = append(b.problems, p)
 	}
 }
@@ -124,6 +131,7 @@ func (b *builder) build(name string) *program {
 	b.p = &program{chart: name, self: s.Self, byID: map[string]int32{}, moved: map[string]string{}}
 	b.chart, b.self, b.scope, b.jumps, b.full = name, s.Self, "", nil, false
 	b.used, b.stack = []string{name}, []string{name}
+	b.saved = map[string]bool{}
 	if b.funcs[s.Self] == nil {
 		b.wrong(nil, "self", "no functions for %q%s", s.Self, hint(s.Self, slices.Collect(maps.Keys(b.funcs))))
 	}
@@ -141,16 +149,22 @@ func (b *builder) build(name string) *program {
 	}
 	for i := range b.p.ops {
 		o := &b.p.ops[i]
-		b.p.asks = b.p.asks || o.kind == kindUntil || len(o.whiles) > 0
+		b.p.asks = b.p.asks || o.kind == kindUntil || len(o.whiles) > 0 || o.kind == kindDo && o.waits
+		if o.event != nil && !slices.Contains(b.p.events, o.event) {
+			b.p.events = append(b.p.events, o.event)
+		}
 		b.p.limits = b.p.limits || o.limit != 0
 		if o.parent >= 0 && b.p.ops[o.parent].kind == kindFirst && len(o.conds) > 0 {
 			b.p.ops[o.parent].urgent = append(b.p.ops[o.parent].urgent, urge{int32(i), 1 << o.bit, o.conds})
+			b.p.asks = true
 		}
 		b.p.ops[i].tidies = b.p.ops[i].tidies || b.p.ops[i].tidy
 	}
 	for _, m := range s.Moved {
 		b.p.moved[m.Name] = m.Arg.Text
-		if b.p.find(m.Arg.Text) < 0 && !slices.ContainsFunc(s.Moved, func(n Named) bool { return n.Name == m.Arg.Text }) {
+	}
+	for _, m := range s.Moved {
+		if _, movesOn := b.p.moved[m.Arg.Text]; b.p.find(m.Arg.Text) < 0 && !movesOn {
 			b.wrong(nil, "moved", "moved leads from %s to %q, which is no box", m.Name, m.Arg.Text)
 		}
 	}
@@ -170,6 +184,38 @@ func hint(word string, words []string) string {
 	return ""
 }
 
+// maxHints bounds the misspelt names for which one build searches the nearest name.
+const maxHints = 100
+
+// suggest is hint for the keys of names, which are all those of a kind.
+func suggest[T any](b *builder, kind, word string, names map[string]T) string {
+	key := [2]string{kind, word}
+	text, ok := b.hints[key]
+	if !ok && len(b.hints) < maxHints {
+		text = hint(word, slices.Collect(maps.Keys(names)))
+		b.hints[key] = text
+	}
+	return text
+}
+
+// variable finds a variable of the chart, or reports that there is none.
+func (b *builder) variable(x *Box, field, name string) (slot, bool) {
+	v, ok := b.vars[name]
+	if !ok {
+		b.wrong(x, field, "the chart has no variable %q%s", name, suggest(b, "variable of "+b.chart, name, b.vars))
+	}
+	return v, ok
+}
+
+// millis returns a time of a box in whole milliseconds, rounded up.
+func (b *builder) millis(x *Box, field string, d time.Duration) int64 {
+	ms := (d + time.Millisecond - 1).Milliseconds()
+	if d%time.Millisecond != 0 {
+		b.tell(x, field, true, "%s is %v, which is rounded up to %dms", field, d, ms)
+	}
+	return ms
+}
+
 // cell returns the next cell of the program.
 func (b *builder) cell() int32 {
 	b.p.cells++
@@ -180,8 +226,14 @@ func (b *builder) cell() int32 {
 func (b *builder) declare(vars []Named) {
 	b.vars = make(map[string]slot, len(vars))
 	for _, v := range vars {
-		s := slot{name: b.scope + v.Name}
+		s := slot{name: savedName(b.scope + v.Name)}
 		switch {
+		case strings.ContainsAny(v.Name, savedColon+savedRest):
+			b.wrong(nil, "vars."+v.Name, "variable %q has a control character in its name", v.Name)
+			continue
+		case b.saved[s.name]:
+			b.wrong(nil, "vars."+v.Name, "a variable of the outer chart is named %q, too: rename one of them", b.scope+v.Name)
+			continue
 		case v.Arg.Number:
 			s.typ = Float
 		case v.Arg.Truth:
@@ -190,7 +242,7 @@ func (b *builder) declare(vars []Named) {
 			b.wrong(nil, "vars."+v.Name, "variable %s is %s: only numbers and yes or no can be kept", v.Name, quote(v.Arg))
 			continue
 		}
-		b.vars[v.Name] = s
+		b.vars[v.Name], b.saved[s.name] = s, true
 	}
 }
 
@@ -198,19 +250,22 @@ func (b *builder) declare(vars []Named) {
 // that puts it in, whose arguments are looked up among the variables outside.
 func (b *builder) slots(vars []Named, box *Box, outside map[string]slot) []slot {
 	list := make([]slot, 0, len(vars))
+	given := map[string]Arg{}
+	if box != nil {
+		for _, n := range box.With {
+			given[n.Name] = n.Arg
+		}
+	}
 	for _, v := range vars {
 		s, ok := b.vars[v.Name]
 		if !ok {
 			continue
 		}
 		s.cell = b.cell()
-		value := v.Arg
-		if box != nil {
-			for _, given := range box.With {
-				if given.Name == v.Name {
-					value = given.Arg
-				}
-			}
+		b.cell() // for Value.rest
+		value, ok := given[v.Name]
+		if !ok {
+			value = v.Arg
 		}
 		inside := b.vars
 		b.vars = outside
@@ -222,10 +277,13 @@ func (b *builder) slots(vars []Named, box *Box, outside map[string]slot) []slot 
 	return list
 }
 
-// single is a call that only has one argument.
+// single is a call whose only argument goes into a variable.
 func (b *builder) single(box *Box, field string, p Param, a Arg) call {
 	c := call{args: make([]Value, 1)}
 	b.arg(box, field, &c, 0, &p, a)
+	for i := range c.looks {
+		c.looks[i].keeps = true
+	}
 	return c
 }
 
@@ -261,7 +319,7 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 		if err != nil {
 			b.wrong(x, "within", "within is %v", err)
 		}
-		o.limit, o.due = max(1, d.Milliseconds()), b.cell()
+		o.limit, o.due = max(1, b.millis(x, "within", d)), b.cell()
 	}
 	b.p.ops = append(b.p.ops, o)
 	begins := b.conds(x, "if", x.If)
@@ -327,6 +385,7 @@ func (b *builder) does(x *Box, o *op) {
 			b.wrong(x, "do", "%s answers a question and does nothing", x.Do)
 		}
 		o.act, o.tidy, o.waits = o.call.fn.Do, o.call.fn.Tidy, o.call.fn.Waits
+		o.n = actionID(o.call.fn.Name)
 		b.args(x, "with", &o.call, x.With)
 	case x.Steps != nil:
 		o.kind = kindSteps
@@ -337,18 +396,7 @@ func (b *builder) does(x *Box, o *op) {
 	case x.Race != nil:
 		o.kind = kindRace
 	case x.Pick != nil:
-		o.kind = kindPick
-		sum := 0.0
-		for _, child := range x.Pick {
-			if child.Off {
-				continue
-			}
-			w := cmp.Or(child.Weight, 1)
-			if w < 0 || w > 1e9 {
-				b.wrong(child, "weight", "weight is %v", w)
-			}
-			o.weights, sum = append(o.weights, w), sum+w
-		}
+		o.kind, o.weights = kindPick, b.weights(x)
 	case x.Repeat != nil:
 		o.kind, o.n = kindRepeat, int64(x.Times)
 	case x.Wait != "":
@@ -365,7 +413,7 @@ func (b *builder) does(x *Box, o *op) {
 		if err != nil {
 			b.wrong(x, "wait", "wait is %v", err)
 		}
-		o.n, o.m = least.Milliseconds(), most.Milliseconds()
+		o.n, o.m = b.millis(x, "wait", least), b.millis(x, "wait", most)
 	case x.Until != nil:
 		o.kind, o.waits = kindUntil, true
 		if o.until = b.conds(x, "until", x.Until); len(x.Until) == 0 {
@@ -387,13 +435,38 @@ func (b *builder) does(x *Box, o *op) {
 	}
 }
 
+// weights returns those of the children of a pick, up to the last one that can be chosen.
+func (b *builder) weights(x *Box) []float64 {
+	var weights []float64
+	end := 0
+	for _, child := range x.Pick {
+		if child.Off {
+			continue
+		}
+		w := child.Weight
+		if w == 0 && !child.ZeroWeight {
+			w = 1
+		}
+		if w < 0 || w > 1e9 {
+			b.wrong(child, "weight", "weight is %v", w)
+		}
+		if weights = append(weights, w); w != 0 {
+			end = len(weights)
+		}
+	}
+	if end == 0 && len(weights) > 0 {
+		b.wrong(x, "", "all weights in it are 0")
+	}
+	return weights[:end]
+}
+
 func (b *builder) function(x *Box, field, name string) *Func {
 	all := b.funcs[b.self]
 	if f := all[name]; f != nil {
 		return f
 	}
 	if all != nil {
-		b.wrong(x, field, "no function %q for %s%s", name, b.self, hint(name, slices.Collect(maps.Keys(all))))
+		b.wrong(x, field, "no function %q for %s%s", name, b.self, suggest(b, "function of "+b.self, name, all))
 	}
 	return nil
 }
@@ -403,6 +476,7 @@ func (b *builder) args(x *Box, field string, c *call, with []Named) {
 	params := c.fn.Params
 	c.args = make([]Value, len(params))
 	names := make([]string, len(params))
+	var read []int // of with
 	for i := range params {
 		names[i] = params[i].Name
 		c.args[i] = params[i].zero()
@@ -411,18 +485,23 @@ func (b *builder) args(x *Box, field string, c *call, with []Named) {
 			at = slices.IndexFunc(with, func(n Named) bool { return strings.EqualFold(n.Name, params[i].Name) })
 		}
 		if at >= 0 {
+			read = append(read, at)
 			b.arg(x, field+"."+params[i].Name, c, i, &params[i], with[at].Arg)
 		}
 	}
-	for _, n := range with {
-		if !slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, n.Name) }) {
+	for i, n := range with {
+		at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, n.Name) })
+		switch {
+		case at < 0:
 			b.wrong(x, field+"."+n.Name, "%s has no argument %q%s", c.fn.Name, n.Name, hint(n.Name, names))
+		case !slices.Contains(read, i):
+			b.wrong(x, field+"."+names[at], "%s is given twice", names[at])
 		}
 	}
 }
 
 func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
-	l := look{arg: i, to: p.Type}
+	l := look{arg: i, param: p}
 	switch {
 	case a.Get != "":
 		fn := b.function(x, field, a.Get)
@@ -439,9 +518,8 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 		}
 		l.fn, l.from = fn, fn.Result
 	case a.Var != "":
-		v, ok := b.vars[a.Var]
+		v, ok := b.variable(x, field, a.Var)
 		if !ok {
-			b.wrong(x, field, "the chart has no variable %q%s", a.Var, hint(a.Var, slices.Collect(maps.Keys(b.vars))))
 			return
 		}
 		l.variable, l.from = v.cell, v.typ
@@ -454,8 +532,12 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 		return
 	}
 	number := func(t Type) bool { return t == Int || t == Float }
-	if l.from != l.to && (!number(l.from) || !number(l.to)) {
-		b.wrong(x, field, "%s is %s, %s is expected", p.Name, l.from, l.to)
+	if l.from != p.Type && (!number(l.from) || !number(p.Type)) {
+		b.wrong(x, field, "%s is %s, %s is expected", p.Name, l.from, p.Type)
+	}
+	l.least, l.most, l.choices = p.bound(p.Min), p.bound(p.Max), b.tables[p.List]
+	if p.List == "" && p.Choices != nil {
+		l.choices = &choiceSet{list: func() []Choice { return p.Choices }}
 	}
 	c.looks = append(c.looks, l)
 }
@@ -466,9 +548,8 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 		c := cond{not: a.Not, typ: Bool, name: cmp.Or(a.Ask, a.Var)}
 		switch {
 		case a.Var != "" && a.Ask == "":
-			v, ok := b.vars[a.Var]
+			v, ok := b.variable(x, field, a.Var)
 			if !ok {
-				b.wrong(x, field, "the chart has no variable %q%s", a.Var, hint(a.Var, slices.Collect(maps.Keys(b.vars))))
 				continue
 			}
 			c.variable, c.typ = v.cell, v.typ
@@ -524,7 +605,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 func (b *builder) event(x *Box, o *op) {
 	o.event = b.events[x.On]
 	if o.event == nil {
-		b.wrong(x, "on", "no event %q%s", x.On, hint(x.On, slices.Collect(maps.Keys(b.events))))
+		b.wrong(x, "on", "no event %q%s", x.On, suggest(b, "event", x.On, b.events))
 		return
 	}
 	names := make([]string, len(o.event.Fields))
@@ -551,9 +632,8 @@ func (b *builder) event(x *Box, o *op) {
 }
 
 func (b *builder) assign(x *Box, o *op) {
-	v, ok := b.vars[x.Set]
+	v, ok := b.variable(x, "set", x.Set)
 	if !ok {
-		b.wrong(x, "set", "the chart has no variable %q%s", x.Set, hint(x.Set, slices.Collect(maps.Keys(b.vars))))
 		return
 	}
 	o.n = int64(v.cell)
@@ -574,7 +654,7 @@ func (b *builder) assign(x *Box, o *op) {
 func (b *builder) put(x *Box, i int32, depth int) {
 	sub := b.sources[x.Sub]
 	if sub == nil {
-		b.wrong(x, "chart", "no chart %q%s", x.Sub, hint(x.Sub, slices.Collect(maps.Keys(b.sources))))
+		b.wrong(x, "chart", "no chart %q%s", x.Sub, suggest(b, "chart", x.Sub, b.sources))
 		return
 	}
 	if slices.Contains(b.stack, x.Sub) {
@@ -587,7 +667,7 @@ func (b *builder) put(x *Box, i int32, depth int) {
 	}
 	chart, scope, vars := b.chart, b.scope, b.vars
 	for _, given := range x.With {
-		if !slices.ContainsFunc(sub.Vars, func(n Named) bool { return n.Name == given.Name }) {
+		if _, ok := slices.BinarySearchFunc(sub.Vars, given.Name, func(n Named, name string) int { return strings.Compare(n.Name, name) }); !ok {
 			b.wrong(x, "with."+given.Name, "%s has no variable %q", x.Sub, given.Name)
 		}
 	}

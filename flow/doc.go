@@ -9,7 +9,7 @@
 //	first   the first child that does not fail; a more urgent one takes over (FC3)
 //	all     all children at once, until all are done or one fails
 //	race    all children at once, until one ends, with its result
-//	pick    one child at random, by weight
+//	pick    one child at random, by weight; one with the weight 0 never
 //	repeat  its child again, times times or for ever
 //	do      a function of the game, with its arguments by name (with)
 //	wait    a time: "2s", "0s..4s" for a random one, "7d", "cron 0 20 * * 6"
@@ -31,9 +31,12 @@
 //	FC3  In first, a child above the running one takes over when its questions say
 //	     yes; one without questions never does. One that took over and failed may not
 //	     try again before its questions have said no.
-//	FC4  An event is heard by on boxes that wait already.
+//	FC4  An event is heard by every on box whose turn came before it: the run
+//	     catches up first. A box that the event itself leads to does not hear it.
 //	FC5  State has all that a run needs to go on: saved together with what the run
 //	     did, a reward is neither lost nor doubled.
 //	FC6  A run with saved state never begins anew by itself: if a box that it was in is
 //	     gone, it stands still until the chart's moved says where it goes on.
+//	FC7  A run that is behind replays what was due, each step at its own time, and so
+//	     ends where a run would that was stepped all along.
 package flow

@@ -23,11 +23,9 @@ var (
 )
 
 // Texts returns the files of all charts by the charts' names, as people have left them: those
-// of Config.Dir take the place of the others.
-func (c *Charts) Texts() map[string][]byte {
-	files, _ := c.files()
-	return files
-}
+// of Config.Dir take the place of the others. After Join, they are those of the active version
+// with the edits that were saved on this node and not applied yet.
+func (c *Charts) Texts() map[string][]byte { return c.workspace().texts }
 
 // Dir returns the folder that charts are saved to; "" if there is none.
 func (c *Charts) Dir() string { return c.cfg.Dir }
@@ -43,9 +41,9 @@ func (c *Charts) Palettes() (palettes []Palette, lists map[string][]Choice) {
 
 // drafted returns the charts as they are with drafts in the place of their files.
 func (c *Charts) drafted(drafts map[string][]byte) (map[string]*Source, []Problem) {
-	files, problems := c.files()
-	maps.Copy(files, drafts)
-	return c.parse(files, problems)
+	w := c.workspace()
+	maps.Copy(w.texts, drafts)
+	return c.parse(w.texts, w.problems)
 }
 
 // Check returns what is wrong, and what looks wrong, in all charts, with drafts in the place of
@@ -69,7 +67,8 @@ var chartName = regexp.MustCompile(`^[\pL\pN_-]+(/[\pL\pN_-]+)*$`)
 
 const maxName = 120 // bytes of a chart's name
 
-// Save writes a chart into Config.Dir, and makes it run: runs go on with it at their next step.
+// Save writes a chart into Config.Dir. Runs go on with it at their next step, unless the charts
+// are Pinned: then it runs once it is applied.
 // base is the text that its writer began with, nil for a new chart. If the file has changed
 // since, both changes are merged by the ids of their boxes. An [Errors] says why the chart
 // cannot run; nothing is written then. If there is a Text beside it, the chart is written, and
@@ -91,24 +90,23 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	if err := c.runs(ours); err != nil {
 		return Saved{}, err
 	}
-	files := c.Texts()
-	if present, ok := files[chart]; ok {
-		theirs, err := Parse(present)
-		if err == nil {
-			s, err := c.join(ours, theirs, present, base)
-			if err != nil || s.Twice != nil {
-				return s, err
-			}
-			ours, _ = Parse(s.Text) // comes from Format
+	w := c.workspace()
+	if _, ok := w.texts[chart]; ok {
+		s, err := w.merge(ours, base)
+		if err != nil || s.Twice != nil {
+			return s, err
 		}
-	} else if other := nearestFold(chart, slices.Collect(maps.Keys(files))); other != "" {
+		if ours, err = Parse(s.Text); err != nil { // it has grown too large
+			return Saved{}, Errors{{Chart: chart, Text: err.Error()}}
+		}
+	} else if other := nearestFold(chart, slices.Collect(maps.Keys(w.texts))); other != "" {
 		return Saved{}, fmt.Errorf("%w: %q differs from %q in capital letters only", ErrName, chart, other)
 	}
 	if err := c.runs(ours); err != nil { // as it is merged
 		return Saved{}, err
 	}
 	next := Format(ours)
-	if err := c.write(chart+".json", next); err != nil {
+	if err := c.keep(&w, chart, next); err != nil {
 		return Saved{}, err
 	}
 	return Saved{Text: next}, c.Reload()
@@ -120,9 +118,12 @@ func (c *Charts) runs(s *Source) error {
 	if len(text) > MaxBytes {
 		return Errors{{Chart: s.Chart, Text: fmt.Sprintf("the chart has %d bytes, at most %d are allowed", len(text), MaxBytes)}}
 	}
-	present := c.Check(nil) // another chart with mistakes must not keep this one from being mended
+	present := map[Problem]bool{} // another chart with mistakes must not keep this one from being fixed
+	for _, p := range c.Check(nil) {
+		present[p] = true
+	}
 	wrong := slices.DeleteFunc(c.Check(map[string][]byte{s.Chart: text}), func(p Problem) bool {
-		return p.Warning || p.Chart != s.Chart && slices.Contains(present, p)
+		return p.Warning || p.Chart != s.Chart && present[p]
 	})
 	if len(wrong) > 0 {
 		return Errors(wrong)
@@ -130,11 +131,23 @@ func (c *Charts) runs(s *Source) error {
 	return nil
 }
 
-// join merges what a writer wants with what others have saved since he began.
-func (c *Charts) join(ours, theirs *Source, present, base []byte) (Saved, error) {
+// merge merges what a writer wants with what others have saved or applied since base.
+func (w *workspace) merge(ours *Source, base []byte) (Saved, error) {
+	present, stale := w.texts[ours.Chart], w.stale[ours.Chart]
+	if stale != nil && sameChart(base, w.active[ours.Chart]) { // the writer has seen the conflict
+		return Saved{Text: Format(ours)}, nil
+	}
+	theirs, err := Parse(present)
+	if err != nil {
+		// A file that cannot be read may be an unfinished edit. Its text reaches the page with
+		// invalid bytes replaced.
+		if present = []byte(string([]rune(string(present)))); !bytes.Equal(present, base) {
+			return Saved{Text: Format(ours), Twice: []string{ours.Root.ID}, Base: present}, nil
+		}
+		return Saved{Text: Format(ours)}, nil
+	}
 	began := &Source{Chart: ours.Chart, Root: &Box{}}
 	if len(base) > 0 {
-		var err error
 		if began, err = Parse(base); err != nil {
 			return Saved{}, fmt.Errorf("%w: what the change is based on: %w", ErrCharts, err)
 		}
@@ -144,6 +157,8 @@ func (c *Charts) join(ours, theirs *Source, present, base []byte) (Saved, error)
 	s := Saved{Text: Format(merged), Twice: twice}
 	if twice != nil {
 		s.Base = present
+	} else if stale != nil {
+		s.Twice, s.Base = stale, w.active[ours.Chart]
 	}
 	return s, nil
 }

@@ -88,6 +88,21 @@ func TestMerge(t *testing.T) {
 			func(s *Source) { s.Root = &Box{ID: "n2", Race: []*Box{s.Root}} }, `"n1", "steps"`,
 			[]string{"n1", "n2", "r"},
 		},
+		"one variable twice": {
+			func(s *Source) { s.Vars = []Named{{"x", Arg{Text: "1", Number: true}}} },
+			func(s *Source) { s.Vars = []Named{{"x", Arg{Text: "2", Number: true}}} }, `"vars": {"x": 1}`, []string{"r"},
+		},
+		"two notes": {func(s *Source) { s.Note = "ours" }, func(s *Source) { s.Note = "theirs" }, `"ours"`, []string{"r"}},
+		"two orders": {
+			func(s *Source) { slices.Reverse(s.Root.First[:2]) }, func(s *Source) { slices.Reverse(s.Root.First[1:]) }, `"c1"`, []string{"r"},
+		},
+		"removed and moved": {
+			func(s *Source) { s.Root.First = s.Root.First[:2] },
+			func(s *Source) {
+				s.Root.First[0].Steps, s.Root.First = append(s.Root.First[0].Steps, s.Root.First[2]), s.Root.First[:2]
+			},
+			`"c1"`, []string{"c1"},
+		},
 		"notes and variables": {
 			func(s *Source) { s.Note = "ours"; s.Vars = []Named{{"x", Arg{Text: "1", Number: true}}} },
 			func(s *Source) { s.Vars = []Named{{"y", Arg{Text: "2", Number: true}}} }, `"vars": {"x": 1, "y": 2}`, nil,
@@ -205,6 +220,13 @@ func TestSave(t *testing.T) {
 	saved, err = c.Save("wolf/test", []byte(strings.Replace(string(now), `"4s"`, `"5s"`, 1)), now)
 	require.ErrorContains(t, err, `other, box r "sing"`)
 	require.Contains(t, string(saved.Text), `"5s"`, "it is written all the same")
+	require.NoError(t, os.WriteFile(other, []byte("<<<<<<< unfinished"), 0o600))
+	saved, err = c.Save("other", biter.Data, nil)
+	require.NoError(t, err)
+	require.NotEmpty(t, saved.Twice, "a file that cannot be read is not overwritten unseen")
+	saved, err = c.Save("other", saved.Text, saved.Base)
+	require.NoError(t, err)
+	require.Empty(t, saved.Twice)
 	require.NoError(t, os.Remove(other))
 	require.NoError(t, c.Reload())
 

@@ -6,7 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strconv"
+	"math/big"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -19,6 +20,11 @@ var units = [...]struct {
 
 var errDuration = errors.New(`a time looks like "2s", "500ms", "1h30m" or "7d"`)
 
+const maxDurationText = 100
+
+// splitNumber finds a missing unit, as in "1 30m". A group of three digits is a thousand: "1 500ms".
+var splitNumber = regexp.MustCompile(`\d[\s\pZ]+(\d{1,2}|\d{4,})(\D|$)`)
+
 // parseDuration reads a time as charts write it, with days. Blanks and capital
 // letters do not matter.
 func parseDuration(text string) (time.Duration, error) {
@@ -29,14 +35,17 @@ func parseDuration(text string) (time.Duration, error) {
 	if rest == "" {
 		return 0, errDuration
 	}
-	var sum float64
+	if len(rest) > maxDurationText || splitNumber.MatchString(text) {
+		return 0, fmt.Errorf("%.60q: %w", text, errDuration)
+	}
+	sum := new(big.Rat) // as a float64, 4.35s would be less than 4350ms
 	for rest != "" {
 		n := strings.IndexFunc(rest, func(r rune) bool { return (r < '0' || r > '9') && r != '.' })
 		if n <= 0 {
 			return 0, fmt.Errorf("%q: %w", text, errDuration)
 		}
-		value, err := strconv.ParseFloat(rest[:n], 64)
-		if err != nil {
+		value, ok := new(big.Rat).SetString(rest[:n])
+		if !ok {
 			return 0, fmt.Errorf("%q: %w", text, errDuration)
 		}
 		rest = rest[n:]
@@ -53,13 +62,14 @@ func parseDuration(text string) (time.Duration, error) {
 		if size == 0 {
 			return 0, fmt.Errorf("%q: %w", text, errDuration)
 		}
-		sum += value * float64(size)
+		sum.Add(sum, value.Mul(value, big.NewRat(int64(size), 1)))
 		rest = rest[end:]
 	}
-	if sum > math.MaxInt64/4 {
+	ns := new(big.Int).Quo(sum.Num(), sum.Denom())
+	if !ns.IsInt64() || ns.Int64() > math.MaxInt64/4 {
 		return 0, fmt.Errorf("%q is longer than 70 years", text)
 	}
-	return time.Duration(sum), nil
+	return time.Duration(ns.Int64()), nil
 }
 
 // parseSpan reads "2s" or "0s..4s".
@@ -67,6 +77,9 @@ func parseSpan(text string) (least, most time.Duration, err error) {
 	from, to, ranged := strings.Cut(text, "..")
 	if least, err = parseDuration(from); err != nil || !ranged {
 		return least, least, err
+	}
+	if strings.HasPrefix(to, ".") { // "0s...4s" would end at 0.4s
+		return 0, 0, fmt.Errorf(`%q: a random time looks like "0s..4s"`, text)
 	}
 	if most, err = parseDuration(to); err == nil && most < least {
 		err = fmt.Errorf("%q ends before it begins", text)

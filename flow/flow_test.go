@@ -194,13 +194,12 @@ func count(list []string, word string) (n int) {
 	return n
 }
 
-// TestEvents is FC4: an event is heard by those that wait already.
+// TestEvents is FC4: an event is heard by the boxes whose turn came before it.
 func TestEvents(t *testing.T) {
 	r := begin(t, `{"id": "r", "steps": [{"id": "o", "on": "slain", "where": {"monster": 2}, "times": 2}, {"id": "b", "do": "bite"}]}`)
 	b := &beast{}
-	require.Equal(t, Running, r.Tell(b, at(0), slain{Monster: 2}), "it begins to wait")
+	require.Equal(t, Running, r.Tell(b, at(0), slain{Monster: 2}), "it begins, and hears")
 	r.Tell(b, at(0), slain{Monster: 1})
-	r.Tell(b, at(0), slain{Monster: 2})
 	require.Zero(t, b.health)
 	require.True(t, r.Wake().IsZero())
 	require.Equal(t, Done, r.Tell(b, at(0), slain{Monster: 2}))

@@ -132,7 +132,7 @@ func (w *writer) box(b *Box, indent int) {
 	if b.Off {
 		raw("off", "true")
 	}
-	if b.Weight != 0 {
+	if b.Weight != 0 || b.ZeroWeight {
 		raw("weight", strconv.FormatFloat(b.Weight, 'g', -1, 64))
 	}
 	for _, list := range [...]struct {

@@ -30,6 +30,9 @@ func readJSON(text []byte) (*value, error) {
 	if len(text) > MaxBytes {
 		return nil, fmt.Errorf("the chart has %d bytes, at most %d are allowed", len(text), MaxBytes)
 	}
+	if len(text) == 0 {
+		return nil, errors.New("the file is empty, too large or unreadable")
+	}
 	if bytes.HasPrefix(text, []byte{0xff, 0xfe}) || bytes.HasPrefix(text, []byte{0xfe, 0xff}) {
 		return nil, errors.New("the file is UTF-16: save it as UTF-8")
 	}

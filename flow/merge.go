@@ -6,12 +6,12 @@ import (
 	"bytes"
 	"maps"
 	"slices"
-	"strings"
 )
 
 // Merge joins two charts that both come from base. Boxes are told apart by their ids, so it does
 // not matter where they stand. twice are the boxes that both have changed, in different ways: the
-// merged chart has them as in ours. If the two cannot be joined in one tree, it is ours alone,
+// merged chart has them as in ours. The root stands for the chart's note, type, variables and
+// moved boxes, and a box for the order of those in it. If the two cannot be joined in one tree, it is ours alone,
 // and twice has all that theirs has changed.
 func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
 	m := merger{base: plant(base), ours: plant(ours), theirs: plant(theirs), alive: map[string]*sapling{}, twice: map[string]bool{}}
@@ -38,9 +38,14 @@ func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
 		m.twice[ours.Root.ID] = true
 		return ours, slices.Sorted(maps.Keys(m.twice))
 	}
+	vars, varsTwice := mergeNamed(base.Vars, ours.Vars, theirs.Vars)
+	moved, movedTwice := mergeNamed(base.Moved, ours.Moved, theirs.Moved)
 	merged = &Source{
 		Chart: ours.Chart, Self: choose(base.Self, ours.Self, theirs.Self), Note: choose(base.Note, ours.Note, theirs.Note), Root: root,
-		Vars: mergeNamed(base.Vars, ours.Vars, theirs.Vars), Moved: mergeNamed(base.Moved, ours.Moved, theirs.Moved),
+		Vars: vars, Moved: moved,
+	}
+	if differ(base.Self, ours.Self, theirs.Self) || differ(base.Note, ours.Note, theirs.Note) || varsTwice || movedTwice {
+		m.twice[root.ID] = true
 	}
 	if len(m.twice) > 0 {
 		twice = slices.Sorted(maps.Keys(m.twice))
@@ -60,22 +65,28 @@ func choose[T comparable](base, ours, theirs T) T {
 	return ours
 }
 
-func mergeNamed(base, ours, theirs []Named) []Named {
-	find := func(list []Named, name string) (n Named) {
-		if i := slices.IndexFunc(list, func(n Named) bool { return n.Name == name }); i >= 0 {
-			n = list[i]
+// differ reports whether both sides have changed a value, in different ways.
+func differ[T comparable](base, ours, theirs T) bool {
+	return ours != base && theirs != base && ours != theirs
+}
+
+func mergeNamed(base, ours, theirs []Named) (merged []Named, twice bool) {
+	sides := map[string][3]Named{}
+	for i, list := range [...][]Named{base, ours, theirs} {
+		for _, n := range list {
+			side := sides[n.Name]
+			side[i] = n
+			sides[n.Name] = side
 		}
-		return n
 	}
-	var merged []Named
-	for _, n := range slices.Concat(ours, theirs) {
-		n = choose(find(base, n.Name), find(ours, n.Name), find(theirs, n.Name))
-		if n.Name != "" && find(merged, n.Name).Name == "" {
+	for _, name := range slices.Sorted(maps.Keys(sides)) {
+		side := sides[name]
+		twice = twice || differ(side[0], side[1], side[2])
+		if n := choose(side[0], side[1], side[2]); n != (Named{}) {
 			merged = append(merged, n)
 		}
 	}
-	slices.SortFunc(merged, func(a, b Named) int { return strings.Compare(a.Name, b.Name) })
-	return merged
+	return merged, twice
 }
 
 // sapling is a box without those in it, which it names.
@@ -150,11 +161,11 @@ func (m *merger) decide(id string) {
 	switch {
 	case m.alive[id] != nil:
 	case o == nil && b != nil: // ours has taken it away
-		if t.shell != b.shell {
+		if changed(b, t) {
 			m.alive[id], m.twice[id] = t, true
 		}
 	case t == nil && b != nil:
-		if o.shell != b.shell {
+		if changed(b, o) {
 			m.alive[id], m.twice[id] = o, true
 		}
 	case o == nil:
@@ -172,11 +183,24 @@ func (m *merger) decide(id string) {
 		} else if t.shell != was.shell && t.shell != o.shell {
 			m.twice[id] = true
 		}
-		if next.parent = choose(was.parent, o.parent, t.parent); o.parent != was.parent && t.parent != was.parent && o.parent != t.parent {
+		if next.parent = choose(was.parent, o.parent, t.parent); differ(was.parent, o.parent, t.parent) {
 			m.twice[id] = true
 		}
 		m.alive[id] = &next
 	}
+}
+
+// changed reports whether one side has edited a box, moved it, or reordered the boxes in it.
+func changed(was, now *sapling) bool {
+	return now.shell != was.shell || now.parent != was.parent || reordered(was.kids, now.kids)
+}
+
+// reordered reports whether the ids that both lists have are in a different order.
+func reordered(a, b []string) bool {
+	within := func(list, other []string) []string {
+		return slices.DeleteFunc(slices.Clone(list), func(id string) bool { return !slices.Contains(other, id) })
+	}
+	return !slices.Equal(within(a, b), within(b, a))
 }
 
 // revive keeps a box that one side has taken away, because the other has put something into it.
@@ -259,6 +283,11 @@ func (m *merger) order(parent string, kids []string) []string {
 			}
 		}
 		list = slices.Insert(list, at, id)
+	}
+	for _, side := range [...][]string{first, second} {
+		if reordered(of(m.base), side) && reordered(side, list) {
+			m.twice[parent] = true
+		}
 	}
 	return list
 }

@@ -3,11 +3,13 @@
 package flow
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -89,6 +91,7 @@ func (t Type) String() string { return typeNames[min(int(t), len(typeNames)-1)] 
 type Value struct {
 	bits uint64
 	text string
+	rest int64 // of a Float: see numberOf
 }
 
 // BoolOf makes a value of yes or no.
@@ -123,7 +126,7 @@ func (t Type) compare(a, b Value) int {
 		case x > y:
 			return 1
 		case x == y:
-			return 0
+			return cmp.Compare(a.rest, b.rest)
 		}
 		return 2
 	case String:
@@ -155,12 +158,15 @@ func (t Type) read(a Arg) (Value, error) {
 		n, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {
 			f, ferr := strconv.ParseFloat(text, 64) // 1e3, 5.0
-			if n = int64(f); ferr != nil || a.Truth || float64(n) != f || math.Abs(f) > 1<<53 {
+			if n = int64(f); ferr != nil || a.Truth || float64(n) != f || math.Abs(f) >= 1<<53 {
 				return wrong()
 			}
 		}
 		return IntOf(n), nil
 	case Float:
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return numberOf(n), nil
+		}
 		f, err := strconv.ParseFloat(text, 64)
 		if err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
 			return wrong()
@@ -186,6 +192,9 @@ func (t Type) text(v Value) string {
 	case Int:
 		return strconv.FormatInt(int64(v.bits), 10)
 	case Float:
+		if n, ok := v.whole(); ok {
+			return strconv.FormatInt(n, 10)
+		}
 		return strconv.FormatFloat(math.Float64frombits(v.bits), 'g', -1, 64)
 	case Duration:
 		return time.Duration(v.bits).String()
@@ -203,12 +212,41 @@ func quote(a Arg) string {
 // List is the table behind the parameters of a type.
 type List struct {
 	Type    string
-	Choices func() []Choice // called when charts are loaded
+	Choices func() []Choice // called when charts are loaded, and for a looked-up value that was not among them
 }
 
 // ListOf says what the values of T are, such as the rows of a table of items.
 func ListOf[T any](choices func() []Choice) List {
 	return List{Type: reflect.TypeFor[T]().String(), Choices: choices}
+}
+
+// choiceSet has the values that a looked-up argument may have.
+type choiceSet struct {
+	list   func() []Choice
+	values atomic.Pointer[map[Value]bool]
+}
+
+// has reports whether v is a choice. A table may have grown since it was read last.
+func (c *choiceSet) has(t Type, v Value) bool {
+	if known := c.values.Load(); known != nil && (*known)[v] {
+		return true
+	}
+	values := map[Value]bool{}
+	for _, choice := range c.list() {
+		if value, err := t.read(Arg{Text: choice.Value}); err == nil {
+			values[value] = true
+		}
+	}
+	c.values.Store(&values)
+	return values[v]
+}
+
+// bound reads Min or Max; nil if there is none.
+func (p *Param) bound(text string) *Value {
+	if v, err := p.Type.read(Arg{Text: text}); err == nil && text != "" {
+		return &v
+	}
+	return nil
 }
 
 // value reads an argument for p, checks it against bounds and choices, and takes
@@ -242,10 +280,7 @@ func (p *Param) value(a Arg, lists map[string][]Choice) (Value, error) {
 		text, word string
 		sign       int
 	}{{p.Min, "least", -1}, {p.Max, "most", 1}} {
-		if bound.text == "" {
-			continue
-		}
-		if b, err := p.Type.read(Arg{Text: bound.text}); err == nil && p.Type.compare(v, b) == bound.sign {
+		if b := p.bound(bound.text); b != nil && p.Type.compare(v, *b) == bound.sign {
 			return v, fmt.Errorf("is %s, at %s %s", quote(a), bound.word, bound.text)
 		}
 	}

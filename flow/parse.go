@@ -5,6 +5,7 @@ package flow
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -92,6 +93,7 @@ func parseBox(v *value) (*Box, error) {
 			b.Off, err = v.truth()
 		case "weight":
 			b.Weight, err = v.number()
+			b.ZeroWeight = b.Weight == 0
 		case "if":
 			b.If, err = asks(v)
 		case "while":
@@ -216,10 +218,12 @@ func named(v *value) ([]Named, error) {
 		return nil, fmt.Errorf("line %d: {...} is expected here", v.line)
 	}
 	list := make([]Named, 0, len(v.keys))
+	seen := make(map[string]bool, len(v.keys))
 	for i, key := range v.keys {
-		if slices.ContainsFunc(list, func(n Named) bool { return n.Name == key }) {
+		if seen[key] {
 			return nil, fmt.Errorf("line %d: %q is there twice", v.vals[i].line, key)
 		}
+		seen[key] = true
 		if v.vals[i].kind == 'n' {
 			continue
 		}
@@ -274,7 +278,7 @@ func (v *value) truth() (bool, error) {
 
 func (v *value) number() (float64, error) {
 	n, err := strconv.ParseFloat(strings.TrimSpace(v.text), 64)
-	if err != nil || (v.kind != '0' && v.kind != '"') {
+	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) || (v.kind != '0' && v.kind != '"') {
 		return 0, fmt.Errorf("line %d: a number is expected here", v.line)
 	}
 	return n, nil
@@ -302,7 +306,14 @@ func unknown(v *value, key, where string, known []string) error {
 // in three may differ.
 func nearest(word string, words []string) string {
 	best, least := "", (len(word)+2)/3+1
+	const longest = 200 // a longer word is no typo, and costs its square
+	if len(word) > longest {
+		return ""
+	}
 	for _, w := range words {
+		if max(len(w)-len(word), len(word)-len(w)) > least {
+			continue
+		}
 		if d := distance(strings.ToLower(word), strings.ToLower(w)); d < least || d == 0 {
 			best, least = w, d
 		}

@@ -3,6 +3,7 @@
 package flow
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/troupe-go/troupe"
@@ -45,7 +46,7 @@ type op struct {
 	other    int32 // when it has failed; 0 fails the steps
 	bit      uint8 // of a child of first or all
 	limit    int64 // ms, 0 is none
-	n, m     int64 // wait: least and most ms; on and repeat: times; set: the variable, and whether it adds
+	n, m     int64 // do: see actionID; wait: least and most ms; on and repeat: times; set: the variable, and whether it adds
 	cron     *troupe.CronSchedule
 	call     call                           // do; set: its value is the argument
 	act      func(self any, t *Turn) Status // do
@@ -68,10 +69,14 @@ type call struct {
 }
 
 type look struct {
-	arg      int
-	fn       *Func // a value, or
-	variable int32 // the cell of a variable
-	from, to Type
+	arg         int
+	fn          *Func // a value, or
+	variable    int32 // the cell of a variable
+	from        Type
+	param       *Param
+	keeps       bool // the value goes into a variable
+	least, most *Value
+	choices     *choiceSet
 }
 
 // urge is a child of a first that may take over.
@@ -99,7 +104,7 @@ type match struct {
 	value Value
 }
 
-// slot is a variable: its cell and its first value.
+// slot is a variable: its cell and its first value. The next cell has Value.rest.
 type slot struct {
 	name string
 	typ  Type
@@ -111,8 +116,9 @@ type slot struct {
 type program struct {
 	chart, version string
 	self           string
-	asks           bool // has questions that are asked again while it runs
-	limits         bool // some box has a limit
+	asks           bool     // has questions or actions that are called again while it runs
+	events         []*Event // that its boxes wait for
+	limits         bool     // some box has a limit
 	ops            []op
 	cells          int
 	root           int32  // the cell of the first box
@@ -120,6 +126,20 @@ type program struct {
 	byID           map[string]int32
 	moved          map[string]string
 	turns          sync.Pool // of *Turn
+}
+
+// Values of the cell of a running action, besides its actionID. They are part of saved state.
+const (
+	anyAction     = 1  // saved by a version that did not name the function
+	stoppedAction = -1 // it begins again when the run goes on
+)
+
+// actionID identifies a function in saved state.
+func actionID(name string) int64 { return int64(hash(name)) + 2 }
+
+// continues reports whether an action goes on from a saved cell: not if the box calls another function now.
+func (o *op) continues(saved int64) bool {
+	return saved == anyAction || saved == o.n || slices.ContainsFunc(o.call.fn.Was, func(name string) bool { return actionID(name) == saved })
 }
 
 // find returns the op of a box, or -1.

@@ -3,7 +3,6 @@
 package flow
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -14,9 +13,9 @@ import (
 )
 
 // still is an actor whose timers never fire.
-type still struct{ owner }
+type still struct{ troupe.Actor }
 
-func (still) After(time.Duration, func(context.Context)) troupe.Timer { return troupe.Timer{} }
+func (*still) Ref() troupe.Ref { return troupe.ID("player", 1) }
 
 // BenchmarkQuests is a second of 2,000 players who each do something 10 times and have 10 quests that
 // wait: what those add to their turns, and the steps in which questions are asked again.
@@ -33,33 +32,22 @@ func BenchmarkQuests(b *testing.B) {
 			}
 			c, err := open(files...)
 			require.NoError(b, err)
-			now := time.Now()
 			all := make([]*Runs[beast], players)
 			for i := range all {
-				r := &Runs[beast]{self: new(beast), owner: still{}, wall: time.Now, charts: c, states: new([]State)}
+				r := &Runs[beast]{self: new(beast), owner: &still{}, wall: time.Now, charts: c, states: new([]State)}
 				for _, name := range c.Names() {
-					run, err := Begin[beast](c, name)
-					require.NoError(b, err)
-					run.run.keep = true
-					run.Step(r.self, now)
-					*r.states = append(*r.states, run.run.save())
-					r.list = append(r.list, &item[beast]{run: run, post: (*c.entries.Load())[name].posts.add(troupe.ID("player", int64(i)), &State{})})
+					require.NoError(b, r.Begin(name))
 				}
-				r.news()
-				r.plan(now, false)
 				all[i] = r
 			}
 			b.ReportAllocs()
 			for b.Loop() {
-				now = now.Add(time.Second)
 				for _, r := range all {
 					for act := range acts {
 						(*turns[beast])(r).TurnEnd()
 						if r.asks && act%5%2 == 1 { // askPause
 							r.due, r.asked = 0, 0
-							for _, it := range r.list {
-								r.settle(it, now, nil)
-							}
+							r.step(true, nil)
 						}
 					}
 				}

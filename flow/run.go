@@ -5,6 +5,7 @@ package flow
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -16,16 +17,17 @@ const never = math.MaxInt64
 
 // run is a chart at work. It has no clock and no goroutine.
 type run struct {
-	p       *program
-	from    *entry // where newer versions come from, or nil
-	cells   []int64
-	wake    int64 // when the next step is due, in ms; never while it waits for events only
-	seed    uint64
-	serial  uint32   // actions that have ended
-	counted uint32   // in which round of a census
-	keep    bool     // its state is saved: it never begins anew by itself (FC6)
-	held    *program // the version for which it stands still, or stays on an older one
-	last    int64    // when it was stepped, in ms
+	p        *program
+	from     *entry // where newer versions come from, or nil
+	cells    []int64
+	wake     int64 // when the next step is due, in ms; never while it waits for events only
+	seed     uint64
+	serial   uint32   // actions that have ended
+	counted  uint32   // in which round of a census
+	keep     bool     // its state is saved: it never begins anew by itself (FC6)
+	progress progress // of the last step
+	passive  bool     // see Turn.passive; for the next step only
+	last     int64    // when it was stepped, in ms
 }
 
 // eye sees what a run does.
@@ -42,20 +44,48 @@ func (p *program) begin() run {
 // runs reports whether the chart has begun, and not ended.
 func (r *run) runs() bool { return r.cells[r.p.root] != 0 }
 
-// current brings the run to the active version of its chart, if there is another one.
-func (r *run) current(now time.Time) *run {
+// current brings a run without saved state to the active version of its chart. It reports false
+// if that version does not have the chart.
+func (r *run) current(self any, now int64) bool {
 	p := r.from.program()
-	if p == r.p || p == r.held {
-		return r
+	if p == r.p {
+		return true
 	}
-	next, lost, err := p.load(r.save(), now.UnixMilli())
-	if r.keep && (len(lost) > 0 || err != nil) {
-		r.held = p
-		return r
+	if p == nil || p.self != r.p.self {
+		r.stopActions(self, now, nil)
+		clear(r.cells)
+		r.wake = never
+		return false
 	}
+	next, _, _ := p.load(r.save(), now) // what is lost begins anew, and save writes what load reads
+	r.become(self, now, &next)
+	return true
+}
+
+// become goes on as next, which is the same run in another version.
+func (r *run) become(self any, now int64, next *run) {
+	r.stopActions(self, now, next)
 	next.from, next.keep, next.counted = r.from, r.keep, r.counted
-	*r = next
-	return r
+	next.last, next.wake, next.progress = r.last, r.last, r.progress
+	*r = *next
+}
+
+// stopActions stops the running actions that do not go on in next, the last one first. next may be nil.
+func (r *run) stopActions(self any, now int64, next *run) {
+	for i := range slices.Backward(r.p.ops) {
+		o := &r.p.ops[i]
+		if o.kind != kindDo || r.cells[o.cell] == 0 {
+			continue
+		}
+		if next != nil {
+			if j := next.p.find(o.id); j >= 0 && next.p.ops[j].kind == kindDo && next.cells[next.p.ops[j].cell] != 0 {
+				continue
+			}
+		}
+		if r.cells[o.cell] = stoppedAction; o.tidy {
+			r.tidy(self, &Turn{now: now, run: r}, int32(i))
+		}
+	}
 }
 
 // step runs the chart once. event is nil or what has happened.
@@ -67,6 +97,8 @@ func (r *run) step(self any, now int64, event *Event, what any) Status {
 func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s Status) {
 	t := r.takeTurn()
 	t.now, t.run, t.eye = now, r, e
+	t.passive, t.frozen = r.passive, r.passive && r.progress == 0
+	r.passive, r.progress = false, 0
 	if event != nil {
 		t.event, t.what = event, what
 	}
@@ -83,7 +115,7 @@ func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s 
 	if r.runs() {
 		end = r.resume(self, t, 0)
 	} else {
-		r.set(r.p.vars, self, t)
+		r.set(r.p.vars, self, t) // they are literals, which cannot fail
 		end = r.visit(self, t, 0)
 	}
 	if end != Running {
@@ -171,6 +203,9 @@ down:
 		o := &ops[i]
 		if len(o.whiles) > 0 && !r.allowed(self, t, i, o.whiles) ||
 			o.limit != 0 && t.now >= cells[o.due] { // the end came first, whatever has happened since
+			if r.progress |= polled; o.limit != 0 && t.now >= cells[o.due] {
+				r.progress |= timed
+			}
 			r.stop(self, t, i)
 			s = Failed
 			break
@@ -193,7 +228,10 @@ down:
 			break down
 		}
 		if i = child; cells[ops[i].cell] == 0 { // it begins: after a way back, or again
-			i = ops[child].parent
+			if i = ops[child].parent; t.frozen {
+				r.wake, s = t.now, Running
+				break
+			}
 			s = r.after(self, t, i, child, r.visit(self, t, child))
 			break
 		}
@@ -225,6 +263,9 @@ func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
 		return r.first(self, t, o, c.end, uint32(*cell>>32)|1<<c.bit)
 	case o.kind == kindRepeat:
 		if *cell++; o.n == 0 || *cell <= o.n {
+			if o.n != 0 {
+				r.progress |= counted
+			}
 			r.wake = t.now // again at the next step (FC1)
 			return Running
 		}
@@ -260,8 +301,10 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		if o.kind == kindPick {
 			child = r.pick(t, i, o)
 		}
+		if t.op = i; !r.set(o.inits, self, t) {
+			return Failed
+		}
 		*cell = int64(child)
-		r.set(o.inits, self, t)
 		return r.after(self, t, i, child, r.visit(self, t, child))
 	case kindRepeat:
 		*cell = 1
@@ -269,6 +312,8 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 	case kindWait:
 		if *cell == 0 {
 			*cell = r.until(t.now, i, o)
+		} else if t.now >= *cell {
+			r.progress |= timed
 		}
 		if t.now < *cell {
 			r.wake = min(r.wake, *cell)
@@ -280,6 +325,9 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		if !r.allowed(self, t, i, o.until) {
 			*cell = 1
 			return Running
+		}
+		if *cell != 0 {
+			r.progress |= polled
 		}
 		*cell = 0
 		return Done
@@ -295,17 +343,34 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 			return Running
 		}
 		*cell = 0
+		r.progress |= timed
 		return Done
 	case kindSet:
-		v := r.look(self, t, &o.call)[0]
-		if o.m != 0 {
-			v = FloatOf(math.Float64frombits(uint64(r.cells[o.n])) + math.Float64frombits(v.bits))
-		}
-		r.cells[o.n] = int64(v.bits)
-		return Done
+		return r.assign(self, t, i, o)
 	}
 	return Failed // kindFail
 }
+
+func (r *run) assign(self any, t *Turn, i int32, o *op) Status {
+	if t.op = i; !r.look(self, t, &o.call) {
+		return Failed
+	}
+	v := t.args[0]
+	if o.m != 0 {
+		var err error
+		if v, err = sum(r.variable(int32(o.n)), v); err != nil {
+			return t.Ended(err)
+		}
+	}
+	r.store(int32(o.n), v)
+	return Done
+}
+
+func (r *run) variable(cell int32) Value {
+	return Value{bits: uint64(r.cells[cell]), rest: r.cells[cell+1]}
+}
+
+func (r *run) store(cell int32, v Value) { r.cells[cell], r.cells[cell+1] = int64(v.bits), v.rest }
 
 // until returns when a wait that begins now is over.
 func (r *run) until(now int64, i int32, o *op) int64 {
@@ -353,16 +418,23 @@ func (r *run) rewind(now int64) {
 func (r *run) act(self any, t *Turn, i int32, o *op) Status {
 	cell := &r.cells[o.cell]
 	t.first, t.op = *cell == 0, i
-	if len(o.call.args) > 0 {
-		t.args = r.look(self, t, &o.call)
+	if !t.first && t.passive {
+		return Running
+	}
+	if len(o.call.args) > 0 && !r.look(self, t, &o.call) {
+		r.stop(self, t, i)
+		return Failed
 	}
 	if t.eye != nil {
 		t.eye.acts(o, t.args[:len(o.call.args)])
 	}
 	s := o.act(self, t)
 	if s == Running {
-		*cell = 1
+		*cell = o.n
 		return Running
+	}
+	if !t.first {
+		r.progress |= polled
 	}
 	*cell = 0
 	r.serial++
@@ -448,6 +520,7 @@ func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
 		if barred&u.bit != 0 {
 			continue
 		}
+		r.progress |= polled
 		r.stop(self, t, running)
 		child, c := u.child, &r.p.ops[u.child]
 		if s = r.enter(self, t, child, c); s == Failed {
@@ -497,13 +570,20 @@ func (r *run) stop(self any, t *Turn, i int32) {
 	if o.tidies {
 		for j := o.end - 1; j >= i; j-- {
 			if p := &r.p.ops[j]; p.tidy && r.cells[p.cell] != 0 {
-				t.first, t.stopping, t.op, t.args = false, true, j, r.look(self, t, &p.call)
-				p.act(self, t)
-				t.stopping = false
+				r.tidy(self, t, j)
 			}
 		}
 	}
 	clear(r.cells[o.cell:o.cellsEnd])
+}
+
+// tidy calls a running action for the last time.
+func (r *run) tidy(self any, t *Turn, i int32) {
+	o := &r.p.ops[i]
+	t.first, t.stopping, t.op = false, true, i
+	r.look(self, t, &o.call) // the action has to stop even if an argument is no longer valid
+	o.act(self, t)
+	t.stopping = false
 }
 
 // allowed asks questions of box i until one of them says no.
@@ -517,10 +597,7 @@ func (r *run) allowed(self any, t *Turn, i int32, conds []cond) bool {
 			}
 			continue
 		}
-		if len(c.call.args) > 0 {
-			t.args = r.look(self, t, &c.call)
-		}
-		if c.ask(self, t) == c.not {
+		if len(c.call.args) > 0 && !r.look(self, t, &c.call) || c.ask(self, t) == c.not {
 			return false
 		}
 	}
@@ -532,12 +609,12 @@ func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	var v Value
 	switch fn := c.call.fn; {
 	case fn == nil:
-		v.bits = uint64(r.cells[c.variable])
+		v = r.variable(c.variable)
+	case !r.look(self, t, &c.call):
+		return false
 	case fn.Ask != nil:
-		t.args = r.look(self, t, &c.call)
 		v = BoolOf(fn.Ask(self, t))
 	default:
-		t.args = r.look(self, t, &c.call)
 		v = fn.Get(self, t)
 	}
 	if t.eye != nil {
@@ -551,44 +628,47 @@ func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	return yes != c.not
 }
 
-// look returns the arguments of a call.
-func (r *run) look(self any, t *Turn, c *call) []Value {
+// look puts the arguments of a call into t. It reports whether the parameters can have these
+// values; if not, the cause is logged and the parameter has its default.
+func (r *run) look(self any, t *Turn, c *call) bool {
 	if len(c.looks) == 0 {
-		return c.args
+		t.args = c.args
+		return true
 	}
-	args := t.own[:copy(t.own[:], c.args)]
+	return r.lookUp(self, t, c)
+}
+
+func (r *run) lookUp(self any, t *Turn, c *call) bool {
 	var given [maxParams]Value // a value may not see half of the arguments
-	copy(given[:], args)
-	for _, l := range c.looks {
-		v := Value{}
+	n, valid := copy(given[:], c.args), true
+	for i := range c.looks {
+		l := &c.looks[i]
+		var v Value
 		if l.fn != nil {
 			t.args = nil
 			v = l.fn.Get(self, t)
 		} else {
-			v.bits = uint64(r.cells[l.variable])
+			v = r.variable(l.variable)
 		}
-		given[l.arg] = convert(v, l.from, l.to)
+		if v, err := l.convert(v); t.Ended(err) == Done {
+			given[l.arg] = v
+		} else {
+			valid = false
+		}
 	}
-	copy(args, given[:])
-	return args
+	t.args = t.own[:copy(t.own[:], given[:n])]
+	return valid
 }
 
-// convert makes a whole number of a number, and the reverse.
-func convert(v Value, from, to Type) Value {
-	switch {
-	case from == Float && to == Int:
-		return IntOf(int64(math.Float64frombits(v.bits)))
-	case from == Int && to == Float:
-		return FloatOf(float64(int64(v.bits)))
-	}
-	return v
-}
-
-// set gives variables their first values.
-func (r *run) set(slots []slot, self any, t *Turn) {
+// set gives variables their first values, and reports whether it could.
+func (r *run) set(slots []slot, self any, t *Turn) bool {
 	for i := range slots {
-		r.cells[slots[i].cell] = int64(r.look(self, t, &slots[i].call)[0].bits)
+		if !r.look(self, t, &slots[i].call) {
+			return false
+		}
+		r.store(slots[i].cell, t.args[0])
 	}
+	return true
 }
 
 func (r *run) pick(t *Turn, i int32, o *op) int32 {
@@ -625,18 +705,18 @@ func (o *op) fits(what any) bool {
 // clock and no goroutine, and is not safe for concurrent use.
 type Run[T any] struct{ run run }
 
-// Step runs the chart once: each of its boxes at most once (FC1). A chart that has ended
-// begins anew with the next step. It costs some 50 ns and no allocation besides the
-// chart's functions.
+// Step brings the run up to now. It replays the waits and time limits that have ended since the
+// last step, each at its own time, and then runs the chart once (FC1, FC7). A chart that has ended
+// begins anew with the next step. If the active version does not have the chart, Step stops its
+// actions and returns Failed. It costs some 50 ns and no allocation besides the chart's functions.
 func (r *Run[T]) Step(self *T, now time.Time) Status {
-	return r.run.current(now).seen(self, now.UnixMilli(), nil, nil)
+	return r.run.advance(self, now.UnixMilli(), nil, nil)
 }
 
-// Tell steps the chart with something that has happened: a value of a type marked
-// //troupe:event.
+// Tell is Step with something that has happened: a value of a type marked //troupe:event. The run
+// catches up before it hears the event (FC4). If it ends by that, the event is dropped.
 func (r *Run[T]) Tell(self *T, now time.Time, event any) Status {
-	c := r.run.current(now)
-	return c.seen(self, now.UnixMilli(), c.from.charts.event(event), event)
+	return r.run.advance(self, now.UnixMilli(), r.run.from.charts.event(event), event)
 }
 
 // Wake returns when the next step is due: a time in the past if at once, and the zero

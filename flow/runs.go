@@ -29,10 +29,12 @@ var (
 const MaxRuns = 100
 
 const (
-	maxSettle  = 8 // steps in a row of a run that wants to go on at once
+	maxSettle  = 8   // steps in a row of a run that wants to go on at once
+	maxPauses  = 128 // in a row, after which a busy run is no longer replayed
+	maxRounds  = 100 // of steps at one moment, each of which follows from the one before
 	busyPause  = time.Second
 	askPause   = 250 * time.Millisecond
-	timerLimit = 10 * time.Minute // a timer may keep its actor in memory
+	timerLimit = 10 * time.Minute // a timer does not notice that the clock is set
 )
 
 // Runs are the charts that run for an actor, such as a player's quests, with their state
@@ -40,25 +42,32 @@ const (
 // on the actor's turns only, from chart functions, too.
 //
 // A run that waits costs nothing. It is stepped when its time comes, when the actor tells
-// it of an event, and, if it has questions, up to four times a second while the actor has
-// something to do. Times go on while the actor is not in memory; what they bring is
-// noticed when it is back.
+// it of an event, and, if it has questions or actions that take time, up to four times a second
+// while the actor has something to do. Runs do not keep an idle actor in memory.
+// Times go on while the actor is not in memory. When it is back, its runs
+// replay what was due, in the order of time, before it handles a message (FC7).
 type Runs[T any] struct {
 	self   *T
 	owner  owner
 	charts *Charts
 	states *[]State
-	list   []*item[T]
+	list   []*item
 
-	text  []byte // room for a state
-	told  []any  // events that came in the middle of a step
-	busy  bool
-	own   bool // the turn that ends was for the runs alone
-	timer troupe.Timer
-	due   int64 // when timer fires; 0 is none
-	asked int64
-	last  int64 // what clock said last, in ms
-	wall  func() time.Time
+	text   []byte  // room for a state
+	round  []*item // room for running
+	at     int64   // the time of the step, in ms
+	steps  int     // since step was called
+	begun  int     // counts calls of Begin
+	loaded bool    // the runs are those of the active versions
+	told   []any   // events that came in the middle of a step
+	busy   bool
+	poll   bool // the next timer asks the questions again
+	own    bool // the turn that ends was for the runs alone
+	timer  troupe.Timer
+	due    int64 // when timer fires; 0 is none
+	asked  int64
+	last   int64 // what clock said last, in ms
+	wall   func() time.Time
 	// What the end of a turn has to know: when something is due, whether there are questions to be
 	// asked again, and the charts as they were.
 	next    int64
@@ -68,17 +77,27 @@ type Runs[T any] struct {
 }
 
 // item is a run and its place in the document.
-type item[T any] struct {
-	run   *Run[T] // nil: it stands still (FC6)
-	held  *program
-	pause int64 // it was busy: not before
-	post  *post
+type item struct {
+	run     *run     // nil: it stands still (FC6), or has ended
+	program *program // that it runs on, or stands still for; nil: the chart is gone
+	known   bool     // program was looked up
+	pause   int64    // it was busy: not before
+	pauses  int      // in a row
+	post    *post
+}
+
+// due returns when the run has to be stepped next.
+func (it *item) due() int64 {
+	if it.run == nil {
+		return never
+	}
+	return max(it.run.wake, it.pause)
 }
 
 type owner interface {
 	troupe.Caller
 	Ref() troupe.Ref
-	After(d time.Duration, fn func(ctx context.Context)) troupe.Timer
+	troupe.ActorHolder
 	Attach(att troupe.Attachment)
 	Logger() *slog.Logger
 }
@@ -99,25 +118,22 @@ func (r *Runs[T]) Start(self *T, states *[]State) error {
 	}
 	*r = Runs[T]{self: self, owner: o, charts: charts, states: states, wall: time.Now}
 	for i := range *states {
-		r.list = append(r.list, r.item(&(*states)[i], nil))
+		r.list = append(r.list, r.item(&(*states)[i]))
 	}
 	o.Attach((*turns[T])(r))
-	r.news()
-	r.plan(r.clock(), true)
+	now := r.clock()
+	r.loadAll(now.UnixMilli())
+	r.plan(now)
 	return nil
 }
 
 // item makes the item of a state.
-func (r *Runs[T]) item(s *State, run *Run[T]) *item[T] {
-	it := &item[T]{run: run}
+func (r *Runs[T]) item(s *State) *item {
+	posts := &r.charts.gone
 	if e := (*r.charts.entries.Load())[s.Chart]; e != nil {
-		it.post = e.posts.add(r.owner.Ref(), s)
-		return it
+		posts = &e.posts
 	}
-	it.post = r.charts.gone.add(r.owner.Ref(), s)
-	it.post.held.Store(true)
-	r.owner.Logger().Warn("flow: a run stands still, its chart is gone", "chart", s.Chart, "version", s.Version)
-	return it
+	return &item{post: posts.add(r.owner.Ref(), s)}
 }
 
 // Begin begins a chart.
@@ -136,139 +152,50 @@ func (r *Runs[T]) Begin(chart string) error {
 		return err
 	}
 	run.run.keep = true
+	if run.run.wake = r.at; !r.busy {
+		run.run.wake = r.clock().UnixMilli()
+	}
+	r.begun++
 	state := run.run.save()
-	*r.states = append(*r.states, state)
-	r.list = append(r.list, r.item(&state, run))
-	r.step(nil, run)
+	it := r.item(&state)
+	it.run, it.program, it.known = &run.run, run.run.p, true
+	*r.states, r.list = append(*r.states, state), append(r.list, it)
+	r.step(false, nil)
 	return nil
 }
 
 // End ends the run of a chart, if there is one. What runs in it is not stopped first.
 func (r *Runs[T]) End(chart string) {
-	for i := range *r.states {
-		if (*r.states)[i].Chart == chart {
-			r.remove(i)
-			return
-		}
+	if i := r.find(chart); i >= 0 {
+		r.remove(i)
 	}
 }
 
 // Running reports whether a chart runs, or stands still.
-func (r *Runs[T]) Running(chart string) bool {
-	return r.states != nil && slices.ContainsFunc(*r.states, func(s State) bool { return s.Chart == chart })
+func (r *Runs[T]) Running(chart string) bool { return r.find(chart) >= 0 }
+
+// find catches up, and returns the index of the run of a chart, or -1.
+func (r *Runs[T]) find(chart string) int {
+	if r.owner == nil {
+		return -1
+	}
+	r.catchUp()
+	return slices.IndexFunc(*r.states, func(s State) bool { return s.Chart == chart })
 }
 
 // Tell tells all runs of something that has happened: a value of a type marked
 // //troupe:event.
 func (r *Runs[T]) Tell(event any) {
 	if r.owner != nil {
-		r.step(event, nil)
+		r.step(true, event)
 	}
 }
 
 func (r *Runs[T]) remove(i int) {
 	r.list[i].post.remove()
+	r.list[i].run = nil
 	*r.states = slices.Delete(*r.states, i, i+1)
 	r.list = slices.Delete(r.list, i, i+1)
-}
-
-// step steps all runs, or only one. A chart function may call Begin, End and Tell
-// meanwhile: what it tells is heard afterwards.
-func (r *Runs[T]) step(event any, only *Run[T]) {
-	if r.busy {
-		if event != nil {
-			r.told = append(r.told, event)
-		}
-		return
-	}
-	r.busy = true
-	defer func() { r.busy = false }()
-	now := r.clock()
-	for {
-		for _, it := range slices.Clone(r.list) {
-			if only == nil || it.run == only {
-				r.settle(it, now, event)
-			}
-		}
-		only = nil // of those that chart functions began
-		if len(r.told) == 0 {
-			break
-		}
-		event, r.told = r.told[0], r.told[1:]
-	}
-	r.plan(now, false)
-}
-
-// settle steps a run while it wants to go on at once (FC4), and puts its state into the
-// document.
-func (r *Runs[T]) settle(it *item[T], now time.Time, event any) {
-	at := slices.Index(r.list, it)
-	if at < 0 || !r.load(it, (*r.states)[at], now) {
-		return
-	}
-	status := Running
-	for n := 0; status == Running; n++ {
-		if event == nil {
-			if it.pause > now.UnixMilli() {
-				break
-			}
-			status = it.run.Step(r.self, now)
-		} else {
-			status = it.run.Tell(r.self, now, event)
-			event = nil
-		}
-		if it.run.run.wake > now.UnixMilli() {
-			break
-		}
-		if n+1 == maxSettle {
-			it.pause = now.Add(busyPause).UnixMilli()
-		}
-	}
-	at = slices.Index(r.list, it)
-	switch {
-	case at < 0: // ended meanwhile
-	case status != Running:
-		r.remove(at)
-	default:
-		if s := &(*r.states)[at]; it.run.run.saveTo(s, &r.text) {
-			it.post.tell(s.Boxes)
-		}
-		it.post.held.Store(it.run.run.held != nil)
-	}
-}
-
-// load brings a run back from its state. One whose boxes are gone stands still, until
-// another version of its chart has them, or says where it goes on.
-func (r *Runs[T]) load(it *item[T], s State, now time.Time) bool {
-	if it.run != nil {
-		return true
-	}
-	e := (*r.charts.entries.Load())[s.Chart]
-	if e == nil {
-		return false
-	}
-	if r.charts.of != nil {
-		e = r.charts.of.entry(r.charts, e)
-	}
-	p := e.program()
-	if p == it.held {
-		return false
-	}
-	if it.post.posts != &e.posts { // the chart is back
-		it.post.remove()
-		it.post = e.posts.add(r.owner.Ref(), &s)
-	}
-	run, lost, err := p.load(s, now.UnixMilli())
-	if len(lost) > 0 || err != nil {
-		it.held = p
-		it.post.held.Store(true)
-		r.owner.Logger().Warn("flow: a run stands still, its box is gone", "chart", s.Chart, "version", p.version, "boxes", lost, "error", err)
-		return false
-	}
-	run.from, run.keep = e, true
-	it.run = &Run[T]{run: run}
-	it.post.held.Store(false)
-	return true
 }
 
 // clock returns the time of day. Pauses that began while it was ahead are over.
@@ -278,32 +205,24 @@ func (r *Runs[T]) clock() time.Time {
 	if ms < r.last-slack {
 		r.asked = 0
 		for _, it := range r.list {
-			it.pause = 0
+			if it.pause = 0; it.run != nil {
+				it.run.wake = ms // the step shortens its waits
+			}
 		}
 	}
 	r.last = ms
 	return now
 }
 
-// plan sets the timer for the next step; soon: as soon as the turn is over.
-func (r *Runs[T]) plan(now time.Time, soon bool) {
-	next := int64(never)
-	r.asks = false
-	for _, it := range r.list {
-		if it.run != nil {
-			next = min(next, max(it.run.run.wake, it.pause))
-			r.asks = r.asks || it.run.run.p.asks
-		}
-	}
-	r.next = next
-	if soon && len(r.list) > 0 {
-		next = now.UnixMilli()
-	}
-	if next > now.Add(timerLimit).UnixMilli() {
-		next = 0
-	}
-	if next != r.due {
-		r.arm(next, now)
+// plan sets the timer for the next step.
+func (r *Runs[T]) plan(now time.Time) {
+	r.next = r.earliest(never)
+	r.asks = slices.ContainsFunc(r.list, func(it *item) bool { return it.run != nil && it.run.p.asks })
+	switch due := min(r.next, now.Add(timerLimit).UnixMilli()); {
+	case r.next == never && !r.poll:
+		r.arm(0, now)
+	case r.due == 0 || r.due > due:
+		r.arm(due, now)
 	}
 }
 
@@ -313,28 +232,30 @@ func (r *Runs[T]) arm(due int64, now time.Time) {
 	if r.due = due; due == 0 {
 		return
 	}
-	r.timer = r.owner.After(max(0, time.UnixMilli(due).Sub(now)), func(context.Context) {
+	r.timer = troupe.Housekeep(r.owner, max(0, time.UnixMilli(due).Sub(now)), func(context.Context) {
 		r.due, r.own = 0, true
-		r.step(nil, nil)
+		r.step(r.poll, nil)
 	})
 }
 
-// news reports whether charts have changed since it was asked last. Runs that wait for an event only
-// have to take notice, too: perhaps their box is gone, or is back.
+// news reports whether the charts have changed since the last call.
 func (r *Runs[T]) news() bool {
 	changes, version := r.charts.changes.Load(), r.version
-	if of := r.charts.of; of != nil {
+	if of := r.charts.of; of != nil && of.set != nil {
 		version = of.set.For(of.ref)
 	}
 	if changes == r.changes && version == r.version {
 		return false
 	}
-	r.changes, r.version = changes, version
+	r.changes, r.version, r.loaded = changes, version, false
 	return true
 }
 
 // turns hears of the ends of the actor's turns.
 type turns[T any] Runs[T]
+
+// Activated implements troupe.Starter.
+func (a *turns[T]) Activated() { (*Runs[T])(a).catchUp() }
 
 // TurnEnd implements troupe.Attachment.
 func (a *turns[T]) TurnEnd() {
@@ -343,15 +264,16 @@ func (a *turns[T]) TurnEnd() {
 		r.own = false
 		return
 	}
-	if len(r.list) == 0 || r.due != 0 && r.due <= r.asked {
+	if len(r.list) == 0 || r.poll && r.due != 0 && r.due <= r.asked {
 		return
 	}
-	news := r.news()
+	news := r.news() || !r.loaded // also runs that wait for an event only: their box may be gone, or back
 	if !news && !r.asks && r.next == never {
 		return
 	}
 	now := r.clock()
 	ms := now.UnixMilli()
+	r.poll = r.poll || r.asks
 	if next := max(ms, r.asked+askPause.Milliseconds()); (news || r.asks || r.next <= ms) && (r.due == 0 || r.due > next) {
 		r.asked = next
 		r.arm(next, now)
@@ -364,6 +286,7 @@ func (a *turns[T]) Deactivate(context.Context) error { return nil }
 // InstanceEnded implements troupe.Ender.
 func (a *turns[T]) InstanceEnded() {
 	r := (*Runs[T])(a)
+	r.timer.Stop()
 	for _, it := range r.list {
 		it.post.remove()
 	}

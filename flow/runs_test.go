@@ -61,6 +61,13 @@ func (h *hero) Slew(ctx context.Context, monster int64, save bool) error {
 	return nil
 }
 
+func (h *hero) Blast(_ context.Context, wolves int) error {
+	for range wolves {
+		h.quests.Tell(slain{2})
+	}
+	return nil
+}
+
 func (h *hero) Hurt(context.Context) error { h.doc.Data.Hurt = true; return nil }
 
 func (h *hero) Look(context.Context) (heroData, error) { return h.doc.Data, nil }
@@ -74,6 +81,9 @@ var heroPalette = flow.Palette{
 		{Self: "hero", Name: "say", Params: []flow.Param{{Name: "text", Type: flow.String}}, Do: func(s any, t *flow.Turn) flow.Status {
 			s.(*hero).doc.Data.Said = append(s.(*hero).doc.Data.Said, t.Text(0))
 			return flow.Done
+		}},
+		{Self: "hero", Name: "offer", Params: []flow.Param{{Name: "quest", Type: flow.String}}, Do: func(s any, t *flow.Turn) flow.Status {
+			return t.Ended(s.(*hero).quests.Begin(t.Text(0)))
 		}},
 		{Self: "hero", Name: "hurt", Ask: func(s any, _ *flow.Turn) bool { return s.(*hero).doc.Data.Hurt }},
 	},
@@ -95,7 +105,7 @@ var quests = fstest.MapFS{
 }
 
 // startHeroes starts a node by itself; stop ends it in order, or as a crash does.
-func startHeroes(t *testing.T, store orm.Store, files fstest.MapFS) (node *troupe.Node, stop func(crash bool)) {
+func startHeroes(t *testing.T, store orm.Store, files fstest.MapFS, options ...troupe.Option) (node *troupe.Node, stop func(crash bool)) {
 	t.Helper()
 	charts, err := flow.Open(flow.Config{Palettes: []flow.Palette{heroPalette}, Files: files})
 	require.NoError(t, err)
@@ -105,7 +115,10 @@ func startHeroes(t *testing.T, store orm.Store, files fstest.MapFS) (node *troup
 	require.NoError(t, err)
 	troupe.Provide(node, db)
 	troupe.Provide(node, charts)
-	require.NoError(t, node.Register(troupe.Virtual[hero]("hero", troupe.IdleAfter(time.Minute))))
+	if options == nil {
+		options = []troupe.Option{troupe.IdleAfter(time.Minute)}
+	}
+	require.NoError(t, node.Register(troupe.Virtual[hero]("hero", options...)))
 	require.NoError(t, node.Start(t.Context()))
 	return node, func(crash bool) {
 		if crash {
@@ -195,6 +208,58 @@ func TestQuestionsOfRuns(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Equal(t, []string{"Medic!"}, invoke(t, n, "Look").Said)
 		stop(false)
+	})
+}
+
+func heroChart(root string) *fstest.MapFile {
+	return &fstest.MapFile{Data: []byte(`{"self": "hero", "root": ` + root + `}`)}
+}
+
+// TestNextQuestHearsEvents is FC4 for a run that a chart function begins.
+func TestNextQuestHearsEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		files := maps.Clone(quests)
+		files["intro.json"] = heroChart(`{"id": "r", "steps": [{"id": "o", "on": "slain"}, {"id": "n", "do": "offer", "with": {"quest": "bounty"}}]}`)
+		n, stop := startHeroes(t, ormtest.NewMemory(), files)
+		defer stop(false)
+		invoke(t, n, "Begin", "intro")
+		invoke(t, n, "Blast", 3)
+		require.Zero(t, invoke(t, n, "Look").Gold, "the first kill came before the quest")
+		invoke(t, n, "Blast", 1)
+		require.EqualValues(t, 10, invoke(t, n, "Look").Gold)
+	})
+}
+
+// TestIdleActorLeavesAndCatchesUp: the timers of a run keep no actor in memory, and the first
+// message after that finds all that was due.
+func TestIdleActorLeavesAndCatchesUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, stop := startHeroes(t, ormtest.NewMemory(), fstest.MapFS{"rent.json": heroChart(`{"id": "r", "while": [{"ask": "hurt", "not": true}],
+			"repeat": {"id": "s", "steps": [{"id": "w", "wait": "20s"}, {"id": "p", "do": "pay", "with": {"gold": 1}}]}}`)})
+		defer stop(false)
+		invoke(t, n, "Begin", "rent")
+		time.Sleep(10*time.Minute + time.Second)
+		require.Zero(t, n.Active("hero"))
+		require.EqualValues(t, 30, invoke(t, n, "Look").Gold)
+		for range 10 {
+			time.Sleep(45 * time.Second)
+			require.Equal(t, 1, n.Active("hero"), "messages still count as use")
+			invoke(t, n, "Look")
+		}
+	})
+}
+
+// TestLongWaitEndsOnTime: an actor that stays in memory needs no message for it.
+func TestLongWaitEndsOnTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, stop := startHeroes(t, ormtest.NewMemory(), fstest.MapFS{"nap.json": heroChart(`{"id": "w", "wait": "25m"}`)}, troupe.IdleAfter(-1))
+		defer stop(false)
+		charts, _ := troupe.Service[*flow.Charts](n)
+		invoke(t, n, "Begin", "nap")
+		time.Sleep(25*time.Minute - time.Second)
+		require.Len(t, charts.Runs(troupe.ID("hero", 1)), 1)
+		time.Sleep(2 * time.Second)
+		require.Empty(t, charts.Runs(troupe.ID("hero", 1)))
 	})
 }
 

@@ -16,7 +16,8 @@ type State struct {
 	Chart   string
 	Version string // that it ran on
 	// Boxes are those that run, each as id:kind:value, or id:kind:value:end if it has a
-	// within, with its variables as $name:value, and those in it in parentheses.
+	// within, with its variables as $name:value, and those in it in parentheses. A first adds the
+	// children that may not take over (FC3) as a fifth part.
 	Boxes string
 	Seed  uint64
 	Acts  uint32 // actions that have ended: for Turn.Key
@@ -43,11 +44,34 @@ func (r *run) saveTo(s *State, text *[]byte) bool {
 	return true
 }
 
+// Control characters in the saved names of variables. Older versions read such a name as that of a
+// variable which the chart does not have.
+const (
+	savedColon = "\x1f" // stands for a colon, which ends the name
+	savedRest  = "\x1e" // follows the name of the entry that has Value.rest
+)
+
+func savedName(name string) string { return strings.ReplaceAll(name, ":", savedColon) }
+
+// appendChildren names the children of box i that have their bit set.
+func (r *run) appendChildren(b []byte, i int32, bits int64) []byte {
+	b = append(b, ':')
+	for child := i + 1; child < r.p.ops[i].end; child = r.p.ops[child].end {
+		if bits&(1<<r.p.ops[child].bit) != 0 {
+			b = append(append(b, r.p.ops[child].id...), ',')
+		}
+	}
+	return b
+}
+
 func appendNumber(b []byte, n int64) []byte { return strconv.AppendInt(append(b, ':'), n, 36) }
 
 func (r *run) appendVars(b []byte, vars []slot) []byte {
 	for _, v := range vars {
 		b = append(appendNumber(append(append(b, '$'), v.name...), r.cells[v.cell]), ' ')
+		if rest := r.cells[v.cell+1]; rest != 0 {
+			b = append(appendNumber(append(append(append(b, '$'), v.name...), savedRest...), rest), ' ')
+		}
 	}
 	return b
 }
@@ -61,17 +85,18 @@ func (r *run) appendBox(b []byte, i int32) []byte {
 	case kindSteps, kindFirst, kindPick:
 		b = append(append(b, ':'), r.p.ops[int32(uint32(v))].id...)
 	case kindAll:
-		b = append(b, ':')
-		for child := i + 1; child < o.end; child = r.p.ops[child].end {
-			if v&(2<<r.p.ops[child].bit) != 0 {
-				b = append(append(b, r.p.ops[child].id...), ',')
-			}
-		}
+		b = r.appendChildren(b, i, v>>1)
 	default:
 		b = appendNumber(b, v)
 	}
 	if o.limit != 0 {
 		b = appendNumber(b, r.cells[o.due])
+	}
+	if o.kind == kindFirst && v>>32 != 0 {
+		if o.limit == 0 {
+			b = append(b, ':')
+		}
+		b = r.appendChildren(b, i, v>>32)
 	}
 	open := false
 	for child := i + 1; child < o.end; child = r.p.ops[child].end {
@@ -94,6 +119,7 @@ func (r *run) appendBox(b []byte, i int32) []byte {
 // saved is a box of a State.
 type saved struct {
 	id, value, due string
+	barred         string
 	kind           kind
 	vars           map[string]int64
 	boxes          []saved
@@ -101,17 +127,29 @@ type saved struct {
 
 var errState = errors.New("flow: a saved state cannot be read")
 
+// cutVariable reads "name:value " from the start of text. Older versions left colons in the name.
+func cutVariable(text string) (name string, value int64, rest string, ok bool) {
+	for i := range len(text) {
+		if text[i] != ':' {
+			continue
+		}
+		number, rest, ok := strings.Cut(text[i+1:], " ")
+		if n, err := strconv.ParseInt(number, 36, 64); ok && err == nil {
+			return text[:i], n, rest, true
+		}
+	}
+	return "", 0, "", false
+}
+
 // parseState reads Boxes; rest is what follows the box.
 func parseState(text string, depth int) (s saved, rest string, err error) {
 	s.vars = make(map[string]int64)
 	for strings.HasPrefix(text, "$") {
-		name, after, ok := strings.Cut(text[1:], ":")
-		number, more, ok2 := strings.Cut(after, " ")
-		n, err := strconv.ParseInt(number, 36, 64)
-		if !ok || !ok2 || err != nil {
+		name, n, more, ok := cutVariable(text[1:])
+		if !ok {
 			return s, "", errState
 		}
-		s.vars[name], text = n, more
+		s.vars[savedName(name)], text = n, more
 	}
 	end := strings.IndexAny(text, "() ")
 	if end < 0 {
@@ -124,6 +162,9 @@ func parseState(text string, depth int) (s saved, rest string, err error) {
 	s.id, s.kind, s.value = part[0], kind(part[1][0]), part[2]
 	if len(part) > 3 {
 		s.due = part[3]
+	}
+	if len(part) > 4 {
+		s.barred = part[4]
 	}
 	if text = text[end:]; !strings.HasPrefix(text, "(") {
 		return s, text, nil
@@ -268,6 +309,16 @@ func (l *loader) child(i int32, id string) int32 {
 	return -1
 }
 
+// children returns the bits of the children of i that a list names.
+func (l *loader) children(i int32, ids string) (bits int64) {
+	for id := range strings.SplitSeq(ids, ",") {
+		if child := l.child(i, id); child >= 0 {
+			bits |= 1 << l.p.ops[child].bit
+		}
+	}
+	return bits
+}
+
 // box sets the cells of op i, which has the id of s, and of what runs in it. It returns goesOn, or
 // anew, or the op outside of it that takes its place: then the box does not run.
 func (l *loader) box(i int32, s *saved) int32 {
@@ -283,12 +334,11 @@ func (l *loader) box(i int32, s *saved) int32 {
 		} else if n, to = 0, l.lose(s.value); to == anew {
 			return anew
 		}
-	case kindAll:
-		for id := range strings.SplitSeq(s.value, ",") {
-			if child := l.child(i, id); child >= 0 {
-				n |= 2 << l.p.ops[child].bit
-			}
+		if n != 0 {
+			n |= l.children(i, s.barred) << 32
 		}
+	case kindAll:
+		n |= l.children(i, s.value) << 1
 	default:
 		var err error
 		if n, err = strconv.ParseInt(s.value, 36, 64); err != nil || n == 0 {
@@ -296,6 +346,12 @@ func (l *loader) box(i int32, s *saved) int32 {
 		}
 		if o.kind == kindSub {
 			n = int64(i) + 1
+		}
+		if o.kind == kindDo {
+			if !o.continues(n) {
+				return goesOn // the box around it begins it
+			}
+			n = o.n
 		}
 	}
 	l.r.cells[o.cell] = n
@@ -322,10 +378,16 @@ func (l *loader) box(i int32, s *saved) int32 {
 // slots sets variables; those that are new have their first value.
 func (l *loader) slots(slots []slot) {
 	for _, v := range slots {
-		n, ok := l.vars[v.name]
-		if !ok {
-			n = int64(v.call.args[0].bits)
+		value := v.call.args[0]
+		if n, ok := l.vars[v.name]; ok {
+			value = Value{bits: uint64(n), rest: l.vars[v.name+savedRest]}
 		}
-		l.r.cells[v.cell] = n
+		switch { // the variable may have had the other type
+		case v.typ == Bool:
+			value = BoolOf(value.bits != 0)
+		case value.bits == 1:
+			value = FloatOf(1)
+		}
+		l.r.store(v.cell, value)
 	}
 }

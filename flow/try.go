@@ -3,11 +3,14 @@
 package flow
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe"
 )
 
 // ErrTry: a chart did something else than its try says.
@@ -16,6 +19,8 @@ var ErrTry = errors.New("flow: a chart does something else than its try says")
 const (
 	stepPause = 100    // ms between steps of a chart that wants to go on at once
 	maxSteps  = 1e5    // between two entries of a try
+	maxWork   = 1e7    // visits of boxes in a whole try
+	sceneWork = 10     // counted for each box of a scene, which takes memory
 	tryStart  = 1.7e12 // ms since 1970: a Tuesday evening in November 2023
 )
 
@@ -63,6 +68,11 @@ type Visit struct {
 // each entry of the course adds one. drafts are texts in the place of files, or nil. After an
 // error, the scenes before it are there.
 func (c *Charts) Play(text []byte, drafts map[string][]byte) ([]Scene, error) {
+	return c.PlayContext(context.Background(), text, drafts)
+}
+
+// PlayContext is Play, and ends early with ctx.
+func (c *Charts) PlayContext(ctx context.Context, text []byte, drafts map[string][]byte) ([]Scene, error) {
 	play, err := readTry(text)
 	if err != nil {
 		return nil, err
@@ -79,7 +89,7 @@ func (c *Charts) Play(text []byte, drafts map[string][]byte) ([]Scene, error) {
 	t.settle(nil, nil)
 	scenes := []Scene{t.scene()}
 	for _, entry := range play.course.vals {
-		if err := t.entry(entry); err != nil {
+		if err := t.entry(ctx, entry); err != nil {
 			return scenes, err
 		}
 		scenes = append(scenes, t.scene())
@@ -183,7 +193,7 @@ type trial struct {
 	did     []string
 	begun   []string          // as did, since the last scene
 	seen    map[string]Status // since then
-	steps   int               // in which time has passed
+	work    int               // see maxWork
 	ended   Status            // Running until the chart ends
 }
 
@@ -225,8 +235,8 @@ func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
 }
 
 // A trial is the eye of its run.
-func (t *trial) visited(o *op, s Status) { t.seen[o.id] = s }
-func (t *trial) asked(*op, *cond, Value) {}
+func (t *trial) visited(o *op, s Status) { t.seen[o.id], t.work = s, t.work+1 }
+func (t *trial) asked(*op, *cond, Value) { t.work++ }
 func (t *trial) acts(*op, []Value)       {}
 
 func (t *trial) takeOver(f *Func) {
@@ -248,6 +258,7 @@ func (t *trial) act(name string, turn *Turn) Status {
 	a := t.answers[name]
 	if turn.First() {
 		t.did, t.begun = append(t.did, name), append(t.begun, name)
+		t.work += sceneWork
 		t.ends[turn.op] = t.now + a.takes
 	}
 	if end := t.ends[turn.op]; t.now < end {
@@ -310,7 +321,10 @@ func readOutcome(text string) (a answer, err error) {
 }
 
 // entry plays an entry of the course and compares.
-func (t *trial) entry(v *value) error {
+func (t *trial) entry(ctx context.Context, v *value) error {
+	if err := t.goesOn(ctx); err != nil {
+		return fmt.Errorf("line %d: %w", v.line, err)
+	}
 	var wait time.Duration
 	var answers, did, runs *value
 	var event, ended string
@@ -351,7 +365,7 @@ func (t *trial) entry(v *value) error {
 	if event == "" && with != nil {
 		return fmt.Errorf("line %d: with belongs to an event, and there is no on", v.line)
 	}
-	if err := t.pass(wait.Milliseconds()); err != nil {
+	if err := t.pass(ctx, wait.Milliseconds()); err != nil {
 		return fmt.Errorf("line %d: %w", v.line, err)
 	}
 	if answers != nil {
@@ -361,7 +375,7 @@ func (t *trial) entry(v *value) error {
 		t.settle(nil, nil)
 	}
 	if event != "" {
-		if err := t.tell(event, with, int(times)); err != nil {
+		if err := t.tell(ctx, event, with, int(times)); err != nil {
 			return fmt.Errorf("line %d: %w", v.line, err)
 		}
 	}
@@ -369,7 +383,7 @@ func (t *trial) entry(v *value) error {
 }
 
 // tell tells the chart of an event.
-func (t *trial) tell(name string, with []Named, times int) error {
+func (t *trial) tell(ctx context.Context, name string, with []Named, times int) error {
 	e := t.events[name]
 	if e == nil {
 		names := make([]string, 0, len(t.events))
@@ -389,10 +403,21 @@ func (t *trial) tell(name string, with []Named, times int) error {
 			return fmt.Errorf("%s %w", n.Name, err)
 		}
 	}
-	for range times {
+	for ; times > 0 && t.ended == Running; times-- {
+		if err := t.goesOn(ctx); err != nil {
+			return err
+		}
 		t.settle(e, fields)
 	}
 	return nil
+}
+
+// goesOn returns an error if the try has done too much work, or its caller has left.
+func (t *trial) goesOn(ctx context.Context) error {
+	if t.work > maxWork {
+		return fmt.Errorf("%w: the try is too long: at most %d visits of boxes are allowed", troupe.ErrTooLarge, int(maxWork))
+	}
+	return ctx.Err()
 }
 
 // settle steps the chart while it wants to go on at once, as Runs does.
@@ -407,7 +432,7 @@ func (t *trial) settle(e *Event, fields []Value) {
 }
 
 // pass lets time pass: the chart is stepped whenever something is due.
-func (t *trial) pass(ms int64) error {
+func (t *trial) pass(ctx context.Context, ms int64) error {
 	end := t.now + ms
 	for n := 0; t.ended == Running; n++ {
 		next := min(t.run.wake, t.wake)
@@ -417,8 +442,11 @@ func (t *trial) pass(ms int64) error {
 		if next > end {
 			break
 		}
-		if t.steps++; n >= maxSteps || t.steps >= 10*maxSteps {
+		if n >= maxSteps {
 			return fmt.Errorf("the chart has not come to rest after %d steps", n)
+		}
+		if err := t.goesOn(ctx); err != nil {
+			return err
 		}
 		t.now = next
 		t.settle(nil, nil)
@@ -463,7 +491,7 @@ func (t *trial) scene() Scene {
 			s.Boxes = append(s.Boxes, Visit{id, t.seen[id]})
 		}
 	}
-	t.begun = nil
+	t.begun, t.work = nil, t.work+len(t.run.p.ops)+sceneWork*len(s.Boxes)
 	clear(t.seen)
 	return s
 }

@@ -3,9 +3,14 @@
 package flow
 
 import (
+	"context"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
 )
 
 // TestTry plays a monster's chart: actions that take time, questions whose answers change, and
@@ -52,4 +57,19 @@ func TestWrongTries(t *testing.T) {
 	require.ErrorIs(t, c.Try([]byte(`{"chart": "wulf", "course": []}`)), ErrNoChart)
 	require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf"}`)), "a try has a course")
 	require.ErrorContains(t, c.Try([]byte(`{"chart": "busy", "course": [{"wait": "7d"}]}`)), "has not come to rest")
+}
+
+func TestTryIsBounded(t *testing.T) {
+	boxes := make([]string, 30)
+	for i := range boxes {
+		boxes[i] = fmt.Sprintf(`{"id": "o%d", "on": "slain", "times": 1e9}`, i)
+	}
+	c, err := open("test", `{"id": "r", "all": [`+strings.Join(boxes, ",")+`]}`)
+	require.NoError(t, err)
+	text := []byte(`{"chart": "test", "course": [` + strings.Repeat(`{"on": "slain", "times": 100000},`, 1000) + `]}`)
+	gone, leave := context.WithCancel(t.Context())
+	leave()
+	_, err = c.PlayContext(gone, text, nil)
+	require.ErrorIs(t, err, context.Canceled)
+	require.ErrorIs(t, c.Try(text), troupe.ErrTooLarge)
 }

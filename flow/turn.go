@@ -41,6 +41,8 @@ type Turn struct {
 	op       int32
 	first    bool
 	stopping bool
+	passive  bool // actions that run already are not called
+	frozen   bool // loops do not begin their next round
 	args     []Value
 	own      [maxParams]Value // of a call whose arguments are looked up
 	event    *Event
@@ -50,7 +52,8 @@ type Turn struct {
 // maxParams bounds the parameters of a chart function.
 const maxParams = 8
 
-// Now returns the time of the step, in whole milliseconds.
+// Now returns the time of the step, in whole milliseconds. While a run catches up, it is the time
+// at which the step was due.
 func (t *Turn) Now() time.Time { return time.UnixMilli(t.now) }
 
 // First reports whether the action begins: it did not run at the last step.

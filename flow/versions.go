@@ -6,10 +6,12 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/flow/internal/chartfile"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -19,13 +21,57 @@ type joined struct{ set *rollout.Set }
 // Join makes a node go by the charts that were applied in its cluster, in place of the files of its
 // build. Call it before Start, when all kinds are registered. See package rollout, which keeps the
 // versions, and takes one back whose functions panic. Nodes that share these Charts change together.
+//
+// In a cluster, only Apply changes what runs from then on. While no version is applied, the charts of
+// Config.Files run, or those of Config.Dir as they are now if there are no Files. A standalone node
+// runs what is saved until its first version is applied.
 func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
+	own, _ := c.files() // Open has reported what is wrong with them
+	c.mu.Lock()
+	c.source.CompareAndSwap(nil, &source{own: own})
+	if node != nil && node.Inspect().Clustered() && !c.Pinned() {
+		c.pin()
+		c.activate(c.built)
+	}
+	c.mu.Unlock()
 	set, err := rollout.Join(node, "charts", rollout.Prepare(c.prepare), rollout.Switch(c.change), rollout.Blame(c.blame),
 		rollout.Group(fmt.Sprintf("charts %x", c.number)))
-	if err == nil {
-		troupe.Provide(node, &joined{set})
+	if err != nil {
+		return nil, err
 	}
-	return set, err
+	troupe.Provide(node, &joined{set})
+	if !c.Pinned() && c.dir() != nil {
+		if err := c.Reload(); err != nil { // without the files that were applied and taken back
+			c.cfg.Logger.Warn("flow: failed to reload charts", "error", err)
+		}
+	}
+	return set, nil
+}
+
+// Pinned reports whether only Apply changes what runs, and Save and Reload do not.
+func (c *Charts) Pinned() bool {
+	from := c.source.Load()
+	return from != nil && from.pinned
+}
+
+// pin makes the charts of the build those that run while no version is applied. The caller holds mu.
+func (c *Charts) pin() {
+	own, problems := c.source.Load().own, []Problem(nil)
+	if c.cfg.Files != nil {
+		own, problems = readCharts(c.cfg.Files)
+	}
+	programs, problems := c.build(c.parse(own, problems))
+	c.source.Store(&source{pinned: true, own: own})
+	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
+		c.cfg.Logger.Warn("flow: the charts of the build cannot run without those of the folder, nodes may differ", "error", Errors(wrong))
+		return
+	}
+	for name, p := range c.built {
+		if programs[name] == nil || programs[name].version != p.version {
+			c.cfg.Logger.Info("flow: a chart of the folder runs only as part of an applied version", "chart", name)
+		}
+	}
+	c.built = programs
 }
 
 // Applied returns the set that Join has made at a node, or nil.
@@ -36,13 +82,31 @@ func Applied(from troupe.Caller) *rollout.Set {
 	return nil
 }
 
-// Files returns the charts as they are to be applied: by the names of their files.
+// Files returns this node's own charts as they are to be applied: those of Config.Files and
+// Config.Dir, by the names of their files. Applying them replaces all that was applied before, as
+// after a new build. To apply edits on top of the active version, use Edited.
 func (c *Charts) Files() map[string][]byte {
-	files := make(map[string][]byte)
-	for name, text := range c.Texts() {
+	texts, _ := c.files() // a file that cannot be read is empty, which Apply refuses
+	return filesOf(texts)
+}
+
+func filesOf(texts map[string][]byte) map[string][]byte {
+	files := make(map[string][]byte, len(texts))
+	for name, text := range texts {
 		files[name+".json"] = text
 	}
 	return files
+}
+
+// textsOf returns the charts among the files of a version.
+func textsOf(files map[string][]byte) map[string][]byte {
+	texts := make(map[string][]byte, len(files))
+	for file, text := range files {
+		if strings.EqualFold(path.Ext(file), ".json") && !chartfile.IsTry(file) {
+			texts[strings.TrimSuffix(file, path.Ext(file))] = text
+		}
+	}
+	return texts
 }
 
 // edition is what a version's files are for this build.
@@ -51,15 +115,12 @@ type edition struct {
 	news     []string // charts that ran otherwise, or not at all, before
 }
 
+// maxNews bounds the versions whose changed charts are remembered.
+const maxNews = 256
+
 // prepare refuses versions that this build cannot run.
 func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error) {
-	texts := make(map[string][]byte, len(files))
-	for file, text := range files {
-		if name, ok := strings.CutSuffix(file, ".json"); ok && !strings.HasSuffix(name, ".try") {
-			texts[name] = text
-		}
-	}
-	programs, problems := c.build(c.parse(texts, nil))
+	programs, problems := c.build(c.parse(textsOf(files), nil))
 	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
 		return nil, Errors(wrong)
 	}
@@ -78,18 +139,34 @@ func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error
 			news = append(news, name)
 		}
 	}
+	if !known && len(c.news) >= maxNews {
+		clear(c.news)
+	}
 	c.news[id] = news
+	c.register(programs) // a share of the actors may get a new chart before the node does
 	return &edition{programs, news}, nil
 }
 
 // change makes a version that of everybody here; nil: the files.
 func (c *Charts) change(_ context.Context, v *rollout.Version) error {
+	c.saving.Lock()
+	defer c.saving.Unlock()
+	var next source
+	if v != nil {
+		next.version, next.applied = v.ID, textsOf(v.Files)
+		c.consume(next.applied)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if !c.Pinned() {
+		c.pin()
+	}
 	programs := c.built
-	if c.applied = v != nil; c.applied {
+	if v != nil {
 		programs = v.Value.(*edition).programs //nolint:forcetypeassert // prepare has made it
 	}
+	next.pinned, next.own = true, c.source.Load().own
+	c.source.Store(&next)
 	c.activate(programs)
 	return nil
 }
@@ -137,16 +214,15 @@ type reading struct {
 }
 
 func (r *member) entry(c *Charts, base *entry) *entry {
-	chart := base.active.Load().chart
-	e := r.entries[chart]
+	e := r.entries[base.name]
 	if e == nil {
-		e = &entry{charts: c, shared: base.shared, mine: &reading{member: r, base: base}}
-		r.entries[chart] = e
+		e = &entry{name: base.name, charts: c, shared: base.shared, mine: &reading{member: r, base: base}}
+		r.entries[base.name] = e
 	}
 	return e
 }
 
-// program returns the version that runs go by.
+// program returns the version that runs go by, or nil if the chart is gone.
 func (e *entry) program() *program {
 	if e.mine == nil {
 		return e.active.Load()
@@ -162,11 +238,11 @@ func (r *reading) program() *program {
 		r.seen, r.now = v, nil
 		if v != nil {
 			if e, ok := v.Value.(*edition); ok {
-				r.now = e.programs[r.base.active.Load().chart]
+				r.now = e.programs[r.base.name]
 			}
 		}
 	}
-	if r.now == nil {
+	if r.seen == nil {
 		return r.base.active.Load()
 	}
 	return r.now

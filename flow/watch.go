@@ -3,6 +3,7 @@
 package flow
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -409,8 +410,8 @@ func (c *Census) add(list []*post, chart string) (in []string) {
 // Runs returns the runs in the state of an actor that is active in this process.
 func (c *Charts) Runs(of troupe.Ref) []Sight {
 	list := c.gone.list()
-	for _, name := range c.Names() {
-		list = append(list, (*c.entries.Load())[name].posts.list()...)
+	for _, e := range *c.entries.Load() {
+		list = append(list, e.posts.list()...)
 	}
 	var all []Sight
 	for _, p := range list {
@@ -418,6 +419,7 @@ func (c *Charts) Runs(of troupe.Ref) []Sight {
 			all = append(all, p.sight())
 		}
 	}
+	slices.SortFunc(all, func(a, b Sight) int { return cmp.Compare(a.Chart, b.Chart) })
 	return all
 }
 

@@ -15,10 +15,10 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/flow/internal/chartfile"
 )
 
 // Run opens the charts of cfg, as the game does, and plays every try, each as a test of its own
@@ -39,22 +39,19 @@ func Run(t *testing.T, cfg flow.Config) {
 		}
 	}
 	for _, folder := range folders {
-		if folder == nil {
-			continue
-		}
-		err := fs.WalkDir(folder, ".", func(file string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() || !strings.HasSuffix(file, ".try.json") {
-				return err
+		err := chartfile.Walk(folder, func(file string) {
+			if !chartfile.IsTry(file) {
+				return
 			}
-			text, err := fs.ReadFile(folder, file)
-			if err == nil {
-				t.Run(file, func(t *testing.T) {
-					if err := charts.Try(text); err != nil {
-						t.Error(err)
-					}
-				})
-			}
-			return err
+			t.Run(file, func(t *testing.T) {
+				text, err := chartfile.Read(folder, file, flow.MaxBytes)
+				if err == nil {
+					err = charts.Try(text)
+				}
+				if err != nil {
+					t.Error(err)
+				}
+			})
 		})
 		if err != nil {
 			t.Error(err)

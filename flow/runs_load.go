@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"reflect"
+	"slices"
+)
+
+// loadAll brings the runs to the versions of their charts that are active for the actor.
+func (r *Runs[T]) loadAll(now int64) {
+	if !r.news() && r.loaded {
+		return
+	}
+	r.loaded, r.at = true, now
+	for _, it := range slices.Clone(r.list) {
+		if i := slices.Index(r.list, it); i >= 0 { // or an action that was stopped has ended it
+			r.load(it, (*r.states)[i], now)
+		}
+	}
+}
+
+// load brings a run back from its state, or to another version. One whose chart or boxes are gone
+// stands still, until another version has them, or says where it goes on (FC6).
+func (r *Runs[T]) load(it *item, s State, now int64) {
+	e, p := r.charts.entry(s.Chart)
+	if p != nil && p.self != reflect.TypeFor[T]().Name() {
+		p = nil
+	}
+	if p == it.program && it.known {
+		return
+	}
+	it.program, it.known = p, true
+	if p == nil {
+		r.hold(it, now)
+		r.owner.Logger().Warn("flow: a run stands still, its chart is gone", "chart", s.Chart, "version", s.Version)
+		return
+	}
+	if it.post.posts != &e.posts { // the chart is back
+		it.post.remove()
+		it.post = e.posts.add(r.owner.Ref(), &s)
+	}
+	next, lost, err := p.load(s, now)
+	if len(lost) > 0 || err != nil {
+		r.hold(it, now)
+		r.owner.Logger().Warn("flow: a run stands still, its box is gone", "chart", s.Chart, "version", p.version, "boxes", lost, "error", err)
+		return
+	}
+	run := it.run
+	if run == nil {
+		next.from, next.keep = e, true
+		run, it.run = &next, &next
+	} else {
+		run.become(r.self, now, &next)
+	}
+	run.wake, it.pause = min(run.deadline(), now), 0
+	it.post.held.Store(false)
+}
+
+// hold makes a run stand still. Its actions are stopped, and begin again when it goes on.
+func (r *Runs[T]) hold(it *item, now int64) {
+	it.post.held.Store(true)
+	run := it.run
+	if run == nil {
+		return
+	}
+	it.run = nil
+	run.stopActions(r.self, now, nil)
+	r.save(it, run)
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: MIT
+
+package flow
+
+import (
+	"iter"
+	"slices"
+	"time"
+)
+
+// catchUp steps the runs if a wait or a time limit has ended, and its timer has not fired yet.
+func (r *Runs[T]) catchUp() {
+	if r.next == never {
+		return
+	}
+	now := r.wall().UnixMilli()
+	if r.next <= now && slices.ContainsFunc(r.list, func(it *item) bool { return it.run != nil && it.run.deadline() <= now }) {
+		r.step(false, nil)
+	}
+}
+
+// step brings the runs up to the present (FC7), and then tells them of event, if there is one.
+// Without all, runs that have nothing due are left alone. A chart function may call Begin, End and
+// Tell meanwhile: what it tells is heard afterwards.
+func (r *Runs[T]) step(all bool, event any) {
+	if r.busy {
+		if event != nil {
+			r.told = append(r.told, event)
+		}
+		return
+	}
+	r.busy = true
+	defer func() { r.busy = false }()
+	clock := r.clock()
+	now := clock.UnixMilli()
+	r.loadAll(now)
+	r.steps = 0
+	for r.at = r.earliest(now); r.at < now; r.at = max(r.at+1, r.earliest(now)) {
+		if r.steps >= maxReplay {
+			r.owner.Logger().Warn("flow: runs are too far behind, skipping to the present", "behind", clock.Sub(time.UnixMilli(r.at)))
+			break
+		}
+		r.moment(false)
+	}
+	r.at, r.poll = now, r.poll && !all
+	r.moment(all)
+	if event != nil {
+		r.told = append(r.told, event)
+		r.moment(false)
+	}
+	r.plan(clock)
+}
+
+// earliest returns when the next step is due, or limit.
+func (r *Runs[T]) earliest(limit int64) int64 {
+	for _, it := range r.list {
+		limit = min(limit, it.due())
+	}
+	return limit
+}
+
+// moment does all that happens at the time r.at: the steps that are due, the events that were
+// told, and what follows from them.
+func (r *Runs[T]) moment(all bool) {
+	for changed := false; ; {
+		r.rest(all, changed)
+		if len(r.told) == 0 {
+			return
+		}
+		what := r.told[0]
+		r.told = slices.Delete(r.told, 0, 1)
+		event := r.charts.event(what)
+		all, changed = false, false
+		for it := range r.running() {
+			if it.run.p.hears(event) {
+				changed = r.settle(it, true, event, what) || changed
+			}
+		}
+	}
+}
+
+// rest steps the runs that are due, or all. After a run has changed, it asks the questions of all
+// runs again, and begins those that were added.
+func (r *Runs[T]) rest(all, changed bool) {
+	for round := range maxRounds {
+		ask := changed
+		changed = false
+		for it := range r.running() {
+			if due := it.due() <= r.at; it.pause <= r.at && (due || all && round == 0 || ask && it.run.p.asks) {
+				changed = r.settle(it, !due && (!all || round > 0), nil, nil) || changed
+			}
+		}
+		if !changed {
+			return
+		}
+	}
+}
+
+// running yields the runs that do not stand still, without those that begin or end meanwhile.
+func (r *Runs[T]) running() iter.Seq[*item] {
+	return func(yield func(*item) bool) {
+		r.round = append(r.round[:0], r.list...)
+		for _, it := range r.round {
+			if it.run != nil && !yield(it) {
+				break
+			}
+		}
+		clear(r.round)
+	}
+}
+
+// settle steps a run while it wants to go on at once. It reports whether the run has changed, or has
+// begun another one.
+func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (changed bool) {
+	run, begun := it.run, r.begun
+	at := max(r.at, min(run.last, r.last)) // another run may replay a time that this one has passed
+	for n := 1; ; n++ {
+		r.steps++
+		run.passive = passive
+		status := run.seen(r.self, at, event, what)
+		run.passive, event, what = false, nil, nil
+		switch {
+		case it.run == nil: // a chart function has ended it
+		case status != Running:
+			r.remove(slices.Index(r.list, it))
+		case run.wake > at:
+			it.pause, it.pauses = 0, 0
+		case n < maxSettle:
+			continue
+		default:
+			it.pause = at + busyPause.Milliseconds()
+			if it.pauses++; it.pauses > maxPauses {
+				it.pause = max(it.pause, r.last)
+			}
+		}
+		return it.run == nil || r.save(it, run) || r.begun != begun
+	}
+}
+
+// save puts the state of a run into the document, and reports whether it has changed.
+func (r *Runs[T]) save(it *item, run *run) bool {
+	i := slices.Index(r.list, it)
+	if i < 0 || !run.saveTo(&(*r.states)[i], &r.text) {
+		return false
+	}
+	it.post.tell((*r.states)[i].Boxes)
+	return true
+}
