@@ -40,7 +40,7 @@ type editor struct {
 }
 
 // Handler returns the page. GET charts, runs and POST check, try need admin.Look; GET watch, which
-// names players, admin.Read; POST save and savetry admin.Change, POST apply admin.Operate;
+// names players, admin.Read; POST save, savetry and restore admin.Change, POST apply admin.Operate;
 // POST hold, which stops a run, a desk with Dev. Without a desk it refuses everything.
 func Handler(node *troupe.Node, charts *flow.Charts) http.Handler {
 	e := &editor{desk: admin.Of(node), charts: charts}
@@ -64,6 +64,7 @@ func Handler(node *troupe.Node, charts *flow.Charts) http.Handler {
 	mux.HandleFunc("POST /hold", e.looks(e.hold))
 	mux.HandleFunc("GET /applied", e.looks(e.applied))
 	mux.HandleFunc("POST /apply", e.serveApply)
+	mux.HandleFunc("POST /restore", e.serveRestore)
 	return mux
 }
 
@@ -105,16 +106,17 @@ func read(r *http.Request, v any) error {
 
 // file is a chart as the page has it.
 type file struct {
-	Text    string `json:"text"`            // canonical, or as it is if it cannot be read
-	Error   string `json:"error,omitempty"` // why it cannot
-	Version string `json:"version"`         // that runs; "" if none does
+	Text    string   `json:"text"`            // canonical, or as it is if it cannot be read
+	Error   string   `json:"error,omitempty"` // why it cannot
+	Version string   `json:"version"`         // that runs; "" if none does
+	Stale   []string `json:"stale,omitempty"` // see flow.Charts.Stale
 }
 
 func (e *editor) list(*http.Request) (any, error) {
-	texts := e.charts.Texts()
+	texts, stale := e.charts.Texts(), e.charts.Stale()
 	files := make(map[string]file, len(texts))
 	for name, text := range texts {
-		f := file{Text: string(text), Version: e.charts.Version(name)}
+		f := file{Text: string(text), Version: e.charts.Version(name), Stale: stale[name]}
 		if s, err := flow.Parse(text); err != nil {
 			f.Error = err.Error()
 		} else {
@@ -127,8 +129,9 @@ func (e *editor) list(*http.Request) (any, error) {
 		Charts map[string]file `json:"charts"`
 		Dir    bool            `json:"dir"`      // there is a folder to save to
 		Rolls  bool            `json:"versions"` // they are applied to a cluster
+		Pinned bool            `json:"pinned"`   // a saved chart runs only once it is applied
 		palette
-	}{files, e.charts.Dir() != "", flow.Applied(e.desk.Node()) != nil, e.palette()}, nil
+	}{files, e.charts.Dir() != "", flow.Applied(e.desk.Node()) != nil, e.charts.Pinned(), e.palette()}, nil
 }
 
 // versions are those of the files and of what runs: the page asks again when one has changed.
@@ -137,7 +140,7 @@ func (e *editor) versions(*http.Request) (any, error) {
 	for _, name := range e.charts.Names() {
 		all[name] = e.charts.Version(name)
 	}
-	return map[string]any{"files": rollout.ID(e.charts.Files()), "active": all}, nil
+	return map[string]any{"files": rollout.ID(filesOf(e.charts.Texts())), "active": all}, nil
 }
 
 // problem is a flow.Problem.
@@ -202,7 +205,7 @@ func (e *editor) try(r *http.Request) (any, error) {
 	if err := read(r, &q); err != nil {
 		return nil, err
 	}
-	played, err := e.charts.Play(q.Try, q.Drafts.texts())
+	played, err := e.charts.PlayContext(r.Context(), q.Try, q.Drafts.texts())
 	var wrong flow.Errors
 	if errors.As(err, &wrong) {
 		return nil, err
@@ -246,6 +249,9 @@ func (e *editor) serveSave(w http.ResponseWriter, r *http.Request) {
 			var err error
 			if saved, err = e.charts.Save(q.Chart, q.Text, []byte(q.Base)); saved.Twice != nil {
 				return "nothing was written: somebody else has changed the same boxes", err
+			}
+			if e.charts.Pinned() {
+				return "saved, not applied", err
 			}
 			return "version " + e.charts.Version(q.Chart), err
 		})

@@ -110,6 +110,7 @@ func TestReadOnly(t *testing.T) {
 		"save":    `{"chart": "quest", "text": ` + quest + `, "why": "x"}`,
 		"savetry": `{"try": {"chart": "quest", "course": []}, "why": "x"}`,
 		"apply":   `{"to": "all", "why": "x"}`,
+		"restore": `{"chart": "quest", "why": "x"}`,
 		"hold":    `{"chart": "quest", "run": "x", "actor": "hero/1", "paused": true}`,
 	} {
 		code, _ := p.ask(path, body)
@@ -158,6 +159,13 @@ func TestSaveAndApply(t *testing.T) {
 	require.Equal(t, http.StatusOK, code)
 	_, now = p.ask("applied", "")
 	require.Empty(t, now["active"])
+	require.Empty(t, now["differ"], "the editor shows what runs")
+	_, list = p.ask("charts", "")
+	require.Equal(t, true, list["pinned"])
+	code, answer = p.ask("restore", `{"version": "`+now["acts"].([]any)[0].(map[string]any)["version"].(string)+`"}`)
+	require.Equal(t, http.StatusOK, code, answer)
+	_, now = p.ask("applied", "")
+	require.Equal(t, []any{"quest"}, now["differ"])
 
 	code, _ = p.ask("try", strings.Repeat(" ", 3<<20))
 	require.Equal(t, http.StatusRequestEntityTooLarge, code)

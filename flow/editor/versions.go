@@ -4,6 +4,7 @@ package editor
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,18 +35,14 @@ func (e *editor) applied(r *http.Request) (any, error) {
 		return nil, err
 	}
 	status.Acts = status.Acts[:min(len(status.Acts), maxActs)]
-	files, active := e.charts.Files(), map[string][]byte{}
+	files, built := filesOf(e.charts.Texts()), filesOf(e.charts.BuiltIn())
+	active := built
 	if v := set.Active(); v != nil {
 		active = v.Files
 	}
-	differ := []string{}
-	for name, text := range files {
-		if !bytes.Equal(text, active[name]) {
-			differ = append(differ, strings.TrimSuffix(name, ".json"))
-		}
-	}
+	differ := changed(files, active)
 	for name := range active {
-		if files[name] == nil {
+		if _, ok := files[name]; !ok && strings.HasSuffix(name, ".json") && !strings.HasSuffix(name, ".try.json") {
 			differ = append(differ, strings.TrimSuffix(name, ".json"))
 		}
 	}
@@ -54,10 +51,80 @@ func (e *editor) applied(r *http.Request) (any, error) {
 		rollout.Status
 		Files  string   `json:"files"` // the version that the files are
 		Differ []string `json:"differ"`
-	}{status, rollout.ID(files), differ}, nil
+		Built  []string `json:"built"` // charts of the build that are in neither the files nor the active version
+	}{status, rollout.ID(files), differ, slices.DeleteFunc(changed(built, active), func(name string) bool { return slices.Contains(differ, name) })}, nil
 }
 
-// serveApply makes the files the version of the cluster, or takes the last version back.
+// filesOf names charts by their files.
+func filesOf(texts map[string][]byte) map[string][]byte {
+	files := make(map[string][]byte, len(texts))
+	for name, text := range texts {
+		files[name+".json"] = text
+	}
+	return files
+}
+
+// changed returns the charts of files that others lacks or has with another text, in order.
+func changed(files, others map[string][]byte) []string {
+	names := []string{}
+	for name, text := range files {
+		if !bytes.Equal(text, others[name]) {
+			names = append(names, strings.TrimSuffix(name, ".json"))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// serveRestore saves the charts of an earlier version, or one chart of the build, as edits.
+func (e *editor) serveRestore(w http.ResponseWriter, r *http.Request) {
+	var q struct {
+		Version string `json:"version"`
+		Chart   string `json:"chart"` // of the build, if there is no version
+		Why     string `json:"why"`
+	}
+	err := read(r, &q)
+	if err == nil {
+		act := admin.Act{Right: admin.Change, Do: "restore charts", Detail: cmp.Or(q.Version, q.Chart), Why: q.Why}
+		err = e.desk.Do(r, act, func(ctx context.Context) (string, error) {
+			texts, err := e.earlier(ctx, q.Version, q.Chart)
+			if err == nil {
+				err = e.charts.Restore(texts)
+			}
+			return "saved, not applied", err
+		})
+	}
+	if err != nil {
+		admin.WriteError(w, err)
+		return
+	}
+	admin.WriteJSON(w, struct{}{})
+}
+
+// earlier returns the charts of a version, or one chart of the build.
+func (e *editor) earlier(ctx context.Context, version, chart string) (map[string][]byte, error) {
+	set := flow.Applied(e.desk.Node())
+	if set == nil {
+		return nil, errAlone
+	}
+	if version == "" {
+		text, ok := e.charts.BuiltIn()[chart]
+		if !ok {
+			return nil, fmt.Errorf("%w in the build: %q", flow.ErrNoChart, chart)
+		}
+		return map[string][]byte{chart: text}, nil
+	}
+	files, err := set.Files(ctx, version)
+	texts := make(map[string][]byte, len(files))
+	for file, text := range files {
+		if name, ok := strings.CutSuffix(file, ".json"); ok && !strings.HasSuffix(name, ".try") {
+			texts[name] = text
+		}
+	}
+	return texts, err
+}
+
+// serveApply makes the active version with the saved edits the version of the cluster, or takes the last version back.
 func (e *editor) serveApply(w http.ResponseWriter, r *http.Request) {
 	var q struct {
 		Undo  bool     `json:"undo"`
@@ -90,14 +157,21 @@ func (e *editor) serveApply(w http.ResponseWriter, r *http.Request) {
 			if q.Undo {
 				return "done", set.Undo(ctx, q.Why, options...)
 			}
-			files := e.charts.Files()
+			files, based, err := e.charts.Edited(ctx, set)
+			if err != nil {
+				return "", err
+			}
 			if id := rollout.ID(files); id != q.Files {
 				return "", fmt.Errorf("%w: the files have changed since: look at them again", troupe.ErrBadArguments)
 			}
-			return "done", set.Apply(ctx, files, q.Why, options...)
+			return "done", set.Apply(ctx, files, q.Why, append(options, based)...)
 		})
 	}
-	reply(w, struct{}{}, err)
+	if err != nil {
+		admin.WriteError(w, err)
+		return
+	}
+	admin.WriteJSON(w, struct{}{})
 }
 
 // reach says who gets a version.

@@ -103,6 +103,7 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
     store.tell();
   };
   const mayChange = (place.about.may?.includes("change") ?? false) && store.listing!.dir;
+  const stale = store.listing!.charts[doc.name]?.stale;
   /** Who is in boxes that are no longer there, and have no place to go on. */
   const lost = async (): Promise<string> => {
     const here = taken(), gone: string[] = [];
@@ -112,7 +113,7 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
     return gone.filter((id) => census?.in[id]).map((id) => `${words.title(find(old, id)!)} (${id}): ${census!.in[id]}`).join(", ");
   };
   const save = async (): Promise<void> => {
-    if (!doc.changed) return;
+    if (!doc.changed && !stale) return;
     if (!mayChange) {
       const link = document.createElement("a");
       link.href = URL.createObjectURL(new Blob([store.texts[doc.name] ?? JSON.stringify(chart)], { type: "application/json" }));
@@ -125,14 +126,14 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
     ask({
       title: `${say("Save", "保存")} ${doc.name}`, button: say("Save", "保存"),
       children: <>
-        <p>{store.listing!.versions ? say("It runs at once, or, if versions are applied to the cluster, when you apply it.", "立即生效；若集群使用已应用的版本，则在应用后生效。") : say("It runs at once: whatever is under way goes on with it at its next step.", "立即生效：正在进行的运行会在下一步采用它。")}</p>
+        <p>{store.listing!.pinned ? say("It does not run until you apply it under Versions.", "在“版本”中应用后才会生效。") : say("It runs at once: whatever is under way goes on with it at its next step.", "立即生效：正在进行的运行会在下一步采用它。")}</p>
         {waiting && <p class="bad">{say("In boxes that are gone:", "位于已删除框中的运行：")} {waiting}. {say("Quests stand still there until “Moved boxes” of the first box says where they go on.", "任务会停住，直到第一个框的“已迁移的框”指明去向。")}</p>}
       </>,
       run: async (why) => {
         const saved = await store.save(doc, why);
         const wrong = saved.problems?.map((p) => `${p.chart !== doc.name ? p.chart + ": " : p.box ? title(p.box) + ": " : ""}${p.text}`).join("\n");
         if (wrong && !saved.text) throw new Error(wrong);
-        if (wrong) { setTold(`${say("Saved. It runs as soon as the other charts can, too:", "已保存。待其他流程图修正后生效：")} ${wrong}`); return; }
+        if (wrong) { setTold(`${say("Saved. It cannot run until other charts are fixed:", "已保存。需先修正其他流程图才能生效：")} ${wrong}`); return; }
         setTold(saved.twice ? `${say("Not saved yet: somebody else has changed this, too. Yours is kept; look at it and save again:", "尚未保存：其他人也修改了以下内容。已保留你的版本，请检查后再次保存：")} ${saved.twice.map(title).join(", ")}` : say("Saved.", "已保存。"));
       },
     });
@@ -236,9 +237,10 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
           <span class="rest" />
           {tool("−", say("Smaller", "缩小"), "", () => hold.current?.zoom(0.8))}{tool("+", say("Larger", "放大"), "", () => hold.current?.zoom(1.25))}{tool("⤢", say("All of it", "全部"), "", () => hold.current?.fit())}
           {doc.changed && doc.began && tool("⟲", say("Give the draft up", "放弃草稿"), "", () => { if (confirm(say("Give all changes up?", "放弃所有修改？"))) store.drop(doc); })}
-          <button type="button" class="save" disabled={!doc.changed || (mayChange && mistakes.length > 0)} title="Ctrl+S" onClick={() => void save()}>{mayChange ? say("Save", "保存") : say("Download", "下载")}</button>
+          <button type="button" class="save" disabled={(!doc.changed && !stale) || (mayChange && mistakes.length > 0)} title="Ctrl+S" onClick={() => void save()}>{mayChange ? say("Save", "保存") : say("Download", "下载")}</button>
         </div>
         {doc.behind && <p class="note" role="status">{say("Others have saved this chart since. Yours will be merged with theirs.", "其他人已保存过此流程图。保存时会与之合并。")}</p>}
+        {stale && <p class="note" role="status">{say("A version from another node has changed the same boxes. Review them and save again:", "其他节点应用的版本也修改了这些框。请检查后再次保存：")} {stale.map(title).join(", ")}</p>}
         {told && <p class="note" role="status">{told}</p>}
         <Canvas root={chart.root} words={words} pick={box.id} onPick={pick} marks={marks} folded={doc.folded} onKey={onKey} hold={hold} />
         {mine.length > 0 && <ul class="problems">{mine.slice(0, 20).map((p: Problem) => (
@@ -251,7 +253,7 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
           onBox={(b) => set(edit(chart.root, box.id, () => [b]))} onChart={(c) => store.set(doc, c)} /></>}
         {tab === "try" && <Try chart={chart} drafts={store.drafts()} base={place.base} words={words} course={course} setCourse={setCourse} onScene={setScene} title={title} onSave={mayChange && !doc.changed ? saveTry : undefined} />}
         {tab === "live" && <Live key={doc.name} place={place} chart={doc.name} words={words} picked={box.id} title={title} onSeen={setSeen} go={go} />}
-        {tab === "versions" && <Versions place={place} ask={ask} />}
+        {tab === "versions" && <Versions place={place} ask={ask} mayChange={mayChange} reload={() => store.load(place.base)} />}
       </section>
     </>
   );

@@ -8,8 +8,8 @@ import { find, kids, parse, type Box, type Chart } from "./chart";
 import type { Problem } from "./fields";
 import type { Palette } from "./palette";
 
-interface File { text: string; error?: string; version: string }
-interface Listing extends Palette { charts: Record<string, File>; dir: boolean; versions: boolean }
+interface File { text: string; error?: string; version: string; stale?: string[] }
+interface Listing extends Palette { charts: Record<string, File>; dir: boolean; versions: boolean; pinned: boolean }
 
 const MOST = 300; // steps back
 

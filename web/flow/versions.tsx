@@ -7,7 +7,7 @@ import { Trouble, useWatched, type Place, type Plan } from "../kit/screen";
 import { say } from "../kit/text";
 
 interface Applied {
-  active: string; trying?: string; to?: string; files: string; differ: string[];
+  active: string; trying?: string; to?: string; files: string; differ: string[]; built: string[];
   nodes: { node: string; active: string; missing?: string }[] | null;
   acts: { at: string; by: string; do: string; version: string; to?: string; why?: string }[] | null;
 }
@@ -18,7 +18,7 @@ const acts: Record<string, () => string> = {
 };
 
 /** What runs in the cluster, and the way there and back. */
-export function Versions({ place, ask }: { place: Place; ask: (plan: Plan) => void }): JSX.Element {
+export function Versions({ place, ask, mayChange, reload }: { place: Place; ask: (plan: Plan) => void; mayChange: boolean; reload: () => Promise<void> }): JSX.Element {
   const [now, trouble] = useWatched<Applied>(place, "applied", 1500), may = place.about.may?.includes("operate") ?? false;
   if (!now) return <Trouble why={trouble} />;
   const apply = (): void => {
@@ -34,14 +34,20 @@ export function Versions({ place, ask }: { place: Place; ask: (plan: Plan) => vo
         <label>{say("Share in %", "比例（%）")}<input inputMode="decimal" defaultValue="10" onInput={(e) => { q.share = Number(e.currentTarget.value) / 100; }} /></label>
         <label>{say("Testers", "测试者")}<input placeholder="player/42, zone/1" autocomplete="off" onInput={(e) => { q.only = e.currentTarget.value.split(",").map((s) => s.trim()).filter(Boolean); }} /></label>
       </>,
-      run: async (why) => { await post(`${place.base}apply`, { ...q, why }); },
+      run: async (why) => { await post(`${place.base}apply`, { ...q, why }); await reload(); },
     });
   };
   const last = now.acts?.find((a) => a.do !== "everywhere");
   const undo = (): void => ask({
     title: say("Take the last version back", "撤回上一版本"), button: say("Take back", "撤回"), children: <p>{say("The version before is active again, for everybody, at once.", "立即对所有人恢复之前的版本。")}</p>,
-    run: async (why) => { await post(`${place.base}apply`, { undo: true, why }); },
+    run: async (why) => { await post(`${place.base}apply`, { undo: true, why }); await reload(); },
   });
+  const restore = (title: string, what: { version: string } | { chart: string }): void => ask({
+    title, button: say("Restore", "恢复"), children: <p>{say("This saves the charts. They do not run until you apply them.", "这会保存这些流程图，应用后才会生效。")}</p>,
+    run: async (why) => { await post(`${place.base}restore`, { ...what, why }); await reload(); },
+  });
+  const takenBack = last && last.do !== "apply" && last.version !== now.files ? last.version : "";
+  const fromVersion = say("Restore the changes that were taken back", "恢复已撤回的修改");
   return (
     <div class="versions">
       <Trouble why={trouble} />
@@ -49,6 +55,10 @@ export function Versions({ place, ask }: { place: Place; ask: (plan: Plan) => vo
       <p class="help">{now.differ.length === 0 || now.files === now.active ? say("The saved charts are the active ones.", "已保存的流程图即为当前版本。") : `${say("Saved, not applied:", "已保存、未应用：")} ${now.differ.join(", ")}`}</p>
       {may && <p class="line"><button type="button" class="main" disabled={now.files === now.active} onClick={apply}>{now.files === now.trying ? say("Apply further", "扩大范围") : say("Apply", "应用")}</button>
         <button type="button" disabled={!last || (!now.active && !now.trying)} onClick={undo}>{say("Take back", "撤回")}</button></p>}
+      {mayChange && takenBack && <p><button type="button" class="restore" onClick={() => restore(fromVersion, { version: takenBack })}>{fromVersion}</button></p>}
+      {mayChange && now.built.length > 0 && <details><summary>{say("Different in this build:", "与此构建不同：")} {now.built.length}</summary>{now.built.map((chart) => (
+        <p key={chart} class="line"><span>{chart}</span><button type="button" onClick={() => restore(`${say("Restore from the build:", "从构建恢复：")} ${chart}`, { chart })}>{say("Restore", "恢复")}</button></p>
+      ))}</details>}
       {now.nodes?.filter((n) => n.missing).map((n) => <p key={n.node} class="bad">{n.node}: {n.missing}</p>)}
       <ol class="course">{now.acts?.map((a, i) => (
         <li key={i}><time>{ago(a.at)}</time><span class={a.do === "halt" ? "bad" : ""}><code>{short(a.version)}</code> {acts[a.do]?.() ?? a.do} {a.to} <small>{[a.by, a.why].filter(Boolean).join(": ")}</small></span></li>

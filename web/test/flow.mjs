@@ -106,14 +106,21 @@ async function run(url, browser) {
     await page.selectOption("dialog select", "all");
     await page.click("dialog .main");
     await page.waitForFunction(() => /are the active ones/.test(document.querySelector(".versions")?.textContent));
+    await page.click(".versions summary");
     await shoot(page, "flow-versions");
     await page.click(".versions .line button:nth-child(2)");
     await page.click("dialog .main");
     await page.waitForFunction(() => /the build's own/.test(document.querySelector(".versions")?.textContent));
+    await page.waitForFunction(() => document.querySelectorAll(".card").length === 8);
+    await page.click(".versions .restore");
+    await page.click("dialog .main");
+    await page.waitForFunction(() => document.querySelectorAll(".card").length === 9 && /not applied: monster\/common/.test(document.querySelector(".versions")?.textContent));
+    await shoot(page, "flow-restored");
   });
   const phone = await open(browser, `${url}#/quest%2Fwolves`, ".card", { ...phoneSize, colorScheme: "dark", locale: "zh-CN" });
   await step("on a phone, in Chinese", async () => {
     assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth - innerWidth) <= 0, "nothing sticks out");
+    assert.ok(await phone.evaluate(() => document.querySelector(".save").getBoundingClientRect().right <= innerWidth), "Save is in sight");
     await phone.tap(".card:nth-of-type(4)");
     await phone.waitForSelector(".fields");
     await shoot(phone, "flow-phone");
