@@ -9,6 +9,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 )
 
@@ -88,6 +89,14 @@ type Tables struct {
 	Shop []Item
 	// ZoneIDs are the keys of Zones in the order of the file.
 	ZoneIDs []int64
+
+	monsterRows []monsterRow
+}
+
+// monsterRow is where a monster stands in its file.
+type monsterRow struct {
+	id int32
+	at place
 }
 
 // Content is the current version of the tables. Any goroutine may use it.
@@ -149,11 +158,27 @@ func Parse(all map[string][]byte) (*Tables, error) {
 		text[name] = string(all[name])
 	}
 	t := &Tables{Items: map[int32]Item{}, Monsters: map[int32]Monster{}, Zones: map[int64]Zone{}}
-	sold := map[int32]bool{}
+	var checks []func() error // of references, which need all tables
+	later := func(at place, check func() error) {
+		checks = append(checks, func() error {
+			if err := check(); err != nil {
+				return at(err)
+			}
+			return nil
+		})
+	}
 	err := errors.Join(
-		rows("items.json", text["items.json"], func(i Item) error { return put(t.Items, i.ID, i) }),
-		rows("monsters.json", text["monsters.json"], func(m Monster) error { return put(t.Monsters, m.ID, m) }),
-		rows("zones.json", text["zones.json"], func(z Zone) error {
+		rows("items.json", text["items.json"], func(i Item, at place) error {
+			later(at, i.check)
+			return put(t.Items, i.ID, i)
+		}),
+		rows("monsters.json", text["monsters.json"], func(m Monster, at place) error {
+			later(at, func() error { return t.checkMonster(m) })
+			t.monsterRows = append(t.monsterRows, monsterRow{m.ID, at})
+			return put(t.Monsters, m.ID, m)
+		}),
+		rows("zones.json", text["zones.json"], func(z Zone, at place) error {
+			later(at, func() error { return t.checkZone(z) })
 			t.ZoneIDs = append(t.ZoneIDs, z.ID)
 			return put(t.Zones, z.ID, z)
 		}),
@@ -161,7 +186,8 @@ func Parse(all map[string][]byte) (*Tables, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = rows("shop.json", text["shop.json"], func(id int32) error {
+	sold := map[int32]bool{}
+	err = rows("shop.json", text["shop.json"], func(id int32, _ place) error {
 		item, ok := t.Items[id]
 		if !ok || sold[id] {
 			return fmt.Errorf("item %d does not exist, or is there twice", id)
@@ -173,7 +199,15 @@ func Parse(all map[string][]byte) (*Tables, error) {
 	if err != nil {
 		return nil, err
 	}
-	return t, t.check()
+	if len(t.Zones) == 0 {
+		return nil, fmt.Errorf("%w: zones.json has no zones", ErrContent)
+	}
+	for _, check := range checks {
+		if err := check(); err != nil {
+			return nil, err
+		}
+	}
+	return t, nil
 }
 
 // put adds a row to its table.
@@ -188,37 +222,61 @@ func put[K int32 | int64, T any](table map[K]T, id K, row T) error {
 	return nil
 }
 
-func (t *Tables) check() error {
-	if len(t.Zones) == 0 {
-		return fmt.Errorf("%w: no zones", ErrContent)
+func (i Item) check() error {
+	switch {
+	case strings.TrimSpace(i.Name) == "":
+		return fmt.Errorf("item %d has no name", i.ID)
+	case i.Price <= 0:
+		return fmt.Errorf("item %d: the price must be positive", i.ID)
 	}
-	for _, i := range t.Items {
-		if i.Price <= 0 {
-			return fmt.Errorf("%w: item %d: the price must be positive", ErrContent, i.ID)
+	return nil
+}
+
+func (t *Tables) checkMonster(m Monster) error {
+	switch {
+	case strings.TrimSpace(m.Name) == "":
+		return fmt.Errorf("monster %d has no name", m.ID)
+	case m.HP == 0 || m.Speed < 0 || m.Gold < 0 || m.XP < 0 || m.Aggro < 0 || m.Respawn < 0:
+		return fmt.Errorf("monster %d: hp must be positive; speed, gold, xp, aggro and respawn must not be negative", m.ID)
+	}
+	for _, d := range m.Drops {
+		if _, ok := t.Items[d.Item]; !ok {
+			return fmt.Errorf("monster %d drops item %d, which does not exist", m.ID, d.Item)
+		}
+		if d.Chance < 0 || d.Chance > 1 {
+			return fmt.Errorf("monster %d drops item %d with a chance of %v, want 0 to 1", m.ID, d.Item, d.Chance)
 		}
 	}
-	for _, m := range t.Monsters {
-		if m.HP == 0 || m.Speed < 0 || m.Gold < 0 {
-			return fmt.Errorf("%w: monster %d: hp must be positive, speed and gold not negative", ErrContent, m.ID)
-		}
-		for _, d := range m.Drops {
-			if _, ok := t.Items[d.Item]; !ok {
-				return fmt.Errorf("%w: monster %d drops item %d, which does not exist", ErrContent, m.ID, d.Item)
-			}
-			if d.Chance < 0 || d.Chance > 1 {
-				return fmt.Errorf("%w: monster %d drops item %d with a chance of %v, want 0 to 1", ErrContent, m.ID, d.Item, d.Chance)
-			}
+	return nil
+}
+
+func (t *Tables) checkZone(z Zone) error {
+	if strings.TrimSpace(z.Name) == "" {
+		return fmt.Errorf("zone %d has no name", z.ID)
+	}
+	for _, n := range []int64{z.North, z.East, z.South, z.West} {
+		if _, ok := t.Zones[n]; n != 0 && !ok {
+			return fmt.Errorf("zone %d borders on zone %d, which does not exist", z.ID, n)
 		}
 	}
-	for _, z := range t.Zones {
-		for _, n := range []int64{z.North, z.East, z.South, z.West} {
-			if _, ok := t.Zones[n]; n != 0 && !ok {
-				return fmt.Errorf("%w: zone %d borders on zone %d, which does not exist", ErrContent, z.ID, n)
-			}
+	for _, s := range z.Spawns {
+		if _, ok := t.Monsters[s.Monster]; !ok {
+			return fmt.Errorf("zone %d spawns monster %d, which does not exist", z.ID, s.Monster)
 		}
-		for _, s := range z.Spawns {
-			if _, ok := t.Monsters[s.Monster]; !ok || s.Count < 0 || s.Count > 1000 {
-				return fmt.Errorf("%w: zone %d: spawn of %d monsters %d", ErrContent, z.ID, s.Count, s.Monster)
+		if s.Count < 0 || s.Count > 1000 || s.Radius < 0 {
+			return fmt.Errorf("zone %d spawns %d monsters in a radius of %v, want 0 to 1000 and no negative radius", z.ID, s.Count, s.Radius)
+		}
+	}
+	return nil
+}
+
+// CheckCharts calls check with the chart of each monster that names one. It returns the first
+// error, with the file and the line of that monster.
+func (t *Tables) CheckCharts(check func(chart string) error) error {
+	for _, row := range t.monsterRows {
+		if chart := t.Monsters[row.id].Chart; chart != "" {
+			if err := check(chart); err != nil {
+				return row.at(fmt.Errorf("monster %d: %w", row.id, err))
 			}
 		}
 	}

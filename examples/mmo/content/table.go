@@ -3,7 +3,6 @@
 package content
 
 import (
-	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -52,7 +51,7 @@ func overrides(dir string) (map[string]string, error) {
 func load(name, path string) (string, error) {
 	read, from := embedded.ReadFile, "tables/"+name
 	if path != "" {
-		read, from = os.ReadFile, path
+		read, from = readFile, path
 	}
 	data, err := read(from)
 	if err != nil {
@@ -63,6 +62,23 @@ func load(name, path string) (string, error) {
 		return "", fmt.Errorf("%w: %s, line %d: a letter cannot be read; save the file as UTF-8", ErrContent, name, lineAt(text, at))
 	}
 	return text, nil
+}
+
+// maxBytes bounds the file of a table.
+const maxBytes = 8 << 20
+
+// readFile checks the size of a file before it reads it.
+func readFile(path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, fmt.Errorf("%w: %s is not a regular file", ErrContent, path)
+	case info.Size() > maxBytes:
+		return nil, fmt.Errorf("%w: %s has %d bytes, at most %d are allowed", ErrContent, path, info.Size(), maxBytes)
+	}
+	return os.ReadFile(path)
 }
 
 // decode reads UTF-8 and UTF-16, with or without a byte-order mark: a table begins with
@@ -91,9 +107,12 @@ func lineAt(text string, offset int) int {
 	return 1 + strings.Count(text[:min(offset, len(text))], "\n")
 }
 
+// place adds the file and the line of a row to an error.
+type place func(error) error
+
 // rows reads a table, which is a list, and gives each row to add. An error of add is
 // about that row.
-func rows[T any](name, text string, add func(T) error) error {
+func rows[T any](name, text string, add func(row T, at place) error) error {
 	dec := json.NewDecoder(strings.NewReader(text))
 	bad := func(offset int64, err error) error {
 		return fmt.Errorf("%w: %s, line %d: %w", ErrContent, name, lineAt(text, int(offset)), err)
@@ -109,7 +128,7 @@ func rows[T any](name, text string, add func(T) error) error {
 		begin := dec.InputOffset() - int64(len(raw))
 		row, err := parse[T](raw)
 		if err == nil {
-			err = add(row)
+			err = add(row, func(err error) error { return bad(begin, err) })
 		}
 		if err != nil {
 			return bad(begin, err)
@@ -122,27 +141,4 @@ func rows[T any](name, text string, add func(T) error) error {
 		return bad(dec.InputOffset(), errors.New("there is more behind the list"))
 	}
 	return nil
-}
-
-// parse reads one row, whose columns must all be known and be there once.
-func parse[T any](raw json.RawMessage) (row T, err error) {
-	strict := json.NewDecoder(bytes.NewReader(raw))
-	strict.DisallowUnknownFields()
-	if err := strict.Decode(&row); err != nil || raw[0] != '{' {
-		return row, err
-	}
-	seen := map[string]bool{}
-	columns := json.NewDecoder(bytes.NewReader(raw))
-	_, _ = columns.Token()
-	for columns.More() {
-		var value json.RawMessage
-		column, _ := columns.Token() // the row was read before, so there is no error
-		_ = columns.Decode(&value)
-		name := strings.ToLower(fmt.Sprint(column))
-		if seen[name] {
-			return row, fmt.Errorf("two columns %q", name)
-		}
-		seen[name] = true
-	}
-	return row, nil
 }

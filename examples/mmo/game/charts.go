@@ -24,7 +24,21 @@ type Slain struct{ Monster MonsterID }
 
 // Charts opens what monsters do, and quests. Lists of items and monsters are those of the
 // tables when charts are loaded.
-func Charts(c *content.Content) (*flow.Charts, error) { return flow.Open(chartConfig(c)) }
+func Charts(c *content.Content) (*flow.Charts, error) {
+	charts, err := flow.Open(chartConfig(c))
+	if err == nil {
+		err = CheckTables(c.Tables(), charts)
+	}
+	return charts, err
+}
+
+// CheckTables refuses tables in which a monster has a chart that it cannot run.
+func CheckTables(t *content.Tables, charts *flow.Charts) error {
+	return t.CheckCharts(func(chart string) error {
+		_, err := flow.Begin[foe](charts, chart)
+		return err
+	})
+}
 
 func chartConfig(c *content.Content) flow.Config {
 	return flow.Config{

@@ -4,6 +4,7 @@ package game
 
 import (
 	"encoding/json"
+	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -89,4 +90,20 @@ func TestMonstersHunt(t *testing.T) {
 	const wolf = 2 // it sees farther than Spawn spreads them
 	require.NoError(t, ZoneOf(w.node, before.Zone).Spawn(t.Context(), wolf, 3, field.X, field.Y))
 	require.Eventually(t, func() bool { return w.sheet(id).HP < before.HP }, 2*patience, poll)
+}
+
+func TestMonsterNeedsItsChart(t *testing.T) {
+	built, err := content.Open("")
+	require.NoError(t, err)
+	files, err := built.Files()
+	require.NoError(t, err)
+	monsters := files["monsters.json"]
+	for _, chart := range []string{"monster/Common", "quest/wolves"} {
+		files["monsters.json"] = bytes.Replace(monsters, []byte("monster/common"), []byte(chart), 1)
+		tables, err := content.Parse(files)
+		require.NoError(t, err)
+		built.Use(tables)
+		_, err = Charts(built)
+		require.ErrorContains(t, err, "monsters.json, line 2: monster 1: flow: no such chart")
+	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/examples/mmo/content"
+	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -24,7 +25,13 @@ var screen embed.FS
 // The nodes of this process have the same.
 func (s *Server) joinTables(node *troupe.Node) (*rollout.Set, error) {
 	return rollout.Join(node, "tables", rollout.Group(s.dataDir),
-		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) { return content.Parse(files) }),
+		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) {
+			t, err := content.Parse(files)
+			if err != nil {
+				return nil, err
+			}
+			return t, game.CheckTables(t, s.charts)
+		}),
 		rollout.Switch(func(_ context.Context, v *rollout.Version) error {
 			if v == nil {
 				return errors.Join(s.content.Reload(), s.charts.Reload())
