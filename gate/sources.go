@@ -51,10 +51,12 @@ type sourceArgs struct {
 	Number   uint64       `troupe:"9"`
 }
 
+// sameMirror reports whether a and b compete for one mirror of the client.
+func (a *sourceArgs) sameMirror(b *sourceArgs) bool { return a.View == b.View && a.Slot == b.Slot }
+
 // replaces reports whether a client shows a in place of b.
 func (a *sourceArgs) replaces(b *sourceArgs) bool {
-	return a.View == b.View && a.Slot == b.Slot &&
-		Viewer{Fence: b.Fence, Number: b.Number}.Before(Viewer{Fence: a.Fence, Number: a.Number})
+	return a.sameMirror(b) && Viewer{Fence: b.Fence, Number: b.Number}.Before(Viewer{Fence: a.Fence, Number: a.Number})
 }
 
 // A source is a view or space that has added a session's client.
@@ -98,7 +100,7 @@ func (t *sources) note(a *sourceArgs, now time.Time) {
 		}
 		// The client's mirror is empty now. The sources that a had replaced may fill it again.
 		before := len(t.list)
-		if t.list = slices.DeleteFunc(t.list, func(s source) bool { return a.replaces(&s.sourceArgs) }); len(t.list) < before {
+		if t.list = slices.DeleteFunc(t.list, func(s source) bool { return a.sameMirror(&s.sourceArgs) }); len(t.list) < before {
 			t.due = now
 		}
 	}

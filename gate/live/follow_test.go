@@ -222,12 +222,21 @@ func TestSpacesInSlots(t *testing.T) {
 
 // TestReplacedViewReturns: a table is shown again when the one that replaced it removes the client.
 func TestReplacedViewReturns(t *testing.T) {
+	t.Run("a newer viewer", func(t *testing.T) { replacedViewReturns(t, false) })
+	t.Run("the same viewer", func(t *testing.T) { replacedViewReturns(t, true) })
+}
+
+func replacedViewReturns(t *testing.T, sameViewer bool) {
 	run(t, func(t *testing.T, w *world) {
 		me, other := troupe.ID("guest", 7), troupe.ID("table", 2)
 		e := w.dial(me)
 		w.table(func(t *table) { t.state.Data.Turn = 1 })
 		var who gate.Viewer
 		require.NoError(t, w.node.Call(t.Context(), me, "Viewer", &who))
+		if sameViewer {
+			w.table(func(t *table) { t.view.Add(who) })
+			settle()
+		}
 		require.NoError(t, w.node.Call(t.Context(), other, "Edit", nil, func(t *table) { t.state.Data.Turn = 2; t.view.Add(who) }))
 		settle()
 		require.EqualValues(t, 2, e.hand().Turn)
