@@ -46,6 +46,8 @@ type DB struct {
 	behind  atomic.Bool // the oldest unsaved change is over MaxUnsavedAge
 
 	renames renames
+	// hasUnknown holds each *Type whose unknown members have been logged.
+	hasUnknown sync.Map
 
 	mu    sync.Mutex
 	units map[string]*unit // by key

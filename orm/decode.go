@@ -14,11 +14,16 @@ import (
 )
 
 // A decoder reads what an encoder wrote into a zero value of the plan's type.
-// It is strict: an unknown field, a value of another type, or a number that
-// does not fit is an error, because saving the document afterwards would lose
-// it (O7). Missing fields stay zero.
+// It is strict: a value of another type, or a number that does not fit, is an
+// error, because saving the document afterwards would lose it (O7). Missing
+// fields stay zero.
 type decoder struct {
 	scanner
+	// lenient skips members that the type has no field for, instead of failing. The
+	// caller must not save the value without them; see keepUnknown.
+	lenient bool
+	unknown string // the first skipped member, as Type.Member
+
 	depth int
 	zones *zones
 	buf   []byte // for strings with escapes
@@ -209,9 +214,11 @@ func (d *decoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 			}
 			next = i
 		}
-		f := &p.Fields[next]
-		if bad := d.decode(f.Plan, unsafe.Add(ptr, f.Offset)); bad != nil {
-			return bad.under("." + f.Name)
+		if next >= 0 {
+			f := &p.Fields[next]
+			if bad := d.decode(f.Plan, unsafe.Add(ptr, f.Offset)); bad != nil {
+				return bad.under("." + f.Name)
+			}
 		}
 		if d.accept('}') {
 			return nil
@@ -223,6 +230,7 @@ func (d *decoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 }
 
 // fieldName reads the name of a field and its colon, and returns which field it is.
+// For an unknown member it also skips the value, and returns -1.
 func (d *decoder) fieldName(p *shadow.Plan) (int, *valueError) {
 	name, bad := d.text(d.buf)
 	if bad != nil {
@@ -230,12 +238,25 @@ func (d *decoder) fieldName(p *shadow.Plan) (int, *valueError) {
 	}
 	i, ok := p.ByName[string(name)]
 	if !ok {
-		return 0, d.fail("unknown field %q: keep the field, or raise the version and add an upgrade", name)
+		return -1, d.skipMember(p, name)
 	}
 	if bad := d.expect(':'); bad != nil {
 		return 0, bad.under("." + p.Fields[i].Name)
 	}
 	return i, nil
+}
+
+func (d *decoder) skipMember(p *shadow.Plan, name []byte) *valueError {
+	if !d.lenient {
+		return d.fail("unknown field %q: keep the field, or raise the version and add an upgrade", name)
+	}
+	if d.unknown == "" {
+		d.unknown = p.Type.Name() + "." + string(name)
+	}
+	if bad := d.expect(':'); bad != nil {
+		return bad
+	}
+	return d.skipValue(maxSkipDepth / 2) // leaves room for the values around it
 }
 
 // list walks "[...]" and calls each before every element.

@@ -14,6 +14,9 @@ import (
 // recorded when they were new. The result may share memory with data. It does not
 // block.
 //
+// Unlike Load, it refuses a member that T has no field for, so that such a test
+// finds a field that was renamed or removed without an upgrade.
+//
 // Errors: ErrNewer, ErrUpgrade, ErrData, and what Open would report about typ.
 func Decode[T any](typ *Type, version int, data []byte) (T, error) {
 	var doc, none T
@@ -23,7 +26,7 @@ func Decode[T any](typ *Type, version int, data []byte) (T, error) {
 	if want := reflect.TypeFor[T](); typ.goType != want {
 		return none, fmt.Errorf("%w: %q is the type of %v, not of %v", ErrConfig, typ.name, typ.goType, want)
 	}
-	if _, err := typ.decode(version, data, unsafe.Pointer(&doc)); err != nil {
+	if err := typ.decodeStrictly(version, data, unsafe.Pointer(&doc)); err != nil {
 		return none, err
 	}
 	return doc, nil

@@ -45,5 +45,6 @@
 //   - O6: a deleted document leaves its token behind, so that a stale owner
 //     cannot bring it back.
 //   - O7: what a document cannot carry unchanged is refused with the path of the
-//     field; it is never altered silently.
+//     field; it is never altered silently. Members that the type has no field for
+//     are written back.
 package orm

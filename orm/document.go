@@ -55,7 +55,8 @@ func (d *Doc[T]) Use(db *DB) { d.db = db }
 // still be writing, at once or moments later (FenceLater). It blocks on the
 // database; call it in OnActivate. The second document of an owner waits for the
 // fence of the first, so that the two are of one time. A document that does not
-// exist leaves Data zero and is created by the first change.
+// exist leaves Data zero and is created by the first change. Stored members that T
+// has no field for are preserved; see "Adding a field" in docs/documents.md.
 //
 // Errors: ErrFenced when a newer owner has loaded it, ErrBacklog while the
 // database is behind, ErrNewer, ErrUpgrade or ErrData when the stored document
@@ -213,12 +214,20 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	if row.Data == nil {
 		return b, nil
 	}
-	upgraded, err := typ.decode(row.Schema, row.Data, live)
+	unknown, err := typ.decode(row.Schema, row.Data, live)
 	if err != nil {
 		value.SetZero()
 		return nil, err
 	}
-	b.exists, b.stale = true, upgraded
+	if unknown != "" {
+		b.stored = slices.Clone(row.Data)
+		if _, logged := db.hasUnknown.LoadOrStore(typ, true); !logged {
+			db.log.Warn("orm: preserving document members that the type has no field for; "+
+				"a newer version added them, or a field was renamed or removed without an upgrade",
+				"type", typ.name, "key", key, "member", unknown)
+		}
+	}
+	b.exists, b.stale = true, row.Schema < typ.version
 	typ.compare.Copy(b.shadow, live)
 	return b, nil
 }
@@ -263,7 +272,7 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	}
 	var zero T
 	d.Data = zero
-	d.doc.remove, d.doc.stale = true, true
+	d.doc.remove, d.doc.stale, d.doc.stored = true, true, nil
 	if m := d.unit.mail; m != nil && m.doc == d.doc {
 		m.delete()
 	}

@@ -245,3 +245,75 @@ func (s *scanner) hex() (rune, bool) {
 	s.pos += 4
 	return rune(v), err == nil
 }
+
+// A part is a member of a JSON object or an element of an array.
+type part struct {
+	name   string
+	prefix []byte // the encoded name and its colon
+	value  []byte
+}
+
+// split returns the parts of a valid object or array, and none for another value.
+func split(data []byte) (parts []part) {
+	s := scanner{data: data}
+	_ = s.parts(0, func(p part) { parts = append(parts, p) }) // fails only for other values
+	return parts
+}
+
+// parts consumes an object or an array and calls each, which may be nil, for every part.
+func (s *scanner) parts(depth int, each func(part)) *valueError {
+	end := byte('}')
+	if s.accept('[') {
+		end = ']'
+	} else if bad := s.expect('{'); bad != nil {
+		return bad
+	}
+	for first := true; !s.accept(end); first = false {
+		if !first {
+			if bad := s.expect(','); bad != nil {
+				return bad
+			}
+		}
+		s.peek()
+		start := s.pos
+		var name []byte
+		if end == '}' {
+			var bad *valueError
+			if name, bad = s.text(nil); bad == nil {
+				bad = s.expect(':')
+			}
+			if bad != nil {
+				return bad
+			}
+		}
+		prefix := s.data[start:s.pos]
+		s.peek()
+		start = s.pos
+		if bad := s.skipValue(depth + 1); bad != nil {
+			return bad
+		}
+		if each != nil {
+			each(part{string(name), prefix, s.data[start:s.pos]})
+		}
+	}
+	return nil
+}
+
+// maxSkipDepth bounds the nesting of a skipped value. It is more than maxDepth, which does not
+// count structs.
+const maxSkipDepth = 100 * maxDepth
+
+// skipValue consumes any value and checks its grammar.
+func (s *scanner) skipValue(depth int) (bad *valueError) {
+	switch c := s.peek(); {
+	case depth > maxSkipDepth:
+		bad = s.fail("nested more than %d deep", maxSkipDepth)
+	case c == '{' || c == '[':
+		bad = s.parts(depth, nil)
+	case c == '"':
+		_, bad = s.text(nil)
+	case !s.word("null") && !s.word("true") && !s.word("false"):
+		_, bad = s.number()
+	}
+	return bad
+}

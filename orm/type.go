@@ -40,7 +40,8 @@ type UpgradeFunc func(old []byte) ([]byte, error)
 type TypeOption func(*Type)
 
 // Version sets the version of the type, 1 or more. Raise it whenever a stored
-// document would no longer decode, or would mean something else. Defaults to 1.
+// document would no longer decode, or would mean something else. Adding a field needs
+// no new version. Defaults to 1.
 func Version(n int) TypeOption { return func(t *Type) { t.version = n } }
 
 // Upgrade registers how documents of version from become version from+1. It
@@ -193,22 +194,38 @@ func (t *Type) encode(ptr unsafe.Pointer) ([]byte, error) {
 }
 
 // decode reads a stored document into the zero value at ptr, through the
-// upgrades if it is old. It reports whether there were any.
-func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (upgraded bool, err error) {
+// upgrades if it is old. A document of the current version may have members that the
+// type has no field for: unknown names the first.
+func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (unknown string, err error) {
+	if schema != t.version {
+		return "", t.decodeStrictly(schema, data, ptr)
+	}
+	d := decoder{scanner: scanner{data: data}, zones: t.zones, lenient: true}
+	if bad := d.decodeDocument(t.plan, ptr); bad != nil {
+		return "", bad.field(t.name, ErrData)
+	}
+	if d.unknown != "" && isForeign(t.plan, data) {
+		return "", refuse("the document has none of the type's fields, but %s: raise the version and add an upgrade", d.unknown).field(t.name, ErrData)
+	}
+	return d.unknown, nil
+}
+
+// decodeStrictly is decode that refuses unknown members.
+func (t *Type) decodeStrictly(schema int, data []byte, ptr unsafe.Pointer) (err error) {
 	if schema > t.version {
-		return false, fmt.Errorf("%w: %s: stored version %d, this program knows up to %d",
+		return fmt.Errorf("%w: %s: stored version %d, this program knows up to %d",
 			ErrNewer, t.name, schema, t.version)
 	}
 	for v := schema; v < t.version; v++ {
 		fn := t.upgrades[v]
 		if fn == nil {
-			return false, fmt.Errorf("%w: %s: no upgrade from version %d to %d: add orm.UpgradeFrom(%d, ...)", ErrUpgrade, t.name, v, v+1, v)
+			return fmt.Errorf("%w: %s: no upgrade from version %d to %d: add orm.UpgradeFrom(%d, ...)", ErrUpgrade, t.name, v, v+1, v)
 		}
 		if data, err = fn(data); err != nil {
-			return false, fmt.Errorf("%w: %s from version %d: %w", ErrUpgrade, t.name, v, err)
+			return fmt.Errorf("%w: %s from version %d: %w", ErrUpgrade, t.name, v, err)
 		}
 	}
-	return schema < t.version, decodeInto(t.name, t.plan, t.zones, data, ptr)
+	return decodeInto(t.name, t.plan, t.zones, data, ptr)
 }
 
 func encodeFrom(name string, p *shadow.Plan, z *zones, buf []byte, ptr unsafe.Pointer) ([]byte, error) {

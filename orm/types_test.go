@@ -300,7 +300,7 @@ func TestRefusedValues(t *testing.T) {
 func TestBadData(t *testing.T) {
 	typ := Document[rare]("rare")
 	for _, data := range []string{
-		``, `null`, `[]`, `{`, `{}x`, `{"Name":"a",}`, `{"Unknown":1}`, `{"Int":1.5}`, `{"Int":9223372036854775808}`,
+		``, `null`, `[]`, `{`, `{}x`, `{"Name":"a",}`, `{"Unknown":1}`, `{"Int":1,"Unknown":[1,]}`, `{"Int":1,"Unknown"}`, `{"Int":1.5}`, `{"Int":9223372036854775808}`,
 		`{"Uint":-1}`, `{"Name":1}`, `{"Name":"\ud800"}`, "{\"Name\":\"\xff\"}", "{\"Name\":\"\n\"}", `{"Float":01}`,
 		`{"Float":1e999}`, `{"When":"yesterday"}`, `{"Raw":"!"}`, `{"List":[1]}`, `{"Map":{"a":"b"}}`, `{"Name":null}`,
 		`{"Self":{"Self":{"Int":"x"}}}`, `{"Float":.5}`, `{"Float":1.}`, `{"Int":01}`, `{"Int":-}`, `{"Int":7x}`, `{"Int":7`,
@@ -325,6 +325,7 @@ func TestBadData(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"Name":"a","Int":1,"Self":{"List":["x",""],"Map":{"k":1}},"When":"2026-11-22T18:41:09.5+01:00[Europe/Paris]"}`))
 	f.Add([]byte(`{"Raw":"AAECAw==","Float":-0}`))
+	f.Add([]byte(` {"New":[{"a":null},1e9], "Self":{"":"\n"}}`))
 	f.Add([]byte(`{"Name":"\ufffda%25%E4","Float":"-Infinity","When":"+012026-01-01T00:00:00+08:05:43"}`))
 	typ := Document[rare]("rare")
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -339,12 +340,13 @@ func FuzzDecode(f *testing.F) {
 			}
 			t.Fatal(err)
 		}
+		once = typ.keepUnknown(data, once)
 		var out rare
 		if _, err := typ.decode(1, once, unsafe.Pointer(&out)); err != nil {
 			t.Fatalf("%s: %v", once, err)
 		}
 		twice, err := typ.encode(unsafe.Pointer(&out))
-		if err != nil || string(twice) != string(once) {
+		if err != nil || string(typ.keepUnknown(once, twice)) != string(once) {
 			t.Fatalf("%s became %s, %v", once, twice, err)
 		}
 	})
@@ -387,9 +389,9 @@ func TestUpgrade(t *testing.T) {
 	typ := heroType()
 	for version, data := range recorded {
 		var h heroV3
-		upgraded, err := typ.decode(version, []byte(data), unsafe.Pointer(&h))
-		if err != nil || h.Purse.Coins != 7 || h.Name != "unnamed" || upgraded != (version < 3) {
-			t.Errorf("version %d: got %+v, %t, %v", version, h, upgraded, err)
+		_, err := typ.decode(version, []byte(data), unsafe.Pointer(&h))
+		if err != nil || h.Purse.Coins != 7 || h.Name != "unnamed" {
+			t.Errorf("version %d: got %+v, %v", version, h, err)
 		}
 	}
 	var h heroV3

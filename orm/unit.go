@@ -81,6 +81,9 @@ type binding struct {
 	watcher shadow.Watcher // nil: nobody
 	// install is the fence of the load until it is known to be in the database.
 	install *install
+	// stored is the encoding that was sent or loaded last. It is nil unless the document
+	// was loaded with members that its type has no field for.
+	stored []byte
 }
 
 func (b *binding) changed() bool { return b.stale || !b.typ.compare.Equal(b.live, b.shadow) }
@@ -212,6 +215,9 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 			b.watcher.Look()
 		}
 		b.typ.compare.Copy(b.shadow, b.live)
+		if b.stored != nil {
+			b.stored = j.group[i].Data
+		}
 		b.exists = j.group[i].Data != nil
 		b.remove = b.remove && !b.exists
 		b.stale = false
@@ -258,6 +264,9 @@ func (db *DB) prepare(b *binding) (Write, error) {
 	var err error
 	if w.Data, err = b.typ.encode(b.live); err != nil {
 		return w, err
+	}
+	if b.stored != nil {
+		w.Data = b.typ.keepUnknown(b.stored, w.Data)
 	}
 	if len(w.Data) > db.cfg.MaxDocBytes {
 		return w, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",

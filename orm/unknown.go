@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: MIT
+
+package orm
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/shadow"
+)
+
+// keepUnknown returns fresh, the encoding of a document, with the members of stored that the
+// type has no field for. stored is the same document as it was last loaded or saved.
+// "Adding a field" in docs/documents.md has the rules.
+//
+// Only documents with unknown members come here, so it favors simplicity over speed.
+func (t *Type) keepUnknown(stored, fresh []byte) []byte {
+	m := merger{zones: t.zones, out: make([]byte, 0, max(len(stored), len(fresh)))}
+	m.structure(t.plan, stored, fresh)
+	return m.out
+}
+
+// isForeign reports whether a document has none of its type's fields. Adding fields cannot
+// explain that, since an encoder writes all of them.
+func isForeign(p *shadow.Plan, data []byte) bool {
+	return len(p.Fields) > 0 && !slices.ContainsFunc(split(data), func(member part) bool {
+		_, known := p.ByName[member.name]
+		return known
+	})
+}
+
+// A merger walks two encodings of one value. Both are valid: a decoder has accepted the stored
+// one, and an encoder has written the fresh one.
+type merger struct {
+	zones *zones
+	out   []byte
+}
+
+// value appends fresh with the unknown members of stored, which is nil if the value is new.
+func (m *merger) value(p *shadow.Plan, stored, fresh []byte) {
+	switch {
+	case stored == nil || stored[0] != fresh[0] || fresh[0] != '{' && fresh[0] != '[':
+		m.out = append(m.out, fresh...) // new, null on either side, or a scalar
+	case p.Form == shadow.FormPointer:
+		m.value(p.Elem, stored, fresh)
+	case p.Form == shadow.FormMap:
+		m.mapping(p, stored, fresh)
+	case p.Form != shadow.FormStruct:
+		m.list(p, stored, fresh)
+	case m.replaced(p, stored, fresh):
+		m.out = append(m.out, fresh...)
+	default:
+		m.structure(p, stored, fresh)
+	}
+}
+
+func (m *merger) structure(p *shadow.Plan, stored, fresh []byte) {
+	before := make([][]byte, len(p.Fields))
+	var unknown []part
+	for _, member := range split(stored) {
+		if i, ok := p.ByName[member.name]; ok {
+			before[i] = member.value
+		} else {
+			unknown = append(unknown, member)
+		}
+	}
+	m.out = append(m.out, '{')
+	for i, member := range split(fresh) {
+		m.begin(i, member)
+		m.value(p.Fields[i].Plan, before[i], member.value)
+	}
+	for i, member := range unknown {
+		m.begin(len(p.Fields)+i, member)
+		m.out = append(m.out, member.value...)
+	}
+	m.out = append(m.out, '}')
+}
+
+func (m *merger) mapping(p *shadow.Plan, stored, fresh []byte) {
+	before := make(map[string][]byte)
+	for _, entry := range split(stored) {
+		before[entry.name] = entry.value
+	}
+	m.out = append(m.out, '{')
+	for i, entry := range split(fresh) {
+		m.begin(i, entry)
+		m.value(p.Elem, before[entry.name], entry.value)
+	}
+	m.out = append(m.out, '}')
+}
+
+func (m *merger) list(p *shadow.Plan, stored, fresh []byte) {
+	if elem := innermost(p); elem == nil || elem.Form != shadow.FormStruct {
+		m.out = append(m.out, fresh...)
+		return
+	}
+	elems := split(fresh)
+	before := m.pair(p, split(stored), elems)
+	m.out = append(m.out, '[')
+	for i, elem := range elems {
+		m.begin(i, elem)
+		m.value(p.Elem, before[i], elem.value)
+	}
+	m.out = append(m.out, ']')
+}
+
+// begin appends what precedes the value of part number i.
+func (m *merger) begin(i int, p part) {
+	if i > 0 {
+		m.out = append(m.out, ',')
+	}
+	m.out = append(m.out, p.prefix...)
+}
+
+// pair returns the stored element that each fresh element derives from, nil for a new one.
+func (m *merger) pair(list *shadow.Plan, stored, fresh []part) [][]byte {
+	known := make([][]byte, len(stored))
+	for i, elem := range stored {
+		known[i] = m.known(list.Elem, elem.value)
+	}
+	before, taken := make([][]byte, len(fresh)), make([]bool, len(stored))
+	// match pairs the remaining elements that have equal keys, in order.
+	match := func(key func(i int, elem []byte) string) {
+		waiting := make(map[string][]int)
+		for i := range stored {
+			if !taken[i] {
+				k := key(i, known[i])
+				waiting[k] = append(waiting[k], i)
+			}
+		}
+		for i, elem := range fresh {
+			if before[i] != nil {
+				continue
+			}
+			if k := key(i, elem.value); len(waiting[k]) > 0 {
+				from := waiting[k][0]
+				before[i], taken[from], waiting[k] = stored[from].value, true, waiting[k][1:]
+			}
+		}
+	}
+	// inPlace is match for elements that also have the same index.
+	inPlace := func(key func(elem []byte) string) {
+		if len(stored) == len(fresh) {
+			match(func(i int, elem []byte) string { return strconv.Itoa(i) + ":" + key(elem) })
+		}
+	}
+	keys := []func(elem []byte) string{func(elem []byte) string { return string(elem) }}
+	elem := list.Elem
+	for elem.Form == shadow.FormPointer {
+		elem = elem.Elem
+	}
+	if elem.Form == shadow.FormStruct {
+		id := max(idField(elem), 0)
+		keys = append(keys, func(elem []byte) string {
+			if members := split(elem); id < len(members) {
+				return string(members[id].value)
+			}
+			return "" // null
+		})
+	}
+	for _, key := range keys {
+		inPlace(key) // first, so that elements with equal keys are not mixed up
+		match(func(_ int, elem []byte) string { return key(elem) })
+	}
+	if list.Form == shadow.FormArray || elem.Form != shadow.FormStruct {
+		inPlace(func([]byte) string { return "" })
+	}
+	return before
+}
+
+// known returns a stored value as an encoder writes it, which is without unknown members.
+func (m *merger) known(p *shadow.Plan, stored []byte) []byte {
+	value := reflect.New(p.Type).UnsafePointer()
+	d, e := decoder{scanner: scanner{data: stored}, zones: m.zones, lenient: true}, encoder{zones: m.zones}
+	if d.decode(p, value) != nil || e.encode(p, value) != nil {
+		return stored // not reached: the whole document has been decoded
+	}
+	return e.buf
+}
+
+// replaced reports whether a struct has another ID than it was stored with.
+func (m *merger) replaced(p *shadow.Plan, stored, fresh []byte) bool {
+	id := idField(p)
+	if id < 0 {
+		return false
+	}
+	for _, member := range split(stored) {
+		if f := &p.Fields[id]; member.name == f.Name {
+			return string(m.known(f.Plan, member.value)) != string(split(fresh)[id].value)
+		}
+	}
+	return false
+}
+
+// idField returns the index of the struct's field named ID, or -1.
+func idField(p *shadow.Plan) int {
+	return slices.IndexFunc(p.Fields, func(f shadow.Field) bool { return strings.EqualFold(f.Name, "id") })
+}
+
+// innermost returns the plan at the end of a chain of lists, maps and pointers. It returns nil
+// for a type such as "type T []T", whose chain has no end.
+func innermost(p *shadow.Plan) *shadow.Plan {
+	for range maxDepth {
+		if p.Elem == nil {
+			return p
+		}
+		p = p.Elem
+	}
+	return nil
+}
