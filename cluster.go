@@ -276,7 +276,7 @@ func (cl *cluster) openMeta(ctx context.Context) error {
 	mc := metastore.Config{
 		ID: cl.node.name, Addr: cl.ep.Self().Addr, DataDir: cfg.DataDir, Voter: cfg.Voter,
 		Peers: cl.rpc, TTL: cfg.TTL, Logger: cl.log, Clock: cfg.Clock, Seeds: cl.seeds(ctx), FindSeeds: cl.findSeeds,
-		Formats: cfg.versions, LowDisk: cfg.LowDisk, Ballast: cfg.Ballast,
+		Formats: cfg.versions, HoldsFormat: holdsVersion, LowDisk: cfg.LowDisk, Ballast: cfg.Ballast,
 		OnFatal: cl.onFatal, AuthorizeMember: authorizeMember, AuthorizeInfo: cl.authorizeInfo,
 		AuthorizeClaim: cl.authorizeClaim, AuthorizeKey: authorizeKey,
 	}
@@ -359,7 +359,7 @@ func (cl *cluster) moved(ctx context.Context) bool {
 }
 
 func (cl *cluster) info() core.Info {
-	info := core.Info{Roles: cl.cfg.Roles, Meta: cl.appendTerms(appendMeta(nil, cl.load(), cl.incarnation))}
+	info := core.Info{Roles: cl.cfg.Roles, Meta: cl.appendHold(cl.appendTerms(appendMeta(nil, cl.load(), cl.incarnation)))}
 	for _, k := range cl.node.sortedKinds() {
 		if k.hosted.Load() && k.clustered {
 			info.Kinds = append(info.Kinds, k.name)

@@ -266,6 +266,7 @@ func TestClusterForgetsTheStopped(t *testing.T) {
 type builds struct {
 	newest  [4]uint32
 	configs [4]troupe.Config // of the last start
+	hold    [4]bool          // HoldVersion
 }
 
 func setBuild(cc *troupe.ClusterConfig, v uint32) { troupe.SetVersions(cc, max(v-1, 1), v) }
@@ -276,6 +277,7 @@ func inUpgrade(t *testing.T, test func(t *testing.T, c *troupetest.Cluster, w *c
 	b := &builds{newest: [4]uint32{1, 1, 1, 1}}
 	cfg := troupetest.Config{Nodes: 4, Disk: true, Node: func(i int, cfg *troupe.Config) {
 		setBuild(cfg.Cluster, b.newest[i])
+		cfg.Cluster.HoldVersion = b.hold[i]
 		b.configs[i] = *cfg
 	}}
 	clustertest.InCluster(t, cfg, func(t *testing.T, c *troupetest.Cluster, w *clustertest.World) { test(t, c, w, b) })
@@ -321,8 +323,10 @@ func TestClusterRollingUpgrade(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		requireActive(t, c, 2)
 
-		require.ErrorIs(t, b.start(c, 3, "late", 1), troupe.ErrVersion)
-		err := b.start(c, 3, "later", 4)
+		err := b.start(c, 3, "late", 1)
+		require.ErrorIs(t, err, troupe.ErrVersion)
+		require.Regexp(t, "(has|is) 2.*1 to 1", err.Error())
+		err = b.start(c, 3, "later", 4)
 		require.ErrorIs(t, err, troupe.ErrVersion)
 		require.ErrorContains(t, err, "the dialer speaks 3 to 4, the acceptor 1 to 2")
 		c.Stop(2)
@@ -392,6 +396,43 @@ func TestClusterUpgradeWaitsForVoters(t *testing.T) {
 		b.upgrade(t, c, 2)
 		time.Sleep(5 * time.Second)
 		requireActive(t, c, 2)
+	})
+}
+
+// TestClusterHoldsVersion: with HoldVersion, nodes can be rolled back after all have
+// been upgraded, until an operator confirms.
+func TestClusterHoldsVersion(t *testing.T) {
+	inUpgrade(t, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World, b *builds) {
+		replace := func(i int, build uint32) {
+			c.Stop(i)
+			b.newest[i], b.hold[i] = build, i == 1 // one member is enough, whichever leads
+			c.Restart(i)
+			c.WaitMembers(4)
+		}
+		for i := range 4 {
+			replace(i, 2)
+		}
+		time.Sleep(5 * time.Second)
+		requireActive(t, c, 1)
+
+		replace(2, 1)
+		err := c.Node(0).ConfirmUpgrade(bg)
+		require.ErrorIs(t, err, troupe.ErrVersion)
+		require.ErrorContains(t, err, `node "n2" supports versions up to 1, not 2`)
+		c.Stop(2)
+		c.WaitMembers(3)
+		require.ErrorContains(t, c.Node(0).ConfirmUpgrade(bg), `voter "n2" is not running`)
+		b.newest[2] = 2
+		c.Restart(2)
+		c.WaitMembers(4)
+		require.ErrorIs(t, c.Node(3).ConfirmUpgrade(bg), troupe.ErrBadConfig, "not a voter")
+		requireActive(t, c, 1)
+
+		for i := range 3 {
+			require.NoError(t, c.Node(i).ConfirmUpgrade(bg))
+			require.EqualValues(t, 2, c.Node(i).ActiveVersion())
+		}
+		require.ErrorIs(t, b.start(c, 3, "late", 1), troupe.ErrVersion)
 	})
 }
 

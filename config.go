@@ -213,6 +213,11 @@ type ClusterConfig struct {
 	// after a crash. Until then they handle nothing. See Saver. Defaults to
 	// DefaultUnsavedLimit, 30 s; -1 keeps them until they can be saved.
 	UnsavedLimit time.Duration
+	// HoldVersion keeps the cluster at its active protocol version after a rolling
+	// upgrade, so that nodes can be rolled back until an operator calls
+	// Node.ConfirmUpgrade. It applies while any member has it; set it on all voters.
+	// By default the version rises as soon as the last older node has left.
+	HoldVersion bool
 	// Transport, if set, may change the transport's configuration: queue
 	// bounds and timeouts, or another network in tests; see package troupetest.
 	Transport func(transport.Config) transport.Config

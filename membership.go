@@ -81,17 +81,6 @@ func (n *Node) WatchMembers(f func(MemberEvent)) (cancel func()) {
 	return n.cluster.watchers.add(f)
 }
 
-// ActiveVersion returns the version of the protocol in which the cluster's log
-// is written: the newest that all members and all voters speak. It rises when
-// the last older node has left, within seconds, and never falls: an older build
-// cannot join any more. 0 without a cluster, or before Start.
-func (n *Node) ActiveVersion() uint32 {
-	if n.cluster == nil || n.cluster.session.Load() == nil {
-		return 0
-	}
-	return n.cluster.meta.Format()
-}
-
 type watchList struct {
 	mu   sync.Mutex
 	next int

@@ -103,6 +103,9 @@ type Config struct {
 	// Formats of the log that this node reads and, if all agree, writes. Default
 	// to those of this build; others are for tests of upgrades.
 	Formats core.Formats
+	// HoldsFormat reports whether a member asks the leader to keep the active format
+	// until ConfirmFormat. It must not block. By default no member does.
+	HoldsFormat func(core.Info) bool
 	// Timing holds the constants of the lease protocol.
 	Timing core.Timing
 	// Clock is a monotonic clock in nanoseconds that goes on during suspend.
@@ -192,6 +195,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.AuthorizeKey == nil {
 		c.AuthorizeKey = func(Peer, string) error { return nil }
+	}
+	if c.HoldsFormat == nil {
+		c.HoldsFormat = func(core.Info) bool { return false }
 	}
 	c.Formats = c.Formats.OrBuild()
 	c.Timing = c.Timing.WithDefaults()

@@ -158,41 +158,6 @@ func (s *granting) tick() {
 	}
 }
 
-// raiseFormatEvery is how often a leader looks whether all members understand a
-// newer format of the log.
-const raiseFormatEvery = time.Second
-
-// raiseFormat proposes the newest format that all members understand, if it is
-// not the active one.
-func (s *granting) raiseFormat() {
-	now := s.n.cfg.Clock()
-	if s.n.Format() >= s.n.cfg.Formats.Max || now-s.looked < int64(raiseFormatEvery) || !s.committedRecently() {
-		return
-	}
-	s.looked = now
-	if common := s.n.commonFormat(); common > s.n.Format() {
-		s.n.log.Info("every member understands a newer log format", "format", common)
-		s.n.packer.submit(core.AppendCommand(nil, core.SetActiveFormat{Format: common}), 1)
-	}
-}
-
-// commonFormat is the newest format that every session and every voter
-// understands; 0 while a voter has no session, because it may be of any version.
-func (n *Node) commonFormat() uint32 {
-	common := n.cfg.Formats.Max
-	running := make(map[string]bool)
-	for _, v := range n.replica.state.Load().Sessions() {
-		running[v.Node] = true
-		common = min(common, max(v.Info.Format, 1))
-	}
-	for _, v := range n.Voters() {
-		if !running[v.ID] {
-			return 0
-		}
-	}
-	return common
-}
-
 // leaderless has the other voters searched while there is no leader: they may have moved.
 func (s *granting) leaderless(ctx context.Context, wg *sync.WaitGroup) {
 	now := s.n.cfg.Clock()

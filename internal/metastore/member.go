@@ -20,6 +20,7 @@ const (
 	memberAdd    = 1
 	memberRemove = 2
 	memberCheck  = 4 // fails with errAbsentMember when the node is none; 3 was in use
+	memberFormat = 5 // activates the log format that is given in place of a node id
 )
 
 // errAbsentMember crosses the wire as this very text, see removed.
@@ -169,6 +170,8 @@ func (n *Node) change(ctx context.Context, action byte, id, addr string) error {
 			}
 			return n.confChange(n.raft.RemoveServer(raft.ServerID(id), 0, n.cfg.ProposeTimeout))
 		})
+	case memberFormat:
+		return n.activateFormat(ctx, id)
 	case memberCheck:
 		cur, err := n.server(id)
 		if err == nil && cur == nil {

@@ -92,6 +92,8 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 			if ctx.Err() != nil {
 				return nil, refusal("open session", res.Outcome)
 			}
+		case res.Code == core.CodeOldFormat:
+			return nil, n.formatRefusal(res.Outcome)
 		case res.Code == core.CodeRetry:
 		case res.Code == core.CodeSessionDead:
 			_, _ = rand.Read(cmd.Incarnation[:])

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MIT
+
+// The protocol version of a cluster during a rolling upgrade.
+
+package troupe
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/troupe-go/troupe/internal/fields"
+	"github.com/troupe-go/troupe/internal/metastore/core"
+)
+
+// ActiveVersion returns the version of the protocol in which the cluster's log
+// is written. It rises within seconds when all members and all voters support a
+// newer one, unless ClusterConfig.HoldVersion is set. It never falls: an older
+// build cannot join any more. 0 without a cluster, or before Start.
+func (n *Node) ActiveVersion() uint32 {
+	if n.cluster == nil || n.cluster.session.Load() == nil {
+		return 0
+	}
+	return n.cluster.meta.Format()
+}
+
+// ConfirmUpgrade activates the newest protocol version of this build in a cluster
+// with ClusterConfig.HoldVersion. It cannot be undone: older builds are refused
+// afterwards. It works on voters only, blocks until ActiveVersion has risen or ctx
+// ends, and does nothing if that version is active already.
+//
+// It fails with ErrVersion, which names the node, while a member runs an older
+// build or a voter is down. After ErrNoQuorum the outcome is in doubt; call it again.
+func (n *Node) ConfirmUpgrade(ctx context.Context) error {
+	cl := n.cluster
+	if cl == nil || !cl.cfg.Voter {
+		return fmt.Errorf("confirm upgrade: %w: this node is not a voter", ErrBadConfig)
+	}
+	if err := n.admit(false); err != nil {
+		return fmt.Errorf("confirm upgrade: %w", err)
+	}
+	if cl.session.Load() == nil {
+		return fmt.Errorf("confirm upgrade: %w", errNotStarted)
+	}
+	if err := cl.meta.ConfirmFormat(ctx); err != nil {
+		return fmt.Errorf("confirm upgrade: %w", memberError(ctx, err))
+	}
+	cl.log.Info("troupe: upgrade confirmed", "version", cl.meta.Format())
+	return nil
+}
+
+// holdHash announces HoldVersion among the terms of a member's kinds; see appendTerms.
+// No kind has this hash, so older builds skip the entry.
+const holdHash = 0
+
+func (cl *cluster) appendHold(terms []byte) []byte {
+	if !cl.cfg.HoldVersion {
+		return terms
+	}
+	return binary.AppendUvarint(binary.LittleEndian.AppendUint32(terms, holdHash), 1)
+}
+
+// holdsVersion reports whether a member has HoldVersion set.
+func holdsVersion(info core.Info) bool {
+	_, _, terms := readMeta(info.Meta)
+	for r := (fields.Reader{Rest: terms}); len(r.Rest) > 0 && !r.Bad; {
+		if hash, value := r.Uint32(), r.Uvarint(); hash == holdHash && value == 1 {
+			return true
+		}
+	}
+	return false
+}
