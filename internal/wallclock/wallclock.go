@@ -22,5 +22,6 @@ import "time"
 const Slack = 30 * time.Second
 
 // Wrong reports whether a time that was the present when it was remembered lies so far ahead
-// of now that the clock was wrong then.
-func Wrong(remembered, now time.Time) bool { return remembered.Sub(now) > Slack }
+// of now that the clock was wrong then. It ignores monotonic readings, by which Sub would never
+// see a clock being set.
+func Wrong(remembered, now time.Time) bool { return remembered.Round(0).Sub(now) > Slack }

@@ -5,6 +5,7 @@ package wallclock
 import (
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/stretchr/testify/require"
 )
@@ -17,4 +18,16 @@ func TestWrong(t *testing.T) {
 	} {
 		require.Equal(t, want, Wrong(now.Add(ahead), now), ahead)
 	}
+}
+
+// TestWrongAfterStep uses two readings as time.Now returns them around a step of the clock: the
+// wall reading differs and the monotonic one does not. Package time cannot construct these.
+func TestWrongAfterStep(t *testing.T) {
+	now := time.Now()
+	before := now
+	*(*uint64)(unsafe.Pointer(&before)) += 3600 << 30 // the seconds of Time.wall
+	require.EqualValues(t, 3600, before.Unix()-now.Unix(), "the layout of time.Time has changed")
+	require.Zero(t, before.Sub(now))
+	require.True(t, Wrong(before, now))
+	require.False(t, Wrong(now, before))
 }
