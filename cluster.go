@@ -175,9 +175,7 @@ func (cl *cluster) start(ctx context.Context) error {
 		return err
 	}
 	for _, l := range ids {
-		if err := l.begin(ctx); err != nil {
-			return err
-		}
+		cl.wg.Go(l.run)
 	}
 	cl.wg.Go(cl.runSession)
 	cl.wg.Go(cl.runView)
@@ -386,30 +384,47 @@ func (cl *cluster) tell(ctx context.Context, also *kind) error {
 	return err
 }
 
+// openSession opens a session, and leases the worker numbers before it announces the
+// node's kinds, so that no handler runs without ids.
 func (cl *cluster) openSession(ctx context.Context) error {
-	s, err := cl.meta.OpenSession(ctx, cl.info())
+	ids, info := cl.idLeases(), cl.info()
+	if len(ids) > 0 {
+		info.Kinds = nil
+	}
+	s, err := cl.meta.OpenSession(ctx, info)
 	if err != nil {
 		return fmt.Errorf("open session: %w", metaError(err))
 	}
-	if cl.session.Load() != nil { // else start does it, and fails if that does
-		cl.leaseIDs(ctx, s)
+	if len(ids) > 0 {
+		if err := cl.announceWithIDs(ctx, s, ids); err != nil {
+			cl.session.CompareAndSwap(nil, s) // a failed Start closes it
+			return err
+		}
 	}
 	cl.session.Store(s)
 	cl.refreshView()
 	return nil
 }
 
-// leaseIDs gives all sources of ids a number under s. It comes before anybody else hears
-// of s, so that no handler runs without ids; a source that takes longer than the others
-// follows by itself.
-func (cl *cluster) leaseIDs(ctx context.Context, s *metastore.Session) {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
+// announceWithIDs leases a number for each source under s, and then announces the kinds.
+func (cl *cluster) announceWithIDs(ctx context.Context, s *metastore.Session, ids []*idLease) error {
+	errs := make([]error, len(ids))
 	var all sync.WaitGroup
-	for _, l := range cl.idLeases() {
-		all.Go(func() { l.renew(ctx, s) })
+	for i, l := range ids {
+		all.Go(func() { errs[i] = l.await(ctx, s) })
 	}
 	all.Wait()
+	if err := errors.Join(errs...); err != nil {
+		if cl.session.Load() == nil || s.Gate() == core.GateFenced {
+			return err
+		}
+		// One exhausted pool must not keep a running node out of the cluster.
+		cl.log.Warn("troupe: no worker number for an id source, retrying in the background", "err", err)
+	}
+	if err := s.Announce(ctx, cl.info()); err != nil {
+		return fmt.Errorf("announce kinds: %w", metaError(err))
+	}
+	return nil
 }
 
 func (cl *cluster) idLeases() []*idLease {

@@ -457,6 +457,31 @@ func (g *Snowflakes) alike(o *Snowflakes) bool {
 type idPools struct {
 	mu    sync.Mutex
 	pools map[string]*idPool
+	// unused has, by pool, the number that was leased last, as it was leased, until a
+	// generator uses it. It outlives a failed NewIDSource.
+	unused map[string]metastore.Worker
+}
+
+// firstMark returns the mark that w had when it was leased, if nothing was minted under
+// that lease yet. The present mark may be from an attempt of this node that timed out.
+func (t *idPools) firstMark(w metastore.Worker) int64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if first, ok := t.unused[w.Pool]; ok && first.Number == w.Number && first.Epoch == w.Epoch {
+		return first.Mark
+	}
+	if t.unused == nil {
+		t.unused = make(map[string]metastore.Worker)
+	}
+	t.unused[w.Pool] = w
+	return w.Mark
+}
+
+// use ends what firstMark remembers: ids may be minted up to the present mark.
+func (t *idPools) use(pool string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.unused, pool)
 }
 
 type idPool struct {
@@ -576,7 +601,7 @@ func (l *idLease) acquire(ctx context.Context, s *metastore.Session) error {
 	if err != nil {
 		return metaError(err)
 	}
-	after := time.UnixMilli(w.Mark)
+	after := time.UnixMilli(l.cl.node.ids.firstMark(w))
 	until := l.ahead(after)
 	if w, err = s.MarkWorker(ctx, w, until.UnixMilli(), false); err != nil {
 		return metaError(err)
@@ -590,6 +615,7 @@ func (l *idLease) acquire(ctx context.Context, s *metastore.Session) error {
 	if err != nil {
 		return err
 	}
+	l.cl.node.ids.use(l.pool)
 	l.session, l.worker = s, w
 	l.source.current.Store(g)
 	return nil
@@ -611,7 +637,7 @@ func (l *idLease) ahead(mark time.Time) time.Time {
 const idRetry = 100 * time.Millisecond
 
 // run raises the mark before it is reached. A new session has leased a number already,
-// see leaseIDs, or does it here.
+// see openSession, or does it here.
 func (l *idLease) run() {
 	timer := time.NewTimer(idWindow / 4)
 	defer timer.Stop()
@@ -623,7 +649,7 @@ func (l *idLease) run() {
 		}
 		ctx, cancel := context.WithTimeout(l.cl.ctx, l.cl.node.cfg.CallTimeout)
 		pause := idWindow / 4
-		if !l.renew(ctx, l.cl.session.Load()) {
+		if l.renew(ctx, l.cl.session.Load()) != nil {
 			pause = idRetry
 		}
 		cancel()
@@ -631,13 +657,28 @@ func (l *idLease) run() {
 	}
 }
 
+// await leases a number under s. While s lasts, it retries if the voters do not answer.
+func (l *idLease) await(ctx context.Context, s *metastore.Session) error {
+	for {
+		err := l.renew(ctx, s)
+		if err == nil {
+			return nil
+		}
+		transient := errors.Is(err, ErrNoQuorum) || errors.Is(err, ErrBackpressure)
+		if !transient || ctx.Err() != nil || s.Left() == 0 {
+			return fmt.Errorf("ids %q: %w", l.pool, err)
+		}
+		l.cl.sleep(idRetry)
+	}
+}
+
 // renew raises the mark, or leases a number under s if the present one is under another
-// session. It reports whether that was done.
-func (l *idLease) renew(ctx context.Context, s *metastore.Session) bool {
+// session.
+func (l *idLease) renew(ctx context.Context, s *metastore.Session) error {
 	select {
 	case l.busy <- struct{}{}:
 	case <-ctx.Done():
-		return false
+		return fmt.Errorf("%w: %w", ErrNoQuorum, ctx.Err())
 	}
 	defer func() { <-l.busy }()
 	err := ErrPanic
@@ -651,7 +692,7 @@ func (l *idLease) renew(ctx context.Context, s *metastore.Session) bool {
 	if err != nil {
 		l.cl.log.Debug("troupe: worker number not renewed", "pool", l.pool, "err", err)
 	}
-	return err == nil
+	return err
 }
 
 func (l *idLease) extend(ctx context.Context) error {

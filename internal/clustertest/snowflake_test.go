@@ -3,6 +3,7 @@
 package clustertest
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -141,4 +143,71 @@ func TestClusterIDsAfterCut(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestClusterIDsBeforeKinds: a node offers its kinds only when it has ids, both when it joins
+// and when it returns after a lost lease, also if the voters answer slowly.
+func TestClusterIDsBeforeKinds(t *testing.T) {
+	var ids atomic.Pointer[troupe.IDSource]
+	setup := func(i int, n *troupe.Node) {
+		if i == 3 {
+			source, err := n.NewIDSource(bg, "items", since1999)
+			require.NoError(t, err)
+			ids.Store(source)
+		}
+	}
+	InCluster(t, troupetest.Config{Setup: setup, TTL: troupe.DefaultTTL}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+		offered := make(chan error, 100)
+		defer c.Node(0).WatchMembers(func(e troupe.MemberEvent) {
+			if e.Member.Name == "n3" && !e.Left && len(e.Member.Kinds) > 0 {
+				_, err := ids.Load().Next()
+				offered <- err
+			}
+		})()
+		requireOffered := func(when string) {
+			select {
+			case err := <-offered:
+				require.NoError(t, err, when)
+			case <-time.After(time.Minute):
+				t.Fatal("no kinds", when)
+			}
+		}
+		c.Network().SetAll(memory.Faults{Delay: 20 * time.Millisecond})
+		c.Add()
+		requireOffered("after joining")
+
+		c.Isolate(3)
+		time.Sleep(12 * time.Second)
+		c.Heal()
+		for len(c.Node(0).Members()) < 4 {
+			time.Sleep(10 * time.Millisecond)
+		}
+		delayTo(c, 3, 200*time.Millisecond)
+		requireOffered("after a lost lease")
+		delayTo(c, 3, 0)
+	})
+}
+
+// delayTo delays the traffic between the three voters and a node.
+func delayTo(c *troupetest.Cluster, node int, d time.Duration) {
+	for voter := range 3 {
+		c.Network().Set(c.Name(voter), c.Name(node), memory.Faults{Delay: d})
+	}
+}
+
+// TestClusterIDsAfterTimeout: a node does not wait for a mark that it set itself, in an attempt
+// whose answer came too late.
+func TestClusterIDsAfterTimeout(t *testing.T) {
+	InCluster(t, troupetest.Config{Nodes: 4, TTL: troupe.DefaultTTL}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+		delayTo(c, 3, 100*time.Millisecond)
+		for timeout := 50 * time.Millisecond; timeout < 600*time.Millisecond; timeout += 100 * time.Millisecond {
+			ctx, cancel := context.WithTimeout(bg, timeout)
+			_, _ = c.Node(3).NewIDSource(ctx, timeout.String(), since1999) // ends at each step in turn
+			cancel()
+			ids, err := c.Node(3).NewIDSource(bg, timeout.String(), since1999)
+			require.NoError(t, err)
+			_, err = ids.Next()
+			require.NoError(t, err, timeout)
+		}
+	})
 }

@@ -286,8 +286,27 @@ func (s *Session) Drain(ctx context.Context) error {
 // Update replaces what the session tells the others. Address, Voter and Format
 // are filled in.
 func (s *Session) Update(ctx context.Context, info core.Info) error {
+	return s.command(ctx, "update info", s.update(info))
+}
+
+// Announce is Update that also waits until this node's copy of the state has info.
+func (s *Session) Announce(ctx context.Context, info core.Info) error {
+	res, err := s.n.outbox.do(ctx, s.update(info))
+	if err == nil {
+		err = refusal("update info", res.Outcome)
+	}
+	if err != nil {
+		return err
+	}
+	if err := s.n.replica.waitApplied(ctx, res.Index); err != nil {
+		return errors.Join(ErrInDoubt, err)
+	}
+	return nil
+}
+
+func (s *Session) update(info core.Info) core.UpdateInfo {
 	info.Address, info.Voter, info.Format = s.n.cfg.Addr, s.n.cfg.Voter, s.n.cfg.Formats.Max
-	return s.command(ctx, "update info", core.UpdateInfo{Session: s.epoch, Info: info})
+	return core.UpdateInfo{Session: s.epoch, Info: info}
 }
 
 // Close gives up everything owned under the session, at once. The gate closes
