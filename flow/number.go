@@ -86,5 +86,8 @@ func (l *look) convert(v Value) (Value, error) {
 	case l.choices != nil && !l.choices.has(p.Type, v):
 		return v, fmt.Errorf("%s is %s, which is none of the choices", p.Name, strconv.Quote(p.Type.text(v)))
 	}
+	if err := p.checkSize(v); err != nil {
+		return v, fmt.Errorf("%s %w", p.Name, err)
+	}
 	return v, nil
 }

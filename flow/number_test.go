@@ -63,6 +63,20 @@ func TestInvalidArgumentFailsBox(t *testing.T) {
 	}
 }
 
+func TestNarrowIntegers(t *testing.T) {
+	for _, x := range []struct {
+		param       Param
+		least, most int64
+	}{{Param{Type: Int, Bits: 32}, math.MinInt32, math.MaxInt32}, {Param{Type: Int, Bits: 8, Unsigned: true}, 0, math.MaxUint8}} {
+		for n, fits := range map[int64]bool{x.least - 1: false, x.least: true, x.most: true, x.most + 1: false} {
+			_, err := x.param.value(Arg{Text: fmt.Sprint(n), Number: true}, nil)
+			require.Equal(t, fits, err == nil, "literal %d", n)
+			_, err = (&look{from: Int, param: &x.param}).convert(IntOf(n))
+			require.Equal(t, fits, err == nil, "looked up %d", n)
+		}
+	}
+}
+
 func TestVariableNamesSurviveSaving(t *testing.T) {
 	for _, name := range []string{"", "kills:wolf", "stage:2 of 3", "a (b) $c", "100%", "狼"} {
 		r := begin(t, strings.ReplaceAll(`{"self": "beast", "vars": {"x V": 0}, "root": {"id": "r", "steps": [

@@ -51,6 +51,10 @@ type Param struct {
 	// are those of a type that has constants.
 	List    string
 	Choices []Choice
+	// Bits is the size of a Go integer type with fewer than 64 bits, or 0. Values that the type
+	// cannot hold are refused.
+	Bits     int
+	Unsigned bool // of a type with Bits
 }
 
 // Choice is one of the values that a parameter can have.
@@ -241,6 +245,21 @@ func (c *choiceSet) has(t Type, v Value) bool {
 	return values[v]
 }
 
+// checkSize returns an error if the parameter's Go type cannot hold v.
+func (p *Param) checkSize(v Value) error {
+	if p.Type != Int || p.Bits <= 0 || p.Bits >= 64 {
+		return nil
+	}
+	least, most := int64(-1)<<(p.Bits-1), int64(1)<<(p.Bits-1)-1
+	if p.Unsigned {
+		least, most = 0, most-least
+	}
+	if n := int64(v.bits); n < least || n > most {
+		return fmt.Errorf("is %d, which is not between %d and %d", n, least, most)
+	}
+	return nil
+}
+
 // bound reads Min or Max; nil if there is none.
 func (p *Param) bound(text string) *Value {
 	if v, err := p.Type.read(Arg{Text: text}); err == nil && text != "" {
@@ -283,6 +302,9 @@ func (p *Param) value(a Arg, lists map[string][]Choice) (Value, error) {
 		if b := p.bound(bound.text); b != nil && p.Type.compare(v, *b) == bound.sign {
 			return v, fmt.Errorf("is %s, at %s %s", quote(a), bound.word, bound.text)
 		}
+	}
+	if err := p.checkSize(v); err != nil {
+		return v, err
 	}
 	if choices == nil && (p.List == "" || lists[p.List] == nil) {
 		return v, nil

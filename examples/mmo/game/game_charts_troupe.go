@@ -57,6 +57,7 @@ func ChartPalette() flow.Palette {
 						Name: "item",
 						Type: flow.Int,
 						List: "game.ItemID",
+						Bits: 32,
 					},
 				},
 				Do: func(self any, t *flow.Turn) flow.Status {
@@ -222,6 +223,7 @@ func ChartPalette() flow.Palette {
 						Name: "Monster",
 						Type: flow.Int,
 						List: "game.MonsterID",
+						Bits: 32,
 					},
 				},
 				Field: func(event any, i int) flow.Value {

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"go/format"
+	"go/types"
 	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/load"
@@ -140,6 +141,15 @@ func (w *chartWriter) params(field string, params []*model.ChartParam) {
 		w.line("{")
 		w.line("Name: %q,\nType: %s.%s,", p.Name, w.flow, p.Type)
 		w.texts("Help", p.Help, "Default", p.Default, "Min", p.Min, "Max", p.Max, "List", p.List)
+		if b, ok := p.Go.Underlying().(*types.Basic); ok {
+			bits := map[types.BasicKind]int{types.Int8: 8, types.Uint8: 8, types.Int16: 16, types.Uint16: 16, types.Int32: 32, types.Uint32: 32}[b.Kind()]
+			if bits != 0 {
+				w.line("Bits: %d,", bits)
+			}
+			if bits != 0 && b.Info()&types.IsUnsigned != 0 {
+				w.line("Unsigned: true,")
+			}
+		}
 		if len(p.Choices) > 0 {
 			w.line("Choices: []%s.Choice{", w.flow)
 			for _, c := range p.Choices {

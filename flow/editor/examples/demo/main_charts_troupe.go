@@ -30,6 +30,7 @@ func ChartPalette() flow.Palette {
 						Name: "item",
 						Type: flow.Int,
 						List: "main.Item",
+						Bits: 32,
 					},
 				},
 				Do: func(self any, t *flow.Turn) flow.Status {
@@ -144,6 +145,7 @@ func ChartPalette() flow.Palette {
 					{
 						Name: "Monster",
 						Type: flow.Int,
+						Bits: 32,
 						Choices: []flow.Choice{
 							{Value: "1", Name: "Slime"},
 							{Value: "2", Name: "Wolf"},
