@@ -49,6 +49,8 @@ func readValue(raw json.RawMessage, v reflect.Value, name string) error {
 	case json.Unmarshal(raw, v.Addr().Interface()) == nil:
 	case v.Kind() == reflect.String:
 		return want("a text in quotes")
+	case raw[0] == '"':
+		return want("a number without quotes")
 	case v.CanFloat():
 		return want("a number")
 	case !setWhole(raw, v):

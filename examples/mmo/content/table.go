@@ -118,7 +118,7 @@ func rows[T any](name, text string, add func(row T, at place) error) error {
 		return fmt.Errorf("%w: %s, line %d: %w", ErrContent, name, lineAt(text, int(offset)), err)
 	}
 	if begin, err := dec.Token(); err != nil || begin != json.Delim('[') {
-		return bad(0, errors.Join(errors.New("want a list of rows, [ ... ]"), err))
+		return bad(0, fmt.Errorf("want a list of rows, [ ... ], but the file begins with %.20q", text))
 	}
 	for dec.More() {
 		var raw json.RawMessage

@@ -3,8 +3,8 @@
 package game
 
 import (
-	"encoding/json"
 	"bytes"
+	"encoding/json"
 	"testing"
 
 	"github.com/stretchr/testify/require"

@@ -25,13 +25,7 @@ var screen embed.FS
 // The nodes of this process have the same.
 func (s *Server) joinTables(node *troupe.Node) (*rollout.Set, error) {
 	return rollout.Join(node, "tables", rollout.Group(s.dataDir),
-		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) {
-			t, err := content.Parse(files)
-			if err != nil {
-				return nil, err
-			}
-			return t, game.CheckTables(t, s.charts)
-		}),
+		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) { return content.Parse(files) }),
 		rollout.Switch(func(_ context.Context, v *rollout.Version) error {
 			if v == nil {
 				return errors.Join(s.content.Reload(), s.charts.Reload())
@@ -41,6 +35,20 @@ func (s *Server) joinTables(node *troupe.Node) (*rollout.Set, error) {
 			}
 			return s.charts.Reload() // their choices are rows of the tables
 		}))
+}
+
+// checkedTables returns the files of the tables, if their monsters have charts. Prepare does not
+// check that: a node that starts later must take the same tables, whatever has become of the charts.
+func (s *Server) checkedTables() (map[string][]byte, error) {
+	files, err := s.content.Files()
+	if err != nil {
+		return nil, err
+	}
+	t, err := content.Parse(files)
+	if err != nil {
+		return nil, err
+	}
+	return files, game.CheckTables(t, s.charts)
 }
 
 // tablesPage shows the game's tables, and applies those of this process's files to all nodes.
@@ -57,7 +65,7 @@ func (s *Server) tablesPage(desk *admin.Desk, i *Instance) http.Handler {
 			return
 		}
 		err = desk.Do(r, admin.Act{Right: admin.Operate, Do: "reload the tables", Why: body.Why}, func(ctx context.Context) (string, error) {
-			files, err := s.content.Files()
+			files, err := s.checkedTables()
 			if err == nil {
 				err = errors.Join(i.tables.Apply(ctx, files, body.Why, rollout.AtOnce()), s.charts.Reload())
 			}
