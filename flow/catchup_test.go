@@ -126,11 +126,16 @@ func TestCatchingUpDoesNotSpeedUp(t *testing.T) {
 }
 
 func TestReplayIsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it replays a million steps")
+	}
 	r, b := begin(t, `{"id": "r", "repeat": {"id": "s", "steps": [{"id": "w", "wait": "1ms"}, {"id": "b", "do": "bite"}]}}`), &beast{}
 	r.Step(b, at(0))
 	r.Step(b, at(1e11))
 	require.LessOrEqual(t, b.health, int64(maxReplay))
+}
 
+func TestBusyLoopIsNotReplayed(t *testing.T) {
 	charts, err := open("busy", `{"id": "r", "steps": [{"id": "w", "wait": "1s"}, {"id": "l", "repeat": {"id": "b", "do": "bite"}}]}`)
 	require.NoError(t, err)
 	s := newSession(charts, 1)

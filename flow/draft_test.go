@@ -90,7 +90,8 @@ func TestMerge(t *testing.T) {
 		},
 		"one variable twice": {
 			func(s *Source) { s.Vars = []Named{{"x", Arg{Text: "1", Number: true}}} },
-			func(s *Source) { s.Vars = []Named{{"x", Arg{Text: "2", Number: true}}} }, `"vars": {"x": 1}`, []string{"r"},
+			func(s *Source) { s.Vars = []Named{{"x", Arg{Text: "2", Number: true}}} }, `"vars": {"x": 1}`,
+			[]string{"r"},
 		},
 		"two notes": {func(s *Source) { s.Note = "ours" }, func(s *Source) { s.Note = "theirs" }, `"ours"`, []string{"r"}},
 		"two orders": {
@@ -101,7 +102,8 @@ func TestMerge(t *testing.T) {
 			func(s *Source) {
 				s.Root.First[0].Steps, s.Root.First = append(s.Root.First[0].Steps, s.Root.First[2]), s.Root.First[:2]
 			},
-			`"c1"`, []string{"c1"},
+			`"c1"`,
+			[]string{"c1"},
 		},
 		"notes and variables": {
 			func(s *Source) { s.Note = "ours"; s.Vars = []Named{{"x", Arg{Text: "1", Number: true}}} },

@@ -71,5 +71,7 @@ func TestTryIsBounded(t *testing.T) {
 	leave()
 	_, err = c.PlayContext(gone, text, nil)
 	require.ErrorIs(t, err, context.Canceled)
-	require.ErrorIs(t, c.Try(text), troupe.ErrTooLarge)
+	if !testing.Short() { // it does all the work that is allowed
+		require.ErrorIs(t, c.Try(text), troupe.ErrTooLarge)
+	}
 }

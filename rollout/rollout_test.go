@@ -42,9 +42,14 @@ type wolf struct{ troupe.Actor }
 func (w *wolf) Howl(context.Context) error { panic("howls too loud") }
 
 func start(t *testing.T, hooks func(node int) []rollout.Hook, setup func(node int, n *troupe.Node)) *world {
+	return startOn(t, false, hooks, setup)
+}
+
+// startOn is start; with a disk, voters can restart.
+func startOn(t *testing.T, disk bool, hooks func(node int) []rollout.Hook, setup func(node int, n *troupe.Node)) *world {
 	w := &world{t: t, sets: make(map[string]*rollout.Set)}
 	w.Cluster = troupetest.Start(t, troupetest.Config{
-		Disk:  true,
+		Disk:  disk,
 		Kinds: func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[wolf]("wolf")} },
 		Setup: func(i int, n *troupe.Node) {
 			if setup != nil {
@@ -124,20 +129,26 @@ func TestApplyAndUndo(t *testing.T) {
 
 func TestHistoryIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w, ctx := start(t, nil, nil), t.Context()
+		ctx := t.Context()
+		node, err := troupe.New(troupe.Config{})
+		require.NoError(t, err)
+		set, err := rollout.Join(node, "rules")
+		require.NoError(t, err)
+		require.NoError(t, node.Start(ctx))
+		defer func() { require.NoError(t, node.Stop(ctx)) }()
 		for i := range 110 {
-			require.NoError(t, w.set(0).Apply(ctx, rules(fmt.Sprint(i)), "", rollout.AtOnce()))
+			require.NoError(t, set.Apply(ctx, rules(fmt.Sprint(i)), "", rollout.AtOnce()))
 		}
-		status, err := w.set(0).Status(ctx)
+		status, err := set.Status(ctx)
 		require.NoError(t, err)
 		require.Len(t, status.Versions, 100)
 		for range 32 {
-			require.NoError(t, w.set(0).Undo(ctx, ""))
+			require.NoError(t, set.Undo(ctx, ""))
 		}
-		err = w.set(0).Undo(ctx, "")
+		err = set.Undo(ctx, "")
 		require.ErrorIs(t, err, rollout.ErrNothing)
 		require.ErrorContains(t, err, "no longer kept")
-		require.Equal(t, "77 77 77", w.active(), "not the files of the build")
+		require.Equal(t, rules("77"), set.Active().Files, "not the files of the build")
 	})
 }
 
@@ -192,7 +203,7 @@ func TestSpreads(t *testing.T) {
 // and the others get it in time.
 func TestRestartsWhileSpreading(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startDurable(t)
+		w := startDurable(t, false)
 		ctx, first, last := t.Context(), w.Add(), w.Add()
 		require.NoError(t, w.set(0).Apply(ctx, rules("a"), "", rollout.First(w.Name(first))))
 		require.Equal(t, "- - - a -", w.active())
@@ -388,7 +399,7 @@ func TestDatabase(t *testing.T) {
 // TestKills: a version with which nodes die is left alone by them, and then by all.
 func TestKills(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startDurable(t)
+		w := startDurable(t, false)
 		ctx, first, second := t.Context(), w.Add(), w.Add()
 		require.NoError(t, w.set(0).Apply(ctx, rules("a"), "", rollout.AtOnce()))
 		time.Sleep(2 * time.Minute)

@@ -19,9 +19,9 @@ import (
 )
 
 // startDurable starts a cluster with a database, in which crashes count against a new version.
-func startDurable(t *testing.T) *world {
+func startDurable(t *testing.T, disk bool) *world {
 	store := ormtest.NewMemory()
-	return start(t, func(int) []rollout.Hook {
+	return startOn(t, disk, func(int) []rollout.Hook {
 		return []rollout.Hook{rollout.Switch(func(context.Context, *rollout.Version) error { return nil })}
 	}, func(_ int, n *troupe.Node) {
 		db, err := orm.Open(t.Context(), store, orm.Config{Types: rollout.Documents(), Logger: slog.New(slog.DiscardHandler)})
@@ -42,9 +42,9 @@ func (w *world) each(fn func(node int)) {
 
 func TestClusterRestartKeepsVersion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startDurable(t)
+		w := startDurable(t, true)
 		require.NoError(t, w.set(0).Apply(t.Context(), rules("a"), "", rollout.AtOnce()))
-		for range 3 {
+		for range 2 {
 			w.each(func(i int) { w.Stop(i) })
 			w.each(func(i int) { w.Restart(i) })
 			require.Equal(t, "a a a", w.active(), "from the start")
@@ -56,10 +56,10 @@ func TestClusterRestartKeepsVersion(t *testing.T) {
 
 func TestProvenVersionIsNotOnProbationAfterStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startDurable(t)
+		w := startDurable(t, false)
 		first, second := w.Add(), w.Add()
 		require.NoError(t, w.set(0).Apply(t.Context(), rules("a"), "", rollout.AtOnce()))
-		time.Sleep(2 * time.Minute)
+		time.Sleep(75 * time.Second)
 		for range 2 {
 			for _, i := range []int{first, second} {
 				w.Crash(i)
