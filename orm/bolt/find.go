@@ -13,8 +13,8 @@ import (
 )
 
 // Find implements orm.Store. It walks the index of OrderBy if there is one,
-// else the index of the first Eq condition, else the whole table; the other
-// conditions are checked row by row.
+// else the index of the first Eq condition, else the whole table. Conditions on
+// the walked index bound the walk; the others are checked row by row.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	tab, err := s.table(t)
 	if err != nil {
@@ -98,9 +98,45 @@ func (c condition) holds(value []byte) bool {
 type walk struct {
 	bucket []byte
 	column *column // nil: the rows themselves
-	prefix []byte  // stop outside of it
-	after  []byte  // start behind it, nil: at the end of the range
-	desc   bool
+	// The walk covers the positions in [low, high). nil is unbounded.
+	low, high []byte
+	desc      bool
+}
+
+// from raises the lower bound.
+func (w *walk) from(low []byte) {
+	if bytes.Compare(low, w.low) > 0 {
+		w.low = low
+	}
+}
+
+// until lowers the upper bound.
+func (w *walk) until(high []byte) {
+	if high != nil && (w.high == nil || bytes.Compare(high, w.high) < 0) {
+		w.high = high
+	}
+}
+
+// restrict narrows the walk to the positions that can satisfy a condition on its column.
+func (w *walk) restrict(c *condition) {
+	switch c.op {
+	case orm.Eq:
+		w.from(c.value)
+		w.until(prefixEnd(c.value))
+	case orm.Gt:
+		w.from(prefixEnd(c.value))
+	case orm.Ge:
+		w.from(c.value)
+	case orm.Lt:
+		w.until(c.value)
+	case orm.Le:
+		w.until(prefixEnd(c.value))
+	case orm.Ne:
+	}
+}
+
+func (w *walk) covers(at []byte) bool {
+	return at != nil && bytes.Compare(at, w.low) >= 0 && (w.high == nil || bytes.Compare(at, w.high) < 0)
 }
 
 func (tab *table) plan(q orm.Query, conds []condition) (walk, error) {
@@ -112,23 +148,32 @@ func (tab *table) plan(q orm.Query, conds []condition) (walk, error) {
 		}
 		w.bucket, w.column = col.bucket, &col
 	}
+	var equal []byte // the value of the Eq condition whose index gives the order of keys
 	for i := range conds {
 		c := &conds[i]
-		if c.op != orm.Eq || w.column != nil && w.column.id != c.column.id {
-			continue
+		if w.column == nil && c.op == orm.Eq {
+			w.bucket, w.column, equal = c.column.bucket, &c.column, c.value
 		}
-		w.bucket, w.column, w.prefix = c.column.bucket, &c.column, c.value
-		break
+		if w.column != nil && w.column.id == c.column.id {
+			w.restrict(c)
+		}
 	}
-	if q.After != nil {
-		switch {
-		case w.column == nil:
-			w.after = storedKey(q.After.Key)
-		case q.OrderBy == "":
-			w.after = append(bytes.Clone(w.prefix), q.After.Key...)
-		default:
-			w.after = append(sortable(q.After.Value), q.After.Key...)
-		}
+	if q.After == nil {
+		return w, nil
+	}
+	var after []byte
+	switch {
+	case w.column == nil:
+		after = storedKey(q.After.Key)
+	case q.OrderBy == "":
+		after = append(bytes.Clone(equal), q.After.Key...)
+	default:
+		after = append(sortable(q.After.Value), q.After.Key...)
+	}
+	if q.Desc {
+		w.until(after)
+	} else {
+		w.from(append(after, 0))
 	}
 	return w, nil
 }
@@ -141,7 +186,7 @@ func (w *walk) run(ctx context.Context, tx *bbolt.Tx, tab *table, conds []condit
 	}
 	var found []orm.Row
 	cur := bucket.Cursor()
-	for at := w.start(cur); at != nil && bytes.HasPrefix(at, w.prefix) && len(found) < q.Limit; at = w.next(cur) {
+	for at := w.start(cur); w.covers(at) && len(found) < q.Limit; at = w.next(cur) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -174,30 +219,19 @@ func (r *record) matches(conds []condition) bool {
 
 // start returns the first position.
 func (w *walk) start(cur *bbolt.Cursor) []byte {
-	if !w.desc {
-		from := w.prefix
-		if bytes.Compare(w.after, from) > 0 {
-			from = w.after
-		}
-		at, _ := cur.Seek(from)
-		if w.after != nil && bytes.Equal(at, w.after) {
-			at, _ = cur.Next()
-		}
+	var at []byte
+	switch {
+	case !w.desc:
+		at, _ = cur.Seek(w.low)
 		return at
+	case w.high != nil:
+		at, _ = cur.Seek(w.high)
 	}
-	end := w.after
-	if end == nil {
-		end = prefixEnd(w.prefix)
-	}
-	if end == nil {
-		at, _ := cur.Last()
-		return at
-	}
-	if at, _ := cur.Seek(end); at == nil {
+	if at == nil {
 		at, _ = cur.Last()
-		return at
+	} else {
+		at, _ = cur.Prev()
 	}
-	at, _ := cur.Prev()
 	return at
 }
 
