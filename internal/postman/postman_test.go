@@ -52,7 +52,7 @@ func (o *office) turn(of troupe.Ref) chan struct{} {
 func (o *office) write(to troupe.Ref) postman.Letter {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	l := postman.Letter{To: to, Arrival: troupe.Arrival{At: troupe.Mark{Era: era, Seq: uint64(len(o.stream) + 1)}, Method: "M"}}
+	l := postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{At: troupe.Mark{Era: era, Seq: uint64(len(o.stream) + 1)}, Method: "M"}}
 	o.stream, o.sent = append(o.stream, l), append(o.sent, time.Now())
 	return l
 }
@@ -164,6 +164,90 @@ func TestOthersDoNotWait(t *testing.T) {
 		}
 		if len(p.Troubles()) != 5 {
 			t.Errorf("in trouble: %+v", p.Troubles())
+		}
+	})
+}
+
+// TestAnyNumberInTrouble: more failing receivers than State lists delay no other one, and a successor
+// loses none of their messages.
+func TestAnyNumberInTrouble(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const failing = postman.MaxAside + postman.MaxOpen + 100
+		o, healthy := newOffice(t), actor(-1)
+		o.take = func(_ context.Context, to troupe.Ref, _ troupe.Arrival) error {
+			if to != healthy {
+				return errors.New("no such item")
+			}
+			return nil
+		}
+		p := o.hire(0, nil)
+		for i := range failing {
+			_ = p.Add(t.Context(), o.write(actor(i)))
+		}
+		_ = p.Add(t.Context(), o.write(healthy))
+		synctest.Wait()
+		floor, places := p.State()
+		p.Close()
+		if got := o.delays[healthy]; len(got) != 1 || got[0] != 0 || len(places) != postman.MaxAside {
+			t.Fatalf("the healthy receiver waited %v; %d places", got, len(places))
+		}
+		o.take = nil
+		p = o.hire(floor, places)
+		defer p.Close()
+		for _, l := range o.stream[floor:] {
+			_ = p.Add(t.Context(), l)
+		}
+		synctest.Wait()
+		if len(o.took) != failing+1 || len(o.took[healthy]) != 1 {
+			t.Errorf("%d receivers have their message, the healthy one %v", len(o.took), o.took[healthy])
+		}
+	})
+}
+
+// TestGiveUpCountsFromStoring: the messages for an unreachable receiver do not wait a day each.
+func TestGiveUpCountsFromStoring(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOffice(t)
+		o.take = func(context.Context, troupe.Ref, troupe.Arrival) error { return troupe.ErrUnreachable }
+		p := o.hire(0, nil)
+		for range 5 {
+			_ = p.Add(t.Context(), o.write(actor(1)))
+		}
+		time.Sleep(24*time.Hour + time.Minute)
+		p.Close()
+		if len(o.dead) != 5 {
+			t.Errorf("dead: %q", o.dead)
+		}
+	})
+}
+
+// TestSweeperPassesBlockedActors: actors that never answer do not keep others from being woken.
+func TestSweeperPassesBlockedActors(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const blocked = 1000
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		begin := time.Now()
+		s := &postman.Sweeper{Logger: slog.New(slog.DiscardHandler)}
+		s.Due = func(_ context.Context, now time.Time, limit int) (due []troupe.Ref, _ error) {
+			for i := range min(limit, blocked) {
+				due = append(due, actor(i))
+			}
+			if len(due) < limit && now.Sub(begin) >= time.Minute {
+				due = append(due, actor(-1))
+			}
+			return due, nil
+		}
+		s.Wake = func(ctx context.Context, ref troupe.Ref) error {
+			if ref == actor(-1) {
+				cancel()
+			}
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		s.Run(ctx)
+		if late := time.Since(begin) - time.Minute; late > 2*time.Second {
+			t.Errorf("woken %v late", late)
 		}
 	})
 }

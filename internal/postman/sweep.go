@@ -20,90 +20,99 @@ type Sweeper struct {
 	Wake   func(ctx context.Context, ref troupe.Ref) error
 	Logger *slog.Logger
 
-	mu    sync.Mutex
-	woken map[troupe.Ref]*waking
+	mu     sync.Mutex
+	woken  map[troupe.Ref]*waking
+	warned time.Time
 }
 
 type waking struct {
-	busy  bool
+	busy  bool // queued or running
 	tries int
 	next  time.Time // not before
 }
 
 const (
 	sweepEvery = time.Second
-	sweepLimit = 500 // actors at a time, besides those in trouble
-	wakeLimit  = 64  // at the same time
-	// wakeAgain is how long an actor has to send its letters before it is woken again. It
+	sweepLimit = 500 // actors in a sweep, in addition to those that are known to be due
+	// wakeAgain is how long an actor has to send its messages before it is woken again. It
 	// doubles up to wakeMax.
 	wakeAgain = 5 * time.Second
 	wakeMax   = 5 * time.Minute
+	// warnEvery limits the log: a broken kind has thousands of actors.
+	warnEvery = time.Minute
 )
 
-// Run sweeps each second until ctx ends.
+// Run sweeps until ctx ends: each second, and without a pause while sweeps come back full.
 func (s *Sweeper) Run(ctx context.Context) {
 	s.woken = make(map[troupe.Ref]*waking)
-	slots := make(chan struct{}, wakeLimit)
-	var all sync.WaitGroup
-	defer all.Wait()
+	var calls limiter
+	defer calls.close()
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-		for _, ref := range s.find(ctx) {
+	for full := false; ctx.Err() == nil; {
+		if !full {
 			select {
-			case slots <- struct{}{}:
+			case <-tick.C:
 			case <-ctx.Done():
 				return
 			}
-			all.Go(func() {
-				defer func() { <-slots }()
+		}
+		var first, again []troupe.Ref
+		first, again, full = s.find(ctx)
+		started := make(chan struct{}, len(first))
+		for _, ref := range first {
+			calls.run(0, func() {
+				started <- struct{}{}
 				s.wake(ctx, ref)
 			})
+		}
+		for _, ref := range again {
+			calls.run(1, func() { s.wake(ctx, ref) })
+		}
+		for range first { // backpressure: find more only when these are under way
+			select {
+			case <-started:
+			case <-ctx.Done():
+				return
+			}
 		}
 	}
 }
 
-// find returns the actors to wake now, and forgets those that are no longer due.
-func (s *Sweeper) find(ctx context.Context) []troupe.Ref {
+// find returns the actors to wake for the first time and those to wake again, and forgets the
+// actors that are no longer due. full means that more may be due.
+func (s *Sweeper) find(ctx context.Context) (first, again []troupe.Ref, full bool) {
 	s.mu.Lock()
-	limit := sweepLimit + len(s.woken)
+	limit := sweepLimit + 2*len(s.woken) // at least half of a full sweep is new
 	s.mu.Unlock()
 	now := time.Now()
 	refs, err := s.Due(ctx, now, limit)
 	if err != nil {
-		if ctx.Err() == nil {
-			s.Logger.Warn("troupe: cannot look for durable messages that nobody sends", "err", err)
-		}
-		return nil
+		s.warn(ctx, "troupe: failed to query due reminders and unsent durable messages", "err", err)
+		return nil, nil, false
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	still := make(map[troupe.Ref]*waking, len(refs))
-	var wake []troupe.Ref
 	for _, ref := range refs {
 		w := s.woken[ref]
-		if w == nil {
-			w = &waking{}
+		switch {
+		case w == nil:
+			w, first = &waking{busy: true}, append(first, ref)
+		case !w.busy && !now.Before(w.next):
+			w.busy, again = true, append(again, ref)
 		}
-		if still[ref] = w; !w.busy && !now.Before(w.next) {
-			w.busy = true
-			wake = append(wake, ref)
-		}
+		still[ref] = w
 	}
 	s.woken = still
-	return wake
+	return first, again, len(refs) >= limit && len(first) > 0
 }
 
 func (s *Sweeper) wake(ctx context.Context, ref troupe.Ref) {
 	call, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
-	if err := s.Wake(call, ref); err != nil && ctx.Err() == nil {
-		s.Logger.Warn("troupe: cannot wake an actor that has durable messages to send", "actor", ref, "err", err)
+	if err := s.Wake(call, ref); err != nil {
+		s.warn(ctx, "troupe: failed to activate an actor with due reminders or unsent durable messages", "actor", ref, "err", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -111,5 +120,18 @@ func (s *Sweeper) wake(ctx context.Context, ref troupe.Ref) {
 		w.busy = false
 		w.next = time.Now().Add(min(wakeAgain<<min(w.tries, 16), wakeMax))
 		w.tries++
+	}
+}
+
+// warn logs at most once in warnEvery, and not after ctx has ended.
+func (s *Sweeper) warn(ctx context.Context, text string, attrs ...any) {
+	s.mu.Lock()
+	due := ctx.Err() == nil && time.Since(s.warned) >= warnEvery
+	if due {
+		s.warned = time.Now()
+	}
+	s.mu.Unlock()
+	if due {
+		s.Logger.Warn(text, attrs...)
 	}
 }

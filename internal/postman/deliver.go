@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: MIT
+
+// Delivery to one receiver: batches, retries and dead-lettering.
+
+package postman
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// serve delivers messages to one actor until none is left or an attempt fails.
+func (p *Postman) serve(l *line) {
+	for p.ctx.Err() == nil {
+		letters, pause := p.batch(l)
+		if letters != nil {
+			pause = p.deliver(l, letters)
+		}
+		if pause > 0 {
+			p.retry(l, pause)
+		}
+		if pause > 0 || letters == nil {
+			return
+		}
+	}
+}
+
+// retry serves a line again after a pause.
+func (p *Postman) retry(l *line, pause time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.ended {
+		return
+	}
+	p.setAsideLocked(l)
+	failures := l.pauses
+	l.pauses++
+	l.timer = time.AfterFunc(pause, func() { p.retries.run(failures, func() { p.serve(l) }) })
+}
+
+// backoff returns the pause after so many earlier failures.
+func (p *Postman) backoff(failures int, limit time.Duration) time.Duration {
+	return max(min(p.cfg.RetryMin<<min(failures, 16), limit), time.Millisecond)
+}
+
+// batch returns the next messages for an actor, or how long to wait for them. Neither means that
+// there are none, and the line has ended.
+func (p *Postman) batch(l *line) ([]Letter, time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	limit := MaxBatch
+	if l.single {
+		limit = 1
+	}
+	letters := l.cached
+	for _, e := range l.waiting[:min(limit, len(l.waiting))] {
+		letters = append(letters, e.Letter)
+	}
+	for l.aside && len(letters) == 0 {
+		from, last := l.next, l.last
+		p.mu.Unlock()
+		found, err := p.cfg.Fetch(p.ctx, l.to, from, last, limit)
+		p.mu.Lock()
+		if err != nil {
+			l.reason = err.Error()
+			return nil, p.backoff(l.pauses, 2*LateAfter)
+		}
+		if letters = found; last == l.last { // else a message was added meanwhile
+			break
+		}
+	}
+	if len(letters) == 0 {
+		delete(p.lines, l.to)
+		p.changed()
+		return nil, 0
+	}
+	size := 0
+	for i := range letters {
+		if size += len(letters[i].Args); size > MaxBytes && i > 0 {
+			return letters[:i], 0
+		}
+	}
+	return letters, 0
+}
+
+// deliver hands messages over and returns how long to wait before the next ones.
+func (p *Postman) deliver(l *line, letters []Letter) time.Duration {
+	if head := letters[0]; head.Invalid != "" {
+		return p.bury(l, head, head.Invalid, 0, p.backoff(l.pauses, awayMax))
+	}
+	arrivals := make([]troupe.Arrival, len(letters))
+	for i := range letters {
+		arrivals[i] = letters[i].Arrival
+	}
+	late := time.AfterFunc(LateAfter, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.setAsideLocked(l)
+	})
+	ctx, cancel := context.WithTimeout(p.ctx, callLimit)
+	taken, err := p.cfg.HandOver(ctx, l.to, arrivals)
+	cancel()
+	late.Stop()
+	if p.ctx.Err() != nil {
+		return 0
+	}
+	done := 0
+	if err == nil {
+		for done < len(letters) && !taken.Done.Less(letters[done].At) {
+			done++
+		}
+	}
+	if done > 0 && p.cfg.Taken != nil {
+		p.cfg.Taken(letters[:done])
+	}
+	p.finish(l, letters[:done], true)
+	if done == len(letters) {
+		return 0
+	}
+	why, tries, pause := p.failed(l, letters[done], len(letters), taken, err)
+	if tries == 0 {
+		return pause
+	}
+	return p.bury(l, letters[done], why, tries, pause)
+}
+
+// finish records messages that are done. reached says that the actor has processed them.
+func (p *Postman) finish(l *line, letters []Letter, reached bool) {
+	if len(letters) == 0 {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	last := letters[len(letters)-1].At.Seq
+	l.failing, l.tries, l.away, l.pauses, l.reason, l.single, l.cached = 0, 0, 0, 0, "", false, nil
+	if reached {
+		l.awaySince = time.Time{}
+	}
+	if l.aside {
+		l.next = max(l.next, last+1)
+		p.changed()
+		return
+	}
+	for len(l.waiting) > 0 && l.waiting[0].At.Seq <= last {
+		p.closeLocked(l.waiting[0])
+		l.waiting = l.waiting[1:]
+	}
+	l.since = time.Time{}
+	p.advanceLocked()
+}
+
+// failed records why a message was not processed. tries is above 0 if it is to be dead-lettered.
+func (p *Postman) failed(l *line, head Letter, batch int, taken troupe.Taken, err error) (why string, tries int, pause time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if l.failing != head.At.Seq {
+		l.failing, l.tries, l.away, l.since = head.At.Seq, 0, 0, time.Now()
+	}
+	p.setAsideLocked(l)
+	if len(head.Args) <= maxCached {
+		l.cached = []Letter{head}
+	}
+	if l.reason = taken.Failed; err != nil {
+		l.reason = err.Error()
+	}
+	var giveUp bool
+	switch {
+	case errors.Is(err, troupe.ErrPanic) && batch > 1:
+		l.single = true
+		pause = p.backoff(0, awayMax)
+	case err == nil || errors.Is(err, troupe.ErrPanic):
+		l.awaySince, pause = time.Time{}, p.backoff(l.tries, p.cfg.RetryMax)
+		l.tries++
+		giveUp = taken.Hopeless || l.tries >= p.cfg.Tries
+	default:
+		if l.awaySince.IsZero() {
+			l.awaySince = time.Now()
+		}
+		pause = p.backoff(l.away, awayMax)
+		l.away++
+		stored := head.Stored
+		if stored.IsZero() {
+			stored = l.since
+		}
+		giveUp = time.Since(stored) > p.cfg.GiveUp && time.Since(l.awaySince) > min(p.cfg.GiveUp, awayMin)
+	}
+	if giveUp {
+		tries = l.tries + l.away
+	}
+	return l.reason, tries, pause
+}
+
+// bury dead-letters a message. It stores the dead letter first. Then it moves the receiver's offset
+// past the message, so that the message has no effect if it is read again. It returns pause if the
+// dead letter cannot be stored.
+func (p *Postman) bury(l *line, head Letter, why string, tries int, pause time.Duration) time.Duration {
+	if !head.Skip { // else it is a dead letter already
+		if err := p.cfg.Bury(p.ctx, head, why, tries); err != nil {
+			return pause // Bury reports its own errors
+		}
+		p.cfg.Logger.Warn("troupe: durable message dead-lettered", "to", l.to, "method", head.Method, "from", head.From, "why", why)
+	}
+	if head.Invalid == "" {
+		ctx, cancel := context.WithTimeout(p.ctx, callLimit)
+		defer cancel()
+		skip := troupe.Arrival{At: head.At, From: head.From, Method: head.Method, Skip: true}
+		if _, err := p.cfg.HandOver(ctx, l.to, []troupe.Arrival{skip}); err != nil {
+			p.cfg.Logger.Info("troupe: failed to move the receiver's offset past a dead letter", "to", l.to, "err", err)
+		}
+	}
+	p.finish(l, []Letter{head}, false)
+	return 0
+}
