@@ -32,7 +32,7 @@ var (
 	// orm.Outbox. Nothing was sent.
 	ErrNoOutbox error = &sentinel{code: 31, text: "troupe: no outbox: durable messages need an actor with a document that has an orm.Outbox"}
 	// ErrOutboxFull: too many durable messages wait in the sender's documents, because the
-	// queue is not there or many are for later. Nothing was sent.
+	// queue is unavailable, or the sender has too many reminders. Nothing was sent.
 	ErrOutboxFull error = &sentinel{code: 32, text: "troupe: outbox full"}
 )
 
@@ -98,6 +98,8 @@ type Arrival struct {
 	JSON bool `troupe:"5"`
 	// Skip: it was given up, and only the mark moves.
 	Skip bool `troupe:"6"`
+	// Self: the receiver has sent the message to itself, as a reminder.
+	Self bool `troupe:"7"`
 }
 
 // Taken says what became of arrivals.
@@ -133,8 +135,8 @@ type Postbox interface {
 // sender's turn and does not block. The message leaves when the sender's documents are saved,
 // and not before at; the zero time is now.
 //
-// Errors: ErrNoOutbox, ErrOutboxFull, ErrTooLarge, and those of messages that cannot be sent at
-// all. Nothing has changed then.
+// Errors: ErrNoOutbox, ErrOutboxFull, ErrTooLarge, ErrBadArguments for a receiver whose key no
+// database can store, and those of messages that cannot be sent at all. Nothing has changed then.
 //
 // Used by generated code; applications rarely need it.
 func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) error {
@@ -152,12 +154,18 @@ func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) erro
 	return nil
 }
 
-// PublishDurable tells whoever listens, in this cluster or outside, what has happened: a struct, or
-// whatever else encoding/json takes. Like a durable message it leaves when the documents of the
-// actor from are saved, and never without them. name is letters, digits, '-' and '_'. See mq.Work.
+// MaxEventName is the maximum length of an event's name, in bytes.
+const MaxEventName = 1024
+
+// PublishDurable publishes an event to consumer groups in this cluster and to external programs. The
+// event is any value that encoding/json accepts. Like a durable message, it is sent when the documents
+// of the actor from are saved, and never without them. name has at most MaxEventName characters from
+// a-z, A-Z, 0-9, '-' and '_'. See mq.Work.
 func PublishDurable(from ActorHolder, name string, event any) error {
-	base := from.actorBase()
-	box := postboxOf(base.cell)
+	if len(name) > MaxEventName {
+		return fmt.Errorf("publish %.40q: %w: the name has %d bytes, the limit is %d", name, ErrBadArguments, len(name), MaxEventName)
+	}
+	box := postboxOf(from.actorBase().cell)
 	if box == nil {
 		return fmt.Errorf("publish %s: %w", name, ErrNoOutbox)
 	}
@@ -276,14 +284,29 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 	c := self.(ActorHolder).actorBase().cell
 	box := postboxOf(c)
 	if box == nil {
-		if len(args.Letters) == 0 {
-			return nil
-		}
-		return fmt.Errorf("%w: %v", ErrNoOutbox, c.ref())
+		*reply = c.refuseDurable(args.Letters)
+		return nil
 	}
 	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error { return c.kind.open(ctx, self, a) })
 	*reply = taken
 	return err
+}
+
+// refuseDurable is the result of a delivery to an actor without an outbox. It counts as a failed
+// handler, so that the message is retried and then becomes a dead letter with this reason.
+func (c *cell) refuseDurable(letters []Arrival) (taken Taken) {
+	for i := range letters {
+		if !letters[i].Skip {
+			taken.Failed = fmt.Sprintf("%v: %v", ErrNoOutbox, c.ref())
+			if k := c.kind; !k.noOutboxLogged.Swap(true) {
+				k.node.log.Error("troupe: receiver of a durable message has no outbox", "actor", c.ref(), "method", letters[i].Method,
+					"remedy", "add a field of type orm.Outbox to a document that the actor loads in OnActivate")
+			}
+			break
+		}
+		taken.Done = letters[i].At
+	}
+	return taken
 }
 
 // errHopeless marks errors of letters that no try mends.

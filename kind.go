@@ -255,6 +255,8 @@ type kind struct {
 	registry registry
 	lru      lru
 	counts   [numCounters]atomic.Int64
+	// noOutboxLogged limits the error of refuseDurable to one per kind.
+	noOutboxLogged atomic.Bool
 	// direct kinds need no check before a push: no ring, no byte bound that
 	// the message could exceed.
 	direct       bool

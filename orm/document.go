@@ -264,8 +264,11 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 
 // Delete removes the document and makes that durable, together with the other
 // changes of this actor, like Save. Data becomes zero; filling it afterwards
-// creates the document again. One with an Outbox stays, with nothing else in it, until its
-// letters have left.
+// creates the document again.
+//
+// Delete drops the reminders that the actor has sent to itself. The row of a document with an Outbox
+// stays, otherwise empty, until its messages to others are sent, and for a minute after it has received
+// a durable message, so that a redelivery is recognized.
 func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded

@@ -81,7 +81,7 @@ var (
 		panic("boom")
 	})
 	tellerWithdraw = tellerHandler("Withdraw", 5, false, func(ctx context.Context, t *teller, a *tellerArgs) error {
-		if n := troupe.WithdrawDurable(tellerAt(t, a.To), tellerReceive, tellerArgs{Gold: a.Gold, Note: a.Note}); n != 1 {
+		if n := troupe.WithdrawDurable(troupe.HandleOf(t, troupe.ID(t.Ref().Kind, a.To)), tellerReceive, tellerArgs{Gold: a.Gold, Note: a.Note}); n != 1 {
 			return errors.New("nothing to withdraw")
 		}
 		t.doc.Data.Gold += a.Gold

@@ -35,6 +35,24 @@ func (db *DB) keyOf(ref troupe.Ref) (string, error) {
 	return Key(ref)
 }
 
+// KindNames returns the current and the former name of a kind that is given by either, according to
+// Config.FormerKinds. The two are equal if the kind was not renamed, or if another kind now has
+// its former name.
+//
+// Used by packages mq and troupetest for durable messages; applications do not need it.
+func (db *DB) KindNames(kind string) (current, former string) {
+	if was, ok := db.cfg.FormerKinds[kind]; ok {
+		if _, reused := db.cfg.FormerKinds[was]; reused {
+			return kind, kind
+		}
+		return kind, was
+	}
+	if now, ok := formerOf(db.cfg.FormerKinds, kind); ok {
+		return now, kind
+	}
+	return kind, kind
+}
+
 // formerOf returns who has the former name was.
 func formerOf(former map[string]string, was string) (now string, ok bool) {
 	for now, name := range former {

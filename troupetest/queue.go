@@ -43,6 +43,8 @@ type Queue struct {
 	last   map[troupe.Ref]lastLetter // by sender
 	dead   []DeadLetter
 	events []Event
+
+	byReceiver map[troupe.Ref][]uint64 // the Seq of each message in stream
 }
 
 // Event is what an actor has told with troupe.PublishDurable.
@@ -71,7 +73,7 @@ const queueEra = 1
 
 // NewQueue returns an empty queue, which ends with the test.
 func NewQueue(t testing.TB) *Queue {
-	q := &Queue{more: make(chan struct{}, 1), last: make(map[troupe.Ref]lastLetter)}
+	q := &Queue{more: make(chan struct{}, 1), last: make(map[troupe.Ref]lastLetter), byReceiver: make(map[troupe.Ref][]uint64)}
 	log := slog.New(slog.DiscardHandler)
 	q.postman = postman.New(postman.Config{
 		HandOver: q.handOver, Fetch: q.fetch, Bury: q.bury, Logger: log,
@@ -137,7 +139,8 @@ func (q *Queue) Carry(_ context.Context, from troupe.Ref, last troupe.Mark, lett
 func (q *Queue) store(from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (uint64, troupe.Mark) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	number, there := letters[len(letters)-1].Number, q.last[from]
+	sender, _ := q.namesLocked(from)
+	number, there := letters[len(letters)-1].Number, q.last[sender]
 	if there.at != last {
 		n := postman.Arrived(letters, there.letter)
 		if letters = letters[n:]; n > 0 {
@@ -146,17 +149,39 @@ func (q *Queue) store(from troupe.Ref, last troupe.Mark, letters []troupe.Letter
 	}
 	for _, l := range letters {
 		there = lastLetter{troupe.Mark{Era: queueEra, Seq: uint64(len(q.stream)) + 1}, l}
-		q.stream = append(q.stream, postman.Letter{To: l.To, Arrival: troupe.Arrival{At: there.at, From: from.String(), Method: l.Method, Args: l.Args}})
-		if l.To.IsZero() {
+		to, _ := q.namesLocked(l.To)
+		q.stream = append(q.stream, postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{
+			At: there.at, From: from.String(), Method: l.Method, Args: l.Args, Self: to == sender,
+		}})
+		if _, err := orm.Key(to); err != nil { // an older version has accepted it
+			to = troupe.Ref{}
+			q.stream[len(q.stream)-1].To, q.stream[len(q.stream)-1].Invalid = to, err.Error()
+		}
+		if !l.To.IsZero() {
+			q.byReceiver[to] = append(q.byReceiver[to], there.at.Seq)
+		} else {
 			q.events = append(q.events, Event{From: from, Name: l.Method, JSON: string(l.Args)})
 		}
 	}
-	q.last[from] = there
+	q.last[sender] = there
 	select {
 	case q.more <- struct{}{}:
 	default:
 	}
 	return number, there.at
+}
+
+// namesLocked returns an actor under the former and the current name of its kind, as the newest
+// node's database knows them. The queue files messages under the former name, which survives a rename.
+func (q *Queue) namesLocked(ref troupe.Ref) (former, current troupe.Ref) {
+	former, current = ref, ref
+	for _, n := range slices.Backward(q.nodes) {
+		if db, ok := troupe.Service[*orm.DB](n); ok {
+			current.Kind, former.Kind = db.KindNames(ref.Kind)
+			break
+		}
+	}
+	return former, current
 }
 
 // read gives the postman what is stored.
@@ -166,7 +191,7 @@ func (q *Queue) read(ctx context.Context) {
 		letters := q.stream[next:]
 		q.mu.Unlock()
 		for _, l := range letters {
-			if l.To.IsZero() {
+			if l.To.IsZero() && l.Invalid == "" {
 				q.postman.Skip(l.At.Seq)
 			} else if q.postman.Add(ctx, l) != nil {
 				return
@@ -188,11 +213,12 @@ func (q *Queue) read(ctx context.Context) {
 func (q *Queue) handOver(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (taken troupe.Taken, err error) {
 	q.mu.Lock()
 	nodes, turn := slices.Clone(q.nodes), q.turn
+	_, to = q.namesLocked(to)
 	q.mu.Unlock()
 	err = troupe.ErrStopped
 	for i := range nodes {
 		taken, err = troupe.DeliverLetters(ctx, nodes[(turn+i)%len(nodes)], to, letters)
-		if !errors.Is(err, troupe.ErrStopped) && !errors.Is(err, troupe.ErrUnreachable) && !errors.Is(err, troupe.ErrTimeout) && !errors.Is(err, troupe.ErrNoQuorum) {
+		if !errors.Is(err, troupe.ErrStopped) && !errors.Is(err, troupe.ErrUnknownKind) && !errors.Is(err, troupe.ErrUnreachable) && !errors.Is(err, troupe.ErrTimeout) && !errors.Is(err, troupe.ErrNoQuorum) {
 			return taken, err
 		}
 		q.mu.Lock()
@@ -206,11 +232,11 @@ func (q *Queue) handOver(ctx context.Context, to troupe.Ref, letters []troupe.Ar
 func (q *Queue) fetch(_ context.Context, to troupe.Ref, from, _ uint64, limit int) ([]postman.Letter, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	seqs := q.byReceiver[to]
+	first, _ := slices.BinarySearch(seqs, from)
 	var found []postman.Letter
-	for i := int(max(from, 1)) - 1; i < len(q.stream) && len(found) < limit; i++ {
-		if q.stream[i].To == to {
-			found = append(found, q.stream[i])
-		}
+	for _, seq := range seqs[first:min(first+limit, len(seqs))] {
+		found = append(found, q.stream[seq-1])
 	}
 	return found, nil
 }
@@ -219,7 +245,8 @@ func (q *Queue) fetch(_ context.Context, to troupe.Ref, from, _ uint64, limit in
 func (q *Queue) bury(_ context.Context, l postman.Letter, why string, tries int) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.dead = append(q.dead, DeadLetter{To: l.To, From: l.From, Method: l.Method, Reason: why, Tries: tries})
+	_, to := q.namesLocked(l.To)
+	q.dead = append(q.dead, DeadLetter{To: to, From: l.From, Method: l.Method, Reason: why, Tries: tries})
 	return nil
 }
 

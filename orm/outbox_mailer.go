@@ -1,0 +1,399 @@
+// SPDX-License-Identifier: MIT
+
+// The outbox of an active actor: sends durable messages, processes received ones, and fires reminders.
+
+package orm
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+	"unsafe"
+
+	"github.com/troupe-go/troupe"
+)
+
+// mailer sends and takes in an actor's durable messages. Its methods run on the owner's turn,
+// as its fields do, where nothing else is said.
+type mailer struct {
+	unit *unit
+	doc  *binding
+	// box is what the document's field has to be. A game may assign a whole new state, and
+	// must not lose letters by that.
+	box     Outbox
+	field   *Outbox // in the document
+	courier courier
+	timer   *time.Timer // for letters that wait for their time; nil: none do
+	saves   int         // calls of unit.save
+	packed  uint64      // number of the last letter that was in a write
+	// keepUntil is the earliest time at which the row of a deleted document may be removed, in
+	// microseconds since 1970: until then, the queue may redeliver a message or deliver a reminder.
+	keepUntil int64
+}
+
+// keepDeleted is how long after a delivery the queue may repeat it, because its reader has crashed
+// before saving its offset.
+const keepDeleted = time.Minute
+
+// expectDelivery extends keepUntil.
+func (m *mailer) expectDelivery() { m.keepUntil = time.Now().Add(keepDeleted).UnixMicro() }
+
+// parcel is the letters in a write that is on its way.
+type parcel struct {
+	job     *job
+	courier *courier
+	letters []troupe.Letter
+}
+
+// openOutbox lets u send and take in letters, if b has an outbox.
+func (u *unit) openOutbox(b *binding) error {
+	offset, _, ok := b.typ.outbox()
+	if !ok || b.key != u.key {
+		return nil // a document with a key of its own is found by nobody
+	}
+	if u.mail != nil {
+		return fmt.Errorf("%w: an actor has one Outbox, but %s and %s of %s have one each", ErrConfig, u.mail.doc.typ.name, b.typ.name, u.key)
+	}
+	m := &mailer{unit: u, doc: b, field: (*Outbox)(unsafe.Add(b.live, offset))}
+	m.box = *m.field
+	m.packed = m.box.Sent
+	m.courier.init(u, m.settle, m.box.Last)
+	u.mail = m
+	switch due := int64(m.box.Due); {
+	case m.box.Deleted && len(m.box.Out) == 0 && time.Since(time.UnixMicro(due)) < keepDeleted:
+		m.keepUntil = due // else the queue was down, and may still have to redeliver
+	case m.box.In != troupe.Mark{}:
+		m.expectDelivery()
+	}
+	if len(m.box.Out) > 0 || m.box.Deleted {
+		m.courier.add(m.numbered()) // they are saved, since they were loaded
+		m.ring()
+	}
+	return nil
+}
+
+// Postbox returns the owner's outbox, for package troupe.
+func (u *unit) Postbox() troupe.Postbox {
+	if u.mail == nil || u.ended.Load() {
+		return nil
+	}
+	return u.mail
+}
+
+// Post implements troupe.Postbox.
+func (m *mailer) Post(l troupe.Letter) error {
+	if m.courier.carrier == nil {
+		return fmt.Errorf("%w: the node has no troupe.Carrier: use mq.Join, or troupetest.Queue in tests, before Start", ErrConfig)
+	}
+	if !l.To.IsZero() {
+		if _, err := m.unit.db.keyOf(l.To); err != nil {
+			return fmt.Errorf("%w: receiver: %w", troupe.ErrBadArguments, err)
+		}
+	}
+	if len(l.Args) > MaxLetterBytes {
+		return fmt.Errorf("%w: arguments of %d bytes, an outbox has room for %d", ErrTooLarge, len(l.Args), MaxLetterBytes)
+	}
+	m.tidy()
+	immediate, reminders := usageOf(m.box.Out)
+	switch {
+	case l.At > time.Now().UnixMicro():
+		if !reminders.fits(&l, MaxReminders, MaxReminderBytes) {
+			return fmt.Errorf("%w: it has %d reminders with %d bytes, the limits are %d and %d",
+				troupe.ErrOutboxFull, reminders.count, reminders.bytes, MaxReminders, MaxReminderBytes)
+		}
+	case !immediate.fits(&l, MaxLetters, MaxLetterBytes):
+		return fmt.Errorf("%w: %d messages with %d bytes wait for the queue, the limits are %d and %d",
+			troupe.ErrOutboxFull, immediate.count, immediate.bytes, MaxLetters, MaxLetterBytes)
+	default:
+		m.number(&l)
+	}
+	m.put(append(m.box.Out, l))
+	return nil
+}
+
+// usage is the space that messages take in an outbox.
+type usage struct{ count, bytes int }
+
+func (u *usage) add(l *troupe.Letter) { u.count, u.bytes = u.count+1, u.bytes+len(l.Args) }
+
+func (u *usage) fits(l *troupe.Letter, count, bytes int) bool {
+	return u.count < count && u.bytes+len(l.Args) <= bytes
+}
+
+func usageOf(letters []troupe.Letter) (immediate, reminders usage) {
+	for i := range letters {
+		if l := &letters[i]; l.Number != 0 {
+			immediate.add(l)
+		} else {
+			reminders.add(l)
+		}
+	}
+	return immediate, reminders
+}
+
+// Withdraw implements troupe.Postbox. match sees the current name of a renamed kind.
+func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
+	var rest []troupe.Letter // a new one: see handle
+	for _, l := range m.box.Out {
+		renamed := l
+		renamed.To.Kind, _ = m.unit.db.KindNames(l.To.Kind)
+		if l.Number != 0 || !match(&renamed) {
+			rest = append(rest, l)
+		}
+	}
+	n := len(m.box.Out) - len(rest)
+	m.put(rest)
+	return n
+}
+
+// Take implements troupe.Postbox.
+func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func(*troupe.Arrival) error) (troupe.Taken, error) {
+	m.ring()
+	var taken troupe.Taken
+	if len(letters) == 0 { // somebody has woken the actor for what is due
+		m.unit.flushNow()
+		return taken, nil
+	}
+	m.expectDelivery()
+	for i := range letters {
+		l := &letters[i]
+		if l.Self && m.box.Deleted && m.isEmpty() { // a reminder that had left before Delete
+			l = &troupe.Arrival{At: l.At, Skip: true}
+		}
+		if m.box.In.Less(l.At) {
+			if err := m.handle(l, handle); err != nil {
+				taken.Failed, taken.Hopeless = err.Error(), troupe.Hopeless(err)
+				break
+			}
+		}
+		taken.Done = l.At
+	}
+	if err := m.unit.save(ctx); err != nil {
+		return troupe.Taken{}, err
+	}
+	return taken, nil
+}
+
+// handle takes one letter in. The mark moves first, so that it is there if the handler saves;
+// it moves back if that fails, with what the handler has sent.
+func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
+	before, saves := m.box, m.saves
+	m.box.In = l.At
+	m.show()
+	err := handle(l)
+	if err == nil {
+		return nil
+	}
+	if m.saves != saves {
+		// It has changed something, or it would not have saved: this letter has had its
+		// effect, in the database or on the way there. A second one would be one too many.
+		m.unit.db.log.Error("orm: the handler of a durable message has saved and then failed; its message counts as taken in",
+			"actor", m.unit.key, "method", l.Method, "from", l.From, "err", err)
+		return nil
+	}
+	m.box.In = before.In
+	if m.packed <= before.Sent {
+		m.box.Sent, m.box.SentAt = before.Sent, before.SentAt
+		m.put(before.Out)
+	}
+	m.show()
+	return err
+}
+
+// numbered returns a copy of the letters whose time has come.
+func (m *mailer) numbered() []troupe.Letter {
+	var letters []troupe.Letter
+	for _, l := range m.box.Out {
+		if l.Number != 0 {
+			letters = append(letters, l)
+		}
+	}
+	return letters
+}
+
+// ring turns due reminders into immediate messages, in the order of their times. They take at most
+// half of the room for immediate messages; the others follow when those are stored.
+func (m *mailer) ring() {
+	now := time.Now().UnixMicro()
+	var due, rest []troupe.Letter
+	for _, l := range m.box.Out {
+		if l.Number == 0 && l.At <= now {
+			due = append(due, l)
+		} else {
+			rest = append(rest, l)
+		}
+	}
+	slices.SortStableFunc(due, func(a, b troupe.Letter) int { return cmp.Compare(a.At, b.At) })
+	immediate, _ := usageOf(rest)
+	fired := 0
+	for ; fired < len(due) && (immediate.count == 0 || immediate.fits(&due[fired], MaxLetters/2, MaxLetterBytes/2)); fired++ {
+		immediate.add(&due[fired])
+		m.number(&due[fired])
+	}
+	m.put(append(rest, due...))
+	if fired > 0 {
+		m.unit.list(time.Now())
+	}
+}
+
+// number makes l the sender's next letter.
+func (m *mailer) number(l *troupe.Letter) {
+	m.box.Sent++
+	m.box.SentAt = max(m.box.SentAt+1, time.Now().UnixMicro())
+	l.Number, l.At = m.box.Sent, m.box.SentAt
+	if !l.To.IsZero() && m.isSelf(l) {
+		m.expectDelivery()
+	}
+}
+
+// isSelf reports whether the actor has sent l to itself.
+func (m *mailer) isSelf(l *troupe.Letter) bool {
+	to := l.To
+	to.Kind, _ = m.unit.db.KindNames(to.Kind)
+	return to == m.unit.owner.Ref()
+}
+
+// put replaces the letters, and sets what follows from them: the column, the alarm.
+func (m *mailer) put(letters []troupe.Letter) {
+	due, next := int64(0), int64(0)
+	now := time.Now().UnixMicro()
+	// While immediate messages wait, overdue reminders need no alarm: tidy fires them.
+	waiting := slices.ContainsFunc(letters, func(l troupe.Letter) bool { return l.Number != 0 })
+	for i := range letters {
+		l := &letters[i]
+		at := l.At
+		if l.Number != 0 { // after a clock that was ahead, At is, too: see SentAt
+			at = min(at, now) + dueAfter.Microseconds()
+		}
+		if due == 0 || at < due {
+			due = at
+		}
+		if l.Number == 0 && (l.At > now || !waiting) && (next == 0 || l.At < next) {
+			next = l.At
+		}
+	}
+	if m.box.Deleted && len(letters) == 0 && m.keepUntil > now {
+		due, next = m.keepUntil, m.keepUntil
+	}
+	m.box.Out, m.box.Due = letters, dueTime(due)
+	m.show()
+	if next != 0 || m.timer != nil {
+		m.alarm(next)
+	}
+}
+
+// show writes the box into the document.
+func (m *mailer) show() { *m.field = m.box }
+
+// alarm calls ring at next, 0 for never. It runs no turn before that, because each turn delays
+// passivation. If the clock jumps forward, DB.Due finds the actor.
+func (m *mailer) alarm(next int64) {
+	if m.timer != nil {
+		m.timer.Stop()
+		m.timer = nil
+	}
+	if next == 0 || m.unit.ended.Load() {
+		return
+	}
+	m.timer = time.AfterFunc(max(time.Until(time.UnixMicro(next)), time.Millisecond), func() {
+		_ = m.unit.owner.Do(func(context.Context) { // if it is gone, DB.Due finds the letter
+			m.ring()
+			m.unit.flushNow()
+		})
+	})
+}
+
+// tidy takes out what is stored. That leaves with the next save.
+func (m *mailer) tidy() {
+	number, at := m.courier.progress()
+	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
+	if slices.ContainsFunc(m.box.Out, stored) {
+		m.box.Last = at
+		rest := slices.DeleteFunc(slices.Clone(m.box.Out), stored)
+		if len(rest) == 0 {
+			rest = nil
+		}
+		m.put(rest)
+		if due := int64(m.box.Due); due != 0 && due <= time.Now().UnixMicro() {
+			m.ring() // reminders have waited for room
+		}
+	}
+	if m.box.Deleted && len(m.box.Out) == 0 {
+		m.remove()
+	}
+	m.show()
+}
+
+// settle is tidy as the courier asks for it.
+func (m *mailer) settle(context.Context) {
+	if m.unit.ended.Load() {
+		return
+	}
+	sent := m.box.Sent
+	if m.tidy(); m.box.Sent != sent {
+		m.unit.flushNow()
+	}
+}
+
+// delete is called when the document was emptied. It stays as long as there are letters in it
+// (Q5).
+func (m *mailer) delete() {
+	m.box.Deleted = true
+	m.Withdraw(m.isSelf)
+	m.tidy()
+}
+
+// isEmpty reports whether the document has nothing but its outbox.
+func (m *mailer) isEmpty() bool {
+	defer m.show()
+	*m.field = Outbox{}
+	return m.doc.typ.isZero(m.doc.live)
+}
+
+// remove deletes a document that has waited for its letters, unless it is used again.
+func (m *mailer) remove() {
+	if !m.isEmpty() {
+		m.box.Deleted = false
+		m.put(nil)
+		return
+	}
+	if m.keepUntil > time.Now().UnixMicro() {
+		if int64(m.box.Due) != m.keepUntil {
+			m.put(nil)
+		}
+		return
+	}
+	m.doc.remove, m.doc.stale = true, true
+	m.box, m.packed = Outbox{}, 0
+	m.courier.forget()
+}
+
+// pack notes which letters j has. They leave when it is written (M1).
+func (m *mailer) pack(j *job) {
+	if m.box.Sent == m.courier.queued() {
+		return
+	}
+	if letters := m.numbered(); len(letters) > 0 {
+		m.packed = m.box.Sent
+		m.unit.parcel.Store(&parcel{j, &m.courier, letters})
+	}
+}
+
+// leave is called after the last save. It waits a moment for letters on their way, so that
+// nobody has to wake the actor for them.
+func (m *mailer) leave(ctx context.Context) error {
+	if p := m.unit.parcel.Swap(nil); p != nil {
+		m.courier.add(p.letters)
+	}
+	m.courier.await(ctx)
+	m.tidy()
+	return m.unit.save(ctx)
+}
+
+// close ends the mailer with its owner, or when its document is released.
+func (m *mailer) close() {
+	m.alarm(0)
+	m.courier.end()
+}
