@@ -41,6 +41,17 @@ type Member struct {
 	terms       []byte // of its kinds, see disagreement
 }
 
+// ListenAddr returns ClusterConfig.Listen, or "" for a standalone node. Member.Addr is the address that
+// other nodes dial.
+//
+// Used by package mq for its servers; applications do not need it.
+func (n *Node) ListenAddr() string {
+	if n.cfg.Cluster == nil {
+		return ""
+	}
+	return n.cfg.Cluster.Listen
+}
+
 // MemberEvent tells of a node that joined, changed or left.
 type MemberEvent struct {
 	Member Member

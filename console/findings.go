@@ -47,7 +47,7 @@ const (
 // rules look at a whole picture. None depends on another, or on the time of day but by At.
 var rules = []func(c *Cluster) []Finding{
 	silentNodes, goneNodes, quorum, leases, failedStores, disks, certificates, stuckActors, slowActors, lateNodes, busyNodes,
-	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds,
+	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems,
 }
 
 // Findings returns what is wrong in a picture, the worst first.
@@ -111,6 +111,24 @@ func goneNodes(c *Cluster) (found []Finding) {
 				"它未经通知就结束，或无法联系。其 actor 已由其他节点接管；请重新启动它。",
 			},
 		})
+	}
+	return found
+}
+
+// queueProblems shows each fault of durable messages once, however many nodes report it.
+func queueProblems(c *Cluster) (found []Finding) {
+	shown := make(map[[2]string]bool)
+	for i := range c.Nodes {
+		for _, p := range c.Nodes[i].Queue {
+			if key := [2]string{p.What, p.Remedy}; !shown[key] {
+				shown[key] = true
+				found = append(found, Finding{
+					Rule: "queue", Weight: 75, Node: c.Nodes[i].Name,
+					What: Text{"Durable messages: " + p.What + ".", "持久消息故障：" + p.What + "。"},
+					Why:  Text{"Cause: " + p.Cause + ". Remedy: " + p.Remedy + ".", "原因：" + p.Cause + "。处理方法：" + p.Remedy + "。"},
+				})
+			}
+		}
 	}
 	return found
 }

@@ -37,6 +37,17 @@ func healthy() *Cluster {
 	return c
 }
 
+// TestQueueProblem: a fault that several nodes report is one finding, with its remedy.
+func TestQueueProblem(t *testing.T) {
+	c := healthy()
+	for i := range c.Nodes {
+		c.Nodes[i].Queue = []QueueProblem{{What: "queue full", Cause: "maximum bytes exceeded", Remedy: "raise MaxBytes"}}
+	}
+	found := Findings(c)
+	require.Len(t, found, 1)
+	require.Contains(t, fmt.Sprint(found[0].What, found[0].Why), "Remedy: raise MaxBytes.")
+}
+
 func TestHealthyHasNoFindings(t *testing.T) {
 	require.Empty(t, Findings(healthy()))
 	require.Empty(t, Findings(&Cluster{At: evening}))

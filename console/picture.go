@@ -7,6 +7,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/postman"
 )
 
 // Cluster is a picture of all nodes, as far as they answered: GET api/cluster.
@@ -53,11 +54,16 @@ type Node struct {
 	Kinds      []Kind  `json:"kinds"`
 	Busy       []Busy  `json:"busy"`
 	Saving     *Saving `json:"saving,omitempty"` // nil: no *orm.DB on the node
+	// Queue lists the lasting faults of durable messages that the node sees.
+	Queue []QueueProblem `json:"queue,omitempty"`
 	// Way is how long its answer was on the way to the node that serves the page, and back.
 	Way time.Duration `json:"way"` // in nanoseconds
 	// History has a point every 15 s, the newest last.
 	History []Point `json:"history"`
 }
+
+// QueueProblem is mq.Problem: the effect of a fault, its cause and its remedy.
+type QueueProblem = postman.Problem
 
 // Kind is one kind of actors on a node. Counts are of the last 5 minutes, and have only what
 // is not zero.

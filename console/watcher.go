@@ -13,6 +13,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -294,6 +295,9 @@ func (w *watcher) picture(history bool) Node {
 	}
 	if n.Busy == nil {
 		n.Busy = []Busy{}
+	}
+	if queue, ok := troupe.Service[postman.Reporter](w.node); ok {
+		n.Queue = queue.Problems()
 	}
 	if w.cfg.Players != nil {
 		n.Players = w.cfg.Players()

@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -24,76 +26,112 @@ func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, le
 	if err != nil {
 		return 0, last, err
 	}
-	a := appending{s: s, sender: address(from), at: last, letters: letters}
+	a := appending{q: q, s: s, sender: senderAddress(from), at: last, letters: letters}
 	if last.Era != s.era && last.Era != 0 {
 		a.at.Seq = 0 // what the sender knows is of a stream that is lost
+	}
+	if _, former := s.kindNames(from.Kind); former != from.Kind {
+		from.Kind = former
+		a.former = senderAddress(from)
 	}
 	err = a.run(ctx, time.Now().Add(-q.cfg.Keep/2).UnixMicro())
 	if n := len(letters) - len(a.letters); n > 0 {
 		q.cfg.Metrics.Sent(n, time.Since(time.UnixMicro(letters[0].At)))
 	}
-	if errors.Is(err, errEra) || errors.Is(err, jetstream.ErrStreamNotFound) || errors.Is(err, jetstream.ErrNoStreamResponse) {
-		q.lost(s)
-	}
 	if err != nil {
-		err = fmt.Errorf("%w: %w", ErrNotReady, err)
+		err = q.sendFailed(ctx, s, err)
 	}
 	return a.number, a.at, err
 }
 
+// sendFailed reports why a message was not stored, and returns the error for its sender.
+func (q *Queue) sendFailed(ctx context.Context, s *stream, err error) error {
+	if errors.Is(err, errEra) || errors.Is(err, jetstream.ErrStreamNotFound) || errors.Is(err, jetstream.ErrNoStreamResponse) {
+		q.lost(s)
+	}
+	switch {
+	case ctx.Err() != nil, errors.Is(err, errNoDeadLetter):
+	case noRoom(err):
+		q.problems.report(faultFull, err)
+	default:
+		q.problems.report(faultSend, err)
+	}
+	return fmt.Errorf("%w: %w", ErrNotReady, err)
+}
+
 // appending is one call of Carry.
 type appending struct {
+	q       *Queue
 	s       *stream
 	sender  string // its address
+	former  string // its address before its kind was renamed, or ""
 	letters []troupe.Letter
 	number  uint64      // of the last one that is stored
 	at      troupe.Mark // where that lies
-	// forgotten is until when the stream has forgotten letters: microseconds since 1970.
-	forgotten int64
+	// forgotten is until when the stream has purged messages, and absent when the first of letters was
+	// last known not to be stored. Both are microseconds since 1970.
+	forgotten, absent int64
 }
 
-// run stores the letters. Those from before old may have been there and be forgotten (M8).
-func (a *appending) run(ctx context.Context, old int64) error {
+// run stores the messages. Those from before old may have been stored and purged (M8).
+func (a *appending) run(ctx context.Context, old int64) (err error) {
 	if a.letters[0].At < old {
-		var err error
 		if _, a.forgotten, err = a.s.state(ctx); err != nil {
 			return err
 		}
+		a.absent = a.q.refused.absent(a.sender, &a.letters[0])
 	}
-	for conflicts := 0; len(a.letters) > 0; {
+	if a.former != "" && a.at.Seq == 0 { // no conflict would reveal a message under the former name
+		if err := a.recall(ctx); err != nil {
+			return err
+		}
+	}
+	for conflicts := 0; len(a.letters) > 0 && err == nil; {
 		l := &a.letters[0]
-		if a.mayBeForgotten(l) {
-			if err := a.examine(ctx, l); err != nil {
-				return err
-			}
+		if invalid := a.s.checkMessage(l.To, l.Method, len(l.Args)); invalid != nil { // an older version has accepted it
+			err = a.bury(ctx, deadLetter{why: fmt.Sprintf("%v; for %.60q", invalid, l.Method)})
 			continue
 		}
-		n, seq, err := a.next(ctx)
-		switch {
+		if a.mayBeForgotten(l) {
+			err = a.examine(ctx, l)
+			continue
+		}
+		var n int
+		var seq uint64
+		switch n, seq, err = a.next(ctx); {
 		case err == nil:
 			a.stored(n, seq)
 		case errors.Is(err, errBehind) && conflicts < maxConflicts:
 			conflicts++
-			if err := a.recall(ctx); err != nil {
-				return err
-			}
-		default:
-			return err
+			err = a.recall(ctx)
+		case noRoom(err):
+			a.noteAbsent(ctx)
 		}
 	}
-	return nil
+	return err
 }
 
-// mayBeForgotten reports whether a letter may have been in the stream, which does not know. Events may come
-// twice.
+// mayBeForgotten reports whether a message may have been stored and purged. Events may come twice.
 func (a *appending) mayBeForgotten(l *troupe.Letter) bool {
-	return l.At <= a.forgotten && !l.To.IsZero()
+	return max(l.At, a.absent) <= a.forgotten && !l.To.IsZero()
+}
+
+// noteAbsent records that the messages are not stored, so that they are not in doubt however long the
+// stream stays full.
+func (a *appending) noteAbsent(ctx context.Context) {
+	now := time.Now()
+	if a.recall(ctx) == nil && len(a.letters) > 0 && !a.mayBeForgotten(&a.letters[0]) {
+		a.q.refused.add(a.sender, &a.letters[0], now)
+	}
 }
 
 // next stores the first letters, as many as possible at a time, and returns how many and where the last of
 // them lies.
 func (a *appending) next(ctx context.Context) (n int, seq uint64, err error) {
 	for n < len(a.letters) && !a.mayBeForgotten(&a.letters[n]) {
+		if l := &a.letters[n]; n > 0 && a.s.checkMessage(l.To, l.Method, len(l.Args)) != nil {
+			break
+		}
 		n++
 	}
 	if n > 1 && a.s.together {
@@ -117,12 +155,15 @@ func (a *appending) stored(n int, seq uint64) {
 
 // recall asks the stream for the sender's last letter: what the sender knows is old.
 func (a *appending) recall(ctx context.Context) error {
-	last, seq, err := a.s.last(ctx, a.sender)
+	last, seq, err := a.s.last(ctx, a.sender, a.at.Seq)
+	if err == nil && last.Number == 0 && a.former != "" {
+		last, _, err = a.s.last(ctx, a.former, a.at.Seq)
+	}
 	if err != nil {
 		return err
 	}
 	n := 0
-	if seq > 0 {
+	if last.Number != 0 {
 		n = postman.Arrived(a.letters, last)
 	}
 	a.stored(n, seq)
@@ -139,12 +180,58 @@ func (a *appending) examine(ctx context.Context, l *troupe.Letter) error {
 	if err := a.recall(ctx); err != nil || len(a.letters) < left {
 		return err
 	}
-	err := a.s.bury(ctx, deadLetter{
-		to: l.To, method: l.Method, args: l.Args, from: a.sender, id: fmt.Sprint(a.sender, " ", l.Number, " ", l.At),
-		why: "in doubt: it has waited for its sender longer than the queue remembers, and may have arrived",
+	return a.bury(ctx, deadLetter{
+		to: l.To, method: l.Method, why: "in doubt: it has waited for its sender longer than the queue remembers, and may have arrived",
 	})
-	if err == nil {
-		a.stored(1, a.at.Seq)
+}
+
+// bury dead-letters the first message instead of storing it.
+func (a *appending) bury(ctx context.Context, d deadLetter) error {
+	l := &a.letters[0]
+	d.args, d.from, d.id = l.Args, a.sender, fmt.Sprint(a.sender, " ", l.Number, " ", l.At)
+	if err := a.q.bury(ctx, a.s, d); err != nil {
+		return err
 	}
-	return err
+	a.q.log.Warn("troupe: durable message dead-lettered", "to", d.to, "method", d.method, "from", d.from, "why", d.why)
+	a.stored(1, a.at.Seq)
+	return nil
+}
+
+// refusals remembers the senders that a full stream has refused. Any goroutine may call its methods.
+type refusals struct {
+	mu       sync.Mutex
+	bySender map[string]refusal
+}
+
+// refusal says that a message, and so all later ones of its sender, were not stored at a time.
+type refusal struct {
+	number uint64
+	at     int64
+	when   time.Time
+}
+
+func (r *refusals) add(sender string, l *troupe.Letter, when time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.bySender == nil {
+		r.bySender = make(map[string]refusal)
+	}
+	r.bySender[sender] = refusal{l.Number, l.At, when}
+}
+
+// absent returns when l was last known not to be stored, in microseconds since 1970, or 0.
+func (r *refusals) absent(sender string, l *troupe.Letter) int64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if known, ok := r.bySender[sender]; ok && known.number <= l.Number && known.at <= l.At {
+		return known.when.UnixMicro()
+	}
+	return 0
+}
+
+// expire forgets the refusals before a time.
+func (r *refusals) expire(before time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.bySender, func(_ string, known refusal) bool { return known.when.Before(before) })
 }

@@ -4,10 +4,9 @@ package mq
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -22,9 +21,10 @@ import (
 //	ctx := queue.As(r.Context(), "shop", order)
 //	err := game.PlayerOf(node, 42).With(ctx).DurableGrant(item, 1)
 //
-// They return when the queue has the message, or with an error, and then may be repeated: the
-// same message under the same id is taken once within Config.Keep. role says who sends, for
-// people. A handler that must know an id for longer keeps it.
+// Sends return when the queue has stored the message, or with an error, and may then be repeated: equal
+// messages with the same role and id are stored once within Config.Keep. So two equal items of one order
+// need an id each. A handler that must recognize an id for longer stores it. role names the sender in
+// logs and dead letters. Both may have any length and any bytes, but must not be empty.
 func (q *Queue) As(ctx context.Context, role, id string) context.Context {
 	return troupe.WithPostbox(ctx, &outside{q: q, ctx: ctx, role: role, id: id})
 }
@@ -34,6 +34,8 @@ type outside struct {
 	q        *Queue
 	ctx      context.Context
 	role, id string
+	// sent has the deduplication id of each message that was stored.
+	sent sync.Map
 }
 
 var errLater = errors.New("only actors can send for later")
@@ -50,17 +52,21 @@ func (o *outside) Post(l troupe.Letter) error {
 	if err != nil {
 		return err
 	}
+	if err := s.checkMessage(l.To, l.Method, len(l.Args)); err != nil {
+		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	}
 	ctx, cancel := context.WithTimeout(o.ctx, 2*o.q.cfg.requestTimeout)
 	defer cancel()
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
+	id := digest(fmt.Sprintf("%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
 	_, err = s.js.PublishMsg(ctx, &nats.Msg{
-		Subject: letterSubject(s.name, part(o.role)+".@"+part(o.id), l.To, l.Method), Data: l.Args,
-	}, jetstream.WithMsgID(hex.EncodeToString(sum[:16])))
-	switch {
-	case errors.Is(err, nats.ErrMaxPayload): // each time
-		return fmt.Errorf("%w: %d bytes are more than the queue's servers take: %w", troupe.ErrBadArguments, len(l.Args), err)
-	case err != nil:
-		return fmt.Errorf("%w: %w", ErrNotReady, err)
+		Subject: letterSubject(s.name, label(o.role)+".@"+label(o.id), l.To, l.Method), Data: l.Args,
+	}, jetstream.WithMsgID(id))
+	if err != nil {
+		return o.q.sendFailed(o.ctx, s, err)
+	}
+	if _, again := o.sent.LoadOrStore(id, nil); again {
+		o.q.log.Warn("mq: equal message sent twice with one context of As, stored once", "role", label(o.role), "id", label(o.id),
+			"to", l.To, "method", l.Method, "remedy", "if both are meant, give each an id of its own")
 	}
 	return nil
 }

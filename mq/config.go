@@ -3,12 +3,14 @@
 package mq
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/ballast"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -41,17 +43,28 @@ type Config struct {
 	Programs map[string]Program
 	// TLS is for connections to Servers.
 	TLS *tls.Config
+	// Replicas is the number of copies on Servers, at most 5. Defaults to 3 on a NATS cluster and to 1
+	// on a single server.
+	Replicas int
+	// ServersSync declares that Servers have jetstream.sync_interval set to always, which a client
+	// cannot verify. Without it and without SyncLater, Join logs a warning.
+	ServersSync bool
 
 	// SyncLater lets servers acknowledge letters that are in the memory of two of them, and on
-	// disk within two minutes. Defaults to false: they are on disk.
+	// disk within two minutes. Defaults to false: they are on disk. It does not configure Servers.
 	SyncLater bool
-	// MaxBytes bounds the stream on disk. When it is full, letters wait in their senders'
-	// documents. Defaults to 1 GiB, but an eighth of the volume of DataDir at most.
+	// MaxBytes bounds the main stream. When it is full, messages wait in their senders' outboxes. All
+	// streams together take at most 3 times as much. Defaults to 1 GiB, but at most 1/8 of the volume
+	// of DataDir. Changes of this and the other limits apply to existing streams.
 	MaxBytes int64
-	// Keep is how long letters are kept when they are done. At least a minute. Defaults to 10
-	// minutes. KeepDead is the same for dead letters, and defaults to 30 days. KeepEvents is the
-	// same for events, and defaults to a week; of more than a quarter of MaxBytes the oldest go.
+	// Keep is how long messages stay in the main stream, and so how long duplicates are detected. It
+	// defaults to 10 minutes. KeepDead is how long dead letters are kept, and defaults to 30 days.
+	// KeepEvents is how long events are kept, within 1/4 of MaxBytes, and defaults to a week. Each is at
+	// least a minute.
 	Keep, KeepDead, KeepEvents time.Duration
+	// KeepHistory is how long purged messages are kept for a database restore: compressed, and within
+	// 1/2 of MaxBytes. It should exceed the age of your backups. At least a minute. Defaults to a week.
+	KeepHistory time.Duration
 
 	// Tries is how often a handler may fail before its message becomes a dead letter, with
 	// pauses that double from 100 ms to 5 minutes. Defaults to 15: a quarter of an hour.
@@ -96,20 +109,32 @@ func (c Config) withDefaults() (Config, error) {
 		return bad("Keep", fmt.Sprintf("%v is less than a minute", c.Keep))
 	case c.KeepDead != 0 && c.KeepDead < time.Minute || c.KeepEvents != 0 && c.KeepEvents < time.Minute:
 		return bad("KeepDead", "less than a minute, or KeepEvents is")
+	case c.KeepHistory != 0 && c.KeepHistory < time.Minute:
+		return bad("KeepHistory", fmt.Sprintf("%v is less than a minute", c.KeepHistory))
+	case c.Replicas < 0 || c.Replicas > 5 || c.Replicas > 0 && len(c.Servers) == 0:
+		return bad("Replicas", "want 1 to 5, and only with Servers")
 	case c.Tries < 0 || c.GiveUp < 0:
 		return bad("Tries", "is negative, or GiveUp is")
 	}
 	for name, p := range c.Programs {
-		for _, word := range append([]string{name}, p.Events...) {
-			if word == "" || strings.Trim(word, wordLetters) != "" {
-				return bad("Programs", fmt.Sprintf("%q of %q: want letters, digits, '-' and '_'", word, name))
-			}
+		err := checkWord(name, maxConsumerName)
+		for _, event := range p.Events {
+			err = cmp.Or(err, checkWord(event, troupe.MaxEventName))
+		}
+		if err != nil {
+			return bad("Programs", fmt.Sprintf("%.40q: %v", name, err))
 		}
 	}
 	for _, d := range []struct {
 		at  *time.Duration
 		def time.Duration
-	}{{&c.Keep, 10 * time.Minute}, {&c.KeepDead, 30 * 24 * time.Hour}, {&c.KeepEvents, 7 * 24 * time.Hour}, {&c.GiveUp, 24 * time.Hour}} {
+	}{
+		{&c.Keep, 10 * time.Minute},
+		{&c.KeepDead, 30 * 24 * time.Hour},
+		{&c.KeepEvents, 7 * 24 * time.Hour},
+		{&c.KeepHistory, 7 * 24 * time.Hour},
+		{&c.GiveUp, 24 * time.Hour},
+	} {
 		if *d.at == 0 {
 			*d.at = d.def
 		}

@@ -22,6 +22,9 @@ const (
 	headerReason = "Troupe-Reason"
 	headerTries  = "Troupe-Tries"
 	headerFrom   = "Troupe-From"
+	// headerConsumer names the consumer that has not processed an event. When the event is sent again,
+	// other consumer groups skip it.
+	headerConsumer = "Troupe-Consumer"
 )
 
 // deadLetter is a letter that is about to be buried.
@@ -34,6 +37,8 @@ type deadLetter struct {
 	why    string
 	tries  int
 	id     string // the same letter has the same
+	// consumer is set for an event. method is its name then.
+	consumer string
 }
 
 // maxReason bounds the text of an error that is kept with a letter.
@@ -52,6 +57,9 @@ func (s *stream) bury(ctx context.Context, d deadLetter) error {
 	if d.json {
 		m.Header.Set(headerType, typeJSON)
 	}
+	if d.consumer != "" {
+		m.Header.Set(headerConsumer, d.consumer)
+	}
 	_, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID(part(d.id)))
 	if errors.Is(err, nats.ErrMaxPayload) { // programs may send letters beside which nothing else fits
 		m.Header = nats.Header{}
@@ -61,13 +69,6 @@ func (s *stream) bury(ctx context.Context, d deadLetter) error {
 		_, err = s.js.PublishMsg(ctx, m)
 	}
 	return err
-}
-
-// noRoom reports whether a stream has refused a message because it is full.
-func noRoom(err error) bool {
-	const storeFailed = 10077
-	var refused *jetstream.APIError
-	return errors.As(err, &refused) && refused.ErrorCode == storeFailed
 }
 
 // headerText makes text fit for a header: one line, and not too long.
@@ -84,19 +85,60 @@ func headerText(text string) string {
 	return text
 }
 
-// buryLetter is bury for the postman.
-func (s *stream) buryLetter(ctx context.Context, l postman.Letter, why string, tries int) error {
-	return s.bury(ctx, deadLetter{
-		to: l.To, method: l.Method, args: l.Args, json: l.JSON, from: l.From, why: why, tries: tries, id: fmt.Sprint(s.era, "-", l.At.Seq),
-	})
+// errNoDeadLetter wraps the errors of Queue.bury, which has reported them.
+var errNoDeadLetter = errors.New("store a dead letter")
+
+// bury stores a dead letter, counts it, and reports a refusal.
+func (q *Queue) bury(ctx context.Context, s *stream, d deadLetter) error {
+	err := s.bury(ctx, d)
+	if err == nil {
+		q.cfg.Metrics.GivenUp()
+		return nil
+	}
+	if isRefused(err) {
+		q.problems.report(faultDead, err)
+	}
+	return fmt.Errorf("%w: %w", errNoDeadLetter, err)
 }
 
-// DeadLetter is a durable message that was given up.
+// deadLetterOf returns the dead letter for a message of the main stream.
+func deadLetterOf(l *postman.Letter, why string, tries int) deadLetter {
+	return deadLetter{to: l.To, method: l.Method, args: l.Args, json: l.JSON, from: l.From, why: why, tries: tries, id: fmt.Sprint(l.At.Era, "-", l.At.Seq)}
+}
+
+// deadSince returns the sequence numbers of the messages that were dead-lettered after a reader saved
+// data. Its successor reads them again, and must neither process nor dead-letter them a second time.
+func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]bool, error) {
+	info, err := s.dead.Info(ctx)
+	if err != nil || info.State.Msgs == 0 {
+		return nil, err
+	}
+	c := jetstream.ConsumerConfig{HeadersOnly: true}
+	if data.ReadAt != 0 && len(data.Late) < postman.MaxAside { // else the floor may be far behind
+		since := time.Unix(0, data.ReadAt).Add(-time.Minute)
+		c.OptStartTime = &since
+	}
+	dead, prefix := make(map[uint64]bool), fmt.Sprint(s.era, "-")
+	err = s.scan(ctx, s.dead, c, info.State.LastSeq, func(m *jetstream.RawStreamMsg) error {
+		if rest, ok := strings.CutPrefix(m.Header.Get(jetstream.MsgIDHeader), prefix); ok {
+			if seq, err := strconv.ParseUint(rest, 10, 64); err == nil {
+				dead[seq] = true
+			}
+		}
+		return nil
+	})
+	return dead, err
+}
+
+// DeadLetter is a durable message or an event that could not be processed.
 type DeadLetter struct {
 	// Number names it for SendAgain and ThrowAway.
 	Number uint64     `json:"number"`
 	To     troupe.Ref `json:"-"`
-	// Actor is To as text.
+	// Consumer is set for an event: the consumer group or program that has not processed it. To is zero
+	// then, and Method is the event's name.
+	Consumer string `json:"consumer,omitempty"`
+	// Actor is To as text, or "consumer" and Consumer.
 	Actor  string    `json:"actor"`
 	Method string    `json:"method"`
 	From   string    `json:"from"`
@@ -149,7 +191,7 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	}
 	d := DeadLetter{
 		Number: m.Sequence, From: m.Header.Get(headerFrom), Reason: m.Header.Get(headerReason), At: m.Time,
-		Args: m.Data, JSON: m.Header.Get(headerType) == typeJSON,
+		Args: m.Data, JSON: isJSON(m.Header), Consumer: m.Header.Get(headerConsumer),
 	}
 	if d.Reason == "" {
 		d.Reason = "unknown: the letter is so large that nothing could be noted beside it"
@@ -159,12 +201,17 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	if err != nil {
 		d.Reason += "; " + err.Error()
 	}
-	d.Actor = d.To.String()
+	if d.Actor = d.To.String(); d.Consumer != "" {
+		d.Actor = "consumer " + d.Consumer
+	}
 	return d, nil
 }
 
 // SendAgain sends a dead letter again, once, however often it is called: it is a new letter,
 // whose sender is "dead" and the letter's number. Then the dead one is gone. It blocks.
+//
+// An event is handled again by its consumer group only. External programs that consume events of that
+// name all receive it.
 func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	s, err := q.open(ctx)
 	if err != nil {
@@ -174,7 +221,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if err != nil {
 		return err
 	}
-	if d.To.IsZero() {
+	if d.To.IsZero() && d.Consumer == "" {
 		return fmt.Errorf("%w: %d has no receiver, throw it away: %s", ErrNoLetter, number, d.Reason)
 	}
 	sender := fmt.Sprintf("dead.%d-%d", s.era, number)
@@ -185,11 +232,15 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if d.JSON {
 		m.Header.Set(headerType, typeJSON)
 	}
+	if d.Consumer != "" {
+		m.Subject = eventSubject(s.name, sender, d.Method)
+		m.Header.Set(headerConsumer, d.Consumer)
+	}
 	publish, cancel := context.WithTimeout(ctx, q.cfg.requestTimeout)
 	defer cancel()
 	_, err = s.js.PublishMsg(publish, m)
 	if err != nil && !isBehind(err) { // else it was sent already
-		return fmt.Errorf("%w: %w", ErrNotReady, err)
+		return q.sendFailed(ctx, s, err)
 	}
 	return q.ThrowAway(ctx, number)
 }

@@ -22,10 +22,12 @@
 //   - M2: the stream takes a letter only behind the sender's last one that the sender knows. If
 //     it refuses, the sender asks for its last one there. So neither a lost answer, nor a
 //     crash, nor a process that wakes up later makes a second copy.
-//   - M8: what is done is forgotten after Config.Keep. A letter that is older than what was
-//     forgotten, and not there, is in doubt: it becomes a dead letter, never a second copy.
-//   - M9: a stream that is new, or has lost its end, begins an era, and marks of an older one
+//   - M8: messages are purged after Config.Keep. A sender's message that is older than those purged,
+//     and not in the stream, is in doubt: it becomes a dead letter, never a second copy.
+//   - M9: a stream that is new, or has lost its end, begins an era, and offsets of an older era
 //     are smaller.
-//   - M10: a database that was restored knows less than the stream. Letters that their senders do
-//     not know then become dead ones, before any sender goes on.
+//   - M10: a restored database knows less than the stream. Before any sender goes on, messages that
+//     were pending at the backup are made pending again, and those sent later become dead letters.
+//   - M11: purging does not wait for any receiver. A pending message is copied to the parked stream,
+//     and the reader's index points there, before the main stream loses it.
 package mq

@@ -7,10 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -59,38 +57,62 @@ const (
 // host sees to this node's server, if it has one, and to its connection.
 func (q *Queue) host() {
 	every := cmp.Or(q.cfg.lookEvery, lookEvery)
-	for told := ""; ; {
+	for {
 		settled, err := q.settle()
+		if q.ctx.Err() != nil {
+			return
+		}
+		q.problems.set(faultHosting, err)
+		q.refused.expire(time.Now().Add(-q.cfg.Keep))
 		pause := beginEvery
 		switch {
 		case err != nil:
 			pause = min(every, time.Second)
-			if err.Error() != told {
-				q.log.Error("mq: this node's durable messages may have to wait in their senders' documents", "err", err)
-				told = err.Error()
-			}
-		case settled:
-			pause, told = every, ""
-			if q.here().layout.From != "" {
-				pause = beginEvery // everybody waits for the copy
-			}
+		case settled && q.here().layout.From == "": // else all nodes wait for the copy
+			pause = every
+			q.checkAvailable()
 		}
-		if !sleep(q.ctx, nil, pause) {
+		t := time.NewTimer(pause)
+		select {
+		case <-t.C:
+		case <-q.wake:
+			sleep(q.ctx, nil, readAgain) // a server may close each connection at once
+		case <-q.ctx.Done():
+		}
+		if t.Stop(); q.ctx.Err() != nil {
 			return
 		}
+	}
+}
+
+// checkAvailable opens the streams, also if this node has no senders, and reports a lasting failure.
+func (q *Queue) checkAvailable() {
+	err := q.notConnected(q.here().nc)
+	if err == nil {
+		_, err = q.open(q.ctx)
+	}
+	f := faultUnavailable
+	if err != nil && len(q.cfg.Servers) > 0 && remedyFor(err) != "" {
+		f.after = 3 * time.Second // no election will cure that
+	}
+	if q.ctx.Err() == nil {
+		q.problems.set(f, err)
 	}
 }
 
 // settle brings server and connection to where they belong, and reports whether they are there.
 // No error means that it is too early.
 func (q *Queue) settle() (bool, error) {
+	if err := q.replaceClosed(); err != nil {
+		return false, err
+	}
 	now := q.here()
 	if len(q.cfg.Servers) > 0 {
 		if now.nc == nil {
-			return true, q.connect(site{replicas: replicasOwn}, q.cfg.Servers)
+			return true, q.connect(site{replicas: cmp.Or(q.cfg.Replicas, replicasOwn), addresses: strings.Join(q.cfg.Servers, ",")})
 		}
-		if _, err := q.open(q.ctx); errors.Is(err, errTooFew) { // somebody may have to add one
-			return false, err
+		if q.node.Health().Lease != "" {
+			_, _ = q.tell(report{}) // for KnowsParked; without it, the reader only postpones parking
 		}
 		return true, nil
 	}
@@ -111,7 +133,7 @@ func (q *Queue) settle() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return true, q.connect(site{server: s, replicas: 1}, nil)
+	return true, q.connect(site{server: s, replicas: 1})
 }
 
 // errDisk: see disk.
@@ -134,7 +156,7 @@ func (q *Queue) follow(full bool) (bool, error) {
 	var addresses []string
 	self := -1
 	for i, h := range hosts {
-		addresses = append(addresses, "nats://"+net.JoinHostPort(h.ip, strconv.Itoa(h.port+q.cfg.ClientPort)))
+		addresses = append(addresses, "nats://"+h.at(q.cfg.ClientPort))
 		if h.name == q.node.Name() && !full {
 			self = i
 		}
@@ -158,12 +180,13 @@ func (q *Queue) follow(full bool) (bool, error) {
 	}
 	q.leave()
 	if self >= 0 {
-		if next.server, err = startMember(&q.cfg, hosts[self], hosts, l.Cluster, q.log); err != nil {
+		if next.server, err = startMember(&q.cfg, hosts[self], q.node.ListenAddr(), hosts, l.Cluster, q.log); err != nil {
 			return false, err
 		}
 		addresses = nil
 	}
-	if err := q.connect(next, addresses); err != nil {
+	next.addresses = strings.Join(addresses, ",")
+	if err := q.connect(next); err != nil {
 		return false, err
 	}
 	if full && slices.Contains(l.Servers, q.node.Name()) {
@@ -177,12 +200,18 @@ const askTime = 2 * time.Second
 
 // ask asks the reader where the servers are, and tells it what it has to know for that.
 func (q *Queue) ask() (Layout, error) {
-	self := report{Node: q.node.Name(), Alone: q.cfg.hasOnly(), Copied: q.copied}
+	self := report{Alone: q.cfg.hasOnly(), Copied: q.copied}
 	for _, v := range q.node.Voters() {
 		if v.Voting {
 			self.Voters = append(self.Voters, v.Name)
 		}
 	}
+	return q.tell(self)
+}
+
+// tell sends this node's report to the reader.
+func (q *Queue) tell(self report) (Layout, error) {
+	self.Node, self.KnowsParked = q.node.Name(), true
 	ctx, cancel := context.WithTimeout(q.ctx, askTime)
 	defer cancel()
 	return troupe.Invoke(ctx, troupe.HandleOf(q.node, troupe.ID(kindName, 0)), whereMethod, self)
@@ -204,10 +233,6 @@ func (q *Queue) tend(l Layout) error {
 	}
 	if s == nil {
 		return nil
-	}
-	// Somebody has to make the streams, also if the reader and all senders are elsewhere.
-	if _, err := q.open(q.ctx); err != nil && !errors.Is(err, ErrNotReady) {
-		return err
 	}
 	for _, id := range unwanted(s, l.Servers) {
 		q.log.Warn("mq: a server has gone for good; others take its place", "peer", id, "servers", l.Servers)
@@ -233,40 +258,4 @@ func (q *Queue) leave() {
 		old.nc.Close()
 	}
 	stopServer(old.server)
-}
-
-// connect connects to next's server, or without one to those at the addresses, and puts next in
-// place. It stops the server if that fails.
-func (q *Queue) connect(next site, addresses []string) (err error) {
-	defer func() {
-		if err != nil {
-			stopServer(next.server)
-		}
-	}()
-	next.addresses = strings.Join(addresses, ",")
-	options := []nats.Option{
-		nats.Name(q.node.Name()), nats.MaxReconnects(-1), nats.ReconnectWait(100 * time.Millisecond), nats.ReconnectJitter(50*time.Millisecond, 50*time.Millisecond),
-		nats.RetryOnFailedConnect(true), nats.ReconnectBufSize(-1), nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
-			q.log.Info("mq: connection", "err", err)
-		}),
-	}
-	switch {
-	case next.server != nil:
-		options = append(options, nats.InProcessServer(next.server))
-	case len(q.cfg.Servers) > 0 && q.cfg.TLS != nil:
-		options = append(options, nats.Secure(q.cfg.TLS.Clone()))
-	case len(q.cfg.Servers) == 0 && q.cfg.Credentials != nil:
-		options = append(options, nats.Secure(forServer(q.cfg.Credentials)))
-	}
-	if next.nc, err = nats.Connect(next.addresses, options...); err != nil {
-		return fmt.Errorf("mq: connect: %w", err)
-	}
-	if next.js, err = jetstream.New(next.nc, jetstream.WithDefaultTimeout(q.cfg.requestTimeout)); err != nil {
-		next.nc.Close()
-		return err
-	}
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.site = next
-	return nil
 }

@@ -32,6 +32,8 @@ type report struct {
 	Alone bool `troupe:"3"`
 	// Copied is the cluster to which it has copied those.
 	Copied uint64 `troupe:"4"`
+	// KnowsParked: its version reads the parked stream.
+	KnowsParked bool `troupe:"5"`
 }
 
 // census is what the reader has heard lately.

@@ -43,7 +43,10 @@ func (q *Queue) move(l Layout) error {
 	if err != nil {
 		return err
 	}
-	names := []string{q.cfg.Name, q.cfg.Name + deadSuffix, q.cfg.Name + eventsSuffix}
+	var names []string
+	for _, suffix := range suffixes() {
+		names = append(names, q.cfg.Name+suffix)
+	}
 	for _, name := range names {
 		source, err := lookFor(ctx, js, name)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {

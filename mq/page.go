@@ -5,7 +5,6 @@ package mq
 import (
 	"context"
 	"embed"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -130,8 +129,8 @@ func (q *Queue) serveAct(w http.ResponseWriter, r *http.Request, do string, act 
 		Number uint64 `json:"number"`
 		Why    string `json:"why"`
 	}
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&body); err != nil {
-		admin.WriteError(w, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err))
+	if err := admin.ReadJSON(r, maxBody, &body); err != nil {
+		admin.WriteError(w, err)
 		return
 	}
 	about := admin.Act{Right: admin.Change, Do: do, Detail: fmt.Sprint("letter ", body.Number), Why: body.Why}

@@ -9,10 +9,12 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/ballast"
+	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -34,6 +36,12 @@ type Queue struct {
 	opening chan struct{} // held by who opens or compares the stream
 	disk    disk          // host's
 	copied  uint64        // host's: the cluster to which it has copied what an only server had
+	wake    chan struct{} // holds a token when host should look now
+	joined  time.Time
+
+	problems  problems
+	refused   refusals
+	dialError atomic.Pointer[error] // of the last attempt to connect that failed
 
 	mu     sync.Mutex
 	site   site
@@ -55,13 +63,20 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 		}
 	}
 	q := &Queue{node: node, log: node.Logger(), cfg: cfg, opening: make(chan struct{}, 1), disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
+	q.wake, q.joined = make(chan struct{}, 1), time.Now()
+	q.problems.log, q.problems.open = q.log, make(map[problemKey]*problem)
 	q.ctx, q.cancel = context.WithCancel(context.Background())
 	if err := node.Register(troupe.Singleton[reader](kindName)); err != nil {
 		q.cancel()
 		return nil, err
 	}
 	troupe.Provide[troupe.Carrier](node, q)
+	troupe.Provide[postman.Reporter](node, q)
 	troupe.Provide(node, q)
+	if len(cfg.Servers) > 0 && !cfg.SyncLater && !cfg.ServersSync {
+		q.log.Warn("mq: cannot verify that the NATS servers sync to disk before they acknowledge; by default a power cut loses up to 2 minutes of messages",
+			"remedy", "set jetstream.sync_interval to always on the servers and mq.Config.ServersSync here, or accept the risk with mq.Config.SyncLater")
+	}
 	q.done.Go(q.host)
 	return q, nil
 }
@@ -124,20 +139,21 @@ func (q *Queue) open(ctx context.Context) (*stream, error) {
 	q.mu.Lock()
 	s, at := q.stream, q.site
 	q.mu.Unlock()
-	switch {
-	case s != nil:
+	if s != nil {
 		return s, nil
-	case at.nc == nil || !at.nc.IsConnected():
-		return nil, ErrNotReady
-	case at.layout.From != "":
-		return nil, fmt.Errorf("%w: %s copies its letters to the other servers", ErrNotReady, at.layout.From)
 	}
-	if at.replicas == replicasOwn {
+	if err := q.notConnected(at.nc); err != nil {
+		return nil, err
+	}
+	if at.layout.From != "" {
+		return nil, fmt.Errorf("%w: %s copies its messages to the other servers", ErrNotReady, at.layout.From)
+	}
+	if len(q.cfg.Servers) > 0 {
 		if err := checkVersion(at.nc.ConnectedServerVersion()); err != nil {
 			return nil, err
 		}
 	}
-	s, err := openStream(ctx, at.js, &q.cfg, at.replicas)
+	s, err := q.openStream(ctx, at.js, at.replicas)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
 	}
@@ -181,11 +197,13 @@ func (q *Queue) lost(s *stream) {
 	}
 }
 
+var errVersion = errors.New("NATS 2.11 or newer is required")
+
 // checkVersion refuses servers that are too old.
 func checkVersion(version string) error {
 	var major, minor int
 	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err == nil && (major < 2 || major == 2 && minor < 11) {
-		return fmt.Errorf("%w: Config.Servers: version %s of NATS, 2.11 or newer is wanted", ErrConfig, version)
+		return fmt.Errorf("%w: Config.Servers: %w, the server has %s", ErrConfig, errVersion, version)
 	}
 	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats-server/v2/server/ats"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
@@ -36,7 +37,8 @@ func TestMain(m *testing.M) {
 	}
 	// A server that has stopped waits for half a minute for an answer about the source of a stream.
 	const waits = "github.com/nats-io/nats-server/v2/server.(*stream).trySetupSourceConsumer.func3"
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(waits))
+	ats.Register() // the server's process-wide clock must not start in virtual time
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(waits), goleak.IgnoreCurrent())
 }
 
 // boxData is the state of an actor that sends and takes in letters.
@@ -222,13 +224,6 @@ func TestLettersArrive(t *testing.T) {
 	p.want(2, "a", "b", "c")
 	p.write(1, 2, "d")
 	p.want(2, "a", "b", "c", "d")
-
-	// A server that lags does not know whether there are more.
-	found, err := p.ready().fetch(t.Context(), troupe.ID("box", 99), 1, 1, 10)
-	require.NoError(t, err)
-	require.Empty(t, found)
-	_, err = p.ready().fetch(t.Context(), troupe.ID("box", 99), 1, 1000, 10)
-	require.ErrorIs(t, err, errLags)
 }
 
 // TestAppendedOnce: a sender that does not know what became of its letters, or sleeps while its
@@ -286,8 +281,10 @@ func appendedOnce(t *testing.T, cfg Config) {
 }
 
 // count returns how many letters have a subject.
-func (s *stream) count(t *testing.T, subject string) (n int) {
-	info, err := s.letters.Info(t.Context(), jetstream.WithSubjectFilter(subject))
+func (s *stream) count(t *testing.T, subject string) int { return s.countIn(t, s.letters, subject) }
+
+func (*stream) countIn(t *testing.T, in jetstream.Stream, subject string) (n int) {
+	info, err := in.Info(t.Context(), jetstream.WithSubjectFilter(subject))
 	require.NoError(t, err)
 	for _, count := range info.State.Subjects {
 		n += int(count)
@@ -344,7 +341,7 @@ func TestStrangersLetters(t *testing.T) {
 	publish("game.shop.eu1.to.box.bob.Take", `{}`)
 	publish("game.shop.eu1.to.box.2.Take", `{"text": "last"}`)
 	p.want(2, "json", "with a BOM", "last")
-	reasons := []string{"no parameters", "unexpected end", "takes no durable messages", `no handler "Nothing"`, `"bob" is no key`}
+	reasons := []string{`unknown member "txt"`, "incomplete", "takes no durable messages", `no handler "Nothing"`, `"bob" is no key`}
 	require.True(t, assertSoon(func() bool {
 		dead, err := p.queue.DeadLetters(t.Context(), 0, 20)
 		return err == nil && len(dead) == len(reasons)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -107,8 +108,19 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	r.reading = newReading(q, r.doc.Data)
 	r.Attach(readingEnds{r.reading})
 	q.done.Go(r.reading.run)
-	_, err := r.Every(noteEvery, func(context.Context) { r.reading.note(&r.doc.Data) })
+	_, err := r.Every(noteEvery, func(context.Context) {
+		r.reading.note(&r.doc.Data)
+		r.reading.mayPark.Store(r.allKnowParked())
+	})
 	return err
+}
+
+// allKnowParked reports whether every node that could become the reader knows the parked stream. An
+// older one would skip the messages in it.
+func (r *reader) allKnowParked() bool {
+	return !slices.ContainsFunc(r.Node().Members(), func(m troupe.Member) bool {
+		return m.Name != r.Node().Name() && slices.Contains(m.Kinds, kindName) && !r.heard[m.Name].KnowsParked
+	})
 }
 
 // OnDeactivate stops reading, and notes how far that came.

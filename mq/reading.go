@@ -7,9 +7,9 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
@@ -24,11 +24,13 @@ type reading struct {
 	ctx   context.Context
 	stop  context.CancelFunc
 	ended chan struct{}
-	idle  time.Duration // run's: see idleAfter
+	// mayPark: every node that could become the reader knows the parked stream.
+	mayPark atomic.Bool
+	past    memory // of delivery.retain, which runs once at a time
 
-	mu      sync.Mutex
-	data    ReaderData // where it began, and then as postman says
-	postman *postman.Postman
+	mu       sync.Mutex
+	data     ReaderData // where it began, and then as the delivery worker says
+	delivery *delivery
 }
 
 func newReading(q *Queue, data ReaderData) *reading {
@@ -44,10 +46,8 @@ func newReading(q *Queue, data ReaderData) *reading {
 func (r *reading) note(data *ReaderData) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.postman != nil {
-		floor, places := r.postman.State()
-		slices.SortFunc(places, func(a, b postman.Place) int { return int(int64(a.Next) - int64(b.Next)) })
-		r.data.Floor, r.data.Late = floor, places
+	if r.delivery != nil {
+		r.data.Floor, r.data.Late = r.delivery.worker.State()
 	}
 	layout := data.Layout // not ours
 	*data = r.data
@@ -76,12 +76,15 @@ func (r *reading) run() {
 			told = false
 			err = r.follow(s)
 			r.q.lost(s)
+			if r.ctx.Err() == nil {
+				r.q.problems.report(faultRead, err)
+			}
 		}
 		if r.ctx.Err() != nil {
 			return
 		}
 		if !told && !errors.Is(err, ErrNotReady) {
-			r.q.log.Warn("mq: reading begins anew", "err", err)
+			r.q.log.Warn("mq: reader restarts", "err", err)
 		}
 		told = true
 		sleep(r.ctx, nil, readLater)
@@ -101,43 +104,56 @@ func (r *reading) sweep() {
 	sweeper.Run(r.ctx)
 }
 
-// follow hands over the letters of one era until something is wrong with the stream.
+// applySettings updates the streams from Config. A refusal does not stop delivery.
+func (r *reading) applySettings(ctx context.Context, s *stream) {
+	if err := s.applySettings(ctx); ctx.Err() == nil {
+		f := faultLimits
+		if isRefused(err) || errors.Is(err, ErrConfig) {
+			f.after = 0
+		}
+		r.q.problems.set(f, err)
+	}
+}
+
+// follow delivers the messages of one era until something is wrong with the stream.
 func (r *reading) follow(s *stream) error {
+	r.applySettings(r.ctx, s)
 	if err := r.begin(s); err != nil {
 		return err
 	}
 	if err := r.examine(s); err != nil {
 		return err
 	}
+	data := r.state()
+	saved := s.offsetsOf(&data)
+	d, err := r.newDelivery(s, &data, saved)
+	if err != nil {
+		return err
+	}
+	r.setDelivery(d)
 	ctx, cancel := context.WithCancel(r.ctx)
-	var witness sync.WaitGroup
-	defer witness.Wait()
-	defer cancel()
-	witness.Go(func() { r.witness(ctx, s) })
-	r.mu.Lock()
-	data := r.data
-	r.mu.Unlock()
-	p := postman.New(postman.Config{
-		HandOver: func(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (troupe.Taken, error) {
-			return troupe.DeliverLetters(ctx, r.q.node, to, letters)
-		},
-		Fetch: s.fetch, Bury: r.giveUp(s), Logger: r.q.log, Taken: r.taken,
-		Tries: r.q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: r.q.cfg.GiveUp,
-	}, s.era, data.Floor, data.Late)
-	r.setPostman(p)
+	var tasks sync.WaitGroup
 	defer func() {
-		p.Close()
-		var end ReaderData
-		r.note(&end)
-		r.setPostman(nil)
+		cancel()
+		tasks.Wait()
+		d.worker.Close()
+		r.note(new(ReaderData))
+		r.setDelivery(nil)
 	}()
-	next, past := data.Floor+1, memory{keep: r.q.cfg.Keep}
-	for told := ""; r.ctx.Err() == nil; {
-		err := r.read(s, p, &next, &past)
-		state, _, stateErr := s.state(r.ctx)
+	tasks.Go(func() { r.witness(ctx, s) })
+	tasks.Go(func() { r.q.guardEvents(ctx, s) })
+	tasks.Go(func() {
+		if d.index(ctx, saved) {
+			d.retain(ctx)
+		}
+	})
+	next, wait := d.head.Load()+1, idleAfter
+	for logged := ""; ; sleep(ctx, nil, readAgain) {
+		err := d.read(ctx, &next, &wait)
+		state, _, stateErr := s.state(ctx)
 		switch {
-		case r.ctx.Err() != nil:
-			return r.ctx.Err()
+		case ctx.Err() != nil:
+			return ctx.Err()
 		case errors.Is(stateErr, errEra), errors.Is(stateErr, jetstream.ErrStreamNotFound):
 			return stateErr
 		case stateErr == nil && state.LastSeq+1 < next:
@@ -145,119 +161,30 @@ func (r *reading) follow(s *stream) error {
 		case s.js.Conn().IsClosed():
 			return errMoved
 		}
-		if err != nil && err.Error() != told {
-			told = err.Error()
-			r.q.log.Info("mq: reading goes on", "at", next, "err", err)
+		r.q.problems.report(faultRead, err)
+		if err.Error() != logged {
+			logged = err.Error()
+			r.q.log.Info("mq: reader resumes after an error", "at", next, "err", err)
 		}
-		if stateErr != nil {
-			past.reset()
-		}
-		sleep(r.ctx, nil, readAgain)
-	}
-	return r.ctx.Err()
-}
-
-// taken tells of letters that an actor has taken in.
-func (r *reading) taken(letters []postman.Letter) {
-	r.q.cfg.Metrics.Taken(len(letters), time.Since(letters[0].Stored))
-}
-
-// giveUp buries letters, and tells.
-func (r *reading) giveUp(s *stream) func(context.Context, postman.Letter, string, int) error {
-	return func(ctx context.Context, l postman.Letter, why string, tries int) error {
-		err := s.buryLetter(ctx, l, why, tries)
-		if err == nil {
-			r.q.cfg.Metrics.GivenUp()
-		}
-		return err
 	}
 }
 
-// errMoved: the servers are elsewhere, see Layout.
-var errMoved = errors.New("the servers are elsewhere now")
+// errMoved: the connection was replaced, or the servers have moved, see Layout.
+var errMoved = errors.New("the connection was replaced")
 
 // errShort: the stream has lost its end.
 var errShort = errors.New("the stream ends before what was read: its servers have an old copy")
 
-func (r *reading) setPostman(p *postman.Postman) {
+func (r *reading) setDelivery(d *delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.postman = p
+	r.delivery = d
 }
 
-// begin finds the place in the stream. One that is new, or has lost its end, begins an era (M9).
-func (r *reading) begin(s *stream) error {
+func (r *reading) state() ReaderData {
 	r.mu.Lock()
-	data := r.data
-	r.mu.Unlock()
-	if s.era > data.Era {
-		if data.Era != 0 && s.begin == 0 {
-			r.q.log.Error("mq: the stream has begun anew: letters that were between sender and receiver may be lost", "stream", s.name, "read", data.Read)
-		}
-		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
-		r.set(data)
-	}
-	state, _, err := s.state(r.ctx)
-	if err != nil {
-		return err
-	}
-	old := s.era < data.Era // somebody has put older files in place
-	for looks := 0; !old; looks++ {
-		if old, err = s.isOld(r.ctx, state, data.Read, data.ReadAt); err != nil || !old {
-			return err
-		}
-		if looks < lagLooks && s.letters.CachedInfo().Config.Replicas > 1 { // one that begins to lead may lag
-			old = false
-			if !sleep(r.ctx, nil, readLater) {
-				return r.ctx.Err()
-			}
-			if state, _, err = s.state(r.ctx); err != nil {
-				return err
-			}
-		}
-	}
-	floor, err := s.before(r.ctx, state, data.ReadAt)
-	if err != nil {
-		return err
-	}
-	r.q.log.Error("mq: the servers have an old copy of the stream", "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor)
-	if s.era < data.Era {
-		data.Floor, data.Late = 0, nil // they say nothing about this one
-	}
-	if err := r.buryOld(s, data, floor); err != nil {
-		return err
-	}
-	era := max(uint64(time.Now().UnixMicro()), data.Era+1, s.era+1)
-	if err := s.note(r.ctx, map[string]uint64{metaEra: era, metaBegin: floor}); err != nil {
-		return err
-	}
-	return errEra
-}
-
-// buryOld buries the letters up to end that were under way when the stream lost its end. Marks
-// of the era that begins are greater than those of their targets, which would take them in twice.
-func (r *reading) buryOld(s *stream, data ReaderData, end uint64) error {
-	const why = "in doubt: it was on its way when the queue's servers came back with an old copy of their files, and may have arrived"
-	bury := func(subject string, from, to uint64) error {
-		for from <= to {
-			m, err := s.next(r.ctx, subject, from)
-			if m == nil || err != nil || m.Sequence > to {
-				return err
-			}
-			l, _ := s.letterOf(m.Subject, m.Header, m.Sequence, m.Time, m.Data) // a bad one is buried as it is
-			if err := r.giveUp(s)(r.ctx, l, why, 0); err != nil {
-				return err
-			}
-			from = m.Sequence + 1
-		}
-		return nil
-	}
-	for _, place := range data.Late {
-		if err := bury(s.subjectTo(place.To), place.Next, min(end, data.Floor)); err != nil {
-			return err
-		}
-	}
-	return bury(s.name+".*.*.to.>", data.Floor+1, end)
+	defer r.mu.Unlock()
+	return r.data
 }
 
 func (r *reading) set(data ReaderData) {
@@ -266,82 +193,11 @@ func (r *reading) set(data ReaderData) {
 	r.data = data
 }
 
-// saw notes the last letter that was read.
+// saw records the last message that was read. Messages that are read again do not move it back.
 func (r *reading) saw(seq uint64, at time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.data.Read, r.data.ReadAt = seq, at.UnixNano()
-}
-
-// idleAfter is how long no letter may come before the reader compares its place with the stream's end. It
-// doubles up to idleMax while letters are there that do not come.
-const (
-	idleAfter = time.Second
-	idleMax   = 10 * time.Second
-)
-
-// read follows the stream until something goes wrong or nothing comes.
-func (r *reading) read(s *stream, p *postman.Postman, next *uint64, m *memory) error {
-	consumer, err := s.letters.OrderedConsumer(r.ctx, jetstream.OrderedConsumerConfig{
-		FilterSubjects: []string{s.name + ".*.*.to.>"}, DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: *next,
-	})
-	if err != nil {
-		return err
+	if seq > r.data.Read {
+		r.data.Read, r.data.ReadAt = seq, at.UnixNano()
 	}
-	messages, err := consumer.Messages()
-	if err != nil {
-		return err
-	}
-	defer messages.Stop()
-	defer context.AfterFunc(r.ctx, messages.Stop)()
-	r.idle = min(max(2*r.idle, idleAfter), idleMax)
-	for {
-		msg, err := messages.Next(jetstream.NextMaxWait(r.idle))
-		if m.isDue(time.Now()) {
-			if err := r.forget(s, p, m); err != nil {
-				return err
-			}
-		}
-		if errors.Is(err, nats.ErrTimeout) {
-			if r.missed(s, *next) {
-				return errStalled
-			}
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		meta, err := msg.Metadata()
-		if err != nil {
-			return err
-		}
-		r.idle = idleAfter
-		seq := meta.Sequence.Stream
-		if seq < *next {
-			continue
-		}
-		l, bad := s.letterOf(msg.Subject(), msg.Headers(), seq, meta.Timestamp, msg.Data())
-		if bad != nil {
-			err := r.giveUp(s)(r.ctx, l, bad.Error(), 0)
-			if noRoom(err) { // nobody else's letters wait for that
-				r.q.log.Error("mq: a letter that is for nobody is lost, because there is no room for more dead letters: throw some away", "subject", msg.Subject(), "why", bad)
-			} else if err != nil {
-				return err
-			}
-			p.Skip(seq)
-		} else if err := p.Add(r.ctx, l); err != nil {
-			return err
-		}
-		r.saw(seq, meta.Timestamp)
-		*next = seq + 1
-	}
-}
-
-// errStalled: the stream has letters that do not come.
-var errStalled = errors.New("letters do not come")
-
-// missed reports whether the stream has a letter from a place on.
-func (r *reading) missed(s *stream, from uint64) bool {
-	m, err := s.next(r.ctx, s.name+".*.*.to.>", from)
-	return m != nil && err == nil
 }

@@ -6,10 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
-	"sync"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
@@ -17,10 +14,9 @@ import (
 )
 
 // A database that was restored from a backup is older than the stream (M10). The stream then has
-// letters that their senders have not sent: taken in, they would double what is in them, because
-// their senders have it, too. So the stream keeps how far the reader had come as the database
-// knew. When the database knows less, senders wait until the reader has asked for each letter
-// behind its place whether the documents of its sender know it, and has buried the others.
+// messages that their senders have not sent, and has purged messages that their receivers have not
+// processed. To detect that, the stream stores the reader's offset as the database last knew it: the
+// witness. If the database knows less, senders wait until the reader has repaired the queue, see repair.go.
 
 // witnessSubject ends the subject of the message that says how far the database knew of the
 // reader: an era and a number.
@@ -29,8 +25,11 @@ const witnessSubject = "." + kindName + ".0.read"
 // barrierSubject ends the subject of messages that say nothing.
 const barrierSubject = "." + kindName + ".0.here"
 
+// sentSuffix ends the subject of a message that stands in for a sender's last message, which was purged.
+const sentSuffix = ".troupe-sent"
+
 // errRestored: see M10.
-var errRestored = errors.New("the database is older than the queue: senders wait until what they do not know is a dead letter")
+var errRestored = errors.New("the database is older than the queue: senders wait until the reader has repaired the queue")
 
 // witnessed returns how far the database once knew of the reader.
 func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
@@ -54,14 +53,16 @@ func (s *stream) testify(ctx context.Context, at troupe.Mark) error {
 	return err
 }
 
-// catchUp returns when the server that answers has all that the stream had: it has to, to add something. A
-// full stream adds nothing, and then it is not certain.
-func (s *stream) catchUp(ctx context.Context) error {
+// catchUp is barrier for the main stream.
+func (s *stream) catchUp(ctx context.Context) error { return s.barrier(ctx, s.name+barrierSubject) }
+
+// barrier returns when the leader of the subject's stream has applied its whole log, which it must do
+// to append a message. If the stream is full, that is not certain.
+func (s *stream) barrier(ctx context.Context, subject string) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	_, err := s.js.Publish(ctx, s.name+barrierSubject, nil)
-	var refused *jetstream.APIError
-	if errors.As(err, &refused) {
+	_, err := s.js.Publish(ctx, subject, nil)
+	if isRefused(err) {
 		return nil
 	}
 	return err
@@ -114,156 +115,4 @@ func (r *reading) witness(ctx context.Context, s *stream) {
 			told = at
 		}
 	}
-}
-
-// sent is a letter of the stream without its content.
-type sent struct {
-	seq    uint64
-	sender troupe.Ref
-	number uint64 // 0: its sender is no actor
-	at     int64
-}
-
-// known reports whether its sender has sent a letter, as far as its documents know. No letter may have
-// left since they were restored.
-func (l *sent) known(box *orm.Outbox) bool {
-	if l.number == 0 || l.number > box.Sent || l.at > box.SentAt {
-		return false
-	}
-	for i := range box.Out {
-		if box.Out[i].Number == l.number {
-			return box.Out[i].At == l.at
-		}
-	}
-	return true
-}
-
-// examine buries the letters that their senders do not know, if the database is older than the
-// stream (M10). It may be ended and repeated at any time.
-func (r *reading) examine(s *stream) error {
-	r.mu.Lock()
-	data := r.data
-	r.mu.Unlock()
-	if err := s.catchUp(r.ctx); err != nil {
-		return err
-	}
-	was, err := s.witnessed(r.ctx)
-	if err != nil || !data.place().Less(was) {
-		return err
-	}
-	db, ok := troupe.Service[*orm.DB](r.q.node)
-	if !ok {
-		return ErrNotReady
-	}
-	letters, err := s.list(r.ctx, data.Floor+1)
-	if err != nil {
-		return err
-	}
-	boxes := make(map[troupe.Ref]*orm.Outbox)
-	var unknown []uint64
-	for i := range letters {
-		l := &letters[i]
-		box := boxes[l.sender]
-		if box == nil && l.number != 0 {
-			b, _, err := db.StoredOutbox(r.ctx, l.sender)
-			if err != nil {
-				return err
-			}
-			box = &b
-			boxes[l.sender] = box
-		}
-		if l.number == 0 || !l.known(box) {
-			unknown = append(unknown, l.seq)
-		}
-	}
-	r.q.log.Error("mq: the database was restored to an earlier state: letters that their senders do not know become dead ones", "letters", len(unknown), "known", len(letters)-len(unknown))
-	if err := r.buryUnknown(s, unknown); err != nil {
-		return err
-	}
-	return s.testify(r.ctx, data.place())
-}
-
-// buryAtOnce is how many letters are buried at the same time.
-const buryAtOnce = 64
-
-// buryUnknown makes letters of the stream dead ones.
-func (r *reading) buryUnknown(s *stream, list []uint64) error {
-	const why = "in doubt: the documents of its sender do not know it, since the database was restored to an earlier state"
-	bury := func(seq uint64) error {
-		ctx, cancel := context.WithTimeout(r.ctx, 3*s.timeout)
-		defer cancel()
-		m, err := s.letters.GetMsg(ctx, seq)
-		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			return nil // it was buried before
-		}
-		if err != nil {
-			return err
-		}
-		l, _ := s.letterOf(m.Subject, m.Header, m.Sequence, m.Time, m.Data) // a bad one is buried as it is
-		if err := r.giveUp(s)(ctx, l, why, 0); err != nil {
-			return err
-		}
-		return s.letters.DeleteMsg(ctx, seq)
-	}
-	for len(list) > 0 {
-		n := min(len(list), buryAtOnce)
-		errs := make([]error, n)
-		var all sync.WaitGroup
-		for i, seq := range list[:n] {
-			all.Go(func() { errs[i] = bury(seq) })
-		}
-		all.Wait()
-		if err := errors.Join(errs...); err != nil {
-			return err
-		}
-		list = list[n:]
-	}
-	return nil
-}
-
-// list returns the letters from a place on.
-func (s *stream) list(ctx context.Context, from uint64) ([]sent, error) {
-	subject := s.name + ".*.*.to.>"
-	if m, err := s.next(ctx, subject, from); m == nil || err != nil {
-		return nil, err
-	}
-	consumer, err := s.letters.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{
-		FilterSubjects: []string{subject}, DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: from, HeadersOnly: true,
-	})
-	if err != nil {
-		return nil, err
-	}
-	messages, err := consumer.Messages()
-	if err != nil {
-		return nil, err
-	}
-	defer messages.Stop()
-	defer context.AfterFunc(ctx, messages.Stop)()
-	var all []sent
-	for {
-		m, err := messages.Next(jetstream.NextMaxWait(idleMax))
-		if err != nil {
-			return nil, err
-		}
-		meta, err := m.Metadata()
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, sentOf(m.Subject(), m.Headers(), meta.Sequence.Stream))
-		if meta.NumPending == 0 {
-			return all, nil
-		}
-	}
-}
-
-// sentOf reads who has sent a letter.
-func sentOf(subject string, header nats.Header, seq uint64) sent {
-	l := sent{seq: seq}
-	l.number, _ = strconv.ParseUint(header.Get(headerNumber), 10, 64) // a program's letters have none
-	l.at, _ = strconv.ParseInt(header.Get(headerAt), 10, 64)
-	var err error
-	if l.sender, err = senderOf(subject); err != nil {
-		l.number = 0
-	}
-	return l
 }

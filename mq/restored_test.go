@@ -84,19 +84,19 @@ func TestKnown(t *testing.T) {
 	// Number 5 is known to be stored, 6 is not, and 7 was sent after the database was restored.
 	box := &orm.Outbox{Sent: 7, SentAt: 99, Out: []troupe.Letter{{At: 500}, {Number: 6, At: 60}, {Number: 7, At: 99}}}
 	for _, c := range []struct {
-		l    sent
+		l    record
 		want bool
 	}{
-		{sent{number: 5, at: 50}, true},
-		{sent{number: 6, at: 60}, true},
-		{sent{number: 7, at: 70}, false},
-		{sent{number: 8, at: 80}, false},
-		{sent{number: 3, at: 200}, false},
-		{sent{number: 0, at: 0}, false}, // a program's
+		{record{Number: 5, At: 50}, true},
+		{record{Number: 6, At: 60}, true},
+		{record{Number: 7, At: 70}, false},
+		{record{Number: 8, At: 80}, false},
+		{record{Number: 3, At: 200}, false},
+		{record{Number: 0, At: 0}, false}, // a program's
 	} {
-		require.Equal(t, c.want, c.l.known(box), "%+v", c.l)
+		require.Equal(t, c.want, c.l.isKnownTo(box), "%+v", c.l)
 	}
-	require.False(t, (&sent{number: 1, at: 10}).known(&orm.Outbox{}))
+	require.False(t, (&record{Number: 1, At: 10}).isKnownTo(&orm.Outbox{}))
 }
 
 // TestRestoredQueue: the files of the queue go back to a backup, the database does not. What was

@@ -5,22 +5,25 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
-
-	"github.com/troupe-go/troupe/internal/postman"
 )
 
-// memory knows how far letters were done at some times, so that what is done is kept for a
-// while (M8). It begins anew when the servers were away: senders need the time to send what
-// waits.
+// memory knows how far the stream was read at some times, so that messages stay in it for
+// Config.Keep (M8). It is reset when the servers were unavailable: senders need that time to send
+// what waits.
 type memory struct {
-	keep  time.Duration
-	past  []moment // the oldest first
-	floor uint64   // forgotten up to there
+	keep    time.Duration
+	past    []moment // the oldest first
+	floor   uint64   // forgotten up to there
+	era     uint64
+	reached time.Time // when the servers last answered
 }
 
 type moment struct {
@@ -28,7 +31,13 @@ type moment struct {
 	done uint64 // all letters up to there
 }
 
-func (m *memory) reset() { m.past = nil }
+// reach records that the servers answer.
+func (m *memory) reach(now time.Time) {
+	if now.Sub(m.reached) > max(m.keep/10, 5*lookEvery) {
+		m.past = nil
+	}
+	m.reached = now
+}
 
 // isDue reports whether it is time to look.
 func (m *memory) isDue(now time.Time) bool {
@@ -48,64 +57,196 @@ func (m *memory) look(now time.Time, done uint64) (old moment, ok bool) {
 	return old, true
 }
 
-// forget removes letters from the stream that are done for long enough. Those of a sender that
-// come later than that are in doubt, so the stream knows first.
-func (r *reading) forget(s *stream, p *postman.Postman, m *memory) error {
-	done, places := p.State()
-	for _, place := range places {
-		done = min(done, place.Next-1)
+// retain purges the streams until ctx ends.
+func (d *delivery) retain(ctx context.Context) {
+	q := d.r.q
+	past := &d.r.past
+	if past.era != d.s.era {
+		*past = memory{keep: q.cfg.Keep, era: d.s.era}
 	}
-	old, ok := m.look(time.Now(), done)
-	if !ok {
+	var failed, noHistory error
+	for applied := time.Now(); sleep(ctx, nil, lookEvery); {
+		state, _, err := d.s.state(ctx)
+		if err != nil {
+			continue // the reading goroutine reports it
+		}
+		now := time.Now()
+		past.reach(now)
+		if now.Sub(applied) >= applyEvery {
+			applied = now
+			d.r.applySettings(ctx, d.s)
+		}
+		if past.isDue(now) {
+			old, ok := past.look(now, d.head.Load())
+			if !ok && len(past.past) > 2 && int64(state.Bytes) > q.cfg.MaxBytes/2 {
+				// Frequent restarts reset the memory, and must not let the stream fill up.
+				old.at = now.Add(-past.keep)
+				old.done, err = d.s.before(ctx, state, old.at.UnixNano())
+				ok = err == nil
+			}
+			if failed = d.purgeParked(ctx); ok {
+				p := purge{d: d, until: min(old.done, d.head.Load()), forgotten: old.at.Add(past.keep / 10), span: span{era: d.s.era, first: max(state.FirstSeq, 1)}}
+				failed, noHistory = errors.Join(p.run(ctx), failed), p.noHistory
+				past.floor = max(past.floor, p.ready)
+			}
+			past.reached = time.Now() // a long purge is no outage
+		}
+		if ctx.Err() == nil {
+			q.problems.set(faultPurge, failed)
+			q.problems.set(faultHistory, noHistory)
+			q.problems.set(faultReceivers, d.failing())
+		}
+	}
+}
+
+// applyEvery is how often the reader compares the streams' settings with Config.
+const applyEvery = 30 * time.Second
+
+// purge is one pass over the beginning of the main stream. It parks the pending messages, copies
+// all messages to the history, and then removes them (M11).
+type purge struct {
+	d     *delivery
+	until uint64
+	// forgotten: messages that were sent before then may be among those purged. It allows for senders'
+	// clocks that are ahead.
+	forgotten time.Time
+
+	// The chunk that is being collected.
+	span    span
+	records []*record
+	bytes   int
+
+	ready     uint64 // all messages up to here may be removed
+	letters   bool   // some of them are messages to actors
+	noHistory error  // why the server has refused the history
+}
+
+// errNotCopied: the main stream keeps events until they are in the events stream.
+var errNotCopied = errors.New("the server has not copied an event to the events stream")
+
+func (p *purge) run(ctx context.Context) error {
+	d, s := p.d, p.d.s
+	if _, err := s.auxiliary(ctx, historySuffix, true); isRefused(err) {
+		p.noHistory = err // better than a queue that fills up
+	} else if err != nil {
+		return err
+	}
+	isCopied, err := s.copiedEvents(ctx)
+	if err != nil {
+		return err
+	}
+	chunkBytes, mayPark := int(min(int64(s.maxData/2), s.cfg.MaxBytes/16)), d.r.mayPark.Load()
+	var stopped error
+	err = s.scan(ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: p.span.first}, p.until, func(m *jetstream.RawStreamMsg) error {
+		if size := len(m.Subject) + len(m.Data) + recordBytes; p.bytes+size > chunkBytes {
+			if err := p.flush(ctx); err != nil {
+				return err
+			}
+		}
+		switch classOf(m.Subject) {
+		case classInternal:
+		case classEvent:
+			if !isCopied(m) {
+				stopped = errNotCopied
+				return errStop
+			}
+		case classLetter:
+			r := recordOf(m)
+			l := s.letterOf(r)
+			if _, open := d.pending.find(l.To, r.Seq); open && (!mayPark || l.Invalid != "") {
+				return errStop
+			}
+			if l.Invalid == "" {
+				p.records, p.bytes = append(p.records, r), p.bytes+len(r.Subject)+len(r.Data)+recordBytes
+			}
+		}
+		p.span.last, p.span.until = m.Sequence, m.Time.UnixNano()
+		p.span.from = cmp.Or(p.span.from, p.span.until)
+		return nil
+	})
+	if err == nil {
+		err = p.flush(ctx)
+	}
+	if removeErr := p.remove(ctx); removeErr != nil {
+		p.ready = 0
+		return removeErr
+	}
+	return errors.Join(err, stopped)
+}
+
+// recordBytes is the most that the history needs for a record besides its subject and data.
+const recordBytes = 64
+
+// flush parks and archives the collected chunk.
+func (p *purge) flush(ctx context.Context) error {
+	d, s := p.d, p.d.s
+	if p.span.last < p.span.first {
 		return nil
 	}
-	// A letter that was sent a moment later by another clock may have been there, too.
-	if err := s.note(r.ctx, map[string]uint64{metaForgotten: uint64(old.at.Add(m.keep / 10).UnixMicro())}); err != nil {
+	open := slices.DeleteFunc(slices.Clone(p.records), func(r *record) bool {
+		at, ok := d.pending.find(s.letterOf(r).To, r.Seq)
+		return !ok || at.parked != 0
+	})
+	if len(open) > 0 {
+		if _, err := s.auxiliary(ctx, parkedSuffix, true); err != nil {
+			return err
+		}
+	}
+	err := eachAtOnce(open, func(r *record) error {
+		to := s.letterOf(r).To
+		seq, err := s.park(ctx, to, r)
+		if err == nil {
+			d.pending.moved(to, location{r.Seq, seq})
+		}
+		return err
+	})
+	if err == nil && p.noHistory == nil {
+		if err = s.archive(ctx, p.span, p.records); isRefused(err) {
+			p.noHistory, err = err, nil
+		}
+	}
+	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, s.timeout)
-	defer cancel()
-	if err := s.letters.Purge(ctx, jetstream.WithPurgeSequence(old.done+1)); err != nil {
-		return err
-	}
-	m.floor = old.done
+	p.ready, p.letters = p.span.last, p.letters || len(p.records) > 0
+	p.span, p.records, p.bytes = span{era: s.era, first: p.ready + 1}, nil, 0
 	return nil
 }
 
-// isOld reports whether the stream is an old copy of one that had the letter number seq since
-// at, in nanoseconds since 1970.
-func (s *stream) isOld(ctx context.Context, state jetstream.StreamState, seq uint64, at int64) (bool, error) {
-	if at == 0 || state.LastSeq < seq {
-		return at != 0, nil
+// remove purges the messages that are ready. A sender's message from before that time is in doubt
+// afterwards, so the stream's metadata changes first.
+func (p *purge) remove(ctx context.Context) error {
+	s := p.d.s
+	if p.ready == 0 {
+		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.timeout)
-	defer cancel()
-	m, err := s.letters.GetMsg(ctx, seq)
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return false, nil // it is forgotten
-	}
-	return err == nil && m.Time.UnixNano() != at, err
-}
-
-// before returns the number of the last letter that the stream got at that time or before, in
-// nanoseconds since 1970.
-func (s *stream) before(ctx context.Context, state jetstream.StreamState, at int64) (uint64, error) {
-	low, high := state.FirstSeq, state.LastSeq+1 // the answer is in [low-1, high)
-	for low < high {
-		middle := low + (high-low)/2
-		get, cancel := context.WithTimeout(ctx, s.timeout)
-		m, err := s.letters.GetMsg(get, middle, jetstream.WithGetMsgSubject(s.name+".>"))
-		cancel()
-		switch {
-		case errors.Is(err, jetstream.ErrMsgNotFound):
-			high = middle
-		case err != nil:
-			return 0, err
-		case m.Time.UnixNano() <= at:
-			low = m.Sequence + 1
-		default:
-			high = middle
+	if p.letters {
+		if err := s.note(ctx, map[string]uint64{metaForgotten: uint64(p.forgotten.UnixMicro())}); err != nil {
+			return err
 		}
 	}
-	return max(low, 1) - 1, nil
+	return s.purge(ctx, s.letters, jetstream.WithPurgeSequence(p.ready+1))
+}
+
+// copiedEvents returns a function that reports whether the events stream has copied an event.
+func (s *stream) copiedEvents(ctx context.Context) (func(*jetstream.RawStreamMsg) bool, error) {
+	info, err := s.events.Info(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var last *jetstream.RawStreamMsg
+	if info.State.Msgs > 0 {
+		if last, err = s.get(ctx, s.events, info.State.LastSeq); err != nil {
+			return nil, err
+		}
+	}
+	if last == nil { // all have expired
+		return func(m *jetstream.RawStreamMsg) bool { return !m.Time.After(info.State.LastTime) }, nil
+	}
+	var source string
+	var seq uint64
+	if _, err := fmt.Sscan(last.Header.Get("Nats-Stream-Source"), &source, &seq); err != nil {
+		return nil, fmt.Errorf("the source of event %d: %w", last.Sequence, err)
+	}
+	return func(m *jetstream.RawStreamMsg) bool { return m.Sequence <= seq }, nil
 }

@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -37,6 +38,24 @@ func hostOf(name, addr string) (host, error) {
 	}
 	n, err := strconv.Atoi(port)
 	return host{name, ip, n}, err
+}
+
+// at returns the address of the port that is offset above the node's.
+func (h host) at(offset int) string { return net.JoinHostPort(h.ip, strconv.Itoa(h.port+offset)) }
+
+// local returns where this node's server listens: at the advertised address h if that belongs to
+// this machine, and otherwise, as behind NAT or a port mapping, where the node listens.
+func (h host) local(listen string) host {
+	if l, err := net.Listen("tcp", net.JoinHostPort(h.ip, "0")); err == nil {
+		_ = l.Close() // it was only a probe
+		return h
+	}
+	local, err := hostOf(h.name, listen)
+	if err != nil {
+		return h // a custom transport has addresses of its own
+	}
+	local.ip, local.port = cmp.Or(local.ip, "0.0.0.0"), cmp.Or(local.port, h.port)
+	return local
 }
 
 // hostsOf returns the nodes of those names, as far as this one knows where they are.
@@ -81,24 +100,36 @@ func startOnly(cfg *Config, log *slog.Logger) (*server.Server, error) {
 	return startServer(&server.Options{ServerName: "alone", DontListen: true, StoreDir: cfg.onlyFolder()}, cfg, log)
 }
 
-// startMember starts this node's server in a cluster. hosts are those of all servers.
-func startMember(cfg *Config, self host, hosts []host, cluster uint64, log *slog.Logger) (*server.Server, error) {
+// startMember starts this node's server in a cluster. hosts are those of all servers, and listen is
+// the node's ClusterConfig.Listen.
+func startMember(cfg *Config, self host, listen string, hosts []host, cluster uint64, log *slog.Logger) (*server.Server, error) {
 	if ip := net.ParseIP(self.ip); cfg.Credentials == nil && self.ip != "localhost" && (ip == nil || !ip.IsLoopback()) {
 		return nil, errPlain
 	}
-	o := &server.Options{ServerName: self.name, StoreDir: cfg.onlyFolder(), Host: self.ip, Port: self.port + cfg.ClientPort}
+	bind := self
+	if cfg.Credentials != nil {
+		bind = self.local(listen)
+	}
+	o := &server.Options{ServerName: self.name, StoreDir: cfg.onlyFolder(), Host: bind.ip, Port: bind.port + cfg.ClientPort}
+	if bind != self {
+		o.ClientAdvertise = self.at(cfg.ClientPort)
+	}
 	if cfg.Credentials != nil {
 		o.TLSConfig, o.TLSVerify, o.TLSTimeout = forClients(cfg.Credentials), true, tlsSeconds
 	}
 	if len(hosts) > 1 {
 		o.StoreDir = cfg.folderOf(cluster)
-		o.Cluster = server.ClusterOpts{Name: cfg.Name, Host: self.ip, Port: self.port + cfg.RoutePort}
+		// By default, a silent route stays open for 90 s, and requests are sent into it.
+		o.Cluster = server.ClusterOpts{Name: cfg.Name, Host: bind.ip, Port: bind.port + cfg.RoutePort, PingInterval: 2 * pingEvery, MaxPingsOut: maxPingsOut}
+		if bind != self {
+			o.Cluster.Advertise = self.at(cfg.RoutePort)
+		}
 		if cfg.Credentials != nil {
 			o.Cluster.TLSConfig, o.Cluster.TLSTimeout = forServer(cfg.Credentials), tlsSeconds
 		}
 		for _, h := range hosts {
 			if h != self {
-				o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: net.JoinHostPort(h.ip, strconv.Itoa(h.port+cfg.RoutePort))})
+				o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: h.at(cfg.RoutePort)})
 			}
 		}
 	}
@@ -114,9 +145,9 @@ const (
 
 func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Server, error) {
 	o.JetStream, o.NoSigs, o.NoLog, o.SyncAlways = true, true, true, !cfg.SyncLater
-	// Letters, dead ones and events have bounds of their own. While a server takes another one's place, both
-	// have a share of this one, and a change that finds no room leaves the servers with different streams.
-	o.JetStreamMaxStore = 16 * cfg.MaxBytes
+	// Each stream has a limit of its own. This one must never apply: a server does not load streams whose
+	// limits exceed it, as after Config.MaxBytes was lowered.
+	o.JetStreamMaxStore = max(32*cfg.MaxBytes, 1<<46)
 	o.MaxPayload = 1 << 20
 	o.JetStreamLimits.MaxBatchInflightPerStream, o.JetStreamLimits.MaxBatchInflightTotal = maxBatches, maxBatches
 	d := &door{credentials: cfg.Credentials, programs: cfg.Programs}

@@ -5,8 +5,10 @@ package mq
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -19,9 +21,10 @@ import (
 type Status struct {
 	// Reader is the name of this node if it has the reader, else empty, as all the rest.
 	Reader string `json:"reader"`
-	// Waiting is how many letters are stored and not done, or some more: those to an actor in
-	// trouble count as one. Oldest is when the first of them was stored.
+	// Waiting is how many messages are read and not done. Oldest is when the first of them was stored.
+	// Parked is how many of them have waited so long that they were moved out of the main stream.
 	Waiting int       `json:"waiting"`
+	Parked  int       `json:"parked"`
 	Oldest  time.Time `json:"oldest,omitzero"`
 	// InTrouble is how many actors have letters that wait, Troubles the first 100 of them.
 	InTrouble int       `json:"inTrouble"`
@@ -36,41 +39,54 @@ type Trouble struct {
 	Tries  int       `json:"tries"`
 }
 
-// maxTroubles bounds Status.Troubles.
-const maxTroubles = 100
+// The limits of Status.Troubles, which must fit into admin.MaxAnswer.
+const (
+	maxTroubles      = 100
+	maxTroubleReason = 200 // bytes
+)
 
 // Status returns how the queue is. It asks the servers for the oldest letter, and blocks.
 func (q *Queue) Status(ctx context.Context) Status {
 	q.mu.Lock()
-	r, s := q.reader, q.stream
+	r := q.reader
 	q.mu.Unlock()
 	if r == nil || r.ctx.Err() != nil {
 		return Status{}
 	}
 	r.mu.Lock()
-	p := r.postman
+	d := r.delivery
 	r.mu.Unlock()
 	out := Status{Reader: q.node.Name()}
-	if p == nil {
+	if d == nil {
 		return out
 	}
-	troubles := p.Troubles()
+	troubles := d.worker.Troubles()
 	slices.SortFunc(troubles, func(a, b postman.Trouble) int { return cmp.Compare(a.Next, b.Next) })
-	out.Waiting, out.InTrouble = p.Open()+len(troubles), len(troubles)
-	first, _ := p.State()
-	first++
-	for i, t := range troubles {
-		first = min(first, t.Next)
-		if i < maxTroubles {
-			out.Troubles = append(out.Troubles, Trouble{t.To.String(), t.Since, t.Reason, t.Tries})
+	out.InTrouble = len(troubles)
+	for _, t := range troubles[:min(len(troubles), maxTroubles)] {
+		reason := t.Reason
+		if len(reason) > maxTroubleReason {
+			reason = strings.ToValidUTF8(reason[:maxTroubleReason], "") + "..."
 		}
+		out.Troubles = append(out.Troubles, Trouble{t.To.String(), t.Since, reason, t.Tries})
 	}
-	if out.Waiting > 0 && s != nil {
-		if m, err := s.next(ctx, s.name+".*.*.to.>", first); err == nil && m != nil {
-			out.Oldest = m.Time
+	var oldest location
+	if out.Waiting, out.Parked, oldest = d.pending.totals(); out.Waiting > 0 {
+		if m, _ := d.load(ctx, oldest); m != nil { // after an error, the age is left out
+			out.Oldest = time.Unix(0, m.Stored)
 		}
 	}
 	return out
+}
+
+// failing returns an error that describes the receivers whose last delivery failed, or nil.
+func (d *delivery) failing() error {
+	failing := slices.DeleteFunc(d.worker.Troubles(), func(t postman.Trouble) bool { return t.Reason == "" })
+	if len(failing) == 0 {
+		return nil
+	}
+	first := slices.MinFunc(failing, func(a, b postman.Trouble) int { return cmp.Compare(a.Next, b.Next) })
+	return fmt.Errorf("failing receivers: %d; the first is %v: %s", len(failing), first.To, first.Reason)
 }
 
 // Server is one of the servers that keep the letters.
@@ -89,15 +105,22 @@ func (q *Queue) Servers(ctx context.Context) ([]Server, error) {
 		return nil, err
 	}
 	var list []Server
-	for _, stream := range []jetstream.Stream{s.letters, s.dead, s.events} {
-		info, err := stream.Info(ctx)
+	for _, suffix := range suffixes() {
+		stream, err := s.js.Stream(ctx, s.name+suffix)
+		if errors.Is(err, jetstream.ErrStreamNotFound) && (suffix == parkedSuffix || suffix == historySuffix) {
+			continue
+		}
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
 		}
+		info := stream.CachedInfo()
 		if info.Cluster == nil {
-			return []Server{{q.here().nc.ConnectedServerName(), true}}, nil
+			return []Server{{s.js.Conn().ConnectedServerName(), true}}, nil
 		}
-		peers := append([]*jetstream.PeerInfo{{Name: info.Cluster.Leader, Current: info.Cluster.Leader != ""}}, info.Cluster.Replicas...)
+		if info.Cluster.Leader == "" {
+			return nil, fmt.Errorf("%w: stream %s has no leader", ErrNotReady, info.Config.Name)
+		}
+		peers := append([]*jetstream.PeerInfo{{Name: info.Cluster.Leader, Current: true}}, info.Cluster.Replicas...)
 		for _, p := range peers {
 			i := slices.IndexFunc(list, func(s Server) bool { return s.Name == p.Name })
 			if i < 0 {

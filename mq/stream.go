@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,11 +17,12 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/orm"
 )
 
 // stream is the letters in the queue's servers, as a node has found them.
 type stream struct {
+	cfg     *Config
 	name    string
 	js      jetstream.JetStream
 	letters jetstream.Stream
@@ -34,13 +36,11 @@ type stream struct {
 	together bool
 	// timeout bounds one request to the servers.
 	timeout time.Duration
+	// maxData bounds the data of a message, in bytes.
+	maxData int
+	// kindNames is orm.DB.KindNames.
+	kindNames func(kind string) (current, former string)
 }
-
-// What the names of the other streams end with.
-const (
-	deadSuffix   = "_dead"
-	eventsSuffix = "_events"
-)
 
 // The keys of the stream's metadata.
 const (
@@ -64,111 +64,44 @@ const (
 	headerExpectedSubject = "Nats-Expected-Last-Subject-Sequence-Subject"
 )
 
-func openStream(ctx context.Context, js jetstream.JetStream, cfg *Config, replicas int) (*stream, error) {
+// openStream opens the streams that senders and workers need. replicas is as in openOrCreate.
+func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, replicas int) (*stream, error) {
+	cfg := &q.cfg
 	ctx, cancel := context.WithTimeout(ctx, 2*cfg.requestTimeout)
 	defer cancel()
-	s := &stream{name: cfg.Name, js: js, timeout: cfg.requestTimeout}
-	counts := []int{replicas}
-	if replicas == replicasOwn {
-		counts = []int{3, 1} // what they can
+	s := &stream{
+		cfg: cfg, name: cfg.Name, js: js, timeout: cfg.requestTimeout, maxData: int(js.Conn().MaxPayload()) - headerRoom,
+		kindNames: func(kind string) (string, string) { return kind, kind },
 	}
-	open := func(c jetstream.StreamConfig) (jetstream.Stream, error) {
-		there, err := js.Stream(ctx, c.Name)
-		if err == nil || !errors.Is(err, jetstream.ErrStreamNotFound) {
-			return there, err
-		}
-		if replicas == replicasNone {
-			return nil, err
-		}
-		for _, n := range counts {
-			c.Replicas = n
-			_, err = js.CreateStream(ctx, c)
-			if err == nil || errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
-				return js.Stream(ctx, c.Name) // several nodes may make it at once: one of them has
-			}
-			if !hasFewerCopies(err) {
-				break
-			}
-		}
-		if isRefused(err, noPeers) {
-			err = fmt.Errorf("%w: %w", errTooFew, err)
-		}
-		return nil, err
+	if db, ok := troupe.Service[*orm.DB](q.node); ok {
+		s.kindNames = db.KindNames
+	}
+	if s.maxData < orm.MaxLetterBytes {
+		return nil, fmt.Errorf("%w: the server's limit is %d bytes", nats.ErrMaxPayload, js.Conn().MaxPayload())
 	}
 	var err error
-	s.letters, err = open(jetstream.StreamConfig{
-		Name: cfg.Name, Subjects: []string{cfg.Name + ".>"}, Discard: jetstream.DiscardNew, MaxBytes: cfg.MaxBytes,
-		Duplicates:         cfg.Keep, // of letters from outside, see As
-		AllowAtomicPublish: true,     // servers that are too old for that leave it out
-		Metadata:           map[string]string{metaEra: strconv.FormatInt(time.Now().UnixMicro(), 10)},
-	})
-	if err != nil {
-		return nil, fmt.Errorf("stream %s: %w", cfg.Name, err)
-	}
-	s.dead, err = open(jetstream.StreamConfig{
-		Name: cfg.Name + deadSuffix, Subjects: []string{cfg.Name + "_dead.>"}, Discard: jetstream.DiscardNew, MaxBytes: cfg.MaxBytes / 4, MaxAge: cfg.KeepDead,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("stream %s_dead: %w", cfg.Name, err)
-	}
-	// Events are copied, so that letters can be forgotten before all who listen have come back.
-	s.events, err = open(jetstream.StreamConfig{
-		Name: cfg.Name + eventsSuffix, Sources: []*jetstream.StreamSource{{Name: cfg.Name, FilterSubject: cfg.Name + ".*.*.event.*"}},
-		Discard: jetstream.DiscardOld, MaxBytes: cfg.MaxBytes / 4, MaxAge: cfg.KeepEvents,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("stream %s_events: %w", cfg.Name, err)
-	}
-	if replicas != replicasNone {
-		if err := s.serve(ctx, cfg.Programs); err != nil {
-			return nil, err
-		}
+	if s.letters, err = openOrCreate(ctx, js, cfg.streamConfig(""), replicas); err != nil {
+		return nil, err
 	}
 	info := s.letters.CachedInfo()
 	if !slices.Equal(info.Config.Subjects, []string{cfg.Name + ".>"}) {
 		return nil, fmt.Errorf("%w: Config.Name: there is another stream of the name %s", ErrConfig, cfg.Name)
 	}
+	if s.dead, err = openOrCreate(ctx, js, cfg.streamConfig(deadSuffix), replicas); err != nil {
+		return nil, err
+	}
+	if s.events, err = openOrCreate(ctx, js, cfg.streamConfig(eventsSuffix), replicas); err != nil {
+		return nil, err
+	}
+	if replicas != replicasNone {
+		if err := q.servePrograms(ctx, s); err != nil {
+			return nil, err
+		}
+	}
 	s.together = info.Config.AllowAtomicPublish && info.Config.Replicas > 1
 	s.era = eraOf(info)
 	s.begin, _ = strconv.ParseUint(info.Config.Metadata[metaBegin], 10, 64) // 0 if it is missing
 	return s, nil
-}
-
-// errTooFew: a stream keeps the number of copies that it was made with, so it is not made before there is
-// a server for each.
-var errTooFew = errors.New("a cluster needs three servers with JetStream and room for the letters, and has not as many yet")
-
-// noPeers is the code of an error: a cluster has, or knows as yet, too few servers for the copies.
-const noPeers = 10005
-
-// hasFewerCopies reports whether servers have refused a stream because of its copies, and always will: there is
-// one server by itself, or the account may not have so much.
-func hasFewerCopies(err error) bool {
-	const noCluster, noSuchLimits, noStorage = 10074, 10120, 10047
-	return isRefused(err, noCluster, noSuchLimits, noStorage)
-}
-
-// isRefused reports whether an error is the servers' answer, with one of the codes.
-func isRefused(err error, codes ...jetstream.ErrorCode) bool {
-	var refused *jetstream.APIError
-	return errors.As(err, &refused) && slices.Contains(codes, refused.ErrorCode)
-}
-
-// serve makes the consumers of programs.
-func (s *stream) serve(ctx context.Context, programs map[string]Program) error {
-	for name, p := range programs {
-		c := jetstream.ConsumerConfig{Durable: part(name), DeliverPolicy: jetstream.DeliverNewPolicy, AckPolicy: jetstream.AckExplicitPolicy, AckWait: workTime}
-		for _, event := range p.Events {
-			c.FilterSubjects = append(c.FilterSubjects, s.name+".*.*.event."+event)
-		}
-		if len(c.FilterSubjects) == 0 {
-			continue
-		}
-		if _, err := s.events.CreateOrUpdateConsumer(ctx, c); err != nil {
-			return fmt.Errorf("consumer %s: %w", name, err)
-		}
-	}
-	return nil
 }
 
 // eraOf returns when a stream was made, or began anew.
@@ -194,7 +127,7 @@ func (s *stream) state(ctx context.Context) (jetstream.StreamState, int64, error
 }
 
 // errEra: a new one has begun.
-var errEra = errors.New("the stream was made anew")
+var errEra = errors.New("the stream was recreated")
 
 // note changes the metadata of the stream.
 func (s *stream) note(ctx context.Context, values map[string]uint64) error {
@@ -207,6 +140,9 @@ func (s *stream) note(ctx context.Context, values map[string]uint64) error {
 		c.Metadata = make(map[string]string)
 	}
 	for key, value := range values {
+		if old, _ := strconv.ParseUint(c.Metadata[key], 10, 64); key == metaForgotten {
+			value = max(value, old)
+		}
 		c.Metadata[key] = strconv.FormatUint(value, 10)
 	}
 	_, err = s.js.UpdateStream(ctx, c)
@@ -264,102 +200,93 @@ func isBehind(err error) bool {
 	return isRefused(err, jetstream.JSErrCodeStreamWrongLastSequence, jetstream.JSErrCodeStreamWrongLastSequenceConstant)
 }
 
-// last returns the sender's last letter, its number and time, and where it lies; 0 if there is
-// none.
-func (s *stream) last(ctx context.Context, sender string) (troupe.Letter, uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+// last returns the number and time of a sender's last message, and seq, the sequence number of the
+// last message under its address, which is 0 if there is none. known is that of one of its messages.
+func (s *stream) last(ctx context.Context, sender string, known uint64) (last troupe.Letter, seq uint64, err error) {
+	get, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	m, err := s.letters.GetLastMsgForSubject(ctx, s.name+"."+sender+".>")
+	subject := s.name + "." + sender + ".>"
+	m, err := s.letters.GetLastMsgForSubject(get, subject)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return troupe.Letter{}, 0, nil
+		return last, 0, nil
 	}
 	if err != nil {
-		return troupe.Letter{}, 0, err
+		return last, 0, err
 	}
-	number, _ := strconv.ParseUint(m.Header.Get(headerNumber), 10, 64) // a program's letters have none
-	at, _ := strconv.ParseInt(m.Header.Get(headerAt), 10, 64)
-	return troupe.Letter{Number: number, At: at}, m.Sequence, nil
+	seq = m.Sequence
+	if r := recordOf(m); r.Number != 0 {
+		return troupe.Letter{Number: r.Number, At: r.At}, seq, nil
+	}
+	// A program, or a role of Queue.As, has the same name as the actor.
+	for from := min(known, seq); from < seq; from = m.Sequence + 1 {
+		if m, err = s.nextIn(ctx, s.letters, subject, from); m == nil {
+			break
+		}
+		if r := recordOf(m); r.Number != 0 {
+			last = troupe.Letter{Number: r.Number, At: r.At}
+		}
+	}
+	return last, seq, err
 }
 
-// letterOf reads a letter. With an error, it is one that nobody can take in.
-func (s *stream) letterOf(subject string, header nats.Header, seq uint64, stored time.Time, data []byte) (postman.Letter, error) {
-	from, to, method, err := parseLetter(subject)
-	return postman.Letter{To: to, Stored: stored, Arrival: troupe.Arrival{
-		At: troupe.Mark{Era: s.era, Seq: seq}, From: from, Method: method, Args: data, JSON: header.Get(headerType) == typeJSON,
-	}}, err
-}
-
-// subjectTo matches the letters for one actor.
-func (s *stream) subjectTo(to troupe.Ref) string { return s.name + ".*.*.to." + address(to) + ".*" }
-
-// next returns the first letter with such a subject from a place on, nil if there is none.
-func (s *stream) next(ctx context.Context, subject string, from uint64) (*jetstream.RawStreamMsg, error) {
+// get returns a message by its sequence number, nil if the server does not have it.
+func (s *stream) get(ctx context.Context, in jetstream.Stream, seq uint64) (*jetstream.RawStreamMsg, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	m, err := s.letters.GetMsg(ctx, max(from, 1), jetstream.WithGetMsgSubject(subject))
+	m, err := in.GetMsg(ctx, seq)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
 		return nil, nil
 	}
 	return m, err
 }
 
-// errLags: the server that answers does not have all letters yet: it has just begun to lead.
-var errLags = errors.New("the server that answers lags behind")
-
-// fetch reads letters for one actor again, from a place on. None means that there are none up to last.
-func (s *stream) fetch(ctx context.Context, to troupe.Ref, from, last uint64, limit int) ([]postman.Letter, error) {
-	var found []postman.Letter
-	for len(found) < limit {
-		m, err := s.next(ctx, s.subjectTo(to), from)
-		if m == nil && err == nil && len(found) == 0 {
-			m, err = s.nextOf(ctx, s.subjectTo(to), from, last)
-		}
-		if m == nil || err != nil {
-			if len(found) > 0 {
-				err = nil // those first
-			}
-			return found, err
-		}
-		if l, err := s.letterOf(m.Subject, m.Header, m.Sequence, m.Time, m.Data); err == nil {
-			found = append(found, l)
-		}
-		from = m.Sequence + 1
-	}
-	return found, nil
-}
-
-// nextOf is next by a server that has all letters up to last: one that begins to lead finds none of
-// those that it is about to read from its log. It fails if it cannot know that.
-func (s *stream) nextOf(ctx context.Context, subject string, from, last uint64) (*jetstream.RawStreamMsg, error) {
-	before, err := s.leader(ctx, last)
-	if err != nil {
-		return nil, err
-	}
-	m, err := s.next(ctx, subject, from)
-	if m != nil || err != nil {
-		return m, err
-	}
-	after, err := s.leader(ctx, last)
-	if err == nil && after != before {
-		err = errLags // another one may have answered in between
-	}
-	return nil, err
-}
-
-// leader returns the name of the server that answers. It fails if that has not all letters up to last.
-func (s *stream) leader(ctx context.Context, last uint64) (string, error) {
+func (s *stream) purge(ctx context.Context, in jetstream.Stream, options ...jetstream.StreamPurgeOpt) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	info, err := s.letters.Info(ctx)
+	return in.Purge(ctx, options...)
+}
+
+// errLags: the server that answers does not have all messages yet: it has just become the leader.
+var errLags = errors.New("the server that answers lags behind")
+
+// confirmMissing returns nil if a message is missing at a leader that has applied its log beyond it.
+func (s *stream) confirmMissing(ctx context.Context, in jetstream.Stream, seq uint64) error {
+	before, err := leaderOf(ctx, in, seq)
+	if err != nil {
+		return err
+	}
+	m, err := s.get(ctx, in, seq)
+	if err != nil {
+		return err
+	}
+	after, err := leaderOf(ctx, in, seq)
+	if err == nil && (m != nil || after != before) { // another leader may have answered in between
+		err = errLags
+	}
+	return err
+}
+
+// leaderOf returns the name of the server that answers. It fails if that lacks messages up to last.
+func leaderOf(ctx context.Context, in jetstream.Stream, last uint64) (string, error) {
+	info, err := in.Info(ctx)
 	switch {
 	case err != nil:
 		return "", err
-	case eraOf(info) != s.era:
-		return "", errEra
 	case info.State.LastSeq < last:
 		return "", errLags
 	case info.Cluster == nil:
 		return "", nil
 	}
 	return info.Cluster.Leader, nil
+}
+
+// isJSON reports whether the headers say that a message is JSON, however the sender has spelled that.
+func isJSON(header nats.Header) bool {
+	for key, values := range header {
+		if strings.EqualFold(key, headerType) && len(values) > 0 {
+			media, _, _ := strings.Cut(values[0], ";")
+			return strings.EqualFold(strings.TrimSpace(media), typeJSON)
+		}
+	}
+	return false
 }

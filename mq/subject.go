@@ -3,9 +3,12 @@
 package mq
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
 )
@@ -74,6 +77,60 @@ func address(ref troupe.Ref) string {
 	return part(ref.Kind) + "." + strconv.FormatInt(ref.ID, 10)
 }
 
+// senderAddress is address for a sender. Actors that live on one node have its name in their kind.
+func senderAddress(ref troupe.Ref) string {
+	if ref.Node != "" {
+		return part(ref.Kind) + "==" + address(troupe.Ref{Kind: ref.Node, ID: ref.ID, Name: ref.Name})
+	}
+	return address(ref)
+}
+
+// maxLabel bounds the text that label keeps, in bytes.
+const maxLabel = 200
+
+// label is part for text of any length and any bytes, such as the id of Queue.As. Text that is too
+// long or not UTF-8 is replaced by its beginning and a hash, after "==", which part never writes.
+func label(text string) string {
+	if len(text) <= maxLabel && utf8.ValidString(text) {
+		return part(text)
+	}
+	return part(strings.ToValidUTF8(text[:min(len(text), 32)], "")) + "==" + digest(text)
+}
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:16])
+}
+
+// class says what a message of the main stream is.
+type class int
+
+const (
+	classLetter   class = iota // a message to an actor, or an invalid one
+	classEvent                 // NAME.kind.key.event.name
+	classInternal              // see restored.go
+)
+
+func classOf(subject string) class {
+	switch strings.Count(subject, ".") {
+	case 3:
+		if _, rest, _ := strings.Cut(subject, "."); "."+rest == witnessSubject || "."+rest == barrierSubject || strings.HasSuffix(rest, sentSuffix) {
+			return classInternal
+		}
+	case 4:
+		if strings.Split(subject, ".")[3] == "event" {
+			return classEvent
+		}
+	}
+	return classLetter
+}
+
+// isToSender reports whether a valid subject of a message to an actor has the same sender and receiver.
+func isToSender(subject string) bool {
+	parts := strings.Split(subject, ".")
+	return parts[1] == parts[4] && parts[2] == parts[5]
+}
+
 // parseAddress is the reverse of address.
 func parseAddress(kind, key string) (troupe.Ref, error) {
 	kind, err := unpart(kind)
@@ -121,14 +178,19 @@ func senderOf(subject string) (troupe.Ref, error) {
 	if len(parts) < 4 {
 		return troupe.Ref{}, fmt.Errorf("%q has no sender", subject)
 	}
-	return parseAddress(parts[1], parts[2])
+	kind, node, local := strings.Cut(parts[1], "==")
+	ref, err := parseAddress(kind, parts[2])
+	if local && err == nil {
+		ref.Node, err = unpart(node)
+	}
+	return ref, err
 }
 
 // parseLetter returns whose letter a subject is, and for whom.
 func parseLetter(subject string) (from string, to troupe.Ref, method string, err error) {
 	parts := strings.Split(subject, ".") // game.player.1.to.mailbox.7.Deliver
 	if len(parts) != 7 || parts[3] != "to" {
-		return subject, to, "", fmt.Errorf("%q is no letter's subject: want NAME.kind.key.to.kind.key.Handler", subject)
+		return subject, to, "", fmt.Errorf("%.200q is no message's subject: want NAME.kind.key.to.kind.key.Handler or NAME.kind.key.event.name", subject)
 	}
 	from = parts[1] + "/" + parts[2]
 	if to, err = parseAddress(parts[4], parts[5]); err == nil {

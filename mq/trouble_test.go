@@ -224,11 +224,9 @@ func TestLaggingLeader(t *testing.T) {
 	m, err := s.js.Publish(t.Context(), "game.shop.eu1.to.box.2.Take", []byte("{}"))
 	require.NoError(t, err)
 	lags := &lagging{Stream: s.letters, behind: 1}
-	slow := &stream{name: s.name, js: s.js, letters: lags, era: s.era, timeout: s.timeout}
-	found, err := slow.fetch(t.Context(), troupe.ID("box", 2), 1, m.Sequence, 10)
-	require.NoError(t, err)
-	require.Len(t, found, 1)
-	lags.behind, lags.leader = 2, "a" // others lead in between
-	_, err = slow.fetch(t.Context(), troupe.ID("box", 2), 1, m.Sequence, 10)
-	require.ErrorIs(t, err, errLags)
+	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence+1000), errLags)
+	require.NoError(t, s.confirmMissing(t.Context(), lags, m.Sequence))
+	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence), errLags, "it is there by now")
+	lags.behind, lags.leader = 1, "a" // others lead in between
+	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence), errLags)
 }

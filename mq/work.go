@@ -3,16 +3,18 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"runtime/debug"
-	"strings"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
 )
 
 // The bounds of work.
@@ -22,21 +24,25 @@ const (
 	// workTime is how long a function may take before its event is given to another one.
 	workTime = 30 * time.Second
 	workMax  = 5 * time.Minute // between tries of a failing event
+	// fetchTime bounds one request for events, so that a worker leaves a silent server.
+	fetchTime = 4 * time.Second
 )
 
-// Work calls do for each event of that name, of any actor: once on some node that works for
-// group, at least. It may come again after an error, a crash or 30 s, and in any order; after
-// Config.Tries errors it is given up, and logged. Events since the first Work of that group
-// count. name and group are letters, digits, '-' and '_'.
+// Work joins a consumer group: it calls do for events of that name, from any actor. Each event is
+// handled at least once by some node of the group, in any order, at most 16 at a time on a node. An
+// event comes again after an error, a crash or 30 s. After Config.Tries errors it becomes a dead letter.
 //
-// It returns at once; the work ends with Stop.
+// The group gets all events that are published after its first call of Work, also if the queue is not
+// available yet. name and group consist of a-z, A-Z, 0-9, '-' and '_'; name has at most
+// troupe.MaxEventName bytes. Members of the event's JSON that T lacks are ignored.
+//
+// Work returns at once, and fails with ErrConfig only. The work ends with Stop.
 func Work[T any](q *Queue, group, name string, do func(ctx context.Context, event T) error) error {
-	for _, word := range []string{group, name} {
-		if word == "" || strings.Trim(word, wordLetters) != "" {
-			return fmt.Errorf("%w: work on %q for %q: want letters, digits, '-' and '_'", ErrConfig, name, group)
-		}
+	if err := checkGroup(group, name); err != nil {
+		return err
 	}
-	handle := func(ctx context.Context, data []byte) (err error) {
+	w := &worker{q: q, group: group, event: name, since: time.Now(), slots: make(chan struct{}, workAtOnce)}
+	w.do = func(ctx context.Context, data []byte) (err error) {
 		defer func() {
 			if v := recover(); v != nil {
 				q.log.Error("mq: panic in work", "event", name, "group", group, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
@@ -49,78 +55,124 @@ func Work[T any](q *Queue, group, name string, do func(ctx context.Context, even
 		}
 		return do(ctx, event)
 	}
-	q.done.Go(func() {
-		for q.ctx.Err() == nil {
-			s, err := q.open(q.ctx)
-			if err == nil {
-				err = q.work(s, group, name, handle)
-				q.lost(s)
-			}
-			if q.ctx.Err() == nil && !errors.Is(err, ErrNotReady) {
-				q.log.Info("mq: work begins anew", "event", name, "group", group, "err", err)
-			}
-			sleep(q.ctx, nil, readLater)
-		}
-	})
+	q.done.Go(w.run)
 	return nil
 }
 
-const wordLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+func checkGroup(group, event string) error {
+	if err := cmp.Or(checkWord(group, math.MaxInt), checkWord(event, troupe.MaxEventName)); err != nil {
+		return fmt.Errorf("%w: group or event name: %w", ErrConfig, err)
+	}
+	return nil
+}
 
-// work handles events until something goes wrong.
-func (q *Queue) work(s *stream, group, name string, do func(context.Context, []byte) error) error {
-	consumer, err := s.events.CreateOrUpdateConsumer(q.ctx, jetstream.ConsumerConfig{
-		Durable: group + "-" + name, FilterSubject: s.name + ".*.*.event." + name, DeliverPolicy: jetstream.DeliverNewPolicy,
-		AckPolicy: jetstream.AckExplicitPolicy, AckWait: workTime,
-	})
-	if err != nil {
-		return err
-	}
-	messages, err := consumer.Messages(jetstream.PullMaxMessages(workAtOnce))
-	if err != nil {
-		return err
-	}
-	defer messages.Stop()
-	defer context.AfterFunc(q.ctx, messages.Stop)()
-	slots := make(chan struct{}, workAtOnce)
-	defer func() {
-		for range workAtOnce { // those under way
-			slots <- struct{}{}
-		}
-	}()
-	for {
-		m, err := messages.Next(jetstream.NextMaxWait(idleMax))
-		if errors.Is(err, nats.ErrTimeout) {
+// worker is one call of Work.
+type worker struct {
+	q            *Queue
+	group, event string
+	since        time.Time
+	do           func(context.Context, []byte) error
+	slots        chan struct{} // one for each event that is requested or being handled
+}
+
+func (w *worker) run() {
+	q := w.q
+	for q.ctx.Err() == nil {
+		s, err := q.open(q.ctx)
+		if err != nil {
+			sleep(q.ctx, nil, readAgain)
 			continue
 		}
-		if err != nil {
-			return err
+		err = w.consume(s)
+		if errors.Is(err, jetstream.ErrStreamNotFound) {
+			q.lost(s)
 		}
-		slots <- struct{}{}
-		go func() {
-			defer func() { <-slots }()
-			q.workOn(m, group, name, do)
-		}()
+		if sleep(q.ctx, nil, readLater) {
+			q.problems.report(faultConsumer, fmt.Errorf("group %.100s, event %.100s: %w", w.group, w.event, err))
+		}
 	}
 }
 
-// workOn handles one event, and says how that went. Without an answer it comes again.
-func (q *Queue) workOn(m jetstream.Msg, group, name string, do func(context.Context, []byte) error) {
-	ctx, cancel := context.WithTimeout(q.ctx, workTime)
+// consume handles events until something goes wrong. It requests only as many as it has free slots,
+// because the server's workTime runs from delivery.
+func (w *worker) consume(s *stream) error {
+	ctx := w.q.ctx
+	consumer, name, err := s.findGroup(ctx, w.group, w.event)
+	if consumer == nil && err == nil {
+		consumer, err = s.createConsumer(ctx, jetstream.ConsumerConfig{Durable: name, FilterSubject: s.eventFilter(w.event)}, w.since)
+	}
+	for err == nil {
+		select {
+		case w.slots <- struct{}{}:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		free := 1 + cap(w.slots) - len(w.slots) // only this goroutine takes slots
+		for range free - 1 {
+			w.slots <- struct{}{}
+		}
+		var got int
+		got, err = s.fetchEvents(ctx, consumer, free, fetchTime, func(m jetstream.Msg) {
+			w.q.done.Go(func() {
+				defer func() { <-w.slots }()
+				w.handle(s, name, m)
+			})
+		})
+		for range free - got {
+			<-w.slots
+		}
+		if got == 0 && err == nil { // requests to a consumer that was lost may go unanswered
+			_, err = consumer.Info(ctx)
+		}
+	}
+	return err
+}
+
+// fetchEvents calls got for at most limit events as they arrive within wait, and returns their number.
+func (s *stream) fetchEvents(ctx context.Context, from jetstream.Consumer, limit int, wait time.Duration, got func(jetstream.Msg)) (n int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	err := do(ctx, m.Data())
+	batch, err := from.Fetch(limit, jetstream.FetchContext(ctx))
+	if err != nil {
+		return 0, err
+	}
+	for m := range batch.Messages() {
+		got(m)
+		n++
+	}
+	if err := batch.Error(); !errors.Is(err, context.DeadlineExceeded) {
+		return n, err
+	}
+	return n, nil
+}
+
+// handle runs the function for one event and acknowledges it. If an acknowledgement is lost, the event
+// comes again.
+func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
+	q := w.q
+	var err error
+	if isFor(m, consumer) {
+		ctx, cancel := context.WithTimeout(q.ctx, workTime)
+		err = w.do(ctx, m.Data())
+		cancel()
+	}
 	if err == nil {
 		_ = m.Ack()
 		return
 	}
-	tries := uint64(1)
+	tries := 1
 	if meta, metaErr := m.Metadata(); metaErr == nil {
-		tries = meta.NumDelivered
+		tries = int(meta.NumDelivered)
 	}
-	if tries >= uint64(q.cfg.Tries) {
-		q.log.Error("mq: an event was given up", "event", name, "group", group, "from", m.Subject(), "tries", tries, "err", err)
-		_ = m.TermWithReason("given up")
+	if tries >= q.cfg.Tries && q.ctx.Err() == nil && q.hasRoomForEvents(q.ctx, s) == nil && q.buryEvent(q.ctx, s, consumer, m, err.Error()) == nil {
+		q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err)
 		return
 	}
 	_ = m.NakWithDelay(min(100*time.Millisecond<<min(tries-1, 16), workMax))
+}
+
+// isFor reports false for an event that was sent again for another consumer.
+func isFor(m jetstream.Msg, consumer string) bool {
+	only := m.Headers().Get(headerConsumer)
+	return only == "" || only == consumer
 }

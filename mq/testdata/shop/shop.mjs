@@ -20,8 +20,9 @@ console.log("open");
 
 for await (const purchase of await purchases.consume()) {
   const { Buyer, Item } = purchase.json();
-  await js.publish(`game.shop.eu1.to.box.${Buyer}.Take`, JSON.stringify({ text: `item ${Item}` }), {
-    msgID: `purchase ${purchase.seq}`, // sent again, it is taken in once
+  const subject = `game.shop.eu1.to.box.${Buyer}.Take`;
+  await js.publish(subject, JSON.stringify({ text: `item ${Item}` }), {
+    msgID: `shop ${subject} purchase ${purchase.seq}`, // all programs share one set of ids
     headers: asJSON,
   });
   purchase.ack();

@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: MIT
+
+// Delivery: reads the main stream in order and gives each message to the delivery worker.
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
+)
+
+// delivery is the reader's work on one stream, until that is lost or the connection is replaced.
+type delivery struct {
+	r       *reading
+	s       *stream
+	worker  *postman.Postman
+	pending pending
+	// dead has the messages that an earlier reader dead-lettered. Constant.
+	dead map[uint64]bool
+	// indexed is closed when pending has the messages that an earlier reader set aside.
+	indexed chan struct{}
+	// head is the last message that is either done or in pending.
+	head atomic.Uint64
+	// parked is the parked stream, once a message is parked.
+	parked atomic.Pointer[jetstream.Stream]
+}
+
+// offsets says which messages were pending when a reader saved its state.
+type offsets struct {
+	floor uint64
+	late  map[troupe.Ref]uint64 // the first pending message of each receiver that was set aside
+	first uint64                // no message before it was pending
+}
+
+func (s *stream) offsetsOf(data *ReaderData) offsets {
+	o := offsets{floor: data.Floor, late: make(map[troupe.Ref]uint64, len(data.Late)), first: data.Floor + 1}
+	for _, place := range data.Late {
+		place.To.Kind, _ = s.kindNames(place.To.Kind)
+		lower(o.late, place.To, place.Next)
+		o.first = min(o.first, place.Next)
+	}
+	return o
+}
+
+func lower(m map[troupe.Ref]uint64, to troupe.Ref, seq uint64) {
+	if old, ok := m[to]; !ok || seq < old {
+		m[to] = seq
+	}
+}
+
+func (o *offsets) isPending(l *postman.Letter) bool {
+	next, late := o.late[l.To]
+	return l.At.Seq > o.floor || late && l.At.Seq >= next
+}
+
+// newDelivery resumes at a reader's saved state. The caller closes the worker.
+func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*delivery, error) {
+	d := &delivery{r: r, s: s, indexed: make(chan struct{})}
+	state, _, err := s.state(r.ctx)
+	if err != nil {
+		return nil, err
+	}
+	if d.dead, err = s.deadSince(r.ctx, data); err != nil {
+		return nil, err
+	}
+	late := maps.Clone(saved.late)
+	if saved.first < state.FirstSeq {
+		err := s.scanParked(r.ctx, true, func(m *record) error {
+			if l := s.letterOf(m); m.Seq < state.FirstSeq && saved.isPending(&l) {
+				d.pending.add(l.To, location{m.Seq, m.parked})
+				lower(late, l.To, m.Seq)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	places := make([]postman.Place, 0, len(late))
+	for to, next := range late {
+		places = append(places, postman.Place{To: to, Next: next})
+	}
+	d.head.Store(max(saved.floor, max(state.FirstSeq, 1)-1))
+	q := r.q
+	d.worker = postman.New(postman.Config{
+		HandOver: func(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (troupe.Taken, error) {
+			return troupe.DeliverLetters(ctx, q.node, to, letters)
+		},
+		Fetch: d.fetch, Bury: d.bury, Taken: d.taken, Logger: q.log,
+		Tries: q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: q.cfg.GiveUp,
+	}, s.era, d.head.Load(), places)
+	return d, nil
+}
+
+// index adds the messages of the main stream that an earlier reader set aside to pending. Other
+// receivers do not wait for it. It reports false if ctx has ended first.
+func (d *delivery) index(ctx context.Context, saved offsets) bool {
+	for {
+		err := d.s.scan(ctx, d.s.letters, jetstream.ConsumerConfig{OptStartSeq: saved.first, HeadersOnly: true}, saved.floor, func(m *jetstream.RawStreamMsg) error {
+			if classOf(m.Subject) != classLetter {
+				return nil
+			}
+			if l := d.s.letterOf(recordOf(m)); saved.isPending(&l) {
+				d.pending.add(l.To, location{seq: m.Sequence})
+			}
+			return nil
+		})
+		if err == nil {
+			close(d.indexed)
+			return true
+		}
+		if !sleep(ctx, nil, readLater) {
+			return false
+		}
+		d.r.q.problems.report(faultRead, err)
+	}
+}
+
+// idleAfter is how long no message may come before the reader compares its offset with the stream's
+// end. idleMax bounds the wait for a message that is known to exist.
+const (
+	idleAfter = time.Second
+	idleMax   = 10 * time.Second
+)
+
+// errStalled: the stream has messages that the cursor does not get.
+var errStalled = errors.New("the server does not deliver stored messages")
+
+// read follows the stream from *next on until something goes wrong. If a message that exists does
+// not come within *wait, it doubles that for the next call: the server may only be slow.
+func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) error {
+	cur, err := d.s.openCursor(ctx, d.s.letters, jetstream.ConsumerConfig{OptStartSeq: *next})
+	if err != nil {
+		return err
+	}
+	defer cur.close()
+	d.r.q.problems.set(faultRead, nil)
+	for {
+		m, err := cur.next(*wait)
+		if errors.Is(err, nats.ErrTimeout) {
+			if m, err = d.s.nextIn(ctx, d.s.letters, ">", *next); m != nil {
+				// It may have been stored just now.
+				if m, err = cur.next(*wait / 2); errors.Is(err, nats.ErrTimeout) {
+					*wait = min(2**wait, idleMax)
+					return errStalled
+				}
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if m == nil || m.Sequence < *next {
+			continue
+		}
+		if err := d.accept(ctx, m); err != nil {
+			return err
+		}
+		*next, *wait = m.Sequence+1, idleAfter
+	}
+}
+
+// accept takes over the next message of the stream.
+func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error {
+	switch classOf(m.Subject) {
+	case classInternal:
+		return nil // moving the offset would cause the next one, see witness
+	case classEvent:
+		d.worker.Skip(m.Sequence)
+	case classLetter:
+		l := d.s.letterOf(recordOf(m))
+		l.Skip = d.dead[m.Sequence]
+		if l.Skip && l.Invalid != "" {
+			d.worker.Skip(m.Sequence)
+			break
+		}
+		d.pending.add(l.To, location{seq: m.Sequence})
+		if err := d.worker.Add(ctx, l); err != nil {
+			return err
+		}
+	}
+	d.head.Store(m.Sequence)
+	d.r.saw(m.Sequence, m.Time)
+	return nil
+}
+
+// fetch implements postman.Config.
+func (d *delivery) fetch(ctx context.Context, to troupe.Ref, from, last uint64, limit int) ([]postman.Letter, error) {
+	select {
+	case <-d.indexed:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	d.pending.done(to, max(from, 1)-1)
+	var found []postman.Letter
+	size := 0
+	for _, at := range d.pending.first(to, last, limit) {
+		r, err := d.load(ctx, at)
+		if len(found) > 0 && (r == nil || size > postman.MaxBytes) {
+			break // these first
+		}
+		if err != nil {
+			return nil, err
+		}
+		if r == nil {
+			return nil, d.missing(ctx, to, at)
+		}
+		l := d.s.letterOf(r)
+		l.To, l.Skip, size = to, d.dead[r.Seq], size+len(r.Data)
+		found = append(found, l)
+	}
+	return found, nil
+}
+
+// streamOf returns the stream that has a pending message, and its sequence number there.
+func (d *delivery) streamOf(ctx context.Context, at location) (jetstream.Stream, uint64, error) {
+	if at.parked == 0 {
+		return d.s.letters, at.seq, nil
+	}
+	if parked := d.parked.Load(); parked != nil {
+		return *parked, at.parked, nil
+	}
+	parked, err := d.s.auxiliary(ctx, parkedSuffix, true)
+	if err == nil {
+		d.parked.Store(&parked)
+	}
+	return parked, at.parked, err
+}
+
+// load reads a pending message, nil if the server does not have it.
+func (d *delivery) load(ctx context.Context, at location) (*record, error) {
+	in, seq, err := d.streamOf(ctx, at)
+	if err != nil {
+		return nil, err
+	}
+	m, err := d.s.get(ctx, in, seq)
+	switch {
+	case m == nil:
+		return nil, err
+	case at.parked != 0:
+		return d.s.unpark(m), nil
+	}
+	return recordOf(m), nil
+}
+
+// errMissing: a pending message is not where it was.
+var errMissing = errors.New("the message is not in its stream")
+
+// missing handles a pending message that was not found, and returns an error for the next attempt.
+// Usually it was parked just now, or the server lags. If it was deleted by hand, it is reported and
+// forgotten, so that its receiver does not wait forever.
+func (d *delivery) missing(ctx context.Context, to troupe.Ref, at location) error {
+	in, seq, err := d.streamOf(ctx, at)
+	if err == nil {
+		err = d.s.confirmMissing(ctx, in, seq)
+	}
+	if now, _ := d.pending.find(to, at.seq); err == nil && now == at {
+		d.pending.done(to, at.seq)
+		lost := faultDropped
+		lost.remedy = "do not delete messages from the queue's streams"
+		d.r.q.problems.report(lost, fmt.Errorf("message %d for %v: %w", at.seq, to, errMissing))
+	}
+	return errors.Join(errMissing, err)
+}
+
+// taken implements postman.Config.
+func (d *delivery) taken(letters []postman.Letter) {
+	last := &letters[len(letters)-1]
+	d.pending.done(last.To, last.At.Seq)
+	d.r.q.cfg.Metrics.Taken(len(letters), time.Since(letters[0].Stored))
+}
+
+// bury implements postman.Config.
+func (d *delivery) bury(ctx context.Context, l postman.Letter, why string, tries int) error {
+	err := d.r.q.bury(ctx, d.s, deadLetterOf(&l, why, tries))
+	if l.Invalid != "" && noRoom(err) { // it cannot be retried, and a flood must not fill the queue
+		d.r.q.problems.report(faultDropped, fmt.Errorf("no room for the dead letter of an invalid message from %s: %s", l.From, why))
+		err = nil
+	}
+	if err == nil {
+		d.pending.done(l.To, l.At.Seq)
+	}
+	return err
+}

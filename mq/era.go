@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: MIT
+
+// Eras: detects that the stream was lost or replaced by an old copy (M9).
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// begin finds the place in the stream. One that is new, or has lost its end, begins an era (M9).
+func (r *reading) begin(s *stream) error {
+	data := r.state()
+	if s.era > data.Era {
+		if data.Era != 0 && s.begin == 0 {
+			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", "stream", s.name, "read", data.Read)
+		}
+		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
+		r.set(data)
+	}
+	state, _, err := s.state(r.ctx)
+	if err != nil {
+		return err
+	}
+	old := s.era < data.Era // somebody has put older files in place
+	for looks := 0; !old; looks++ {
+		if old, err = s.isOld(r.ctx, state, data.Read, data.ReadAt); err != nil || !old {
+			return err
+		}
+		if looks < lagLooks && s.letters.CachedInfo().Config.Replicas > 1 { // one that begins to lead may lag
+			old = false
+			if !sleep(r.ctx, nil, readLater) {
+				return r.ctx.Err()
+			}
+			if state, _, err = s.state(r.ctx); err != nil {
+				return err
+			}
+		}
+	}
+	floor, err := s.before(r.ctx, state, data.ReadAt)
+	if err != nil {
+		return err
+	}
+	r.q.log.Error("mq: the servers have an old copy of the stream", "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor)
+	if s.era < data.Era {
+		data.Floor, data.Late = 0, nil // they say nothing about this one
+	}
+	if err := r.buryOld(s, data, floor); err != nil {
+		return err
+	}
+	era := max(uint64(time.Now().UnixMicro()), data.Era+1, s.era+1)
+	if err := s.note(r.ctx, map[string]uint64{metaEra: era, metaBegin: floor}); err != nil {
+		return err
+	}
+	return errEra
+}
+
+// buryOld dead-letters the messages up to end that were pending when the stream lost its end. Offsets
+// of the new era are greater than those of their receivers, which would process them twice.
+func (r *reading) buryOld(s *stream, data ReaderData, end uint64) error {
+	const why = "in doubt: it was on its way when the queue's servers came back with an old copy of their files, and may have arrived"
+	saved := s.offsetsOf(&data)
+	bury := func(m *record) error {
+		if l := s.letterOf(m); classOf(m.Subject) == classLetter && saved.isPending(&l) {
+			return r.q.bury(r.ctx, s, deadLetterOf(&l, why, 0))
+		}
+		return nil
+	}
+	if err := s.scanParked(r.ctx, false, bury); err != nil {
+		return err
+	}
+	return s.scan(r.ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: saved.first}, end, func(m *jetstream.RawStreamMsg) error { return bury(recordOf(m)) })
+}
+
+// isOld reports whether the stream is an old copy of one that had the letter number seq since
+// at, in nanoseconds since 1970.
+func (s *stream) isOld(ctx context.Context, state jetstream.StreamState, seq uint64, at int64) (bool, error) {
+	if at == 0 || state.LastSeq < seq {
+		return at != 0, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	m, err := s.letters.GetMsg(ctx, seq)
+	if errors.Is(err, jetstream.ErrMsgNotFound) {
+		return false, nil // it is forgotten
+	}
+	return err == nil && m.Time.UnixNano() != at, err
+}
+
+// before returns the number of the last letter that the stream got at that time or before, in
+// nanoseconds since 1970.
+func (s *stream) before(ctx context.Context, state jetstream.StreamState, at int64) (uint64, error) {
+	low, high := state.FirstSeq, state.LastSeq+1 // the answer is in [low-1, high)
+	for low < high {
+		middle := low + (high-low)/2
+		get, cancel := context.WithTimeout(ctx, s.timeout)
+		m, err := s.letters.GetMsg(get, middle, jetstream.WithGetMsgSubject(s.name+".>"))
+		cancel()
+		switch {
+		case errors.Is(err, jetstream.ErrMsgNotFound):
+			high = middle
+		case err != nil:
+			return 0, err
+		case m.Time.UnixNano() <= at:
+			low = m.Sequence + 1
+		default:
+			high = middle
+		}
+	}
+	return max(low, 1) - 1, nil
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: MIT
+
+// Lasting faults: each is logged once with its remedy, and shown by the console while it lasts.
+
+package mq
+
+import (
+	"cmp"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe/internal/postman"
+)
+
+// Problem is a lasting fault that needs an operator: its effect, its cause and its remedy.
+type Problem = postman.Problem
+
+// fault is a kind of Problem.
+type fault struct {
+	what string
+	// remedy applies unless remedyFor knows the error.
+	remedy string
+	// after is how long the fault must last to be a problem. The problem ends when the fault was
+	// not reported for lasts; 0 is faultLasts.
+	after, lasts time.Duration
+}
+
+const (
+	faultLasts  = 15 * time.Second
+	checkServer = "check that a majority of the queue's servers runs and is reachable"
+	raiseLimit  = "raise mq.Config.MaxBytes and restart the nodes"
+)
+
+// The faults. Their texts are the headings of "Troubleshooting" in docs/queue.md.
+var (
+	faultHosting     = fault{what: "queue server cannot run on this node", remedy: "correct the cause; messages wait in their senders' outboxes"}
+	faultUnavailable = fault{what: "queue unavailable", remedy: checkServer, after: 20 * time.Second}
+	faultConnection  = fault{what: "NATS connection error", remedy: "check the server's log", lasts: time.Minute}
+	faultSend        = fault{what: "server refuses messages", remedy: checkServer, after: 12 * time.Second, lasts: 10 * time.Second}
+	faultFull        = fault{what: "queue full", remedy: raiseLimit + ", or lower mq.Config.Keep"}
+	faultRead        = fault{what: "delivery stopped", remedy: checkServer, after: 20 * time.Second}
+	faultReceivers   = fault{what: "receivers fail", remedy: "fix the handler or the activation; the queue page lists the actors", after: time.Minute}
+	faultDead        = fault{what: "dead letter cannot be stored", remedy: "retry or discard dead letters, or " + raiseLimit, lasts: 6 * time.Minute}
+	faultPurge       = fault{what: "processed messages cannot be purged", remedy: checkServer, after: 10 * time.Second}
+	faultHistory     = fault{what: "message history is not kept", remedy: "a database restore will lose messages until this is corrected"}
+	faultLimits      = fault{what: "stream settings differ from the configuration", remedy: "check the server's limits", after: 10 * time.Second, lasts: time.Minute}
+	faultConsumer    = fault{what: "consumer unavailable", remedy: checkServer, after: 20 * time.Second}
+	faultProgram     = fault{what: "program has no consumer", remedy: "correct the cause and restart the node", lasts: 24 * time.Hour}
+	faultBehind      = fault{what: "consumer is too far behind", remedy: "start or speed up its workers, or remove it with Queue.RemoveGroup", lasts: time.Hour}
+	faultDropped     = fault{what: "messages dropped", remedy: "discard dead letters, or " + raiseLimit, lasts: time.Hour}
+	faultRestore     = fault{
+		what: "messages lost by a database restore", lasts: 24 * time.Hour,
+		remedy: "ask external programs to send that period again; raise mq.Config.KeepHistory and MaxBytes to cover the age of your backups",
+	}
+)
+
+// The error codes of the server that this package knows.
+const (
+	codeAccountResources = 10002
+	codeNoPeers          = 10005 // the cluster has, or knows so far, too few servers for the replicas
+	codeMaxConsumers     = 10026
+	codeMaxStreams       = 10027
+	codeStorage          = 10047
+	codeNoCluster        = 10074
+	codeStoreFailed      = 10077
+	codeNoLimits         = 10120
+	codeMaxStreamBytes   = 10122
+)
+
+// remedyFor returns what to do about an error of the server, or "" if it is not known.
+func remedyFor(err error) string {
+	text := strings.ToLower(err.Error()) // some errors have no code, or share one
+	switch {
+	case errors.Is(err, errVersion):
+		return "upgrade the NATS servers"
+	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount), errors.Is(err, errNoJetStream):
+		return "enable jetstream on the NATS servers and for the account"
+	case strings.Contains(text, "authorization"), strings.Contains(text, "authentication"):
+		return "put a valid user and password into the addresses of mq.Config.Servers, or check the certificates"
+	case errors.Is(err, nats.ErrPermissionViolation):
+		return "let the NATS user publish to NAME.>, NAME_dead.>, NAME_parked.>, NAME_history.> and $JS.>, and subscribe to _INBOX.>"
+	case strings.Contains(text, "control line"):
+		return "set max_control_line of the NATS servers to 4096 or more"
+	case errors.Is(err, nats.ErrMaxPayload):
+		return "set max_payload of the NATS servers to 1MB or more"
+	case strings.Contains(text, "duplicates window"):
+		return "raise jetstream.limits.duplicate_window of the NATS servers to mq.Config.Keep, or lower Keep"
+	case isRefused(err, codeStorage, codeAccountResources, codeMaxStreamBytes):
+		return "raise max_file_store of the NATS servers and max_file of the account to 3 times mq.Config.MaxBytes per replica, or lower MaxBytes"
+	case isRefused(err, codeNoPeers):
+		return "run a NATS server with JetStream and enough max_file_store for each replica, or set mq.Config.Replicas"
+	case isRefused(err, codeNoLimits, codeNoCluster):
+		return "allow the account that number of replicas, or set mq.Config.Replicas"
+	case isRefused(err, codeMaxStreams, codeMaxConsumers):
+		return "raise max_streams and max_consumers of the account"
+	case errors.Is(err, errParkedFull):
+		return "fix the receivers that the queue page lists, or " + raiseLimit
+	case errors.Is(err, ErrConfig):
+		return "correct the configuration"
+	}
+	return ""
+}
+
+// problems tracks the faults of a node. Any goroutine may call its methods.
+type problems struct {
+	log *slog.Logger
+
+	mu   sync.Mutex
+	open map[problemKey]*problem
+}
+
+// problemKey has the remedy, so that each new reason for a fault is logged.
+type problemKey struct{ what, remedy string }
+
+type problem struct {
+	Problem
+	until  time.Time
+	logged bool
+}
+
+// report records that a fault has occurred, or still lasts.
+func (p *problems) report(f fault, err error) {
+	now, key := time.Now(), problemKey{f.what, cmp.Or(remedyFor(err), f.remedy)}
+	p.mu.Lock()
+	known := p.open[key]
+	if known == nil || now.After(known.until) {
+		known = &problem{Problem: Problem{What: f.what, Remedy: key.remedy, Since: now}}
+		p.open[key] = known
+	}
+	known.Cause, known.until = headerText(err.Error()), now.Add(cmp.Or(f.lasts, faultLasts))
+	log := !known.logged && now.Sub(known.Since) >= f.after
+	known.logged = known.logged || log
+	p.mu.Unlock()
+	if log {
+		p.log.Error("mq: "+f.what, "err", err, "remedy", key.remedy)
+	}
+}
+
+// set is report, or ends the fault if err is nil.
+func (p *problems) set(f fault, err error) {
+	if err != nil {
+		p.report(f, err)
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for key := range p.open {
+		if key.what == f.what {
+			delete(p.open, key)
+		}
+	}
+}
+
+// Problems returns the lasting faults that this node sees, the oldest first. Each was logged once as
+// an error, and the console shows each as a finding. It does not block.
+func (q *Queue) Problems() []Problem {
+	q.problems.mu.Lock()
+	defer q.problems.mu.Unlock()
+	var list []Problem
+	for _, p := range q.problems.open {
+		if p.logged && time.Now().Before(p.until) {
+			list = append(list, p.Problem)
+		}
+	}
+	slices.SortFunc(list, func(a, b Problem) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.What, b.What)) })
+	return list
+}
+
+// isRefused reports whether an error is the server's response: with one of the codes, if any are given.
+func isRefused(err error, codes ...jetstream.ErrorCode) bool {
+	var refused *jetstream.APIError
+	return errors.As(err, &refused) && (len(codes) == 0 || slices.Contains(codes, refused.ErrorCode))
+}
+
+// noRoom reports whether a stream has refused a message because it is full.
+func noRoom(err error) bool { return isRefused(err, codeStoreFailed) }

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MIT
+
+// The stored form of a message, and its validation.
+
+package mq
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// record is a message of the main stream, wherever it is stored now. The history has its fields by
+// name, encoded by gob.
+type record struct {
+	Seq     uint64 // in the main stream
+	Stored  int64  // when the main stream got it, in nanoseconds since 1970
+	Subject string
+	// Number and At are those of troupe.Letter. Both are 0 if the sender is no actor.
+	Number uint64
+	At     int64
+	JSON   bool
+	Data   []byte
+
+	size   int    // of Data, also if that was not read
+	parked uint64 // the sequence number in the parked stream, if it was read from there
+}
+
+func recordOf(m *jetstream.RawStreamMsg) *record {
+	r := &record{Seq: m.Sequence, Stored: m.Time.UnixNano(), Subject: m.Subject, JSON: isJSON(m.Header), Data: m.Data, size: sizeOf(m)}
+	r.Number, _ = strconv.ParseUint(m.Header.Get(headerNumber), 10, 64) // programs send neither header
+	r.At, _ = strconv.ParseInt(m.Header.Get(headerAt), 10, 64)
+	return r
+}
+
+const (
+	// headerRoom is the part of the server's max_payload that messages leave free for the headers of
+	// their parked copy or dead letter.
+	headerRoom = 8 << 10
+	// maxMethod bounds the name of a handler, in bytes.
+	maxMethod = 255
+)
+
+// checkMessage returns why no actor can receive a message, or nil. With these limits, every subject is
+// shorter than the 4,096 bytes at which a server closes the connection.
+func (s *stream) checkMessage(to troupe.Ref, method string, size int) error {
+	switch {
+	case size > s.maxData:
+		return fmt.Errorf("the message has %d bytes, the limit is %d", size, s.maxData)
+	case to.IsZero() && len(method) > troupe.MaxEventName:
+		return fmt.Errorf("the event's name has %d bytes, the limit is %d", len(method), troupe.MaxEventName)
+	case to.IsZero():
+		return nil
+	case len(method) > maxMethod:
+		return fmt.Errorf("the handler's name has %d bytes, the limit is %d", len(method), maxMethod)
+	}
+	_, to.Kind = s.kindNames(to.Kind)
+	if _, err := orm.Key(to); err != nil {
+		return fmt.Errorf("receiver %.60q: %w", to.String(), err)
+	}
+	return nil
+}
+
+// letterOf returns a record as a message to deliver, under the current name of the receiver's kind.
+func (s *stream) letterOf(r *record) postman.Letter {
+	from, to, method, err := parseLetter(r.Subject)
+	if err == nil && to.Kind == "" {
+		err = fmt.Errorf("%.200q names no kind", r.Subject)
+	}
+	if err == nil {
+		err = s.checkMessage(to, method, max(r.size, len(r.Data)))
+	}
+	l := postman.Letter{Stored: time.Unix(0, r.Stored), Arrival: troupe.Arrival{
+		At: troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON,
+	}}
+	if err != nil {
+		l.Invalid = err.Error()
+		return l
+	}
+	l.Self = r.Number != 0 && isToSender(r.Subject)
+	to.Kind, _ = s.kindNames(to.Kind)
+	l.To, l.Method = to, method
+	return l
+}

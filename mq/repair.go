@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: MIT
+
+// The repair of the queue after the database was restored from a backup (M10).
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// repair examines each message that was pending at the backup or stored later, in the history, the
+// parked stream and the main stream:
+//
+//	pending at the backup            is delivered; if it was purged, it is parked again
+//	sent later by a program          becomes a dead letter: its sender still counts on it
+//	sent later by an actor           is removed: the sender's state was rolled back with it
+//
+// It may be interrupted and repeated at any time.
+type repair struct {
+	r     *reading
+	s     *stream
+	db    *orm.DB
+	data  ReaderData // as the backup has it
+	saved offsets
+	first uint64 // of the main stream
+
+	outboxes map[troupe.Ref]*orm.Outbox
+	dead     map[uint64]bool // by sequence number
+	parked   map[uint64]bool
+	// unconfirmed has, by address, the last purged message that its sender's outbox still has.
+	unconfirmed map[string]unconfirmed
+	writes      []func() error
+
+	pending, external, rolledBack int
+}
+
+// unconfirmed is a message that was stored, although its sender's outbox still has it.
+type unconfirmed struct {
+	troupe.Letter
+	sentAt int64 // of that outbox
+}
+
+// maxRolledBack is how many rolled-back messages are kept as dead letters, for inspection. All those of
+// several hours would hide the messages of programs, which need an action.
+const maxRolledBack = 1000
+
+// examine repairs the queue if the database is older than the stream.
+func (r *reading) examine(s *stream) error {
+	data := r.state()
+	if err := s.catchUp(r.ctx); err != nil {
+		return err
+	}
+	was, err := s.witnessed(r.ctx)
+	if err != nil || !data.place().Less(was) {
+		return err
+	}
+	db, ok := troupe.Service[*orm.DB](r.q.node)
+	if !ok {
+		return ErrNotReady
+	}
+	p := &repair{
+		r: r, s: s, db: db, data: data, saved: s.offsetsOf(&data),
+		outboxes: make(map[troupe.Ref]*orm.Outbox), parked: make(map[uint64]bool), unconfirmed: make(map[string]unconfirmed),
+	}
+	if err := p.run(r.ctx); err != nil {
+		return fmt.Errorf("repair after a database restore: %w", err)
+	}
+	r.q.log.Error("mq: database was restored from a backup, queue repaired", "known", p.pending, "letters", p.external+p.rolledBack,
+		"from_programs", p.external, "rolled_back", p.rolledBack, "remedy", "review the dead letters of programs and send them again")
+	return s.testify(r.ctx, data.place())
+}
+
+func (p *repair) run(ctx context.Context) error {
+	s := p.s
+	state, _, err := s.state(ctx)
+	if err != nil {
+		return err
+	}
+	p.first = max(state.FirstSeq, 1)
+	if p.dead, err = s.deadSince(ctx, &p.data); err != nil {
+		return err
+	}
+	if p.dead == nil {
+		p.dead = make(map[uint64]bool)
+	}
+	err = s.scanParked(ctx, false, func(m *record) error { return p.examine(ctx, m, parkedSuffix) })
+	if err != nil {
+		return err
+	}
+	if err := p.replay(ctx, state); err != nil {
+		return err
+	}
+	err = s.scan(ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: p.data.Read + 1}, state.LastSeq, func(m *jetstream.RawStreamMsg) error {
+		if classOf(m.Subject) == classEvent || classOf(m.Subject) == classInternal && !strings.HasSuffix(m.Subject, sentSuffix) {
+			return nil
+		}
+		return p.examine(ctx, recordOf(m), "")
+	})
+	if err == nil {
+		err = p.flush()
+	}
+	if err != nil {
+		return err
+	}
+	for sender, m := range p.unconfirmed {
+		p.writes = append(p.writes, func() error { return p.confirm(ctx, sender, m) })
+	}
+	return p.flush()
+}
+
+// replay examines the history, and reports the ranges that it lacks.
+func (p *repair) replay(ctx context.Context, state jetstream.StreamState) error {
+	// An outbox keeps a stored message until its next save.
+	recent := p.data.ReadAt - int64(time.Minute)
+	next, since, seen := p.saved.first, p.data.ReadAt, uint64(0)
+	var gaps []string
+	gap := func(end uint64, until int64) {
+		if next < end {
+			from := "before the backup"
+			if next > p.data.Read && since != 0 {
+				from = time.Unix(0, since).UTC().Format(time.RFC3339)
+			}
+			gaps = append(gaps, fmt.Sprintf("numbers %d to %d, stored from %s to %s", next, end-1, from, time.Unix(0, until).UTC().Format(time.RFC3339)))
+		}
+	}
+	want := func(c span) bool { return c.first < p.first && (c.last >= p.saved.first || c.until >= recent) }
+	err := p.s.scanHistory(ctx, want, func(c span, records []*record) error {
+		gap(c.first, c.from)
+		for _, m := range records {
+			if m.Seq <= seen || m.Seq >= p.first {
+				continue
+			}
+			if m.Stored >= recent {
+				if err := p.noteUnconfirmed(ctx, m); err != nil {
+					return err
+				}
+			}
+			if err := p.examine(ctx, m, historySuffix); err != nil {
+				return err
+			}
+		}
+		if seen = max(seen, c.last); c.last >= next {
+			next, since = c.last+1, c.until
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	until := state.FirstTime
+	if state.Msgs == 0 {
+		until = time.Now()
+	}
+	if gap(p.first, until.UnixNano()); len(gaps) == 0 {
+		return nil
+	}
+	lost := fmt.Errorf("the history does not reach back to the backup. Lost are the messages that were pending at the backup, and those "+
+		"that programs sent later, among %s. %s", strings.Join(gaps, "; "), p.lateReceivers())
+	p.r.q.problems.report(faultRestore, lost)
+	err = p.r.q.bury(ctx, p.s, deadLetter{from: kindName, why: lost.Error(), id: fmt.Sprint("lost ", p.s.era, p.saved.first, p.first)})
+	if noRoom(err) {
+		return nil // the log has it
+	}
+	return err
+}
+
+// lateReceivers names the receivers that were set aside at the backup.
+func (p *repair) lateReceivers() string {
+	var names []string
+	for _, place := range p.data.Late {
+		names = append(names, fmt.Sprintf("%v from number %d", place.To, place.Next))
+	}
+	return fmt.Sprintf("Receivers with delayed messages at the backup: %d %q", len(names), names[:min(len(names), maxTroubles)])
+}
+
+// examine decides about one message, which is in the stream with that suffix.
+func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
+	s, l := p.s, p.s.letterOf(m)
+	if !p.saved.isPending(&l) || suffix == historySuffix && (p.parked[m.Seq] || p.dead[m.Seq]) {
+		return nil
+	}
+	known := m.Seq <= p.data.Read
+	if !known {
+		box, err := p.outboxOf(ctx, m)
+		if err != nil {
+			return err
+		}
+		known = m.isKnownTo(box)
+	}
+	switch {
+	case known && suffix == historySuffix:
+		if p.pending++; len(p.parked) == 0 {
+			if _, err := s.auxiliary(ctx, parkedSuffix, true); err != nil {
+				return err
+			}
+		}
+		p.parked[m.Seq] = true
+		return p.write(func() error {
+			_, err := s.park(ctx, l.To, m)
+			return err
+		})
+	case known:
+		p.pending++
+		if suffix == parkedSuffix {
+			p.parked[m.Seq] = true
+		}
+		return nil
+	}
+	why, keep := "in doubt: a program sent it after the backup from which the database was restored", !p.dead[m.Seq]
+	switch {
+	case classOf(m.Subject) == classInternal: // of an earlier repair
+		keep = false
+	case keep && m.Number != 0:
+		why = "in doubt: the documents of its sender do not know it, since the database was restored to an earlier state"
+		p.rolledBack++
+		keep = p.rolledBack <= maxRolledBack
+	case keep:
+		p.external++
+	}
+	p.dead[m.Seq] = true
+	return p.write(func() error {
+		if keep {
+			if err := p.r.q.bury(ctx, s, deadLetterOf(&l, why, 0)); err != nil && (m.Number == 0 || !noRoom(err)) {
+				return err
+			}
+		}
+		return p.delete(ctx, m, suffix)
+	})
+}
+
+// delete removes a message from the main or the parked stream.
+func (p *repair) delete(ctx context.Context, m *record, suffix string) (err error) {
+	in, seq := p.s.letters, m.Seq
+	switch suffix {
+	case historySuffix:
+		return nil
+	case parkedSuffix:
+		seq = m.parked
+		if in, err = p.s.auxiliary(ctx, parkedSuffix, true); err != nil {
+			return err
+		}
+	}
+	return in.DeleteMsg(ctx, seq)
+}
+
+// write queues a request, and sends the queued ones when there are enough.
+func (p *repair) write(request func() error) error {
+	if p.writes = append(p.writes, request); len(p.writes) < writesAtOnce {
+		return nil
+	}
+	return p.flush()
+}
+
+func (p *repair) flush() error {
+	writes := p.writes
+	p.writes = nil
+	return eachAtOnce(writes, func(request func() error) error { return request() })
+}
+
+// outboxOf returns the restored outbox of a message's sender, which is empty if there is none.
+func (p *repair) outboxOf(ctx context.Context, m *record) (*orm.Outbox, error) {
+	sender, invalid := senderOf(m.Subject)
+	if m.Number == 0 || invalid != nil {
+		return &orm.Outbox{}, nil //nolint:nilerr // the sender is no actor
+	}
+	if box := p.outboxes[sender]; box != nil {
+		return box, nil
+	}
+	current := sender
+	current.Kind, _ = p.s.kindNames(sender.Kind)
+	box, _, err := p.db.StoredOutbox(ctx, current)
+	if err != nil && !errors.Is(err, orm.ErrKey) {
+		return nil, err
+	}
+	for i := range box.Out {
+		box.Out[i].Args = nil // the map may get many outboxes
+	}
+	p.outboxes[sender] = &box
+	return &box, nil
+}
+
+// isKnownTo reports whether an outbox has sent the message. No message may have left the outbox since
+// it was restored.
+func (r *record) isKnownTo(box *orm.Outbox) bool {
+	if r.Number == 0 || r.Number > box.Sent || r.At > box.SentAt {
+		return false
+	}
+	for i := range box.Out {
+		if box.Out[i].Number == r.Number {
+			return box.Out[i].At == r.At
+		}
+	}
+	return true
+}
+
+// noteUnconfirmed remembers a purged message that its restored sender would send again.
+func (p *repair) noteUnconfirmed(ctx context.Context, m *record) error {
+	box, err := p.outboxOf(ctx, m)
+	if err == nil && slices.ContainsFunc(box.Out, func(l troupe.Letter) bool { return l.Number == m.Number && l.At == m.At }) {
+		parts := strings.SplitN(m.Subject, ".", 4)
+		p.unconfirmed[parts[1]+"."+parts[2]] = unconfirmed{troupe.Letter{Number: m.Number, At: m.At}, box.SentAt}
+	}
+	return err
+}
+
+// confirm lets a sender find its last message, which was purged, so that it is not in doubt (M8). A
+// later message that the sender knows serves as well.
+func (p *repair) confirm(ctx context.Context, sender string, m unconfirmed) error {
+	last, _, err := p.s.last(ctx, sender, 0)
+	if err != nil || last.Number >= m.Number && last.At <= m.sentAt {
+		return err
+	}
+	_, err = p.s.publish(ctx, &nats.Msg{Subject: p.s.name + "." + sender + sentSuffix, Header: nats.Header{
+		headerNumber: {fmt.Sprint(m.Number)}, headerAt: {fmt.Sprint(m.At)},
+	}})
+	return err
+}

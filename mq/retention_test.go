@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: MIT
+
+package mq
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/postman"
+)
+
+// messagesIn returns how many messages a stream has.
+func (w *world) messagesIn(suffix string) uint64 {
+	found, err := w.stream().auxiliary(w.t.Context(), suffix, false)
+	require.NoError(w.t, err)
+	return found.CachedInfo().State.Msgs
+}
+
+// publish sends JSON as a program does.
+func (w *world) publish(subject, data string) {
+	_, err := w.stream().js.PublishMsg(w.t.Context(), &nats.Msg{Subject: subject, Data: []byte(data), Header: nats.Header{"content-type": {"application/json; charset=utf-8"}}})
+	require.NoError(w.t, err)
+}
+
+// TestParking: pending messages leave the main stream, survive a crash and a renamed kind, and arrive
+// once and in order, however a program has spelled their receiver (M11).
+func TestParking(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{Keep: time.Minute}).start()
+		w.faults.Store("b.", cannotActivate)
+		w.send("a", "b.", "1")
+		time.Sleep(time.Second)
+		w.publish("game.shop.eu.to.ledger.@=62=2e.Record", `{"text": "2"}`)
+		time.Sleep(2 * time.Minute)
+		w.send("a", "b.", "3")
+		time.Sleep(time.Second)
+		status := w.queue.Status(t.Context())
+		require.Equal(t, []int{3, 2, 1}, []int{status.Waiting, status.Parked, status.InTrouble})
+		require.InDelta(t, 2*time.Minute, time.Since(status.Oldest), float64(3*time.Second))
+		require.Equal(t, 1, w.stream().count(t, "game.*.*.to.>"))
+		require.Contains(t, w.problem(faultReceivers).Cause, "the document is damaged")
+		require.Equal(t, 1, strings.Count(w.log.String(), "mq: receivers fail"))
+
+		time.Sleep(3 * time.Second)
+		w.crash()
+		w.kind, w.former = "book", map[string]string{"book": "ledger"}
+		w.start().send("a", "b.", "4")
+		time.Sleep(10 * time.Second)
+		w.faults.Clear()
+		time.Sleep(time.Minute)
+		require.Equal(t, []string{"1", "2", "3", "4"}, w.saved()["b."])
+		require.Zero(t, w.messagesIn(parkedSuffix))
+		require.Empty(t, w.dead())
+		require.Empty(t, w.queue.Problems())
+	})
+}
+
+// TestParkedStreamIsReused: a receiver that stays broken does not keep the space of those that recover.
+func TestParkedStreamIsReused(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
+		w.faults.Store("broken", cannotActivate)
+		w.send("a", "broken", "1")
+		for round := range 4 {
+			to := fmt.Sprint("round ", round)
+			w.faults.Store(to, cannotActivate)
+			for range 10 {
+				require.NoError(t, w.try("a", entry{To: to, Padding: make([]byte, 40<<10)}))
+				time.Sleep(time.Second)
+			}
+			time.Sleep(90 * time.Second)
+			require.Equal(t, 11, w.queue.Status(t.Context()).Parked, "round %d: %s", round, &w.log)
+			w.faults.Delete(to)
+			time.Sleep(time.Minute)
+			require.Len(t, w.saved()[to], 10)
+		}
+		w.faults.Clear()
+		time.Sleep(time.Minute)
+		require.Equal(t, []string{"1"}, w.saved()["broken"])
+	})
+}
+
+// TestFullParkedStream: when even the parked stream is full, the operator is told and nothing is lost.
+func TestFullParkedStream(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
+		w.faults.Store("b", cannotActivate)
+		sent := 0
+		for ; w.try("a", entry{To: "b", Padding: make([]byte, 40<<10)}) == nil; sent++ {
+			time.Sleep(6 * time.Second)
+		}
+		time.Sleep(3 * time.Minute)
+		require.Contains(t, w.problem(faultPurge).Remedy, "fix the receivers")
+		require.Contains(t, w.problem(faultFull).Remedy, "MaxBytes")
+		w.faults.Clear()
+		time.Sleep(8 * time.Minute)
+		require.Len(t, w.saved()["b"], sent)
+		require.Empty(t, w.dead())
+	})
+}
+
+// TestFullStreamCausesNoDoubt: messages that wait for room for longer than Keep are not dead-lettered.
+func TestFullStreamCausesNoDoubt(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
+		for i := range 80 {
+			require.NoError(t, w.try(fmt.Sprint(i), entry{To: "b", Padding: make([]byte, 40<<10)}))
+		}
+		time.Sleep(15 * time.Minute)
+		require.Empty(t, w.dead())
+		require.Len(t, w.saved()["b"], 80)
+	})
+}
+
+// TestEventsArePurged: a game that only publishes events does not fill the stream.
+func TestEventsArePurged(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
+		for range 60 {
+			require.NoError(t, w.try("a", entry{Event: true, To: "tick", Padding: make([]byte, 30<<10)}))
+			time.Sleep(6 * time.Second)
+		}
+		time.Sleep(2 * time.Minute)
+		require.Zero(t, w.stream().count(t, "game.*.*.event.*"))
+		require.Empty(t, w.log.String())
+	})
+}
+
+// TestMoreReceiversThanPlaces: the reader's document does not list all failing receivers. Its successor
+// finds the others in the parked stream.
+func TestMoreReceiversThanPlaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("10,000 actors")
+	}
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{Keep: time.Minute}).start()
+		const receivers = postman.MaxAside + 100
+		for i := range receivers {
+			w.faults.Store(fmt.Sprint(i), handlerFails)
+			w.publish(fmt.Sprintf("game.shop.eu.to.ledger.@%d.Record", i), `{"text": "gift"}`)
+		}
+		w.send("a", "b", "payment")
+		time.Sleep(time.Second)
+		require.Equal(t, []string{"payment"}, w.saved()["b"])
+		time.Sleep(80 * time.Second)
+		require.Equal(t, receivers, w.queue.Status(t.Context()).Parked)
+		w.crash()
+		w.faults.Clear()
+		w.start()
+		time.Sleep(10 * time.Second)
+		require.Zero(t, w.queue.Status(t.Context()).Waiting)
+		saved := w.saved()
+		for i := range receivers {
+			require.Equal(t, []string{"gift"}, saved[fmt.Sprint(i)])
+		}
+	})
+}
+
+// TestDeadLetteredOnce: the successor of a reader that crashed right after it dead-lettered a message
+// neither processes that message nor dead-letters it again.
+func TestDeadLetteredOnce(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start()
+		w.faults.Store("b", cannotActivate)
+		w.send("a", "b", "1")
+		time.Sleep(5 * time.Second)
+		s := w.stream()
+		m, err := s.letters.GetLastMsgForSubject(t.Context(), "game.*.*.to.>")
+		require.NoError(t, err)
+		l := s.letterOf(recordOf(m))
+		require.NoError(t, s.bury(t.Context(), deadLetterOf(&l, "by the predecessor", 1)))
+		w.crash()
+		time.Sleep(10 * time.Minute) // beyond the server's duplicate window
+		w.faults.Clear()
+		w.start().send("a", "b", "2")
+		time.Sleep(10 * time.Second)
+		require.Equal(t, []string{"2"}, w.saved()["b"])
+		require.Len(t, w.dead(), 1)
+	})
+}
+
+// TestLimitsFollowConfig: a restart applies new limits, and a lower one deletes no message.
+func TestLimitsFollowConfig(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{MaxBytes: 1 << 20}).start()
+		w.stream()
+		w.faults.Store("b", cannotActivate)
+		sent := 0
+		send := func() error { return w.as("shop", fmt.Sprint(sent), "b", entry{Padding: make([]byte, 50<<10)}) }
+		for ; send() == nil; sent++ {
+		}
+		w.stop()
+		w.cfg.MaxBytes, w.cfg.Keep, w.cfg.KeepDead, w.cfg.KeepEvents = 64<<20, 2*time.Minute, time.Minute, time.Hour
+		w.start()
+		time.Sleep(3 * time.Second)
+		for range 10 {
+			require.NoError(t, send())
+			sent++
+		}
+		s := w.stream()
+		for _, suffix := range []string{"", deadSuffix, eventsSuffix} {
+			found, err := s.js.Stream(t.Context(), s.name+suffix)
+			require.NoError(t, err)
+			is, want := found.CachedInfo().Config, w.queue.cfg.streamConfig(suffix)
+			require.Equal(t, []any{want.MaxBytes, want.MaxAge}, []any{is.MaxBytes, is.MaxAge}, suffix)
+			require.True(t, suffix != "" || is.Duplicates == 2*time.Minute)
+		}
+		w.stop()
+		w.cfg.MaxBytes = 1 << 20
+		w.start()
+		time.Sleep(3 * time.Second)
+		require.Contains(t, w.problem(faultLimits).Cause, "keeps its limit")
+		w.faults.Clear()
+		time.Sleep(4 * time.Minute)
+		require.Len(t, w.saved()["b"], sent)
+		info, err := w.stream().letters.Info(t.Context())
+		require.NoError(t, err)
+		require.EqualValues(t, 1<<20, info.Config.MaxBytes)
+	})
+}
