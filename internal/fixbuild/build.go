@@ -46,6 +46,13 @@ type maker struct {
 	module  string
 	tmp     string
 	overlay string // a file that puts back what the program was built from
+	pgo     string // the flag
+	// toolTags are the build tags that the program's environment implies.
+	toolTags []string
+	// untracked has the files of Options.Was that git does not know.
+	untracked map[string]bool
+	// outside has the full paths of the Go files that differ from Options.Base, in any module.
+	outside []string
 	was     *tree
 	now     *tree
 }
@@ -117,8 +124,8 @@ func (m *maker) locate(ctx context.Context) error {
 	if len(lines) < 2 || filepath.Base(lines[0]) != "go.mod" {
 		return fmt.Errorf("%w: %s is in no module", ErrProgram, m.options.Dir)
 	}
-	if m.program.goVersion != lines[1] {
-		return fmt.Errorf("%w: it was built by %s, this is %s; with GOTOOLCHAIN=%s, the go command gets the right one", ErrProgram, m.program.goVersion, lines[1], m.program.goVersion)
+	if want := toolchainOf(m.program.goVersion); want != toolchainOf(lines[1]) {
+		return fmt.Errorf("%w: it was built by %s, this is %s; with GOTOOLCHAIN=%s, the go command gets the right one", ErrProgram, want, lines[1], want)
 	}
 	m.root = filepath.Dir(lines[0])
 	if text, err = m.run(ctx, "go", "mod", "edit", "-json"); err != nil {
@@ -132,7 +139,9 @@ func (m *maker) locate(ctx context.Context) error {
 	if m.program.module != m.module {
 		return fmt.Errorf("%w: its module is %s, and %s has %s", ErrProgram, m.program.module, m.root, m.module)
 	}
-	return nil
+	text, err = m.run(ctx, "go", "list", "-f", `{{join context.ToolTags " "}}`, "unsafe")
+	m.toolTags = strings.Fields(text)
+	return err
 }
 
 // askGit finds what differs from the source of the program, and returns the commit of now.
@@ -154,7 +163,7 @@ func (m *maker) askGit(ctx context.Context) (source string, err error) {
 	if err != nil {
 		return "", err
 	}
-	m.options.Was = make(map[string][]byte)
+	m.options.Was, m.untracked = make(map[string][]byte), make(map[string]bool)
 	words := strings.Split(strings.TrimSuffix(changes, "\x00"), "\x00")
 	for i := 0; i+1 < len(words); i += 2 {
 		var text []byte
@@ -173,8 +182,11 @@ func (m *maker) askGit(ctx context.Context) (source string, err error) {
 	}
 	for name := range strings.SplitSeq(untracked, "\x00") {
 		if _, known := m.options.Was[name]; name != "" && !known {
-			m.options.Was[name] = nil
+			m.options.Was[name], m.untracked[name] = nil, true
 		}
+	}
+	if m.outside, err = m.changedOutside(ctx); err != nil {
+		return "", err
 	}
 	source, err = m.run(ctx, "git", "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty=+")
 	return strings.TrimSpace(source), err
@@ -182,16 +194,18 @@ func (m *maker) askGit(ctx context.Context) (source string, err error) {
 
 // decide returns the plan, with all that contains changed code.
 func (m *maker) decide(ctx context.Context) (*plan, error) {
-	m.was = &tree{root: m.root, module: m.module, tags: m.program.tags, instead: m.options.Was}
-	m.now = &tree{root: m.root, module: m.module, tags: m.program.tags}
+	m.was = &tree{root: m.root, module: m.module, tags: m.program.tags, toolTags: m.toolTags, instead: m.options.Was}
+	m.now = &tree{root: m.root, module: m.module, tags: m.program.tags, toolTags: m.toolTags}
 	if err := errors.Join(m.was.read(), m.now.read()); err != nil {
 		return nil, err
 	}
 	p := compare(m.was, m.now, slices.Sorted(maps.Keys(m.options.Was)))
-	changed := maps.Clone(p.replace)
-	maps.DeleteFunc(changed, func(_, why string) bool { return why != "changed" })
-	if p.refused() || len(changed) == 0 {
+	if p.refused() {
 		return p, nil
+	}
+	var err error
+	if m.pgo, err = m.profileFlag(); err != nil {
+		return nil, err
 	}
 	replace := make(map[string]string)
 	n := 0
@@ -206,11 +220,15 @@ func (m *maker) decide(ctx context.Context) (*plan, error) {
 		}
 		replace[filepath.Join(m.root, filepath.FromSlash(name))] = at
 	}
-	var err error
 	if m.overlay, err = m.writeOverlay("was.json", replace); err != nil {
 		return nil, err
 	}
-	in, err := m.inlined(ctx, changed)
+	deps, err := m.dependencies(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p.otherModules(m.was, deps, m.outside)
+	in, err := m.inlined(ctx, deps, p.changed())
 	if err != nil {
 		return nil, err
 	}
@@ -294,7 +312,7 @@ func (m *maker) link(ctx context.Context, p *plan) (code []byte, said string, er
 		return nil, "", err
 	}
 	out := filepath.Join(m.tmp, "fix.so")
-	args := slices.Concat([]string{"build", "-buildmode=plugin", "-buildvcs=false", "-overlay", overlay, "-ldflags=-w -extldflags=-Wl,--version-script=" + script}, m.program.flags, []string{"-o", out, "./" + dir})
+	args := slices.Concat([]string{"build", "-buildmode=plugin", "-buildvcs=false", "-overlay", overlay, "-ldflags=-w -extldflags=-Wl,--version-script=" + script}, m.program.flags, []string{m.pgo, "-o", out, "./" + dir})
 	if _, said, err := m.output(ctx, "go", args...); err != nil {
 		return nil, said, err
 	}
@@ -362,7 +380,7 @@ func (m *maker) output(ctx context.Context, name string, args ...string) (out, s
 	cmd := exec.CommandContext(ctx, name, args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Dir, cmd.Stdout, cmd.Stderr = m.root, &stdout, &stderr
-	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1")
+	cmd.Env = slices.Concat(os.Environ(), []string{"GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=1"}, m.program.env)
 	if err = cmd.Run(); err != nil {
 		err = fmt.Errorf("%s %s: %w", name, args[0], err)
 	}

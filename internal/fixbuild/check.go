@@ -20,7 +20,7 @@ func Check(ctx context.Context, file, dir string, fix fixfile.Head) (missing []s
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrProgram, err)
 	}
-	m := &maker{options: Options{Dir: dir}, program: &program{goVersion: info.GoVersion, module: info.Main.Path}}
+	m := &maker{options: Options{Dir: dir}, program: &program{goVersion: info.GoVersion, module: info.Main.Path, env: buildEnv(info)}}
 	commit := "HEAD"
 	for _, s := range info.Settings {
 		switch s.Key {
@@ -38,7 +38,7 @@ func Check(ctx context.Context, file, dir string, fix fixfile.Head) (missing []s
 			return nil, nil
 		}
 	}
-	now := &tree{root: m.root, module: m.module, tags: m.program.tags}
+	now := &tree{root: m.root, module: m.module, tags: m.program.tags, toolTags: m.toolTags}
 	if err := now.read(); err != nil {
 		return nil, err
 	}

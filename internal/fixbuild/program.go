@@ -21,9 +21,12 @@ type program struct {
 	sum       string
 	goVersion string
 	module    string // its main module
+	main      string // the import path of its package main
 	commit    string
 	dirty     bool     // built with changes that were not committed
 	flags     []string // that change code or the hashes of packages
+	env       []string // the same for the environment
+	profile   string   // of -pgo, as recorded: only the base name with -trimpath
 	tags      []string
 	functions []string // that a plugin can see, in order
 }
@@ -37,7 +40,7 @@ func readProgram(path string) (*program, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &program{path: path, sum: fixfile.Sum(text), goVersion: info.GoVersion, module: info.Main.Path}
+	p := &program{path: path, sum: fixfile.Sum(text), goVersion: info.GoVersion, module: info.Main.Path, main: info.Path, env: buildEnv(info)}
 	trimmed := false
 	system := make(map[string]string)
 	for _, s := range info.Settings {
@@ -45,8 +48,10 @@ func readProgram(path string) (*program, error) {
 		switch s.Key {
 		case "-trimpath":
 			trimmed = s.Value == "true"
-		case "-race", "-msan", "-asan", "-gcflags", "-cover", "-covermode", "-pgo":
+		case "-race", "-msan", "-asan", "-gcflags", "-cover", "-covermode":
 			p.flags = append(p.flags, s.Key+"="+s.Value)
+		case "-pgo":
+			p.profile = s.Value
 		case "-tags":
 			p.flags = append(p.flags, s.Key+"="+s.Value)
 			p.tags = strings.Split(s.Value, ",")
@@ -64,6 +69,9 @@ func readProgram(path string) (*program, error) {
 	f, err := elf.NewFile(bytes.NewReader(text))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrProgram, err)
+	}
+	if !slices.ContainsFunc(f.Progs, func(h *elf.Prog) bool { return h.Type == elf.PT_INTERP }) {
+		return nil, fmt.Errorf("%w: %s is linked statically, and cannot load a fix", ErrProgram, path)
 	}
 	symbols, err := f.DynamicSymbols()
 	if err != nil && !errors.Is(err, elf.ErrNoSymbols) {

@@ -25,6 +25,7 @@ import (
 type tree struct {
 	root, module string
 	tags         []string
+	toolTags     []string // nil: those of this process
 	// instead has the text of files that differ from those on disk, by their path below root with
 	// slashes; nil: there is none.
 	instead map[string][]byte
@@ -37,7 +38,15 @@ type tree struct {
 type pkg struct {
 	path, name, dir string // dir: below root, with slashes
 	main, cgo       bool
-	embeds          []string
+	embeds, imports []string
+}
+
+// key returns the key in tree.decls of a declaration of the package.
+func (k *pkg) key(name string) string {
+	if k.main {
+		return k.dir + ":main." + name // there may be several programs
+	}
+	return k.path + "." + name
 }
 
 type declKind uint8
@@ -51,16 +60,17 @@ const (
 
 // decl is a top-level declaration.
 type decl struct {
-	symbol string // as the program has it
-	kind   declKind
-	pkg    *pkg
-	file   string // its base name
-	from   int    // its lines
-	to     int
-	text   string // its tokens, and what its imports are
-	head   string // of a function: its types
-	fn     *ast.FuncDecl
-	value  ast.Expr // of a variable; nil: none
+	symbol  string // as the program has it
+	kind    declKind
+	pkg     *pkg
+	file    string // its base name
+	from    int    // its lines
+	to      int
+	text    string // its tokens, and what its imports are
+	head    string // of a function: its types
+	fn      *ast.FuncDecl
+	value   ast.Expr          // of a variable; nil: none
+	imports map[string]string // of its file: paths by name
 }
 
 // read parses all packages of the module that the program's platform builds.
@@ -68,6 +78,9 @@ func (t *tree) read() error {
 	t.fset, t.decls, t.pkgs = token.NewFileSet(), make(map[string]*decl), make(map[string]*pkg)
 	c := build.Default
 	c.GOOS, c.GOARCH, c.CgoEnabled, c.BuildTags = "linux", "amd64", true, t.tags
+	if t.toolTags != nil {
+		c.ToolTags = t.toolTags
+	}
 	c.ReadDir = t.readDir
 	c.OpenFile = func(name string) (io.ReadCloser, error) {
 		text, err := t.readFile(name)
@@ -98,7 +111,7 @@ func exists(path string) bool {
 
 func (t *tree) add(dir string, p *build.Package) error {
 	rel := t.below(dir)
-	own := &pkg{path: strings.TrimSuffix(t.module+"/"+rel, "/."), name: p.Name, dir: rel, main: p.Name == "main", cgo: len(p.CgoFiles) > 0, embeds: p.EmbedPatterns}
+	own := &pkg{path: strings.TrimSuffix(t.module+"/"+rel, "/."), name: p.Name, dir: rel, main: p.Name == "main", cgo: len(p.CgoFiles) > 0, embeds: p.EmbedPatterns, imports: p.Imports}
 	t.pkgs[own.path] = own
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
 		file := filepath.Join(dir, name)
@@ -281,13 +294,9 @@ func (f *sourceFile) constant(spec *ast.ValueSpec, n, i int) string {
 }
 
 func (f *sourceFile) put(d *decl, n ast.Node) {
-	d.pkg, d.file = f.pkg, f.name
+	d.pkg, d.file, d.imports = f.pkg, f.name, f.imports
 	d.from, d.to = f.tree.fset.Position(n.Pos()).Line, f.tree.fset.Position(n.End()).Line
-	if f.pkg.main {
-		f.tree.decls[f.pkg.dir+":"+d.symbol] = d // there may be several programs
-		return
-	}
-	f.tree.decls[d.symbol] = d
+	f.tree.decls[f.pkg.key(strings.TrimPrefix(d.symbol, f.symbolPath()+"."))] = d
 }
 
 // receiver is how the compiler writes it: "", "T." or "(*T).".

@@ -18,7 +18,17 @@ type plan struct {
 	added    map[string]string // new types and variables, and their text
 }
 
-func (p *plan) say(do, name, why string) { p.verdicts = append(p.verdicts, Verdict{do, name, why}) }
+// say adds a verdict. One "old" for a name is enough.
+func (p *plan) say(do, name, why string) {
+	if do != "old" || !slices.ContainsFunc(p.verdicts, func(v Verdict) bool { return v.Do == do && v.Name == name }) {
+		p.verdicts = append(p.verdicts, Verdict{do, name, why})
+	}
+}
+
+// changed returns the existing functions whose source has changed, in order.
+func (p *plan) changed() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.replace)), func(s string) bool { return p.replace[s] != "changed" })
+}
 
 func (p *plan) refused() bool {
 	return slices.ContainsFunc(p.verdicts, func(v Verdict) bool { return v.Do == "no" })
@@ -144,7 +154,7 @@ func (p *plan) function(was, now *tree, w, n *decl) {
 	typ, method := methodOf(either)
 	sameType := method != "" && was.decls[typ] != nil && now.decls[typ] != nil
 	switch {
-	case strings.Contains(either.symbol, ".init ("):
+	case isInit(either):
 		if was.pkgs[either.pkg.path] != nil {
 			p.say("no", either.symbol, "inits have run at start")
 		}
@@ -267,22 +277,4 @@ func hasMap(typ ast.Expr) (found bool) {
 
 func numeric(name string) bool {
 	return slices.Contains(strings.Fields("int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64 uintptr byte rune float32 float64 string"), name)
-}
-
-// madeAtStart notes variables that functions made which are to change now.
-func (p *plan) madeAtStart(was *tree) {
-	for _, key := range slices.Sorted(maps.Keys(was.decls)) {
-		d := was.decls[key]
-		if d.kind != isVar || d.value == nil {
-			continue
-		}
-		words := strings.Fields(d.text)
-		for s, why := range p.replace {
-			name := s[strings.LastIndex(s, ".")+1:]
-			if why == "changed" && slices.Contains(words, name) && (strings.HasPrefix(s, d.pkg.path+".") || strings.Contains(d.text, ". "+name)) {
-				p.say("old", d.symbol, "was made at start, by "+s)
-				break
-			}
-		}
-	}
 }
