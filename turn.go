@@ -178,6 +178,8 @@ type runner struct {
 	scratch scratch
 	slab    []turnContext
 	depth   int // of turns that callers run inline
+	// counted: the turnstile knows of the running turn.
+	counted bool
 }
 
 // run consumes the cell until it is idle, gone or waiting. The caller is the
@@ -482,8 +484,9 @@ func (c *cell) serveGuarded(t *runner) {
 // serve calls the handler of e and answers whoever waits for it. guard must be deferred.
 func (c *cell) serve(t *runner, e *envelope) {
 	m := e.meta
-	if turnstile.Shut() && (m == nil || m.chain == nil) { // those whom a turn waits for pass
-		turnstile.Wait()
+	if turnstile.Shut() && !t.counted {
+		t.count(m, func() { c.serve(t, e) })
+		return
 	}
 	if m == nil {
 		t.at = e
@@ -518,6 +521,20 @@ func (c *cell) serve(t *runner, e *envelope) {
 	if m.call != nil || m.remote != nil || reply != nil {
 		answer(e.m, m, reply, err)
 	}
+}
+
+// count runs a turn that begins while a hot fix is applied. A message that another turn waits
+// for is not held. Package hotfix looks for this function's name in stacks.
+//
+//go:noinline
+func (t *runner) count(m *meta, turn func()) {
+	turnstile.Enter(m == nil || m.chain == nil)
+	t.counted = true
+	defer func() {
+		t.counted = false
+		turnstile.Leave()
+	}()
+	turn()
 }
 
 // guard is deferred by those who call handlers: it notes a panic, and that a handler
@@ -579,8 +596,9 @@ func answer(method erased, m *meta, reply pointer, err error) {
 // invoke calls the handler of t.env for somebody who waits on this goroutine. The results are
 // in room, unless that is nil, if reply is.
 func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply pointer, err error) {
-	if turnstile.Shut() && (t.meta == nil || t.meta.chain == nil) {
-		turnstile.Wait()
+	if turnstile.Shut() && !t.counted {
+		t.count(t.meta, func() { reply, err = c.invoke(ctx, t, room) })
+		return reply, err
 	}
 	defer func() {
 		if t.at != nil {

@@ -145,6 +145,9 @@ func TestHandler(t *testing.T) {
 	if code, body = ask(http.MethodPost, "/fixes/undo", map[string]any{"Why": "no"}); code != http.StatusUnprocessableEntity || !strings.Contains(body, "nothing") {
 		t.Error(code, body)
 	}
+	if code, body = ask(http.MethodPost, "/fixes/apply", map[string]any{"Frist": "n1"}); code != http.StatusBadRequest || !strings.Contains(body, "Frist") {
+		t.Error("an unknown member:", code, body)
+	}
 	if code, _ = ask(http.MethodPost, "/fixes/undo", "no object"); code != http.StatusBadRequest {
 		t.Error(code)
 	}

@@ -4,90 +4,123 @@ package hotfix
 
 import (
 	"runtime"
+	"runtime/pprof"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/turnstile"
 )
 
+// impatient is how long hold polls without sleeping: a timer would come late on a busy machine.
+// It is also the longest profile that hold takes while messages wait.
+const impatient = 2 * time.Millisecond
+
 // hold lets no message begin until open is called, except those that a turn waits for. It returns
 // as soon as no handler runs, or after the time given, with how many still do. open returns how long
 // messages had to wait.
+//
+// Turns are counted only around a change of code, so that they cost nothing otherwise. Those that
+// began earlier are found in goroutine profiles, whose cost grows with the number of goroutines.
+// They get the same time to end, before any message waits.
 func hold(within time.Duration) (busy int, open func() time.Duration) {
-	l := looker{known: make(map[uintptr]whereabouts)}
-	l.handling() // most of what it has to learn and to allocate, before anybody waits
+	turnstile.Count()
+	var before turns
+	poll(within, func() bool {
+		before = findTurns()
+		return before.uncounted == 0
+	})
+
 	begun := time.Now()
-	end := begun.Add(within)
 	let := turnstile.Close()
-	open = func() time.Duration {
+	poll(within, func() bool {
+		counted := turnstile.Running()
+		busy = before.uncounted + counted
+		if counted > 0 && before.took < impatient && time.Since(begun) > before.took {
+			busy = findTurns().all // some may be waiting for this very change
+			return busy == 0
+		}
+		return counted == 0
+	})
+	return busy, func() time.Duration {
 		let()
 		return time.Since(begun)
 	}
-	const impatient = 2 * time.Millisecond
-	for {
-		if busy = l.handling(); busy == 0 || !time.Now().Before(end) {
-			return busy, open
-		}
-		if time.Until(end) > within-impatient {
-			runtime.Gosched() // a timer would come late on a busy machine
-		} else {
-			time.Sleep(min(impatient, time.Until(end)))
+}
+
+// poll calls done until it returns true or the time is over.
+func poll(within time.Duration, done func() bool) {
+	for begun := time.Now(); !done(); {
+		switch waited := time.Since(begun); {
+		case waited >= within:
+			return
+		case waited < impatient:
+			runtime.Gosched()
+		default:
+			time.Sleep(min(impatient/4, within-waited))
 		}
 	}
 }
 
-// whereabouts is what an address on a stack says.
-type whereabouts uint8
-
-const (
-	elsewhere whereabouts = iota
-	inTurn
-	waiting // at the turnstile, or for this very change, which outweighs the turn
-)
-
-// looker finds out what goroutines do.
-type looker struct {
-	records []runtime.StackRecord
-	known   map[uintptr]whereabouts
+// turns is how many goroutines run a handler, according to a profile.
+type turns struct {
+	all       int
+	uncounted int // of these, unknown to the turnstile
+	took      time.Duration
 }
 
-// handling counts the goroutines that run a handler.
-func (l *looker) handling() (count int) {
-	n, ok := runtime.GoroutineProfile(l.records)
-	for !ok {
-		l.records = make([]runtime.StackRecord, n+n/8+64)
-		n, ok = runtime.GoroutineProfile(l.records)
-	}
-	for i := range l.records[:n] {
-		at := elsewhere
-		for _, pc := range l.records[i].Stack() {
-			w, seen := l.known[pc]
-			if !seen {
-				w = look(pc)
-				l.known[pc] = w
+// findTurns reads a goroutine profile. Unlike runtime.GoroutineProfile, which ends at 32 frames,
+// the text form has 128. A stack that is deeper still counts as a turn.
+func findTurns() (found turns) {
+	begun := time.Now()
+	var text strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&text, 1) // a Builder does not fail
+	for line := range strings.Lines(text.String()) {
+		head, addresses, ok := strings.Cut(line, " @ ") // "3 @ 0x4a1f 0x52c0"
+		goroutines, err := strconv.Atoi(head)
+		if !ok || err != nil {
+			continue
+		}
+		var stack []uintptr
+		for word := range strings.FieldsSeq(addresses) {
+			if pc, err := strconv.ParseUint(word, 0, 64); err == nil {
+				stack = append(stack, uintptr(pc))
 			}
-			at = max(at, w)
 		}
-		if at == inTurn {
-			count++
+		if inTurn, counted := classify(stack); inTurn {
+			found.all += goroutines
+			if !counted {
+				found.uncounted += goroutines
+			}
 		}
 	}
-	return count
+	found.took = time.Since(begun)
+	return found
 }
 
-// look says what an address belongs to, by the names that package troupe has for it.
-func look(pc uintptr) (w whereabouts) {
-	for frames := runtime.CallersFrames([]uintptr{pc}); ; {
+// classify says what a stack does, by the names that package troupe has for it.
+func classify(stack []uintptr) (inTurn, counted bool) {
+	if len(stack) == 0 {
+		return false, false
+	}
+	entries, counts := 0, 0
+	for frames := runtime.CallersFrames(stack); ; {
 		f, more := frames.Next()
+		is := func(name string) bool { return strings.HasSuffix(f.Function, name) }
 		switch {
-		case strings.HasSuffix(f.Function, "/turnstile.Wait"), strings.HasSuffix(f.Function, "/hotfix.(*process).use"),
-			strings.HasSuffix(f.Function, "/rollout.(*herald).Follow"): // of another node of the process
-			w = waiting
-		case strings.HasSuffix(f.Function, "/troupe.(*cell).serve"), strings.HasSuffix(f.Function, "/troupe.(*cell).invoke"):
-			w = max(w, inTurn)
+		case is("/turnstile.Wait"), is("/hotfix.findTurns"), is("/hotfix.(*process).use"), is("/rollout.(*herald).Follow"):
+			return false, false // it waits for this very change, perhaps on another node of the process
+		case is("/troupe.(*cell).serve"), is("/troupe.(*cell).invoke"):
+			entries++
+		case is("/troupe.(*runner).count"):
+			counts++
 		}
-		if !more {
-			return w
+		if more {
+			continue
 		}
+		if !is("runtime.goexit") { // truncated
+			return true, false
+		}
+		return entries > 0, entries <= 2*counts // a counted turn has an entry on each side of count
 	}
 }

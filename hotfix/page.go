@@ -5,13 +5,11 @@ package hotfix
 import (
 	"context"
 	"embed"
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"net/http"
 	"strings"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/fixfile"
 	"github.com/troupe-go/troupe/rollout"
@@ -73,8 +71,8 @@ func (f *Fixes) act(do string, fn func(context.Context, *request, rollout.Option
 			return
 		}
 		var q request
-		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, most)).Decode(&q); err != nil {
-			admin.WriteError(w, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err))
+		if err := admin.ReadJSON(r, most, &q); err != nil {
+			admin.WriteError(w, err)
 			return
 		}
 		if act.Why = q.Why; len(q.File) > 0 {

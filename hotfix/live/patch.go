@@ -63,10 +63,17 @@ func pointer(at uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Point
 func code(at uintptr, n int) []byte { return unsafe.Slice((*byte)(pointer(at)), n) }
 
 // Check says why this process cannot change its code, if it cannot: the system forbids it, or a
-// debugger would get the traps. It changes nothing.
+// debugger would get the traps. It returns ErrUnsupported for a program that cannot load plugins.
+// It changes nothing.
 func Check() error {
 	mu.Lock()
 	defer mu.Unlock()
+	if C.hotfix_glibc() == 0 {
+		return fmt.Errorf("%w: this one is not linked with glibc", ErrUnsupported)
+	}
+	if program.find(runtime.FuncForPC(probed).Name()) == 0 {
+		return fmt.Errorf("%w: the dynamic loader does not find its functions, as in a statically linked program", ErrUnsupported)
+	}
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		return fmt.Errorf("hotfix: %w", err)

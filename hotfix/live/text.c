@@ -52,6 +52,15 @@ int hotfix_listen(void) {
 	return sigaction(SIGTRAP, &own, &others) == 0 ? 0 : errno;
 }
 
+// hotfix_glibc reports whether the C library is glibc. No build constraint tells.
+int hotfix_glibc(void) {
+#ifdef __GLIBC__
+	return 1;
+#else
+	return 0;
+#endif
+}
+
 // hotfix_module returns a plugin that is loaded, or 0.
 void *hotfix_module(const char *file) { return dlopen(file, RTLD_NOW | RTLD_NOLOAD); }
 

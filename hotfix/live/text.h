@@ -14,6 +14,7 @@ enum { HOTFIX_ROUTES = 1 << 14 };
 extern struct hotfix_route hotfix_routes[HOTFIX_ROUTES];
 extern uint64_t hotfix_traps;
 
+int hotfix_glibc(void);
 int hotfix_listen(void);
 void *hotfix_module(const char *file);
 uintptr_t hotfix_find(void *module, const char *name);
