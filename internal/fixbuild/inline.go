@@ -156,7 +156,7 @@ func (p *plan) closures(t *tree, program *program, d *decl, why string) {
 	for _, name := range program.functions {
 		outer, _, ok := strings.Cut(name, copied)
 		if ok && strings.Contains(path.Base(outer), ".") && (strings.HasPrefix(name, t.module) || strings.HasPrefix(name, "main.")) {
-			p.say("old", name, "is a copy of a closure of "+d.symbol+": instances that exist keep their code")
+			p.say("old", name, "is a copy of a closure of "+d.symbol+": instances that exist may keep old code")
 		}
 	}
 }
