@@ -13,7 +13,6 @@ import (
 )
 
 // impatient is how long hold polls without sleeping: a timer would come late on a busy machine.
-// It is also the longest profile that hold takes while messages wait.
 const impatient = 2 * time.Millisecond
 
 // hold lets no message begin until open is called, except those that a turn waits for. It returns
@@ -25,18 +24,23 @@ const impatient = 2 * time.Millisecond
 // They get the same time to end, before any message waits.
 func hold(within time.Duration) (busy int, open func() time.Duration) {
 	turnstile.Count()
-	var before turns
-	poll(within, func() bool {
-		before = findTurns()
+	before := findTurns()
+	look := func() bool {
+		if before.uncounted > 0 {
+			now := findTurns() // a turn that is about to be counted can only make it too high
+			before.uncounted, before.took = min(before.uncounted, now.uncounted), min(before.took, now.took)
+		}
 		return before.uncounted == 0
-	})
+	}
+	poll(within, look)
+	look() // on a busy machine, a single profile may have used up the time
 
 	begun := time.Now()
 	let := turnstile.Close()
 	poll(within, func() bool {
 		counted := turnstile.Running()
 		busy = before.uncounted + counted
-		if counted > 0 && before.took < impatient && time.Since(begun) > before.took {
+		if counted > 0 && before.took < within/2 && time.Since(begun) > before.took {
 			busy = findTurns().all // some may be waiting for this very change
 			return busy == 0
 		}
