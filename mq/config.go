@@ -15,31 +15,31 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// ErrConfig: a Config value is invalid; the text names it.
+// ErrConfig means that a Config value or a name is invalid. The text names it.
 var ErrConfig = errors.New("mq: bad configuration")
 
-// Config configures a Queue. It is the same on all nodes, but for DataDir and Credentials. The zero value of a
+// Config configures a Queue. It must be the same on all nodes, except DataDir and Credentials. The zero value of a
 // field is its default.
 type Config struct {
-	// Name begins the subjects, and is the name of the stream: letters, digits, '-' and '_'.
-	// Defaults to "game".
+	// Name is the prefix of all subjects and stream names: at most 40 characters from a-z, A-Z, 0-9, '-'
+	// and '_'. Defaults to "game".
 	Name string
 	// Servers are addresses of your own NATS servers, 2.11 or newer with JetStream, such as
-	// "nats://10.0.0.5:4222". Defaults to none: servers in the nodes' processes.
+	// "nats://10.0.0.5:4222". Defaults to none: embedded servers.
 	Servers []string
 	// DataDir is where this node's server keeps its files. Required without Servers.
 	DataDir string
-	// RoutePort and ClientPort are how far the ports of a node's server, for the other servers
-	// and for nodes without one, are above the node's own. Default to 100 and 200. A node by
-	// itself listens on neither.
+	// RoutePort and ClientPort are the offsets of an embedded server's ports from its node's port.
+	// RoutePort is for the other servers, ClientPort for programs and nodes without a server. They
+	// default to 100 and 200. A standalone node listens on neither.
 	RoutePort, ClientPort int
 	// Credentials are those of the node, see troupe.ClusterConfig. They secure the connections
 	// between nodes and their servers; without them, servers of a cluster are on loopback
 	// addresses only.
 	Credentials *transport.Credentials
-	// Programs are the programs outside of the cluster that may connect to its servers, by the
-	// common name of their certificates. See certs.CA.IssueProgram. Without Credentials, those of
-	// the same machine may do everything.
+	// Programs lists the external programs that may connect to the embedded servers, by the common
+	// name of their certificates. See certs.CA.IssueProgram. Without Credentials, every process on
+	// the same machine has full access.
 	Programs map[string]Program
 	// TLS is for connections to Servers.
 	TLS *tls.Config
@@ -50,8 +50,8 @@ type Config struct {
 	// cannot verify. Without it and without SyncLater, Join logs a warning.
 	ServersSync bool
 
-	// SyncLater lets servers acknowledge letters that are in the memory of two of them, and on
-	// disk within two minutes. Defaults to false: they are on disk. It does not configure Servers.
+	// SyncLater lets embedded servers acknowledge a message when two of them have it in memory, and
+	// sync within two minutes. By default they sync first. It does not configure Servers.
 	SyncLater bool
 	// MaxBytes bounds the main stream. When it is full, messages wait in their senders' outboxes. All
 	// streams together take at most 3 times as much. Defaults to 1 GiB, but at most 1/8 of the volume
@@ -69,8 +69,8 @@ type Config struct {
 	// Tries is how often a handler may fail before its message becomes a dead letter, with
 	// pauses that double from 100 ms to 5 minutes. Defaults to 15: a quarter of an hour.
 	Tries int
-	// GiveUp is how long a message waits for an actor that cannot be activated. Defaults to a
-	// day.
+	// GiveUp is the age at which a message becomes a dead letter if its receiver cannot be reached
+	// or activated. Defaults to a day.
 	GiveUp time.Duration
 
 	// Metrics receives measurements. Defaults to none.
@@ -80,12 +80,12 @@ type Config struct {
 	requestTimeout time.Duration // for tests; 0: apiTime
 }
 
-// Program is what a program outside of the cluster may do.
+// Program lists the permissions of an external program.
 type Program struct {
-	// Kinds are those to whose actors it may send.
+	// Kinds lists the kinds of actors that the program may send messages to.
 	Kinds []string
-	// Events are the names of those that it hears, from the time when it is listed: the stream
-	// NAME_events has a pull consumer of the program's name, which all its processes share.
+	// Events lists the names of the events that the program receives, from the time when they are
+	// listed. The stream NAME_events has a pull consumer of the program's name, which its processes share.
 	Events []string
 }
 
@@ -102,19 +102,19 @@ func (c Config) withDefaults() (Config, error) {
 	case len(c.Servers) == 0 && c.DataDir == "":
 		return bad("DataDir", "is required, or Servers")
 	case c.RoutePort < 0 || c.ClientPort < 0 || c.RoutePort != 0 && c.RoutePort == c.ClientPort:
-		return bad("RoutePort", "two different numbers above 0 are wanted for the ports")
+		return bad("RoutePort", "RoutePort and ClientPort must be positive and different")
 	case c.MaxBytes < 0:
 		return bad("MaxBytes", "is negative")
 	case c.Keep != 0 && c.Keep < time.Minute:
 		return bad("Keep", fmt.Sprintf("%v is less than a minute", c.Keep))
 	case c.KeepDead != 0 && c.KeepDead < time.Minute || c.KeepEvents != 0 && c.KeepEvents < time.Minute:
-		return bad("KeepDead", "less than a minute, or KeepEvents is")
+		return bad("KeepDead", "KeepDead and KeepEvents must be at least a minute")
 	case c.KeepHistory != 0 && c.KeepHistory < time.Minute:
 		return bad("KeepHistory", fmt.Sprintf("%v is less than a minute", c.KeepHistory))
 	case c.Replicas < 0 || c.Replicas > 5 || c.Replicas > 0 && len(c.Servers) == 0:
 		return bad("Replicas", "want 1 to 5, and only with Servers")
 	case c.Tries < 0 || c.GiveUp < 0:
-		return bad("Tries", "is negative, or GiveUp is")
+		return bad("Tries", "Tries and GiveUp must not be negative")
 	}
 	for name, p := range c.Programs {
 		err := checkWord(name, maxConsumerName)

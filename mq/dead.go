@@ -132,7 +132,7 @@ func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]bo
 
 // DeadLetter is a durable message or an event that could not be processed.
 type DeadLetter struct {
-	// Number names it for SendAgain and ThrowAway.
+	// Number identifies the dead letter for SendAgain and ThrowAway.
 	Number uint64     `json:"number"`
 	To     troupe.Ref `json:"-"`
 	// Consumer is set for an event: the consumer group or program that has not processed it. To is zero
@@ -145,12 +145,12 @@ type DeadLetter struct {
 	Reason string    `json:"reason"`
 	Tries  int       `json:"tries"`
 	At     time.Time `json:"at"`
-	// Args are encoded: as JSON if JSON says so.
+	// Args are the encoded arguments: JSON if the field JSON is set, otherwise protobuf.
 	Args []byte `json:"-"`
 	JSON bool   `json:"-"`
 }
 
-// ErrNoLetter: there is no dead letter of that number, or it was sent again or thrown away.
+// ErrNoLetter means that no dead letter has that number, for example because it was retried or discarded.
 var ErrNoLetter = errors.New("mq: no such dead letter")
 
 // DeadLetters returns at most limit dead letters, from a number on, the oldest first. It blocks.
@@ -194,7 +194,7 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 		Args: m.Data, JSON: isJSON(m.Header), Consumer: m.Header.Get(headerConsumer),
 	}
 	if d.Reason == "" {
-		d.Reason = "unknown: the letter is so large that nothing could be noted beside it"
+		d.Reason = "unknown: the message is so large that the reason could not be stored with it"
 	}
 	d.Tries, _ = strconv.Atoi(m.Header.Get(headerTries)) // for people
 	d.To, d.Method, err = parseDead(m.Subject)
@@ -207,8 +207,8 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	return d, nil
 }
 
-// SendAgain sends a dead letter again, once, however often it is called: it is a new letter,
-// whose sender is "dead" and the letter's number. Then the dead one is gone. It blocks.
+// SendAgain retries a dead letter and deletes it. The retry is a new message whose sender is "dead" and
+// the number, and is sent once however often SendAgain is called. It blocks.
 //
 // An event is handled again by its consumer group only. External programs that consume events of that
 // name all receive it.
@@ -222,7 +222,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 		return err
 	}
 	if d.To.IsZero() && d.Consumer == "" {
-		return fmt.Errorf("%w: %d has no receiver, throw it away: %s", ErrNoLetter, number, d.Reason)
+		return fmt.Errorf("%w: %d has no receiver and can only be discarded: %s", ErrNoLetter, number, d.Reason)
 	}
 	sender := fmt.Sprintf("dead.%d-%d", s.era, number)
 	m := &nats.Msg{
@@ -245,7 +245,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	return q.ThrowAway(ctx, number)
 }
 
-// ThrowAway deletes a dead letter for good. It blocks.
+// ThrowAway discards a dead letter permanently. It blocks.
 func (q *Queue) ThrowAway(ctx context.Context, number uint64) error {
 	s, err := q.open(ctx)
 	if err != nil {

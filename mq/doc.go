@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 
-// Package mq carries durable messages between actors on NATS JetStream: a message that was sent
-// with a state that was saved arrives, whatever crashes meanwhile, and takes effect once. The
-// servers are part of the nodes' processes, or your own NATS.
+// Package mq is the message queue for durable messages, reminders and events, on NATS JetStream. A
+// message that was saved with its sender's state is delivered despite any crash, and takes effect
+// exactly once. The NATS servers are embedded in the nodes, or are your own.
 //
 //	db, err := orm.Open(ctx, store, orm.Config{Types: append(game.Documents(), mq.Documents()...)})
 //	troupe.Provide(node, db)
@@ -10,18 +10,17 @@
 //	...
 //	err = errors.Join(node.Stop(ctx), queue.Stop(ctx), db.Close(ctx))
 //
-// Handlers marked //troupe:durable take such messages; docs/queue.md says when to use them.
+// Handlers marked //troupe:durable receive such messages. See docs/queue.md.
 //
-// # How a message travels
+// # Design
 //
-//	outbox of a document ─ saved ─> stream, appended if the sender's last letter there is the
-//	one that its document knows ─> reader, one actor in the cluster ─> the target's turn
+// The sender's outbox appends saved messages to the main stream. The reader, a singleton actor, reads
+// that stream and delivers each message on its receiver's turn. The invariants Q1 to Q6 are in
+// durable.go of package troupe. This package adds:
 //
-// The invariants Q1 to Q6 are those of package troupe (durable.go). Besides:
-//
-//   - M2: the stream takes a letter only behind the sender's last one that the sender knows. If
-//     it refuses, the sender asks for its last one there. So neither a lost answer, nor a
-//     crash, nor a process that wakes up later makes a second copy.
+//   - M2: an append names the sender's previous message, and the stream refuses it if the sender's
+//     last message is another one. The sender then looks that one up. So a lost response, a crash or
+//     a paused process never causes a second copy.
 //   - M8: messages are purged after Config.Keep. A sender's message that is older than those purged,
 //     and not in the stream, is in doubt: it becomes a dead letter, never a second copy.
 //   - M9: a stream that is new, or has lost its end, begins an era, and offsets of an older era

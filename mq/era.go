@@ -45,7 +45,7 @@ func (r *reading) begin(s *stream) error {
 	if err != nil {
 		return err
 	}
-	r.q.log.Error("mq: the servers have an old copy of the stream", "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor)
+	r.q.log.Error("mq: servers have an old copy of the stream, pending messages become dead letters", "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor)
 	if s.era < data.Era {
 		data.Floor, data.Late = 0, nil // they say nothing about this one
 	}

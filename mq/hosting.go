@@ -137,7 +137,7 @@ func (q *Queue) settle() (bool, error) {
 }
 
 // errDisk: see disk.
-var errDisk = errors.New("mq: the volume of Config.DataDir is almost full: this node's server has stopped until there is room")
+var errDisk = errors.New("mq: the volume of Config.DataDir is almost full: the server is stopped until there is free space")
 
 // follow is settle in a cluster. full says that no server can run here.
 func (q *Queue) follow(full bool) (bool, error) {
@@ -222,20 +222,20 @@ func (q *Queue) tend(l Layout) error {
 	s, _ := q.here().server.(*server.Server)
 	if l.From == q.node.Name() && q.copied != l.Cluster {
 		if err := q.move(l); err != nil {
-			return fmt.Errorf("mq: the letters of the only server that there was, in %s, are not copied yet: %w", q.cfg.onlyFolder(), err)
+			return fmt.Errorf("mq: copy the streams of the single server in %s to the cluster: %w", q.cfg.onlyFolder(), err)
 		}
 		q.copied = l.Cluster
 	}
 	if l.From == "" && len(l.Servers) > 1 && q.cfg.hasOnly() {
 		if err := os.RemoveAll(q.cfg.onlyFolder()); err != nil { // the others have it all
-			q.log.Warn("mq: old files", "err", err)
+			q.log.Warn("mq: failed to delete the files of the single server", "err", err)
 		}
 	}
 	if s == nil {
 		return nil
 	}
 	for _, id := range unwanted(s, l.Servers) {
-		q.log.Warn("mq: a server has gone for good; others take its place", "peer", id, "servers", l.Servers)
+		q.log.Warn("mq: removing a server that is no longer a voter", "peer", id, "servers", l.Servers)
 		return removePeer(s, id)
 	}
 	return nil

@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// Layout says where the queue's servers are. The reader decides it and keeps it in its document;
-// the others ask for it.
+// Layout lists the nodes that run the queue's servers. The reader decides it and stores it in its
+// document, and the nodes query it. Applications do not need it.
 type Layout struct {
 	// Cluster counts the sets of servers that have the same streams. Each has a folder of its own.
 	Cluster uint64 `troupe:"1"`
-	// Servers are the names of the nodes that have one: one voter, or three.
+	// Servers are the names of the nodes that run a server: one voter, or three.
 	Servers []string `troupe:"2"`
-	// From is the node with the files of the only server that there was before. It copies them
-	// to the three, and until it has, nobody uses those.
+	// From is the node that ran the single server before the cluster grew. The three servers are not
+	// used until that node has copied its streams to them.
 	From string `troupe:"3"`
 }
 

@@ -10,16 +10,17 @@ import (
 // Metrics receives measurements of a node's part of the queue. Its methods may be called by any
 // goroutine, and must be quick. prom.NewQueue makes one for Prometheus.
 type Metrics interface {
-	// Sent: the servers have taken n messages of one of this node's actors, the first of them so
-	// long after it was sent.
+	// Sent reports that the servers have stored n messages of one of this node's actors. after is the
+	// time since the first of them was sent.
 	Sent(n int, after time.Duration)
-	// Taken: an actor has taken in n letters, the first of them so long after the servers had it.
-	// The node with the reader tells, here and below.
+	// Taken reports that an actor has processed n messages. after is the time since the first of them
+	// was stored. Only the reader's node calls it.
 	Taken(n int, after time.Duration)
-	// GivenUp: a letter has become a dead one.
+	// GivenUp reports a new dead letter.
 	GivenUp()
-	// State is told every few seconds: how many letters wait, the age of the oldest, how many
-	// actors are in trouble, and how many dead letters there are. Where the reader was, all are 0.
+	// State is called every 5 s on the reader's node with the number of pending messages, the age of
+	// the oldest, the number of delayed receivers and the number of dead letters. When the reader
+	// leaves the node, it is called with zeros.
 	State(waiting int, oldest time.Duration, troubles int, dead uint64)
 }
 

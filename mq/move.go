@@ -64,7 +64,7 @@ func (q *Queue) move(l Layout) error {
 			return fmt.Errorf("stream %s: %w", name, err)
 		}
 	}
-	q.log.Warn("mq: the letters of the only server are at all of them now", "servers", l.Servers)
+	q.log.Warn("mq: streams copied from the single server to the cluster", "servers", l.Servers)
 	return nil
 }
 
@@ -205,7 +205,7 @@ func copyStream(ctx context.Context, from, to *nats.Conn, name string, replicas 
 			return err
 		}
 		if status := m.Header.Get("Status"); status != "" && len(m.Data) == 0 && status != "204" {
-			return fmt.Errorf("the old server says %s %s", status, m.Header.Get("Description"))
+			return fmt.Errorf("the single server responded %s %s", status, m.Header.Get("Description"))
 		}
 		if err := give(m.Data); err != nil || len(m.Data) == 0 {
 			return err

@@ -21,27 +21,26 @@ var pageFiles embed.FS
 // Overview is the state of the queue, as its page shows it.
 type Overview struct {
 	Status
-	// Ready: the servers take letters.
+	// Ready reports that the servers are available.
 	Ready bool `json:"ready"`
-	// Trouble is why not, and what else is unknown.
+	// Trouble is why the queue is not ready, or why a part of the overview is missing.
 	Trouble string `json:"trouble,omitempty"`
-	// Servers keep the letters.
+	// Servers are the servers that store the messages.
 	Servers []Server `json:"servers"`
-	// Dead is how many letters were given up and wait for somebody to decide.
+	// Dead is the number of dead letters.
 	Dead uint64 `json:"dead"`
 }
 
 // maxShown bounds the lists of the page.
 const maxShown = 100
 
-// Handler returns the page of the queue: figures, actors in trouble, and dead letters, which
-// can be sent again and thrown away. Mount it on the desk of each node, which decides who may
-// do what:
+// Handler returns the queue page. It shows pending messages, delayed receivers and dead letters, which
+// an operator can retry or discard. Mount it on the admin server of each node:
 //
-//	desk.Mount("queue", mq.Handler(queue))
+//	server.Mount("queue", mq.Handler(queue))
 //
-// GET overview needs admin.Look, GET dead admin.Read; POST again and POST away, with the
-// letter's number and a reason, admin.Change.
+// GET overview needs the permission admin.Look, and GET dead needs admin.Read. POST again and POST
+// away, with the dead letter's number and a reason, need admin.Change.
 func Handler(q *Queue) http.Handler {
 	if d := admin.Of(q.node); d != nil {
 		d.Answer("queue", func(ctx context.Context, _ admin.Question) (any, error) { return q.Status(ctx), nil })
@@ -90,7 +89,7 @@ func (q *Queue) overview(ctx context.Context) Overview {
 		}
 	}
 	if o.Trouble == "" {
-		o.Trouble = fmt.Sprintf("no node says that it reads the queue; silent: %q", admin.Silent(answers))
+		o.Trouble = fmt.Sprintf("no node reports a running reader; nodes that did not respond: %q", admin.Silent(answers))
 		if err != nil {
 			o.Trouble = err.Error()
 		}
@@ -133,14 +132,14 @@ func (q *Queue) serveAct(w http.ResponseWriter, r *http.Request, do string, act 
 		admin.WriteError(w, err)
 		return
 	}
-	about := admin.Act{Right: admin.Change, Do: do, Detail: fmt.Sprint("letter ", body.Number), Why: body.Why}
+	about := admin.Act{Right: admin.Change, Do: do, Detail: fmt.Sprint("dead letter ", body.Number), Why: body.Why}
 	if list, err := q.DeadLetters(r.Context(), body.Number, 1); err == nil && len(list) > 0 && list[0].Number == body.Number {
 		about.Ref, about.Method = list[0].To, list[0].Method
 	}
 	err := admin.Of(q.node).Do(r, about, func(ctx context.Context) (string, error) {
 		err := act(ctx, body.Number)
 		if errors.Is(err, ErrNoLetter) {
-			return "it was gone already", nil
+			return "already retried or discarded", nil
 		}
 		return "done", err
 	})

@@ -18,8 +18,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// ErrNotReady: the queue's servers cannot be reached, or have no majority. Letters wait in
-// their senders' documents.
+// ErrNotReady means that the queue's servers are unreachable, have no majority, or refuse the request.
+// Messages wait in their senders' outboxes.
 var ErrNotReady = errors.New("mq: the queue is not there")
 
 // Queue is a node's part of the queue: its connection and, on some voters, a server. Any
@@ -49,9 +49,9 @@ type Queue struct {
 	reader *reading
 }
 
-// Join adds the queue to a node: its actors can send and take in durable messages. Call it on
-// each node before Start, with an *orm.DB that has the types of Documents. It fails with
-// ErrConfig only: a queue that is not there yet holds nobody up.
+// Join adds the queue to a node, so that its actors can send and receive durable messages. Call it on
+// each node before Start, and provide an *orm.DB that has the types of Documents. It fails with
+// ErrConfig only, and does not wait for the servers.
 func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -105,7 +105,7 @@ func (q *Queue) Stop(ctx context.Context) error {
 	}
 }
 
-// Wait returns when the queue takes letters, or ctx ends. Nobody has to call it.
+// Wait returns when the queue is available, or with ErrNotReady when ctx ends. Calling it is optional.
 func (q *Queue) Wait(ctx context.Context) error {
 	for {
 		_, err := q.open(ctx)

@@ -14,19 +14,20 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// ReaderData says where the next reader goes on (M6).
+// ReaderData is the reader's document: the offsets at which its successor resumes (M6). Applications
+// do not need it.
 type ReaderData struct {
-	// Era is that of Floor and Late.
+	// Era is the era of the stream that Floor and Late refer to.
 	Era uint64
-	// Floor: all letters up to there are done, except those of Late.
+	// Floor is the sequence number up to which all messages are done, except those of Late.
 	Floor uint64
-	// Read is the last letter that was read, and ReadAt when the stream got it, in nanoseconds
-	// since 1970: by that a reader sees that the stream is an old copy.
+	// Read is the last message that was read, and ReadAt when it was stored, in nanoseconds since
+	// 1970. With them a reader detects that the stream is an old copy.
 	Read   uint64
 	ReadAt int64
-	// Late are actors in trouble, and the first letter of each that is not done.
+	// Late lists the delayed receivers, each with its first pending message.
 	Late []postman.Place
-	// Layout is where the servers are; the nodes of a cluster ask for it.
+	// Layout lists the nodes that run the servers.
 	Layout Layout
 }
 
@@ -84,7 +85,7 @@ func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
 		r.doc.Data.Layout = old
 		return Layout{}, err
 	}
-	r.Node().Logger().Info("mq: servers", "cluster", next.Cluster, "at", next.Servers, "copied from", next.From)
+	r.Node().Logger().Info("mq: server layout changed", "cluster", next.Cluster, "at", next.Servers, "copied from", next.From)
 	return next, nil
 }
 

@@ -161,7 +161,7 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 	s.Start()
 	if !s.Running() || !o.DontListen && !s.ReadyForConnections(readyTime) {
 		stopServer(s)
-		return nil, fmt.Errorf("mq: the server does not start, with its files in %s; ports %d and %d: the log says why", o.StoreDir, o.Port, o.Cluster.Port)
+		return nil, fmt.Errorf("mq: the server failed to start with directory %s and ports %d and %d; the log has the cause", o.StoreDir, o.Port, o.Cluster.Port)
 	}
 	if err := d.open(cfg.Name); err != nil { // not before: JetStream would take the programs' accounts for its own
 		stopServer(s)

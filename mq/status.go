@@ -16,22 +16,21 @@ import (
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
-// Status is how the letters of the cluster are, as far as this node knows: only the one with
-// the reader does.
+// Status describes the cluster's pending messages. Only the node that runs the reader knows them.
 type Status struct {
-	// Reader is the name of this node if it has the reader, else empty, as all the rest.
+	// Reader is the name of this node if it runs the reader. Otherwise all fields are zero.
 	Reader string `json:"reader"`
 	// Waiting is how many messages are read and not done. Oldest is when the first of them was stored.
 	// Parked is how many of them have waited so long that they were moved out of the main stream.
 	Waiting int       `json:"waiting"`
 	Parked  int       `json:"parked"`
 	Oldest  time.Time `json:"oldest,omitzero"`
-	// InTrouble is how many actors have letters that wait, Troubles the first 100 of them.
+	// InTrouble is the number of delayed receivers, and Troubles lists the first 100.
 	InTrouble int       `json:"inTrouble"`
 	Troubles  []Trouble `json:"troubles"`
 }
 
-// Trouble is an actor whose letters wait, because it is slow, fails or cannot be activated.
+// Trouble is a receiver whose messages are delayed because it is slow, fails or cannot be activated.
 type Trouble struct {
 	Actor  string    `json:"actor"`
 	Since  time.Time `json:"since"`
@@ -45,7 +44,7 @@ const (
 	maxTroubleReason = 200 // bytes
 )
 
-// Status returns how the queue is. It asks the servers for the oldest letter, and blocks.
+// Status returns the pending messages. It queries the servers for the oldest one, and blocks.
 func (q *Queue) Status(ctx context.Context) Status {
 	q.mu.Lock()
 	r := q.reader
@@ -89,16 +88,15 @@ func (d *delivery) failing() error {
 	return fmt.Errorf("failing receivers: %d; the first is %v: %s", len(failing), first.To, first.Reason)
 }
 
-// Server is one of the servers that keep the letters.
+// Server is one of the NATS servers that store the messages.
 type Server struct {
 	Name string `json:"name"`
-	// Current: it runs, and has all letters.
+	// Current reports that the server runs and has all messages.
 	Current bool `json:"current"`
 }
 
-// Servers returns the servers that keep the letters. Stop one on purpose, or take its files away,
-// when all are current: otherwise letters may have to wait, or be lost. It fails with
-// ErrNotReady, and blocks.
+// Servers returns the servers that store the messages. Stop a server, or remove its files, only when all
+// are current: otherwise messages may be delayed or lost. It fails with ErrNotReady, and blocks.
 func (q *Queue) Servers(ctx context.Context) ([]Server, error) {
 	s, err := q.open(ctx)
 	if err != nil {

@@ -150,7 +150,7 @@ func (s *stream) note(ctx context.Context, values map[string]uint64) error {
 }
 
 // errBehind: the sender's last letter is another one than it knows.
-var errBehind = errors.New("the stream has other letters of this sender")
+var errBehind = errors.New("the stream has a different last message of this sender")
 
 // append stores a letter behind the sender's last one, which is at last; 0: there is none (M2).
 func (s *stream) append(ctx context.Context, sender string, l *troupe.Letter, last uint64) (uint64, error) {

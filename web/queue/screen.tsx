@@ -12,6 +12,7 @@ interface Overview {
   reader: string;
   servers: { name: string; current: boolean }[] | null;
   waiting: number;
+  parked?: number;
   oldest?: string;
   dead: number;
   troubles: { actor: string; since: string; reason: string; tries: number }[] | null;
@@ -20,6 +21,7 @@ interface Overview {
 interface Dead {
   number: number;
   actor: string;
+  consumer?: string;
   method: string;
   from: string;
   reason: string;
@@ -29,17 +31,17 @@ interface Dead {
 
 const t = words(
   {
-    letters: "Letters", waiting: "waiting", oldest: "the oldest for", reader: "read on", none: "Everything has arrived.",
-    servers: "Kept by", behind: "away, or behind: stop no other one now",
-    late: "Actors whose letters wait", slow: "slow, or many at once", dead: "Given up", nobody: "No letter was given up.", more: "the first 100 of",
-    actor: "Actor", since: "For", tries: "Tries", why: "Last error", letter: "Letter", from: "From", reason: "Why", age: "Age",
-    again: "Send again", away: "Throw away", againNote: "The letter is sent as if it were new, once.", awayNote: "It is gone for good.",
+    letters: "Durable messages", waiting: "pending", parked: "parked", oldest: "the oldest for", reader: "reader on", none: "No messages are pending.",
+    servers: "Stored on", behind: "down or behind: do not stop another server",
+    late: "Delayed receivers", slow: "slow, or has a backlog", dead: "Dead letters", nobody: "No dead letters.", more: "the first 100 of",
+    actor: "Actor", since: "For", tries: "Tries", why: "Last error", letter: "Message", from: "From", reason: "Reason", age: "Age", invalid: "no receiver",
+    again: "Retry", away: "Discard", againNote: "The message is sent once more, as a new message.", awayNote: "The message is deleted permanently.",
   },
   {
-    letters: "消息", waiting: "等待中", oldest: "最早一条已等待", reader: "读取节点", none: "所有消息均已送达。",
+    letters: "消息", waiting: "等待中", parked: "已暂存", oldest: "最早一条已等待", reader: "读取节点", none: "所有消息均已送达。",
     servers: "保存于", behind: "离线或落后：请勿停止其他服务器",
-    late: "消息在等待的 actor", slow: "较慢，或同时消息过多", dead: "已放弃", nobody: "没有被放弃的消息。", more: "仅显示前 100 条，共",
-    actor: "Actor", since: "已等待", tries: "次数", why: "最近的错误", letter: "消息", from: "来自", reason: "原因", age: "时间",
+    late: "消息在等待的 actor", slow: "较慢，或同时消息过多", dead: "死信", nobody: "没有死信。", more: "仅显示前 100 条，共",
+    actor: "Actor", since: "已等待", tries: "次数", why: "最近的错误", letter: "消息", from: "来自", reason: "原因", age: "时间", invalid: "无接收者",
     again: "重新发送", away: "丢弃", againNote: "消息将作为新消息发送一次。", awayNote: "将永久删除。",
   },
 );
@@ -52,7 +54,7 @@ function Queue({ place }: { place: Place }): JSX.Element {
       <Trouble why={trouble ?? (state?.trouble ? new Error(state.trouble) : undefined)} />
       {state && (
         <Panel title={t("letters")} note={state.reader && `${t("reader")} ${state.reader}`}>
-          <p>{state.waiting === 0 ? t("none") : `${count(state.waiting)} ${t("waiting")}${state.oldest ? `, ${t("oldest")} ${ago(state.oldest)}` : ""}`}</p>
+          <p>{state.waiting === 0 ? t("none") : `${count(state.waiting)} ${t("waiting")}${state.parked ? ` (${count(state.parked)} ${t("parked")})` : ""}${state.oldest ? `, ${t("oldest")} ${ago(state.oldest)}` : ""}`}</p>
           {(state.servers?.length ?? 0) > 1 && (
             <p>{t("servers")} {state.servers!.map((s, i) => <>{i > 0 && ", "}{s.current ? s.name : <span class="bad">{s.name} ({t("behind")})</span>}</>)}</p>
           )}
@@ -89,8 +91,8 @@ function Letters({ place, total }: { place: Place; total: number }): JSX.Element
         <Table head={[t("letter"), t("from"), t("reason"), `#${t("tries")}`, `#${t("age")}`, ""]}>
           {dead!.map((l) => (
             <tr key={l.number}>
-              <td><Ref of={l.actor} place={place} /> {l.method}</td><td>{l.from}</td><td>{l.reason}</td><td class="n">{l.tries}</td><td class="n">{ago(l.at)}</td>
-              <td>{mayChange && <><button onClick={() => act(l, "again")}>{t("again")}</button> <button onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
+              <td>{!l.method ? t("invalid") : l.consumer ? <code>{l.actor}</code> : <Ref of={l.actor} place={place} />} {l.method}</td><td>{l.from}</td><td>{l.reason}</td><td class="n">{l.tries}</td><td class="n">{ago(l.at)}</td>
+              <td>{mayChange && <>{l.method && <button onClick={() => act(l, "again")}>{t("again")}</button>} <button onClick={() => act(l, "away")}>{t("away")}</button></>}</td>
             </tr>
           ))}
         </Table>

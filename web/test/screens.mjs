@@ -43,11 +43,35 @@ async function run(url, browser) {
   await step("queue: the page reports the state of the queue and its dead letters", async () => {
     await queueReady(page, admin);
     await page.goto(`${admin}queue/`);
-    await page.waitForSelector("text=Everything has arrived.");
-    await page.waitForSelector("text=Kept by node-1, node-2, node-3");
-    await page.waitForSelector("text=/read on \\S+/");
-    await page.waitForSelector("text=No letter was given up.");
+    await page.waitForSelector("text=No messages are pending.");
+    await page.waitForSelector("text=Stored on node-1, node-2, node-3");
+    await page.waitForSelector("text=/reader on \\S+/");
+    await page.waitForSelector("text=No dead letters.");
     await shoot(page, "queue");
+  });
+  await step("queue: parked messages, and dead letters of actors, consumers and invalid senders", async () => {
+    // The example has no failing handler, so these two responses are replaced.
+    const at = new Date(Date.now() - 3_600_000).toISOString();
+    const replies = {
+      overview: { ready: true, reader: "node-1", servers: [], waiting: 12, parked: 9, oldest: at, dead: 3, troubles: [{ actor: "player/7", since: at, reason: "no such item", tries: 4 }] },
+      dead: [
+        { number: 1, actor: "player/7", method: "Grant", from: "shop/eu1", reason: "no such item", tries: 15, at },
+        { number: 2, actor: "consumer mailer-purchase", consumer: "mailer-purchase", method: "purchase", from: "player/7", reason: "no mail server", tries: 15, at },
+        { number: 3, actor: "nobody", method: "", from: "shop/eu1", reason: "invalid subject", tries: 0, at },
+      ],
+    };
+    for (const [name, json] of Object.entries(replies)) await page.route(`**/queue/${name}`, (route) => route.fulfill({ json }));
+    await page.reload();
+    await page.waitForSelector("text=12 pending (9 parked)");
+    await page.waitForSelector("text=no receiver");
+    assert.equal(await page.locator("button:text-is('Retry')").count(), 2);
+    assert.equal(await page.locator("button:text-is('Discard')").count(), 3);
+    await shoot(page, "queue-faults");
+    const size = page.viewportSize();
+    await page.setViewportSize(phone.viewport);
+    await shoot(page, "queue-faults-phone");
+    await page.setViewportSize(size);
+    await page.unrouteAll({ behavior: "wait" });
   });
   await step("hot fixes: every node reports the code that it runs", async () => {
     await page.goto(`${admin}fixes/`);
