@@ -19,7 +19,7 @@ func TestClients(t *testing.T) {
 	s := newShell(t)
 	readme, err := os.ReadFile(filepath.Join("..", "README.md"))
 	require.NoError(t, err)
-	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(readme), "In your game"), -1) {
+	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(readme), "Installation"), -1) {
 		s.run(block[1])
 	}
 	text, err := os.ReadFile("clients.md")

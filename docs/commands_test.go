@@ -115,10 +115,10 @@ func TestReadme(t *testing.T) {
 	s := newShell(t)
 	text, err := os.ReadFile(filepath.Join("..", "README.md"))
 	require.NoError(t, err)
-	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(text), "In your game"), -1) {
+	for _, block := range shellBlock.FindAllStringSubmatch(section(t, string(text), "Installation"), -1) {
 		s.run(block[1])
 	}
-	program := goBlock.FindStringSubmatch(section(t, string(text), "What it looks like"))
+	program := goBlock.FindStringSubmatch(section(t, string(text), "A first actor"))
 	require.NotNil(t, program)
 	s.write("main.go", program[1])
 	require.Equal(t, "player 42 has 10\n", s.run("go mod tidy && go run ."))
