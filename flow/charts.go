@@ -77,6 +77,8 @@ type book struct {
 	entries atomic.Pointer[map[string]*entry]
 	changes atomic.Uint64 // of entries and of what they have
 	gone    posts         // saved runs whose chart there is not
+
+	suspended suspensions
 }
 
 // entry is a chart by its name. Runs look here for its active version.

@@ -3,6 +3,7 @@
 package flow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,6 +47,10 @@ const (
 // while the actor has something to do. Runs do not keep an idle actor in memory.
 // Times go on while the actor is not in memory. When it is back, its runs
 // replay what was due, in the order of time, before it handles a message (FC7).
+//
+// A panic in a chart function goes to the actor's supervisor. The run is then suspended for a
+// minute, and twice as long after each further panic, up to an hour, or until its chart changes.
+// The actor and its other runs go on.
 type Runs[T any] struct {
 	self   *T
 	owner  owner
@@ -60,6 +65,8 @@ type Runs[T any] struct {
 	begun  int     // counts calls of Begin
 	loaded bool    // the runs are those of the active versions
 	told   []any   // events that came in the middle of a step
+	active *item   // the run that is being stepped
+	retry  int64   // when the first suspended run goes on, in ms; 0 is none
 	busy   bool
 	poll   bool // the next timer asks the questions again
 	own    bool // the turn that ends was for the runs alone
@@ -78,7 +85,7 @@ type Runs[T any] struct {
 
 // item is a run and its place in the document.
 type item struct {
-	run     *run     // nil: it stands still (FC6), or has ended
+	run     *run     // nil: it stands still (FC6), is suspended, or has ended
 	program *program // that it runs on, or stands still for; nil: the chart is gone
 	known   bool     // program was looked up
 	pause   int64    // it was busy: not before
@@ -158,7 +165,9 @@ func (r *Runs[T]) Begin(chart string) error {
 	r.begun++
 	state := run.run.save()
 	it := r.item(&state)
-	it.run, it.program, it.known = &run.run, run.run.p, true
+	if !r.isSuspended(run.run.p, run.run.wake) {
+		it.run, it.program, it.known = &run.run, run.run.p, true
+	}
 	*r.states, r.list = append(*r.states, state), append(r.list, it)
 	r.step(false, nil)
 	return nil
@@ -216,7 +225,7 @@ func (r *Runs[T]) clock() time.Time {
 
 // plan sets the timer for the next step.
 func (r *Runs[T]) plan(now time.Time) {
-	r.next = r.earliest(never)
+	r.next = r.earliest(cmp.Or(r.retry, never))
 	r.asks = slices.ContainsFunc(r.list, func(it *item) bool { return it.run != nil && it.run.p.asks })
 	switch due := min(r.next, now.Add(timerLimit).UnixMilli()); {
 	case r.next == never && !r.poll:

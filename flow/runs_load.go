@@ -9,10 +9,10 @@ import (
 
 // loadAll brings the runs to the versions of their charts that are active for the actor.
 func (r *Runs[T]) loadAll(now int64) {
-	if !r.news() && r.loaded {
+	if !r.news() && r.loaded && (r.retry == 0 || now < r.retry) {
 		return
 	}
-	r.loaded, r.at = true, now
+	r.loaded, r.at, r.retry = true, now, 0
 	for _, it := range slices.Clone(r.list) {
 		if i := slices.Index(r.list, it); i >= 0 { // or an action that was stopped has ended it
 			r.load(it, (*r.states)[i], now)
@@ -39,6 +39,12 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 	if it.post.posts != &e.posts { // the chart is back
 		it.post.remove()
 		it.post = e.posts.add(r.owner.Ref(), &s)
+	}
+	if r.isSuspended(p, now) {
+		r.hold(it, now)
+		it.known = false
+		it.post.held.Store(false) // its boxes are not gone
+		return
 	}
 	next, lost, err := p.load(s, now)
 	if len(lost) > 0 || err != nil {

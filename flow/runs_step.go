@@ -30,7 +30,12 @@ func (r *Runs[T]) step(all bool, event any) {
 		return
 	}
 	r.busy = true
-	defer func() { r.busy = false }()
+	defer func() {
+		it := r.active
+		if r.busy, r.active = false, nil; it != nil {
+			r.suspend(it)
+		}
+	}()
 	clock := r.clock()
 	now := clock.UnixMilli()
 	r.loadAll(now)
@@ -117,8 +122,9 @@ func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (change
 	for n := 1; ; n++ {
 		r.steps++
 		run.passive = passive
+		r.active = it
 		status := run.seen(r.self, at, event, what)
-		run.passive, event, what = false, nil, nil
+		r.active, run.passive, event, what = nil, false, nil, nil
 		switch {
 		case it.run == nil: // a chart function has ended it
 		case status != Running:
