@@ -7,8 +7,12 @@ import (
 	"slices"
 )
 
-// maxReplay bounds the steps that a run, or all runs of an actor, replay at a time (FC7).
-const maxReplay = 1_000_000
+// maxReplay bounds the steps that a run, or all runs of an actor, replay at a time (FC7). An actor's
+// slower runs then go on with half of it, and so on down to minReplay.
+const (
+	maxReplay = 1_000_000
+	minReplay = 1_000
+)
 
 // leftOut stays in run.wake if a step did not happen, because the editor has paused the run.
 const leftOut = -1

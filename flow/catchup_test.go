@@ -135,6 +135,24 @@ func TestReplayIsBounded(t *testing.T) {
 	require.LessOrEqual(t, b.health, int64(maxReplay))
 }
 
+func TestFastLoopDoesNotEndReplayOfOthers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it replays a million steps")
+	}
+	loop := func(wait, do string) string {
+		return `{"id": "r", "repeat": {"id": "s", "steps": [{"id": "w", "wait": "` + wait + `"}, {"id": "b", "do": "` + do + `"}]}}`
+	}
+	charts, err := open("fast", loop("1ms", "a"), "slower", loop("1s", "a"), "hourly", loop("1h", "bite"))
+	require.NoError(t, err)
+	s, fast := newSession(charts, 1), 0
+	s.self.act = func(string) Status { fast++; return Done }
+	s.now = at((365 * 24 * time.Hour).Milliseconds())
+	s.runs.Tell(slain{})
+	require.EqualValues(t, 365*24, s.self.health)
+	require.Less(t, fast, maxReplay)
+	require.Greater(t, s.runs.next, s.now.UnixMilli(), "all runs are in the present")
+}
+
 func TestBusyLoopIsNotReplayed(t *testing.T) {
 	charts, err := open("busy", `{"id": "r", "steps": [{"id": "w", "wait": "1s"}, {"id": "l", "repeat": {"id": "b", "do": "bite"}}]}`)
 	require.NoError(t, err)

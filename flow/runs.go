@@ -61,7 +61,7 @@ type Runs[T any] struct {
 	text   []byte  // room for a state
 	round  []*item // room for running
 	at     int64   // the time of the step, in ms
-	steps  int     // since step was called
+	steps  int     // in this part of a replay
 	begun  int     // counts calls of Begin
 	loaded bool    // the runs are those of the active versions
 	told   []any   // events that came in the middle of a step
@@ -90,6 +90,7 @@ type item struct {
 	known   bool     // program was looked up
 	pause   int64    // it was busy: not before
 	pauses  int      // in a row
+	steps   int      // that were due in this part of a replay
 	post    *post
 }
 

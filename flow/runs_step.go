@@ -39,13 +39,9 @@ func (r *Runs[T]) step(all bool, event any) {
 	clock := r.clock()
 	now := clock.UnixMilli()
 	r.loadAll(now)
-	r.steps = 0
-	for r.at = r.earliest(now); r.at < now; r.at = max(r.at+1, r.earliest(now)) {
-		if r.steps >= maxReplay {
-			r.owner.Logger().Warn("flow: runs are too far behind, skipping to the present", "behind", clock.Sub(time.UnixMilli(r.at)))
-			break
-		}
-		r.moment(false)
+	r.at = r.earliest(now)
+	for budget := maxReplay; r.at < now && !r.replay(now, budget); budget /= 2 {
+		r.skip(now, budget)
 	}
 	r.at, r.poll = now, r.poll && !all
 	r.moment(all)
@@ -54,6 +50,37 @@ func (r *Runs[T]) step(all bool, event any) {
 		r.moment(false)
 	}
 	r.plan(clock)
+}
+
+// replay does the steps that were due before now. It reports false if they exceed budget.
+func (r *Runs[T]) replay(now int64, budget int) bool {
+	r.steps = 0
+	for _, it := range r.list {
+		it.steps = 0
+	}
+	for ; r.at < now && r.steps < budget; r.at = max(r.at+1, r.earliest(now)) {
+		r.moment(false)
+	}
+	return r.at >= now
+}
+
+// skip ends the replay of the runs that took most of the budget, so that a loop with a short wait
+// does not cost a daily reward its days. A small budget ends the replay of all runs.
+func (r *Runs[T]) skip(now int64, budget int) {
+	all, most := budget < minReplay, minReplay/2
+	for _, it := range r.list {
+		most = max(most, it.steps)
+	}
+	var charts []string
+	for it := range r.running() {
+		if it.due() < now && (all || it.steps >= most/2) {
+			it.pause, charts = now, append(charts, it.program.chart)
+		}
+	}
+	if charts != nil {
+		r.owner.Logger().Warn("flow: runs are too far behind, skipping to the present", "behind", time.Duration(now-r.at)*time.Millisecond, "charts", charts)
+	}
+	r.at = max(r.at, r.earliest(now))
 }
 
 // earliest returns when the next step is due, or limit.
@@ -120,7 +147,9 @@ func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (change
 	run, begun := it.run, r.begun
 	at := max(r.at, min(run.last, r.last)) // another run may replay a time that this one has passed
 	for n := 1; ; n++ {
-		r.steps++
+		if r.steps++; !passive {
+			it.steps++
+		}
 		run.passive = passive
 		r.active = it
 		status := run.seen(r.self, at, event, what)
