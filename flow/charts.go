@@ -112,9 +112,20 @@ func Open(cfg Config) (*Charts, error) {
 }
 
 // Reload reads the charts again. Runs go on with the new versions at their next step, unless
-// only Apply changes what runs (see Join): then Reload just checks the charts.
-// If one chart cannot run, all stay as they are, and the error is an [Errors].
+// only Apply changes what runs (see Join): then Reload checks the charts, and logs a warning
+// if some are not applied. If one chart cannot run, all stay as they are, and the error is an [Errors].
 func (c *Charts) Reload() error {
+	if err := c.reload(); err != nil || !c.Pinned() {
+		return err
+	}
+	w := c.workspace()
+	if names := slices.DeleteFunc(slices.Sorted(maps.Keys(w.edits)), func(name string) bool { return sameChart(w.texts[name], w.active[name]) }); len(names) > 0 {
+		c.cfg.Logger.Warn("flow: reloaded charts do not run until they are applied", "charts", names)
+	}
+	return nil
+}
+
+func (c *Charts) reload() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	programs, problems := c.build(c.drafted(nil))
@@ -235,6 +246,9 @@ func (e *entry) failed(p *program, box string, err error) {
 // its first Step.
 func Begin[T any](c *Charts, chart string) (*Run[T], error) {
 	e, p := c.entry(chart)
+	if p == nil && e != nil && c.Pinned() {
+		return nil, fmt.Errorf("%w: %q is not in the active version: apply a version that has it", ErrNoChart, chart)
+	}
 	if p == nil {
 		return nil, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
 	}

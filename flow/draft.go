@@ -109,7 +109,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	if err := c.keep(&w, chart, next); err != nil {
 		return Saved{}, err
 	}
-	return Saved{Text: next}, c.Reload()
+	return Saved{Text: next}, c.reload()
 }
 
 // runs says why a chart cannot run beside the others.

@@ -231,5 +231,5 @@ func (c *Charts) Restore(texts map[string][]byte) error {
 			return err
 		}
 	}
-	return c.Reload()
+	return c.reload()
 }

@@ -3,6 +3,7 @@
 package flow_test
 
 import (
+	"bytes"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -30,13 +31,27 @@ type studio struct {
 	mu     sync.Mutex
 	charts [3]*flow.Charts
 	sets   [3]*rollout.Set
+	log    bytes.Buffer // warnings of the charts
+}
+
+func (s *studio) Write(line []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.log.Write(line)
+}
+
+// warnings returns what was logged since the last call.
+func (s *studio) warnings() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return string(s.log.Next(s.log.Len()))
 }
 
 func startStudio(t *testing.T, dirs [3]string) *studio {
 	s := &studio{t: t}
 	s.Cluster = troupetest.Start(t, troupetest.Config{Disk: true, Setup: func(i int, n *troupe.Node) {
 		charts, err := flow.Open(flow.Config{
-			Palettes: []flow.Palette{denPalette(true)}, Dir: dirs[i], Logger: slog.New(slog.DiscardHandler),
+			Palettes: []flow.Palette{denPalette(true)}, Dir: dirs[i], Logger: slog.New(slog.NewTextHandler(s, &slog.HandlerOptions{Level: slog.LevelWarn})),
 			Files: fstest.MapFS{"wolf.json": {Data: []byte(naps)}, "bear.json": {Data: []byte(naps)}},
 		})
 		require.NoError(t, err)
@@ -148,6 +163,51 @@ func TestStaleEditIsRefused(t *testing.T) {
 		require.ErrorContains(t, s.apply(1, rollout.AtOnce()), "is being tried")
 		s.edit(0, "bear", "4s", "6s")
 		require.NoError(t, s.apply(0, rollout.AtOnce()), "the node of the trial may go on")
+	})
+}
+
+func TestChartsThatDoNotRunAreReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dirs := tempDirs(t)
+		require.NoError(t, os.WriteFile(filepath.Join(dirs[0], "fox.json"), []byte(naps), 0o600))
+		s := startStudio(t, dirs)
+		require.Contains(t, s.warnings(), `only as part of an applied version" chart=fox`)
+		_, err := flow.Begin[den](s.charts[0], "fox")
+		require.ErrorContains(t, err, "not in the active version")
+		s.edit(0, "wolf", "1s", "7s")
+		require.Empty(t, s.warnings())
+		require.NoError(t, s.charts[0].Reload())
+		require.Contains(t, s.warnings(), `until they are applied" charts="[fox wolf]"`)
+		require.NoError(t, s.apply(0, rollout.AtOnce()))
+		require.NoError(t, s.charts[0].Reload())
+		require.Empty(t, s.warnings())
+
+		require.NoError(t, s.sets[0].Apply(t.Context(), map[string][]byte{"wolf.json": []byte(naps)}, "", rollout.AtOnce()))
+		s.Stop(1)
+		s.warnings()
+		s.Restart(1) // as a build that has added bear
+		time.Sleep(15 * time.Second)
+		require.Regexp(t, `lacks charts of this build.* charts=\[bear\]`, s.warnings())
+		_, err = flow.Begin[den](s.charts[1], "bear")
+		require.ErrorIs(t, err, flow.ErrNoChart)
+		require.ErrorContains(t, err, "not in the active version")
+	})
+}
+
+func TestMisnamedChartsAreRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := startStudio(t, [3]string{})
+		chart := []byte(naps)
+		for cause, files := range map[string]map[string][]byte{
+			"bear is not read: rename it to bear.json": s.charts[0].BuiltIn(),
+			"wolf.jsn is not read":                     {"wolf.jsn": chart},
+			"wolf.json.txt is not read":                {"wolf.json.txt": chart, "bear.json": chart},
+			"are the same chart":                       {"wolf.json": chart, "wolf.JSON": chart},
+		} {
+			require.ErrorContains(t, s.sets[0].Apply(t.Context(), files, "", rollout.AtOnce()), cause)
+		}
+		notes := map[string][]byte{"wolf.json": chart, "README": []byte("wolves"), "notes.txt": nil}
+		require.NoError(t, s.sets[0].Apply(t.Context(), notes, "", rollout.AtOnce()))
 	})
 }
 

@@ -40,12 +40,11 @@ func readCharts(folder fs.FS) (map[string][]byte, []Problem) {
 	files := make(map[string][]byte)
 	var problems []Problem
 	seen := make(map[string]string) // in lower case: some file systems ignore the case
-	var misnamed []string
 	err := chartfile.Walk(folder, func(file string) {
 		small := strings.ToLower(file)
 		if !strings.HasSuffix(small, ".json") {
-			if slices.Contains([]string{".txt", ".jsonc", ".json5", ".jsn", ".josn"}, path.Ext(small)) {
-				misnamed = append(misnamed, file)
+			if chart, ok := misnamed(file); ok {
+				problems = append(problems, misnamedProblem(file, chart))
 			}
 			return
 		}
@@ -67,14 +66,22 @@ func readCharts(folder fs.FS) (map[string][]byte, []Problem) {
 	if err != nil {
 		problems = append(problems, Problem{Text: err.Error()})
 	}
-	for _, file := range misnamed {
-		name := strings.TrimSuffix(file, path.Ext(file))
-		if strings.EqualFold(path.Ext(name), ".json") {
-			name = strings.TrimSuffix(name, path.Ext(name))
-		} else if strings.EqualFold(path.Ext(file), ".txt") {
-			continue // a note
-		}
-		problems = append(problems, Problem{Chart: name, Text: fmt.Sprintf("%s is not read: rename it to %s.json", file, name)})
-	}
 	return files, problems
+}
+
+// misnamed reports whether a file is almost named like a chart, and returns that chart.
+func misnamed(file string) (chart string, ok bool) {
+	ext := strings.ToLower(path.Ext(file))
+	if !slices.Contains([]string{".txt", ".jsonc", ".json5", ".jsn", ".josn"}, ext) {
+		return "", false
+	}
+	chart = strings.TrimSuffix(file, path.Ext(file))
+	if strings.EqualFold(path.Ext(chart), ".json") {
+		return strings.TrimSuffix(chart, path.Ext(chart)), true
+	}
+	return chart, ext != ".txt" // a note
+}
+
+func misnamedProblem(file, chart string) Problem {
+	return Problem{Chart: chart, Text: fmt.Sprintf("%s is not read: rename it to %s.json", file, chart)}
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -27,10 +28,11 @@ type joined struct{ set *rollout.Set }
 // runs what is saved until its first version is applied.
 func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 	own, _ := c.files() // Open has reported what is wrong with them
+	var unapplied []string
 	c.mu.Lock()
 	c.source.CompareAndSwap(nil, &source{own: own})
 	if node != nil && node.Inspect().Clustered() && !c.Pinned() {
-		c.pin()
+		unapplied = c.pin()
 		c.activate(c.built)
 	}
 	c.mu.Unlock()
@@ -40,6 +42,14 @@ func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 		return nil, err
 	}
 	troupe.Provide(node, &joined{set})
+	if len(unapplied) > 0 {
+		w := c.workspace()
+		for _, name := range unapplied {
+			if !sameChart(w.texts[name], w.active[name]) {
+				c.cfg.Logger.Warn("flow: a chart of the folder runs only as part of an applied version", "chart", name)
+			}
+		}
+	}
 	if !c.Pinned() && c.dir() != nil {
 		if err := c.Reload(); err != nil { // without the files that were applied and taken back
 			c.cfg.Logger.Warn("flow: failed to reload charts", "error", err)
@@ -54,8 +64,9 @@ func (c *Charts) Pinned() bool {
 	return from != nil && from.pinned
 }
 
-// pin makes the charts of the build those that run while no version is applied. The caller holds mu.
-func (c *Charts) pin() {
+// pin makes the charts of the build those that run while no version is applied. It returns the
+// charts of Config.Dir that this sets aside. The caller holds mu.
+func (c *Charts) pin() (unapplied []string) {
 	own, problems := c.source.Load().own, []Problem(nil)
 	if c.cfg.Files != nil {
 		own, problems = readCharts(c.cfg.Files)
@@ -64,14 +75,15 @@ func (c *Charts) pin() {
 	c.source.Store(&source{pinned: true, own: own})
 	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
 		c.cfg.Logger.Warn("flow: the charts of the build cannot run without those of the folder, nodes may differ", "error", Errors(wrong))
-		return
+		return nil
 	}
 	for name, p := range c.built {
 		if programs[name] == nil || programs[name].version != p.version {
-			c.cfg.Logger.Info("flow: a chart of the folder runs only as part of an applied version", "chart", name)
+			unapplied = append(unapplied, name)
 		}
 	}
 	c.built = programs
+	return unapplied
 }
 
 // Applied returns the set that Join has made at a node, or nil.
@@ -84,7 +96,8 @@ func Applied(from troupe.Caller) *rollout.Set {
 
 // Files returns this node's own charts as they are to be applied: those of Config.Files and
 // Config.Dir, by the names of their files. Applying them replaces all that was applied before, as
-// after a new build. To apply edits on top of the active version, use Edited.
+// after a new build. Config.Dir may differ between nodes, and has edits that were taken back or
+// replaced since. To apply edits on top of the active version, use Edited.
 func (c *Charts) Files() map[string][]byte {
 	texts, _ := c.files() // a file that cannot be read is empty, which Apply refuses
 	return filesOf(texts)
@@ -109,6 +122,30 @@ func textsOf(files map[string][]byte) map[string][]byte {
 	return texts
 }
 
+// checkNames finds the charts of a version that textsOf would leave out, or choose between.
+func checkNames(files map[string][]byte) (problems []Problem) {
+	seen := make(map[string]string)
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		name, ext := strings.TrimSuffix(file, path.Ext(file)), path.Ext(file)
+		if strings.EqualFold(ext, ".json") {
+			if other := seen[name]; other != "" {
+				problems = append(problems, Problem{Chart: name, Text: other + " and " + file + " are the same chart"})
+			}
+			seen[name] = file
+			continue
+		}
+		name, wrong := misnamed(file)
+		if ext == "" {
+			_, err := Parse(files[file])
+			name, wrong = file, err == nil
+		}
+		if wrong && files[name+".json"] == nil {
+			problems = append(problems, misnamedProblem(file, name))
+		}
+	}
+	return problems
+}
+
 // edition is what a version's files are for this build.
 type edition struct {
 	programs map[string]*program
@@ -120,7 +157,7 @@ const maxNews = 256
 
 // prepare refuses versions that this build cannot run.
 func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error) {
-	programs, problems := c.build(c.parse(textsOf(files), nil))
+	programs, problems := c.build(c.parse(textsOf(files), checkNames(files)))
 	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
 		return nil, Errors(wrong)
 	}
@@ -168,6 +205,10 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	next.pinned, next.own = true, c.source.Load().own
 	c.source.Store(&next)
 	c.activate(programs)
+	if missing := slices.DeleteFunc(slices.Sorted(maps.Keys(c.built)), func(name string) bool { return programs[name] != nil }); len(missing) > 0 {
+		c.cfg.Logger.Warn("flow: the applied version lacks charts of this build, Begin refuses them until they are applied",
+			"version", next.version, "charts", missing)
+	}
 	return nil
 }
 
