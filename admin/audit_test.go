@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -32,4 +33,29 @@ func TestAuditAtAnyLogLevel(t *testing.T) {
 		require.Empty(t, n.Inspect().Faults(), "the audit is not on the faults page")
 		require.NoError(t, n.Stop(bg))
 	}
+}
+
+func TestRefusedRequestIsNoUnauditedAction(t *testing.T) {
+	n, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, n.Stop(bg)) }()
+	var out bytes.Buffer
+	d, err := admin.Join(n, admin.Config{Dev: true, Logger: slog.New(slog.NewTextHandler(&out, nil))})
+	require.NoError(t, err)
+	d.Mount("careless", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := admin.ReadJSON(r, 100, &struct{}{}); err != nil {
+			admin.WriteError(w, err)
+		}
+	}))
+	post := func(body string) int {
+		r, w := httptest.NewRequest("POST", "http://localhost/careless/", strings.NewReader(body)), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:1"
+		r.Header.Set("Content-Type", "application/json")
+		d.ServeHTTP(w, r)
+		return w.Code
+	}
+	require.Equal(t, http.StatusBadRequest, post(`{"typo": 1}`))
+	require.Empty(t, out.String())
+	require.Equal(t, http.StatusOK, post(`{}`))
+	require.Contains(t, out.String(), "without Desk.Do")
 }

@@ -131,6 +131,23 @@ const policy = "default-src 'self'; img-src 'self' data:; object-src 'none'; bas
 // visit notes whether a page has asked for the right to do what it did.
 type visit struct{ asked bool }
 
+// statusWriter notes the status of a response.
+type statusWriter struct {
+	http.ResponseWriter
+	status int
+}
+
+func (w *statusWriter) WriteHeader(status int) {
+	w.status = status
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Flush implements http.Flusher, which has no way to report an error.
+func (w *statusWriter) Flush() { _ = http.NewResponseController(w.ResponseWriter).Flush() }
+
+// Unwrap is for http.ResponseController.
+func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
 type visited struct{} // key of *visit in contexts
 
 // ServeHTTP implements http.Handler.
@@ -178,8 +195,13 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		at.RawPath = strings.TrimPrefix(r.URL.EscapedPath(), "/"+name)
 	}
 	inner.URL = &at
-	page.ServeHTTP(w, inner)
-	if !looks && !v.asked {
+	if looks {
+		page.ServeHTTP(w, inner)
+		return
+	}
+	answer := &statusWriter{ResponseWriter: w}
+	page.ServeHTTP(answer, inner)
+	if !v.asked && answer.status < http.StatusBadRequest { // a request that was refused has done nothing
 		d.log.Error("admin: a page acts without Desk.Do: nobody was asked and the audit has nothing", "page", name, "path", rest)
 	}
 }

@@ -58,8 +58,8 @@ func decodeObject(data []byte, v any) error {
 }
 
 // almostID matches keys that were probably meant as an integer: 007, #42, 42.0, "42,", 1,000, 4 2,
-// a spreadsheet's 4.2E+17, numbers beyond 64 bits, and "42 player/43".
-var almostID = regexp.MustCompile(`^[-+#]? ?(\d[\d ]*([,;]|\.0*)?|\d{1,3}([,.'_]\d{3})+|\d(\.\d+)?[eE]\+\d+|\d+[ ,;、].*/.*)$`)
+// a spreadsheet's 4.2E+17, numbers beyond 64 bits, "42 player/43", and digits between punctuation: 42/, '42'.
+var almostID = regexp.MustCompile(`^[-+#]? ?(\d[\d ]*([,;]|\.0*)?|\d{1,3}([,.'_]\d{3})+|\d(\.\d+)?[eE]\+\d+|\d+[ ,;、].*/.*)$|^[\pP<>` + "`" + ` ]*\d+[\pP<>` + "`" + ` ]*$`)
 
 // ParseRef is troupe.ParseRef for text that a person has typed or pasted. It ignores spaces and line
 // ends around the kind and the key, and reads full-width digits as a number. It refuses a key that

@@ -20,7 +20,7 @@ func TestTypedRefs(t *testing.T) {
 		require.NoError(t, err, text)
 		require.Equal(t, troupe.ID("player", 42), ref, text)
 	}
-	for _, key := range []string{"042", "+42", "#42", "42.0", "42,", "42；player/43", "4 2", "1,000", "4.2E+17", "99999999999999999999", "4\u200b2", "42\nplayer/43", `""`, " ", "\xb5"} {
+	for _, key := range []string{"042", "+42", "#42", "42.0", "42,", "42；player/43", "4 2", "1,000", "4.2E+17", "99999999999999999999", "4\u200b2", "42\nplayer/43", "42/", "/42", "42#", "'42'", "<42>", `""`, " ", "\xb5"} {
 		_, err := admin.ParseRef("player/" + key)
 		require.ErrorIs(t, err, troupe.ErrBadArguments, key)
 	}
