@@ -182,7 +182,7 @@ func (w *workload) during(f fault) *away {
 	return a
 }
 
-// bars is the table of RELIABILITY 3.7 for the run's lease, and the time that I14
+// bars returns the limits on unavailability for the run's lease, and the time that I14
 // allows for desks.
 func bars(by map[string]*away, desks []float64, ttl time.Duration) (list []Bar) {
 	T := ttl.Seconds()

@@ -20,7 +20,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// The rows of RELIABILITY.md 5.3, one test or more each.
+// Tests with hostile clients. "Gateway security tests" in docs/reliability.md lists them.
 
 func header(n uint32) []byte { return binary.BigEndian.AppendUint32(nil, n) }
 

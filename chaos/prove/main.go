@@ -67,8 +67,8 @@ var (
 	skipped    = regexp.MustCompile(`(?m)^SKIPPED: `) // by chaos
 )
 
-// table is the classes of the table of unavailability in docs/reliability.md, whose
-// aims are those for a lease of 5 s.
+// table lists the fault classes of "Failover" in docs/BENCHMARKS.md, which are measured
+// with a lease of 5 s.
 const table = "kill,kill-leader,stop-half-ttl,stop-three-ttl,fsync-hang,one-way-out,one-way-in,drain,power-cut-all"
 
 func (p plan) steps() []step {

@@ -188,7 +188,7 @@ func row(g gapsT) string {
 	return fmt.Sprintf("%.2f | %.2f | %.2f", g.P50, g.P99, g.Max)
 }
 
-// The bars of the whole: see RELIABILITY 3.7 and the issue.
+// The minimum coverage of all runs together.
 const (
 	wantFaults  = 200
 	wantClasses = 12

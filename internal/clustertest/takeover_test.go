@@ -111,7 +111,7 @@ func TestClusterCrash(t *testing.T) {
 					// The grantor counts TTL plus 1 %; a new leader starts over.
 					limit := TTL + time.Second
 					if what == "both" {
-						limit += 2 * time.Second // the election, see RELIABILITY 2.3
+						limit += 2 * time.Second // the election
 					}
 					require.Less(t, away, limit)
 				}
