@@ -3,6 +3,7 @@
 package troupe
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -275,6 +276,22 @@ func (i Inspector) Passivate(ctx context.Context, ref Ref) error {
 		return fmt.Errorf("%w: %v is of a %s kind, and stays", ErrBadArguments, ref, classNames[k.class])
 	}
 	return i.onTurn(ctx, ref, (*cell).passivate)
+}
+
+// Panic makes an actor of this node fail between two messages, as if a handler had panicked: the
+// panic is logged and counted, and the kind's Supervision applies. ErrNoActor: it is not active here.
+//
+// Used by package troupetest; game logic does not need it.
+func (i Inspector) Panic(ctx context.Context, ref Ref) error {
+	var failed error
+	err := i.onTurn(ctx, ref, func(c *cell) {
+		if c.state != stateActive {
+			failed = fmt.Errorf("%w: %v is not active now", ErrNoActor, ref)
+			return
+		}
+		c.fail(newPanicError(c, "Inspector.Panic", "injected by a test"))
+	})
+	return cmp.Or(err, failed)
 }
 
 // movePatience is how long Move waits for the message that is being handled, and for the log.

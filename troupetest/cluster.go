@@ -13,10 +13,13 @@
 //		c.Isolate(1) // as if the machine was unplugged
 //		...
 //	})
+//
+// A Drill puts a game through restarts, moves, panics and rollbacks while a workload runs.
 package troupetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -95,25 +98,33 @@ func Start(t testing.TB, cfg Config) *Cluster {
 		c.ahead = append(c.ahead, new(atomic.Int64))
 	}
 	t.Cleanup(c.close)
-	errs := make(chan error, cfg.Nodes)
-	for i := range cfg.Nodes {
-		if cfg.Disk {
+	if cfg.Disk {
+		for i := range c.dirs {
 			c.dirs[i] = t.TempDir()
 		}
+	}
+	c.startAll()
+	return c
+}
+
+// startAll starts all nodes concurrently, since a voter waits for the others.
+func (c *Cluster) startAll() {
+	c.t.Helper()
+	errs := make(chan error, len(c.nodes))
+	for i := range c.nodes {
 		n, err := c.make(i)
 		if err != nil {
-			t.Fatalf("troupetest: node %d: %v", i, err)
+			c.t.Fatalf("troupetest: node %d: %v", i, err)
 		}
 		c.set(i, n)
 		go func() { errs <- n.Start(context.Background()) }()
 	}
-	for range cfg.Nodes {
+	for range c.nodes {
 		if err := <-errs; err != nil {
-			t.Fatalf("troupetest: start (seed %d): %v", cfg.Seed, err)
+			c.t.Fatalf("troupetest: start (seed %d): %v", c.cfg.Seed, err)
 		}
 	}
-	c.WaitMembers(cfg.Nodes)
-	return c
+	c.WaitMembers(len(c.nodes))
 }
 
 // Name returns the name of a node, which is also its address.
@@ -285,6 +296,35 @@ func (c *Cluster) Stop(i int) {
 		c.t.Errorf("troupetest: stop node %d (seed %d): %v", i, c.cfg.Seed, err)
 	}
 	c.set(i, nil)
+}
+
+// RestartAll stops all nodes gracefully at the same time, and starts all of them again, including
+// those that were down. It needs Config.Disk.
+func (c *Cluster) RestartAll() {
+	c.t.Helper()
+	if !c.cfg.Disk {
+		c.t.Fatal("troupetest: RestartAll needs Config.Disk")
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	var stops sync.WaitGroup
+	for i, n := range c.nodes {
+		if n == nil {
+			continue
+		}
+		stops.Go(func() {
+			// The last nodes have no majority to report their leave to.
+			if err := n.Stop(ctx); err != nil && !errors.Is(err, troupe.ErrNoQuorum) {
+				c.t.Errorf("troupetest: stop node %d (seed %d): %v", i, c.cfg.Seed, err)
+			}
+		})
+	}
+	stops.Wait()
+	for i := range c.nodes {
+		c.set(i, nil)
+		c.Resume(i)
+	}
+	c.startAll()
 }
 
 // WaitMembers waits until every running node sees count members.

@@ -207,6 +207,17 @@ func (c *Cluster) Stop(i int) {
 	c.Cluster.Stop(i)
 }
 
+// RestartAll stops all gates and then all nodes, and starts them again. The clients log in again.
+func (c *Cluster) RestartAll() {
+	c.t.Helper()
+	var stops sync.WaitGroup
+	for i := range c.Size() {
+		stops.Go(func() { c.shut(i) })
+	}
+	stops.Wait()
+	c.Cluster.RestartAll()
+}
+
 // shut stops the gate of a node, if it has one.
 func (c *Cluster) shut(i int) { c.end(c.remove(i)) }
 
