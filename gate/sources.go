@@ -24,6 +24,9 @@ const (
 	SourceRemoved SourceChange = 2
 	// SourceEnded: the instance of the source's actor has ended with the viewer still added.
 	SourceEnded SourceChange = 3
+	// OwnerEnded: the instance of the player's own actor has ended. The gate sends the next Alive
+	// event early, which activates the actor again.
+	OwnerEnded SourceChange = 4
 )
 
 // Track tells the viewer's gate about a source: a view or space of an actor on node, with its
@@ -171,7 +174,12 @@ func (c *Cluster) noteSource(g *Gate, m *gateMessage) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.sources.note(m.Source, time.Now())
+	now := time.Now()
+	if m.Source.Change != OwnerEnded {
+		s.sources.note(m.Source, now)
+	} else if soon := now.Add(renewAfter); soon.Before(s.announce) {
+		s.announce = soon
+	}
 	return nil
 }
 

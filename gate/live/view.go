@@ -213,7 +213,13 @@ func (v *View) Deactivate(context.Context) error {
 
 // InstanceEnded implements troupe.Ender: the next instance of the actor does not know who was
 // added to this one. So their actors hear of a change that Renews, and add their clients again.
-func (v *View) InstanceEnded() { v.guests.end() }
+// The owner's gate activates the actor again, since the next instance may have other data.
+func (v *View) InstanceEnded() {
+	v.guests.end()
+	if p := v.owner(); p != nil {
+		v.guests.track(gate.Viewer{Session: p.Session()}, gate.OwnerEnded)
+	}
+}
 
 // Look implements shadow.Watcher.
 func (v *View) Look() {
