@@ -301,6 +301,7 @@ func finish(s *server.Server, fleet *bots.Fleet, begin time.Time, o options, out
 	} else {
 		fmt.Fprintf(out, "\n\n  Stopped in %v. %d purchases were acknowledged, %d of them lost, %d doubled.\n",
 			took.Round(time.Millisecond), sum.Acked, sum.Lost, sum.Doubled)
+		fmt.Fprintf(out, "  Longest time that a client went without a state update: %.0f ms.\n", sum.MaxUpdateGap)
 	}
 	if err == nil && sum.Lost+sum.Doubled+sum.DuplicateIDs > 0 {
 		err = errors.New("purchases were lost or doubled")

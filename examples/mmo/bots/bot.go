@@ -32,6 +32,7 @@ type bot struct {
 	trail      trail // of our moves: those who see one look when it was
 	ackedCount atomic.Int64
 	lastSign   atomic.Int64  // time of the last sign of life from the zone
+	lastUpdate atomic.Int64  // time of the last state update, or of the first join
 	rejoin     chan struct{} // the session is a new one: join again
 	sessions   atomic.Int64
 
@@ -76,6 +77,7 @@ func (b *bot) run(ctx context.Context) {
 	if !b.join(ctx) {
 		return
 	}
+	b.lastUpdate.CompareAndSwap(0, time.Now().UnixNano())
 	b.fleet.joined.Add(1)
 	defer b.fleet.joined.Add(-1)
 	defer b.errands.Wait()
@@ -244,14 +246,25 @@ func (b *bot) onPush(p client.Push) {
 	if b.decodes {
 		b.mu.Lock()
 		b.now = now
-		_, err := b.near.Take(p.Event, p.Data)
+		applied, err := b.near.Take(p.Event, p.Data)
 		b.mu.Unlock()
 		if err != nil {
 			b.fleet.failed("frame", err)
+		} else if applied {
+			b.updated(now)
 		}
 		return
 	}
+	b.updated(now)
 	b.alive(now)
+}
+
+// updated records a state update from the zone, and the time since the previous one.
+func (b *bot) updated(now time.Time) {
+	last := b.lastUpdate.Swap(now.UnixNano())
+	if last > 0 {
+		b.fleet.noteUpdateGap(time.Duration(now.UnixNano() - last))
+	}
 }
 
 // sighting is what a bot knows of another player whom it sees.

@@ -59,6 +59,7 @@ type Fleet struct {
 	calls  atomic.Int64
 
 	killed    atomic.Int64 // when a node was last killed
+	updateGap atomic.Int64 // the longest time that a bot went without a state update
 	seen      histogram    // move to seen by another
 	outages   histogram    // time without sign of life, over a second
 	afterKill histogram    // from the last kill to the next sign of life
@@ -69,7 +70,11 @@ type Fleet struct {
 
 // maxDecoders bounds the bots that look at what they are sent; the others count
 // it only, so that the bots do not use up the machine that they measure.
-const maxDecoders = 100
+// In a fleet of up to smallFleet, all bots decode.
+const (
+	maxDecoders = 100
+	smallFleet  = 200
+)
 
 // A bot buys every 3 s and says something every minute. In a large fleet each
 // does it more seldom, so that all together do not exceed these, per second:
@@ -101,7 +106,7 @@ func Run(cfg Config) *Fleet {
 	stride := max((cfg.Count+maxDecoders-1)/maxDecoders, 1)
 	for i := range cfg.Count {
 		b := &bot{
-			fleet: f, index: i, name: botName(cfg.Seed, i), decodes: i%stride == 0,
+			fleet: f, index: i, name: botName(cfg.Seed, i), decodes: cfg.Count <= smallFleet || i%stride == 0,
 			rand: rand.New(rand.NewPCG(cfg.Seed, uint64(i))), rejoin: make(chan struct{}, 1),
 		}
 		b.steps = b.rand.IntN(9000)
@@ -128,6 +133,9 @@ func (f *Fleet) Stop(ctx context.Context) {
 		if b.lastSign.Load() > 0 {
 			b.alive(time.Now()) // whoever is out now counts, too
 		}
+		if b.lastUpdate.Load() > 0 {
+			b.updated(time.Now())
+		}
 	}
 	close(f.ending)
 	done := make(chan struct{})
@@ -153,8 +161,18 @@ func (f *Fleet) isEnding() bool {
 // NoteKill says that a node was killed just now.
 func (f *Fleet) NoteKill() { f.killed.Store(time.Now().UnixNano()) }
 
+func (f *Fleet) noteUpdateGap(gap time.Duration) {
+	for {
+		longest := f.updateGap.Load()
+		if int64(gap) <= longest || f.updateGap.CompareAndSwap(longest, int64(gap)) {
+			return
+		}
+	}
+}
+
 // ResetLatencies forgets what was measured so far, after a warm-up.
 func (f *Fleet) ResetLatencies() {
+	f.updateGap.Store(0)
 	f.seen.reset()
 	f.outages.reset()
 	f.afterKill.reset()
