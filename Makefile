@@ -16,6 +16,7 @@ NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
+SEEDS     ?= 30
 TESTFLAGS ?=
 
 GOLANGCI   := $(CURDIR)/bin/golangci-lint-2.12.2
@@ -103,7 +104,7 @@ race-core: ## short tests of the root package, orm, gate and mq under the race d
 # The full suite: the landing check and the targets below.
 
 .PHONY: ci
-ci: node-modules static api vet test-all model web test-386 bench-once proof fuzz race ## the full suite
+ci: node-modules static api vet test-all model drill web test-386 bench-once proof fuzz race ## the full suite
 
 # The root module is tested outside the workspace, with the versions that its users get.
 .PHONY: test-all
@@ -122,6 +123,11 @@ race: ## short tests of the workspace under the race detector
 model: ## the mailbox against its reference model; simulations with connections that open at once
 	@$(TEST) -tags mpscmodel ./internal/mpsc
 	@$(TEST) -tags troupemodel ./internal/sim
+
+.PHONY: drill
+drill: ## the operations drill of the examples, with SEEDS (30) seeds each
+	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
+		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/room ./examples/mmo/game -seeds $(SEEDS)
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (5s)

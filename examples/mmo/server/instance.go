@@ -82,7 +82,7 @@ func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 		_, err = s.charts.Join(i.Node)
 	}
 	if err == nil {
-		i.tables, err = s.joinTables(i.Node)
+		i.tables, err = game.JoinTables(i.Node, s.dataDir, s.content, s.charts)
 	}
 	if err == nil {
 		err = i.Node.Start(ctx)

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"net/http"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/examples/mmo/game"
@@ -20,22 +19,6 @@ import (
 //
 //go:embed screen
 var screen embed.FS
-
-// joinTables makes a node go by the tables that were applied in its cluster, once there are any.
-// The nodes of this process have the same.
-func (s *Server) joinTables(node *troupe.Node) (*rollout.Set, error) {
-	return rollout.Join(node, "tables", rollout.Group(s.dataDir),
-		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) { return content.Parse(files) }),
-		rollout.Switch(func(_ context.Context, v *rollout.Version) error {
-			if v == nil {
-				return errors.Join(s.content.Reload(), s.charts.Reload())
-			}
-			if t, ok := v.Value.(*content.Tables); ok {
-				s.content.Use(t)
-			}
-			return s.charts.Reload() // their choices are rows of the tables
-		}))
-}
 
 // checkedTables returns the files of the tables, if their monsters have charts. Prepare does not
 // check that: a node that starts later must take the same tables, whatever has become of the charts.

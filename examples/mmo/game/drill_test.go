@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: MIT
+
+package game
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/examples/mmo/content"
+	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+var seeds = flag.Uint64("seeds", 1, "number of seeds for TestDrill")
+
+// TestDrill: four players in two zones walk, trade and chat during the operations drill. After each
+// operation, every mirror has the state of the server, and every node runs the tables and charts
+// that were applied last. No player gets an internal error.
+func TestDrill(t *testing.T) {
+	for seed := uint64(1); seed <= *seeds; seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := startDrillWorld(t, seed)
+				players := []*drillPlayer{w.enter("Ann", 1), w.enter("Bob", 1), w.enter("Cid", 2), w.enter("Dee", 2)}
+				players[1].idle, players[3].idle = true, true
+				actors := []troupe.Ref{troupe.ID(KindZone, 1), troupe.ID(KindZone, 2), players[0].ref, players[1].ref}
+				troupetest.Drill{
+					Seed: seed, Rounds: 2,
+					Workload: func(ctx context.Context) error {
+						var all sync.WaitGroup
+						for _, p := range players {
+							all.Go(func() { p.play(ctx) })
+						}
+						all.Wait()
+						return nil
+					},
+					Actors: func() []troupe.Ref { return actors },
+					Apply:  w.apply,
+					Undo:   w.undo,
+					Check: func(ctx context.Context) error {
+						err := w.checkVersions()
+						for _, p := range players {
+							err = errors.Join(err, p.check(ctx))
+						}
+						return err
+					},
+				}.Run(t, w)
+				require.Positive(t, players[0].bought)
+			})
+		})
+	}
+}
+
+// drillWorld is a cluster in virtual time whose nodes share only the database and the queue, as
+// separate processes do.
+type drillWorld struct {
+	*gatetest.Cluster
+	t        *testing.T
+	zones    sync.Map  // zone id -> player id -> handle -> Creature; see probedZone
+	versions []version // the built-in one, then those that were applied and not undone
+	applies  int
+}
+
+// version identifies the tables and charts of a node by values that each apply changes.
+type version struct {
+	price int64  // of item 1
+	chart string // the version of commonChart
+}
+
+const commonChart = "monster/common"
+
+// tableSet gives the rollout of the tables a service type of its own.
+type tableSet struct{ *rollout.Set }
+
+// probedZone is a zone that records its creatures when it is asked for its status.
+type probedZone struct{ Zone }
+
+func (z *probedZone) Status(ctx context.Context) (ZoneStatus, error) {
+	sight := map[int64]map[int32]Creature{}
+	for id, v := range z.visitors {
+		sight[id] = map[int32]Creature{}
+		for handle, c := range z.space.Near(v.c.X(), v.c.Y()) {
+			sight[id][handle] = *c
+		}
+	}
+	service[*drillWorld](z).zones.Store(z.ID(), sight)
+	return z.Zone.Status(ctx)
+}
+
+func service[T any](from troupe.Caller) T {
+	s, _ := troupe.Service[T](from)
+	return s
+}
+
+func startDrillWorld(t *testing.T, seed uint64) *drillWorld {
+	w, store := &drillWorld{t: t}, ormtest.NewMemory()
+	var dbs []*orm.DB
+	t.Cleanup(func() {
+		for _, db := range dbs {
+			require.NoError(t, db.Close(context.Background()))
+		}
+	})
+	queue := troupetest.NewQueue(t)
+	w.Cluster = gatetest.Start(t, troupetest.Config{Seed: seed, Disk: true, Setup: func(i int, n *troupe.Node) {
+		db, err := orm.Open(t.Context(), store, orm.Config{Types: slices.Concat(Documents(), rollout.Documents())})
+		require.NoError(t, err)
+		dbs = append(dbs, db)
+		troupe.Provide(n, db)
+		queue.Join(n)
+		w.setup(i, n)
+	}})
+	w.versions = []version{w.version(0)}
+	return w
+}
+
+func (w *drillWorld) setup(i int, n *troupe.Node) {
+	tables, err := content.Open("")
+	require.NoError(w.t, err)
+	charts, err := Charts(tables)
+	require.NoError(w.t, err)
+	ids, err := n.NewIDSource(w.t.Context(), "characters", troupe.SnowflakeConfig{Worker: int64(i)})
+	require.NoError(w.t, err)
+	troupe.Provide(n, tables)
+	troupe.Provide(n, charts)
+	troupe.Provide(n, ids)
+	troupe.Provide(n, w)
+	kinds := Kinds()
+	kinds[1] = troupe.Virtual[probedZone](KindZone, troupe.IdleAfter(-1))
+	require.NoError(w.t, n.Register(kinds...))
+	_, err = charts.Join(n)
+	require.NoError(w.t, err)
+	set, err := JoinTables(n, n.Name(), tables, charts)
+	require.NoError(w.t, err)
+	troupe.Provide(n, tableSet{set})
+}
+
+func (w *drillWorld) version(node int) version {
+	n := w.Node(node)
+	return version{service[*content.Content](n).Tables().Items[1].Price, service[*flow.Charts](n).Version(commonChart)}
+}
+
+// apply changes a price and the behavior of the monsters.
+func (w *drillWorld) apply(ctx context.Context, node int) error {
+	w.applies++
+	n, price := w.Node(node), int64(12+w.applies)
+	tables, err := service[*content.Content](n).Files()
+	if err != nil {
+		return err
+	}
+	tables["items.json"] = bytes.Replace(tables["items.json"], []byte(`"price": 12,`), fmt.Appendf(nil, `"price": %d,`, price), 1)
+	charts, file := service[*flow.Charts](n).Files(), commonChart+".json"
+	charts[file] = bytes.Replace(charts[file], []byte(`"beyond": 220`), fmt.Appendf(nil, `"beyond": %d`, 220+w.applies), 1)
+	err = errors.Join(
+		service[tableSet](n).Apply(ctx, tables, "drill", rollout.AtOnce()),
+		flow.Applied(n).Apply(ctx, charts, "drill", rollout.AtOnce()),
+	)
+	next := version{price, w.version(node).chart}
+	if err == nil && next.chart == w.versions[len(w.versions)-1].chart {
+		err = errors.New("the chart has not changed")
+	}
+	w.versions = append(w.versions, next)
+	return err
+}
+
+func (w *drillWorld) undo(ctx context.Context, node int) error {
+	w.versions = w.versions[:len(w.versions)-1]
+	n := w.Node(node)
+	return errors.Join(service[tableSet](n).Undo(ctx, "drill"), flow.Applied(n).Undo(ctx, "drill"))
+}
+
+func (w *drillWorld) checkVersions() error {
+	want := w.versions[len(w.versions)-1]
+	for i := range w.Size() {
+		if got := w.version(i); got != want {
+			return fmt.Errorf("%s runs %+v, want %+v", w.Name(i), got, want)
+		}
+	}
+	return nil
+}
+
+// home returns the node on which an actor is active, without activating the actor.
+func (w *drillWorld) home(ctx context.Context, ref troupe.Ref) (*troupe.Node, error) {
+	for i := range w.Size() {
+		if info, err := w.Node(i).Inspect().Status(ctx, ref); err == nil && info.State == "active" {
+			return w.Node(i), nil
+		}
+	}
+	return nil, fmt.Errorf("%v is not active", ref)
+}
+
+// sight returns the creatures that a zone has around a player, by handle.
+func (w *drillWorld) sight(ctx context.Context, zone, player int64) (map[int32]Creature, error) {
+	n, err := w.home(ctx, troupe.ID(KindZone, zone))
+	if err != nil {
+		return nil, err
+	}
+	if _, err := ZoneOf(n, zone).Status(ctx); err != nil {
+		return nil, err
+	}
+	all, _ := w.zones.Load(zone)
+	sight, ok := all.(map[int64]map[int32]Creature)[player]
+	if !ok {
+		return nil, fmt.Errorf("player %d is not in zone %d", player, zone)
+	}
+	return sight, nil
+}

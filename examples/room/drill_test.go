@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+var seeds = flag.Uint64("seeds", 2, "number of seeds for TestDrill")
+
+// TestDrill: five players play game after game during the operations drill. After each operation,
+// every page shows the state of the server, and no player gets an internal error.
+func TestDrill(t *testing.T) {
+	for seed := uint64(1); seed <= *seeds; seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := startDrillWorld(t, seed)
+				players := map[string]*pupil{}
+				names := []string{"ann", "bob", "cid", "dee", "eve"} // one more than a room seats
+				for _, name := range names {
+					players[name] = w.dial(name)
+				}
+				troupetest.Drill{
+					Seed: seed, Rounds: 2,
+					Workload: func(ctx context.Context) error {
+						var all sync.WaitGroup
+						for name, p := range players {
+							all.Go(func() { p.keepPlaying(ctx, name) })
+						}
+						all.Wait()
+						return nil
+					},
+					Actors: func() (refs []troupe.Ref) {
+						for _, name := range names {
+							refs = append(refs, troupe.Name("player", name))
+							if me, _ := players[name].sees(); me.Room != "" {
+								refs = append(refs, troupe.Name("room", me.Room))
+							}
+						}
+						return append(refs, LobbyOf(w.Node(0)).Ref())
+					},
+					Check: func(ctx context.Context) (err error) {
+						for _, name := range names {
+							err = errors.Join(err, w.compare(ctx, name, players[name]))
+						}
+						return err
+					},
+				}.Run(t, w)
+				require.True(t, slices.ContainsFunc(names, func(name string) bool {
+					me, room := players[name].sees()
+					return me.Games > 0 || room.Moves > 0
+				}), "no move was made")
+			})
+		})
+	}
+}
+
+// startDrillWorld starts three nodes that can restart. Each start opens the database again.
+func startDrillWorld(t *testing.T, seed uint64) *world {
+	w := &world{t: t, store: ormtest.NewMemory()}
+	var dbs []*orm.DB
+	t.Cleanup(func() {
+		for _, db := range dbs {
+			require.NoError(t, db.Close(context.Background()))
+		}
+	})
+	w.Cluster = gatetest.Start(t, troupetest.Config{
+		Seed: seed, Disk: true,
+		Kinds: func(int) []troupe.Kind { return kinds() },
+		Setup: func(_ int, n *troupe.Node) {
+			db, err := orm.Open(t.Context(), w.store, orm.Config{Types: documents()})
+			require.NoError(t, err)
+			dbs = append(dbs, db)
+			troupe.Provide(n, db)
+		},
+	})
+	return w
+}
+
+// keepPlaying acts on what the page shows, until ctx ends.
+func (p *pupil) keepPlaying(ctx context.Context, name string) {
+	for ; ctx.Err() == nil; time.Sleep(700 * time.Millisecond) {
+		var err error
+		switch me, room := p.sees(); {
+		case me.Waiting:
+		case me.Room == "" || room.Over:
+			err = p.Play(ctx, name)
+		case len(room.Seats) > 0 && room.Turn == me.Seat:
+			err = p.Pick(ctx, room.Moves, int32(room.Board.best(int(me.Seat), len(room.Seats))))
+		}
+		if ctx.Err() == nil && internal(err) {
+			p.t.Errorf("%s gets an internal error: %v", name, err)
+		}
+	}
+}
+
+// internal reports whether err is anything but a rule of the game or a request to try again.
+func internal(err error) bool {
+	var status *client.StatusError
+	if errors.As(err, &status) {
+		return status.User == 0 && status.Code != gate.CodeBusy && status.Code != gate.CodeUnknown
+	}
+	return err != nil && !errors.Is(err, client.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)
+}
+
+// compare returns how the page of a player differs from the player, and from its room or the lobby.
+func (w *world) compare(ctx context.Context, name string, p *pupil) error {
+	seen, seenRoom := p.sees()
+	me, err := stateOf[PlayerData](ctx, w, troupe.Name("player", name))
+	if err != nil {
+		return err
+	}
+	if me.Paid = nil; !reflect.DeepEqual(seen, me) {
+		return fmt.Errorf("%s sees the player %+v, the server has %+v", name, seen, me)
+	}
+	if me.Waiting {
+		lobby, err := stateOf[LobbyData](ctx, w, LobbyOf(w.Node(0)).Ref())
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if seen := p.lobby.State; err == nil && (seen.Left != lobby.Left || !slices.Equal(seen.Names, lobby.Names)) {
+			return fmt.Errorf("%s sees the lobby %+v, the server has %+v", name, seen, lobby)
+		}
+		return err
+	}
+	room, err := w.roomState(ctx, me.Room)
+	if err == nil && !reflect.DeepEqual(seenRoom, room) {
+		return fmt.Errorf("%s sees the room %v, the server has %v", name, seenRoom, room)
+	}
+	return err
+}
+
+// roomState returns the fields of a room that pages show. The Inspector abbreviates byte slices, so
+// the board comes from the database, where each move saves it.
+func (w *world) roomState(ctx context.Context, name string) (RoomData, error) {
+	ref := troupe.Name("room", name)
+	room, err := stateOf[struct {
+		RoomData
+		Board json.RawMessage
+	}](ctx, w, ref)
+	if err != nil {
+		return RoomData{}, err
+	}
+	var saved RoomData
+	err = json.Unmarshal([]byte(w.store.Documents("room")["room/@"+name]), &saved)
+	return RoomData{Board: saved.Board, Seats: room.Seats, Turn: room.Turn, Moves: room.Moves, Over: room.Over, Left: room.Left}, err
+}
+
+// stateOf reads the document of an actor without activating the actor.
+func stateOf[T any](ctx context.Context, w *world, ref troupe.Ref) (state T, err error) {
+	for i := range w.Size() {
+		if info, err := w.Node(i).Inspect().Actor(ctx, ref); err == nil && info.State == "active" {
+			err = json.Unmarshal(info.Documents[0].Data, &state)
+			return state, err
+		}
+	}
+	return state, fmt.Errorf("%v is not active", ref)
+}
