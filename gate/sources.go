@@ -174,13 +174,19 @@ func (c *Cluster) noteSource(g *Gate, m *gateMessage) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := time.Now()
-	if m.Source.Change != OwnerEnded {
+	if now := time.Now(); m.Source.Change == OwnerEnded {
+		s.announceSoonLocked(now)
+	} else {
 		s.sources.note(m.Source, now)
-	} else if soon := now.Add(renewAfter); soon.Before(s.announce) {
-		s.announce = soon
 	}
 	return nil
+}
+
+// announceSoonLocked brings the next Alive event forward, to activate a player's actor that has ended.
+func (s *session) announceSoonLocked(now time.Time) {
+	if soon := now.Add(renewAfter); soon.Before(s.announce) {
+		s.announce = soon
+	}
 }
 
 // nodeLeft schedules the renewals after a member has left the cluster.
@@ -189,6 +195,7 @@ func (g *Gate) nodeLeft(m troupe.Member) {
 	for _, s := range g.snapshot() {
 		s.mu.Lock()
 		s.sources.nodeLeft(m.Name, !m.Draining, now)
+		s.announceSoonLocked(now) // the last actors of a stopping node end when it can no longer send
 		s.mu.Unlock()
 	}
 }

@@ -73,3 +73,23 @@ func TestOwnerFollowsTheActor(t *testing.T) {
 		})
 	}
 }
+
+// TestPlayerReturnsWhenItsNodeLeaves: the gate activates the actor of an idle client again, even if
+// the old instance has not reported its end.
+func TestPlayerReturnsWhenItsNodeLeaves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := gatetest.Start(t, troupetest.Config{Kinds: func(int) []troupe.Kind {
+			return []troupe.Kind{troupe.Virtual[viewless]("viewless", troupe.PlaceBy(troupe.PlaceLocal))}
+		}}, func(_ int, g *gate.Config) { g.Timeouts.Announce = time.Minute })
+		ref := troupe.ID("viewless", 1)
+		require.NoError(t, c.Node(2).Call(t.Context(), ref, "Session", nil, gate.SessionEvent{}))
+		c.Dial(ref, client.Config{Login: c.Login(gate.Claims{Player: ref, Gate: c.Name(0)})})
+		c.Stop(2)
+		time.Sleep(1500 * time.Millisecond)
+		require.Equal(t, 1, c.Node(0).Active("viewless")+c.Node(1).Active("viewless"))
+	})
+}
+
+type viewless struct{ troupe.Actor }
+
+func (*viewless) Session(context.Context, gate.SessionEvent) error { return nil }
