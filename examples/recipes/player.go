@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+
+// Package recipes has the code of docs/recipes.md: daily reset, leaderboard, matchmaking, mail
+// with attachments, and trading. It is meant to be copied, not imported.
+package recipes
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
+
+// Errors that players can get.
+var (
+	ErrNotEnough = &troupe.UserError{Code: 1, Text: "not enough items"}
+	ErrInvalid   = &troupe.UserError{Code: 2, Text: "invalid request"}
+	ErrClaimed   = &troupe.UserError{Code: 3, Text: "already claimed today"}
+	ErrNotFound  = &troupe.UserError{Code: 4, Text: "not found"}
+)
+
+// Kinds returns the kinds to register on every node.
+func Kinds() []troupe.Kind {
+	return []troupe.Kind{
+		troupe.Virtual[Player]("player"),
+		troupe.Singleton[Leaderboard]("leaderboard"),
+		troupe.Singleton[Matchmaker]("matchmaker"),
+		troupe.Virtual[Match]("match"),
+		troupe.Virtual[Inbox]("inbox"),
+		troupe.Virtual[Trade]("trade"),
+	}
+}
+
+// Documents returns the document types for orm.Open.
+func Documents() []*orm.Type {
+	return []*orm.Type{
+		orm.Document[PlayerData]("player"),
+		orm.Document[MatchmakerData]("matchmaker"),
+		orm.Document[MatchData]("game_match"),
+		orm.Document[InboxData]("inbox"),
+		orm.Document[TradeData]("trade"),
+	}
+}
+
+// PlayerData is the persistent state of a player.
+type PlayerData struct {
+	Items     map[string]int64 // counts by name; gold is an item
+	NextReset time.Time        // daily reset
+	Claimed   bool             // daily reset
+	Score     int64            `orm:"index"` // leaderboard and matchmaking
+	Searching bool             // matchmaking
+	Match     int64            // matchmaking
+	Trades    int64            // trading
+	Outbox    orm.Outbox       // needed to send and receive durable messages
+}
+
+// Goods is a number of items of one type.
+type Goods struct {
+	Item  string
+	Count int64
+}
+
+func (g Goods) valid() bool { return g.Count > 0 && len(g.Item) <= 64 }
+
+// Grant adds goods to the player's items. Clients must not be able to call it.
+//
+//troupe:durable
+func (p *Player) Grant(_ context.Context, g Goods) error {
+	p.doc.Data.Items[g.Item] += g.Count
+	return nil
+}
+
+// pay removes goods and sends a durable message. Both are saved together, or neither is.
+func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
+	if !g.valid() {
+		return ErrInvalid
+	}
+	if p.doc.Data.Items[g.Item] < g.Count {
+		return ErrNotEnough
+	}
+	if err := send(); err != nil {
+		return err // nothing has changed
+	}
+	p.doc.Data.Items[g.Item] -= g.Count
+	return p.doc.Save(ctx)
+}
+
+// Player is the actor of one player.
+type Player struct {
+	troupe.Actor
+	doc   orm.Doc[PlayerData]
+	db    *orm.DB
+	reset troupe.CronSchedule
+}
+
+// OnActivate loads the player.
+func (p *Player) OnActivate(ctx context.Context) error {
+	var ok bool
+	if p.db, ok = troupe.Service[*orm.DB](p); !ok {
+		return errors.New("the node has no *orm.DB")
+	}
+	if err := p.doc.Load(ctx, p); err != nil {
+		return err
+	}
+	if p.doc.Data.Items == nil {
+		p.doc.Data.Items = map[string]int64{}
+	}
+	return p.startDailyReset()
+}
+
+// Status is what a player's client shows.
+type Status struct {
+	Gold, Swords, Match int64
+	Claimed, Searching  bool
+}
+
+// Status returns the player's state.
+//
+//troupe:client
+func (p *Player) Status(context.Context) (Status, error) {
+	d := &p.doc.Data
+	return Status{Gold: d.Items["gold"], Swords: d.Items["sword"], Match: d.Match, Claimed: d.Claimed, Searching: d.Searching}, nil
+}

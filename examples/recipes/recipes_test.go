@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: MIT
+
+package recipes
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/troupetest"
+	"go.uber.org/goleak"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func gold(n int64) Goods { return Goods{"gold", n} }
+
+var sword = Goods{"sword", 1}
+
+// world is a standalone node whose database and queue survive its crashes.
+type world struct {
+	t     *testing.T
+	store *ormtest.Memory
+	queue *troupetest.Queue
+	db    *orm.DB
+	node  *troupe.Node
+}
+
+// run runs a test in virtual time.
+func run(t *testing.T, test func(t *testing.T, w *world)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{t: t, store: ormtest.NewMemory(), queue: troupetest.NewQueue(t)}
+		w.start()
+		defer w.crash()
+		test(t, w)
+		require.Empty(t, w.queue.Dead())
+	})
+}
+
+func (w *world) start() {
+	quiet := slog.New(slog.DiscardHandler)
+	var err error
+	w.db, err = orm.Open(w.t.Context(), w.store, orm.Config{Types: Documents(), Logger: quiet})
+	require.NoError(w.t, err)
+	w.node, err = troupe.New(troupe.Config{Logger: quiet})
+	require.NoError(w.t, err)
+	troupe.Provide(w.node, w.db)
+	if w.queue != nil {
+		w.queue.Join(w.node)
+	}
+	require.NoError(w.t, w.node.Register(Kinds()...))
+	require.NoError(w.t, w.node.Start(w.t.Context()))
+}
+
+// crash stops the node without saving.
+func (w *world) crash() {
+	canceled, cancel := context.WithCancel(context.Background())
+	cancel()
+	_ = w.db.Close(canceled)
+	w.node.Abort()
+}
+
+// outage crashes the node and starts it again after d.
+func (w *world) outage(d time.Duration) {
+	w.crash()
+	time.Sleep(d)
+	w.start()
+}
+
+// settle waits for durable messages, including those that a crash has interrupted.
+func settle() { time.Sleep(20 * time.Second) }
+
+func (w *world) player(id int64) PlayerRef { return PlayerOf(w.node, id) }
+
+func (w *world) status(id int64) Status {
+	s, err := w.player(id).Status(w.t.Context())
+	require.NoError(w.t, err)
+	return s
+}
+
+// owns checks a player's gold and swords.
+func (w *world) owns(id, gold, swords int64) {
+	w.t.Helper()
+	s := w.status(id)
+	require.Equal(w.t, [2]int64{gold, swords}, [2]int64{s.Gold, s.Swords}, "gold and swords of player %d", id)
+}
+
+func TestDailyReset(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // virtual time starts at midnight UTC
+		w := &world{t: t, store: ormtest.NewMemory()} // no queue: it would poll for days
+		w.start()
+		defer w.crash()
+		ctx := t.Context()
+		require.NoError(t, w.player(1).ClaimDaily(ctx))
+		w.outage(5*time.Hour - time.Second)
+		require.ErrorIs(t, w.player(1).ClaimDaily(ctx), ErrClaimed)
+
+		time.Sleep(2 * time.Second) // the player is active at 05:00
+		require.False(t, w.status(1).Claimed)
+		require.NoError(t, w.player(1).ClaimDaily(ctx))
+
+		w.outage(72 * time.Hour) // three missed resets count as one
+		require.False(t, w.status(1).Claimed)
+		require.NoError(t, w.player(1).ClaimDaily(ctx))
+		require.ErrorIs(t, w.player(1).ClaimDaily(ctx), ErrClaimed)
+		w.owns(1, 300, 0)
+	})
+}
+
+func TestLeaderboard(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		top := func() []Entry {
+			entries, err := LeaderboardOf(w.node).Top(ctx)
+			require.NoError(t, err)
+			return entries
+		}
+		for id := int64(1); id <= 12; id++ {
+			require.NoError(t, w.player(id).AddScore(ctx, 10*id))
+		}
+		settle()
+		require.Len(t, top(), 10)
+		require.Equal(t, []Entry{{"player/12", 120}, {"player/11", 110}}, top()[:2])
+
+		require.NoError(t, w.player(1).AddScore(ctx, 500))
+		require.NoError(t, w.player(2).AddScore(ctx, 100))
+		time.Sleep(2 * time.Second)
+		require.Equal(t, "player/12", top()[0].Player, "cached")
+		settle()
+		require.Equal(t, Entry{"player/1", 510}, top()[0])
+		for id, want := range map[int64]int64{1: 1, 2: 2, 12: 2, 11: 4, 99: 13} {
+			rank, err := w.player(id).Rank(ctx)
+			require.NoError(t, err)
+			require.Equal(t, want, rank, "player %d", id)
+		}
+	})
+}
+
+func TestMatchmaking(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		for i, rating := range []int64{1000, 2000, 1050, 2700, 9000} {
+			p := w.player(int64(i + 1))
+			require.NoError(t, p.AddScore(ctx, rating))
+			require.NoError(t, p.Search(ctx))
+			require.NoError(t, p.Search(ctx)) // a retry adds no second ticket
+		}
+		w.outage(time.Second)
+		settle()
+		require.Equal(t, Status{Match: 1}, w.status(1))
+		require.Equal(t, Status{Match: 1}, w.status(3))
+		require.Equal(t, Status{Searching: true}, w.status(2))
+
+		require.NoError(t, w.player(5).CancelSearch(ctx))
+		require.NoError(t, w.player(1).CancelSearch(ctx)) // after the match was made
+		time.Sleep(time.Minute)                           // the allowed difference grows
+		require.Equal(t, Status{Match: 1}, w.status(1))
+		require.Equal(t, Status{Match: 2}, w.status(2))
+		require.Equal(t, Status{Match: 2}, w.status(4))
+		require.Equal(t, Status{}, w.status(5))
+	})
+}
+
+func TestMail(t *testing.T) {
+	defer func(d time.Duration) { mailLifetime = d }(mailLifetime)
+	mailLifetime = time.Hour
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		require.NoError(t, w.player(1).Grant(ctx, gold(1000)))
+		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(-1)), ErrInvalid)
+		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(1001)), ErrNotEnough)
+		for range maxMails + 1 { // the last one finds the inbox full
+			require.NoError(t, w.player(1).WriteMail(ctx, 2, "a gift", gold(5)))
+		}
+		w.outage(time.Second)
+		settle()
+		w.owns(1, 500, 0)
+		mails, err := InboxOf(w.node, 2).List(ctx)
+		require.NoError(t, err)
+		require.Len(t, mails, maxMails)
+
+		require.NoError(t, w.player(2).ClaimMail(ctx, 1))
+		w.outage(time.Second)
+		require.ErrorIs(t, w.player(2).ClaimMail(ctx, 1), ErrNotFound)
+		settle()
+		w.owns(2, 5, 0)
+
+		w.outage(time.Second)
+		time.Sleep(mailLifetime) // the others expire while the inbox is not in memory
+		w.owns(1, 995, 0)
+		w.owns(2, 5, 0)
+	})
+}
+
+func TestTrade(t *testing.T) {
+	offer := Offer{Seller: 1, Buyer: 2, Goods: sword, Price: gold(40)}
+	cheaper := offer
+	cheaper.Price = gold(1)
+	accept := func(w *world, name string, o Offer) {
+		require.NoError(w.t, w.player(2).AcceptTrade(w.t.Context(), name, o))
+	}
+	cancel := func(w *world, name string, player int64) {
+		require.NoError(w.t, w.player(player).CancelTrade(w.t.Context(), name))
+		settle()
+	}
+	for _, c := range []struct {
+		name string
+		do   func(w *world, name string)
+		sold bool
+	}{
+		{"accepted", func(w *world, name string) { accept(w, name, offer) }, true},
+		{"accepted twice", func(w *world, name string) { accept(w, name, offer); accept(w, name, offer) }, true},
+		{"canceled after payment", func(w *world, name string) { accept(w, name, offer); settle(); cancel(w, name, 1) }, true},
+		{"canceled by another player", func(w *world, name string) { cancel(w, name, 3); accept(w, name, offer) }, true},
+		{"canceled before payment", func(w *world, name string) { cancel(w, name, 1); accept(w, name, offer) }, false},
+		{"other terms", func(w *world, name string) { accept(w, name, cheaper) }, false},
+		{"unknown trade", func(w *world, _ string) { accept(w, "none", offer) }, false},
+		{"timed out", func(*world, string) {}, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run(t, func(t *testing.T, w *world) {
+				ctx := t.Context()
+				require.NoError(t, w.player(1).Grant(ctx, sword))
+				require.NoError(t, w.player(2).Grant(ctx, gold(100)))
+				name, err := w.player(1).OfferTrade(ctx, 2, sword, gold(40))
+				require.NoError(t, err)
+				settle()
+				w.owns(1, 0, 0)
+				terms, err := TradeNamed(w.node, name).Terms(ctx)
+				require.NoError(t, err)
+				require.Equal(t, offer, terms)
+				require.ErrorIs(t, w.player(3).AcceptTrade(ctx, name, offer), ErrInvalid)
+
+				c.do(w, name)
+				w.outage(time.Second)
+				time.Sleep(tradeLifetime)
+				if c.sold {
+					w.owns(1, 40, 0)
+					w.owns(2, 60, 1)
+				} else {
+					w.owns(1, 0, 1)
+					w.owns(2, 100, 0)
+				}
+			})
+		})
+	}
+}
