@@ -30,6 +30,19 @@ func TestReminderDoesNotKeepActor(t *testing.T) {
 	})
 }
 
+// TestReminderAfterOutage: a reminder that became due while no node ran fires right after the start.
+func TestReminderAfterOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBank(t)
+		b.must(1, tellerPay, tellerArgs{To: 1, Note: "built", At: time.Now().Add(time.Minute)})
+		b.node.Abort()
+		time.Sleep(20 * time.Minute)
+		b.start()
+		time.Sleep(3 * time.Second)
+		b.want(1, 0, "built")
+	})
+}
+
 // TestRemindersHaveOwnRoom: as many reminders as an outbox takes leave all room for immediate messages,
 // and half of it when they are due while the queue is down. All arrive, in the order of their times.
 func TestRemindersHaveOwnRoom(t *testing.T) {

@@ -259,7 +259,7 @@ func (q *Queue) due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, 
 	var refs []troupe.Ref
 	for _, n := range nodes {
 		db, ok := troupe.Service[*orm.DB](n)
-		if !ok {
+		if !ok || n.Inspect().Context().Err() != nil { // as in package mq, a node that has ended does not sweep
 			continue
 		}
 		found, err := db.Due(ctx, t, limit)
