@@ -10,27 +10,25 @@ import (
 	"sync/atomic"
 )
 
-// Actor is embedded by value in every type that is to be an actor, or in a struct
-// that it embeds:
+// Actor is embedded by value in every actor type, directly or through an embedded struct:
 //
 //	type Player struct {
 //		troupe.Actor
 //		gold int64
 //	}
 //
-// The exported methods of the type with the shape
+// The exported methods of the type are its message handlers:
 //
 //	func (p *Player) Buy(ctx context.Context, item int32) (Receipt, error)
 //
-// are its message handlers: the first parameter is a context, the last result
-// an error, in between are any values that can be encoded. They run one at a
-// time and may block: only this actor waits. Methods of Actor, and the hooks
-// OnActivate, OnDeactivate, OnTerminated and StateBytes, are not handlers.
+// The first parameter is a context and the last result is an error. The other parameters and
+// results are any serializable values. Handlers run one at a time and may block: only this
+// actor waits. The methods of Actor and the hooks OnActivate, OnDeactivate, OnTerminated and
+// StateBytes are not handlers.
 //
-// Everything here, except where it says otherwise, is to be called on the
-// actor's own turn: from its handlers, hooks, timers and continuations. Before
-// OnActivate, and in a struct made by hand, the actor has no node: Ref is zero
-// and messages are refused with ErrNoActor.
+// Unless stated otherwise, call the methods of Actor only on the actor's own turn: from its
+// handlers, hooks, timers and continuations. Before OnActivate, and in a struct that a node did
+// not create, the actor has no node: Ref is zero and messages are refused with ErrNoActor.
 type Actor struct {
 	cell *cell
 	// ended is set when the instance is dropped: its timers are void.
@@ -48,7 +46,7 @@ func (a *Actor) callerOf() (*Node, *cell) {
 	return a.cell.kind.node, a.cell
 }
 
-// Ref returns the actor's name. Any goroutine may call it.
+// Ref returns the actor's address. Any goroutine may call it.
 func (a *Actor) Ref() Ref {
 	if a.cell == nil {
 		return Ref{}
@@ -62,7 +60,7 @@ func (a *Actor) ID() int64 { return a.Ref().ID }
 // Key returns the string key, empty for an actor with an integer key.
 func (a *Actor) Key() string { return a.Ref().Name }
 
-// Node returns the node the actor lives on. Any goroutine may call it.
+// Node returns the node that hosts the actor. Any goroutine may call it.
 func (a *Actor) Node() *Node {
 	n, _ := a.callerOf()
 	return n
@@ -76,15 +74,15 @@ func (a *Actor) Logger() *slog.Logger {
 	return a.cell.kind.node.log.With("actor", a.cell.ref().String())
 }
 
-// Fence is the fencing token of an activation. Tokens of later activations of
-// the same id are greater; storage that refuses smaller tokens keeps a paused
-// or partitioned predecessor from overwriting its successor.
+// Fence is the fencing token of an activation. Later activations of the same actor have greater
+// tokens. Storage that refuses smaller tokens prevents a paused or partitioned activation from
+// overwriting the data of its successor.
 //
-// A node by itself has nothing but its clock to number them by. If that was ahead and the
-// process has restarted since it was set right, tokens are smaller than before. Package orm
-// does not mind.
+// A standalone node derives tokens from its clock. If the clock was ahead, was corrected, and
+// the process restarted afterwards, new tokens are smaller than earlier ones. Package orm
+// tolerates this.
 type Fence struct {
-	// Generation is 0 on a node by itself and at least 1 in a cluster.
+	// Generation is 0 on a standalone node and at least 1 in a cluster.
 	Generation uint64
 	Epoch      uint64
 }
@@ -102,10 +100,10 @@ func (a *Actor) Fence() Fence {
 	return a.cell.kind.node.fenceOf(a.cell)
 }
 
-// Undisturbed reports whether every activation of this id since the one with that fence
-// has ended in order, with what it had to save: nothing of theirs can be under way any
-// more, and storage may leave out what it does against that. It is false whenever this
-// node cannot tell, as after a crash or a lost lease, and on nodes by themselves. For
+// Undisturbed reports whether every activation of this actor since the one with the given fence
+// ended cleanly and saved its state. In that case none of their writes can still be in flight,
+// and storage may skip its protection against such writes. It returns false whenever the node
+// cannot be sure: after a crash, after a lost lease, and on a standalone node. Call it from
 // handlers and hooks.
 //
 // Used by packages that attach state to actors, such as orm; applications do not need it.
@@ -117,26 +115,25 @@ func (a *Actor) Undisturbed(since Fence) bool {
 	return since.Generation == own.Generation && since.Epoch < own.Epoch && since.Epoch > x.disturbed
 }
 
-// Stop stops the actor after the messages that are queued now or arrive until
-// they are done. OnDeactivate runs. A virtual actor comes back with the next
-// message. Any goroutine may call it.
+// Stop stops the actor once its mailbox is empty, and runs OnDeactivate. Messages that arrive
+// until then are still handled. The next message activates a virtual actor again. Any goroutine
+// may call it.
 func (a *Actor) Stop() {
 	if a.cell != nil {
 		a.cell.stop(nil)
 	}
 }
 
-// Passivate asks a virtual actor to leave memory once its mailbox is empty, with the timers
-// that it has. Any goroutine may call it.
+// Passivate removes a virtual actor from memory once its mailbox is empty. Its timers end with
+// it. Any goroutine may call it.
 func (a *Actor) Passivate() {
 	if a.cell != nil {
 		a.cell.passivate()
 	}
 }
 
-// Fenced ends the activation at once because storage has seen a newer one. No
-// hook runs, nothing is flushed, queued messages are refused with ErrFenced
-// where their callers wait. Any goroutine may call it.
+// Fenced ends the activation immediately because storage has seen a newer one. No hook runs and
+// nothing is flushed. Queued calls fail with ErrFenced. Any goroutine may call it.
 //
 // Used by packages that attach state to actors, such as orm; applications do not need it.
 func (a *Actor) Fenced() {
@@ -145,11 +142,12 @@ func (a *Actor) Fenced() {
 	}
 }
 
-// Do runs fn on the actor's turn, before queued messages. Any goroutine may
-// call it, and so may the actor: a function that was given no context, such as the
-// last one of Go, gets one for calls and saves this way. It returns ErrActorStopped
-// when the actor is gone; fn is not called then, nor when the instance that a belongs
-// to was replaced in the meantime.
+// Do runs fn on the actor's turn, ahead of queued messages. Any goroutine may call it,
+// including the actor itself: a function without a context, such as the continuation of Go,
+// uses Do to get a context for calls and saves.
+//
+// It returns ErrActorStopped, and does not call fn, if the actor has stopped. fn is also not
+// called if the instance that a belongs to has been replaced.
 func (a *Actor) Do(fn func(ctx context.Context)) error {
 	c := a.cell
 	if c == nil {
@@ -185,15 +183,16 @@ func callerNode(from Caller) (*Node, *cell) {
 	return from.callerOf()
 }
 
-// Go runs work on a goroutine of its own and then done on the actor's turn,
-// before queued messages: for blocking work that must not hold up the actor.
-// work must not touch the actor; its context ends when the node stops (in a cluster 5 s
-// later, or after half of the time that Stop has, because the actor waits for it), and it
-// sends as from the node, not as from the actor. done is not called when the
-// actor was restarted, passivated or stopped in the meantime. A panic in work
-// arrives in done as an error that is ErrPanic.
+// Go runs work on a new goroutine, and then runs done on the actor's turn, ahead of queued
+// messages. Use it for blocking work that must not delay the actor's other messages.
 //
-// An actor with work under way is not passivated before done has run.
+// work must not access the actor, and the messages that it sends come from the node. Its
+// context is canceled when the node stops. In a cluster the actor waits for work, so the
+// context is canceled 5 s later, or after half of the timeout of Stop. If work panics, done
+// receives an error that matches ErrPanic. done is not called if the actor was restarted,
+// passivated or stopped in the meantime.
+//
+// An actor with work in progress is not passivated until done has run.
 func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done func(T, error)) error {
 	base := a.actorBase()
 	c := base.cell
@@ -298,31 +297,28 @@ func waitGroup(ctx context.Context, wg *sync.WaitGroup) bool {
 	}
 }
 
-// Activator is implemented by actors that have something to do before their
-// first message. Returning an error fails the activation: every waiting caller
-// gets it, and the next message tries again with a new instance.
+// Activator is implemented by actors that need setup before their first message. An error fails
+// the activation: every waiting caller receives it, and the next message tries again with a new
+// instance.
 type Activator interface {
 	OnActivate(ctx context.Context) error
 }
 
-// Deactivator is implemented by actors that have something to do after their
-// last message. An error is logged. For a passivation it means "not now": the
-// actor stays.
+// Deactivator is implemented by actors that need cleanup after their last message. An error is
+// logged. During a passivation, an error also keeps the actor in memory.
 type Deactivator interface {
 	OnDeactivate(ctx context.Context) error
 }
 
-// Attachment is something that lives with an actor's instance and is told about
-// its turns: documents are attached this way. Its methods are called on the
-// actor's turn.
+// Attachment is an object, such as a document, that shares the lifetime of an actor's instance
+// and is notified of its turns. Its methods are called on the actor's turn.
 //
 // Used by packages that attach state to actors, such as orm; applications do not need it.
 type Attachment interface {
-	// TurnEnd is called after each run of turns. It must be quick.
+	// TurnEnd is called after each batch of turns. It must return quickly.
 	TurnEnd()
-	// Deactivate is called after OnDeactivate, before the instance is dropped.
-	// An error keeps the instance if the reason was passivation, so that
-	// nothing that was not saved is lost.
+	// Deactivate is called after OnDeactivate, before the instance is dropped. During a
+	// passivation, an error keeps the instance in memory, so that unsaved state is not lost.
 	Deactivate(ctx context.Context) error
 }
 
@@ -332,17 +328,16 @@ type Attachment interface {
 // Used by packages that attach state to actors, such as flow; applications do not need it.
 type Starter interface{ Activated() }
 
-// Ender is implemented by attachments that want to know when the instance is gone:
-// deactivated, or lost by a panic, a failed OnActivate or the end of a lease.
-// InstanceEnded is called on the actor's turn, and must be quick.
+// Ender is implemented by attachments that need to know when the instance has ended, whether by
+// deactivation, a panic, a failed OnActivate or an expired lease. InstanceEnded is called on
+// the actor's turn and must return quickly.
 //
 // Used by packages that attach state to actors, such as orm; applications do not need it.
 type Ender interface{ InstanceEnded() }
 
-// TerminationWatcher is implemented by actors that Watch others. cause is nil
-// after a regular stop, a passivation or a move, and ErrUnreachable when the node
-// that the actor lived on has left the cluster: after a crash, when its lease is
-// over.
+// TerminationWatcher is implemented by actors that call Watch. cause is nil after a normal
+// stop, a passivation or a move. It is ErrUnreachable when the watched actor's node has left
+// the cluster; after a crash, that happens when the node lease expires.
 type TerminationWatcher interface {
 	OnTerminated(ctx context.Context, ref Ref, cause error)
 }

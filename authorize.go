@@ -38,24 +38,23 @@ const gateTopics = "gate."
 
 var systemRoles = []string{"gm", "system"}
 
-// GateCall marks an argument type as one that gates send on their own account.
-// A handler with such an argument may be called by nodes whose only role is
-// "gate", although clients may not call it. gate.SessionEvent is one.
+// GateCall marks an argument type that gateways send on their own behalf, such as
+// gate.SessionEvent. Nodes whose only role is "gate" may call a handler with such an argument,
+// although clients may not.
 //
 // Used by package gate and other entry points; game logic does not need it.
 type GateCall interface {
-	// GateCall is not called.
+	// GateCall is a marker method. It is never called.
 	GateCall()
 }
 
-// Callers restricts who may call the actors of a kind: nodes whose certificate
-// has one of the roles, and those that may host the kind by its Role. From
-// others, methods marked for clients are taken, as gates need them, and the rest
-// is refused with ErrAccess. Each node decides about the messages that reach it;
-// what a node sends to itself is not restricted.
+// Callers restricts which nodes may call the actors of a kind: nodes whose certificate has one
+// of the roles, and nodes that may host the kind (see Role). Other nodes may call only the
+// methods marked for clients, which gateways need. Their other messages are refused with
+// ErrAccess. The receiving node makes the check. Messages within one node are not restricted.
 //
-// Defaults to all nodes except those whose only role is "gate". Callers("gate")
-// lets those call every method, too.
+// Defaults to all nodes except those whose only role is "gate". Callers("gate") lets those
+// nodes call every method too.
 func Callers(roles ...string) Option {
 	return option("Callers", func(c *kindConfig) error { c.callers = append(c.callers, roles...); return nil })
 }

@@ -18,14 +18,15 @@ func (n *Node) Send(ref Ref, method string, args ...any) error {
 	return SendFrom(n, ref, method, args...)
 }
 
-// Call calls a method by name and stores its result in result, a pointer, or
-// Results(pointers...) for several, or nil to discard them. A *any takes whatever
-// there is: nil for no result, []any for several. It is for consoles, tools and tests;
-// generated references are typed and faster.
+// Call calls a method by name and stores its result in result. result is a pointer,
+// Results(pointers...) for several results, or nil to discard them. A *any accepts every form:
+// it receives nil for no result and []any for several. Call is meant for consoles, tools and
+// tests. Generated references are type-safe and faster.
 //
-// Arguments must have the types of the parameters, except that numbers convert
-// when their value survives exactly, and Text is read as what is wanted. ErrUnknownKind, ErrUnknownMethod and
-// ErrBadArguments say what does not fit; the handler has not run then.
+// Arguments must have the types of the parameters, with two exceptions: a number is converted
+// if its value is preserved exactly, and Text is parsed as the parameter's type.
+// ErrUnknownKind, ErrUnknownMethod and ErrBadArguments report a mismatch. The handler has not
+// run in those cases.
 func (n *Node) Call(ctx context.Context, ref Ref, method string, result any, args ...any) error {
 	return CallFrom(ctx, n, ref, method, result, args...)
 }
@@ -39,7 +40,8 @@ func SendFrom(from Caller, ref Ref, method string, args ...any) error {
 	return h.sendSlow(e)
 }
 
-// CallFrom is Node.Call from an actor: the call carries who waits for whom.
+// CallFrom is Node.Call from an actor. The call carries the call chain, so that cycles are
+// detected.
 func CallFrom(ctx context.Context, from Caller, ref Ref, method string, result any, args ...any) error {
 	h, e, err := prepare(from, ref, method, args)
 	if err == nil {
@@ -99,18 +101,19 @@ func (n *Node) MethodByNumber(kindName string, number int32) (AnyMethod, bool) {
 	return m, true
 }
 
-// CallEncoded calls a method with encoded arguments and returns the encoded
-// results: the path of gateways and of other nodes. access is the class of the
-// caller; a method of a higher class is refused with ErrAccess.
+// CallEncoded calls a method with encoded arguments and returns the encoded results. Gateways
+// and other nodes use this path. access is the caller's access class. A method of a higher
+// class is refused with ErrAccess.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) CallEncoded(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
 	return n.callEncoded(ctx, false, ref, number, args, access)
 }
 
-// CallEncodedHere is CallEncoded for a caller who is not held up by a slow handler: if the
-// actor is on this node and idle, the caller's goroutine runs its turn, as for an Inline kind,
-// and no other has to wake. The call then returns when the handler has, whatever ctx says.
+// CallEncodedHere is CallEncoded for a caller that can tolerate a slow handler. If the actor is
+// on this node and idle, the turn runs on the caller's goroutine, as for an Inline kind, which
+// saves waking another goroutine. The call then returns only when the handler returns, even if
+// ctx has ended.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) CallEncodedHere(ctx context.Context, ref Ref, number int32, args []byte, access Access) ([]byte, error) {
@@ -139,7 +142,7 @@ func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32
 	return b, nil
 }
 
-// SendEncoded is CallEncoded one way.
+// SendEncoded is the one-way form of CallEncoded.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) SendEncoded(ref Ref, number int32, args []byte, access Access) error {
@@ -150,11 +153,11 @@ func (n *Node) SendEncoded(ref Ref, number int32, args []byte, access Access) er
 	return h.sendSlow(e)
 }
 
-// SendEncodedHere is SendEncoded for a caller who can spare its goroutine. If the actor is on this
-// node and idle, turn may be a function that runs the handler, and that of an idle actor to which
-// that one sends, so that no other goroutine has to wake. The message counts as sent, but the
-// actor does nothing until turn is called: call it at once, and once. It takes as long as those
-// actors have messages.
+// SendEncodedHere is SendEncoded for a caller that can lend its goroutine. If the actor is on
+// this node and idle, turn may be non-nil. turn runs the handler, and the handler of an idle
+// actor that this one sends to, without waking another goroutine. The message counts as sent,
+// but the actor does nothing until turn is called: call it immediately and exactly once. It
+// runs for as long as those actors have messages.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) SendEncodedHere(ref Ref, number int32, args []byte, access Access) (turn func(), err error) {

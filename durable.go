@@ -28,7 +28,7 @@ import (
 //   - Q6: without the carrier, letters wait in their senders' documents, within bounds.
 
 var (
-	// ErrNoOutbox: the sender of a durable message is no actor, or has no document with an
+	// ErrNoOutbox: the sender of a durable message is not an actor, or has no document with an
 	// orm.Outbox. Nothing was sent.
 	ErrNoOutbox error = &sentinel{code: 31, text: "troupe: no outbox: durable messages need an actor with a document that has an orm.Outbox"}
 	// ErrOutboxFull: too many durable messages wait in the sender's documents, because the
@@ -36,17 +36,17 @@ var (
 	ErrOutboxFull error = &sentinel{code: 32, text: "troupe: outbox full"}
 )
 
-// Mark is a place among all letters that a Carrier has stored. The zero Mark is before the
-// first one.
+// Mark is an offset among all durable messages that a Carrier has stored. The zero Mark
+// precedes the first message.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Mark struct {
-	// Era grows when the carrier has lost what it had stored, and counts anew.
+	// Era increases when the broker has lost its data and restarts its numbering.
 	Era uint64 `troupe:"1"`
 	Seq uint64 `troupe:"2"`
 }
 
-// Less orders marks as their letters were stored.
+// Less orders offsets in the order in which their messages were stored.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 func (m Mark) Less(o Mark) bool { return m.Era < o.Era || m.Era == o.Era && m.Seq < o.Seq }
@@ -55,88 +55,93 @@ func (m Mark) Less(o Mark) bool { return m.Era < o.Era || m.Era == o.Era && m.Se
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Letter struct {
-	// Number counts the letters of one sender from 1. 0: it waits for its time.
+	// Number numbers the messages of one sender, starting at 1. It is 0 for a message that is
+	// not due yet.
 	Number uint64
-	// To is zero for an event, which is for whoever listens.
+	// To is the receiver. It is zero for an event, which goes to all consumers.
 	To     Ref
 	Method string // or the name of the event
-	// Args are the handler's arguments as they cross nodes, or an event as JSON. They are never
-	// changed.
+	// Args holds the handler's arguments in the wire encoding, or an event as JSON. The bytes
+	// are never modified.
 	Args []byte
-	// At is when it was sent, or is to be: microseconds since 1970.
+	// At is the time at which the message was sent or is due, in microseconds since 1970.
 	At int64
 }
 
-// Carrier brings durable messages from the documents of their senders to their targets, to
-// which it gives them with DeliverLetters. Provide one to each node as a Carrier. Package mq has
-// one; troupetest has one in memory.
+// Carrier is a message broker. It moves durable messages from the documents of their senders to
+// their receivers, and delivers them with DeliverLetters. Give one to each node with Provide,
+// as type Carrier. Package mq has an implementation, and troupetest has one in memory.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Carrier interface {
-	// Carry stores letters of one sender, which are in its documents for good, in order. last
-	// is where the sender's last letter lies as far as its documents know. They may be behind:
-	// an answer was lost, or the sender has crashed, and this call may come late, from a
-	// sender that has a successor. So letters must be appended only if the last one there is
-	// last; if it is another one, letters up to its number are stored already.
+	// Carry stores messages of one sender, in order. They are already committed in the sender's
+	// documents. last is the offset of the sender's last stored message according to those
+	// documents. It may be stale: a response was lost, the sender crashed, or this call arrives
+	// late from a sender that has a successor. So Carry must append only if the sender's last
+	// stored message is at last. If it is elsewhere, the messages up to its number are already
+	// stored.
 	//
-	// Carry returns the number of the sender's last letter that is stored, and where it lies, also
-	// with an error, which makes the sender call again later. That may be a letter of a successor,
-	// behind all of letters. It blocks, and is called once at a time for an activation.
+	// Carry returns the number and offset of the sender's last stored message. That may be a
+	// successor's message, after all of those given. It returns them also with an error, which
+	// makes the sender retry later. Carry blocks. Calls for one activation do not overlap.
 	Carry(ctx context.Context, from Ref, last Mark, letters []Letter) (number uint64, at Mark, err error)
 }
 
-// Arrival is a letter as its target gets it.
+// Arrival is a durable message as its receiver gets it.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Arrival struct {
 	At Mark `troupe:"1"`
-	// From says who has sent it, for people.
+	// From names the sender, for display.
 	From   string `troupe:"2"`
 	Method string `troupe:"3"`
 	Args   []byte `troupe:"4"`
-	// JSON: Args is an object with a member for each parameter, by its name.
+	// JSON reports that Args is a JSON object with one member per parameter name.
 	JSON bool `troupe:"5"`
-	// Skip: it was given up, and only the mark moves.
+	// Skip reports that the message was dead-lettered. Only the offset advances.
 	Skip bool `troupe:"6"`
-	// Self: the receiver has sent the message to itself, as a reminder.
+	// Self reports that the receiver sent the message to itself, as a reminder.
 	Self bool `troupe:"7"`
 }
 
-// Taken says what became of arrivals.
+// Taken is the result of delivering a batch of arrivals.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Taken struct {
-	// Done: everything up to there is in the target's documents, and they are saved.
+	// Done is the offset up to which all messages are processed and saved in the receiver's
+	// documents.
 	Done Mark `troupe:"1"`
-	// Failed is why the letter behind Done was not taken in, empty if all were.
+	// Failed is the reason why the message after Done was not processed. It is empty if all
+	// were processed.
 	Failed string `troupe:"2"`
-	// Hopeless: it fails each time, because its arguments are not those of the handler.
+	// Hopeless reports a permanent failure: the arguments do not match the handler.
 	Hopeless bool `troupe:"3"`
 }
 
-// Postbox is what the documents of an actor do for durable messages. Attachments that can do
-// that have a method Postbox() Postbox, which returns nil if they have no outbox. All methods
-// belong to the actor's turn.
+// Postbox is the transactional outbox in an actor's documents. An attachment provides it
+// through a method Postbox() Postbox, which returns nil if there is no outbox. Call all methods
+// on the actor's turn.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 type Postbox interface {
-	// Post puts a letter without a number into the outbox. It leaves after the save that it is
-	// in (Q1), and not before its time.
+	// Post adds an unnumbered message to the outbox. The message leaves after the save that
+	// contains it (Q1), and not before it is due.
 	Post(l Letter) error
-	// Withdraw removes the letters that wait for their time and match, and returns how many.
+	// Withdraw removes the matching messages that are not due yet, and returns their count.
 	Withdraw(match func(*Letter) bool) int
-	// Take calls handle for each of the arrivals that are new, in order, until one fails, and
-	// saves what they did with the Mark of the last one (Q2). An error means that nothing is
-	// known to be saved.
+	// Take calls handle for each new arrival, in order, until one fails. It saves their effects
+	// together with the offset of the last one (Q2). After an error, nothing is known to be
+	// saved.
 	Take(ctx context.Context, letters []Arrival, handle func(*Arrival) error) (Taken, error)
 }
 
-// PostDurable sends a durable message: the core of generated Durable methods. It belongs to the
-// sender's turn and does not block. The message leaves when the sender's documents are saved,
-// and not before at; the zero time is now.
+// PostDurable sends a durable message. Generated Durable methods call it. Call it on the
+// sender's turn; it does not block. The message leaves when the sender's documents are saved,
+// and not before at. The zero time means now.
 //
-// Errors: ErrNoOutbox, ErrOutboxFull, ErrTooLarge, ErrBadArguments for a receiver whose key no
-// database can store, and those of messages that cannot be sent at all. Nothing has changed then.
+// It fails with ErrNoOutbox, ErrOutboxFull, ErrTooLarge, with ErrBadArguments if no database
+// can store the receiver's key, and with the errors of a message that cannot be sent at all.
+// Nothing has changed after an error.
 //
 // Used by generated code; applications rarely need it.
 func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) error {
@@ -184,17 +189,17 @@ func PublishDurable(from ActorHolder, name string, event any) error {
 
 type postboxKey struct{}
 
-// WithPostbox returns a context whose references, see Handle.With, send durable messages through
-// box: for senders that are no actors. mq.Queue.As makes such contexts.
+// WithPostbox returns a context that makes references (see Handle.With) send durable messages
+// through box. It is for senders that are not actors. mq.Queue.As creates such contexts.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 func WithPostbox(ctx context.Context, box Postbox) context.Context {
 	return context.WithValue(ctx, postboxKey{}, box)
 }
 
-// WithdrawDurable takes back what the sender has sent for later, with the same arguments to the
-// same handler of the same actor, and has not left yet. It returns how many messages that were:
-// none if it is too late. Like the message, that is for good when the documents are saved.
+// WithdrawDurable cancels the sender's scheduled messages that have not left yet and have the
+// same receiver, handler and arguments. It returns their count, which is 0 if it is too late.
+// Like the message itself, the cancellation becomes durable when the documents are saved.
 //
 // Used by generated code; applications rarely need it.
 func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
@@ -257,11 +262,11 @@ func postboxOf(c *cell) Postbox {
 	return nil
 }
 
-// DeliverLetters gives letters to their target, for carriers: those of one target in the order of
-// their marks, all that came before them being taken in or given up. It returns when they are
-// in the target's documents. Letters that come again are skipped, so after an error, or from
-// two carriers at once, they may be given again. No letters only wake the target, which then
-// sends what is due.
+// DeliverLetters delivers durable messages to their receiver. A Carrier calls it with the
+// messages of one receiver in offset order, after all earlier ones were processed or
+// dead-lettered. It returns when the messages are saved in the receiver's documents. Duplicates
+// are skipped, so it is safe to deliver again after an error, or from two brokers at once. An
+// empty batch only activates the receiver, which then sends its due messages.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival) (Taken, error) {
@@ -312,7 +317,8 @@ func (c *cell) refuseDurable(letters []Arrival) (taken Taken) {
 // errHopeless marks errors of letters that no try mends.
 var errHopeless = errors.New("arguments")
 
-// Hopeless reports whether a letter that failed with err will fail each time. For Postbox.Take.
+// Hopeless reports whether err is a permanent failure of a durable message, which no retry can
+// fix. It is meant for Postbox.Take.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 func Hopeless(err error) bool { return errors.Is(err, errHopeless) }

@@ -50,8 +50,8 @@ func newPanicError(c *cell, where string, value any) *panicError {
 	return &panicError{text: fmt.Sprintf("%v: %s: %v", ErrPanic, where, value), recovered: recovered}
 }
 
-// Code is the number under which an error crosses nodes. Codes are appended,
-// never reordered or reused: they are part of the wire protocol.
+// Code identifies an error between nodes. Codes are part of the wire protocol: new ones are
+// appended, and none is reordered or reused.
 type Code int32
 
 // CodeUser marks an error that came out of a handler and is not one of
@@ -71,8 +71,8 @@ func (s *sentinel) Error() string { return s.text }
 // context.DeadlineExceeded behind ErrTimeout.
 func (s *sentinel) Unwrap() error { return s.cause }
 
-// The errors a caller can branch on with errors.Is. Each keeps its identity
-// across nodes. The comment says what the caller may conclude.
+// Sentinel errors, for errors.Is. Each keeps its identity across nodes. Its comment states what
+// the caller may conclude.
 var (
 	// ErrUnknownKind: no such kind is registered on this node.
 	ErrUnknownKind error = &sentinel{code: 2, text: "troupe: unknown kind"}
@@ -81,14 +81,14 @@ var (
 	// ErrBadArguments: wrong number or type of arguments or results, or bytes
 	// that do not decode. The handler did not run.
 	ErrBadArguments error = &sentinel{code: 4, text: "troupe: bad arguments"}
-	// ErrNoActor: the Ref is zero or names an actor that does not exist (any more).
+	// ErrNoActor: the Ref is zero, or the actor does not exist or no longer exists.
 	ErrNoActor error = &sentinel{code: 5, text: "troupe: no such actor"}
 	// ErrStopped: the node is stopped, stopping, or was never started.
 	ErrStopped error = &sentinel{code: 6, text: "troupe: node is not running"}
-	// ErrActorStopped: the actor stopped before it took the message. The
-	// handler did not run.
+	// ErrActorStopped: the actor stopped before it handled the message. The handler did not
+	// run.
 	ErrActorStopped error = &sentinel{code: 7, text: "troupe: actor stopped"}
-	// ErrMailboxFull: the mailbox is at its bound. The handler did not run.
+	// ErrMailboxFull: the mailbox has reached its limit. The handler did not run.
 	ErrMailboxFull error = &sentinel{code: 8, text: "troupe: mailbox full"}
 	// ErrPanic: the handler panicked. The stack is in the node's log.
 	ErrPanic error = &sentinel{code: 9, text: "troupe: handler panicked"}
@@ -105,23 +105,23 @@ var (
 	// ErrPoison: the message panicked more often than its kind allows and was
 	// dead-lettered.
 	ErrPoison error = &sentinel{code: 14, text: "troupe: poison message"}
-	// ErrNotOwner: the receiver does not own the id (any more). The handler
-	// did not run; the library retries this by itself.
+	// ErrNotOwner: the receiving node does not own the actor, or no longer does. The handler
+	// did not run. The library retries automatically.
 	ErrNotOwner error = &sentinel{code: 15, text: "troupe: not the owner"}
-	// ErrNoQuorum: the cluster's metadata store has no majority that can be
-	// reached. Nothing was changed, or the change is in doubt and idempotent.
+	// ErrNoQuorum: a majority of the voters cannot be reached. Either nothing was changed, or
+	// the outcome is unknown and the operation is idempotent.
 	ErrNoQuorum error = &sentinel{code: 16, text: "troupe: no quorum"}
-	// ErrFenced: a newer activation of the id exists; this one must end.
+	// ErrFenced: a newer activation of the actor exists, so this one must end.
 	ErrFenced error = &sentinel{code: 17, text: "troupe: fenced by a newer activation"}
-	// ErrUnreachable: the connection to the target's node broke while the call was under way,
-	// or the actor lives on that node only and it cannot be reached; see CallError.Sent. Calls
-	// to others wait for the next owner instead.
+	// ErrUnreachable: the connection to the target's node broke during the call, or the actor
+	// is bound to a node that cannot be reached; see CallError.Sent. Calls to actors that can
+	// move wait for the next owner instead.
 	ErrUnreachable error = &sentinel{code: 18, text: "troupe: node unreachable"}
 	// ErrTooLarge: a message, document or frame is over its size cap.
 	ErrTooLarge error = &sentinel{code: 19, text: "troupe: too large"}
 	// ErrNoHost: no live node has a role that hosts the kind.
 	ErrNoHost error = &sentinel{code: 20, text: "troupe: no node hosts this kind"}
-	// ErrAccess: the caller's class may not call this method.
+	// ErrAccess: the caller's access class or roles do not allow this method.
 	ErrAccess error = &sentinel{code: 21, text: "troupe: access denied"}
 	// ErrBackpressure: a send queue to another node is full. Nothing was sent.
 	ErrBackpressure error = &sentinel{code: 22, text: "troupe: send queue full"}
@@ -138,17 +138,17 @@ var (
 	ErrEncoding error = &sentinel{code: 27, text: "troupe: type cannot be encoded"}
 	// ErrLeaseLost: a lease is no longer held.
 	ErrLeaseLost error = &sentinel{code: 28, text: "troupe: lease lost"}
-	// ErrLeaseHeld: somebody else holds the lease.
+	// ErrLeaseHeld: the lease already has a holder.
 	ErrLeaseHeld error = &sentinel{code: 29, text: "troupe: lease held by another"}
-	// ErrVersion: this build and the cluster have no protocol version in common,
-	// or it met a log or snapshot of a version that it does not read; the text
-	// says which versions.
+	// ErrVersion: this node and the cluster have no protocol version in common, or the node
+	// found a log or snapshot in a format that it cannot read. The text names the versions.
 	ErrVersion error = &sentinel{code: 30, text: "troupe: no common protocol version"}
 )
 
-// ErrBusy: this node, or that of the target, has more to do than it can, and the call from
-// outside of actors has waited for its turn until its deadline. Nothing has happened;
-// CallError.After says when to try again. errors.Is(err, ErrTimeout) holds too.
+// ErrBusy: this node or the target's node is overloaded, and an external call (one that does
+// not come from an actor) waited in the admission queue until its deadline. The handler did not
+// run. CallError.After is the suggested delay before a retry. errors.Is(err, ErrTimeout) holds
+// too.
 var ErrBusy error = &sentinel{code: 33, text: "troupe: busy, try again later", cause: ErrTimeout}
 
 // codeOf returns the code of one of the errors above, 0 for any other.
@@ -198,7 +198,7 @@ func (e *UserError) Is(target error) bool {
 	return ok && e.Code != 0 && t.Code == e.Code
 }
 
-// Coder is implemented by user errors that want to keep a number across nodes.
+// Coder is implemented by application errors that keep a numeric code across nodes.
 type Coder interface {
 	error
 	ErrorCode() int32
@@ -210,7 +210,7 @@ type CallError struct {
 	Method string
 	// Sent reports whether any byte of the request may have reached To.
 	Sent bool
-	// After is when to try again, with ErrBusy.
+	// After is the suggested delay before a retry. It is set with ErrBusy.
 	After time.Duration
 	Err   error
 }
@@ -220,9 +220,9 @@ func (e *CallError) Error() string {
 	return fmt.Sprintf("call %v.%s: %v", e.To, e.Method, withoutCalls(e.Err))
 }
 
-// Unwrap returns the cause. When the handler ran, and its error is that of a call that it
-// made itself, that one's "it was not done" says nothing about this call: then errors.Is
-// finds none of those errors, which would invite the caller to repeat what was done.
+// Unwrap returns the cause. If the handler ran and returned the error of a call that it made
+// itself, errors.Is does not match the inner call's "not executed" errors, such as
+// ErrMailboxFull. They would wrongly suggest that this call is safe to retry.
 func (e *CallError) Unwrap() error {
 	if !e.Sent {
 		return e.Err
@@ -288,8 +288,8 @@ func isBeforeCalls(err, target error) bool {
 	return false
 }
 
-// SafeToRetry reports whether the request certainly had no effect. When it is
-// false the outcome is in doubt: retry only idempotent messages.
+// SafeToRetry reports whether the request certainly had no effect. If it returns false, the
+// handler ran or may have run: retry only idempotent messages.
 func (e *CallError) SafeToRetry() bool { return !e.Sent }
 
 // CycleError is the error of a call that would wait for its own caller. It
@@ -311,7 +311,7 @@ func (e *CycleError) Error() string {
 	return text
 }
 
-// Unwrap returns ErrCallCycle, which is what is left of it on other nodes.
+// Unwrap returns ErrCallCycle. Other nodes receive only that error, without the Chain field.
 func (e *CycleError) Unwrap() error { return ErrCallCycle }
 
 // errorCode returns the code and text under which err crosses nodes.

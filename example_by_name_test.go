@@ -9,21 +9,21 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Door is something to look at.
+// Door is an actor with a handler that has several results.
 type Door struct {
 	troupe.Actor
 	open bool
 }
 
-// Turn opens or closes it.
+// Turn opens or closes the door.
 func (d *Door) Turn(_ context.Context, open bool) (was bool, width float64, err error) {
 	was, d.open = d.open, open
 	return was, 0.9, nil
 }
 
-// How does a console or a tool call actors without generated code? By name, and
-// with several results through Results. Numbers convert when their value
-// survives; everything else must have the right type.
+// A console or a tool calls actors by name, without generated code. Results collects several
+// results. A number is converted if its value is preserved. Every other argument must have the
+// parameter's type.
 func ExampleNode_Call_byName() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Door]("door"))
 	defer stopNode(node)

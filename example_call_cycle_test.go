@@ -13,12 +13,12 @@ import (
 // Friend greets another friend, who greets back.
 type Friend struct{ troupe.Actor }
 
-// Greet calls the other one and so waits for it.
+// Greet calls the other friend and waits for the reply.
 func (f *Friend) Greet(ctx context.Context, other troupe.Ref) error {
 	return troupe.CallFrom(ctx, f, other, "GreetBack", nil, f.Ref())
 }
 
-// GreetBack calls the one who waits for it.
+// GreetBack calls the friend that is waiting for it.
 func (f *Friend) GreetBack(ctx context.Context, other troupe.Ref) error {
 	return troupe.CallFrom(ctx, f, other, "Name", nil)
 }
@@ -26,14 +26,13 @@ func (f *Friend) GreetBack(ctx context.Context, other troupe.Ref) error {
 // Name returns the name.
 func (f *Friend) Name(context.Context) (string, error) { return f.Key(), nil }
 
-// What if two actors call each other? One would wait for itself. Such a call
-// fails at once and prints the chain, instead of hanging until the deadline.
-// Kinds that keep their state consistent at every call can allow it with
+// A call cycle would deadlock, so the call that closes the cycle fails immediately and reports
+// the chain. A kind whose state is consistent at every outgoing call can allow cycles with
 // Reentrant.
 //
-// That is for one chain of calls. If ann and bob greet each other at the same
-// moment, there are two, neither of which shows the other, and both wait until
-// their deadlines. Where both may begin, send one-way.
+// Detection works within one call chain. If ann and bob greet each other at the same moment,
+// there are two independent chains, and both wait until their deadlines. Use one-way messages
+// where either side can start.
 func ExampleReentrant() {
 	node := startNode(troupe.Config{},
 		troupe.Virtual[Friend]("friend"),

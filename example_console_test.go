@@ -35,8 +35,8 @@ func (s *Bakery) State(context.Context) (open time.Duration, stock map[string]in
 	return s.open, s.stock, nil
 }
 
-// How do I make a console for operators? ParseRef reads the actor, and Text makes
-// what was typed an argument of the right type.
+// A minimal operator console: ParseRef parses the actor's address, and Text converts typed
+// input to the type of each parameter.
 func ExampleParseRef_console() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Bakery]("bakery"))
 	defer stopNode(node)

@@ -10,9 +10,9 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// What does a cron specification mean when clocks change? A time that is
-// skipped fires at the end of the gap, a time that comes twice fires once.
-// Actor.Cron runs a function on an actor's turn by such a schedule.
+// Cron and daylight saving time: a time that is skipped fires at the end of the gap, and a time
+// that occurs twice fires once. Actor.Cron runs a function on an actor's turn by such a
+// schedule.
 func ExampleParseCron() {
 	reset, err := troupe.ParseCron("CRON_TZ=Europe/Berlin 30 2 * * *", nil)
 	if err != nil {
@@ -39,13 +39,14 @@ type Quests struct {
 	state    *QuestState
 }
 
-// QuestState is what is stored, by package orm for example.
+// QuestState is the persistent state, stored for example by package orm.
 type QuestState struct {
 	Done      int
 	LastReset time.Time
 }
 
-// OnActivate sets the timer before it looks at the past, so that no time falls between.
+// OnActivate sets the timer before it checks for a missed reset, so that no reset falls between
+// the two.
 func (q *Quests) OnActivate(ctx context.Context) error {
 	const daily = "0 4 * * *"
 	var err error
@@ -69,9 +70,9 @@ func (q *Quests) resetIfDue(context.Context) {
 // Done returns how many tasks are done today.
 func (q *Quests) Done(context.Context) (int, error) { return q.state.Done, nil }
 
-// How is a daily reset never lost? Cron fires for actors that are active; a player who
-// was away at four finds the quests of another day. So keep the time of the last reset in
-// the actor's state, and ask at each activation whether one was due since.
+// A daily reset that is never missed. Cron fires only for active actors, so a player who is
+// offline at 04:00 would miss it. Keep the time of the last reset in the actor's state, and
+// check at each activation whether a reset is due.
 func ExampleActor_Cron() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Quests]("quests"))
 	defer stopNode(node)

@@ -22,9 +22,9 @@ func (m *Mule) Carry(_ context.Context, started, gate chan struct{}) error {
 // Feed is a one-way message.
 func (m *Mule) Feed(context.Context) error { return nil }
 
-// Where do messages end that nobody takes? Nothing is dropped silently: each
-// such message has a dead letter with the reason, and a counter. Here an actor
-// is stopped by its supervisor with messages in its mailbox.
+// No message is dropped silently: a message that no handler processes becomes a dead letter
+// with a reason, and is counted. Here the supervisor stops an actor that has messages in its
+// mailbox.
 func ExampleDeadLetter() {
 	letters := make(chan troupe.DeadLetter, 10)
 	node := startNode(troupe.Config{DeadLetter: func(d troupe.DeadLetter) { letters <- d }},

@@ -11,10 +11,10 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Oracle thinks as long as it may.
+// Oracle blocks until its deadline.
 type Oracle struct{ troupe.Actor }
 
-// Ask waits for the end of its context: a handler sees its caller's deadline.
+// Ask waits until its context ends. A handler inherits its caller's deadline.
 func (o *Oracle) Ask(ctx context.Context, depth int) error {
 	if depth > 0 {
 		// The deadline travels with the call.
@@ -24,9 +24,8 @@ func (o *Oracle) Ask(ctx context.Context, depth int) error {
 	return ctx.Err()
 }
 
-// How long does a call wait? Until the deadline of its context, or, if it has
-// none, Config.CallTimeout. The result of a call that timed out is not known:
-// the handler may have run.
+// A call waits until the deadline of its context, or for Config.CallTimeout if there is none.
+// The outcome of a call that timed out is unknown: the handler may have run.
 func ExampleNode_Call_deadline() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Oracle]("oracle"))
 	defer stopNode(node)

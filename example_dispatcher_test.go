@@ -9,8 +9,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Purse is an actor without reflection: what "troupe gen" writes for you,
-// written by hand.
+// Purse is an actor that needs no reflection. It shows the code that "troupe gen" generates.
 type Purse struct {
 	troupe.Actor
 	gold int64
@@ -28,7 +27,7 @@ type (
 	payReply struct{ Gold int64 }
 )
 
-// One method variable per handler. Its number is its name between nodes.
+// One method variable per handler. Its number identifies it between nodes.
 var pursePay = troupe.Method[payArgs, payReply]{
 	MethodInfo: troupe.MethodInfo{Name: "Pay", Number: 1, Access: troupe.AccessClient},
 	Invoke: func(ctx context.Context, self any, args *payArgs, reply *payReply) error {
@@ -43,9 +42,8 @@ var purseMethods = []troupe.AnyMethod{&pursePay}
 // TroupeMethods makes Purse a Dispatcher: these are its handlers, all of them.
 func (*Purse) TroupeMethods() []troupe.AnyMethod { return purseMethods }
 
-// What is behind generated code, and how do I send without allocating? Invoke
-// is a typed call and Post a typed one-way message. Post to an actor on the
-// same node allocates nothing.
+// Generated code is built on two functions: Invoke is a typed call, and Post is a typed one-way
+// message. Post to an actor on the same node allocates nothing.
 func ExampleDispatcher() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Purse]("purse"))
 	defer stopNode(node)

@@ -14,13 +14,13 @@ import (
 // caller is on another node.
 var ErrSoldOut = &troupe.UserError{Code: 7, Text: "sold out"}
 
-// Shop sells three of each.
+// Shop has three of each item.
 type Shop struct {
 	troupe.Actor
 	sold map[string]int
 }
 
-// Buy returns what is left.
+// Buy returns the remaining stock.
 func (s *Shop) Buy(_ context.Context, item string) (int, error) {
 	if s.sold == nil {
 		s.sold = map[string]int{}
@@ -32,9 +32,8 @@ func (s *Shop) Buy(_ context.Context, item string) (int, error) {
 	return 3 - s.sold[item], nil
 }
 
-// What can go wrong with a call, and may I try again? A handler's own errors
-// and troupe's are told apart with errors.Is. A CallError knows whether the
-// message may have been handled.
+// Error handling: errors.Is distinguishes a handler's own errors from troupe's.
+// CallError.SafeToRetry reports whether the message was certainly not handled.
 func ExampleCallError() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Shop]("shop"))
 	ctx, shop := context.Background(), troupe.ID("shop", 1)

@@ -29,9 +29,8 @@ func (s *Scores) OnDeactivate(context.Context) error {
 	return nil
 }
 
-// How do I shut down without losing messages? Stop refuses new ones from
-// outside, lets the actors handle what is queued, and deactivates them. Its
-// context bounds how long that may take.
+// Graceful shutdown: Stop refuses new external messages, lets the actors handle their queued
+// messages, and deactivates them. Its context limits how long that may take.
 func ExampleNode_Stop() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Scores]("scores"))
 	for range 1000 {

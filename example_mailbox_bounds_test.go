@@ -14,7 +14,7 @@ import (
 // Slow handles its messages slowly.
 type Slow struct{ troupe.Actor }
 
-// Block waits until it is told to go on.
+// Block waits until goOn is closed.
 func (s *Slow) Block(_ context.Context, started, goOn chan struct{}) error {
 	close(started)
 	<-goOn
@@ -27,9 +27,8 @@ func (s *Slow) Note(_ context.Context, n int, noted chan int) error {
 	return nil
 }
 
-// What happens when messages come faster than they are handled? Mailboxes are
-// bounded. A full one refuses, forgets the oldest message, or lets the sender
-// wait until its deadline, as the kind says.
+// Backpressure: mailboxes are bounded. Depending on the kind's policy, a full mailbox refuses
+// the message, drops the oldest message, or blocks the sender until its deadline.
 func ExampleOnFull() {
 	kinds := map[string]troupe.Overflow{
 		"refusing":  troupe.Refuse, // the default

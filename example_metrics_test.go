@@ -24,7 +24,7 @@ func (t *tally) Add(c troupe.Counter, kind string, n int64) {
 	t.sums[kind+"."+c.String()] += n
 }
 
-// Parrot is something to count.
+// Parrot is an actor whose turns are counted.
 type Parrot struct{ troupe.Actor }
 
 // Say fails for long words.
@@ -35,9 +35,8 @@ func (p *Parrot) Say(_ context.Context, word string) error {
 	return nil
 }
 
-// What can I watch in production? Counters and samples of each kind go to a
-// small interface. Each reason for which a message was dropped has a counter of
-// its own.
+// Monitoring: the node reports counters and samples per kind to the Metrics interface. Each
+// reason for dropping a message has its own counter.
 func ExampleMetrics() {
 	metrics := &tally{sums: map[string]int64{}}
 	node := startNode(troupe.Config{Metrics: metrics}, troupe.Virtual[Parrot]("parrot"))

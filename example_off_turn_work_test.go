@@ -39,9 +39,8 @@ func (m *Match) Rate(_ context.Context, answer chan int, rated chan struct{}) er
 // Rating returns the latest rating.
 func (m *Match) Rating(context.Context) (int, error) { return m.rating, nil }
 
-// How does an actor wait for something slow and handle messages meanwhile? A
-// handler may block, but then its actor waits. Go does the work on a goroutine
-// of its own and continues on the actor's turn.
+// A handler may block, but its actor handles no other message meanwhile. Go runs slow work on
+// another goroutine and continues on the actor's turn, so the actor stays responsive.
 func ExampleGo() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Match]("match"))
 	defer stopNode(node)
@@ -60,7 +59,7 @@ func ExampleGo() {
 	// <nil> 1800
 }
 
-// Depot buys from a supplier that takes its time.
+// Depot buys from a slow supplier.
 type Depot struct {
 	troupe.Actor
 	stock int
@@ -85,8 +84,8 @@ func (d *Depot) Order(_ context.Context, saved chan int) error {
 // save stands for a write to a database, or a call to another actor.
 func (d *Depot) save(context.Context) int { return d.stock }
 
-// How do I save, or call somebody, after off-turn work? The last function of Go has no
-// context. Do gives it one: still on the turn, and before the next message.
+// To save or to make a call after off-turn work, use Do. The continuation of Go has no context.
+// Do provides one, on the actor's turn and before the next message.
 func ExampleActor_Do() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Depot]("depot"))
 	defer stopNode(node)

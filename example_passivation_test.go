@@ -11,21 +11,21 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Houses is the durable memory of the example.
+// Houses stands for a database.
 type Houses struct {
 	mu    sync.Mutex
 	rooms map[int64]int
 	saved chan int64
 }
 
-// House is in memory only while somebody is interested in it.
+// House is in memory only while it is in use.
 type House struct {
 	troupe.Actor
 	store *Houses
 	rooms int
 }
 
-// OnActivate loads. An error would be returned to everybody who waits.
+// OnActivate loads the state. An error would be returned to every waiting caller.
 func (h *House) OnActivate(context.Context) error {
 	h.store, _ = troupe.Service[*Houses](h)
 	h.store.mu.Lock()
@@ -49,9 +49,8 @@ func (h *House) Build(context.Context) (int, error) {
 	return h.rooms, nil
 }
 
-// How do millions of players fit into memory? Only the active ones are there.
-// A virtual actor leaves when it was idle for a while, or when there are too
-// many, and comes back with its next message. No message is lost in between.
+// Only active actors use memory. A virtual actor is passivated when it is idle, or when too
+// many are active, and its next message activates it again. No message is lost in between.
 func ExampleVirtual() {
 	store := &Houses{rooms: map[int64]int{}, saved: make(chan int64, 1)}
 	node, err := troupe.New(troupe.Config{})

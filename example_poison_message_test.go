@@ -12,10 +12,10 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Importer handles records, some of which it cannot stand.
+// Importer imports records, and panics on some of them.
 type Importer struct{ troupe.Actor }
 
-// Import fails the first time for everybody, and always for a bad record.
+// Import fails on the first attempt for every record, and always for a bad record.
 func (i *Importer) Import(_ context.Context, record string) error {
 	tries, _ := troupe.Service[map[string]int](i)
 	tries[record]++
@@ -25,10 +25,8 @@ func (i *Importer) Import(_ context.Context, record string) error {
 	return nil
 }
 
-// Can a message be tried again after a panic? Retries delivers it again after
-// the restart, ahead of what is queued, and gives up after some tries: a poison
-// message is dead-lettered, not retried for ever. The handler must be
-// idempotent.
+// Retries redelivers a message after a panic and the restart, ahead of queued messages. A
+// poison message, which fails every attempt, is dead-lettered. The handler must be idempotent.
 func ExampleRetries() {
 	tries := map[string]int{}
 	letters := make(chan troupe.DeadLetter, 1)

@@ -9,18 +9,17 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Path finds ways on a map. It keeps nothing between messages, so it does not
-// matter which member of the pool is asked.
+// Path finds paths on a map. It is stateless, so any member of the pool can handle a request.
 type Path struct{ troupe.Actor }
 
-// Find returns the length of the way, and who found it.
+// Find returns the length of the path and the ID of the pool member.
 func (p *Path) Find(_ context.Context, from, to int) (int, int64, error) {
 	return max(from-to, to-from), p.ID(), nil
 }
 
-// How do I limit how much of something runs at a time? A pool has a fixed
-// number of actors on each node. Pick takes them in turn; PickFor takes the
-// same one for the same key, which keeps the order of a key's messages.
+// A pool limits concurrency: it has a fixed number of actors on each node. Pick chooses a
+// member round-robin. PickFor chooses the same member for the same key, which keeps the
+// messages of a key in order.
 func ExamplePool() {
 	node := startNode(troupe.Config{}, troupe.Pool[Path]("path", troupe.Size(2)))
 	defer stopNode(node)

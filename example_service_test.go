@@ -10,7 +10,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Dictionary is something that is not an actor and safe for concurrent use.
+// Dictionary is a dependency. It is not an actor, and is safe for concurrent use.
 type Dictionary struct{ words map[string]string }
 
 // Translator looks words up.
@@ -33,9 +33,8 @@ func (t *Translator) Translate(_ context.Context, word string) (string, error) {
 	return t.dictionary.words[strings.ToLower(word)], nil
 }
 
-// How do actors find the database, the configuration, the clock? They are made
-// by the node, so nothing can be passed to a constructor. Provide puts a value
-// beside the node, Service finds it by its type.
+// Dependency injection: the node creates actors, so they have no constructor arguments. Provide
+// registers a value with the node, and Service looks it up by type.
 func ExampleProvide() {
 	node, err := troupe.New(troupe.Config{})
 	if err != nil {

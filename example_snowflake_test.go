@@ -10,9 +10,9 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// How do I make unique numbers without asking anybody? An id is the time, a
-// worker number that no other generator has, and a counter. While the clock is a few
-// seconds behind, there is an error instead of a duplicate.
+// Snowflake IDs are unique without coordination. An ID consists of the time, a worker number
+// that no other generator has, and a counter. While the clock is a few seconds behind, Next
+// returns an error instead of a duplicate.
 func ExampleSnowflakes() {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	ids, err := troupe.NewSnowflakes(troupe.SnowflakeConfig{
@@ -44,8 +44,8 @@ func ExampleSnowflakes() {
 	// 1 <nil>
 }
 
-// How do I show an id to a player? A code is short, and a typing mistake gives an error
-// instead of another player's id.
+// FormatSnowflake turns an ID into a short code for players. A typing mistake in the code gives
+// an error instead of another player's ID.
 func ExampleFormatSnowflake() {
 	code, err := troupe.FormatSnowflake(2006515713438674944)
 	fmt.Println(code, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Arena spawns fights and hears of their end.
+// Arena spawns fights and watches them.
 type Arena struct {
 	troupe.Actor
 	over chan string
@@ -33,8 +33,7 @@ func (a *Arena) Open(_ context.Context, rounds int, over chan string) (troupe.Re
 	return ref, a.Watch(ref)
 }
 
-// OnTerminated is called for actors that are watched. The fight was never
-// restarted: restarts are not an end.
+// OnTerminated is called when a watched actor ends. A restart does not count as an end.
 func (a *Arena) OnTerminated(_ context.Context, ref troupe.Ref, cause error) {
 	a.over <- fmt.Sprint(ref.Kind, " is over: ", cause)
 }
@@ -48,9 +47,8 @@ func (f *Fight) Round(context.Context) (int, error) {
 	return f.rounds, nil
 }
 
-// How do I make an actor that is not virtual, and how do others learn that it
-// ended? Spawn makes it, here as the child of another: children stop with their
-// parent. Watch tells of its end.
+// Spawn creates a local actor, here as the child of another actor. Children stop with their
+// parent. Watch reports when an actor ends.
 func ExampleSpawn() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Arena]("arena"), troupe.Local[Fight]("fight"))
 	defer stopNode(node)

@@ -9,7 +9,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Guilds is a service in shards: each holds the guilds whose keys it has.
+// Guilds is a sharded service. Each shard holds the guilds whose keys map to it.
 type Guilds struct {
 	troupe.Actor
 	members map[int64]int
@@ -24,8 +24,8 @@ func (g *Guilds) Join(_ context.Context, guild int64) (int, error) {
 	return g.members[guild], nil
 }
 
-// How do I spread a service over many actors, and later over many nodes? A stub
-// has a fixed number of shards; a key always belongs to the same one.
+// A stub spreads a service over many actors and nodes. It has a fixed number of shards, and a
+// key always belongs to the same shard.
 func ExampleStub() {
 	node := startNode(troupe.Config{}, troupe.Stub[Guilds]("guilds", troupe.Shards(8)))
 	defer stopNode(node)

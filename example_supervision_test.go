@@ -26,8 +26,8 @@ func (d *Dice) Roll(_ context.Context, eyes int) (int, error) {
 	return d.sum, nil
 }
 
-// What happens after a panic? Its message is lost and its caller told, nobody
-// else notices. The kind's Supervision says what becomes of the actor.
+// After a panic, the message is not retried and its caller receives ErrPanic. Other actors are
+// not affected. The kind's Supervision decides what happens to the actor.
 func ExampleSupervise() {
 	restart := troupe.Supervision{Backoff: 10 * time.Millisecond} // the default: a new instance
 	resume := troupe.Supervision{Directive: troupe.Resume}        // go on as if nothing was

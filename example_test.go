@@ -23,7 +23,7 @@ func (c *Counter) Add(_ context.Context, d int64) (int64, error) {
 	return c.n, nil
 }
 
-// A node by itself: make it, tell it the kinds, start it, use it, stop it.
+// A standalone node: create it, register the kinds, start it, use it and stop it.
 func Example() {
 	ctx := context.Background()
 	node, err := troupe.New(troupe.Config{}) // one node, in memory, no port, no disk

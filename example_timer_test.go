@@ -39,9 +39,8 @@ func (b *Boss) hurt() {
 	})
 }
 
-// How does an actor do something later, or again and again? With timers of its
-// own, which fire on its turn and end with it. A thousand timers cost no
-// goroutine and no runtime timer.
+// An actor's timers fire on its turn and end with its instance. They need no goroutine and no
+// runtime timer.
 func ExampleActor_Every() {
 	node, err := troupe.New(troupe.Config{WheelTick: time.Millisecond})
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // Weather is what is published. All messages of a topic have one type.
 type Weather struct{ Sky string }
 
-// Farm listens to the weather from its first message on.
+// Farm subscribes to the weather when it is activated.
 type Farm struct {
 	troupe.Actor
 	sky         string
@@ -26,7 +26,7 @@ func (f *Farm) OnActivate(context.Context) error {
 	return err
 }
 
-// Sky returns the last weather that the farm heard of.
+// Sky returns the last weather that the farm received.
 func (f *Farm) Sky(context.Context) (string, error) { return f.sky, nil }
 
 // Close ends the subscription.
@@ -35,8 +35,8 @@ func (f *Farm) Close(context.Context) error {
 	return nil
 }
 
-// How does one message reach all who are interested? Publish puts it into the
-// mailbox of each actor that subscribed to the topic.
+// Publish/subscribe: Publish puts a message into the mailbox of every actor that has subscribed
+// to the topic.
 func ExampleSubscribe() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Farm]("farm"))
 	defer stopNode(node)

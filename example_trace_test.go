@@ -9,7 +9,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Hop passes a call on.
+// Hop forwards a call.
 type Hop struct{ troupe.Actor }
 
 // Jump jumps that many times and returns the trace that it finds.
@@ -23,8 +23,8 @@ func (h *Hop) Jump(ctx context.Context, times int) (string, error) {
 	return seen, err
 }
 
-// How do I follow a request through many actors? A W3C trace context travels
-// with calls, through every hop and from node to node.
+// Distributed tracing: a W3C trace context is propagated with calls, through every actor and
+// across nodes.
 func ExampleWithTrace() {
 	node := startNode(troupe.Config{}, troupe.Virtual[Hop]("hop"))
 	defer stopNode(node)

@@ -15,15 +15,15 @@ import (
 	"time"
 )
 
-// Fault is a warning or an error in the node's log: panics with their stacks, failed
-// activations, what happens to the cluster, and whatever actors log by Actor.Logger.
+// Fault is a warning or an error in the node's log: a panic with its stack, a failed
+// activation, a cluster event, or a line that an actor wrote to Actor.Logger.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Fault struct {
 	At    time.Time  `json:"at"`
 	Level slog.Level `json:"level"`
 	Text  string     `json:"text"`
-	// About has the attributes of the line: "actor", "err", "stack".
+	// About holds the attributes of the log line, such as "actor", "err" and "stack".
 	About map[string]string `json:"about"`
 }
 
@@ -41,8 +41,8 @@ func (i Inspector) Faults() []Fault {
 	return faults
 }
 
-// OnDeadLetter makes the node call f with each dead letter, beside Config.DeadLetter and under the
-// same rules. It has to be called before Start.
+// OnDeadLetter registers f to be called with each dead letter, in addition to Config.DeadLetter
+// and under the same rules. Call it before Start.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) OnDeadLetter(f func(DeadLetter)) {
@@ -67,9 +67,10 @@ const (
 	maxFaultText = 8 << 10 // bytes of one attribute
 )
 
-// OnFailure makes the node call f when a call or a message of its actors, or of code on it, fails:
-// for want of time, of room or of an actor, or by a panic. A handler's own error is none. In a storm
-// f hears of one failure in a millisecond. It must not block. OnFailure has to be called before Start.
+// OnFailure registers f to be called when a call or send from this node or its actors fails
+// because of a timeout, a full queue, a missing actor or a panic. Errors that a handler returns
+// are not reported. f receives at most one failure per millisecond and must not block. Call
+// OnFailure before Start.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) OnFailure(f func(from Ref, err *CallError)) {

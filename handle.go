@@ -11,21 +11,20 @@ import (
 	"github.com/troupe-go/troupe/internal/overload"
 )
 
-// Caller is what messages are sent from: a *Node, or an actor (any struct that
-// embeds Actor). Messages from an actor carry who waits for whom, so that a
-// call that would wait for itself is refused instead of hanging; use the actor
-// as the Caller only on its own turn.
+// Caller is the sender of a message: a *Node, or an actor (any struct that embeds Actor). Calls
+// from an actor carry the call chain, so that a call cycle fails instead of deadlocking. Use an
+// actor as the Caller only on its own turn.
 type Caller interface {
 	// callerOf returns the node, and the actor if it is one.
 	callerOf() (*Node, *cell)
 }
 
-// Handle is a prepared way to one actor: the generated references embed it. It
-// is a small value that caches where a local actor is; keep it if you send
-// often. A handle does not keep its actor alive and stays usable when the actor
-// is passivated, restarted or moved.
+// Handle is a resolved reference to one actor. Generated references embed it. It is a small
+// value that caches the location of an actor on this node, so keep it if you send often. A
+// handle does not keep its actor in memory, and stays valid when the actor is passivated,
+// restarted or moved.
 //
-// The zero Handle refuses everything with ErrNoActor.
+// The zero Handle refuses every message with ErrNoActor.
 //
 // Used by generated code; applications rarely need it.
 type Handle struct {
@@ -60,13 +59,13 @@ func HandleOf(from Caller, ref Ref) Handle {
 	return h
 }
 
-// Ref returns the actor the handle leads to.
+// Ref returns the Ref of the handle's actor.
 //
 // Used by generated code; applications rarely need it.
 func (h Handle) Ref() Ref { return h.ref }
 
-// With returns a handle whose one-way sends end with ctx when they have to wait
-// for room (see Wait), and carry its trace context.
+// With returns a handle whose one-way sends carry the trace context of ctx. A send that waits
+// for mailbox capacity (see Wait) gives up when ctx ends.
 //
 // Used by generated code; applications rarely need it.
 func (h Handle) With(ctx context.Context) Handle {
@@ -74,11 +73,10 @@ func (h Handle) With(ctx context.Context) Handle {
 	return h
 }
 
-// Post sends a one-way message: the core of generated Send methods. It returns
-// once the message is in the mailbox (or on its way to another node); a nil
-// error is no promise that the handler succeeds. Post allocates nothing for an
-// actor on the same node when the arguments fit into the envelope or their
-// pooled struct. It blocks only under the Wait policy.
+// Post sends a one-way message. Generated Send methods call it. It returns once the message is
+// in the mailbox, or queued for another node. A nil error does not mean that the handler
+// succeeds. Post allocates nothing for an actor on the same node when the arguments fit into
+// the envelope or their pooled struct. It blocks only under the Wait policy.
 //
 // Used by generated code; applications rarely need it.
 func Post[A, R any](h Handle, m *Method[A, R], args A) error {
@@ -125,10 +123,9 @@ func (h *Handle) goesOut() bool {
 	return h.to != nil && h.to.where.Load() == whereRemote
 }
 
-// Invoke calls a method and waits for its reply: the core of generated calls.
-// The deadline is that of ctx, or Config.CallTimeout from now. Errors are
-// *CallError; a handler's own error comes back as it is on the same node, and
-// as *UserError from another.
+// Invoke calls a method and waits for its reply. Generated call methods use it. The deadline is
+// that of ctx, or else Config.CallTimeout from now. Errors have type *CallError. A handler's
+// own error is wrapped unchanged on the same node, and as a *UserError from another node.
 //
 // Used by generated code; applications rarely need it.
 func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (reply R, err error) {

@@ -20,8 +20,8 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// Inspector looks into a running node, for consoles and tests: see Node.Inspect. Who looks
-// pays: nothing of it costs anything while nobody calls it. Any goroutine may use it.
+// Inspector examines a running node, for consoles and tests; see Node.Inspect. It has no cost
+// while it is not used. Any goroutine may use it.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Inspector struct{ node *Node }
@@ -31,8 +31,8 @@ type Inspector struct{ node *Node }
 // Used by the console and other operations tools; game logic does not need it.
 func (n *Node) Inspect() Inspector { return Inspector{n} }
 
-// Context ends when the node does, after its actors were stopped: for goroutines that look after
-// a node. It is there before Start.
+// Context returns a context that is canceled when the node ends, after its actors have stopped.
+// It is meant for goroutines that monitor the node, and is available before Start.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Context() context.Context { return i.node.base }
@@ -42,8 +42,9 @@ func (i Inspector) Context() context.Context { return i.node.base }
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Clustered() bool { return i.node.cluster != nil }
 
-// Where returns the node on which an actor is active, as far as this one knows. It reports
-// false if there is none: the next message to a virtual actor would activate it.
+// Where returns the node on which an actor is active, according to this node's directory. It
+// returns false if the actor is not active; the next message to a virtual actor would activate
+// it.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Where(ref Ref) (node string, ok bool) {
@@ -125,30 +126,30 @@ func (c *cell) markInspected() {
 	}
 }
 
-// ActorInfo is a picture of an actor.
+// ActorInfo is a snapshot of an actor.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type ActorInfo struct {
 	Ref  Ref    `json:"ref"`
 	Node string `json:"node"`
-	// State is "active"; or "idle", for a place that has no instance; "waiting", for the
-	// cluster or for a restart; or "busy": the actor did not answer, and only Queued and
+	// State is "active", "idle" (registered, but without an instance), "waiting" (for the
+	// cluster or for a restart) or "busy". A busy actor did not respond, and only Queued and
 	// Running are known.
 	State string `json:"state"`
-	// Running: a handler runs, or is about to.
+	// Running reports that a handler is running or about to run.
 	Running bool  `json:"running"`
-	Queued  int   `json:"queued"` // messages that wait
+	Queued  int   `json:"queued"` // messages in the mailbox
 	Fence   Fence `json:"fence,omitzero"`
-	// Since is when it was activated here.
+	// Since is the time of activation on this node.
 	Since time.Time `json:"since,omitzero"`
-	// Timers counts those of After that have yet to fire.
+	// Timers counts the pending timers of Actor.After.
 	Timers int `json:"timers"`
-	// OffTurn counts functions of Go under way.
+	// OffTurn counts the running functions that Go started.
 	OffTurn int `json:"offTurn"`
-	// Movable: Move can send it to another node, and it stays there.
+	// Movable reports that Move can move the actor to another node, where it stays.
 	Movable bool `json:"movable"`
-	// Documents are the fields of the actor that have an exported field Data, as orm.Doc and
-	// live.Value do, without what is secret.
+	// Documents lists the actor's fields that have an exported field Data, such as orm.Doc and
+	// live.Value. Secret fields are omitted.
 	Documents []Document `json:"documents"`
 }
 
@@ -167,16 +168,16 @@ const (
 	documentsRoom = 36 << 10 // all of one actor
 )
 
-// Actor describes an actor that is active on this node. It is asked on its own turn, so what
-// it says is of one moment; one that does not answer until ctx ends is described from
-// outside. ErrNoActor: it is not here.
+// Actor describes an actor that is active on this node. The snapshot is taken on the actor's
+// turn, so it is consistent. An actor that does not respond before ctx ends is reported as
+// "busy". It fails with ErrNoActor if the actor is not on this node.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Actor(ctx context.Context, ref Ref) (ActorInfo, error) {
 	return i.describe(ctx, ref, true)
 }
 
-// Status is Actor without the documents, and without the cost of writing them.
+// Status is Actor without the documents, which saves the cost of serializing them.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Status(ctx context.Context, ref Ref) (ActorInfo, error) {
@@ -252,8 +253,8 @@ func holdersOf(actor reflect.Value) (all []holder) {
 	return all
 }
 
-// Attachments calls see, on the turn of an actor of this node, for each of its attachments.
-// see must be quick. ErrTimeout: the actor is busy.
+// Attachments calls see for each attachment of an actor on this node, on that actor's turn. see
+// must return quickly. It fails with ErrTimeout if the actor is busy.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Attachments(ctx context.Context, ref Ref, see func(Attachment)) error {
@@ -266,9 +267,9 @@ func (i Inspector) Attachments(ctx context.Context, ref Ref, see func(Attachment
 	})
 }
 
-// Passivate makes a virtual actor of this node leave memory once its mailbox is empty, after it
-// was saved: the next message activates it anew. ErrNoActor: it is not here. For others see
-// Actor.Stop.
+// Passivate saves a virtual actor on this node and removes it from memory once its mailbox is
+// empty. The next message activates it again. It fails with ErrNoActor if the actor is not on
+// this node. For other kinds, see Actor.Stop.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Passivate(ctx context.Context, ref Ref) error {
@@ -297,10 +298,10 @@ func (i Inspector) Panic(ctx context.Context, ref Ref) error {
 // movePatience is how long Move waits for the message that is being handled, and for the log.
 const movePatience = 5 * time.Second
 
-// Move hands a virtual actor of this node over to another one, as a node that stops does: it is
-// saved, and its messages follow it. It returns when the actor has left. ErrBadArguments: its kind
-// is placed by hash, which would bring it back, or it does not move at all. ErrNoHost: the other
-// node does not take it.
+// Move hands a virtual actor on this node over to another node, as a graceful shutdown does:
+// the actor is saved, and its messages are forwarded. It returns when the actor has left. It
+// fails with ErrBadArguments if the kind cannot move, or is placed by hash, which would move
+// the actor back. It fails with ErrNoHost if the other node does not host the kind.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
@@ -345,28 +346,29 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	return nil
 }
 
-// Message is one that an actor has handled while somebody listened: see Inspector.Messages.
+// Message is a message that an actor handled while it was tapped; see Inspector.Messages.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Message struct {
 	// Number is greater than that of the messages before it.
 	Number uint64    `json:"number"`
 	At     time.Time `json:"at"`
-	// From is the actor that has sent it: player/42. Empty: a client, or code outside of actors.
+	// From is the sending actor, such as player/42. It is empty for a client or for code
+	// outside of actors.
 	From   string `json:"from,omitempty"`
 	Method string `json:"method"`
-	// Args are the arguments as they came, without what is secret.
+	// Args holds the arguments as received. Secret values are omitted.
 	Args []Argument `json:"args"`
-	// Result is what the handler has returned, nil if that is nothing.
+	// Result is the handler's result, or nil if it has none.
 	Result json.RawMessage `json:"result,omitempty"`
 	Error  string          `json:"error,omitempty"`
 	// Took is the time in the handler.
 	Took time.Duration `json:"took"` // in nanoseconds
-	// Skipped counts messages before this one that were handled and not kept.
+	// Skipped counts the messages before this one that were handled but not recorded.
 	Skipped int `json:"skipped,omitempty"`
 }
 
-// Argument is one of a message.
+// Argument is one argument of a Message.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Argument struct {
@@ -389,14 +391,15 @@ const (
 	maxMessageText = 500 // bytes of an error
 )
 
-// Messages returns what an actor of this node has handled since the message with the number
-// after, the oldest first, and makes the node listen: the first call returns nothing. Whoever
-// calls it again within 5 s hears all, but for what is more than 100 messages a second or since
-// the last call. Listening ends by itself, also when the actor leaves.
+// Messages taps an actor on this node. It returns the messages that the actor has handled since
+// the one with the number after, oldest first. The first call starts the tap and returns
+// nothing. A caller that calls again within 5 s receives every message, up to 100 per second
+// and 100 per call. The tap ends 5 s after the last call, or when the actor leaves.
 //
-// It costs the actor what it takes to write its messages down, and up to 8 ms before it handles one
-// that finds it idle; others nothing. ErrNoActor: it is not active here. ErrBusy:
-// somebody listens to 20 actors of this node already.
+// The tapped actor pays for recording its messages, and waits up to 8 ms before it handles a
+// message that arrives while it is idle. Other actors are not affected. Messages fails with
+// ErrNoActor if the actor is not active on this node, and with ErrBusy if 20 actors of this
+// node are already tapped.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Messages(ctx context.Context, ref Ref, after uint64) ([]Message, error) {
@@ -665,8 +668,8 @@ func (m *directMethod) argsIn(e *envelope) reflect.Value {
 
 func (m *reflectMethod) argsIn(e *envelope) reflect.Value { return (*reflectStruct)(e.ptr).v }
 
-// Wait sends an actor of this node an empty message and returns how long that had to wait for
-// its turn. ErrNoActor: it is not here, or not active.
+// Wait sends an empty message to an actor on this node and returns how long the message waited
+// in the mailbox. It fails with ErrNoActor if the actor is not active on this node.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Wait(ctx context.Context, ref Ref) (time.Duration, error) {

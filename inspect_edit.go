@@ -16,20 +16,21 @@ import (
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
-// ErrEdited: the field that was to be edited has another value by now.
+// ErrEdited: the field to be edited has changed since it was read.
 var ErrEdited = errors.New("troupe: the field has another value by now")
 
-// Edit assigns a field of a document (see ActorInfo.Documents) on the actor's turn: "Gold", or
-// "doc.Gold" if several documents have it, "Pos.X" inside a struct, and "Bag[2]" or "Bag.2" for an
-// existing entry of a map or list. old is the value that was seen, as ActorInfo or Field shows it;
-// ErrEdited says that it has changed since. next is parsed as the field's type. Fields that are no
-// number, text, bool, time or duration are refused with ErrBadArguments, and so are secret ones.
+// Edit assigns a field of a document (see ActorInfo.Documents) on the actor's turn. field is a
+// path: "Gold", "doc.Gold" if several documents have that field, "Pos.X" inside a struct, and
+// "Bag[2]" or "Bag.2" for an existing entry of a map or list. old is the value that the caller
+// read from ActorInfo or Field. If the value has changed since, Edit fails with ErrEdited. next
+// is parsed as the field's type. Secret fields, and fields that are not a number, string, bool,
+// time or duration, are refused with ErrBadArguments.
 //
-// If the document's type has a method CheckEdit(next *T) error, that may refuse. Then the actor is
-// saved, if its document can be, and leaves memory, so that OnActivate derives everything else
-// again. If saving fails, the field gets its old value back.
+// If the document's type has a method CheckEdit(next *T) error, that method can reject the
+// edit. After the edit, the actor is saved if its document is persistent, and is passivated, so
+// that OnActivate recomputes derived state. If the save fails, the old value is restored.
 //
-// Prefer a handler of the game where there is one: it knows the rules.
+// Prefer a handler where one exists, because it enforces the game's rules.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.RawMessage, next Text) error {

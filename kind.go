@@ -25,10 +25,9 @@ type ActorPtr[T any] interface {
 	actorBase() *Actor
 }
 
-// Kind describes a type of actor to Register. It is made by Virtual, Local,
-// Stub, Singleton and Pool. Its name is best of letters, digits, '.', '_' and
-// '-': the texts of Refs have '/', '@' and quotes between their parts, see
-// ParseRef.
+// Kind describes an actor type to Register. Virtual, Local, Stub, Singleton and Pool create
+// kinds. Use only letters, digits, '.', '_' and '-' in the name, because the text form of a Ref
+// uses '/', '@' and quotes as separators; see ParseRef.
 type Kind struct {
 	name   string
 	class  kindClass
@@ -65,23 +64,22 @@ func newKind[T any, P ActorPtr[T]](name string, class kindClass, options []Optio
 	}
 }
 
-// Virtual declares a virtual actor: it exists for every key, comes to life on
-// the first message and is passivated when idle (see IdleAfter). At most one
-// activation of a key speaks at any time in the whole cluster. The idea is
-// known as grain in Orleans.
+// Virtual declares a virtual actor, called a grain in Orleans. It exists for every key, is
+// activated by its first message and is passivated when idle (see IdleAfter). In the whole
+// cluster, at most one activation of a key can write or send at a time.
 func Virtual[T any, P ActorPtr[T]](name string, options ...Option) Kind {
 	return newKind[T, P](name, classVirtual, options)
 }
 
-// Local declares actors that are made by Spawn and live on the node that made
-// them until they stop.
+// Local declares actors that Spawn creates. They stay on the node that created them until they
+// stop.
 func Local[T any, P ActorPtr[T]](name string, options ...Option) Kind {
 	return newKind[T, P](name, classLocal, options)
 }
 
-// Stub declares a service in N shards (see Shards), each of which is one actor
-// on one of the nodes that host the kind (see Role, Disabled). A key belongs to the
-// shard that ShardOf names. Shards are activated when the node starts.
+// Stub declares a sharded service with a fixed number of shards (see Shards). Each shard is one
+// actor on one of the nodes that host the kind (see Role and Disabled). ShardOf maps a key to
+// its shard. Shards are activated when the node starts.
 func Stub[T any, P ActorPtr[T]](name string, options ...Option) Kind {
 	return newKind[T, P](name, classStub, options)
 }
@@ -93,9 +91,8 @@ func Singleton[T any, P ActorPtr[T]](name string, options ...Option) Kind {
 	return k
 }
 
-// Pool declares a fixed number (see Size) of interchangeable actors on each
-// node. A message to Pick goes to one in turn, one with a key always to the
-// same.
+// Pool declares a fixed number (see Size) of interchangeable actors on each node. Pick chooses
+// a member round-robin. PickFor always chooses the same member for the same key.
 func Pool[T any, P ActorPtr[T]](name string, options ...Option) Kind {
 	return newKind[T, P](name, classPool, options)
 }
@@ -137,9 +134,9 @@ func atLeast(n, least int) error {
 	return nil
 }
 
-// IdleAfter passivates a virtual actor that got no message for d; a firing
-// timer counts as a message. It happens up to a quarter of d late, and not while a
-// timer of Actor.After has yet to fire. Defaults to 10 minutes; -1 means never.
+// IdleAfter passivates a virtual actor that has received no message for d. A timer that fires
+// counts as a message. Passivation happens up to d/4 late, and not while a timer of Actor.After
+// is pending. Defaults to 10 minutes; -1 means never.
 func IdleAfter(d time.Duration) Option {
 	return option("IdleAfter", func(c *kindConfig) error {
 		c.idleAfter = d
@@ -150,44 +147,43 @@ func IdleAfter(d time.Duration) Option {
 	})
 }
 
-// MaxActive bounds the active virtual actors of the kind on a node: one more
-// passivates the least recently used. Those that are busy, or wait for a timer of
-// Actor.After, are passed over, so the bound may be exceeded for a while. Defaults to no
-// bound.
+// MaxActive limits the number of active virtual actors of the kind on a node. Above the limit,
+// the least recently used actor is passivated. Actors that are busy or have a pending timer of
+// Actor.After are skipped, so the limit can be exceeded temporarily. Defaults to no limit.
 func MaxActive(n int) Option {
 	return option("MaxActive", func(c *kindConfig) error { c.maxActive = n; return atLeast(n, 1) })
 }
 
-// MaxActiveBytes is MaxActive by the sum of StateBytes, a method
-// func() int64 that the actor type must have. It is asked after each run.
+// MaxActiveBytes is like MaxActive, but limits the sum of the actors' sizes. The actor type
+// must have a method StateBytes() int64, which is called after each batch of turns.
 func MaxActiveBytes(n int64) Option {
 	return option("MaxActiveBytes", func(c *kindConfig) error { c.maxBytes = n; return atLeast(int(min(n, 1)), 1) })
 }
 
-// Inline lets a Call run the turn of an idle target on the caller's goroutine,
-// which saves two goroutine switches. For kinds whose handlers never block: a
-// blocked handler would hold its caller past the deadline.
+// Inline lets a call run the turn of an idle target on the caller's goroutine, which saves two
+// goroutine switches. Use it only for kinds whose handlers never block: a blocked handler would
+// hold its caller past the deadline.
 func Inline() Option {
 	return option("Inline", func(c *kindConfig) error { c.inline = true; return nil })
 }
 
-// Reentrant lets an actor that waits for a call be called back by the actors
-// it waits for, which fails with ErrCallCycle otherwise. The handlers then see
-// the state that the waiting handler left; it must be consistent at each call. A handler
-// that has several goroutines call at once must itself wait for them.
+// Reentrant allows call-chain reentrancy: an actor that waits for a call can be called back by
+// the actors that it waits for. Without this option, such a call fails with ErrCallCycle. The
+// nested handler sees the state that the waiting handler left, so the state must be consistent
+// at each outgoing call. A handler that makes calls from several goroutines must wait for those
+// goroutines.
 func Reentrant() Option {
 	return option("Reentrant", func(c *kindConfig) error { c.reentrant = true; return nil })
 }
 
-// Budget is how many messages an actor handles before other goroutines get a
-// chance to run. Defaults to 256.
+// Budget sets how many messages an actor handles before it yields to other goroutines. Defaults
+// to 256.
 func Budget(turns int) Option {
 	return option("Budget", func(c *kindConfig) error { c.budget = turns; return atLeast(turns, 1) })
 }
 
-// Shards sets the number of shards of a stub. It is part of where a key lives:
-// all nodes must agree, and changing it needs a restart of the cluster.
-// Defaults to 64.
+// Shards sets the number of shards of a stub. It determines which shard owns a key, so all
+// nodes must agree, and changing it requires stopping the whole cluster. Defaults to 64.
 func Shards(n int) Option {
 	return option("Shards", func(c *kindConfig) error { c.shards = n; return atLeast(n, 1) })
 }
@@ -197,22 +193,22 @@ func Size(n int) Option {
 	return option("Size", func(c *kindConfig) error { c.size = n; return atLeast(n, 1) })
 }
 
-// Role restricts a kind to nodes with one of the roles. Defaults to all nodes but
-// those whose only role is "gate", which serve the open network.
+// Role restricts a kind to nodes with one of the roles. Defaults to all nodes except those
+// whose only role is "gate", because those face the public network.
 func Role(names ...string) Option {
 	return option("Role", func(c *kindConfig) error { c.roles = append(c.roles, names...); return nil })
 }
 
-// Disabled keeps the shards of a stub away from this node until Enable. All
-// nodes register the kind, so that all can send to it; each decides by itself
-// whether it starts disabled. It means nothing on a node without a cluster.
+// Disabled keeps the shards of a stub off this node until Node.Enable is called. All nodes
+// register the kind, so that all can send to it, and each node decides whether it starts
+// disabled. It has no effect on a standalone node.
 func Disabled() Option {
 	return option("Disabled", func(c *kindConfig) error { c.disabled = true; return nil })
 }
 
-// Retries delivers a message again, up to n times, after a panic and the
-// restart that follows; then it is dead-lettered with ErrPoison. Handlers must
-// be idempotent. Defaults to 0: a panic costs the message.
+// Retries redelivers a message up to n times after a panic and the restart that follows. After
+// that, the message is dead-lettered with ErrPoison. Handlers must be idempotent. Defaults to
+// 0: the message that caused a panic is not retried.
 func Retries(n int) Option {
 	return option("Retries", func(c *kindConfig) error { c.retries = n; return atLeast(n, 0) })
 }
@@ -232,12 +228,11 @@ func PlaceBy(p Placement) Option {
 	return option("PlaceBy", func(c *kindConfig) error { c.placement = p; return nil })
 }
 
-// BalanceLoad moves active actors of a virtual kind from nodes that have clearly
-// more actors than the mean of its hosts (by a quarter, and by 16) to those that
-// have fewer, at ClusterConfig.RebalanceRate: after a node has joined, or when
-// some have lost theirs. It is for kinds with PlaceLeastLoaded, or with a PlaceBy
-// that does not mind. Actors placed by hash move to where the hash wants them
-// instead, those placed otherwise stay where they are.
+// BalanceLoad rebalances the active actors of a virtual kind, for example after a node has
+// joined. Actors move away from nodes whose actor count exceeds the mean of the kind's hosts by
+// both 25% and 16 actors, to nodes with fewer, at ClusterConfig.RebalanceRate. Use it with
+// PlaceLeastLoaded, or with another Placement that tolerates moves. Without it, actors placed
+// by hash move to the node that the hash selects, and all others stay where they are.
 func BalanceLoad() Option {
 	return option("BalanceLoad", func(c *kindConfig) error { c.balanced = true; return nil })
 }

@@ -13,13 +13,13 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Lease is a named exclusive right in the cluster, such as "run the nightly
-// ranking". It lives as long as its holder's node is a member, and, with a TTL
-// of its own, only while it is renewed, which Lease does by itself.
+// Lease is a named distributed lock, for a job such as "run the nightly ranking". It is held as
+// long as the holder's node is a cluster member. A lease with its own TTL must also be renewed,
+// which Lease does automatically.
 //
-// A lease alone is no proof: a paused process may go on acting after its lease
-// has passed to another. Give Epoch to whatever is protected and have it refuse
-// smaller ones. All methods may be called by any goroutine.
+// A lease alone does not guarantee exclusion: a paused process may continue after its lease has
+// passed to another holder. Pass Epoch to the protected resource, and make that resource refuse
+// smaller epochs. Any goroutine may call the methods.
 type Lease struct {
 	name  string
 	epoch uint64
@@ -32,8 +32,8 @@ type Lease struct {
 // Name returns the lease's name.
 func (l *Lease) Name() string { return l.name }
 
-// Epoch is the fencing token: each holder of the name has a greater one than
-// all before. On a node by itself that goes by the clock, see Fence.
+// Epoch returns the fencing token. Each holder of the name has a greater epoch than all earlier
+// holders. A standalone node derives it from the clock; see Fence.
 func (l *Lease) Epoch() uint64 { return l.epoch }
 
 // Done is closed when the lease is lost or released.
@@ -49,7 +49,7 @@ func (l *Lease) Err() error {
 	}
 }
 
-// Release gives the lease up. A second Release does nothing.
+// Release releases the lease. A second call does nothing.
 func (l *Lease) Release(ctx context.Context) error {
 	if !l.lose(ErrLeaseLost) {
 		return nil
@@ -67,12 +67,13 @@ func (l *Lease) lose(err error) (first bool) {
 	return first
 }
 
-// AcquireLease takes the lease of that name, or fails with ErrLeaseHeld while
-// somebody else has it. ttl 0 ties it to the membership of this node alone; a
-// ttl, at least 1 s, ends it that long after its holder stopped renewing. It
-// blocks for one commit of the metadata store; ErrNoQuorum means that there is
-// none, or none before ctx ended. A lease that is granted after that is given back;
-// until then this node is told that it has it.
+// AcquireLease acquires the named lease, or fails with ErrLeaseHeld if it has a holder. With
+// ttl 0, the lease lasts as long as this node is a cluster member. With a ttl of at least 1 s,
+// it also expires that long after the last renewal.
+//
+// It blocks for one commit of the metadata store. ErrNoQuorum means that the commit was not
+// possible, or did not finish before ctx ended. A lease that is granted after that is released
+// automatically. Until then, another attempt on this node fails with ErrLeaseHeld.
 func (n *Node) AcquireLease(ctx context.Context, name string, ttl time.Duration) (*Lease, error) {
 	if name == "" || ttl < 0 || ttl > 0 && ttl < time.Second {
 		return nil, fmt.Errorf("lease %q: %w: empty name, or a TTL below 1s", name, ErrBadConfig)
@@ -86,8 +87,8 @@ func (n *Node) AcquireLease(ctx context.Context, name string, ttl time.Duration)
 	return n.cluster.acquireLease(ctx, name, ttl)
 }
 
-// WaitLease is AcquireLease that waits while somebody else has the lease, until ctx
-// ends: a lock for the whole cluster. Those who wait are not served in any order.
+// WaitLease is like AcquireLease, but waits until the lease is free or ctx ends. Waiters are
+// not served in any particular order.
 func (n *Node) WaitLease(ctx context.Context, name string, ttl time.Duration) (*Lease, error) {
 	ticker := time.NewTicker(leasePoll)
 	defer ticker.Stop()

@@ -14,19 +14,20 @@ import (
 	"github.com/troupe-go/troupe/internal/mpsc"
 )
 
-// Overflow says what happens to a message that a full mailbox has no room for.
+// Overflow is the backpressure policy of a mailbox: what happens to a message when the mailbox
+// is full.
 type Overflow uint8
 
 const (
 	// Refuse returns ErrMailboxFull to the sender. It is the default.
 	Refuse Overflow = iota
-	// DropOldest makes room by dead-lettering the oldest message: for state
-	// updates, of which only the newest matter.
+	// DropOldest dead-letters the oldest message to free space. Use it for state updates, where
+	// only the newest matters.
 	DropOldest
-	// Wait blocks the sender until there is room or its context ends, for
-	// Config.CallTimeout without a deadline. Two actors that wait for room in each
-	// other's mailbox wait until then. A sender on another node may be about 1,000
-	// messages or 1 MiB ahead before it has to wait. Publish waits for nobody.
+	// Wait blocks the sender until the mailbox has space or the sender's context ends. Without
+	// a deadline, the limit is Config.CallTimeout. Two actors that wait for each other's
+	// mailbox block until that limit. A sender on another node can be about 1,000 messages or 1
+	// MiB ahead before it blocks. Publish never blocks.
 	Wait
 )
 

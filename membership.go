@@ -25,8 +25,7 @@ import (
 type Member struct {
 	Name string
 	Addr string
-	// Session identifies this stay of the node in the cluster. A node that
-	// restarts comes back with a greater one.
+	// Session identifies the node lease. A node that restarts gets a greater value.
 	Session  uint64
 	Roles    []string
 	Kinds    []string
@@ -34,7 +33,7 @@ type Member struct {
 	Draining bool
 	// Load is the number of its active virtual actors, a few seconds old.
 	Load int64
-	// Version is the newest version of the protocol that its build speaks.
+	// Version is the newest protocol version that the node supports.
 	Version uint32
 
 	incarnation uint64
@@ -52,10 +51,10 @@ func (n *Node) ListenAddr() string {
 	return n.cfg.Cluster.Listen
 }
 
-// MemberEvent tells of a node that joined, changed or left.
+// MemberEvent reports that a node joined, changed or left.
 type MemberEvent struct {
 	Member Member
-	// Left is set when the node's session ended.
+	// Left reports that the node lease ended.
 	Left bool
 }
 
@@ -73,8 +72,7 @@ type view struct {
 	session map[string]uint64 // by node name
 }
 
-// Members returns the nodes of the cluster, ordered by name; a node by itself
-// has none.
+// Members returns the nodes of the cluster, ordered by name. A standalone node has no members.
 func (n *Node) Members() []Member {
 	if n.cluster == nil {
 		return nil
@@ -82,9 +80,9 @@ func (n *Node) Members() []Member {
 	return slices.Clone(n.cluster.view.Load().members)
 }
 
-// WatchMembers calls f for every later change of Members but those of Load, one call at
-// a time, until cancel. f must not block, nor call Stop. If it panics, that is logged, and it
-// is called for the next change.
+// WatchMembers calls f for every later change of Members, except changes of Load, until cancel
+// is called. Calls of f do not overlap. f must not block or call Stop. A panic in f is logged,
+// and f is still called for the next change.
 func (n *Node) WatchMembers(f func(MemberEvent)) (cancel func()) {
 	if n.cluster == nil {
 		return func() {}
@@ -474,15 +472,15 @@ func (cl *cluster) alive(session uint64) bool {
 // a voter for good, and start again after a majority of them was lost. See
 // docs/operate.md for the procedures.
 
-// Voter is one of the nodes that keep the cluster's log, running or not.
+// Voter is a node that stores the cluster's Raft log, whether it is running or not.
 type Voter struct {
 	Name, Addr string
 	// Voting is false while a new voter catches up.
 	Voting bool
 }
 
-// Voters returns the nodes that keep the log, as this node knows them; nil if
-// it is not one of them, or has not started.
+// Voters returns the voters as this node knows them. It returns nil if this node is not a voter
+// or has not started.
 func (n *Node) Voters() []Voter {
 	if n.cluster == nil || n.cluster.session.Load() == nil {
 		return nil
@@ -494,17 +492,17 @@ func (n *Node) Voters() []Voter {
 	return list
 }
 
-// RemoveMember removes another voter from the cluster for good, such as one
-// whose machine or disk is lost: it does not count in majorities any more. Its
-// name must never be used again; a node with a new name, Voter, Join and an
-// empty DataDir takes its place. Stop it first if it runs: a voter that is
-// removed while it runs hosts nothing any more and tells OnFatal.
+// RemoveMember permanently removes another voter from the cluster, for example after its
+// machine or disk is lost. The voter no longer counts toward the quorum. Never use its name
+// again: replace it with a node that has a new name, Voter, Join and an empty DataDir. Stop the
+// voter first if it is running. A voter that is removed while running stops hosting actors and
+// calls OnFatal.
 //
-// It works on voters only, and blocks until the change is committed or ctx
-// ends. A name that is not a voter's is no error, so that it may be repeated; a
-// node that is no voter is forgotten when it stops. It fails with ErrNoQuorum
-// and changes nothing if those that remain have no majority that runs, also
-// with ErrNoQuorum if ctx ends first, and then the outcome is in doubt.
+// Call it on a voter. It blocks until the change is committed or ctx ends. A name that is not a
+// voter's is not an error, so the call can be repeated. Non-voters need no removal: they leave
+// the cluster when they stop. It fails with ErrNoQuorum, and changes nothing, if a majority of
+// the remaining voters is not running. It also fails with ErrNoQuorum if ctx ends first, and
+// then the outcome is unknown.
 func (n *Node) RemoveMember(ctx context.Context, name string) error {
 	cl := n.cluster
 	switch {
@@ -549,20 +547,20 @@ func (cl *cluster) majorityWithout(name string) error {
 	return nil
 }
 
-// LogEnd says how far the log of a voter goes.
+// LogEnd is the position of the last entry in a voter's Raft log.
 type LogEnd struct {
-	Node        string // whose data directory it is
+	Node        string // the owner of the data directory
 	Term, Index uint64
 }
 
-// Less orders ends: nothing that was committed is missing behind the greatest
-// of a majority.
+// Less orders log positions. Among a majority of the voters, the greatest log contains every
+// committed entry.
 func (e LogEnd) Less(o LogEnd) bool {
 	return cmp.Or(cmp.Compare(e.Term, o.Term), cmp.Compare(e.Index, o.Index)) < 0
 }
 
-// ReadLogEnd reads the end of the log in a voter's ClusterConfig.DataDir, to
-// choose the one to Recover. The node must not run.
+// ReadLogEnd reads the last log position in a voter's ClusterConfig.DataDir, so that an
+// operator can choose the voter to Recover. The node must be stopped.
 func ReadLogEnd(dataDir string) (LogEnd, error) {
 	end, err := metastore.ReadLogEnd(dataDir)
 	if err != nil {
@@ -571,24 +569,22 @@ func ReadLogEnd(dataDir string) (LogEnd, error) {
 	return LogEnd(end), nil
 }
 
-// Recover makes the voter that cfg describes the only one of its cluster, after
-// a majority of the voters was lost for good. It is an offline operation: it
-// works on the DataDir of a node that does not run, with the name and address
-// that the node will have, and returns the new generation of every Fence.
+// Recover restores a cluster that has permanently lost its quorum, by making the voter that cfg
+// describes the only voter. It works offline, on the DataDir of a stopped node. cfg has the
+// name and address that the node will use. Recover returns the new generation of every Fence.
 //
-// Stop all nodes of the cluster first and copy all data directories. Recover
-// the voter whose ReadLogEnd is the greatest, once, and start it. The others come
-// back under new names, with empty data directories, without Bootstrap and with
-// Join: the old ones must never run again.
+// First stop all nodes of the cluster and copy all data directories. Recover the voter with the
+// greatest ReadLogEnd, once, and start it. Start the others under new names, with empty data
+// directories, with Join and without Bootstrap. The old voters must never run again.
 //
-// What was committed by the lost majority alone is lost; what was never
-// committed may become so. Tokens of before are smaller than all new ones: a
-// database that orders by Fence.Less, as package orm does, needs no change. One
-// that keeps Epoch alone would refuse, or worse accept, the wrong writer: store
-// the generation returned with it before anything starts.
+// Entries that only the lost majority stored are lost, and uncommitted entries may become
+// committed. All earlier fencing tokens are smaller than all new ones, so a database that
+// compares with Fence.Less, as package orm does, needs no change. A database that stores only
+// Epoch could refuse the right writer or accept the wrong one: store the returned generation in
+// it before you start any node.
 //
-// It fails with ErrBadConfig if cfg is not a voter's, or the directory is
-// another node's, another cluster's, or holds no log.
+// It fails with ErrBadConfig if cfg does not describe a voter, or if the directory belongs to
+// another node or cluster or holds no log.
 func Recover(cfg Config) (generation uint64, err error) {
 	if cfg, err = cfg.withDefaults(); err != nil {
 		return 0, fmt.Errorf("recover: %w", err)

@@ -11,7 +11,7 @@ import (
 	"unsafe"
 )
 
-// Access says who may call a method.
+// Access is the access class of a method: which callers may call it.
 type Access uint8
 
 const (
@@ -36,27 +36,27 @@ func (a Access) String() string {
 	return "server"
 }
 
-// MethodInfo is what is known of a handler without its types.
+// MethodInfo describes a handler without its argument and result types.
 //
 // Used by generated code; applications rarely need it.
 type MethodInfo struct {
 	// Name is the Go method's name.
 	Name string
-	// Number is the method's number on the wire: from the schema lock for
-	// generated code, a stable hash of the name otherwise. Unique per kind.
+	// Number is the method's number on the wire, unique per kind. Generated code takes it from
+	// the lock file. Otherwise it is a stable hash of the name.
 	Number int32
 	// Access is the caller class. Defaults to AccessServer.
 	Access Access
 	// MaxBytes caps the encoded arguments. Zero: the node's MaxMessageBytes.
 	MaxBytes int
-	// Level is the least rank of a client that may call an AccessClient method, as its
-	// login says (gate.Identity). Zero: any.
+	// Level is the minimum level that a client needs to call an AccessClient method. The login
+	// sets the client's level (gate.Identity). Zero allows every client.
 	Level int32
 	// ArgNames are the parameter names, for listings. May be nil.
 	ArgNames []string
 	// Secret names the parameters that are never shown, logged or audited.
 	Secret []string
-	// Durable handlers take durable messages, too: see PostDurable.
+	// Durable reports that the handler also accepts durable messages; see PostDurable.
 	Durable bool
 }
 

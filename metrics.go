@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Counter names a count that only grows.
+// Counter names a metric that only increases.
 type Counter uint8
 
 // The counters, each per kind.
@@ -24,13 +24,13 @@ const (
 	CountPanics
 	// CountRestarts: restarts by the supervisor.
 	CountRestarts
-	// CountActivations and CountDeactivations: OnActivate ran, the actor ended
-	// or was passivated.
+	// CountActivations counts runs of OnActivate. CountDeactivations counts actors that ended
+	// or were passivated.
 	CountActivations
 	CountDeactivations
 	// CountActivationErrors: OnActivate failed.
 	CountActivationErrors
-	// The drops, by reason; each is also a dead letter.
+	// Dropped messages, by reason. Each is also a dead letter.
 	CountDropFull
 	CountDropOldest
 	CountDropStopped
@@ -65,8 +65,8 @@ func Counters() []Counter {
 // Sample names a distribution.
 type Sample uint8
 
-// The samples, each per kind. They are taken once in sampleEvery runs, because
-// reading a clock costs more than a turn.
+// The samples, each per kind. One in 16 runs (batches of turns) is sampled, because reading the
+// clock costs more than a turn.
 const (
 	// SampleTurnSeconds: time spent in one turn, averaged over a run.
 	SampleTurnSeconds Sample = iota
@@ -114,7 +114,7 @@ func (NoMetrics) Observe(Sample, string, float64) {}
 // noMetrics is the default; the run loop skips all clocks when it is set.
 type noMetrics struct{ NoMetrics }
 
-// DeadLetter describes a message that no handler took.
+// DeadLetter describes a message that no handler processed.
 type DeadLetter struct {
 	To     Ref
 	Method string
@@ -126,45 +126,49 @@ type DeadLetter struct {
 	Reason error
 }
 
-// Health is a picture of how a node is.
+// Health is a snapshot of a node's health.
 type Health struct {
 	Node string `json:"node"`
-	// Ready: the node takes messages. In a cluster it also holds its lease and
-	// has lately heard of a quorum, and its disk is not full.
+	// Ready reports that the node accepts messages. In a cluster, the node also holds its
+	// lease, has recently seen a quorum, and its disk is not full.
 	Ready bool `json:"ready"`
 	// State is "new", "running", "stopping" or "stopped".
 	State string `json:"state"`
 	// Lease is "live", "hold" or "fenced"; empty without a cluster.
 	Lease string `json:"lease,omitempty"`
-	// Quorum: the metadata store has committed something lately.
+	// Quorum reports that the metadata store has committed recently.
 	Quorum  bool   `json:"quorum"`
 	Leader  string `json:"leader,omitempty"`
 	Members int    `json:"members"`
-	// Disk is "ok", "low" or "full" on a voter with a DataDir, and DiskFree the bytes
-	// that are free there. A voter whose disk is low does not want to lead; when it
-	// is full, it goes on on what the ballast had kept, and there is nothing left
-	// after that. See ClusterConfig.LowDisk.
+	// Disk is "ok", "low" or "full" on a voter with a DataDir, and DiskFree is the free space
+	// there in bytes. A voter whose disk is low avoids leadership. When the disk is full, the
+	// voter continues on the space of the ballast file, which is the last reserve. See
+	// ClusterConfig.LowDisk.
 	Disk     string `json:"disk,omitempty"`
 	DiskFree int64  `json:"diskFree,omitempty"`
-	// DiskWrite is the longest write to a voter's log in the last 5 to 10 seconds, one that
-	// hangs included. While it is long, nothing can be claimed. In nanoseconds as JSON.
+	// DiskWrite is the duration of the slowest write to a voter's log in the last 5 to 10 s,
+	// including a write that is still blocked. Slow writes delay new activations. In JSON, the
+	// unit is nanoseconds.
 	DiskWrite time.Duration `json:"diskWrite,omitempty"`
-	// CertificateEnds is when the node's certificate does. Zero without one.
+	// CertificateEnds is the expiry time of the node's certificate, or zero without a
+	// certificate.
 	CertificateEnds time.Time `json:"certificateEnds,omitzero"`
-	// Late is how long a goroutine waits behind others for a processor, and Line how long a call
-	// from outside has waited for its turn; see Config.Late. In nanoseconds as JSON.
+	// Late is the scheduler latency: how long a runnable goroutine waits for a CPU. Line is how
+	// long an external call has waited in the admission queue. See Config.Late. In JSON, the
+	// unit is nanoseconds.
 	Late time.Duration `json:"late,omitempty"`
 	Line time.Duration `json:"line,omitempty"`
-	// Full: the node was later than Config.FullAt a sixteenth of the time, so gates let nobody in, for
-	// up to ten times as long.
+	// Full reports that gateways reject new logins because more than 1/16 of recent latency
+	// samples exceeded Config.FullAt. It stays set for up to ten times as long as that
+	// condition lasted.
 	Full bool `json:"full,omitempty"`
-	// Error is why the metadata store failed for good.
+	// Error is the cause of a permanent failure of the metadata store.
 	Error string `json:"error,omitempty"`
 }
 
 var stateNames = [...]string{"new", "running", "stopping", "stopped"}
 
-// Health returns the present picture.
+// Health returns the node's current health.
 func (n *Node) Health() Health {
 	state := n.state.Load()
 	h := Health{Node: n.name, State: stateNames[state], Ready: state == nodeRunning, Quorum: true, Members: 1}
@@ -200,9 +204,10 @@ func (n *Node) Health() Health {
 	return h
 }
 
-// HealthHandler answers with Health as JSON: status 200 when the node is
-// ready, 503 when it is not. Mount it where you like, for example at /ready. It is no
-// liveness probe: without a quorum no node is ready, and none must be ended for that.
+// HealthHandler returns a readiness probe. It responds with Health as JSON, with status 200
+// when the node is ready and 503 when it is not. Mount it at any path, for example /ready. Do
+// not use it as a liveness probe: without a quorum no node is ready, and nodes must not be
+// killed for that.
 func (n *Node) HealthHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		h := n.Health()

@@ -21,11 +21,10 @@ import (
 	"github.com/troupe-go/troupe/internal/overload"
 )
 
-// Node is one process's place for actors, and the only thing that has to be
-// wired up: New, Register, Start, Stop. Several nodes can live in one process;
-// nothing is shared between them.
+// Node hosts actors in a process. Its lifecycle is New, Register, Start, Stop. Several nodes
+// can run in one process, and they share nothing.
 //
-// Send, Call, Spawn and the typed references may be used by any goroutine.
+// Any goroutine may use Send, Call, Spawn and the typed references.
 type Node struct {
 	cfg     Config
 	name    string
@@ -139,9 +138,8 @@ func (n *Node) Logger() *slog.Logger { return n.log }
 
 func (n *Node) callerOf() (*Node, *cell) { return n, nil }
 
-// Register makes kinds known. It must be called before Start, so that a node
-// never refuses a message for a kind that it will have a moment later. On an
-// error none of the kinds is registered.
+// Register registers kinds. Call it before Start, so that the node never refuses a message for
+// a kind that is not registered yet. After an error, none of the kinds is registered.
 func (n *Node) Register(kinds ...Kind) error {
 	begun := fmt.Errorf("register: %w: kinds are registered before Start", ErrStarted)
 	if n.state.Load() != nodeNew {
@@ -169,10 +167,10 @@ func (n *Node) Register(kinds ...Kind) error {
 	return nil
 }
 
-// Start brings the node to life: timers, pools, and the shards of stubs, which in
-// a cluster come up after it has returned. It returns when messages can be
-// handled, or with an error after everything that was started has been stopped
-// again. ctx bounds the start only, and Stop ends it.
+// Start starts the node's timers, pools and stub shards. In a cluster, the shards are activated
+// after Start has returned. Start returns when the node can handle messages. If it fails, it
+// first stops everything that it started. ctx limits only the start. Stop cancels a Start in
+// progress.
 func (n *Node) Start(ctx context.Context) error {
 	starting, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -235,25 +233,23 @@ func (n *Node) startKinds(ctx context.Context) error {
 	return nil
 }
 
-// Stop ends the node gracefully: messages from outside are refused with
-// ErrStopped from now on, actors handle what is queued and what they send each
-// other meanwhile, then every actor is deactivated, which flushes its
-// documents. Timers do not fire any more. What never gets done, such as a handler that
-// hangs, gets a part of the time and cannot keep the others from saving: half of it in
-// all, 10 s at most.
+// Stop shuts the node down gracefully. External messages are refused with ErrStopped, and
+// timers no longer fire. Actors handle their queued messages and the messages that they send
+// each other meanwhile. Then every actor is deactivated, which flushes its documents. Stop
+// waits for unfinished work, such as a blocked handler, for half of its timeout and at most 10
+// s, so that the other actors still have time to save.
 //
-// If ctx ends first, the rest is cut short: queued messages are refused. The error says
-// how many actors were not saved, for want of time or because OnDeactivate failed, and
-// wraps the first cause. In a cluster an actor that cannot be saved holds Stop up until
-// then, so give ctx a deadline. Close the database after the node, with another context.
-// Stop may be called more than once; all calls return when the node is stopped.
+// If ctx ends first, the remaining queued messages are refused. The error reports how many
+// actors were not saved, because of the timeout or a failed OnDeactivate, and wraps the first
+// cause. In a cluster, an actor that cannot be saved blocks Stop until ctx ends, so give ctx a
+// deadline. Close the database after the node, with another context. Stop may be called more
+// than once; all calls return when the node has stopped.
 //
-// Stop waits for the node's actors, so none of them may wait for it. From a
-// handler, the work of Go or a function of WatchMembers it fails with
-// ErrCallCycle, which is logged as well, and does nothing: start it there with go,
-// and a context of its own. (A handler may stop another node of the process if
-// it passes its context.) What it cannot see is a handler that waits for a
-// goroutine that calls Stop; ctx ends that.
+// Stop waits for the node's actors, so no actor may wait for Stop. Called from a handler, the
+// work of Go or a callback of WatchMembers, it does nothing, logs an error and returns
+// ErrCallCycle. In those places, call it in a new goroutine with a new context. A handler may
+// stop another node of the process if it passes its own context. Stop cannot detect a handler
+// that waits for a goroutine that calls Stop; that deadlock lasts until ctx ends.
 func (n *Node) Stop(ctx context.Context) error {
 	if err := n.waitsFor(ctx); err != nil {
 		n.log.Error("troupe: the node is not stopped", "err", err) // many callers look at no error
@@ -428,10 +424,9 @@ func (n *Node) notRunning() error {
 
 func (n *Node) kindOf(name string) *kind { return n.kinds[name] }
 
-// Provide gives the actors of a node something to find with Service: a
-// database, a configuration. Call it before Start, so that it is there for the first
-// actor, and a Saver is heeded; a second value of the same type replaces the first.
-// Any goroutine may call it.
+// Provide registers a dependency, such as a database or a configuration, that the node's actors
+// look up with Service. Call it before Start: the first actor then finds the value, and a Saver
+// takes effect. A second value of the same type replaces the first. Any goroutine may call it.
 func Provide[T any](n *Node, v T) {
 	for {
 		old := n.services.Load()
@@ -443,7 +438,7 @@ func Provide[T any](n *Node, v T) {
 	}
 }
 
-// Service returns what Provide was given for type T.
+// Service returns the value of type T that was registered with Provide.
 func Service[T any](from Caller) (T, bool) {
 	var zero T
 	n, _ := callerNode(from)
@@ -470,8 +465,8 @@ func (n *Node) Kinds() []KindInfo {
 	return infos
 }
 
-// Count returns the counters of a kind since the node was made. An empty name and
-// CountPanics ask for the panics of functions that are no actor's, see Config.
+// Count returns a counter of a kind, counted since the node was created. With an empty name,
+// CountPanics counts the panics of callbacks that belong to no actor; see Config.
 func (n *Node) Count(kindName string, c Counter) int64 {
 	if kindName == "" && c == CountPanics {
 		return n.given.panics.Load()
@@ -483,9 +478,8 @@ func (n *Node) Count(kindName string, c Counter) int64 {
 	return k.counts[c].Load()
 }
 
-// Active returns how many actors of a kind the node holds, including those
-// that are being activated or deactivated. In a cluster it does not count those
-// of virtual actors and stubs.
+// Active returns the number of actors of a kind on this node, including those that are being
+// activated or deactivated.
 func (n *Node) Active(kindName string) int {
 	k := n.kindOf(kindName)
 	if k == nil {
@@ -557,13 +551,12 @@ func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 // still comes.
 const forwardGrace = 200 * time.Millisecond
 
-// Abort ends the node as a crash would: no handler begins any more, nothing is
-// handed over, saved or told to other nodes, which take over when the lease has
-// run out. Handlers that run get a moment to notice that their context ended.
-// It is for tests, and for a program whose state is not to be trusted, such as
-// in ClusterConfig.OnFatal; Stop is the way to end a healthy node. Called from a
-// handler, or another function that the node waits for, it returns at once, and the
-// rest of the node ends by itself.
+// Abort ends the node as a crash would. No further handler starts, nothing is saved or handed
+// over, and other nodes are not notified. They take over when the node lease expires. Running
+// handlers get a short time to notice that their context was canceled. Use Abort in tests, and
+// when the program's state cannot be trusted, such as in ClusterConfig.OnFatal. Use Stop for a
+// healthy node. Called from a handler, or from another function that the node waits for, Abort
+// returns immediately and finishes in the background.
 func (n *Node) Abort() {
 	n.aborted.Store(true)
 	n.draining.Store(true)
@@ -594,12 +587,11 @@ type drainingCaller struct{ node *Node }
 
 func (d drainingCaller) callerOf() (*Node, *cell) { return d.node, nil }
 
-// WhileDraining returns a Caller whose messages are the node's and are taken
-// until it has handed everything over, while those of the node itself are
-// refused with ErrStopped from the moment that it begins to stop. It is for what
-// runs beside the actors and has to finish, such as a gate: HandleOf and Publish
-// take it, and what is built on them. Any goroutine may use it, at any time; it
-// costs nothing to make.
+// WhileDraining returns a Caller that sends as the node and keeps working during a graceful
+// shutdown, until the node has handed over all actors. Messages from the Node itself are
+// refused with ErrStopped as soon as Stop begins. Use it for components that have to finish
+// their work, such as a gateway. HandleOf, Publish and the functions built on them accept it.
+// Any goroutine may use it at any time, and creating it costs nothing.
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) WhileDraining() Caller { return drainingCaller{n} }

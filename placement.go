@@ -22,8 +22,8 @@ type Host struct {
 	Load int64
 }
 
-// PlaceHash spreads ids over the hosts by rendezvous hashing: when a host comes
-// or goes, only its share moves. It is the default.
+// PlaceHash distributes actors over the hosts by rendezvous hashing: when a host joins or
+// leaves, only its share moves. It is the default.
 func PlaceHash(id Ref, hosts []Host, _ int) int {
 	key := hashKey(id)
 	best, bestScore := 0, uint64(0)
@@ -35,8 +35,8 @@ func PlaceHash(id Ref, hosts []Host, _ int) int {
 	return best
 }
 
-// PlaceLocal prefers the node whose message makes the activation, and falls
-// back to PlaceHash when that does not host the kind.
+// PlaceLocal prefers the node that sent the activating message. It falls back to PlaceHash if
+// that node does not host the kind.
 func PlaceLocal(id Ref, hosts []Host, self int) int {
 	if self >= 0 {
 		return self
@@ -44,10 +44,9 @@ func PlaceLocal(id Ref, hosts []Host, self int) int {
 	return PlaceHash(id, hosts, self)
 }
 
-// PlaceLeastLoaded takes the less loaded of two hosts chosen by hashing, which
-// keeps loads even without all new ids rushing to one node (Mitzenmacher, "The
-// Power of Two Choices", 2001). Actors that are active stay, unless the kind has
-// BalanceLoad.
+// PlaceLeastLoaded picks the less loaded of two hosts chosen by hashing. That balances the load
+// without sending all new actors to one node (Mitzenmacher, "The Power of Two Choices", 2001).
+// Active actors do not move, unless the kind has BalanceLoad.
 func PlaceLeastLoaded(id Ref, hosts []Host, _ int) int {
 	key := hashKey(id)
 	a := int(mix64(key) % uint64(len(hosts)))

@@ -18,11 +18,11 @@ import (
 	"time"
 )
 
-// Lookout finds the actors of a node that take the most time. While nobody looks that costs them
-// nothing: a mailbox that has a consumer belongs to an actor that runs, and who walks past all
-// mailboxes at random moments meets an actor as often as it runs. Those it has met are measured
-// from then on, as long as it looks. Slow, busy and stuck ones show up alike. It belongs to one
-// goroutine.
+// Lookout is a sampling actor profiler: it finds the actors of a node that use the most time.
+// It scans all mailboxes at random moments, so it finds an actor running in proportion to that
+// actor's running time. Actors that it has found are then measured for as long as sampling
+// continues. It detects slow, busy and blocked actors alike, and costs nothing while it is not
+// sampling. It is not safe for concurrent use.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Lookout struct {
@@ -43,9 +43,9 @@ type crowd struct {
 	cells []*cell
 }
 
-// Running is how many actors of each kind a Lookout has found running, added up over all its walks
-// through the mailboxes. Divided by their number it is how many run at a time, and divided by the
-// messages a second, the time that one takes.
+// Running counts the actors of each kind that a Lookout found running, summed over all scans.
+// The count divided by the number of scans is the mean number of running actors. That mean
+// divided by the messages per second is the mean time per message.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Running struct {
@@ -74,33 +74,33 @@ const (
 	listLeast     = time.Second           // between lists
 )
 
-// Lookout returns a Lookout that has seen nothing yet.
+// Lookout returns a new actor profiler without samples.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Lookout() *Lookout {
 	return &Lookout{node: i.node, found: Running{Kinds: make(map[string]int64)}}
 }
 
-// Running returns what all walks since the beginning have found.
+// Running returns the totals of all scans so far.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Running() Running { return Running{l.found.Walks, maps.Clone(l.found.Kinds)} }
 
-// Busy is an actor that takes time.
+// Busy is an actor that the profiler found running.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Busy struct {
 	Ref Ref `json:"ref"`
-	// Share is the part of the time in which it was running, from 0 to 1.
+	// Share is the fraction of the time in which the actor was running, from 0 to 1.
 	Share float64 `json:"share"`
-	// For is how long it was running at each look: an actor with long turns, one whose
-	// mailbox never is empty, or one that is stuck.
+	// For is how long the actor has been running in every sample. It is large for an actor with
+	// long turns, with a mailbox that is never empty, or with a blocked handler.
 	For    time.Duration `json:"for"` // in nanoseconds
 	Queued int           `json:"queued"`
 }
 
-// Look looks for a while, or until ctx ends, on the caller's goroutine. It takes less than 1% of
-// a core. After 5 s the shares are right within some points of 100.
+// Look samples on the caller's goroutine for d, or until ctx ends. It uses less than 1% of a
+// CPU core. After 5 s, the shares are accurate to a few percentage points.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Look(ctx context.Context, d time.Duration) {
@@ -220,8 +220,8 @@ func (l *Lookout) order() {
 	slices.SortFunc(l.met, func(a, b met) int { return cmp.Compare(weight(b), weight(a)) })
 }
 
-// Busiest returns the n actors with the greatest shares, those that were never found running
-// left out.
+// Busiest returns the n actors with the greatest shares. Actors that were never found running
+// are omitted.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Busiest(n int) []Busy {
@@ -307,7 +307,7 @@ func (l *Lookout) unwatch(some []met) {
 	s.watch(all)
 }
 
-// Depth is how many messages wait for an actor.
+// Depth is the number of messages in an actor's mailbox.
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Depth struct {
@@ -315,8 +315,8 @@ type Depth struct {
 	Queued int `json:"queued"`
 }
 
-// Deepest returns the actors of this node for which most messages wait, at most n. It looks
-// at all mailboxes: a hundred thousand take some 20 ms.
+// Deepest returns up to n actors of this node with the most queued messages. It scans all
+// mailboxes, which takes about 20 ms per 100,000.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Deepest(n int) []Depth {
@@ -354,9 +354,9 @@ func (i Inspector) Deepest(n int) []Depth {
 // maxStacks bounds the text of all goroutines that Stack goes through.
 const maxStacks = 64 << 20
 
-// Stack returns the stack of the goroutine on which an actor of this node runs, "" if it does
-// not run. All goroutines stand still meanwhile: 5,000 of them for 10 ms, so ask on request
-// only.
+// Stack returns the stack of the goroutine that runs an actor of this node, or "" if the actor
+// is not running. It pauses all goroutines, for about 10 ms per 5,000, so call it only on
+// demand.
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Stack(ref Ref) string {

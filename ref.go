@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// Ref names an actor. It is a plain comparable value: use it as a map key,
-// store it, send it in a message.
+// Ref is the address of an actor. It is a plain comparable value: use it as a map key, store
+// it, or send it in a message.
 //
-// A Ref with an empty Node is location-transparent: virtual actors, stub
-// shards and singletons are found wherever they live. Actors made by Spawn and
-// pool members live on one node only and carry its name.
+// A Ref with an empty Node is location-transparent: virtual actors, stub shards and singletons
+// are found on whichever node hosts them. Actors created by Spawn and pool members are bound to
+// one node, and their Ref carries its name.
 //
-// The zero Ref names nobody; see IsZero.
+// The zero Ref refers to no actor; see IsZero.
 type Ref struct {
 	// Kind is the registered name of the actor's type.
 	Kind string `troupe:"1"`
@@ -39,7 +39,7 @@ func Name(kind, name string) Ref { return Ref{Kind: kind, Name: name} }
 // maxKeyBytes is the longest string key that the metadata store takes.
 const maxKeyBytes = 1 << 10
 
-// IsZero reports whether r names nobody.
+// IsZero reports whether r is the zero Ref, which refers to no actor.
 func (r Ref) IsZero() bool { return r == Ref{} }
 
 // String returns "kind/key" or "kind@node/key", for logs and error texts. A string
@@ -60,10 +60,10 @@ func (r Ref) String() string {
 	return r.Kind + "/" + key
 }
 
-// ParseRef reads what String returns, for consoles and tools: "player/42" is the
-// player with the integer key 42, "guild/reds" the guild with a string key. The name of a kind
-// that has '/' or '@' in it must be quoted, which String does not do: programs store what
-// it returns.
+// ParseRef parses the result of String, for consoles and tools: "player/42" is the player with
+// the integer key 42, and "guild/reds" is the guild with a string key. A kind name that
+// contains '/' or '@' must be quoted. String does not quote it, because programs store its
+// result and the format cannot change.
 func ParseRef(text string) (Ref, error) {
 	quoted, _ := strconv.QuotedPrefix(text) // the name of a kind, or nothing
 	place, key, ok := strings.Cut(text[len(quoted):], "/")

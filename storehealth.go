@@ -15,16 +15,17 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Saver is implemented by a service that keeps the state of actors elsewhere, such
-// as *orm.DB: what Provide was given before Start is asked. Methods may be called by
-// any goroutine. One that panics counts as a node that saves, but will not vouch for it.
+// Saver is implemented by a service that persists the state of actors, such as *orm.DB. The
+// node monitors every Saver that was passed to Provide before Start. Any goroutine may call the
+// methods. If a method panics, the node keeps its actors as if saving worked, but does not
+// report to other nodes that it can save.
 //
 // Used by packages that attach state to actors, such as orm; applications do not need it.
 type Saver interface {
-	// CannotSaveSince returns since when nothing could be saved although something
-	// has to be, and zero while saving works. It must not block.
+	// CannotSaveSince returns the time since which pending saves have been failing, or zero
+	// while saving works. It must not block.
 	CannotSaveSince() time.Time
-	// CheckSave asks the database whether it takes writes. It may block until ctx ends.
+	// CheckSave checks that the database accepts writes. It may block until ctx ends.
 	CheckSave(ctx context.Context) error
 }
 

@@ -42,9 +42,9 @@ func kindCount(from Caller, kindName string) int {
 	return k.shards
 }
 
-// Broadcast posts a message to every shard of a stub kind, wherever it lives, or to
-// every member of this node's pool; to reach all nodes, publish to a topic. It returns
-// the first error after trying all.
+// Broadcast sends a one-way message to every shard of a stub kind on any node, or to every
+// member of this node's pool. To reach all nodes, publish to a topic. It tries all receivers
+// and returns the first error.
 //
 // Used by generated code; applications rarely need it.
 func Broadcast[A, R any](from Caller, kindName string, m *Method[A, R], args A) error {
@@ -111,7 +111,7 @@ func (k *kind) startPool() {
 	}
 }
 
-// Pick returns a handle to a member of a pool, each in turn.
+// Pick returns a handle to a member of a pool, chosen round-robin.
 func Pick(from Caller, kindName string) Handle {
 	n, _ := callerNode(from)
 	if n == nil || n.kindOf(kindName) == nil {
@@ -128,16 +128,16 @@ func PickFor(from Caller, kindName string, key int64) Handle { return StubFor(fr
 // PickForName is PickFor for a string key.
 func PickForName(from Caller, kindName, key string) Handle { return StubForName(from, kindName, key) }
 
-// Enable makes this node host a stub kind that it registered with Disabled:
-// from now on it takes its share of the shards, which move to it one at a time,
-// without losing a message. It blocks until that is decided, not until they have
-// moved; the other nodes hear of it a moment later, in Members too. Enabling twice does nothing, nor does
-// enabling on a node without a cluster, which hosts everything.
+// Enable makes this node host a stub kind that it registered with Disabled. The node's share of
+// the shards moves to it one at a time, without losing a message. Enable blocks until the
+// change is committed, not until the shards have moved. Other nodes see the change shortly
+// afterwards, also in Members. A second call does nothing, and neither does a call on a
+// standalone node, which hosts every kind.
 //
-// It fails with ErrUnknownKind, with ErrBadConfig if the kind is no stub or has
-// a Role that this node lacks, with ErrStopped before Start and after Stop, and
-// with ErrNoQuorum or ErrLeaseLost while the cluster cannot be told; then the
-// kind stays disabled and Enable may be repeated.
+// It fails with ErrUnknownKind, with ErrBadConfig if the kind is not a stub or has a Role that
+// this node lacks, and with ErrStopped before Start and after Stop. It fails with ErrNoQuorum
+// or ErrLeaseLost if the change cannot be committed; the kind then stays disabled, and Enable
+// can be retried.
 func (n *Node) Enable(ctx context.Context, kindName string) error {
 	k := n.kindOf(kindName)
 	switch {

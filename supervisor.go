@@ -7,21 +7,21 @@ import (
 	"time"
 )
 
-// Directive is what a supervisor does about an actor whose handler panicked.
+// Directive is the action that a supervisor takes when an actor's handler panics.
 type Directive uint8
 
 const (
-	// Restart drops the actor's memory and makes a new instance, which runs
-	// Spawn's init function and OnActivate again. Queued messages are kept;
-	// timers, subscriptions and children of the old instance end.
+	// Restart discards the actor's state and creates a new instance, which runs Spawn's init
+	// function and OnActivate again. Queued messages are kept. Timers, subscriptions and
+	// children of the old instance end.
 	Restart Directive = iota
-	// Resume goes on with the next message and the same instance.
+	// Resume continues with the next message and the same instance.
 	Resume
-	// Stop stops the actor; what is queued is refused with ErrActorStopped.
-	// A virtual actor comes back with the next message.
+	// Stop stops the actor. Queued messages are refused with ErrActorStopped. The next message
+	// activates a virtual actor again.
 	Stop
-	// Escalate stops the actor and lets its parent fail with the same cause;
-	// without a parent it is Stop.
+	// Escalate stops the actor and makes its parent fail with the same cause. Without a parent,
+	// it acts like Stop.
 	Escalate
 )
 
@@ -29,14 +29,13 @@ const (
 type Supervision struct {
 	// Directive is what happens after a panic. Defaults to Restart.
 	Directive Directive
-	// MaxRestarts within Within turn the next restart into Stop. Default to 10
-	// within a minute; MaxRestarts -1 means no bound.
+	// MaxRestarts limits the restarts during the period Within. Above the limit, the actor is
+	// stopped instead. The defaults are 10 restarts and 1 minute. -1 means no limit.
 	MaxRestarts int
 	Within      time.Duration
-	// Backoff is the delay before the second restart in a row; the first is
-	// immediate. It doubles up to MaxBackoff and starts over after a restart
-	// that was followed by Within without a panic. Messages queue meanwhile.
-	// Default to 100 ms and 10 s.
+	// Backoff is the delay before the second consecutive restart; the first is immediate. The
+	// delay doubles up to MaxBackoff, and is reset after the period Within without a panic.
+	// Messages are queued during the delay. The defaults are 100 ms and 10 s.
 	Backoff    time.Duration
 	MaxBackoff time.Duration
 }

@@ -22,16 +22,17 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// Subscribe calls fn on the actor's turn for every message that is published
-// under the topic from now on. The messages of one publisher arrive in order;
-// they wait in the actor's mailbox under its bounds. All messages of a topic
-// have the type M. The subscription ends with unsubscribe or with the instance:
-// subscribe in OnActivate. The other nodes of a cluster learn a moment later that
-// this node has a subscriber: what they publish until then does not come. In a cluster
-// a topic of more than about 900 bytes is refused.
+// Subscribe calls fn on the actor's turn for every later message that is published to the
+// topic. Messages from one publisher arrive in order. They wait in the actor's mailbox and
+// count toward its limits. All messages of a topic have the type M. The subscription ends with
+// unsubscribe or with the instance, so subscribe in OnActivate.
 //
-// A published message does not activate an actor. A virtual actor that was passivated, or moved to
-// another node, receives nothing until a call or send activates it and it subscribes again.
+// In a cluster, other nodes learn of this node's first subscriber after a short delay, and what
+// they publish during that delay is not delivered. A topic name of more than about 900 bytes is
+// refused in a cluster.
+//
+// A published message does not activate an actor. A virtual actor that was passivated, or moved
+// to another node, receives nothing until a call or send activates it and it subscribes again.
 func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, message M)) (unsubscribe func(), err error) {
 	c := a.actorBase().cell
 	if c == nil {
@@ -68,18 +69,18 @@ func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, 
 	return s.cancel, nil
 }
 
-// Publish sends message to all subscribers of a topic. It does not wait for
-// them. Subscribers on one node share the message: what it points to must not
-// be changed by anybody afterwards. A subscriber whose mailbox is full loses
-// the message, with a dead letter.
+// Publish sends message to all subscribers of a topic, without waiting for them. Subscribers on
+// one node share the message, so neither the publisher nor a subscriber may modify what it
+// points to. If a subscriber's mailbox is full, the message for that subscriber becomes a dead
+// letter.
 func Publish[M any](from Caller, topic string, message M) error {
 	_, err := PublishCounted(from, topic, message)
 	return err
 }
 
-// PublishCounted is Publish, and returns to how many subscribers here and to how many other
-// nodes with subscribers the message went. 0 means that nobody is known to hear the topic,
-// perhaps not yet: see Subscribe.
+// PublishCounted is like Publish, and returns the number of local subscribers plus the number
+// of other nodes with subscribers. 0 means that no subscriber is known, or not yet known; see
+// Subscribe.
 func PublishCounted[M any](from Caller, topic string, message M) (reached int, err error) {
 	n, c := callerNode(from)
 	if n == nil {

@@ -13,10 +13,10 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// ActiveVersion returns the version of the protocol in which the cluster's log
-// is written. It rises within seconds when all members and all voters support a
-// newer one, unless ClusterConfig.HoldVersion is set. It never falls: an older
-// build cannot join any more. 0 without a cluster, or before Start.
+// ActiveVersion returns the protocol version in which the cluster's log is written. It rises
+// within seconds when all members and all voters support a newer one, unless
+// ClusterConfig.HoldVersion is set. It never falls, so nodes that support only older versions
+// can no longer join. It returns 0 on a standalone node and before Start.
 func (n *Node) ActiveVersion() uint32 {
 	if n.cluster == nil || n.cluster.session.Load() == nil {
 		return 0
@@ -24,13 +24,13 @@ func (n *Node) ActiveVersion() uint32 {
 	return n.cluster.meta.Format()
 }
 
-// ConfirmUpgrade activates the newest protocol version of this build in a cluster
-// with ClusterConfig.HoldVersion. It cannot be undone: older builds are refused
-// afterwards. It works on voters only, blocks until ActiveVersion has risen or ctx
-// ends, and does nothing if that version is active already.
+// ConfirmUpgrade activates this node's newest protocol version in a cluster with
+// ClusterConfig.HoldVersion. This cannot be undone: nodes of older versions are refused
+// afterwards. Call it on a voter. It blocks until ActiveVersion has risen or ctx ends, and does
+// nothing if that version is already active.
 //
-// It fails with ErrVersion, which names the node, while a member runs an older
-// build or a voter is down. After ErrNoQuorum the outcome is in doubt; call it again.
+// While a member runs an older version or a voter is down, it fails with ErrVersion and names
+// that node. After ErrNoQuorum the outcome is unknown; call it again.
 func (n *Node) ConfirmUpgrade(ctx context.Context) error {
 	cl := n.cluster
 	if cl == nil || !cl.cfg.Voter {

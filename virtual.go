@@ -30,14 +30,15 @@ func (c *cell) fenced() {
 	c.tellWatchers(ErrFenced)
 }
 
-// Spawn makes a local actor of a kind declared with Local and returns its Ref.
-// init, which may be nil, sets up the new instance before OnActivate, now and
-// again after each restart. An actor that spawns becomes the parent: the child
-// stops with it, also when that is passivated or moves, and escalates to it. What is to
-// outlive its maker is spawned from the node. The id is never used again, not even after
-// a restart of the process: an old Ref leads to ErrNoActor, not to another actor.
+// Spawn creates an actor of a kind declared with Local and returns its Ref. init may be nil. It
+// sets up the instance before OnActivate, at creation and after each restart.
 //
-// Spawn waits for OnActivate; its error is returned and there is no actor then.
+// If from is an actor, it becomes the parent. The child escalates failures to its parent, and
+// stops when the parent stops, is passivated or moves. Spawn from the node if the actor has to
+// outlive its creator. The ID is never reused, even after a restart of the process, so an old
+// Ref fails with ErrNoActor and never reaches another actor.
+//
+// Spawn waits for OnActivate. If that fails, Spawn returns its error and no actor exists.
 func Spawn[T any, P ActorPtr[T]](from Caller, kindName string, init func(P)) (Ref, error) {
 	n, parent := callerNode(from)
 	if n == nil {

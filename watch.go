@@ -14,11 +14,11 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// Watch asks for OnTerminated when the actor ref ends, wherever it lives. If it
-// does not exist, or no node of the cluster can be asked, the answer comes at
-// once. Watching a virtual actor or a shard tells of the end of its present
-// activation, which is also the case when it moves to another node; one that is not
-// active does not exist for this, and is not activated.
+// Watch requests a call of OnTerminated when the actor ref ends, on any node. If that actor
+// does not exist, or no node of the cluster can be asked, OnTerminated is called immediately.
+// For a virtual actor or a shard, Watch reports the end of the current activation, which
+// includes a move to another node. An inactive virtual actor counts as not existing, and Watch
+// does not activate it.
 func (a *Actor) Watch(ref Ref) error {
 	n, c := a.callerOf()
 	if c == nil {

@@ -12,8 +12,8 @@ import (
 
 // Config configures an Endpoint. Zero fields mean the documented default.
 type Config struct {
-	// Self is the identity of this node. Self.Addr is what others are told to
-	// dial; it defaults to the address listened on.
+	// Self is the identity of this node. Self.Addr is the address that other nodes dial. It
+	// defaults to the listen address.
 	Self Peer
 
 	// Listen is the address to accept connections on, as for net.Listen. When
@@ -27,31 +27,29 @@ type Config struct {
 	// Dev allows plaintext without authentication, on loopback addresses only.
 	Dev bool
 
-	// Services says which roles may use a service, on both ends of it. A
-	// service that is not listed does not exist; an empty list admits every
-	// member. Defaults to {"rpc": nil, "raft": {"voter"}}. Frames are "rpc".
+	// Services maps each service to the roles that may use it. Both ends of a connection are
+	// checked. A service that is not listed does not exist, and an empty list admits every
+	// member. Frames use the service "rpc". Defaults to {"rpc": nil, "raft": {"voter"}}.
 	Services map[string][]string
 
-	// Versions are those of the protocol that this node speaks: of the handshake,
-	// and of the frames and streams behind it. Every connection uses the highest
-	// that both ends speak; nodes without a common one refuse each other with
-	// ErrVersion. Defaults to BuildVersions; others are for tests of upgrades.
+	// Versions is the range of protocol versions that this node supports, for the handshake,
+	// frames and streams. Each connection uses the highest version that both ends support.
+	// Nodes without a common version refuse each other with ErrVersion. Defaults to
+	// BuildVersions; other values are for upgrade tests.
 	Versions Versions
 
-	// Admit decides when a second incarnation of a known node appears: nil
-	// replaces the first, whose link then closes with ErrSuperseded; an error
-	// refuses the second. live says whether the first has a connection.
-	// Defaults to RefuseSecond. It is called with no lock held and must not
-	// block.
+	// Admit is called when a second incarnation of a known node appears. If it returns nil, the
+	// second replaces the first, whose link closes with ErrSuperseded. An error refuses the
+	// second. live reports whether the first has a connection. It is called with no lock held
+	// and must not block. Defaults to RefuseSecond.
 	Admit func(current, second Peer, live bool) error
 
-	// MaxFrameBytes is the largest frame that this node takes, and the largest
-	// it sends; the peer's own limit is learned when connecting. At least
-	// 64 KiB. Defaults to 4 MiB.
+	// MaxFrameBytes is the largest frame that this node accepts or sends. The peer's own limit
+	// is exchanged in the handshake. The minimum is 64 KiB. Defaults to 4 MiB.
 	MaxFrameBytes int
 
-	// QueueBytes and QueueFrames bound what one lane of one link holds before
-	// Send answers ErrBackpressure. Default to 16 MiB and 131,072.
+	// QueueBytes and QueueFrames limit the send queue of one lane of one link. Above either
+	// limit, Send returns ErrBackpressure. The defaults are 16 MiB and 131,072.
 	QueueBytes  int
 	QueueFrames int
 
@@ -60,21 +58,18 @@ type Config struct {
 	DialTimeout      time.Duration
 	HandshakeTimeout time.Duration
 
-	// MaxHandshakes is how many incoming connections may be in the handshake
-	// at once, and a quarter of them from one address; more are closed at accept.
-	// Defaults to 128.
+	// MaxHandshakes limits concurrent incoming handshakes. At most 1/4 of them may come from
+	// one address. Further connections are closed when they are accepted. Defaults to 128.
 	MaxHandshakes int
 
-	// PingEvery is how long a connection stays silent before it is pinged;
-	// IdleTimeout is how long nothing may arrive before it is given up.
-	// Default to 1 s and 5 s.
+	// PingEvery is the idle time after which a connection is pinged. IdleTimeout is the time
+	// without received data after which it is closed. The defaults are 1 s and 5 s.
 	PingEvery   time.Duration
 	IdleTimeout time.Duration
 
-	// WriteTimeout is how long one write may be stuck before the connection is
-	// given up: so long a peer may need for one frame. Streams, which have no
-	// pings, may be stuck for three times as long, where the system knows
-	// TCP_USER_TIMEOUT. Defaults to 10 s.
+	// WriteTimeout is how long one write may block before the connection is closed, and so how
+	// long a peer may take for one frame. Streams have no pings, and may block for three times
+	// as long on systems with TCP_USER_TIMEOUT. Defaults to 10 s.
 	WriteTimeout time.Duration
 
 	// UnreachableAfter is how long a link queues frames while it has no
@@ -89,17 +84,17 @@ type Config struct {
 	// CloseTimeout is how long Close flushes. Defaults to 1 s.
 	CloseTimeout time.Duration
 
-	// CertWarning is how long before its expiry OnCertExpiring is called with
-	// the end of this node's certificate, then every hour. Defaults to 7 days.
+	// CertWarning is how long before the expiry of this node's certificate OnCertExpiring is
+	// first called with the expiry time. It is then called every hour. Defaults to 7 days.
 	CertWarning    time.Duration
 	OnCertExpiring func(notAfter time.Time)
 
-	// Network defaults to TCP. One with a method InProcess() bool that returns
-	// true may carry plaintext without Dev.
+	// Network defaults to TCP. A Network whose method InProcess() bool returns true may carry
+	// plaintext without Dev.
 	Network Network
 
-	// Relay makes nodes go through others while the way between them is broken. It adds the
-	// service "relay", for every member, to Services. Nil for none.
+	// Relay lets two nodes connect through a third while their direct route is broken. It adds
+	// the service "relay", open to every member, to Services. Nil disables relaying.
 	Relay *Relay
 
 	// Intercept injects faults into received frames; nil for none.
@@ -119,12 +114,12 @@ type Config struct {
 // Versions is a range of versions of the protocol between nodes.
 type Versions struct{ Min, Max uint16 }
 
-// BuildVersions returns what this build speaks: its own version and, from the
-// second one on, the one before.
+// BuildVersions returns the protocol versions that this library supports: its own and, if there
+// is one, the previous version.
 func BuildVersions() Versions { return Versions{Min: 1, Max: 1} }
 
-// RefuseSecond is the default of Config.Admit: a node id belongs to whoever is
-// connected until that connection ends.
+// RefuseSecond is the default of Config.Admit: a node ID belongs to the connected incarnation
+// until its connection ends.
 func RefuseSecond(current, second Peer, live bool) error {
 	if !live {
 		return nil
@@ -132,9 +127,9 @@ func RefuseSecond(current, second Peer, live bool) error {
 	return fmt.Errorf("%w: %v is connected, refused %v", ErrDuplicateNode, current, second)
 }
 
-// NewestWins is a Config.Admit for nodes whose incarnations grow from start to
-// start: a larger one replaces a smaller one, which may still be half open, and
-// a smaller one is refused for good.
+// NewestWins is a Config.Admit for nodes whose incarnation number increases with every start. A
+// larger number replaces a smaller one, whose connection may still be half-open. A smaller
+// number is refused permanently.
 func NewestWins(current, second Peer, _ bool) error {
 	if second.Incarnation > current.Incarnation {
 		return nil

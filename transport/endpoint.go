@@ -12,12 +12,12 @@ import (
 	"time"
 )
 
-// Endpoint is the Transport over byte-stream connections. Make it with New.
+// Endpoint implements Transport over byte-stream connections. Create it with New.
 //
-// Goroutines: one accepts, one keeps (pings, timeouts, expiry), one per
-// incoming handshake, one per lane that is dialing, one per name that is looked up,
-// a reader and a writer per connection, two per connection that is relayed for others, and
-// one per address that is reached through another node. All end before Close returns.
+// It runs one goroutine to accept connections, one for maintenance (pings, timeouts, expiry),
+// one per incoming handshake, one per dialing lane, one per DNS lookup, two per connection, two
+// per connection that it relays, and one per address that it reaches through a relay. All of
+// them end before Close returns.
 type Endpoint struct {
 	cfg   Config
 	net   Network
@@ -291,9 +291,9 @@ func (e *Endpoint) Links() int {
 	return len(e.links)
 }
 
-// LostLinks returns the links that have lost their connections or dial for a first one.
-// A link dials until it is closed: whoever knows that the peer is gone for good has to
-// close it, also if the peer is the one that made the connection.
+// LostLinks returns the links that have lost their connections or are dialing their first one.
+// A link dials until it is closed. When a peer is permanently gone, the caller must close its
+// link, even if the peer opened the connection.
 func (e *Endpoint) LostLinks() []Link {
 	var lost []Link
 	for _, l := range e.allLinks() {

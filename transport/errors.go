@@ -7,8 +7,8 @@ import (
 	"fmt"
 )
 
-// The sentinels. Those with a wire code also travel in refusals and close
-// frames, so that both ends report the same reason.
+// Sentinel errors. Those with a wire code are also sent in refusals and close frames, so that
+// both ends report the same reason.
 var (
 	ErrClosed          = errors.New("transport: closed")
 	ErrBackpressure    = errors.New("transport: queue is full")
@@ -77,7 +77,7 @@ func errorOf(code uint16) error {
 	return ErrHandshake
 }
 
-// ConnError says why a connection ended or was refused. It wraps the reason.
+// ConnError reports why a connection ended or was refused. It wraps the reason.
 type ConnError struct {
 	NodeID string // the other end, empty when it is not known
 	Addr   string
@@ -104,7 +104,7 @@ type SendError struct {
 	NodeID string
 	Lane   Lane
 	Err    error // a sentinel
-	Cause  error // what is behind it, for instance why dialing fails; may be nil
+	Cause  error // the underlying error, such as that of dialing; may be nil
 }
 
 // Error implements error.
@@ -123,5 +123,5 @@ func (e *SendError) Unwrap() []error {
 	return []error{e.Err, e.Cause}
 }
 
-// Sent reports whether any byte may have reached the peer: never.
+// Sent reports whether any byte may have reached the peer. It always returns false.
 func (e *SendError) Sent() bool { return false }

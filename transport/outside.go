@@ -8,10 +8,11 @@ import (
 	"fmt"
 )
 
-// TLS returns a configuration for connections of other protocols, for either end: TLS 1.3, and
-// both sides present a certificate of the cluster's authority. check decides about the other
-// side's, whose chain is good; see IdentityOf. It never sees one of another cluster. Replace and
-// Reload change the configuration, too.
+// TLS returns a TLS configuration for other protocols, for the client or the server. It
+// requires TLS 1.3, and a certificate from the cluster's CA on both sides. check receives the
+// peer's certificate after its chain was verified, and accepts or refuses it; see IdentityOf.
+// Certificates of another cluster are refused before check. Replace and Reload also apply to
+// the returned configuration.
 func (c *Credentials) TLS(check func(leaf *x509.Certificate) error) *tls.Config {
 	return &tls.Config{
 		MinVersion:             tls.VersionTLS13,

@@ -14,17 +14,18 @@ import (
 	"time"
 )
 
-// Relay lets nodes help each other while the way between two of them is broken: the
-// service "relay" passes the bytes of a connection on. TLS and the handshake are between
-// the two ends, so whoever is in between reads nothing and can be nobody. The functions
-// are called on any goroutine, with no lock held, and must not block.
+// Relay lets two nodes connect through a third while their direct route is broken. The service
+// "relay" forwards the bytes of a connection. TLS and the handshake are end-to-end, so the
+// relaying node can neither read the traffic nor impersonate a node. The functions are called
+// on any goroutine, with no lock held, and must not block.
 type Relay struct {
-	// Through returns the addresses of the nodes that may reach the one at addr, the best
-	// first. It is asked before a dial; those nodes are when the direct way fails.
+	// Through returns the addresses of the nodes that can relay to addr, best first. It is
+	// called before each dial. The relays are used only if the direct route fails.
 	Through func(addr string) []string
 
-	// Allow returns the id of the node at addr if from may be led there, and false if there
-	// is no such node or it may not. Only that node gets anything of what from sends.
+	// Allow returns the ID of the node at addr if connections of from may be relayed to it. It
+	// returns false if there is no such node or relaying is not allowed. Only that node
+	// receives the data that from sends.
 	Allow func(from Peer, addr string) (node string, ok bool)
 }
 

@@ -23,9 +23,8 @@ type streamListener struct {
 	done    chan struct{}
 }
 
-// Stream implements Transport. The service must be in Config.Services; "rpc"
-// is taken. A name that was opened can be opened again after its listener was
-// closed.
+// Stream implements Transport. The service must be in Config.Services, and "rpc" is reserved. A
+// service can be opened again after its listener was closed.
 func (e *Endpoint) Stream(service string) (net.Listener, DialFunc, error) {
 	if _, ok := e.cfg.Services[service]; !ok || service == serviceRPC || service == serviceRelay && e.cfg.Relay != nil {
 		return nil, nil, fmt.Errorf("%w: %q is not in Config.Services", ErrUnknownService, service)

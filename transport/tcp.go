@@ -12,9 +12,8 @@ import (
 // TCP_USER_TIMEOUT, and keeps little unsent data in the kernel so that small
 // frames are not stuck behind large ones there.
 type TCP struct {
-	// UserTimeout is how long sent bytes may stay unacknowledged. That includes
-	// the time in which the peer lives, but takes nothing: it is busy. Zero leaves
-	// it to the system.
+	// UserTimeout is how long sent bytes may stay unacknowledged. That includes time in which
+	// the peer is alive but too busy to read. Zero uses the system's default.
 	UserTimeout time.Duration
 }
 

@@ -14,9 +14,9 @@ import (
 	"time"
 )
 
-// Credentials are a node's certificate and the certificate authorities it
-// trusts. They can be replaced while in use: connections that are up stay,
-// new ones use the new. They are safe for concurrent use.
+// Credentials holds a node's certificate and the certificate authorities that it trusts. It can
+// be replaced while in use: existing connections stay open, and new connections use the new
+// certificate. It is safe for concurrent use.
 type Credentials struct {
 	files [3]string // cert, key, ca; empty when not loaded from files
 	cur   atomic.Pointer[credState]
@@ -61,7 +61,7 @@ func (c *Credentials) Reload() error {
 	return c.Replace(cert, roots)
 }
 
-// Replace puts other credentials in place, for the same node.
+// Replace installs a new certificate and roots for the same node.
 func (c *Credentials) Replace(cert tls.Certificate, roots *x509.CertPool) error {
 	if len(cert.Certificate) == 0 || roots == nil {
 		return errors.New("transport: credentials need a certificate and roots")
@@ -112,8 +112,8 @@ func chainEnd(cert tls.Certificate, leaf *x509.Certificate, roots *x509.CertPool
 	return end
 }
 
-// NotAfter is when the node's certificate expires, or an authority without which the
-// others do not believe it.
+// NotAfter returns the expiry time of the node's certificate, or the earlier expiry of a CA
+// that other nodes need to verify it.
 func (c *Credentials) NotAfter() time.Time { return c.cur.Load().end }
 
 func (c *Credentials) identity() (Peer, error) { return IdentityOf(c.cur.Load().leaf) }

@@ -44,9 +44,8 @@ type Peer struct {
 	// digits, '.', '_' or '-'.
 	NodeID string
 
-	// Incarnation tells one start of the process from the next. It is not
-	// zero. A node draws a new one at every start; later ones are larger when
-	// Config.Admit is NewestWins.
+	// Incarnation distinguishes starts of the process. It is never zero. A node chooses a new
+	// value at every start. With NewestWins as Config.Admit, later values must be larger.
 	Incarnation uint64
 
 	// ClusterID names the cluster: 1 to 64 characters of the same set.
@@ -55,19 +54,18 @@ type Peer struct {
 	// Roles are the services this node may use and the kinds it may host.
 	Roles []string
 
-	// Granted are the roles of the certificate that proved this identity, some
-	// of which may not be among Roles; in dev mode they are Roles. Link.Peer,
-	// PeerOf and PeerEvent.Peer fill it in; it means nothing in Config.Self.
+	// Granted lists the roles in the peer's certificate, which may include roles that are not
+	// in Roles. In dev mode it equals Roles. Link.Peer, PeerOf and PeerEvent.Peer set it. It is
+	// ignored in Config.Self.
 	Granted []string
 
 	// Addr is where others reach the node; empty when it only dials.
 	Addr string
 }
 
-// Meta says how one frame travels.
+// Meta holds the options for sending one frame.
 type Meta struct {
-	// Lane is the connection to use. Numbers that are no lane mean
-	// LaneMessages.
+	// Lane is the connection to use. An invalid value means LaneMessages.
 	Lane Lane
 
 	// Key orders frames: frames of one link, lane and key are delivered in the
@@ -76,15 +74,14 @@ type Meta struct {
 	// (sending actor, receiving actor).
 	Key uint64
 
-	// Now asks for the frame to be written by the calling goroutine when the
-	// connection is idle: it saves a goroutine switch, costs the caller a
-	// system call (about 5 us) and never blocks. Right for a caller that is
-	// about to wait for the answer, wrong for a stream of one-way sends.
+	// Now makes the calling goroutine write the frame if the connection is idle. That saves a
+	// goroutine switch, costs the caller a system call (about 5 µs) and never blocks. Set it
+	// when the caller is about to wait for the response, but not for a stream of one-way sends.
 	Now bool
 
-	// Over, if it is not nil, withdraws the offer to take the frame: once it is
-	// true, Send returns ErrOver. Whoever sets it, and then sends a frame of the
-	// same Lane and Key, knows that no other follows that one.
+	// Over, if not nil, closes this route: once it is true, Send returns ErrOver. A caller that
+	// sets it and then sends a final frame with the same Lane and Key knows that no frame
+	// guarded by it follows that one.
 	Over *atomic.Bool
 }
 
@@ -93,24 +90,22 @@ type Transport interface {
 	// Self is the local identity, with Addr filled in.
 	Self() Peer
 
-	// Start hands the handler over and begins to accept connections. It must
-	// be called once.
+	// Start sets the handler and starts accepting connections. It must be called once.
 	Start(h Handler) error
 
-	// Connect returns the link to a node, and makes it if there is none. It
-	// never blocks: the connection is made in the background. A zero
-	// Incarnation accepts whichever answers first; the link then stays bound
-	// to that one. An empty Addr relies on the peer to dial.
+	// Connect returns the link to a node, and creates the link if necessary. It never blocks:
+	// the connection is opened in the background. A zero Incarnation accepts the first
+	// incarnation that responds, and the link then stays bound to it. With an empty Addr, the
+	// link waits for the peer to dial.
 	Connect(to Peer) (Link, error)
 
-	// Stream opens the named byte-stream service on the same listener: what
-	// peers dial under that name arrives at the Listener. See Config.Services
-	// for who may.
+	// Stream opens the named byte-stream service on the endpoint's listener. Connections that
+	// peers dial under that name arrive at the returned Listener. Config.Services controls
+	// access.
 	Stream(service string) (net.Listener, DialFunc, error)
 
-	// Close flushes for up to Config.CloseTimeout, tells the peers, closes all
-	// connections and waits for every goroutine. It must not be called from
-	// inside the Handler.
+	// Close flushes for up to Config.CloseTimeout, notifies the peers, closes all connections
+	// and waits for every goroutine. It must not be called from the Handler.
 	Close() error
 }
 
@@ -144,10 +139,9 @@ type Link interface {
 	// is closed or ctx ends.
 	Wait(ctx context.Context, lane Lane) error
 
-	// Refuse ends the connection of a lane, because what the Handler got from it makes
-	// no sense, and tells the peer so with the reason ErrMalformed. It does not block:
-	// the connection ends when what was read has been handled. The link stays, and
-	// connects again.
+	// Refuse closes the connection of a lane after the Handler received invalid data from it,
+	// and sends the peer the reason ErrMalformed. It does not block: the connection closes when
+	// the data already read has been handled. The link remains, and reconnects.
 	Refuse(lane Lane)
 
 	// Close drops the connections and the queue; reason is what the events and
@@ -155,9 +149,9 @@ type Link interface {
 	Close(reason error)
 }
 
-// Handler receives what arrives. For one link and lane all calls come one
-// after another; different links and lanes call concurrently. The methods must
-// not block: they hold up the connection's reader.
+// Handler receives frames and events. Calls for one link and lane are sequential. Calls for
+// different links or lanes are concurrent. The methods must not block, because they run on the
+// connection's reader.
 type Handler interface {
 	// HandleFrame takes one frame. The slice is valid only during the call.
 	// Frames sent back on the same lane meanwhile are held and leave in one
@@ -177,8 +171,8 @@ type Handler interface {
 	HandlePeer(ev PeerEvent)
 }
 
-// BatchHandler is a Handler that takes the frames of one read together: what they
-// have in common is then looked up once.
+// BatchHandler is a Handler that receives all frames of one read together, so that it can do
+// shared lookups once.
 type BatchHandler interface {
 	Handler
 
@@ -189,12 +183,11 @@ type BatchHandler interface {
 	HandleFrames(from Link, lane Lane, frames [][]byte)
 }
 
-// PeerEvent reports a change of one lane of a link. Frames written before a
-// lane went down may or may not have been delivered: outstanding calls on it
-// are in doubt.
+// PeerEvent reports a change of one lane of a link. Frames written before a lane went down may
+// or may not have been delivered, so the outcome of outstanding calls on that lane is unknown.
 type PeerEvent struct {
 	Link Link
-	Peer Peer // who is, or was, at the other end
+	Peer Peer // the current or former remote end
 	Lane Lane
 	Up   bool
 	Err  error // why it went down: a *ConnError

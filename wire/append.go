@@ -149,7 +149,7 @@ func PutFixed64(b []byte, tag byte, v uint64) []byte {
 	return append(b, tag, byte(v), byte(v>>8), byte(v>>16), byte(v>>24), byte(v>>32), byte(v>>40), byte(v>>48), byte(v>>56))
 }
 
-// PutString appends a text.
+// PutString appends a string.
 func PutString(b []byte, tag byte, s string) []byte {
 	if n := len(b); len(s) < 0x80 && cap(b)-n >= len(s)+2 {
 		b = b[:n+2+len(s)]
@@ -176,7 +176,8 @@ func PutNumbers[S ~[]E, E Signed | Unsigned](b []byte, tag byte, s S) []byte {
 	return Close(b, start)
 }
 
-// PutClose is Close for a message behind a tag. If it is empty, the tag goes, too.
+// PutClose is Close for a message that follows a tag. If the message is empty, the tag is
+// removed too.
 func PutClose(b []byte, start int) []byte {
 	if len(b) == start+1 {
 		return b[:start-1]

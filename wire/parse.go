@@ -15,7 +15,7 @@ import (
 // The consuming functions return what they read and how many bytes it took; a
 // negative count is an error, see Error.
 
-// Varint reads a varint. Generated code reads those of one byte by itself.
+// Varint reads a varint. Generated code reads one-byte varints inline.
 func Varint(b []byte) (uint64, int) {
 	if len(b) > 0 && b[0] < 0x80 {
 		return uint64(b[0]), 1

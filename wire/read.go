@@ -15,14 +15,14 @@ import (
 // The functions of this file read the value at b[i], which is in range or the end of b. They return
 // where the next one begins, or a negative number that Refused explains.
 
-// What generated code finds out by itself.
+// Errors that generated code detects itself.
 const (
 	BadRange = badRange
 	BadType  = badType
 )
 
-// Next reads the tag of a field, and the number behind it if its wire type is varint. The tag of
-// what is refused is 0.
+// Next reads the tag of a field, and its value if the wire type is varint. For invalid input,
+// the tag is 0.
 func Next(b []byte, i int) (tag, v uint64, next int) {
 	tag = uint64(b[i])
 	i++
@@ -136,7 +136,7 @@ func CloneAt(b []byte, i int) ([]byte, int) {
 	return Clone(raw), next
 }
 
-// CopyAt reads exactly the bytes that to has room for.
+// CopyAt reads exactly len(to) bytes into to.
 func CopyAt(to, b []byte, i int) int {
 	raw, next := BytesAt(b, i)
 	if next > 0 && len(raw) != len(to) {
@@ -146,8 +146,8 @@ func CopyAt(to, b []byte, i int) int {
 	return next
 }
 
-// SkipAt passes over the value of an unknown field whose tag Next has read. Those with numbers up
-// to known are not unknown: they have come with another wire type.
+// SkipAt skips the value of an unknown field whose tag Next has read. A field number up to
+// known is an error: that field is known, but has the wrong wire type.
 func SkipAt(b []byte, i int, tag, known uint64) int {
 	if num := tag >> 3; num > 0 && num <= known {
 		return badType
@@ -162,8 +162,8 @@ func SkipAt(b []byte, i int, tag, known uint64) int {
 	return i + n
 }
 
-// CountAt returns how many fields with that tag follow each other, of which the content of the
-// first is at b[i]: 1 at least. All must be length-delimited.
+// CountAt returns the number of consecutive fields with that tag, which is at least 1. The
+// content of the first is at b[i]. All must be length-delimited.
 func CountAt(b []byte, i int, tag uint64) int {
 	if _, i = BytesAt(b, i); i < 0 {
 		return 1
@@ -171,12 +171,12 @@ func CountAt(b []byte, i int, tag uint64) int {
 	return 1 + CountFields(b[i:], tag)
 }
 
-// Signed are the types whose numbers are varints with a sign.
+// Signed is the set of signed integer types that are encoded as varints.
 type Signed interface {
 	~int | ~int8 | ~int16 | ~int32 | ~int64
 }
 
-// Unsigned are those without one.
+// Unsigned is the set of unsigned integer types that are encoded as varints.
 type Unsigned interface {
 	~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64
 }
@@ -231,7 +231,7 @@ func ZigZags[S ~[]E, E Signed](s S, b []byte, i int, tag, v uint64) (S, int) {
 	return s, next
 }
 
-// Bools reads a list of truth values: any number but 0 is true.
+// Bools reads a list of booleans. Any number other than 0 is true.
 func Bools[S ~[]E, E ~bool](s S, b []byte, i int, tag, v uint64) (S, int) {
 	if tag&7 == 0 {
 		return append(s, v != 0), i
@@ -306,7 +306,8 @@ func fixedAt(b []byte, i int, tag uint64, size int) ([]byte, int) {
 	return b[i : i+size], i + size
 }
 
-// Strings reads one of a list of strings, and makes room for those that follow.
+// Strings reads one element of a list of strings, and reserves capacity for the elements that
+// follow.
 func Strings[S ~[]E, E ~string](s S, b []byte, i int, tag uint64) (S, int) {
 	v, next := StringAt(b, i)
 	if next < 0 {

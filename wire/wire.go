@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: MIT
 
-// Package wire holds the protobuf wire primitives that code written by
-// "troupe gen" calls. Games do not use it directly.
+// Package wire holds the protobuf serialization primitives that the code from "troupe gen"
+// calls. Games do not use it directly.
 //
-// The encoding is proto3; the table of Go types and proto types is in the
-// documentation of internal/wire, which produces the same bytes by reflection.
-// Three rules hold everywhere:
+// The encoding is proto3. docs/codegen.md maps Go types to proto types. Actors without
+// generated code produce the same bytes by reflection. Three rules hold everywhere:
 //
-//   - Appending cannot fail. What has no encoding (invalid UTF-8, a cyclic
-//     value, a proto.Message that does not marshal) is written so that every
-//     decoder refuses it; see AppendRefused. The sender learns of it as
-//     the receiver's error, never as a silent zero value.
-//   - Parsing never panics, never keeps a reference to the input, and
-//     allocates at most the size of the decoded elements, each of which takes
-//     at least one byte (a scalar) or two bytes (all others) of input.
-//   - Unknown fields are skipped; a known field of another wire type, a number
-//     that does not fit and a nesting deeper than MaxDepth are errors.
+//   - Appending cannot fail. A value without an encoding (invalid UTF-8, a cyclic value, a
+//     proto.Message that does not marshal) is written in a form that every decoder refuses; see
+//     AppendRefused. The sender gets the receiver's error. The value never silently becomes
+//     zero.
+//   - Parsing never panics and never keeps a reference to the input. It allocates at most the
+//     size of the decoded elements. Each element takes at least one byte (a scalar) or two
+//     bytes (all others) of input.
+//   - Unknown fields are skipped. A known field with another wire type, a number that does not
+//     fit, and nesting deeper than MaxDepth are errors.
 package wire
 
 import (
@@ -60,7 +59,7 @@ func (e *FieldError) Error() string { return e.Field + ": " + e.Err.Error() }
 // Unwrap returns the cause.
 func (e *FieldError) Unwrap() error { return e.Err }
 
-// InField says in which field err happened. A nil err stays nil.
+// InField wraps err with the name of the field in which it occurred. A nil err stays nil.
 func InField(field string, err error) error {
 	if err == nil {
 		return nil

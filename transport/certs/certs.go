@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// Package certs makes the private certificate authority of a cluster and the
-// certificates of its nodes. It is for tests and for clusters without a
-// certificate service of their own; any CA that writes the identity URI of
-// package transport into the certificate does as well.
+// Package certs creates the private certificate authority (CA) of a cluster and the
+// certificates of its nodes. It is for tests and for clusters without their own certificate
+// service. Any other CA works too if it writes the identity URI of package transport into the
+// certificate.
 package certs
 
 import (
@@ -36,9 +36,9 @@ type CA struct {
 	key       crypto.Signer
 }
 
-// NewCA makes an authority for a cluster, valid for the given time. clusterID is the
-// cluster's name, troupe.ClusterConfig.Name. It becomes the host of a URI, so it may not
-// begin or end with a dot, or have two in a row.
+// NewCA creates a CA for a cluster, valid for the given duration. clusterID is the cluster's
+// name, troupe.ClusterConfig.Name. It becomes the host of a URI, so it must not begin or end
+// with a dot, or contain two dots in a row.
 func NewCA(clusterID string, valid time.Duration) (*CA, error) {
 	if err := (transport.Peer{ClusterID: clusterID, NodeID: "ca", Incarnation: 1}).Validate(); err != nil {
 		return nil, fmt.Errorf("certs: %w", err)
@@ -88,17 +88,16 @@ func LoadCA(clusterID string, certPEM, keyPEM []byte) (*CA, error) {
 // PEM encodes the certificate and the private key.
 func (ca *CA) PEM() (certPEM, keyPEM []byte, err error) { return encode(ca.cert.Raw, ca.key) }
 
-// Roots is the pool of this authority alone.
+// Roots returns a certificate pool that contains only this CA.
 func (ca *CA) Roots() *x509.CertPool {
 	pool := x509.NewCertPool()
 	pool.AddCert(ca.cert)
 	return pool
 }
 
-// Issue signs a certificate for both ends of a connection and returns it with a new
-// key in PEM. nodeID is the node's name, troupe.Config.Name; roles are those of
-// ClusterConfig.Roles, and "voter" for a voter. The certificate ends with its authority
-// at the latest.
+// Issue signs a certificate for client and server use, and returns it with a new key in PEM.
+// nodeID is the node's name, troupe.Config.Name. roles are those of ClusterConfig.Roles, plus
+// "voter" for a voter. The certificate expires no later than its CA.
 func (ca *CA) Issue(nodeID string, roles []string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
 	id := transport.Peer{ClusterID: ca.clusterID, NodeID: nodeID, Roles: roles, Incarnation: 1}
 	if err := id.Validate(); err != nil {

@@ -15,9 +15,9 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// IssueProgram is Issue for a program that is no node of the cluster, such as one that sends
-// durable messages to its actors. name is what its rights are given to. Nodes refuse to be
-// joined with such a certificate.
+// IssueProgram is Issue for an external program, such as one that sends durable messages to the
+// cluster's actors. Permissions are granted to name. Such a certificate cannot be used to join
+// the cluster.
 func (ca *CA) IssueProgram(name string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
 	tmpl, err := template(name, valid)
 	if err != nil {
@@ -27,8 +27,8 @@ func (ca *CA) IssueProgram(name string, valid time.Duration) (certPEM, keyPEM []
 	return ca.sign(tmpl)
 }
 
-// IssueAt is Issue for a node to which programs connect, by one of the hosts: names and IP
-// addresses. Nodes need no hosts to know each other.
+// IssueAt is Issue for a node that external programs connect to. hosts lists the DNS names and
+// IP addresses that those programs dial. Nodes do not need hosts to authenticate each other.
 func (ca *CA) IssueAt(nodeID string, roles, hosts []string, valid time.Duration) (certPEM, keyPEM []byte, err error) {
 	id := transport.Peer{ClusterID: ca.clusterID, NodeID: nodeID, Roles: roles, Incarnation: 1}
 	if err := id.Validate(); err != nil {

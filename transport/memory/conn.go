@@ -56,9 +56,9 @@ func (n *Network) pairLocked(r route) (a, b *conn) {
 	return a, b
 }
 
-// Pipe returns the two ends of a connection that, as TCP does, keeps what nobody has read yet.
-// Both ends of net.Pipe may wait for each other for ever: with locks held, in a bubble of
-// testing/synctest, no deadline would end that.
+// Pipe returns the two ends of a connection that buffers unread data, as TCP does. The two ends
+// of net.Pipe can deadlock: in a testing/synctest bubble with locks held, no deadline would
+// fire.
 func Pipe() (a, b net.Conn) {
 	n := New(0)
 	return n.pairLocked(route{"pipe", "pipe"})

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: MIT
 
-// Package memory is a transport.Network inside one process, with faults.
+// Package memory is an in-process transport.Network with fault injection.
 //
-// Endpoints on it run the same code as over TCP: handshake, queues, chunks,
-// reconnects. Only the bytes travel through memory, so a whole cluster fits in
-// a test, and inside a testing/synctest bubble time is virtual.
+// Endpoints on it run the same code as over TCP: handshake, queues, chunks and reconnects. Only
+// the bytes travel through memory, so a whole cluster fits in a test. Inside a testing/synctest
+// bubble, time is virtual.
 //
-// Connections behave like TCP: bytes are delayed or held up, never lost, until
-// the connection is reset. Frames can also be dropped, duplicated and
-// reordered one by one. Random choices come from one seed and, per pair of
-// hosts, in the order of the frames; what the scheduler interleaves is not
-// reproducible.
+// Connections behave like TCP: bytes can be delayed or blocked, but are not lost until the
+// connection is reset. Individual frames can also be dropped, duplicated and reordered. Random
+// choices come from one seed and follow the order of the frames per pair of hosts. Goroutine
+// scheduling is not reproducible.
 package memory
 
 import (
@@ -26,9 +25,10 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// Faults is what goes wrong from one host to another. Zero means nothing.
+// Faults describes the faults to inject from one host to another. The zero value injects none.
 type Faults struct {
-	// Delay and up to Jitter more pass before bytes arrive, in order.
+	// Delay is the latency of bytes, and Jitter is the maximum random addition to it. Bytes
+	// stay in order.
 	Delay, Jitter time.Duration
 
 	// Drop, Duplicate and Reorder are the probabilities that a frame is lost,
@@ -134,8 +134,8 @@ func (n *Network) Set(from, to string, f Faults) {
 	n.linkLocked(route{from, to}).faults = &f
 }
 
-// Cut stops everything in one direction: bytes wait until Heal, dialing in
-// either direction hangs.
+// Cut blocks traffic in one direction: bytes wait until Heal, and dials in either direction
+// hang.
 func (n *Network) Cut(from, to string) { n.setCut(true, route{from, to}) }
 
 // CutBoth is Cut in both directions.
@@ -189,8 +189,8 @@ func (n *Network) Reset(a, b string) {
 	})
 }
 
-// Kill breaks all connections of a host and stops its listener, as the death
-// of its process would. Closing its Endpoint is still up to the test.
+// Kill breaks all connections of a host and stops its listener, as a crash of its process
+// would. The test must still close the host's Endpoint.
 func (n *Network) Kill(name string) {
 	n.mu.Lock()
 	l := n.listeners[name]
