@@ -27,39 +27,39 @@ const (
 	DefaultMaxParked       = 256
 )
 
-// Config configures a Node. The zero Config is one node, in memory: no disk,
-// no port, no cluster.
+// Config configures a Node. The zero Config is a standalone node in memory: no disk, no port,
+// no cluster.
 //
-// Its functions, and those of ClusterConfig, are called amid the node's work. When one
-// panics, that is logged with the stack, at most once a second for each, and counted
-// (Node.Count with an empty kind), and the node goes on. Only a Logger and the Clock must
-// not panic.
+// The node calls the functions in Config and ClusterConfig during its own work. A panic in one
+// of them is logged with its stack, at most once per second per function, and counted (see
+// Node.Count with an empty kind). The node continues. Only the Logger and the Clock must not
+// panic.
 type Config struct {
 	// Name identifies the node; it appears in Refs of local actors and in
 	// logs. Letters, digits, '-', '_' and '.'. Defaults to "node".
 	Name string
-	// Logger receives what happens outside of any call: panics with their
-	// stacks, restarts, dead letters at debug level. Defaults to
-	// slog.Default() as it is when New runs.
+	// Logger receives events that no call returns: panics with their stacks, restarts, and dead
+	// letters at debug level. Defaults to slog.Default() at the time of New.
 	Logger *slog.Logger
 	// Metrics receives counters and samples; see Metrics. Defaults to none,
 	// which costs nothing.
 	Metrics Metrics
-	// DeadLetter, when set, is told about every message that no handler took,
-	// with the reason. It is called on the goroutine that found out, must not
-	// block, and may be called concurrently.
+	// DeadLetter, if set, is called for every message that no handler processed, with the
+	// reason. It runs on the goroutine that dropped the message, may be called concurrently,
+	// and must not block.
 	DeadLetter func(DeadLetter)
 	// CallTimeout bounds calls whose context has no deadline. Defaults to
 	// DefaultCallTimeout, 5 s.
 	CallTimeout time.Duration
-	// Late is how long a goroutine may wait behind others for a processor before the node has
-	// too much to do. Then calls from outside of actors wait for their turn, the newest first, and fail
-	// with ErrBusy at their deadline: what has begun goes on, and heartbeats get through.
-	// Defaults to DefaultLate, 10 ms; -1: never.
+	// Late is the scheduler latency above which the node is overloaded. Scheduler latency is
+	// the time that a runnable goroutine waits for a CPU. An overloaded node puts external
+	// calls (those that do not come from an actor) into an admission queue, admits the newest
+	// first, and fails the others with ErrBusy at their deadline. Work in progress and
+	// heartbeats continue. Defaults to DefaultLate, 10 ms; -1 disables admission control.
 	Late time.Duration
-	// FullAt is how late the node may be, a sixteenth of the time, until gates let nobody else in.
-	// Less than Late keeps room for those who play, and fewer get in. Defaults to Late, and is
-	// never more.
+	// FullAt is the scheduler latency above which gateways reject new logins. It applies when
+	// 1/16 of recent samples exceed it. A value below Late reserves capacity for connected
+	// players and admits fewer. Defaults to Late, which is also the maximum.
 	FullAt time.Duration
 	// HookTimeout bounds the context of OnActivate and OnDeactivate. Defaults
 	// to DefaultHookTimeout, 10 s. While the node stops, OnDeactivate may take as long
@@ -71,11 +71,11 @@ type Config struct {
 	// WheelTick is the resolution of timers, from 1 ms to 1 s. Defaults to
 	// DefaultWheelTick, 10 ms.
 	WheelTick time.Duration
-	// MaxParked is how many worker goroutines without work are kept for the
-	// next message; the rest exit. Defaults to DefaultMaxParked, 256.
+	// MaxParked is the number of idle worker goroutines that are kept for later messages. The
+	// others exit. Defaults to DefaultMaxParked, 256.
 	MaxParked int
 
-	// Cluster joins the node to others. Nil: a node by itself.
+	// Cluster makes the node a member of a cluster. Nil means a standalone node.
 	Cluster *ClusterConfig
 }
 
@@ -151,11 +151,12 @@ const (
 	DefaultBallast       = 64 << 20
 )
 
-// ClusterConfig joins a node to a cluster of nodes that run the same binary.
-// Config.Name is the node's name in it and must be unique.
+// ClusterConfig joins a node to a cluster of nodes that run the same binary. Config.Name must
+// be unique in the cluster.
 //
-// Three or five nodes are voters: they keep the cluster's metadata (who lives
-// where) in a replicated log under DataDir. The others follow them.
+// Three or five nodes are voters: they store the cluster's metadata, such as the location of
+// each actor, in a Raft log under DataDir. The other nodes replicate the metadata from the
+// voters.
 type ClusterConfig struct {
 	// Name names the cluster; nodes of different names refuse each other. 1 to
 	// 64 letters, digits, '.', '_' or '-'. Required.
@@ -166,52 +167,53 @@ type ClusterConfig struct {
 	// Advertise is the address others dial. Defaults to the address listened on;
 	// required if that is all interfaces, as in ":7000".
 	Advertise string
-	// Roles say which kinds this node hosts (see Role) and which services it
-	// may use.
+	// Roles determines which kinds this node hosts (see Role) and which services it may use.
 	Roles []string
 
-	// Voter makes the node keep the log. DataDir is where; empty keeps it in
-	// memory, for tests: a voter that restarts has then forgotten its votes and
-	// must come back under a new name.
+	// Voter makes the node store the Raft log, in DataDir. An empty DataDir keeps the log in
+	// memory, for tests. Such a voter forgets its votes when it restarts, and must rejoin under
+	// a new name.
 	Voter   bool
 	DataDir string
-	// LowDisk is the free space, in bytes, of the volume of DataDir below which a
-	// voter gives leadership away and reports "low" (Health.Disk). Defaults to
-	// DefaultLowDisk, 256 MiB, but an eighth of the volume at most; -1 does not look.
-	// Ballast is the size of a file there that is deleted when an eighth of that is
-	// free, so that the log can be shortened and goes on. Defaults to DefaultBallast,
-	// 64 MiB, but a sixteenth of the volume at most; -1 makes none. On Linux only.
+	// LowDisk is the free space, in bytes, on the volume of DataDir below which a voter
+	// transfers leadership and reports "low" (Health.Disk). Defaults to DefaultLowDisk, 256
+	// MiB, but at most 1/8 of the volume; -1 disables the check.
+	//
+	// Ballast is the size of a ballast file in DataDir. The voter deletes the file when the
+	// free space falls to 1/8 of that size, so that it can compact the log and continue.
+	// Defaults to DefaultBallast, 64 MiB, but at most 1/16 of the volume; -1 creates no file.
+	// Both fields work on Linux only.
 	LowDisk, Ballast int64
-	// Bootstrap starts a new cluster: the same list of first voters on each of
-	// them, once. Later starts ignore it if they belong to the same cluster. A node
-	// that would begin a second one, beside a cluster that it can reach, does not start.
+	// Bootstrap creates a new cluster. Give the same list of initial voters to each of those
+	// voters. Later starts in the same cluster ignore it. A node refuses to start if it would
+	// create a second cluster while it can reach an existing one.
 	Bootstrap []Server
-	// Join lists addresses of nodes to ask, for nodes that are not in
-	// Bootstrap. Discover, if set, is asked for more, at start and whenever no
-	// known node answers; see DiscoverDNS.
+	// Join lists the addresses of seed nodes, for nodes that are not in Bootstrap. Discover, if
+	// set, returns more addresses. It is called at start and whenever no known node responds;
+	// see DiscoverDNS.
 	Join     []string
 	Discover func(ctx context.Context) ([]string, error)
 
-	// Credentials hold the node's certificate and the cluster's CA. Nil means
-	// plaintext, which needs Dev, and Dev needs loopback addresses.
+	// Credentials holds the node's certificate and the cluster's CA, for mutual TLS. Nil means
+	// plaintext, which requires Dev. Dev requires loopback addresses.
 	Credentials *transport.Credentials
 	Dev         bool
 
-	// TTL is the session lease: how long after a crash the node's actors are
-	// taken over. At least 1 s. Defaults to DefaultTTL, 5 s.
+	// TTL is the duration of the node lease: the time after a crash until other nodes take over
+	// the node's actors. The minimum is 1 s. Defaults to DefaultTTL, 5 s.
 	TTL time.Duration
 	// StartTimeout bounds joining in Start when its context has no deadline.
 	// Defaults to 30 s.
 	StartTimeout time.Duration
-	// RebalanceRate is how many active virtual actors per second move away from
-	// this node after the members changed: those placed by hash to the node that
-	// it prefers, those of kinds with BalanceLoad to less loaded nodes. Defaults
-	// to DefaultRebalanceRate, 200; -1 moves none.
+	// RebalanceRate is the number of active virtual actors per second that move away from this
+	// node after a membership change. Actors placed by hash move to the node that the hash
+	// selects, and actors of kinds with BalanceLoad move to less loaded nodes. Defaults to
+	// DefaultRebalanceRate, 200; -1 disables rebalancing.
 	RebalanceRate int
-	// UnsavedLimit is how long a node that cannot save its actors, while others can,
-	// keeps them: after that they move, and what could not be saved is lost, as
-	// after a crash. Until then they handle nothing. See Saver. Defaults to
-	// DefaultUnsavedLimit, 30 s; -1 keeps them until they can be saved.
+	// UnsavedLimit is how long a node keeps its actors when it cannot save them but other nodes
+	// can. During that time the actors handle no messages. Afterwards they move, and their
+	// unsaved changes are lost, as after a crash. See Saver. Defaults to DefaultUnsavedLimit,
+	// 30 s; -1 keeps the actors until they can be saved.
 	UnsavedLimit time.Duration
 	// HoldVersion keeps the cluster at its active protocol version after a rolling
 	// upgrade, so that nodes can be rolled back until an operator calls
@@ -221,12 +223,12 @@ type ClusterConfig struct {
 	// Transport, if set, may change the transport's configuration: queue
 	// bounds and timeouts, or another network in tests; see package troupetest.
 	Transport func(transport.Config) transport.Config
-	// Clock replaces the lease clock, for tests: monotonic nanoseconds that go
-	// on while the machine is suspended.
+	// Clock replaces the lease clock, for tests. It returns monotonic nanoseconds that keep
+	// advancing while the machine is suspended.
 	Clock func() int64
-	// OnFatal is told, once, when the node's part of the metadata store failed
-	// (a broken disk, a stalled leader). The node hosts nothing any more;
-	// ending the process is the right answer, and is left to the program.
+	// OnFatal is called once when this node's part of the metadata store has failed, for
+	// example because of a broken disk or a stalled leader. The node no longer hosts actors.
+	// The program should exit; the library does not do that itself.
 	OnFatal func(error)
 
 	versions core.Formats // zero: those of this build; for tests of upgrades

@@ -18,32 +18,31 @@ import (
 
 // Errors of Snowflakes, for errors.Is.
 var (
-	// ErrSnowflakeConfig refuses a SnowflakeConfig; the message names the field.
+	// ErrSnowflakeConfig reports an invalid SnowflakeConfig. The message names the field.
 	ErrSnowflakeConfig = errors.New("troupe: bad snowflake config")
 
-	// ErrClockBackwards says that the clock stepped back by more than
-	// MaxBackwards, or is that far behind After; see ClockBackwardsError. There are
-	// ids again when it has caught up, at most 30 s later.
+	// ErrClockBackwards reports that the clock stepped back by more than MaxBackwards, or is
+	// that far behind After; see ClockBackwardsError. IDs are available again when the clock
+	// has caught up, at most 30 s later.
 	ErrClockBackwards = errors.New("troupe: clock stepped backwards")
 
-	// ErrSequenceExhausted says that ids are asked for faster than the layout
-	// has numbers. Milliseconds later there are new ones.
+	// ErrSequenceExhausted reports that IDs are requested faster than the bit layout allows.
+	// New IDs are available within milliseconds.
 	ErrSequenceExhausted = errors.New("troupe: snowflake sequence exhausted")
 
-	// ErrSnowflakeOverflow says that the clock is past the last millisecond
-	// that fits into an id (69 years after Origin by default).
+	// ErrSnowflakeOverflow reports that the clock is past the last millisecond that fits into
+	// an ID (69 years after Origin by default).
 	ErrSnowflakeOverflow = errors.New("troupe: snowflake time overflow")
 
-	// ErrWorkerLeaseExpired says that the lease of the worker number ends, or
-	// has ended, before the time that the next id would carry.
+	// ErrWorkerLeaseExpired reports that the lease of the worker number expires before the
+	// timestamp of the next ID.
 	ErrWorkerLeaseExpired = errors.New("troupe: snowflake worker lease expired")
 )
 
-// ClockBackwardsError says how far the clock is behind. It wraps
-// ErrClockBackwards.
+// ClockBackwardsError reports how far the clock is behind. It wraps ErrClockBackwards.
 type ClockBackwardsError struct {
 	Behind time.Duration // distance to the latest time seen, or to Origin or After
-	Max    time.Duration // what is tolerated
+	Max    time.Duration // the tolerated distance
 }
 
 func (e *ClockBackwardsError) Error() string {
@@ -93,50 +92,50 @@ type SnowflakeConfig struct {
 	// Clock defaults to time.Now. It must be safe for concurrent use.
 	Clock func() time.Time
 
-	// MaxBackwards is how far the clock may step back without an error: ids go
-	// on in the latest millisecond seen. Defaults to 1 s, -1 means none. After a step of
-	// more than 30 s they go on, too: the clock was wrong before, see S4.
+	// MaxBackwards is how far the clock may step back without an error. IDs then continue in
+	// the latest millisecond seen. Defaults to 1 s; -1 means zero. IDs also continue after a
+	// step of more than 30 s, because the earlier time is then assumed to be wrong; see S4 at
+	// Snowflakes.
 	MaxBackwards time.Duration
 
-	// MaxBorrow is how far the time of ids may run ahead of the latest time
-	// seen, when a millisecond's numbers are used up. It allows bursts of
-	// MaxBorrow * 1<<SequenceBits ids, 409,600 by default; the lasting rate
-	// is limited to 1<<SequenceBits a millisecond. Defaults to 100 ms, -1
-	// means none.
+	// MaxBorrow is how far the timestamp of IDs may run ahead of the latest time seen when the
+	// sequence numbers of a millisecond are used up. It allows bursts of MaxBorrow *
+	// 1<<SequenceBits IDs, 409,600 by default. The sustained rate is limited to 1<<SequenceBits
+	// per millisecond. Defaults to 100 ms; -1 means zero.
 	MaxBorrow time.Duration
 
-	// After is a high-water mark: every id carries a later time. Pass
-	// HighWater of whoever had the worker number before, or the Until of its
-	// lease. It may lie far ahead, if that clock was wrong (S4). The zero time means none.
+	// After is a high-water mark: every ID has a later timestamp. Pass the HighWater of the
+	// worker number's previous holder, or the Until of its lease. It may be far in the future
+	// if that holder's clock was wrong (S4). The zero time means none.
 	After time.Time
 
-	// Until is when the lease of the worker number ends: every id carries an
-	// earlier time. Extend prolongs it. The zero time means never.
+	// Until is the time at which the lease of the worker number expires: every ID has an
+	// earlier timestamp. Extend postpones it. The zero time means never.
 	Until time.Time
 }
 
-// Snowflakes mints unique int64 ids that are roughly sorted by time:
+// Snowflakes generates unique int64 IDs that are roughly sorted by time:
 //
 //	0 | 41 bits: milliseconds since Origin | 10 bits: worker | 12 bits: sequence
 //
-// Invariants, whatever the clock does:
+// These invariants hold whatever the clock does:
 //
-//	S1  ids of one generator strictly increase, so none is minted twice.
-//	S2  the time of an id is in (After, Until), and at most MaxBackwards +
-//	    MaxBorrow ahead of the clock; after S4 also by what the clock was wrong.
-//	S3  no call waits: what cannot be minted now is an error.
-//	S4  a clock that is set back by more than 30 s was wrong. Ids go on from the latest
-//	    one, whose time moves on only when its numbers are used up, until the clock has
-//	    come there.
+//   - S1: The IDs of one generator strictly increase, so there are no duplicates.
+//   - S2: The timestamp of an ID is in (After, Until), and at most MaxBackwards + MaxBorrow
+//     ahead of the clock. After S4, it is also ahead by the clock's former error.
+//   - S3: No call blocks. If no ID is available now, the call returns an error.
+//   - S4: A clock that is set back by more than 30 s is assumed to have been wrong. IDs
+//     continue from the latest one. Until the clock catches up, their timestamp advances only
+//     when its sequence numbers are used up.
 //
-// S1 covers one generator. Two generators one after the other on one worker
-// number are unique together when the second's After is at least the first's
-// HighWater, or the first's Until: S2 keeps the ranges of times apart, even if
-// the first is paused and goes on later. Without either, a restart must not be
-// faster than MaxBackwards + MaxBorrow, nor follow a clock step backwards.
+// S1 covers one generator. Two successive generators with the same worker number produce no
+// duplicates if the second's After is at least the first's HighWater or Until. S2 then keeps
+// their time ranges apart, even if the first is paused and resumes later. Without After, a
+// restart must take longer than MaxBackwards + MaxBorrow and must not follow a backward step of
+// the clock.
 //
-// All methods are safe for concurrent use, lock-free, and do not allocate
-// unless they fail. A Snowflakes must not be copied.
+// All methods are safe for concurrent use, lock-free, and do not allocate unless they fail. A
+// Snowflakes must not be copied.
 type Snowflakes struct {
 	// last is the latest id minted, without the worker: time << sequenceBits |
 	// sequence. It only grows (S1); adding 1 borrows from the next millisecond.
@@ -231,7 +230,7 @@ func (g *Snowflakes) layout(c SnowflakeConfig) error {
 	return nil
 }
 
-// Next mints an id. It fails with ErrClockBackwards, ErrSequenceExhausted,
+// Next returns a new ID. It fails with ErrClockBackwards, ErrSequenceExhausted,
 // ErrWorkerLeaseExpired or ErrSnowflakeOverflow.
 func (g *Snowflakes) Next() (int64, error) {
 	first, err := g.reserve(1)
@@ -241,9 +240,9 @@ func (g *Snowflakes) Next() (int64, error) {
 	return g.id(first), nil
 }
 
-// NextN fills dst with consecutive ids, in order, for little more than the cost
-// of one. It mints all of them or, with the errors of Next, none. More than
-// MaxBorrow allows at once is ErrSequenceExhausted.
+// NextN fills dst with consecutive IDs, for little more than the cost of one. It generates
+// either all of them or none, and fails with the errors of Next. A request for more IDs than
+// MaxBorrow allows fails with ErrSequenceExhausted.
 func (g *Snowflakes) NextN(dst []int64) error {
 	if len(dst) == 0 {
 		return nil
@@ -324,8 +323,8 @@ func (g *Snowflakes) id(number int64) int64 {
 	return number>>g.sequenceBits<<(g.workerBits+g.sequenceBits) | g.worker | number&g.sequenceMask
 }
 
-// Extend prolongs the lease of the worker number. The lease is never made
-// shorter, so that late calls do no harm.
+// Extend extends the lease of the worker number. It never shortens the lease, so delayed calls
+// are harmless.
 func (g *Snowflakes) Extend(until time.Time) {
 	t := until.UnixMilli() - g.origin
 	for old := g.until.Load(); old < t && !g.until.CompareAndSwap(old, t); {
@@ -333,9 +332,9 @@ func (g *Snowflakes) Extend(until time.Time) {
 	}
 }
 
-// HighWater returns the time of the latest id: whoever has the worker number
-// next must mint after it. Before the first id it is After, or Origin when
-// there is no After. Ids minted after the call are not covered.
+// HighWater returns the timestamp of the latest ID. The next holder of the worker number must
+// generate later IDs. Before the first ID it returns After, or Origin if After is zero. It does
+// not cover IDs that are generated after the call.
 func (g *Snowflakes) HighWater() time.Time {
 	return time.UnixMilli(g.origin + max(0, g.last.Load()>>g.sequenceBits))
 }
@@ -346,8 +345,8 @@ type SnowflakeParts struct {
 	Worker, Sequence int64
 }
 
-// Decompose takes an id of this layout and Origin apart, also one of another
-// worker. It reports false for a negative number, which is no id.
+// Decompose splits an ID with this layout and Origin into its parts. The ID may come from
+// another worker. It returns false for a negative number, which is not an ID.
 func (g *Snowflakes) Decompose(id int64) (SnowflakeParts, bool) {
 	if id < 0 {
 		return SnowflakeParts{}, false
@@ -373,16 +372,16 @@ func snowflakeMillis(ms int64) time.Duration {
 	return time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
 }
 
-// IDSource mints snowflake ids that are unique in the whole cluster: the worker
-// number is leased from the metadata store. Its methods may be called by any
-// goroutine and cost no more than those of Snowflakes.
+// IDSource generates snowflake IDs that are unique in the whole cluster. Its worker number is
+// leased from the metadata store. Any goroutine may call its methods, which cost no more than
+// those of Snowflakes.
 type IDSource struct {
 	current atomic.Pointer[Snowflakes]
 }
 
-// Next returns a new id. While the node is cut off from the cluster it goes on
-// for up to idWindow and then fails with ErrWorkerLeaseExpired until the node
-// is back; see Snowflakes.Next for the other errors.
+// Next returns a new ID. If the node is cut off from the cluster, Next works for up to 10 s,
+// and then fails with ErrWorkerLeaseExpired until the node reconnects. See Snowflakes.Next for
+// the other errors.
 func (s *IDSource) Next() (int64, error) { return s.current.Load().Next() }
 
 // NextN fills dst with new ids.
@@ -395,18 +394,16 @@ func (s *IDSource) Decompose(id int64) (SnowflakeParts, bool) { return s.current
 // the metadata store is raised: one commit per half of it.
 const idWindow = 10 * time.Second
 
-// NewIDSource leases a worker number in the pool of that name and returns a
-// source of ids. cfg.Worker, After and Until are set by the lease; all nodes
-// must use the same Origin and bit split for one pool. On a node by itself
-// cfg.Worker is used as it is. The source ends with the node.
+// NewIDSource leases a worker number in the named pool and returns a source of IDs. The lease
+// sets cfg.Worker, After and Until. All nodes must use the same Origin and bit layout for one
+// pool. A standalone node uses cfg.Worker unchanged. The source ends with the node.
 //
-// A node has one source for each pool: whoever asks again gets the same one, or
-// ErrBadConfig if cfg is not what it was made with. Clocks are not compared; that of
-// the first call counts.
+// A node has one source per pool. A second call returns the same source, or ErrBadConfig if cfg
+// differs. Clock is not compared; the first call's Clock is used.
 //
-// Called before Start, it returns at once, so that the source can be given to
-// Provide: Start leases the number before the first actor is activated. Until then
-// there are no ids in a cluster, but ErrWorkerLeaseExpired.
+// Before Start, it returns immediately, so that the source can be passed to Provide. Start then
+// leases the number before the first actor is activated. In a cluster, the source fails with
+// ErrWorkerLeaseExpired until then.
 func (n *Node) NewIDSource(ctx context.Context, pool string, cfg SnowflakeConfig) (*IDSource, error) {
 	like, err := n.unusedIDs(cfg)
 	if err != nil {

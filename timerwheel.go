@@ -15,10 +15,9 @@ import (
 	"github.com/troupe-go/troupe/internal/wheel"
 )
 
-// Timer names a timer of an actor, which fires on the actor's turn. It belongs to
-// the instance that made it and ends with it: after a restart or passivation,
-// OnActivate sets timers again. The zero Timer is none. A Timer may be copied, and
-// need not be kept.
+// Timer identifies a timer that fires on an actor's turn. It belongs to the instance that
+// created it and ends with that instance, so set timers again in OnActivate after a restart or
+// passivation. The zero Timer refers to no timer. A Timer may be copied, and need not be kept.
 type Timer struct {
 	driver *wheel.Driver[timerTarget]
 	place  *wheel.Timer[timerTarget]
@@ -48,21 +47,19 @@ func StartAfter(d time.Duration) TimerOption {
 	return func(o *timerOptions) { o.first = d }
 }
 
-// WithCoalesce sets what happens to firings that cannot happen in time.
-// Defaults to CoalesceSkip.
+// WithCoalesce sets the policy for missed firings. Defaults to CoalesceSkip.
 func WithCoalesce(c Coalesce) TimerOption {
 	return func(o *timerOptions) { o.policy = c }
 }
 
-// After calls fn once on the actor's turn, d from now rounded up to the node's
-// WheelTick. It costs no goroutine and no runtime timer.
+// After calls fn once on the actor's turn, after d, rounded up to the node's WheelTick. It
+// needs no goroutine and no runtime timer.
 //
-// A virtual actor stays in memory until then, whatever IdleAfter, MaxActive and
-// MaxActiveBytes say. But a timer ends with its instance: when the actor moves to another
-// node, or its node stops or crashes. What has to happen all the same, such as the end of a
-// turn of an hour, is kept with its time in the actor's state: OnActivate sets the timer
-// again, and something that always runs, such as a Singleton with Every, sends a message to
-// those that are due.
+// A virtual actor stays in memory until the timer fires, regardless of IdleAfter, MaxActive and
+// MaxActiveBytes. But a timer ends with its instance: when the actor moves to another node, or
+// its node stops or crashes. For a timer that must survive these, use a reminder (see
+// docs/queue.md). Alternatively, save the due time in the actor's state, set the timer again in
+// OnActivate, and let a Singleton with Every send a message to the actors that are due.
 func (a *Actor) After(d time.Duration, fn func(ctx context.Context)) Timer {
 	t := a.addTimer(fn, d, 0, CoalesceSkip)
 	if t.driver != nil {
@@ -94,12 +91,12 @@ func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Ti
 	return t
 }
 
-// Every calls fn on the actor's turn every period without drift: firing n is
-// due at start + n periods. A period of zero or less is refused with
-// ErrBadPeriod, a period below the node's WheelTick is raised to it.
+// Every calls fn on the actor's turn every period, without drift: firing n is due at start + n
+// periods. A period of zero or less is refused with ErrBadPeriod. A period below the node's
+// WheelTick is raised to WheelTick.
 //
-// It is for what an actor does while it is in memory, and keeps none there: with a period
-// above IdleAfter an actor that nobody uses leaves before the next firing.
+// The timer does not keep a virtual actor in memory. If the period is longer than IdleAfter, an
+// otherwise idle actor is passivated before the next firing.
 func (a *Actor) Every(period time.Duration, fn func(ctx context.Context), options ...TimerOption) (Timer, error) {
 	if period <= 0 {
 		return Timer{}, fmt.Errorf("%w: %v", ErrBadPeriod, period)
@@ -129,10 +126,9 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 	return t
 }
 
-// Stop cancels the timer and gives its place in the wheel back at once. No
-// firing begins after Stop on the actor's turn, not even one that has expired
-// already. It reports whether there was anything to cancel. Any goroutine may
-// call it.
+// Stop cancels the timer and frees its resources immediately. When it is called on the actor's
+// turn, no firing starts afterwards, even if the timer has already expired. It reports whether
+// there was anything to cancel. Any goroutine may call it.
 func (t Timer) Stop() bool {
 	if t.driver == nil || !t.driver.CancelLife(t.place, t.gen) {
 		return false
@@ -380,16 +376,16 @@ const (
 	cronNear = 2 * cronLook
 )
 
-// Cron calls fn on the actor's turn at the times of a cron specification, see
-// ParseCron; loc may be nil for UTC. Of the times that fall into a pause of the process, or
-// of the actor while its node waits for the lease, one is made up for. A new instance makes
-// up for nothing: what must not be lost, such as a daily reset, compares the time of the
-// last one, kept in the actor's state, with CronSchedule.Next; see the example. A virtual
-// actor that nobody uses leaves memory before the next time, see Every.
+// Cron calls fn on the actor's turn at the times of a cron specification; see ParseCron. loc
+// may be nil for UTC. If times are missed while the process is paused, or while the node waits
+// for its lease, fn runs once afterwards. A new instance does not catch up on missed times. For
+// a job that must not be missed, such as a daily reset, save the time of the last run and
+// compare it with CronSchedule.Next; see the example. An idle virtual actor is passivated even
+// if it has a cron timer; see Every.
 //
-// Cron follows the wall clock, also when that is set. No time comes twice when it is set back
-// by up to half a minute. When it was further ahead, times that have come too early come again.
-// A specification without any next time, such as the 31st of June, is logged.
+// Cron follows the wall clock, including adjustments. No time fires twice if the clock is set
+// back by up to 30 s. After a larger correction, times that fired too early fire again. A
+// specification that never fires, such as June 31, is logged.
 func (a *Actor) Cron(spec string, loc *time.Location, fn func(ctx context.Context)) (*CronTimer, error) {
 	if loc == nil {
 		loc = time.UTC
@@ -489,14 +485,13 @@ func (t *CronTimer) Stop() bool {
 	return far || near
 }
 
-// ErrBadPeriod refuses a periodic timer whose period is zero or negative. A
-// positive period below the wheel's tick is raised to one tick instead.
+// ErrBadPeriod reports a periodic timer whose period is zero or negative. A positive period
+// below Config.WheelTick is raised to one tick instead.
 var ErrBadPeriod = errors.New("troupe: timer period must be positive")
 
-// Coalesce decides what a periodic timer does about firings that could not
-// happen in time: the actor was still busy with the previous one, or the whole
-// process was paused. The schedule itself never shifts: firing n is due at
-// start + n*period.
+// Coalesce is the policy of a periodic timer for missed firings, which occur when the actor is
+// still busy with the previous firing or the process was paused. The schedule never shifts:
+// firing n is due at start + n*period.
 type Coalesce uint8
 
 const (
@@ -509,30 +504,29 @@ const (
 	// one was waiting or running, and runs it right after that one.
 	CoalesceOnce
 
-	// CoalesceCatchUp runs every firing, late if need be, so that n periods
-	// mean n firings: for simulations with a fixed step. At most
-	// maxCatchUpFirings wait; what exceeds them is dropped.
+	// CoalesceCatchUp runs every firing, late if necessary, so that n periods give n firings.
+	// Use it for simulations with a fixed time step. At most 1,000 firings are queued; further
+	// ones are dropped.
 	CoalesceCatchUp
 )
 
 // The wheel counts its policies alike, or this does not compile.
 var _ = [1]struct{}{}[CoalesceCatchUp-Coalesce(wheel.CatchUp)]
 
-// CronSchedule says when something happens by the calendar. Make one with
-// ParseCron. It is a comparable value without pointers into the specification,
-// safe for concurrent use. The zero value never fires.
+// CronSchedule is a calendar schedule, created by ParseCron. It is a comparable value that does
+// not refer to the specification's text, and is safe for concurrent use. The zero value never
+// fires.
 //
-// Daylight saving time and other steps of a zone's offset:
+// These rules apply to daylight saving time and other changes of a zone's offset:
 //
-//	CR1  A time that does not exist, because clocks went forward over it, fires
-//	     at the first instant after the gap. Several such times fire once.
-//	CR2  A time that exists twice, because clocks went back, fires the first
-//	     time only.
-//	CR3  A schedule for every hour (an hour field that matches all 24) follows
-//	     the time that passes instead: "*/5 * * * *" fires every five minutes
-//	     through a repeated hour, and gains nothing from a gap.
+//   - CR1: A time that does not exist, because clocks went forward, fires at the first instant
+//     after the gap. Several such times fire once.
+//   - CR2: A time that exists twice, because clocks went back, fires only the first time.
+//   - CR3: A schedule whose hour field matches all 24 hours follows elapsed time instead: "*/5
+//   - * * *" fires every five minutes through a repeated hour, and has no extra firing after
+//     a gap.
 //
-// An @every schedule is a plain interval: zones do not matter to it.
+// An @every schedule is a plain interval, independent of time zones.
 type CronSchedule struct{ schedule cron.Schedule }
 
 // Next returns the first time after the given one at which the schedule fires,
@@ -545,8 +539,7 @@ func (s CronSchedule) Next(after time.Time) (time.Time, bool) { return s.schedul
 // ErrBadCron is wrapped by every error of ParseCron; see CronError.
 var ErrBadCron = errors.New("troupe: bad cron specification")
 
-// CronError says what is wrong with a cron specification, and where. It wraps
-// ErrBadCron.
+// CronError reports what is wrong with a cron specification, and where. It wraps ErrBadCron.
 type CronError struct {
 	Spec   string // as given to ParseCron, cut to 1,024 bytes
 	Field  string // "minute", "time zone", ...; empty when it concerns the whole
