@@ -268,7 +268,7 @@ func (o *offTurnWork) close(ctx context.Context) error {
 	if waitGroup(grace, &o.wg) {
 		return nil
 	}
-	return fmt.Errorf("off-turn work goes on: %w", ctx.Err())
+	return fmt.Errorf("off-turn work is still running: %w", ctx.Err())
 }
 
 // protect runs work and turns a panic into an error.

@@ -317,7 +317,7 @@ func TestMistakesAreExplained(t *testing.T) {
 		"handlers are exported methods, and *troupe.silent has none":                              n.Send(ID("finder", 0), "hello"),
 		"Note takes 1 argument, got 0":                                                            n.Send(player, "Note"),
 		"Note: before the arguments comes a pointer for the result, or nil":                       n.Call(bg, player, "Note", 5),
-		"local actors are made by Spawn, and gone once they stop":                                 n.Send(ID("duel", 1), "All", []int64{}),
+		"local actors are created by Spawn, and no longer exist once they stop":                   n.Send(ID("duel", 1), "All", []int64{}),
 		`"player" is a virtual kind, whose actors need no Spawn`:                                  spawnVirtual,
 		`"fight" is registered for *troupe.silent, not for *troupe.derived`:                       spawnOther,
 		"it would wait for the handler of player/1":                                               n.Call(bg, player, "Shutdown", nil),
@@ -340,11 +340,11 @@ func TestBlindCycleIsExplained(t *testing.T) {
 		defer cancel()
 		err := n.Call(ctx, ID("player", 1), "AskItself", nil)
 		require.ErrorIs(t, err, ErrTimeout)
-		require.ErrorContains(t, err, "passed on neither its context nor its actor")
+		require.ErrorContains(t, err, "passed neither its context nor its actor")
 		until := make(chan struct{})
 		err = n.Call(bg, ID("insider", 1), "Block", nil, make(chan struct{}), until)
 		require.ErrorIs(t, err, ErrTimeout)
-		require.NotContains(t, err.Error(), "its caller is a handler")
+		require.NotContains(t, err.Error(), "the calling handler passed neither")
 		close(until)
 	})
 }

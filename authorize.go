@@ -124,13 +124,13 @@ func (cl *cluster) admitOrigin(k *kind, node string, roles []string, msg *frame.
 		if k.clustered && k.mayHost(roles) {
 			return nil
 		}
-		return fmt.Errorf("%w: node %q with roles %q passes on a message to %s", ErrAccess, node, roles, k.name)
+		return fmt.Errorf("%w: node %q with roles %q may not forward a message to %s", ErrAccess, node, roles, k.name)
 	}
 	from := cl.byHash[msg.From.Kind]
 	if from == nil || !from.clustered || from.mayHost(roles) {
 		return nil
 	}
-	return fmt.Errorf("%w: node %q with roles %q speaks for %s", ErrAccess, node, roles, from.name)
+	return fmt.Errorf("%w: node %q with roles %q may not send on behalf of %s", ErrAccess, node, roles, from.name)
 }
 
 // admitTopic decides about a message to a topic.
@@ -187,7 +187,7 @@ func (cl *cluster) checkVia(k *kind, msg *frame.Message) error {
 		return nil
 	}
 	k.count(CountDropStale, 1)
-	return fmt.Errorf("%w: passed on under session %d, which is over", ErrFenced, msg.Via)
+	return fmt.Errorf("%w: forwarded under node lease %d, which has ended", ErrFenced, msg.Via)
 }
 
 // sessionOf returns the session under which a message left the node of its
@@ -283,9 +283,9 @@ var errForbidden = errors.New("troupe: not allowed with these roles")
 func authorizeMember(from metastore.Peer, add bool, id string) error {
 	switch {
 	case !slices.Contains(from.Roles, roleVoter):
-		return fmt.Errorf("%w: %q is no %s", errForbidden, from.Node, roleVoter)
+		return fmt.Errorf("%w: %q does not have the role %s", errForbidden, from.Node, roleVoter)
 	case add && from.Node != id:
-		return fmt.Errorf("%w: %q wants to make %q a voter", errForbidden, from.Node, id)
+		return fmt.Errorf("%w: %q may not make %q a voter", errForbidden, from.Node, id)
 	}
 	return nil
 }
@@ -314,7 +314,7 @@ func (cl *cluster) authorizeInfo(from metastore.Peer, info core.Info) error {
 func (cl *cluster) authorizeClaim(from metastore.Peer, kind string) error {
 	k := cl.node.kindOf(kind)
 	if k != nil && !k.mayHost(from.Roles) {
-		return fmt.Errorf("%w: %q wants to host %q", errForbidden, from.Node, kind)
+		return fmt.Errorf("%w: %q may not host %q", errForbidden, from.Node, kind)
 	}
 	return nil
 }
@@ -326,9 +326,9 @@ func authorizeKey(from metastore.Peer, key string) error {
 	node, _, _ := strings.Cut(rest, "/")
 	switch {
 	case node != from.Node:
-		return fmt.Errorf("%w: %q wants to write %q", errForbidden, from.Node, key)
+		return fmt.Errorf("%w: %q may not write %q", errForbidden, from.Node, key)
 	case metastore.OfVoter(key) && !slices.Contains(from.Roles, roleVoter):
-		return fmt.Errorf("%w: %q is no %s and wants to write %q", errForbidden, from.Node, roleVoter, key)
+		return fmt.Errorf("%w: %q does not have the role %s and may not write %q", errForbidden, from.Node, roleVoter, key)
 	}
 	return nil
 }

@@ -560,7 +560,7 @@ func (l *chainLink) tooDeep(to Ref) error {
 		}
 		return text
 	}
-	return fmt.Errorf("%w: a recursion without an end? %d actors wait for this call: %s -> ... -> %s",
+	return fmt.Errorf("%w: possible infinite recursion, %d actors wait for this call: %s -> ... -> %s",
 		ErrCallCycle, l.depth, names(refs[:3]), names(refs[len(refs)-4:]))
 }
 

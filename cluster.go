@@ -144,7 +144,7 @@ func (cl *cluster) addKind(k *kind) error {
 func (k *kind) warnUnencodable() {
 	for _, m := range k.methods {
 		if err := m.unencodable(); err != nil {
-			k.node.log.Warn("troupe: a handler can only be called from the node that its actor lives on",
+			k.node.log.Warn("troupe: handler is not serializable, other nodes cannot call it",
 				"kind", k.name, "method", m.Info().Name, "err", err)
 		}
 	}
@@ -226,7 +226,7 @@ func (cl *cluster) open(ctx context.Context) error {
 		MaxFrameBytes: 2*cl.node.cfg.MaxMessageBytes + 64<<10,
 		Logger:        cl.log,
 		OnCertExpiring: func(end time.Time) {
-			cl.log.Warn("troupe: the certificate of this node ends soon, then nobody talks to it", "end", end)
+			cl.log.Warn("troupe: node certificate expires soon", "end", end)
 		},
 		Relay: cl.relay(),
 	}
@@ -393,7 +393,7 @@ func (cl *cluster) openSession(ctx context.Context) error {
 	}
 	s, err := cl.meta.OpenSession(ctx, info)
 	if err != nil {
-		return fmt.Errorf("open session: %w", metaError(err))
+		return fmt.Errorf("acquire node lease: %w", metaError(err))
 	}
 	if len(ids) > 0 {
 		if err := cl.announceWithIDs(ctx, s, ids); err != nil {
@@ -419,7 +419,7 @@ func (cl *cluster) announceWithIDs(ctx context.Context, s *metastore.Session, id
 			return err
 		}
 		// One exhausted pool must not keep a running node out of the cluster.
-		cl.log.Warn("troupe: no worker number for an id source, retrying in the background", "err", err)
+		cl.log.Warn("troupe: failed to lease a worker number for an ID source, retrying", "err", err)
 	}
 	if err := s.Announce(ctx, cl.info()); err != nil {
 		return fmt.Errorf("announce kinds: %w", metaError(err))
@@ -453,7 +453,7 @@ func (cl *cluster) runSession() {
 		if cl.leaving.Load() {
 			return
 		}
-		cl.log.Warn("troupe: session lost, dropping all activations", "session", s.Epoch())
+		cl.log.Warn("troupe: node lease lost, dropping all activations", "session", s.Epoch())
 		cl.fenceAll(s)
 		s = cl.reopenSession(s)
 		if lost = s.Done(); s.Gate() == core.GateFenced && cl.draining.Load() {
@@ -536,7 +536,7 @@ func (cl *cluster) openGate(s *metastore.Session) {
 }
 
 func (cl *cluster) onFatal(err error) {
-	cl.log.Error("troupe: metadata store failed, this node hosts nothing any more", "err", err)
+	cl.log.Error("troupe: metadata store failed, node no longer hosts actors", "err", err)
 	if cl.cfg.OnFatal != nil {
 		cl.node.guard("ClusterConfig.OnFatal", func() { cl.cfg.OnFatal(err) })
 	}
@@ -563,9 +563,9 @@ func (cl *cluster) stop(ctx context.Context) error {
 		case errors.Is(e, metastore.ErrNoQuorum), errors.Is(e, metastore.ErrInDoubt):
 			// The other voters stop as well, or cannot be reached. The actors are
 			// saved, nothing is lost but time.
-			cl.log.Warn("troupe: the others may have to wait until the lease of this node runs out", "err", e)
+			cl.log.Warn("troupe: failed to release the node lease, takeover waits for its expiry", "err", e)
 		default:
-			err = fmt.Errorf("close session: %w", metaError(e))
+			err = fmt.Errorf("release node lease: %w", metaError(e))
 		}
 		cancel()
 	}
@@ -628,7 +628,7 @@ func (cl *cluster) disagreement(m *Member) error {
 	for r := (fields.Reader{Rest: m.terms}); len(r.Rest) > 0 && !r.Bad; {
 		hash, terms := r.Uint32(), r.Uvarint()
 		if k := cl.byHash[hash]; k != nil && k.clustered && !r.Bad && k.terms() != terms {
-			return fmt.Errorf("%w: kind %q is %s on this node and %s on %q: register it alike on all nodes; to change it, stop them all first",
+			return fmt.Errorf("%w: kind %q is %s on this node and %s on %q: register it identically on all nodes; to change it, stop all nodes first",
 				ErrBadConfig, k.name, describeTerms(k.terms()), describeTerms(terms), m.Name)
 		}
 	}
@@ -673,15 +673,15 @@ func (cl *cluster) noteShards() {
 			continue
 		}
 		if before.change > 0 {
-			cl.log.Warn("troupe: a kind has another number of shards than before, so that its keys belong to other shards: "+
-				"what a shard has stored is that of the keys it had; go back to the number if the kind stores anything",
+			cl.log.Warn("troupe: shard count changed, keys now map to other shards; "+
+				"restore the previous count if the kind stores state",
 				"kind", k.name, "before", before.shards, "now", k.shards)
 		}
 		ctx, cancel := context.WithTimeout(cl.ctx, cl.node.cfg.CallTimeout)
 		_, err := cl.session.Load().Put(ctx, shardsPrefix+cl.node.name+"/"+k.name, fmt.Append(nil, k.shards, before.change+1), false)
 		cancel()
 		if err != nil {
-			cl.log.Debug("troupe: number of shards not noted", "kind", k.name, "err", err) // at the next start
+			cl.log.Debug("troupe: failed to record the shard count", "kind", k.name, "err", err) // at the next start
 		}
 	}
 }

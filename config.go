@@ -116,7 +116,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.Late = DefaultLate
 	}
 	if c.FullAt < 0 {
-		return c, fmt.Errorf("%w: Config.FullAt is negative; a Late of -1 lets everybody in", ErrBadConfig)
+		return c, fmt.Errorf("%w: Config.FullAt is negative; to disable admission control, set Late to -1", ErrBadConfig)
 	}
 	if c.FullAt == 0 || c.FullAt > c.Late {
 		c.FullAt = max(c.Late, 0)
@@ -273,7 +273,7 @@ func (c ClusterConfig) withDefaults() (ClusterConfig, error) {
 	case len(c.Bootstrap) > 0 && !c.Voter:
 		return bad("Bootstrap", "this node is not a Voter")
 	case len(c.Bootstrap) == 0 && len(c.Join) == 0 && c.Discover == nil:
-		return bad("Join", "there is nobody to ask: set Join or Discover, or Bootstrap on the first voters")
+		return bad("Join", "no seed nodes: set Join or Discover, or Bootstrap on the initial voters")
 	case c.TTL != 0 && c.TTL < time.Second:
 		return bad("TTL", "less than 1s")
 	case c.StartTimeout < 0 || c.RebalanceRate < -1:
@@ -335,7 +335,7 @@ func (c ClusterConfig) checkAddresses() error {
 // checkNode refuses what does not go together with Config.Name.
 func (c ClusterConfig) checkNode(name string) error {
 	if (transport.Peer{NodeID: name, ClusterID: "c", Incarnation: 1}).Validate() != nil {
-		return fmt.Errorf("%w: Config.Name %.130q: too long, or no name", ErrBadConfig, name)
+		return fmt.Errorf("%w: Config.Name %.130q: too long or invalid", ErrBadConfig, name)
 	}
 	if len(c.Bootstrap) > 0 && !slices.ContainsFunc(c.Bootstrap, func(s Server) bool { return s.Name == name }) {
 		return fmt.Errorf("%w: ClusterConfig.Bootstrap: does not name this node, %q", ErrBadConfig, name)

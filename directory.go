@@ -321,7 +321,7 @@ func (cl *cluster) ownerChanged(change *core.Change) {
 		if c.state == waitsParting || !c.owned() || epoch < c.epoch.Load() {
 			return // a release or transfer of its own
 		}
-		c.kind.node.log.Warn("troupe: activation was overtaken", "actor", c.ref(), "epoch", c.epoch.Load())
+		c.kind.node.log.Warn("troupe: activation superseded by a newer one", "actor", c.ref(), "epoch", c.epoch.Load())
 		c.loseOwnership()
 	})
 }

@@ -333,7 +333,7 @@ func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 		return k.unknownMethod(a.Method) // this node may be older than the sender's
 	}
 	if !m.Info().Durable {
-		return fmt.Errorf("%w: %s.%s takes no durable messages: mark it //troupe:durable", ErrAccess, k.name, a.Method)
+		return fmt.Errorf("%w: %s.%s does not accept durable messages: mark it //troupe:durable", ErrAccess, k.name, a.Method)
 	}
 	var e envelope
 	var err error

@@ -342,7 +342,7 @@ func soundError(err error) (sound error) {
 	}
 	defer func() {
 		if v := recover(); v != nil {
-			sound = fmt.Errorf("an error of type %T that cannot be told, its methods panic: %v", err, v)
+			sound = fmt.Errorf("cannot format an error of type %T, its methods panic: %v", err, v)
 		}
 	}()
 	errorCode(err)
@@ -393,8 +393,8 @@ func parseError(b []byte) error {
 var (
 	errNotStarted = fmt.Errorf("%w: call Start first", ErrStopped)
 	errNoSender   = fmt.Errorf("%w: the sender is nil, or an actor that no node has activated yet", ErrNoActor)
-	errBlindWait  = fmt.Errorf("%w: its caller is a handler that passed on neither its context nor its actor, so this is how it learns of a call cycle", ErrTimeout)
-	errNotSpawned = fmt.Errorf("%w: local actors are made by Spawn, and gone once they stop", ErrNoActor)
+	errBlindWait  = fmt.Errorf("%w: possible call cycle: the calling handler passed neither its context nor its actor", ErrTimeout)
+	errNotSpawned = fmt.Errorf("%w: local actors are created by Spawn, and no longer exist once they stop", ErrNoActor)
 )
 
 // explainTimeout returns err, or that a handler has hidden who waits for whom (U3).

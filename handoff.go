@@ -239,7 +239,7 @@ func (c *cell) finishMove(empty bool) bool {
 	if c.state == stateActive {
 		if err := c.runDeactivate(true); err != nil {
 			if n := c.kind.node; n.given.mayLog("hand-off", time.Duration(n.now())) { // a node that stops tries again at once
-				n.log.Warn("troupe: actor stays, it could not be deactivated", "actor", c.ref(), "err", err)
+				n.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 			}
 			m.h.done(c)
 			return false
@@ -476,7 +476,7 @@ func (cl *cluster) drain(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return fmt.Errorf("drain: %w", context.Cause(ctx))
 	case asking.Err() != nil || errors.Is(err, metastore.ErrNoQuorum):
-		cl.log.Warn("troupe: actors are stopped here and not handed over, there is no majority", "err", err)
+		cl.log.Warn("troupe: no quorum, stopping actors without hand-over", "err", err)
 		cl.giveUpDrain()
 		return nil // while the lease lasts, they can save
 	default:
@@ -499,7 +499,7 @@ func (cl *cluster) drain(ctx context.Context) error {
 		h.wait(ctx, drainRound)
 		if !majority() && ctx.Err() == nil {
 			_, left := h.moving()
-			cl.log.Warn("troupe: the other actors are stopped here and not handed over, the majority is gone",
+			cl.log.Warn("troupe: quorum lost, stopping the remaining actors without hand-over",
 				"under_way", left, "lease_left", s.Left())
 			cl.giveUpDrain()
 			return nil
@@ -531,7 +531,7 @@ func (cl *cluster) giveUpDrain() {
 // not save because its lease ran out meanwhile.
 func (cl *cluster) unsavedError() error {
 	if count := cl.unsaved.Load(); cl.alone.Load() && count > 0 {
-		return fmt.Errorf("stop node %q: %w: %d actors were not saved, there was no majority to renew it",
+		return fmt.Errorf("stop node %q: %w: %d actors were not saved, there was no quorum to renew the lease",
 			cl.node.name, ErrLeaseLost, count)
 	}
 	return nil

@@ -274,7 +274,7 @@ func (i Inspector) Attachments(ctx context.Context, ref Ref, see func(Attachment
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Passivate(ctx context.Context, ref Ref) error {
 	if k := i.node.kindOf(ref.Kind); k != nil && k.class != classVirtual {
-		return fmt.Errorf("%w: %v is of a %s kind, and stays", ErrBadArguments, ref, classNames[k.class])
+		return fmt.Errorf("%w: %v is of a %s kind, which does not support this operation", ErrBadArguments, ref, classNames[k.class])
 	}
 	return i.onTurn(ctx, ref, (*cell).passivate)
 }
@@ -310,14 +310,14 @@ func (i Inspector) Move(ctx context.Context, ref Ref, node string) error {
 	case k == nil:
 		return i.node.unknownKind(ref.Kind)
 	case !k.clustered || k.class != classVirtual:
-		return fmt.Errorf("%w: %v is of a %s kind, and stays", ErrBadArguments, ref, classNames[k.class])
+		return fmt.Errorf("%w: %v is of a %s kind, which does not support this operation", ErrBadArguments, ref, classNames[k.class])
 	case k.placement == nil:
-		return fmt.Errorf("%w: %q is placed by hash, which would bring %v back here", ErrBadArguments, k.name, ref)
+		return fmt.Errorf("%w: %q is placed by hash, which would move %v back to this node", ErrBadArguments, k.name, ref)
 	}
 	cl := i.node.cluster
 	v := cl.view.Load()
 	if !slices.ContainsFunc(v.hosts[k.name], func(h Host) bool { return h.Node == node }) {
-		return fmt.Errorf("%w: %q hosts no %s", ErrNoHost, node, k.name)
+		return fmt.Errorf("%w: node %q does not host %s", ErrNoHost, node, k.name)
 	}
 	c := k.registry.get(ref.ID, ref.Name)
 	if c == nil || c.where.Load() != whereHere {
@@ -410,7 +410,7 @@ func (i Inspector) Messages(ctx context.Context, ref Ref, after uint64) ([]Messa
 		return nil, err
 	}
 	if t == nil {
-		return nil, fmt.Errorf("%w: somebody listens to %d actors of %s already", ErrBusy, mostTaps, i.node.name)
+		return nil, fmt.Errorf("%w: %d actors of %s are already tapped", ErrBusy, mostTaps, i.node.name)
 	}
 	return t.since(after), nil
 }

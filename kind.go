@@ -274,7 +274,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 		return nil, err
 	}
 	if strings.ContainsAny(k.name, `/@"`) { // it is not refused: what is stored has the name in its keys
-		n.log.Warn("troupe: the texts of this kind's Refs can be those of other actors: name new kinds without '/', '@' and quotes",
+		n.log.Warn("troupe: kind name contains '/', '@' or quotes, so its Refs are ambiguous as text",
 			"kind", k.name)
 	}
 	if err := checkType(k.typ, k.create); err != nil {
@@ -336,7 +336,7 @@ func (k *kind) configure() error {
 			return fmt.Errorf("%w: kind %q: empty Option", ErrBadConfig, k.name)
 		}
 		if class, ok := optionClass[o.name]; ok && (class != k.class || k.single && o.name == "Shards") {
-			return fmt.Errorf("%w: kind %q: %s means nothing for this kind", ErrBadConfig, k.name, o.name)
+			return fmt.Errorf("%w: kind %q: %s does not apply to this kind", ErrBadConfig, k.name, o.name)
 		}
 		if err := o.apply(&c); err != nil {
 			return fmt.Errorf("%w: kind %q: %s: %w", ErrBadConfig, k.name, o.name, err)
@@ -355,10 +355,10 @@ func (k *kind) configure() error {
 		return fmt.Errorf("%w: kind %q: DropOldest needs a MailboxLimit", ErrBadConfig, k.name)
 	}
 	if c.overflow == DropOldest && c.limitBytes > 0 && c.limitBytes != DefaultMailboxBytes {
-		return fmt.Errorf("%w: kind %q: DropOldest goes by MailboxLimit alone, not by MailboxBytes", ErrBadConfig, k.name)
+		return fmt.Errorf("%w: kind %q: DropOldest uses only MailboxLimit, not MailboxBytes", ErrBadConfig, k.name)
 	}
 	if c.balanced && c.placement == nil {
-		return fmt.Errorf("%w: kind %q: BalanceLoad needs a PlaceBy, the hash has places of its own", ErrBadConfig, k.name)
+		return fmt.Errorf("%w: kind %q: BalanceLoad needs a PlaceBy, because hash placement fixes each actor's node", ErrBadConfig, k.name)
 	}
 	k.kindConfig = c
 	k.direct = c.overflow != DropOldest

@@ -187,7 +187,7 @@ func (b *mailbox) full(e *envelope, by bearer) (closed bool, err error) {
 	k := b.kind
 	switch {
 	case !k.everFits(e):
-		return false, b.refuse(e, fmt.Errorf("%w: more bytes than the mailbox ever holds, %d", ErrTooLarge, k.limitBytes))
+		return false, b.refuse(e, fmt.Errorf("%w: the message exceeds MailboxBytes, %d", ErrTooLarge, k.limitBytes))
 	case k.overflow != Wait || by.waits == nobodyWaits || by.from == b.cell():
 	case by.waits == senderWaits:
 		return b.waitForRoom(by.ctx, by.from, e)

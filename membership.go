@@ -122,7 +122,7 @@ func (w *watchList) tell(n *Node, e MemberEvent) {
 	}
 	w.mu.Unlock()
 	for _, f := range fs {
-		n.guard("the function of WatchMembers", func() { f(e) }, "member", e.Member.Name, "left", e.Left)
+		n.guard("a WatchMembers callback", func() { f(e) }, "member", e.Member.Name, "left", e.Left)
 	}
 }
 
@@ -199,14 +199,14 @@ func (cl *cluster) logMembers(old, v *view) {
 		switch m := &old.members[i]; {
 		case m.Name == own || v.bySess[m.Session] != nil:
 		case m.Draining:
-			cl.log.Info("troupe: a node has left", "member", m.Name, "addr", m.Addr)
+			cl.log.Info("troupe: node left the cluster", "member", m.Name, "addr", m.Addr)
 		default:
-			cl.log.Warn("troupe: a node is gone, the others take over what it had", "member", m.Name, "addr", m.Addr)
+			cl.log.Warn("troupe: node lost, other nodes take over its actors", "member", m.Name, "addr", m.Addr)
 		}
 	}
 	for i := range v.members {
 		if m := &v.members[i]; m.Name != own && old.bySess[m.Session] == nil {
-			cl.log.Info("troupe: a node has joined", "member", m.Name, "addr", m.Addr)
+			cl.log.Info("troupe: node joined the cluster", "member", m.Name, "addr", m.Addr)
 		}
 	}
 }
@@ -542,7 +542,7 @@ func (cl *cluster) majorityWithout(name string) error {
 		}
 	}
 	if 2*running <= remain {
-		return fmt.Errorf("%w: of the %d voters that remain, %d run", ErrNoQuorum, remain, running)
+		return fmt.Errorf("%w: of the %d remaining voters, %d are running", ErrNoQuorum, remain, running)
 	}
 	return nil
 }

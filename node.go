@@ -177,7 +177,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.state.Load() != nodeNew {
-		return fmt.Errorf("start: %w: a node starts once, New makes another", ErrStarted)
+		return fmt.Errorf("start: %w: a node can start only once, create another with New", ErrStarted)
 	}
 	var err error
 	if n.cluster != nil {
@@ -252,7 +252,7 @@ func (n *Node) startKinds(ctx context.Context) error {
 // that waits for a goroutine that calls Stop; that deadlock lasts until ctx ends.
 func (n *Node) Stop(ctx context.Context) error {
 	if err := n.waitsFor(ctx); err != nil {
-		n.log.Error("troupe: the node is not stopped", "err", err) // many callers look at no error
+		n.log.Error("troupe: Stop refused, the node keeps running", "err", err) // many callers look at no error
 		return err
 	}
 	return n.stop(ctx)
@@ -269,7 +269,7 @@ func (n *Node) waitsFor(ctx context.Context) error {
 	} else if !inside() {
 		return nil
 	}
-	return fmt.Errorf("stop node %q: %w: it would wait for %s; call it with go, and a context of its own", n.name, ErrCallCycle, who)
+	return fmt.Errorf("stop node %q: %w: it would wait for %s; call Stop in a new goroutine with a new context", n.name, ErrCallCycle, who)
 }
 
 func (n *Node) stop(ctx context.Context) error {
@@ -361,7 +361,7 @@ func (n *Node) finishWork(ctx context.Context) error {
 	case <-share.Done():
 	}
 	if !n.aborted.Load() {
-		n.log.Warn("troupe: actors are still busy, what they send from now on is refused")
+		n.log.Warn("troupe: actors still busy during shutdown, refusing their further messages")
 	}
 	return nil
 }
@@ -395,7 +395,7 @@ func (n *Node) stopCells(ctx context.Context) error {
 	r.run(grace)
 	err := saving.Err()
 	if left := r.drop(); left > 0 {
-		err = fmt.Errorf("%s had no time to finish and to save: %w", plural(int(left), "actor"), err)
+		err = fmt.Errorf("%s did not finish and save before the deadline: %w", plural(int(left), "actor"), err)
 	}
 	if unsaved := n.unsaved.error(); unsaved != nil {
 		err = fmt.Errorf("%w; %w", unsaved, err)
@@ -535,7 +535,7 @@ func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 		if share.Err() == nil || ctx.Err() != nil {
 			return false, err
 		}
-		n.log.Warn("troupe: actors that are still busy are stopped here and not handed over", "err", err)
+		n.log.Warn("troupe: stopping busy actors without hand-over", "err", err)
 		return false, nil
 	}
 	if n.cluster.alone.Load() {
@@ -683,7 +683,7 @@ func (n *Node) tellDeadLetter(d DeadLetter) {
 	if n.given.letters.Add(1) <= maxLetters {
 		n.guard("Config.DeadLetter", func() { n.cfg.DeadLetter(d) }, "to", d.To, "method", d.Method, "reason", d.Reason)
 	} else if n.given.mayLog("letters", time.Duration(n.now())) {
-		n.log.Error("troupe: Config.DeadLetter is not told of all messages: it blocks, or sends what becomes a dead letter",
+		n.log.Error("troupe: Config.DeadLetter skipped, it blocks or causes more dead letters",
 			"calls", maxLetters, "to", d.To, "method", d.Method, "reason", d.Reason)
 	}
 }
@@ -858,5 +858,5 @@ func (u *unsaved) error() error {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return fmt.Errorf("%s could not be deactivated, what was not saved is lost; the first was %w", plural(int(count), "actor"), u.first)
+	return fmt.Errorf("%s could not be deactivated and unsaved state is lost; the first was %w", plural(int(count), "actor"), u.first)
 }

@@ -103,7 +103,7 @@ func (cl *cluster) flushUntil(link *peerLink, c *cell, epoch uint64) {
 			return
 		}
 		if cl.node.now() > limit {
-			cl.log.Warn("troupe: what was sent to the last owner may be overtaken, it has not answered",
+			cl.log.Warn("troupe: previous owner did not confirm delivery, messages may be reordered",
 				"actor", c.ref(), "node", link.Peer().NodeID, "waited", flushLimit)
 			return
 		}
@@ -144,7 +144,7 @@ func (cl *cluster) ask(e envelope, link *peerLink, c *cell, epoch, hops uint64, 
 // is in the cell already. Otherwise it has to follow on that way.
 func (cl *cluster) deliverFlush(c *cell, e envelope) error {
 	if e.meta == nil || e.meta.remote == nil {
-		return fmt.Errorf("%w: a flush that nobody waits for", ErrBadArguments)
+		return fmt.Errorf("%w: flush request without a remote caller", ErrBadArguments)
 	}
 	if !c.pushSystem(func(c *cell) { c.flushed(e) }) {
 		return ErrActorStopped

@@ -79,7 +79,7 @@ func ParseRef(text string) (Ref, error) {
 		r.ID = id
 	} else if r.Name = key; key[0] == '"' {
 		if r.Name, err = strconv.Unquote(key); err != nil {
-			return Ref{}, fmt.Errorf("%w: the key of %q has an opening quote only", ErrBadArguments, text)
+			return Ref{}, fmt.Errorf("%w: the key of %q has no closing quote", ErrBadArguments, text)
 		}
 	}
 	return r, nil

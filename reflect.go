@@ -128,10 +128,10 @@ type handlerTypes struct {
 func newHandler(rm reflect.Method) (erased, error) {
 	ft := rm.Type
 	if ft.NumIn() < 2 || ft.In(1) != contextType {
-		return nil, errors.New("the first parameter must be context.Context; unexport it if it is no handler")
+		return nil, errors.New("the first parameter must be context.Context; unexport the method if it is not a handler")
 	}
 	if ft.NumOut() == 0 || ft.Out(ft.NumOut()-1) != errorType {
-		return nil, errors.New("the last result must be error; unexport it if it is no handler")
+		return nil, errors.New("the last result must be error; unexport the method if it is not a handler")
 	}
 	var in, out []reflect.StructField
 	for i := 2; i < ft.NumIn(); i++ {

@@ -17,7 +17,7 @@ func (k *kind) resolve(ref Ref) (*cell, error) {
 	switch k.class {
 	case classVirtual:
 		if len(ref.Name) > maxKeyBytes && k.clustered {
-			return nil, fmt.Errorf("%w: a key of %d bytes, in a cluster there may be %d", ErrBadArguments, len(ref.Name), maxKeyBytes)
+			return nil, fmt.Errorf("%w: the key has %d bytes, the limit in a cluster is %d", ErrBadArguments, len(ref.Name), maxKeyBytes)
 		}
 	case classLocal:
 		if c := k.registry.get(ref.ID, ref.Name); c != nil {
@@ -31,7 +31,7 @@ func (k *kind) resolve(ref Ref) (*cell, error) {
 		return k.pick(ref)
 	case classStub:
 		if !k.isShard(ref) {
-			return nil, fmt.Errorf("%w: %v: shards are numbered from 0 to %d, StubFor finds that of a key", ErrNoActor, ref, k.shards-1)
+			return nil, fmt.Errorf("%w: %v: shards are numbered from 0 to %d; use StubFor to find the shard of a key", ErrNoActor, ref, k.shards-1)
 		}
 	}
 	if k.node.stopping.Load() {
@@ -233,7 +233,7 @@ func (k *kind) resolveForeign(ref Ref) (*cell, error) {
 		return nil, fmt.Errorf("%w: %q is not this node", ErrUnreachable, ref.Node)
 	}
 	if k.class != classLocal && k.class != classPool {
-		return nil, fmt.Errorf("%w: %v: actors of this kind are found without a node", ErrBadArguments, ref)
+		return nil, fmt.Errorf("%w: %v: a Ref of this kind must not name a node", ErrBadArguments, ref)
 	}
 	if c, ok := k.foreign.Load(ref); ok {
 		return c.(*cell), nil

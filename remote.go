@@ -805,7 +805,7 @@ func (e *envelope) wantsRoom() bool { return e.m == flushMethod && e.words[0] ==
 // has been handled if it was taken out while the actor's place was found.
 func (c *cell) answerRoom(e envelope) error {
 	if e.meta.remote == nil {
-		return fmt.Errorf("%w: a question that nobody asks", ErrBadArguments)
+		return fmt.Errorf("%w: mailbox capacity request without a remote caller", ErrBadArguments)
 	}
 	x := c.extra()
 	if x.gathered.Load() {

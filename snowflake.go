@@ -427,7 +427,7 @@ func (n *Node) NewIDSource(ctx context.Context, pool string, cfg SnowflakeConfig
 		switch {
 		case p.err != nil: // of another call, whose context may have ended
 		case !p.like.alike(like):
-			return nil, fmt.Errorf("ids %q: %w: this node has a source of them that is configured otherwise", pool, ErrBadConfig)
+			return nil, fmt.Errorf("ids %q: %w: this node already has a source for the pool with a different configuration", pool, ErrBadConfig)
 		default:
 			return &p.source, nil
 		}

@@ -110,7 +110,7 @@ func (s *saverWatch) look() {
 	default:
 		if was.IsZero() {
 			s.warned, s.asked = false, time.Time{}
-			s.cl.log.Error("troupe: actors cannot be saved, they handle nothing until they can")
+			s.cl.log.Error("troupe: cannot save actors, pausing message handling")
 		}
 		s.freeze()
 		if limit := s.cl.cfg.UnsavedLimit; limit > 0 && time.Since(since) >= limit {
@@ -233,7 +233,7 @@ func (s *saverWatch) moveAway(k *kind, hosts []Host) {
 	cl := s.cl
 	if !s.warned {
 		s.warned = true
-		cl.log.Error("troupe: actors move to nodes that can save, what they could not save is lost", "since", s.since)
+		cl.log.Error("troupe: moving actors to nodes that can save, unsaved changes are lost", "since", s.since)
 	}
 	session := cl.view.Load().session
 	k.registry.each(func(c *cell) {

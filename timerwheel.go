@@ -403,7 +403,7 @@ func (a *Actor) Cron(spec string, loc *time.Location, fn func(ctx context.Contex
 	t.far.Value = timerTarget{fn: t.lookAgain}
 	t.arm()
 	if schedule.schedule.Every() == 0 && t.due.IsZero() {
-		a.Logger().Warn("troupe: a cron specification never fires, there is no such date", "spec", spec)
+		a.Logger().Warn("troupe: cron specification never fires", "spec", spec)
 	}
 	return t, nil
 }

@@ -285,7 +285,7 @@ func (t *clusterTopics) key(topic string) string { return topicPrefix + t.cl.nod
 // check refuses a topic that the metadata store would not take.
 func (t *clusterTopics) check(topic string) error {
 	if most := maxKeyBytes - len(t.key("")); len(topic) > most {
-		return fmt.Errorf("subscribe: %w: a topic of %d bytes, on this node of a cluster there may be %d", ErrBadArguments, len(topic), most)
+		return fmt.Errorf("subscribe: %w: the topic has %d bytes, the limit on this cluster node is %d", ErrBadArguments, len(topic), most)
 	}
 	return nil
 }

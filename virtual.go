@@ -298,7 +298,7 @@ func (c *cell) finishStop(worked bool) bool {
 		return true
 	}
 	if err := c.runDeactivate(true); err != nil {
-		c.kind.node.log.Warn("troupe: actor stays, it could not be deactivated", "actor", c.ref(), "err", err)
+		c.kind.node.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 		return false
 	}
 	c.endInstance()

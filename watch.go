@@ -409,7 +409,7 @@ func (cl *cluster) onWatch(peer transport.Peer, b []byte) error {
 // onEnded tells the watchers here that ref, of kind k, has ended on another node.
 func (cl *cluster) onEnded(peer transport.Peer, k *kind, ref Ref, f *watchFrame) error {
 	if s, ok := cl.meta.SessionByEpoch(f.from); !ok || s.Node != peer.NodeID {
-		return fmt.Errorf("%w: node %q speaks for session %d", ErrAccess, peer.NodeID, f.from)
+		return fmt.Errorf("%w: node %q may not send for node lease %d", ErrAccess, peer.NodeID, f.from)
 	}
 	var cause error
 	if f.what == watchFailed {

@@ -341,7 +341,7 @@ func TestStrangersLetters(t *testing.T) {
 	publish("game.shop.eu1.to.box.bob.Take", `{}`)
 	publish("game.shop.eu1.to.box.2.Take", `{"text": "last"}`)
 	p.want(2, "json", "with a BOM", "last")
-	reasons := []string{`unknown member "txt"`, "incomplete", "takes no durable messages", `no handler "Nothing"`, `"bob" is no key`}
+	reasons := []string{`unknown member "txt"`, "incomplete", "does not accept durable messages", `no handler "Nothing"`, `"bob" is no key`}
 	require.True(t, assertSoon(func() bool {
 		dead, err := p.queue.DeadLetters(t.Context(), 0, 20)
 		return err == nil && len(dead) == len(reasons)

@@ -23,7 +23,7 @@ func (e *Endpoint) runAccept() {
 			if e.isClosed() || errors.Is(err, net.ErrClosed) {
 				return
 			}
-			e.cfg.Logger.Warn("accept failed", "err", err)
+			e.cfg.Logger.Warn("transport: accept failed", "err", err)
 			t := time.NewTimer(pause) // out of file descriptors, most likely
 			select {
 			case <-t.C:
@@ -115,7 +115,7 @@ func (e *Endpoint) runHandshake(sock net.Conn) {
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.EPIPE) {
 		level = slog.LevelDebug // it hung up: a probe, or a node that could not wait
 	}
-	e.cfg.Logger.Log(e.ctx, level, "refused a connection", "addr", sock.RemoteAddr().String(), "err", err)
+	e.cfg.Logger.Log(e.ctx, level, "transport: incoming connection rejected", "addr", sock.RemoteAddr().String(), "err", err)
 }
 
 // serve does the acceptor's side of the handshake and hands the connection on.

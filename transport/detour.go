@@ -43,7 +43,7 @@ type detours struct {
 }
 
 // errDirect ends a relayed connection of a lane.
-var errDirect = fmt.Errorf("%w: the direct way works again", ErrClosed)
+var errDirect = fmt.Errorf("%w: the direct route works again", ErrClosed)
 
 // detour is a way to an address through another node, and the connections that use it.
 type detour struct {
@@ -199,7 +199,7 @@ func (e *Endpoint) follow(addr string, c *relayedConn) {
 	way.mu.Unlock()
 	d.mu.Unlock()
 	if fresh && e.spawn() {
-		e.cfg.Logger.Warn("the way to a node is broken, it is reached through another one", "addr", addr, "through", c.via)
+		e.cfg.Logger.Warn("transport: direct route broken, using a relay", "addr", addr, "through", c.via)
 		go e.runDetour(addr, way)
 	}
 }
@@ -223,7 +223,7 @@ func (e *Endpoint) runDetour(addr string, way *detour) {
 		cancel()
 		if err == nil {
 			_ = conn.Close()
-			e.cfg.Logger.Info("the direct way to a node works again", "addr", addr)
+			e.cfg.Logger.Info("transport: direct route restored", "addr", addr)
 			break
 		}
 	}

@@ -71,7 +71,7 @@ func (l *lane) runDial() {
 			l.giveUp(err)
 		}
 		if err != nil {
-			cfg.Logger.Debug("dial failed", "node", l.link.Peer().NodeID, "lane", l.id, "err", err)
+			cfg.Logger.Debug("transport: dial failed", "node", l.link.Peer().NodeID, "lane", l.id, "err", err)
 		}
 		l.rest(pause)
 		pause = min(2*pause, cfg.BackoffMax)
@@ -222,7 +222,7 @@ func (e *Endpoint) readWelcome(nc net.Conn, h *hello, proven *Peer, budget *int)
 	case err != nil:
 		return w, err
 	case w.connID != h.connID:
-		return w, fmt.Errorf("%w: welcome to another hello", ErrMalformed)
+		return w, fmt.Errorf("%w: the response belongs to another handshake", ErrMalformed)
 	case w.version < h.versions.Min || w.version > h.versions.Max:
 		return w, fmt.Errorf("%w: version %d chosen", ErrVersion, w.version)
 	}

@@ -34,7 +34,7 @@ var (
 
 	// errTieBreak refuses one of two simultaneous dials. It never leaves the
 	// package: the dialer waits for the other connection.
-	errTieBreak = errors.New("transport: the peer's own dial wins")
+	errTieBreak = errors.New("transport: simultaneous dial, the peer's connection is used")
 )
 
 // wireCodes maps codes to sentinels. Append only: the index is on the wire.

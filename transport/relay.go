@@ -95,7 +95,7 @@ func (e *Endpoint) handOnRelay(nc net.Conn, from Peer) error {
 		e.relays.give(from.NodeID)
 		if err != nil {
 			_ = cut(nc)
-			e.cfg.Logger.Debug("relayed no connection", "node", from.NodeID, "err", err)
+			e.cfg.Logger.Debug("transport: relaying failed", "node", from.NodeID, "err", err)
 		}
 	}()
 	return nil

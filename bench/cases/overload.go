@@ -118,7 +118,7 @@ func (c *crew) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.
 // Handle counts what the log tells.
 func (c *crew) Handle(_ context.Context, r slog.Record) error {
 	switch {
-	case strings.Contains(r.Message, "session lost"):
+	case strings.Contains(r.Message, "node lease lost"):
 		c.leases.Add(1)
 	case strings.Contains(r.Message, "entering candidate state"):
 		c.elections.Add(1)

@@ -14,7 +14,7 @@ import (
 func Look(dir string) (Space, error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {
-		return Space{}, fmt.Errorf("look at the volume of %s: %w", dir, err)
+		return Space{}, fmt.Errorf("check free space of %s: %w", dir, err)
 	}
 	return Space{Free: int64(st.Bavail) * int64(st.Bsize), Total: int64(st.Blocks) * int64(st.Bsize)}, nil
 }

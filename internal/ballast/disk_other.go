@@ -12,7 +12,7 @@ import (
 
 // Look fails with errors.ErrUnsupported: nothing is known about the volume.
 func Look(dir string) (Space, error) {
-	return Space{}, fmt.Errorf("look at the volume of %s: %w", dir, errors.ErrUnsupported)
+	return Space{}, fmt.Errorf("check free space of %s: %w", dir, errors.ErrUnsupported)
 }
 
 func allocate(*os.File, int64) error { return errors.ErrUnsupported }

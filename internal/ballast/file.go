@@ -28,7 +28,7 @@ func (f File) Held() bool {
 func (f File) Fill(size int64) error {
 	file, err := os.OpenFile(f.path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
-		return fmt.Errorf("make the ballast: %w", err)
+		return fmt.Errorf("create the ballast file: %w", err)
 	}
 	err = allocate(file, size)
 	if errors.Is(err, errors.ErrUnsupported) {
@@ -38,7 +38,7 @@ func (f File) Fill(size int64) error {
 		err = file.Sync()
 	}
 	if err = errors.Join(err, file.Close()); err != nil {
-		return errors.Join(fmt.Errorf("make the ballast: %w", err), f.Free())
+		return errors.Join(fmt.Errorf("create the ballast file: %w", err), f.Free())
 	}
 	return nil
 }
@@ -60,7 +60,7 @@ func write(file *os.File, size int64) error {
 // Free deletes the ballast, if it is there.
 func (f File) Free() error {
 	if err := os.Remove(f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("free the ballast: %w", err)
+		return fmt.Errorf("delete the ballast file: %w", err)
 	}
 	return nil
 }

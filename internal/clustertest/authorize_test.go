@@ -90,7 +90,7 @@ func TestClusterGateMayNotHost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, _ := StartCallers(t)
 		err := w.make("g1", []string{"gate"}, nil).Start(bg)
-		require.ErrorContains(t, err, `"g1" wants to host "plain"`)
+		require.ErrorContains(t, err, `"g1" may not host "plain"`)
 	})
 }
 
@@ -161,7 +161,7 @@ const (
 	requestMember  = 6
 	memberAdd      = 1
 	memberRemove   = 2
-	forbidden      = `"g3" is no voter`
+	forbidden      = `"g3" does not have the role voter`
 )
 
 // silent is a transport.Handler that does nothing.
@@ -280,9 +280,9 @@ func TestClusterGateCertificate(t *testing.T) {
 		}
 		cluster := ask(requestStatus, nobody, nil)[1:17]
 		for want, cmd := range map[string]core.Command{
-			`"g3" wants to host "remote"`:  core.ClaimBatch{IDs: []core.ID{{Kind: "remote", Key: 42}}},
-			`"g3" wants to write "log/n0"`: core.KVWrite{Key: "log/n0", Value: []byte{99, 99}},
-			`"g3" is no voter and wants`:   core.KVWrite{Key: "log/g3", Value: []byte{99, 99}},
+			`"g3" may not host "remote"`:  core.ClaimBatch{IDs: []core.ID{{Kind: "remote", Key: 42}}},
+			`"g3" may not write "log/n0"`: core.KVWrite{Key: "log/n0", Value: []byte{99, 99}},
+			`"g3" does not have the role voter and may not`:   core.KVWrite{Key: "log/g3", Value: []byte{99, 99}},
 		} {
 			require.Contains(t, string(ask(requestPropose, cluster, core.AppendCommand([]byte{1}, cmd))), want)
 		}
@@ -373,7 +373,7 @@ func TestClusterSecondBootstrap(t *testing.T) {
 		require.NoError(t, n.Start(bg))
 		err := single(t, net, "b", "one", t.TempDir(), "a").Start(bg)
 		require.ErrorIs(t, err, troupe.ErrBadConfig)
-		require.ErrorContains(t, err, "without Bootstrap it can join")
+		require.ErrorContains(t, err, "remove Bootstrap to join it")
 		require.NoError(t, n.Stop(bg))
 	})
 }

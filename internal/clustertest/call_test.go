@@ -43,7 +43,7 @@ func TestEndlessRecursion(t *testing.T) {
 				require.EqualValues(t, 500, depth)
 				err := c.Node(0).Call(ctx, troupe.ID("diver", 1), "Dive", nil, int64(-1))
 				require.ErrorIs(t, err, troupe.ErrCallCycle)
-				require.ErrorContains(t, err, "a recursion without an end? 1001 actors wait for this call")
+				require.ErrorContains(t, err, "possible infinite recursion, 1001 actors wait for this call")
 				require.ErrorContains(t, err, " -> diver/1001 -> diver/1002")
 			})
 		})

@@ -78,7 +78,7 @@ func TestClusterForgottenVoter(t *testing.T) {
 		require.NoError(t, err)
 		err = n.Start(bg)
 		require.ErrorIs(t, err, troupe.ErrBadConfig)
-		require.ErrorContains(t, err, "another data directory")
+		require.ErrorContains(t, err, "different data directory")
 		c.Restart(2)
 		c.WaitMembers(3)
 	})
@@ -290,7 +290,7 @@ func TestClusterLogsMembers(t *testing.T) {
 					continue
 				}
 				t.Log(line)
-				if what == "has joined" && strings.Contains(line, "way to a node") {
+				if what == "joined" && strings.Contains(line, "direct route") {
 					continue // it came back amid a dial, of which the try through another node was faster
 				}
 				all++
@@ -305,7 +305,7 @@ func TestClusterLogsMembers(t *testing.T) {
 		for _, step := range []struct {
 			do   func(int)
 			what string
-		}{{c.Crash, "is gone"}, {c.Restart, "has joined"}, {c.Stop, "has left"}, {c.Restart, "has joined"}} {
+		}{{c.Crash, "lost"}, {c.Restart, "joined"}, {c.Stop, "left"}, {c.Restart, "joined"}} {
 			step.do(away)
 			time.Sleep(20 * time.Second)
 			all, about := count(step.what)

@@ -132,7 +132,7 @@ func (l *flushLog) WithAttrs([]slog.Attr) slog.Handler { return l }
 func (l *flushLog) WithGroup(string) slog.Handler { return l }
 
 func (l *flushLog) Handle(_ context.Context, r slog.Record) error {
-	if strings.Contains(r.Message, "may be overtaken") {
+	if strings.Contains(r.Message, "may be reordered") {
 		text := r.Message
 		r.Attrs(func(a slog.Attr) bool { text += " " + a.String(); return true })
 		l.mu.Lock()

@@ -108,7 +108,7 @@ func TestShardsAreNoted(t *testing.T) {
 	InCluster(t, cfg, func(*testing.T, *troupetest.Cluster, *World) { time.Sleep(time.Second) })
 	all := strings.Join(log.take(), "\n")
 	require.NotEmpty(t, all)
-	require.NotContains(t, all, "number of shards not noted")
+	require.NotContains(t, all, "failed to record the shard count")
 }
 
 // TestShardsChanged: a cluster that starts with another number of shards than before says so,

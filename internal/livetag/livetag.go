@@ -58,16 +58,16 @@ func Parse(tag string, outer Tag) (Tag, error) {
 		case who != All && who != Owner && who != Each && who != Team && who != Hidden:
 			return out, fmt.Errorf("unknown option %q in the live tag: known are all, owner, each, team, audit, -, step=, pack=16", part)
 		case named != "":
-			return out, fmt.Errorf("the live tag says both %s and %s", named, part)
+			return out, fmt.Errorf("the live tag has both %s and %s", named, part)
 		default:
 			named, out.Who = who, who
 		}
 	}
 	switch {
 	case outer.Who == Owner && (named == All || named == Team), outer.Who == Team && (named == All || named == Owner):
-		return out, errors.New("the tag shows more than that of the struct around it, which may only be narrowed")
+		return out, errors.New("the tag has a wider audience than the tag of the enclosing struct; it may only narrow it")
 	case out.Who == "" && !out.Audit:
-		return out, errors.New("the live tag does not say who sees the field: add all, owner, each or team")
+		return out, errors.New("the live tag has no audience: add all, owner, each or team")
 	}
 	return out, nil
 }
@@ -83,5 +83,5 @@ func parseStep(s string) (float64, error) {
 	if steps := b / a; errA == nil && errB == nil && steps > 0 && !math.IsInf(steps, 0) {
 		return steps, nil
 	}
-	return 0, fmt.Errorf("step=%s is no positive number or ratio, such as 0.5 or 1/32", s)
+	return 0, fmt.Errorf("step=%s is not a positive number or ratio, such as 0.5 or 1/32", s)
 }

@@ -17,7 +17,7 @@ func (n *Node) runContact(ctx context.Context) {
 	for ctx.Err() == nil {
 		for _, addr := range n.voters() {
 			if _, err := n.askStatus(ctx, addr); err != nil {
-				n.log.Debug("voter does not answer", "addr", addr, "err", err)
+				n.log.Debug("metastore: voter does not respond", "addr", addr, "err", err)
 			}
 		}
 		sleep(ctx, contactEvery)

@@ -26,8 +26,8 @@ import (
 const snapshotsDir = "snapshots" // raft's name for it
 
 // wayOut ends the messages about damaged data.
-const wayOut = "If other voters live, remove this one, and let a new one with another name and an empty directory take its place; " +
-	"if not, put back a copy of the directory and recover from it, see docs/operate.md"
+const wayOut = "If other voters are running, remove this one and replace it with a voter that has a new name and an empty directory; " +
+	"otherwise restore a copy of the directory and recover from it, see docs/recovery.md"
 
 func damaged(path string, err error) error {
 	return fmt.Errorf("%w: %s: %w. %s", ErrDamaged, path, err, wayOut)
@@ -122,12 +122,12 @@ func (s stores) tidySnapshots(dir string, warn func(msg string, args ...any)) er
 		if reached, err := s.reaches(good); err != nil {
 			return err
 		} else if reached < need {
-			return fmt.Errorf("%w (the log goes from the snapshot before, at index %d, to %d)", cause, good, reached)
+			return fmt.Errorf("%w (the log covers the previous snapshot, at index %d, up to %d)", cause, good, reached)
 		}
 	}
 	slices.Sort(bad)
 	for _, path := range bad {
-		warn("metastore: a snapshot is damaged; the one before and the log replace it", "snapshot", path)
+		warn("metastore: snapshot damaged, using the previous snapshot and the log", "snapshot", path)
 		if err := os.RemoveAll(path); err != nil {
 			return fmt.Errorf("metastore: snapshots: %w", err)
 		}

@@ -114,7 +114,7 @@ func (d *diskGuard) look(mayFill bool) {
 	if err != nil {
 		if !d.blind {
 			d.blind = true
-			d.n.log.Warn("nobody looks at how full the disk is", "err", err)
+			d.n.log.Warn("metastore: disk space monitoring unavailable", "err", err)
 		}
 		return
 	}
@@ -126,7 +126,7 @@ func (d *diskGuard) look(mayFill bool) {
 	d.state.Store(uint32(next))
 	if fill && mayFill {
 		if err := d.file.Fill(d.marks.Fit(at.Total).Size); err != nil {
-			d.n.log.Warn("no ballast on the disk", "err", err)
+			d.n.log.Warn("metastore: failed to create the ballast file", "err", err)
 		}
 	}
 	if next == ballast.Full && held {
@@ -138,18 +138,18 @@ func (d *diskGuard) look(mayFill bool) {
 	args := []any{"dir", d.n.cfg.DataDir, "state", next.String(), "free", at.Free}
 	switch next {
 	case ballast.OK:
-		d.n.log.Info("there is room on the disk again", args...)
+		d.n.log.Info("metastore: disk space recovered", args...)
 	case ballast.Low:
-		d.n.log.Warn("little room on the disk", args...)
+		d.n.log.Warn("metastore: disk space low", args...)
 	default:
-		d.n.log.Error("the disk is full, or almost", args...)
+		d.n.log.Error("metastore: disk full or almost full", args...)
 	}
 }
 
 // drop deletes the ballast. d.mu is held.
 func (d *diskGuard) drop() {
 	if err := d.file.Free(); err != nil {
-		d.n.log.Error("the ballast stays on the full disk", "err", err)
+		d.n.log.Error("metastore: disk full, failed to delete the ballast file", "err", err)
 	}
 }
 
@@ -163,7 +163,7 @@ func (d *diskGuard) emergency() bool {
 	}
 	d.drop()
 	if before := ballast.State(d.state.Swap(uint32(ballast.Full))); before != ballast.Full {
-		d.n.log.Error("the disk is full, the ballast was deleted", "dir", d.n.cfg.DataDir)
+		d.n.log.Error("metastore: disk full, ballast file deleted", "dir", d.n.cfg.DataDir)
 	}
 	wakeUp(d.wake)
 	return true
@@ -188,7 +188,7 @@ func (d *diskGuard) configure(spawn func(func())) {
 		c.TrailingLogs = min(c.TrailingLogs, fullTrailing)
 	}
 	if err := n.raft.ReloadConfig(c); err != nil {
-		n.log.Error("raft refuses a configuration", "err", err)
+		n.log.Error("metastore: raft rejected a configuration", "err", err)
 		return
 	}
 	if short && !d.short {
@@ -215,7 +215,7 @@ func (d *diskGuard) giveAway(ctx context.Context, spawn func(func())) {
 			if err != nil || st.disk != ballast.OK || st.applied+caughtUp < d.n.Applied() {
 				continue
 			}
-			d.n.log.Warn("leading with little room on the disk, handing leadership over", "to", v.ID)
+			d.n.log.Warn("metastore: disk space low, transferring leadership", "to", v.ID)
 			d.n.raft.LeadershipTransferToServer(raft.ServerID(v.ID), raft.ServerAddress(v.Addr))
 			return
 		}

@@ -33,7 +33,7 @@ const (
 func (n *Node) handleFeed(ctx context.Context, w *fields.Reader) []byte {
 	from, wait := w.Uvarint(), time.Duration(min(w.Uvarint(), uint64(feedWait/time.Millisecond)))*time.Millisecond
 	if w.Bad {
-		return refused(errors.New("feed"))
+		return refused(errors.New("metastore: feed failed"))
 	}
 	if n.raft == nil {
 		return n.redirect()
@@ -145,7 +145,7 @@ func (n *Node) runFeed(ctx context.Context) {
 	for ctx.Err() == nil {
 		for _, addr := range n.voters() {
 			if err := n.learnCluster(ctx, addr); err != nil {
-				n.log.Debug("feed", "voter", addr, "err", err)
+				n.log.Debug("metastore: feed failed", "voter", addr, "err", err)
 				continue
 			}
 			err := n.follow(ctx, addr)
@@ -153,7 +153,7 @@ func (n *Node) runFeed(ctx context.Context) {
 				n.fatal(err)
 				return
 			}
-			n.log.Debug("feed", "voter", addr, "err", err)
+			n.log.Debug("metastore: feed failed", "voter", addr, "err", err)
 		}
 		n.findSeeds()
 		sleep(ctx, 4*tickEvery)

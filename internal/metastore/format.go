@@ -28,7 +28,7 @@ func (s *granting) raiseFormat() {
 		return
 	}
 	if common, _ := s.n.commonFormat(); common > s.n.Format() {
-		s.n.log.Info("every member understands a newer log format", "format", common)
+		s.n.log.Info("metastore: all members support a newer log format", "format", common)
 		s.n.packer.submit(core.AppendCommand(nil, core.SetActiveFormat{Format: common}), 1)
 	}
 }
@@ -95,6 +95,6 @@ func (n *Node) activateFormat(ctx context.Context, format string) error {
 // formatRefusal names the versions when the log refuses a session of an older build.
 func (n *Node) formatRefusal(o core.Outcome) error {
 	f := n.cfg.Formats // the log refuses only below the active format
-	return fmt.Errorf("%w: the cluster's active version is %d or later, this build supports %d to %d",
+	return fmt.Errorf("%w: the cluster's active version is %d or later, this node supports %d to %d",
 		refusal("open session", o), max(n.Format(), f.Max+1), f.Min, f.Max)
 }

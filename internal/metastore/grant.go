@@ -135,7 +135,7 @@ func (s *granting) tick() {
 	fx, leading := s.g.Step(core.GrantorTick{}, s.n.cfg.Clock()), s.leading
 	s.mu.Unlock()
 	for _, c := range fx.Expire {
-		s.n.log.Debug("proposing expiry", "command", c)
+		s.n.log.Debug("metastore: proposing expiry", "command", c)
 		s.n.packer.submit(core.AppendCommand(nil, c), 1)
 	}
 	h := s.n.replica.hash.Load()
@@ -144,13 +144,13 @@ func (s *granting) tick() {
 		s.n.packer.submit(core.AppendCommand(nil, core.Noop{HashIndex: h.index, Hash: h.hash}), 1)
 	}
 	if fx.StepDown {
-		s.n.log.Warn("no commit as leader, handing leadership over")
+		s.n.log.Warn("metastore: leader cannot commit, transferring leadership")
 		// Nobody waits for the result: with a hanging disk there is none, ever,
 		// and the watchdog gives up later.
 		s.n.raft.LeadershipTransfer()
 	}
 	if fx.Mute && s.n.stream != nil {
-		s.n.log.Warn("still leading without a commit, cutting the node off")
+		s.n.log.Warn("metastore: leader still cannot commit, isolating the node")
 		s.n.stream.mute(2 * s.n.cfg.ElectionTimeout)
 	}
 	if fx.GiveUp {

@@ -91,7 +91,7 @@ func (b *logBridge) runLog(ctx context.Context) {
 		select {
 		case l := <-b.lines:
 			if n := b.dropped.Swap(0); n > 0 {
-				b.to.Warn("raft log lines dropped", "count", n)
+				b.to.Warn("metastore: raft log lines dropped", "count", n)
 			}
 			b.to.Log(ctx, l.level, l.msg, l.args...)
 		case <-ctx.Done():

@@ -291,7 +291,7 @@ func (n *Node) joining(id, addr string) error {
 	}
 	cur, err := n.server(id)
 	if err == nil && (cur == nil || string(cur.Address) != addr) {
-		err = fmt.Errorf("%w: %s does not join at %s any more", ErrInDoubt, id, addr)
+		err = fmt.Errorf("%w: %s is no longer joining at %s", ErrInDoubt, id, addr)
 	}
 	return err
 }

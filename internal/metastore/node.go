@@ -187,7 +187,7 @@ func (n *Node) adopt(cluster core.ClusterID) error {
 		return nil
 	}
 	if old != (core.ClusterID{}) {
-		return fmt.Errorf("%w: %x, this node is of %x", ErrWrongCluster, cluster, old)
+		return fmt.Errorf("%w: %x, this node belongs to %x", ErrWrongCluster, cluster, old)
 	}
 	if err := n.stores.log.Set(keyCluster, cluster[:]); err != nil {
 		return fmt.Errorf("metastore: identity: %w", err)
@@ -300,7 +300,7 @@ func (n *Node) bootstrap(conf *raft.Config, logs watchedStore, b *Bootstrap) err
 	if own := *n.cluster.Load(); own != (core.ClusterID{}) {
 		// The identity is written first and the log second: same cluster means
 		// a crash in between, or a lost log next to a kept identity.
-		n.log.Warn("bootstrapping with an identity but no log")
+		n.log.Warn("metastore: bootstrapping with an identity but no log")
 	}
 	if err := n.adopt(b.Cluster); err != nil {
 		return err
@@ -326,7 +326,7 @@ func (n *Node) fatal(err error) {
 	if !n.fault.CompareAndSwap(nil, &err) {
 		return
 	}
-	n.log.Error("metastore halted", "node", n.cfg.ID, "err", err)
+	n.log.Error("metastore: halted", "node", n.cfg.ID, "err", err)
 	n.shutStream()
 	n.cancel()
 	if r := n.running.Load(); r != nil {

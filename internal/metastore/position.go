@@ -130,7 +130,7 @@ func (r *reached) raise(p position) bool {
 
 func staleError(who, id string, own, known position) error {
 	return fmt.Errorf("%w: it ends at term %d, index %d, and %s knows the voter %q to have been at term %d, index %d; "+
-		"was it restored from a copy? Remove the voter, and let a new one with an empty directory take its place",
+		"was it restored from a copy? Remove the voter and replace it with a new one that has an empty directory",
 		ErrStaleLog, own.term, own.index, who, id, known.term, known.index)
 }
 
@@ -160,10 +160,10 @@ func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 			case hasLog && own.less(st.position):
 				err = staleError(addr, n.cfg.ID, own, st.position)
 			case !hasLog && len(st.mark) > 0 && !bytes.Equal(st.mark, n.mark()):
-				err = fmt.Errorf("%w: %s knows the voter %q with another data directory; without that one it needs a new name",
+				err = fmt.Errorf("%w: %s knows the voter %q with a different data directory; without that directory the voter needs a new name",
 					ErrBootstrapped, addr, n.cfg.ID)
 			case !hasLog && n.cfg.Bootstrap != nil && n.stranger(ctx, st):
-				err = fmt.Errorf("%w: %s is of a cluster that runs, and %q is not among its voters; without Bootstrap it can join",
+				err = fmt.Errorf("%w: %s belongs to a running cluster that does not have %q as a voter; remove Bootstrap to join it",
 					ErrBootstrapped, addr, n.cfg.ID)
 			}
 			if err != nil {

@@ -179,7 +179,7 @@ func (s *Session) runHolder(ctx context.Context) {
 			wg.Go(func() { s.renew(ctx, r) })
 		}
 		if fx.Fence {
-			s.n.log.Warn("session lost", "session", s.epoch)
+			s.n.log.Warn("metastore: node lease lost", "session", s.epoch)
 		}
 	}
 }
@@ -194,14 +194,14 @@ func (s *Session) renew(ctx context.Context, r core.Renewal) {
 	code, err := s.n.renew(ctx, r)
 	first := again.Stop()
 	if err != nil {
-		s.n.log.Debug("renewal failed", "session", s.epoch, "seq", r.Seq, "err", err)
+		s.n.log.Debug("metastore: lease renewal failed", "session", s.epoch, "seq", r.Seq, "err", err)
 		if first {
 			s.step(core.RenewFailed{Seq: r.Seq})
 		}
 		return
 	}
 	if s.step(core.Renewed{Seq: r.Seq, Code: code}).Fence {
-		s.n.log.Warn("session lost", "session", s.epoch, "answer", code)
+		s.n.log.Warn("metastore: node lease lost", "session", s.epoch, "answer", code)
 	}
 }
 

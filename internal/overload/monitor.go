@@ -143,12 +143,12 @@ func (e *episode) update(limiting bool, latency, now int64, log *slog.Logger) bo
 	switch {
 	case limiting && e.since == 0:
 		e.since = now
-		log.Warn("troupe: the node has more to do than it can, calls from outside wait for their turn", "late", time.Duration(latency))
+		log.Warn("troupe: node overloaded, queueing external calls", "late", time.Duration(latency))
 		fallthrough
 	case limiting:
 		e.last = now
 	case e.since != 0 && now-e.last >= recoveryTime:
-		log.Info("troupe: the node keeps up again, for a minute now", "after", time.Duration(e.last-e.since).Round(time.Millisecond),
+		log.Info("troupe: node no longer overloaded", "after", time.Duration(e.last-e.since).Round(time.Millisecond),
 			"waited", e.queued, "refused", e.rejected, "sentBack", e.shed)
 		*e = episode{}
 	}

@@ -75,7 +75,7 @@ func TestRefusedTypes(t *testing.T) {
 		}{}, "A: step is for floats"},
 		{struct {
 			A float64 `live:"all,step=0"`
-		}{}, "A: step=0 is no positive"},
+		}{}, "A: step=0 is not a positive"},
 		{struct {
 			A int `live:"al"`
 		}{}, `A: unknown option "al"`},
@@ -88,7 +88,7 @@ func TestRefusedTypes(t *testing.T) {
 			A struct {
 				B int `live:"all"`
 			} `live:"owner"`
-		}{}, "A.B: the tag shows more"},
+		}{}, "A.B: the tag has a wider audience"},
 		{struct {
 			a int `live:"all"`
 		}{}, "a: has a live tag, but clients cannot know it"},

@@ -63,7 +63,7 @@ func NewCA(clusterID string, valid time.Duration) (*CA, error) {
 	}
 	ca := &CA{clusterID: clusterID, cert: cert, key: key}
 	if _, _, err := ca.Issue("ca", nil, valid); err != nil {
-		return nil, fmt.Errorf("certs: no certificate can name the cluster %q: %w", clusterID, err)
+		return nil, fmt.Errorf("certs: invalid cluster name %q for a certificate: %w", clusterID, err)
 	}
 	return ca, nil
 }
@@ -80,7 +80,7 @@ func LoadCA(clusterID string, certPEM, keyPEM []byte) (*CA, error) {
 	}
 	key, ok := pair.PrivateKey.(crypto.Signer)
 	if !ok || !cert.IsCA {
-		return nil, errors.New("certs: load CA: not an authority")
+		return nil, errors.New("certs: load CA: not a CA certificate")
 	}
 	return &CA{clusterID: clusterID, cert: cert, key: key}, nil
 }
@@ -130,7 +130,7 @@ func (ca *CA) Issue(nodeID string, roles []string, valid time.Duration) (certPEM
 		return nil, nil, fmt.Errorf("certs: %w", err)
 	}
 	if !slices.Equal(proven.Roles, roles) {
-		return nil, nil, fmt.Errorf("certs: a certificate cannot tell the roles %q", roles)
+		return nil, nil, fmt.Errorf("certs: the roles %q cannot be encoded in a certificate", roles)
 	}
 	return encode(der, key)
 }

@@ -41,7 +41,7 @@ func (f Formats) OrBuild() Formats {
 // check refuses a format that is not in the range.
 func (f Formats) check(what string, format uint32) error {
 	if format < f.Min || format > f.Max {
-		return fmt.Errorf("%w: %s has %d, this build reads %d to %d", ErrFormat, what, format, f.Min, f.Max)
+		return fmt.Errorf("%w: %s has %d, this version reads %d to %d", ErrFormat, what, format, f.Min, f.Max)
 	}
 	return nil
 }

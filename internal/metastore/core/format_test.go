@@ -67,7 +67,7 @@ func TestFormats(t *testing.T) {
 	after := snapshotOf(t, u.new)
 	_, err = older.Restore(bytes.NewReader(after))
 	require.ErrorIs(t, err, ErrFormat)
-	require.ErrorContains(t, err, "the snapshot has 2, this build reads 1 to 1")
+	require.ErrorContains(t, err, "the snapshot has 2, this version reads 1 to 1")
 	_, err = Formats{3, 4}.Restore(bytes.NewReader(after))
 	require.ErrorIs(t, err, ErrFormat, "too old")
 	again, err := newer.Restore(bytes.NewReader(after))
@@ -83,7 +83,7 @@ func TestFormats(t *testing.T) {
 	require.Equal(t, CodeOldFormat, got.Results[0].Code, "an old build cannot join any more")
 	_, err = u.old.Apply(u.index, 1, entry)
 	require.ErrorIs(t, err, ErrFormat)
-	require.ErrorContains(t, err, "the entry has 2, this build reads 1 to 1")
+	require.ErrorContains(t, err, "the entry has 2, this version reads 1 to 1")
 }
 
 func snapshotOf(t *testing.T, s *State) []byte {

@@ -44,7 +44,7 @@ func TestViewsForClients(t *testing.T) {
 		{"I32   int32 ", "I32   int64 ", "view sample: field I32 (number 3) was retyped from int to int64"},
 		{"	Power float32\n", "", "view sample: field Marks moved from number 15.3 to 15.2"},
 		{"	U8 ", "	New string `live:\"all\"`\n	U8 ", "view sample: field U8 moved from number 2 to 3"},
-		{"`live:\"all,step=1/4\"`", "`live:\"all,step=x\"`", "sample.Turn: step=x is no positive number"},
+		{"`live:\"all,step=1/4\"`", "`live:\"all,step=x\"`", "sample.Turn: step=x is not a positive number"},
 		{"map[int32]int64", "map[int32]any", "sample.Bag[]: a any cannot be shown"},
 		{"	Marks []uint16\n", "	Marks []part\n", "contains itself"},
 	} {
@@ -139,7 +139,7 @@ type base struct {
 }
 `)
 	const unknown = "has a live tag, but clients cannot know it"
-	wants = append(wants, "Hidden.base: "+unknown, "Hidden.c: "+unknown, "Hidden.D: "+unknown, "Hidden.E.F: the tag shows more")
+	wants = append(wants, "Hidden.base: "+unknown, "Hidden.c: "+unknown, "Hidden.D: "+unknown, "Hidden.E.F: the tag has a wider audience")
 
 	w := newWorkspace(t, nil)
 	w.write("game/game.go", "package game\n"+good.String())
