@@ -280,9 +280,9 @@ func TestClusterGateCertificate(t *testing.T) {
 		}
 		cluster := ask(requestStatus, nobody, nil)[1:17]
 		for want, cmd := range map[string]core.Command{
-			`"g3" may not host "remote"`:  core.ClaimBatch{IDs: []core.ID{{Kind: "remote", Key: 42}}},
-			`"g3" may not write "log/n0"`: core.KVWrite{Key: "log/n0", Value: []byte{99, 99}},
-			`"g3" does not have the role voter and may not`:   core.KVWrite{Key: "log/g3", Value: []byte{99, 99}},
+			`"g3" may not host "remote"`:                    core.ClaimBatch{IDs: []core.ID{{Kind: "remote", Key: 42}}},
+			`"g3" may not write "log/n0"`:                   core.KVWrite{Key: "log/n0", Value: []byte{99, 99}},
+			`"g3" does not have the role voter and may not`: core.KVWrite{Key: "log/g3", Value: []byte{99, 99}},
 		} {
 			require.Contains(t, string(ask(requestPropose, cluster, core.AppendCommand([]byte{1}, cmd))), want)
 		}
