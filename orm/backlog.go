@@ -13,17 +13,17 @@ import (
 // Unsaved is an actor whose changes wait for the database.
 type Unsaved struct {
 	Owner troupe.Ref
-	// Since is the time of the oldest of these changes.
+	// Since is the time of the oldest unsaved change.
 	Since time.Time
-	// Docs and Bytes are how much waits.
+	// Docs and Bytes are the number and size of the waiting documents.
 	Docs, Bytes int
-	// Err is why the last try came to nothing, nil if there was none.
+	// Err is the error of the last attempt, or nil if no attempt has failed.
 	Err error
 }
 
-// Unsaved returns the actors of this DB whose changes have waited longest, at most n of them, the
-// oldest first. Changes of the last moments, which nobody has looked for yet, are not in it; see
-// Stats.Touched. Any goroutine may call it; it does not ask the database.
+// Unsaved returns up to n actors of this DB whose changes have waited longest, oldest first. Recent
+// changes that have not been detected yet are not included; see Stats.Touched. Any goroutine may
+// call it. It does not query the database.
 func (db *DB) Unsaved(n int) []Unsaved {
 	jobs := db.queue.oldestJobs(max(n, 0))
 	list := make([]Unsaved, 0, len(jobs))

@@ -11,75 +11,74 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Config configures a DB. A zero field has the documented default.
+// Config configures a DB. A zero field selects the documented default.
 type Config struct {
-	// Types are the document types of the program; see Document. Their tables
-	// are created by Open.
+	// Types are the document types of the program; see Document. Open creates their tables.
 	Types []*Type
 
-	// FormerKinds has the former names of kinds: {"hero": "player"} after the kind player
-	// was renamed to hero. The name is part of the documents' keys, which stay as they
-	// are: keep the entry as long as the documents.
+	// FormerKinds maps renamed kinds to their former names: {"hero": "player"} after the kind
+	// player was renamed to hero. The kind name is part of the document keys, which do not change,
+	// so keep the entry as long as the documents exist.
 	FormerKinds map[string]string
-	// FormerNodes is the same for nodes, whose names are in the keys of local actors and
-	// of members of pools.
+	// FormerNodes maps renamed nodes to their former names. The node name is part of the keys of
+	// local actors and pool members.
 	FormerNodes map[string]string
 
-	// FlushEvery bounds how much a crash may cost: a change reaches the
-	// database this long after the turn that made it, if the database keeps up.
-	// Defaults to 1 s.
+	// FlushEvery limits how much a crash can lose: a change reaches the database at most this long
+	// after the turn that made it, if the database keeps up. Defaults to 1 s.
 	FlushEvery time.Duration
 
-	// FenceDelay is how long the fence of a load waits for others, to be written
-	// together, where the store can do that (FenceLater). A Save that needs it
-	// waits no longer. Defaults to 2 ms.
+	// FenceDelay is how long the fence of a load waits to be written in a batch with other fences,
+	// if the store implements FenceLater. A Save that needs the fence ends the wait. Defaults to 2
+	// ms.
 	FenceDelay time.Duration
-	// FenceFirst makes Load wait until its fence is in the database, even where
-	// it need not: it then costs a write.
+	// FenceFirst makes Load wait until its fence is in the database, even if the store implements
+	// FenceLater. Every load then costs a write.
 	FenceFirst bool
 
-	// MaxDocBytes bounds an encoded document. A larger one is refused and stays
+	// MaxDocBytes limits the size of an encoded document. A larger document is refused and stays
 	// dirty. Defaults to 1 MiB.
 	MaxDocBytes int
 
-	// MaxBatchDocs and MaxBatchBytes bound one transaction. A single owner's
-	// group is never split. Default to 500 documents and 4 MiB.
+	// MaxBatchDocs and MaxBatchBytes limit the size of one transaction. The group of one owner is
+	// never split. They default to 500 documents and 4 MiB.
 	MaxBatchDocs  int
 	MaxBatchBytes int
 
-	// MaxPendingBytes bounds encoded documents that wait for the database.
-	// Beyond it changes stay in their actors, found later. Actors that look for
-	// changes at the same moment may pass it together. Defaults to 64 MiB.
+	// MaxPendingBytes limits the total size of encoded documents that wait for the database. Above
+	// the limit, changes stay in their actors and are picked up later. Actors that are checked for
+	// changes at the same moment can exceed the limit together. Defaults to 64 MiB.
 	MaxPendingBytes int
 
-	// MaxUnsavedAge is the age of the oldest unsaved change beyond which Load
-	// fails with ErrBacklog. It cannot be less than FlushEvery, which is the age of
-	// changes when all is well. Defaults to 30 s more than that; -1 means never.
+	// MaxUnsavedAge is the age of the oldest unsaved change above which Load fails with ErrBacklog.
+	// It must not be less than FlushEvery, the age that changes reach in normal operation. Defaults
+	// to FlushEvery plus 30 s; -1 disables the limit.
 	MaxUnsavedAge time.Duration
 
-	// SaveTimeout bounds one transaction. After it the outcome is unknown and
-	// the same transaction is tried again. Defaults to 15 s.
+	// SaveTimeout is the timeout of one transaction. After a timeout the outcome is unknown, and
+	// the same transaction is retried. Defaults to 15 s.
 	SaveTimeout time.Duration
 
-	// RetryMin and RetryMax bound the pause before a failed transaction is
-	// tried again; it doubles in between. Default to 50 ms and 5 s.
+	// RetryMin and RetryMax are the first and the longest delay before a failed transaction is
+	// retried. The delay doubles after each failure. They default to 50 ms and 5 s.
 	RetryMin, RetryMax time.Duration
 
-	// Writers is how many transactions run at a time. Defaults to what the
-	// store can use.
+	// Writers is the number of concurrent transactions. Defaults to the store's
+	// Capabilities.Writers.
 	Writers int
 
-	// OnTrouble, if set, is told of an actor whose documents cannot be saved, and why:
-	// ErrTooLarge, ErrValue, ErrRefused, ErrSchema, or another error that comes again
-	// for these documents alone. Nothing of that actor is saved until that is mended.
-	// It is called when that begins, and then every minute while it lasts; also when
-	// a document has outgrown three quarters of MaxDocBytes (ErrAlmostTooLarge). It
-	// must not block, and may be called on any goroutine and the actor's turn: send
-	// the actor a message, do not call it.
+	// OnTrouble, if set, is called for an actor whose documents cannot be saved. err is
+	// ErrTooLarge, ErrValue, ErrRefused, ErrSchema, or another error that recurs for these
+	// documents only. No document of that actor is saved until the cause is fixed. OnTrouble is
+	// called when the problem begins and then once a minute. It is also called with
+	// ErrAlmostTooLarge when a document exceeds 3/4 of MaxDocBytes.
+	//
+	// OnTrouble must not block. It may run on any goroutine, including the actor's turn, so it may
+	// send the actor a message but must not call it.
 	OnTrouble func(actor troupe.Ref, err error)
 
-	// Logger receives what went wrong, such as documents that cannot be saved. Defaults
-	// to slog.Default() as it is when Open runs.
+	// Logger receives warnings and errors, such as documents that cannot be saved. Defaults to the
+	// value of slog.Default() when Open runs.
 	Logger *slog.Logger
 
 	// Metrics receives measurements. Defaults to none.

@@ -8,24 +8,26 @@ import (
 	"reflect"
 )
 
-// CountStore is a Store that counts rows without reading their data. Count finds them one
-// page after the other in a store that is none.
+// CountStore is a Store that counts rows without reading their data. With any other store, Count
+// reads the rows page by page.
 type CountStore interface {
 	Store
-	// Count returns how many rows with data match all conditions, by an index if there is one.
+	// Count returns the number of rows with data that match all conditions. It uses an index if
+	// possible.
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
 }
 
 // countPage is how many documents Count reads at once where it has to.
 const countPage = 1000
 
-// Count returns how many documents match all conditions. The place of a player in a ranking
-// is one more than the number of those with a higher score:
+// Count returns the number of documents that match all conditions. For example, a player's rank is
+// one more than the number of players with a higher score:
 //
 //	better, err := orm.Count[PlayerData](ctx, db, orm.Where("Score", orm.Gt, mine))
 //
-// Only Where counts: order, Limit and After are for pages. Like Find, Count sees what is in the
-// database, may be called from anywhere, and blocks. It takes the longer the more there are.
+// Count uses only the Where options, and ignores order, Limit and After. Like Find, it sees only
+// saved state, may be called from any goroutine, and blocks. Its duration grows with the number of
+// matches.
 func Count[T any](ctx context.Context, db *DB, options ...FindOption) (int64, error) {
 	typ, err := db.typeOf(reflect.TypeFor[T]())
 	if err != nil {

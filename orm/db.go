@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// DB binds document types to a store and writes changes in the background. One
-// DB serves all actors of a node; it is safe for concurrent use. A document
-// must not be loaded through two DBs by owners with the same fence.
+// DB binds document types to a store and writes changes in the background. One DB serves all actors
+// of a node. It is safe for concurrent use. Owners with the same fence must not load a document
+// through two DBs.
 //
-// It runs one flusher goroutine, Config.Writers committer goroutines, one for what the
-// database does not take although it takes the rest and, if the store is FenceLater,
-// one for fences, from Open to Close. Now and then another one looks for renamed kinds.
+// From Open to Close, a DB runs one flusher goroutine, Config.Writers committer goroutines, one
+// goroutine that retries isolated failing groups and, if the store implements FenceLater, one that
+// writes fences. Another goroutine occasionally checks for renamed kinds.
 type DB struct {
 	store  Store
 	cfg    Config
@@ -54,9 +54,8 @@ type DB struct {
 	close bool
 }
 
-// Open creates the tables of cfg.Types in store and starts writing. The DB owns
-// store from then on; if Open fails, it is still the caller's. It blocks on the
-// database.
+// Open creates the tables of cfg.Types in store and starts the background writers. On success the
+// DB owns store; on failure the caller still owns it. Open blocks on the database.
 func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	can := store.Capabilities()
 	cfg, err := cfg.withDefaults(can)
@@ -114,12 +113,13 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 	return tables, nil
 }
 
-// Reindex fills the columns of all indexed fields anew, from the documents. Open
-// does that for a field that is new. Call Reindex once, when the last node of the
-// release before has stopped, if nodes were replaced one by one and a field has
-// been indexed since, or if an upgrade changes the value of one that was indexed
-// before: until then, Find goes by the old columns of documents that nobody has
-// saved. It reads every document and blocks; actors go on meanwhile.
+// Reindex recomputes the columns of all indexed fields from the documents. Open does this only for
+// a newly indexed field.
+//
+// Call Reindex once, after the last node of the previous release has stopped, if a rolling upgrade
+// has added an index or if an upgrade function changes the value of an indexed field. Until then,
+// Find uses stale column values for documents that have not been saved since. Reindex reads every
+// document and blocks. Actors continue to run.
 func (db *DB) Reindex(ctx context.Context) error {
 	if db.isClosed() {
 		return ErrClosed
@@ -142,13 +142,13 @@ func (db *DB) isClosed() bool {
 	return db.close
 }
 
-// Close writes what is on its way and closes the store. Stop the node first:
-// actors save their documents when they are deactivated, and changes that no
-// flush has picked up are not written by Close. If ctx ends first, waiting
-// writes are abandoned and Close says how many. It also says how many actors ended,
-// since Open, with changes that could not be saved. Fences of loads (FenceLater) are
-// tried once more and then given up, without an error: an owner whose fence is
-// not in the database has saved nothing.
+// Close finishes pending writes and closes the store. Stop the node first: actors save their
+// documents on deactivation, and Close does not write changes that no flush has picked up.
+//
+// If ctx ends first, Close abandons the pending writes and reports their number in its error. The
+// error also reports how many actors have ended with unsaved changes since Open. Pending fences
+// (FenceLater) get one more attempt and are then dropped without an error, because an owner whose
+// fence is not in the database has saved nothing.
 func (db *DB) Close(ctx context.Context) error {
 	db.mu.Lock()
 	if db.close {
@@ -193,7 +193,7 @@ func await(ctx context.Context, done <-chan struct{}) {
 // typeOf returns the registered type of a Go type.
 func (db *DB) typeOf(t reflect.Type) (*Type, error) {
 	if db == nil {
-		return nil, fmt.Errorf("%w: the *orm.DB is nil: look at the error of orm.Open", ErrConfig)
+		return nil, fmt.Errorf("%w: the *orm.DB is nil: check the error of orm.Open", ErrConfig)
 	}
 	if typ := db.types[t]; typ != nil {
 		return typ, nil
@@ -281,9 +281,9 @@ func (db *DB) watchBacklog(now time.Time) {
 	behind := age > db.cfg.MaxUnsavedAge
 	if db.behind.Swap(behind) != behind {
 		if behind {
-			db.log.Error("orm: database is behind, loading is refused", "oldest_unsaved", age)
+			db.log.Error("orm: database is behind, refusing loads", "oldest_unsaved", age)
 		} else {
-			db.log.Info("orm: database has caught up, loading is allowed")
+			db.log.Info("orm: database has caught up, accepting loads")
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (d *decoder) decodeDocument(p *shadow.Plan, ptr unsafe.Pointer) *valueError
 		return bad
 	}
 	if d.peek() != 0 || d.pos < len(d.data) {
-		return d.fail("data behind the document")
+		return d.fail("data after the end of the document")
 	}
 	return nil
 }

@@ -8,16 +8,15 @@ import (
 	"unsafe"
 )
 
-// Decode returns a stored document as Doc.Load would: data is what a database
-// holds, version the one of the type that wrote it. An older one goes through the
-// upgrades, which is what it is for: tests of upgrades with documents that were
-// recorded when they were new. The result may share memory with data. It does not
-// block.
+// Decode decodes a stored document as Doc.Load would. data is the stored JSON, and version is the
+// version of the type that wrote it. An older document passes through the upgrades, so use Decode
+// to test upgrades with documents recorded from earlier releases. The result may share memory with
+// data. Decode does not block.
 //
-// Unlike Load, it refuses a member that T has no field for, so that such a test
-// finds a field that was renamed or removed without an upgrade.
+// Unlike Load, Decode refuses a member that T has no field for, so such a test detects a field that
+// was renamed or removed without an upgrade.
 //
-// Errors: ErrNewer, ErrUpgrade, ErrData, and what Open would report about typ.
+// It fails with ErrNewer, ErrUpgrade, ErrData, or the error that Open would report for typ.
 func Decode[T any](typ *Type, version int, data []byte) (T, error) {
 	var doc, none T
 	if typ.err != nil {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// Package orm keeps actors' state in a database: plain Go structs that are
-// loaded on activation, found dirty by comparing memory, saved in groups, and
-// never overwritten by a stale owner.
+// Package orm provides persistence for actors. The persistent state of an actor is a plain Go
+// struct, called a document. The package loads a document on activation, detects changes by
+// comparing it with a copy, saves changes in batches, and rejects writes from a stale activation
+// (fencing). docs/documents.md is the guide.
 //
 //	type Player struct {
 //		troupe.Actor
@@ -12,39 +13,44 @@
 //	func (p *Player) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
 //
 //	func (p *Player) Buy(ctx context.Context, price int64) error {
-//		p.doc.Data.Gold -= price // plain assignment: found dirty and saved within FlushEvery
-//		return p.doc.Save(ctx)   // or durable before the reply
+//		p.doc.Data.Gold -= price // detected and saved within FlushEvery
+//		return p.doc.Save(ctx)   // optional: durable before the reply
 //	}
+//
+// # Terms
+//
+//   - The owner of a document is the activation that loaded it last.
+//   - A fence is the generation and epoch of an activation. A Token is a fence plus a sequence
+//     number. Every row stores a token.
+//   - The shadow is the copy of a document that is used to detect changes.
+//   - A group is the set of documents of one owner that are written together.
 //
 // # How a change reaches the database
 //
-//	turn ends ──> unit is listed ──> (FlushEvery/2 later, on the actor's turn)
+//	turn ends ──> owner is listed ──> (FlushEvery/2 later, on the actor's turn)
 //	              compare with shadow ──> encode ──> group ──> committer
 //	              many groups, one transaction ──> store ──> clean
 //
 // # Invariants
 //
-// The numbers are used in code and tests.
+// Code and tests refer to these numbers.
 //
-//   - O1: loading a document installs the owner's fence in the same step that
-//     reads it, or in a second one that succeeds only if the row is still what
-//     was read: soon, or before the first write if nobody else can be writing.
-//     From then on no older owner can write it, and nothing that came before it
-//     is overwritten: the owner writes nothing until its fence is in.
-//   - O2: a write carries the token (generation, epoch, seq) and is applied only
-//     over a smaller token of the same generation, epoch and load. Tokens of a
-//     row only grow. Every load opens a new range of seq, which its process has
-//     never used for that row, so two loads under one fence never share a
-//     token, even if the database has forgotten the first.
-//   - O3: a write whose outcome is unknown is sent again with the same token and
-//     the same bytes; a row that already carries the token counts as saved.
-//   - O4: a document is clean only when the store confirmed exactly the state in
-//     memory. Anything else, including doubt, is dirty.
-//   - O5: at most one write per owner is on its way. Its documents go together,
-//     in one group, which is atomic when the store can do it.
-//   - O6: a deleted document leaves its token behind, so that a stale owner
-//     cannot bring it back.
-//   - O7: what a document cannot carry unchanged is refused with the path of the
-//     field; it is never altered silently. Members that the type has no field for
-//     are written back.
+//   - O1: A load installs the owner's fence in the row, either in the step that reads the row or in
+//     a second step that succeeds only if the row is unchanged. The second step follows shortly, or
+//     comes before the first write if no other owner can be writing. After that, no older owner can
+//     write the row. Earlier writes are never overwritten unseen, because the owner writes nothing
+//     until its fence is installed.
+//   - O2: A write carries a token (generation, epoch, seq). It is applied only over a smaller token
+//     of the same generation, epoch and load. The token of a row only increases. Every load opens a
+//     range of seq that its process has never used for that row, so two loads under one fence never
+//     share a token, even if a database crash has lost the first load.
+//   - O3: A write whose outcome is unknown is sent again with the same token and the same bytes. A
+//     row that already carries the token counts as saved.
+//   - O4: A document is clean only if the store has confirmed exactly the state in memory.
+//     Otherwise, including after an unknown outcome, it is dirty.
+//   - O5: Each owner has at most one write in flight. Its documents are written in one group, which
+//     is atomic if the store supports that.
+//   - O6: A deleted document keeps its token, so a stale owner cannot restore it.
+//   - O7: A value that cannot be stored unchanged is refused with the path of its field. It is
+//     never altered silently. Stored members that the type has no field for are written back.
 package orm

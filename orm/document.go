@@ -14,25 +14,23 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// Doc is a document of type T, kept in an actor as a field:
+// Doc is the persistent state of an actor: a document of type T, held as a field.
 //
 //	type Player struct {
 //		troupe.Actor
 //		doc orm.Doc[PlayerData]
 //	}
 //
-// After Load, reading and assigning Data is all there is to do: changes are
-// found by comparison after the actor has run, and written within
-// Config.FlushEvery, on deactivation at the latest. All documents of one actor
-// are written together, so that what changed in one turn is never half there
-// (if the store is atomic).
+// After Load, read and assign Data directly. Changes are detected by comparison after the actor has
+// run, and are written within Config.FlushEvery, or on deactivation at the latest. All documents of
+// one actor are written together, so the changes of one turn are never saved in part if the store
+// is atomic.
 //
-// A Doc belongs to its owner: its methods and Data are for the owner's turn
-// only. It must not be copied or moved once loaded. The zero value is ready
-// for Load.
+// Use the methods and Data of a Doc only in its owner's turn. A loaded Doc must not be copied or
+// moved. The zero value is ready for Load.
 type Doc[T any] struct {
-	// Data is the document. Until Load, and when there is none in the database,
-	// it has its zero value.
+	// Data is the document. It has its zero value before Load, and if the database has no such
+	// document.
 	Data T
 
 	_    noCopy
@@ -51,16 +49,15 @@ func (*noCopy) Unlock() {}
 // actors that keep documents in a second database.
 func (d *Doc[T]) Use(db *DB) { d.db = db }
 
-// Load reads the document of owner into Data and fences every older owner that may
-// still be writing, at once or moments later (FenceLater). It blocks on the
-// database; call it in OnActivate. The second document of an owner waits for the
-// fence of the first, so that the two are of one time. A document that does not
-// exist leaves Data zero and is created by the first change. Stored members that T
-// has no field for are preserved; see "Adding a field" in docs/documents.md.
+// Load reads the document of owner into Data and fences all older owners, either immediately or
+// shortly afterward (FenceLater). It blocks on the database; call it in OnActivate. The load of an
+// owner's second document waits for the fence of the first, so that both are consistent with each
+// other. If the document does not exist, Data stays zero and the first change creates it. Stored
+// members that T has no field for are preserved; see "Adding a field" in docs/documents.md.
 //
-// Errors: ErrFenced when a newer owner has loaded it, ErrBacklog while the
-// database is behind, ErrNewer, ErrUpgrade or ErrData when the stored document
-// does not fit T, and the database's own.
+// Load fails with ErrFenced if a newer owner has loaded the document, with ErrBacklog while the
+// database is behind, with ErrNewer, ErrUpgrade or ErrData if the stored document does not match T,
+// or with an error of the database.
 func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
 	db, err := d.database(owner)
 	if err != nil {
@@ -80,10 +77,10 @@ func (d *Doc[T]) Load(ctx context.Context, owner Owner) error {
 	return nil
 }
 
-// LoadKey is Load with a key of its own, for owners that have several documents
-// of one type. Keys of different owners must differ: the last to load a key is
-// its owner. One owner has a document once: as long as one Doc holds it, loading it
-// into another fails with ErrLoaded. Keep that Doc, or Release it.
+// LoadKey is Load with an explicit key, for owners that have several documents of one type.
+// Different owners must use different keys, because the last actor to load a key becomes its owner.
+// While one Doc of an owner holds a document, loading it into another Doc fails with ErrLoaded.
+// Keep the first Doc, or Release it.
 func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err := checkKey(key); err != nil {
 		return err
@@ -162,7 +159,7 @@ func (u *unit) awaitLast(ctx context.Context) error {
 		select {
 		case <-j.done:
 		case <-ctx.Done():
-			return fmt.Errorf("wait for the last write of the activation before: %w", ctx.Err())
+			return fmt.Errorf("wait for the last write of the previous activation: %w", ctx.Err())
 		}
 		if next := u.pending.Load(); next == j || next == nil {
 			return nil
@@ -247,14 +244,13 @@ func fenceOf(owner Owner) (Fence, error) {
 	return fence, nil
 }
 
-// Save makes the current state of all documents of this actor durable: when it
-// returns nil, they survive any crash (in one transaction if the store has
-// AtomicGroups). It writes only what changed and blocks on the database.
+// Save makes the current state of all documents of this actor durable: if it returns nil, they
+// survive any crash. They are written in one transaction if the store has AtomicGroups. Save writes
+// only changed documents and blocks on the database.
 //
-// When it fails, the documents stay dirty. ErrUnsaved means that ctx ended
-// first and the write goes on; ErrTooLarge and ErrValue that a document cannot
-// be saved as it is, and then none was; ErrFenced that a newer owner exists and
-// this actor is being stopped.
+// If Save fails, the documents stay dirty. ErrUnsaved means that ctx ended first; the write
+// continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
+// was saved. ErrFenced means that a newer owner exists and that this actor is being stopped.
 func (d *Doc[T]) Save(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
@@ -262,13 +258,12 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 	return d.unit.save(ctx)
 }
 
-// Delete removes the document and makes that durable, together with the other
-// changes of this actor, like Save. Data becomes zero; filling it afterwards
-// creates the document again.
+// Delete removes the document. Like Save, it makes the removal durable together with the other
+// changes of this actor. Data becomes zero, and changing it afterward creates the document again.
 //
-// Delete drops the reminders that the actor has sent to itself. The row of a document with an Outbox
-// stays, otherwise empty, until its messages to others are sent, and for a minute after it has received
-// a durable message, so that a redelivery is recognized.
+// Delete drops the reminders that the actor has sent to itself. The row of a document with an
+// Outbox stays, otherwise empty, until its messages to others are sent, and for a minute after it
+// has received a durable message, so that a redelivery is recognized.
 func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
@@ -282,11 +277,11 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	return d.unit.save(ctx)
 }
 
-// Release saves all documents of this actor, like Save, and lets go of this one: Data
-// becomes zero, the memory is free, and the document may be loaded again, by this actor
-// or by one that was activated later: in a cluster, the load of an actor that was
-// activated before the last owner fails with ErrFenced. Without Release, a document
-// stays loaded as long as its actor. When Release fails, nothing is released.
+// Release saves all documents of this actor, like Save, and then unloads this document. Data
+// becomes zero and its memory is freed. This actor, or one that was activated later, may load the
+// document again. In a cluster, a load by an actor that was activated before the last owner fails
+// with ErrFenced. Without Release, a document stays loaded as long as its actor is active. If
+// Release fails, the document stays loaded.
 func (d *Doc[T]) Release(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
@@ -323,16 +318,16 @@ func (u *unit) letGo(b *binding) {
 	u.docs = slices.DeleteFunc(u.docs, func(other *binding) bool { return other == b })
 }
 
-// Watch is how gate/live shows the document to clients: w compares with the same shadow.
-// A document has one watcher.
+// Watch is used by package gate/live to synchronize the document to clients: w shares the
+// document's shadow for change detection. A document has at most one watcher.
 func (d *Doc[T]) Watch(w shadow.Watcher) (shadow.Subject, error) {
 	switch {
 	case d.doc == nil:
 		return shadow.Subject{}, ErrNotLoaded
 	case d.doc.watcher != nil:
-		return shadow.Subject{}, fmt.Errorf("%w: %s is shown by another view already", ErrConfig, d.doc.typ.name)
+		return shadow.Subject{}, fmt.Errorf("%w: %s is already used by another view", ErrConfig, d.doc.typ.name)
 	case d.doc.typ.compare != comparer(d.doc.typ.plan):
-		return shadow.Subject{}, fmt.Errorf("%w: %s has a comparer of its own, and cannot be shown", ErrConfig, d.doc.typ.name)
+		return shadow.Subject{}, fmt.Errorf("%w: %s has a custom comparer, so a view cannot use it", ErrConfig, d.doc.typ.name)
 	}
 	b := d.doc
 	b.watcher = w
@@ -342,8 +337,8 @@ func (d *Doc[T]) Watch(w shadow.Watcher) (shadow.Subject, error) {
 	}, nil
 }
 
-// MarkDirty makes the next save write the document even if nothing changed. It
-// is how a document whose fields are all zero is created.
+// MarkDirty makes the next save write the document even if nothing has changed. Use it to create a
+// document whose fields are all zero.
 func (d *Doc[T]) MarkDirty() {
 	if d.doc != nil {
 		d.doc.stale, d.doc.remove = true, false
@@ -372,8 +367,8 @@ func (j *job) has(b *binding) bool {
 	return false
 }
 
-// Exists reports whether there is a document: it was loaded, or written since,
-// and not deleted.
+// Exists reports whether the document exists: Load found it or it has been written since, and it
+// has not been deleted.
 func (d *Doc[T]) Exists() bool { return d.doc != nil && d.doc.exists }
 
 // Token returns the fencing token of the last load or write.

@@ -142,7 +142,7 @@ func (e *encoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 
 func (e *encoder) enter() *valueError {
 	if e.depth++; e.depth > maxDepth {
-		return refuse("nested more than %d deep: a cycle, or a chain of pointers that a slice would do for", maxDepth)
+		return refuse("nested more than %d deep: remove the pointer cycle, or replace the pointer chain with a slice", maxDepth)
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func TestDatabaseOfAnotherCluster(t *testing.T) {
 		{"another generation", orm.Fence{Generation: 1, Epoch: 9000}, []string{
 			"generation 3, epoch 5120", "generation 1, epoch 9000", "another cluster", "recovery",
 		}},
-		{"a single node", orm.Fence{}, []string{"by itself", "written by a cluster"}},
+		{"a single node", orm.Fence{}, []string{"standalone node", "written by a cluster"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			store := ormtest.NewMemory()

@@ -12,34 +12,33 @@ import (
 	"time"
 )
 
-// FenceLater is a Store whose loads need not wait for their fence. DB reads a
-// row and installs the fence behind the load's back, many in one transaction,
-// but only if the row is still what was read: a write that came in between wins,
-// and the owner that has read before it ends (O1). No group is sent before the
-// fences of its owner's documents are in. An owner that knows that nobody else can
-// be writing (troupe.Actor.Undisturbed) installs them with its first group, or never.
+// FenceLater is a Store whose loads do not have to wait for their fence. DB reads the row, and
+// installs the fence asynchronously, in a batch with other fences. The fence is installed only if
+// the row is unchanged: a write that arrived in between wins, and the owner that read the older
+// state ends (O1). No group is sent before the fences of its owner's documents are installed.
+//
+// If no other owner can be writing (troupe.Actor.Undisturbed), the fences are installed with the
+// owner's first group, or never if it writes nothing.
 type FenceLater interface {
 	Store
 
-	// Read returns the row as it is. A row that does not exist, has a zero Token
-	// and no data.
+	// Read returns the row without changing it. A missing row has a zero Token and no data.
 	Read(ctx context.Context, table *Table, key string) (Row, error)
 
-	// Install sets the token of every row that carries Was, all in one
-	// transaction, and returns one outcome each: Saved if the row carries Token
-	// now, from this call or an earlier one, otherwise Fenced. No two name the
-	// same row. When it returns an error, nothing is known about any of them.
+	// Install sets the token of every row that still carries Was, in one transaction. It returns
+	// one outcome per fence: Saved if the row now carries Token, from this call or an earlier one,
+	// and otherwise Fenced. No two fences name the same row. If Install returns an error, all
+	// outcomes are unknown.
 	//
-	// What LoadFence says about crashes of the database holds here, too: a fence
-	// of generation 0 is durable when Install returns.
+	// As with Store.LoadFence, a fence of generation 0 must be durable when Install returns.
 	Install(ctx context.Context, fences []Install) ([]Outcome, error)
 }
 
-// Install is a fence on its way to a row that exists.
+// Install is a pending fence for an existing row.
 type Install struct {
 	Table *Table
 	Key   string
-	// Was is the token that was read, Token the one of the load.
+	// Was is the token that was read. Token is the token of the load.
 	Was, Token Token
 }
 
@@ -215,7 +214,7 @@ func (f *fencer) awaitRow(ctx context.Context, table *Table, key string) error {
 		return nil
 	}
 	if err := f.await(ctx, in); err != nil && !in.isDone() {
-		return fmt.Errorf("wait for the fence of the activation before: %w", err)
+		return fmt.Errorf("wait for the fence of the previous activation: %w", err)
 	}
 	return nil
 }
@@ -323,7 +322,7 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 			return
 		}
 		db.stats.add(CountRetries, 1)
-		db.log.Error("orm: the fences of loads are not in the database, trying again", "loads", len(batch), "pause", pause, "err", err)
+		db.log.Error("orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
 		if !sleepUntil(db.quit, pause/2+rand.N(pause/2+1)) {
 			for _, in := range batch {
 				db.fences.finish(in, errors.Join(ErrClosed, err))

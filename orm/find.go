@@ -34,9 +34,9 @@ func (r *findRequest) column(path string) (*indexField, Column, error) {
 	return nil, Column{}, fmt.Errorf("%w: %s has no indexed field %q, only %q: tag it `orm:\"index\"`", ErrQuery, r.typ.name, path, have)
 }
 
-// Where keeps documents whose indexed field compares like that with value. path
-// is the field's name, "Stats.Level" for a nested one. value must fit the
-// field's type. Several conditions must all hold.
+// Where selects documents whose indexed field satisfies the comparison with value. path is the
+// field's name, or "Stats.Level" for a nested field. value must match the field's type. If there
+// are several conditions, all must hold.
 func Where(path string, op Op, value any) FindOption {
 	return func(r *findRequest) error {
 		x, col, err := r.column(path)
@@ -72,7 +72,7 @@ func Descending() FindOption {
 	}
 }
 
-// Limit bounds the page. Defaults to 100.
+// Limit sets the maximum number of documents in a page. Defaults to 100.
 func Limit(n int) FindOption {
 	return func(r *findRequest) error {
 		if n < 1 {
@@ -83,8 +83,8 @@ func Limit(n int) FindOption {
 	}
 }
 
-// After continues behind Page.Next of an earlier Find with the same conditions
-// and order. Nil starts at the beginning.
+// After requests the next page. Pass it Page.Next of an earlier Find with the same conditions and
+// order. Nil starts at the beginning.
 func After(p *Position) FindOption {
 	return func(r *findRequest) error {
 		r.q.After = p
@@ -102,18 +102,18 @@ type Found[T any] struct {
 // Page is the result of a Find.
 type Page[T any] struct {
 	Items []Found[T]
-	// Next continues behind this page; nil when there is nothing more.
+	// Next is the position of the next page, for After. It is nil after the last page.
 	Next *Position
 }
 
-// Find returns documents by their indexed fields, for tools, rankings and
-// stubs. It reads the database only: changes that are not flushed yet are not
-// seen, and nothing is fenced. It may be called from anywhere and blocks.
+// Find queries documents by their indexed fields, for tools, leaderboards and stubs. It reads only
+// the database, so it does not see unsaved changes, and it fences no owner. Any goroutine may call
+// it. It blocks.
 //
-// A document that cannot be read, most of all one of a newer release (ErrNewer)
-// while nodes are replaced one by one, is left out: the page has the others, and
-// the error says how many are missing and why the first one is. Paging can go on
-// behind Next in spite of it, even if a page has none that can be read.
+// Find omits documents that it cannot decode, typically those of a newer release (ErrNewer) during
+// a rolling upgrade. It returns the other documents together with an error that gives the number of
+// omitted documents and the cause for the first one. Paging can continue with Next despite that
+// error, even if the page is empty.
 func Find[T any](ctx context.Context, db *DB, options ...FindOption) (Page[T], error) {
 	var page Page[T]
 	typ, err := db.typeOf(reflect.TypeFor[T]())
@@ -171,7 +171,7 @@ func (r *findRequest) checkAfter() error {
 		ok = col.Kind == ColumnText
 	}
 	if !ok {
-		return fmt.Errorf("%w: After comes from a Find with another order: it has %T, this one is ordered by %s", ErrQuery, r.q.After.Value, col.Path)
+		return fmt.Errorf("%w: After comes from a Find with a different order: its value is a %T, but this Find is ordered by %s", ErrQuery, r.q.After.Value, col.Path)
 	}
 	return nil
 }

@@ -130,7 +130,7 @@ func (x *indexField) value(ptr unsafe.Pointer) (v any, problem string) {
 	case shadow.FormFloat:
 		f, _ := x.plan.Float(ptr)
 		if math.IsNaN(f) {
-			return -math.MaxFloat64, "NaN is not equal to anything"
+			return -math.MaxFloat64, "NaN cannot be compared"
 		}
 		return min(max(f+0, -math.MaxFloat64), math.MaxFloat64), ""
 	}
@@ -166,7 +166,7 @@ func indexText(s string) (text any, problem string) {
 	for !utf8.RuneStart(s[end]) {
 		end--
 	}
-	return s[:end] + dots, fmt.Sprintf("an indexed string has at most %d bytes, this one %d", MaxIndexTextBytes, len(s))
+	return s[:end] + dots, fmt.Sprintf("an indexed string can have at most %d bytes, got %d", MaxIndexTextBytes, len(s))
 }
 
 // queryValue converts a value of a query to the kind of the column.

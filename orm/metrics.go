@@ -2,23 +2,23 @@
 
 package orm
 
-// Counter names a count that only grows.
+// Counter identifies a monotonic counter.
 type Counter uint8
 
 // The counters of a DB.
 const (
-	// CountFlushes: transactions that the database confirmed.
+	// CountFlushes counts transactions that the database confirmed.
 	CountFlushes Counter = iota
-	// CountDocuments and CountBytes: what they wrote.
+	// CountDocuments and CountBytes count the documents and bytes of those transactions.
 	CountDocuments
 	CountBytes
-	// CountRetries: transactions that failed and were tried again.
+	// CountRetries counts transactions that failed and were retried.
 	CountRetries
-	// CountFenced: groups refused because of a newer owner.
+	// CountFenced counts groups that were refused because of a newer owner.
 	CountFenced
-	// CountRefused: groups that cannot be saved as they are.
+	// CountRefused counts groups that cannot be saved in their current state.
 	CountRefused
-	// CountLoads: documents loaded.
+	// CountLoads counts loaded documents.
 	CountLoads
 	numCounters
 )
@@ -42,12 +42,12 @@ type Sample uint8
 
 // The samples of a DB, each in seconds.
 const (
-	// SampleFlushSeconds: how long a confirmed transaction took.
+	// SampleFlushSeconds is the duration of a confirmed transaction.
 	SampleFlushSeconds Sample = iota
-	// SampleQueueSeconds: how old the oldest change of a confirmed group was
-	// when it was confirmed; one value per group.
+	// SampleQueueSeconds is the age of a group's oldest change when the group was confirmed. There
+	// is one value per group.
 	SampleQueueSeconds
-	// SampleLoadSeconds: how long the database took to load a document.
+	// SampleLoadSeconds is the time that the database took to load a document.
 	SampleLoadSeconds
 	numSamples
 )
@@ -66,11 +66,10 @@ func Samples() []Sample {
 	return all
 }
 
-// Metrics receives measurements. Methods are called from any goroutine, once
-// per transaction, group or load: they must be quick and must not block. What
-// goes up and down, above all the age of the oldest unsaved change, is in
-// DB.Stats. observe/prom adapts both to Prometheus. Embed NoMetrics to stay
-// compatible with later additions.
+// Metrics receives measurements. Its methods are called from any goroutine, once per transaction,
+// group or load. They must be fast and must not block. Gauges, such as the age of the oldest
+// unsaved change, are in DB.Stats. Package observe/prom exports both to Prometheus. Embed NoMetrics
+// to stay compatible with methods that are added later.
 type Metrics interface {
 	// Add adds n to a counter.
 	Add(c Counter, n int64)

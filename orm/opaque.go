@@ -18,8 +18,8 @@ func compileType(name string, t reflect.Type) (*shadow.Plan, error) {
 	home := t.PkgPath()
 	if path, at := opaque(home, t, "", make(map[reflect.Type]bool)); at != nil {
 		return nil, &FieldError{Type: name, Path: strings.TrimPrefix(path, "."), Err: ErrType, Problem: fmt.Sprintf(
-			"a %v keeps its value to itself: store that as text or as a whole number, in a field of such a type, "+
-				"or tag the field `orm:\"-\"` if it is no data", at)}
+			"a %v has no exported value: store it in a string or integer field, "+
+				"or tag the field `orm:\"-\"` if it does not need to be stored", at)}
 	}
 	return compilePlan(name, t)
 }

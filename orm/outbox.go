@@ -14,36 +14,38 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Outbox is all that a document needs so that its actor can send and take in durable
-// messages: a field of this type, in the struct itself or one that is part of it. An actor has
-// one, in a document that it has loaded by Load. Its fields are the library's.
+// Outbox is a transactional outbox. To let an actor send and receive durable messages, add a field
+// of this type to its document, directly or in a nested struct. An actor has one Outbox, in a
+// document that it has loaded with Load. Only the library may change its fields.
 //
-//	type MailboxData struct {
-//		Letters []Letter
-//		Outbox  orm.Outbox
+//	type InboxData struct {
+//		Mails  []Mail
+//		Outbox orm.Outbox
 //	}
 //
-// Immediate messages and reminders have separate limits: MaxLetters and MaxReminders. See docs/queue.md.
+// Immediate messages and reminders have separate limits: MaxLetters and MaxReminders. See
+// docs/queue.md.
 type Outbox struct {
-	// Due is when somebody has to look after the letters in Out, in microseconds since 1970. 0:
-	// there are none. By this column DB.Due finds them.
+	// Due is the time at which the messages in Out need attention, in microseconds since 1970, or 0
+	// if there are none. DB.Due queries this column.
 	Due dueTime `orm:"index"`
-	// Sent is the number of the last letter, SentAt its time: each has a later one than the
-	// letter before, whatever the clock does, so that the two tell letters apart for good.
+	// Sent is the sequence number of the last message, and SentAt is its time. SentAt increases
+	// with every message, even if the clock goes back, so the pair identifies a message
+	// permanently.
 	Sent   uint64
 	SentAt int64
-	// Last is where the last letter lies that is known to be stored by the carrier.
+	// Last is the broker offset of the last message that the broker has confirmed.
 	Last troupe.Mark
-	// In is where the last letter lies that was taken in.
+	// In is the broker offset of the last message that the actor has processed.
 	In troupe.Mark
-	// Out has the letters that are not known to be stored, those that wait for their time
-	// without a number.
+	// Out holds the messages that the broker has not confirmed. Reminders that are not due yet have
+	// no sequence number.
 	Out []troupe.Letter
-	// Deleted: Doc.Delete was called. The row stays until Out is empty and Due has passed.
+	// Deleted is true after Doc.Delete. The row stays until Out is empty and Due has passed.
 	Deleted bool
 }
 
-// The bounds of an Outbox.
+// The limits of an Outbox.
 const (
 	// MaxLetters limits the immediate messages and events that the queue has not stored yet.
 	MaxLetters = 256
@@ -73,10 +75,11 @@ func (t *Type) outbox() (offset uintptr, column string, ok bool) {
 	return 0, "", false
 }
 
-// Due returns actors whose outboxes have letters that nobody looks after, at the time t: their
-// time has come while their sender was not in memory, or it has not sent them within seconds,
-// because its node has died. The oldest come first, at most limit of each type. It is for
-// carriers, which wake the actors with troupe.DeliverLetters. It reads the database only, and blocks.
+// Due returns the actors whose outboxes have overdue messages at time t. A message is overdue if it
+// became due while its sender was not active, or if the sender has not sent it within seconds
+// because its node crashed. Due returns at most limit actors per document type, oldest first.
+// Message brokers use it, and activate the actors with troupe.DeliverLetters. It reads only the
+// database, and blocks.
 func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
 	var refs []troupe.Ref
 	for _, typ := range db.types {
@@ -107,9 +110,8 @@ func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, er
 	return refs, nil
 }
 
-// StoredOutbox returns the outbox of an actor as the database has it, and false if there is none. It
-// is for carriers that have to know whether a sender knows of a letter. It reads the database only, and
-// blocks.
+// StoredOutbox returns the saved outbox of an actor, or false if there is none. Message brokers use
+// it to check whether a sender has a record of a message. It reads only the database, and blocks.
 func (db *DB) StoredOutbox(ctx context.Context, ref troupe.Ref) (Outbox, bool, error) {
 	key, err := db.keyOf(ref)
 	if err != nil {

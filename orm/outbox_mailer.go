@@ -54,7 +54,7 @@ func (u *unit) openOutbox(b *binding) error {
 		return nil // a document with a key of its own is found by nobody
 	}
 	if u.mail != nil {
-		return fmt.Errorf("%w: an actor has one Outbox, but %s and %s of %s have one each", ErrConfig, u.mail.doc.typ.name, b.typ.name, u.key)
+		return fmt.Errorf("%w: an actor can have only one Outbox, but %s and %s of %s have one each", ErrConfig, u.mail.doc.typ.name, b.typ.name, u.key)
 	}
 	m := &mailer{unit: u, doc: b, field: (*Outbox)(unsafe.Add(b.live, offset))}
 	m.box = *m.field
@@ -93,7 +93,7 @@ func (m *mailer) Post(l troupe.Letter) error {
 		}
 	}
 	if len(l.Args) > MaxLetterBytes {
-		return fmt.Errorf("%w: arguments of %d bytes, an outbox has room for %d", ErrTooLarge, len(l.Args), MaxLetterBytes)
+		return fmt.Errorf("%w: arguments of %d bytes, the limit of an outbox is %d", ErrTooLarge, len(l.Args), MaxLetterBytes)
 	}
 	m.tidy()
 	immediate, reminders := usageOf(m.box.Out)
@@ -189,7 +189,7 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 	if m.saves != saves {
 		// It has changed something, or it would not have saved: this letter has had its
 		// effect, in the database or on the way there. A second one would be one too many.
-		m.unit.db.log.Error("orm: the handler of a durable message has saved and then failed; its message counts as taken in",
+		m.unit.db.log.Error("orm: durable handler failed after saving, message counts as processed",
 			"actor", m.unit.key, "method", l.Method, "from", l.From, "err", err)
 		return nil
 	}

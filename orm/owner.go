@@ -15,20 +15,19 @@ import (
 // Fence is the fencing token of an activation.
 type Fence = troupe.Fence
 
-// Owner is the actor that owns documents. Every type that embeds troupe.Actor
-// is one.
+// Owner is an actor that owns documents. Every type that embeds troupe.Actor implements it.
 type Owner interface {
-	// Ref names the owner; the documents' keys are made from it.
+	// Ref identifies the owner. Document keys are derived from it.
 	Ref() troupe.Ref
 	// Fence returns the token of this activation.
 	Fence() Fence
-	// Attach registers for the ends of turns, for deactivation, and for the end of the
-	// owner, if att has a method InstanceEnded.
+	// Attach registers att for the end of each turn and for deactivation. If att has a method
+	// InstanceEnded, it is also notified when the owner ends.
 	Attach(att troupe.Attachment)
-	// Do runs fn on the owner's turn, soon. It fails when the owner is gone.
+	// Do schedules fn on the owner's turn. It fails if the owner has ended.
 	Do(fn func(ctx context.Context)) error
-	// Fenced ends the owner without saving: a newer one exists. Any goroutine
-	// may call it.
+	// Fenced ends the owner without saving, because a newer owner exists. Any goroutine may call
+	// it.
 	Fenced()
 }
 
@@ -36,8 +35,8 @@ type Owner interface {
 // fence of a load then waits for something to write, and there is none if nothing comes.
 type undisturbed interface{ Undisturbed(since Fence) bool }
 
-// Key returns the key of the documents of the actor ref: "kind/42", or
-// "kind/@name" for string keys, so that the two never meet.
+// Key returns the document key of the actor ref: "kind/42" for an integer ID, or "kind/@name" for a
+// string key, so the two never collide.
 func Key(ref troupe.Ref) (string, error) {
 	var b strings.Builder
 	b.WriteString(ref.Kind)

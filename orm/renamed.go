@@ -23,13 +23,13 @@ func (db *DB) keyOf(ref troupe.Ref) (string, error) {
 	if was, ok := db.cfg.FormerKinds[ref.Kind]; ok {
 		ref.Kind = was
 	} else if now, taken := formerOf(db.cfg.FormerKinds, ref.Kind); taken {
-		return "", fmt.Errorf("%w: the documents of the name %q are those of kind %q, see Config.FormerKinds: map the kind %q to another name",
+		return "", fmt.Errorf("%w: documents stored under the name %q belong to kind %q, see Config.FormerKinds: map the kind %q to another name",
 			ErrConfig, ref.Kind, now, ref.Kind)
 	}
 	if was, ok := db.cfg.FormerNodes[ref.Node]; ok {
 		ref.Node = was
 	} else if now, taken := formerOf(db.cfg.FormerNodes, ref.Node); taken {
-		return "", fmt.Errorf("%w: the documents of the name %q are those of node %q, see Config.FormerNodes: map the node %q to another name",
+		return "", fmt.Errorf("%w: documents stored under the name %q belong to node %q, see Config.FormerNodes: map the node %q to another name",
 			ErrConfig, ref.Node, now, ref.Node)
 	}
 	return Key(ref)
@@ -138,7 +138,7 @@ func (db *DB) watchRenamed(typ *Type, owner Owner) {
 			told, err = db.tellRenamed(ctx, typ, ref, gone)
 		}
 		if err != nil {
-			db.log.Debug("orm: not looked for renamed kinds", "type", typ.name, "err", err)
+			db.log.Debug("orm: check for renamed kinds failed", "type", typ.name, "err", err)
 		}
 		db.renames.end(pair, time.Now().Add(pause), told)
 	}
@@ -164,9 +164,9 @@ func (db *DB) tellRenamed(ctx context.Context, typ *Type, ref troupe.Ref, gone [
 		if found != key {
 			continue
 		}
-		db.log.Warn(fmt.Sprintf("orm: %v begins without a document, but there is one of %v, and no node knows the kind %q any more. "+
-			"If that is the former name of %q, all its actors begin anew: set orm.Config.FormerKinds to {%q: %q} soon, "+
-			"since what they save until then stays behind. If not, {%q: %q} ends this warning",
+		db.log.Warn(fmt.Sprintf("orm: kind may have been renamed: %v has no document, but %v has one, and no node knows the kind %q. "+
+			"If that is the former name of %q, all its actors start without their data: set orm.Config.FormerKinds to {%q: %q} soon, "+
+			"because changes saved until then are not carried over. If not, {%q: %q} turns off this warning",
 			ref, former, kind, ref.Kind, ref.Kind, kind, ref.Kind, ref.Kind), "type", typ.name, "unknown_kinds", gone)
 		return true, nil
 	}
@@ -248,7 +248,7 @@ func (db *DB) checkShared(owner Owner, key string) error {
 		}
 		id, ok := strings.CutPrefix(key, name+"/")
 		if ok && kind != ref.Kind && isActorKey(id) {
-			return fmt.Errorf("%w: the documents of %v would be those of %s of the kind %q, too: name kinds without '/' and '@', or use LoadKey",
+			return fmt.Errorf("%w: the document key of %v collides with %s of the kind %q: name kinds without '/' and '@', or use LoadKey",
 				ErrKey, ref, strings.TrimPrefix(id, "@"), kind)
 		}
 	}

@@ -108,7 +108,7 @@ func (s *scanner) number() ([]byte, *valueError) {
 		return nil, s.fail("expected a number")
 	}
 	if s.skip('.') && s.digits() == 0 {
-		return nil, s.fail("expected digits behind the point")
+		return nil, s.fail("expected digits after the decimal point")
 	}
 	if s.skip('e') || s.skip('E') {
 		if !s.skip('+') {
@@ -162,7 +162,7 @@ func (s *scanner) text(buf []byte) ([]byte, *valueError) {
 		}
 		s.pos++
 	}
-	return nil, s.fail("string does not end")
+	return nil, s.fail("unterminated string")
 }
 
 // whole returns what the text of a string stands for; see storable.
@@ -197,12 +197,12 @@ func (s *scanner) escaped(out []byte) ([]byte, *valueError) {
 			return nil, bad
 		}
 	}
-	return nil, s.fail("string does not end")
+	return nil, s.fail("unterminated string")
 }
 
 func (s *scanner) escape(out []byte) ([]byte, *valueError) {
 	if s.pos >= len(s.data) {
-		return nil, s.fail("string does not end")
+		return nil, s.fail("unterminated string")
 	}
 	c := s.data[s.pos]
 	s.pos++

@@ -11,25 +11,26 @@ import (
 type Stats struct {
 	// Batches, Docs and Bytes count what the database confirmed.
 	Batches, Docs, Bytes uint64
-	// Retries counts transactions that failed and were tried again.
+	// Retries counts transactions that failed and were retried.
 	Retries uint64
 	// Fenced counts groups refused because of a newer owner.
 	Fenced uint64
-	// Refused counts groups that cannot be saved as they are.
+	// Refused counts groups that cannot be saved in their current state.
 	Refused uint64
 	// Loads counts documents loaded.
 	Loads uint64
 
-	// PendingDocs and PendingBytes are encoded and wait for the database.
+	// PendingDocs and PendingBytes are the number and size of encoded documents that wait for the
+	// database.
 	PendingDocs, PendingBytes int
-	// Touched counts owners that ran and have not been looked at since.
+	// Touched counts owners that have run since they were last checked for changes.
 	Touched int
 	// Owners counts owners with loaded documents.
 	Owners int
 	// OldestUnsaved is the age of the oldest change that may be unsaved.
 	OldestUnsaved time.Duration
-	// SaveLatency counts confirmed transactions by duration: bucket i holds
-	// those under 2^i times 100 µs, the last one all others.
+	// SaveLatency is a histogram of the duration of confirmed transactions. Bucket i counts those
+	// under 2^i times 100 µs. The last bucket counts all slower ones.
 	SaveLatency [latencyBuckets]uint64
 }
 

@@ -7,48 +7,45 @@ import (
 	"fmt"
 )
 
-// Store is a database that keeps documents with fencing tokens. It is safe for
-// concurrent use. Users do not call it; DB does. Package ormtest holds the
-// suite that every Store must pass.
+// Store is a database that stores documents with fencing tokens. It is safe for concurrent use. DB
+// calls it; applications do not. Every Store must pass the test suite in package ormtest.
 //
-// Errors: a Store tells an error that comes again each time from one that passes.
+// A Store must distinguish permanent from transient errors:
 //
-//   - ErrRefused: the database has decided against this very write, and will again as
-//     long as nobody changes the write or the database: a document above its limit, a
-//     value that it cannot hold, a constraint, a missing permission for the table.
+//   - ErrRefused: the database has rejected this write, and will do so again until the write or the
+//     database changes. Examples are a document above a size limit, an unsupported value, a
+//     constraint, and a missing permission for the table.
 //   - ErrSchema: a table or column is missing.
 //   - ErrFenced: a newer owner has loaded the row.
-//   - Any other error means that the outcome is unknown: a broken connection, a timeout,
-//     a full disk, a server that only reads. DB repeats the call, unchanged (O3).
+//   - Any other error means that the outcome is unknown: a broken connection, a timeout, a full
+//     disk, a read-only server. DB repeats the call unchanged (O3).
 //
-// DB finds out which group of a call was refused, and saves the others. It does the same
-// for an error of the last kind that comes for some groups only, but more slowly: until
-// then, others wait. The case Refused of ormtest.Run tries what databases refuse.
+// DB isolates the group that was refused and saves the other groups of the call. It also isolates
+// groups that repeatedly fail with an error of the last kind, but that takes longer, and the other
+// groups wait meanwhile. The case Refused of ormtest.Run tests writes that databases reject.
 type Store interface {
-	// Capabilities says what this store can do. It does not block.
+	// Capabilities returns the features and limits of the store. It does not block.
 	Capabilities() Capabilities
 
-	// Migrate creates missing tables, columns and indexes, fills new columns
-	// with Table.Extract, and never drops or rewrites anything. A column that is
-	// there with another kind is refused with Column.OtherKind. It may be called by
-	// several processes at a time.
+	// Migrate creates missing tables, columns and indexes, and fills new columns with
+	// Table.Extract. It never drops or rewrites anything. If an existing column has a different
+	// kind, Migrate fails with Column.OtherKind. Several processes may call it concurrently.
 	Migrate(ctx context.Context, tables []*Table) error
 
-	// LoadFence installs the fence of first in the row and returns the row, in
-	// one atomic step (O1). A row that does not exist is created without data.
-	// The returned token is LoadToken of the row's old one and first. It fails
-	// with a FencedError if CanLoad does not allow it.
+	// LoadFence installs the fence of first in the row and returns the row, in one atomic step
+	// (O1). A missing row is created without data. The returned token is LoadToken of the row's
+	// previous token and first. LoadFence fails with a FencedError if CanLoad does not allow the
+	// load.
 	//
-	// A crash of the database may forget a fence, unless it is of generation 0:
-	// then, only the load's number tells owners apart, and it must not be given
-	// out twice. Under a fence of a cluster, an owner whose load was forgotten
-	// is refused at its first save, so a store need not wait for the disk here
-	// if it says so in Capabilities.VolatileLoads.
+	// A fence of generation 0 must be durable when LoadFence returns: on a standalone node only the
+	// load number distinguishes owners, so a number must never be issued twice. A database crash
+	// may lose a fence of a cluster, because its owner is then refused at its first save. A store
+	// that does not sync such fences to disk must set Capabilities.VolatileLoads.
 	LoadFence(ctx context.Context, table *Table, key string, first Token) (Row, error)
 
-	// Save applies groups, each write under the rule of Token.CanWrite, and
-	// returns one outcome per group. When it returns an error, nothing is known
-	// about any group. No two groups name the same row.
+	// Save applies groups, each write subject to Token.CanWrite, and returns one outcome per group.
+	// If it returns an error, the outcome of every group is unknown. No two groups contain the same
+	// row.
 	Save(ctx context.Context, groups []Group) ([]Outcome, error)
 
 	// Find returns the rows with data that match q, in q's order.
@@ -60,15 +57,15 @@ type Store interface {
 
 // Capabilities describe a Store.
 type Capabilities struct {
-	// AtomicGroups: a group is applied completely or not at all.
+	// AtomicGroups is true if a group is applied completely or not at all.
 	AtomicGroups bool
-	// Writers is how many Save calls are useful at the same time. Zero means 1.
+	// Writers is the useful number of concurrent Save calls. Zero means 1.
 	Writers int
-	// MaxBatchBytes bounds the data of one Save call. Zero means no bound.
+	// MaxBatchBytes limits the data of one Save call. Zero means no limit.
 	MaxBatchBytes int
-	// VolatileLoads: a crash of the database may forget a load; see LoadFence.
-	// The first group of an owner then writes all its documents, so that none
-	// of them can be saved unless the loads of all were kept.
+	// VolatileLoads is true if a database crash can lose the fence of a load; see Store.LoadFence.
+	// The first group of an owner then writes all of its documents, so none is saved unless all of
+	// their fences survived.
 	VolatileLoads bool
 }
 
@@ -79,10 +76,10 @@ type Table struct {
 	Name string
 	// Columns are the indexed fields, in a fixed order.
 	Columns []Column
-	// Extract returns the column values of a stored document, for filling a
-	// column that was added later. No values and no error mean that the row
-	// keeps those it has. An error is a document that does not fit the type:
-	// Migrate fails with it and fills the column the next time.
+	// Extract returns the column values of a stored document, to fill a column that was added
+	// later. If it returns no values and no error, the row keeps its values. An error means that
+	// the document does not match the type: Migrate returns the error, and fills the column on its
+	// next run.
 	Extract func(schema int, data []byte) ([]any, error)
 	// Refill makes Migrate fill the columns even if none is new.
 	Refill bool
@@ -127,10 +124,10 @@ func (k ColumnKind) String() string {
 	return fmt.Sprintf("kind %d", uint8(k))
 }
 
-// OtherKind returns the error of Store.Migrate for a column whose values in the
-// database are of the kind there. table is its table's name in the database.
+// OtherKind returns the error of Store.Migrate for an existing column of a different kind. table is
+// the table's name in the database, and there is the kind that the column has in the database.
 func (c Column) OtherKind(table string, there ColumnKind) error {
-	return fmt.Errorf("%w: column %s.%s holds %s, and the field %s is %s now: give the field a new name, with an upgrade",
+	return fmt.Errorf("%w: column %s.%s holds %s, but the field %s is %s now: give the field a new name, with an upgrade",
 		ErrSchema, table, c.Name, there, c.Path, c.Kind)
 }
 
@@ -150,8 +147,8 @@ type Row struct {
 	// Data is nil when the document does not exist or was deleted. The caller
 	// owns it.
 	Data []byte
-	// Order is the value of the column Query.OrderBy, as an int64, float64 or
-	// string. Find sets it, if there is one: the next page begins behind it.
+	// Order is the value of the column Query.OrderBy, as an int64, float64 or string. Find sets it
+	// if the query has an order. The next page starts after this value.
 	Order any
 }
 
@@ -159,7 +156,7 @@ type Row struct {
 type Write struct {
 	Table *Table
 	Key   string
-	// Token is what the row carries afterwards.
+	// Token is the token of the row after the write.
 	Token Token
 	// Schema, Data and Index replace the row's. A nil Data deletes the
 	// document but keeps the row (O6); Index then holds zero values. Index has
@@ -174,15 +171,15 @@ type Write struct {
 // row at most once.
 type Group []Write
 
-// Outcome is what became of a group.
+// Outcome is the result of saving a group.
 type Outcome uint8
 
 const (
-	// Saved: every write of the group is in the database, from this call or an
-	// earlier one with the same tokens (O3).
+	// Saved means that every write of the group is in the database, from this call or from an
+	// earlier call with the same tokens (O3).
 	Saved Outcome = iota + 1
-	// Fenced: a newer owner has loaded one of the rows. The group is not
-	// applied, if the store has AtomicGroups.
+	// Fenced means that a newer owner has loaded one of the rows. If the store has AtomicGroups, no
+	// write of the group is applied.
 	Fenced
 )
 
@@ -198,8 +195,8 @@ type Query struct {
 	Desc bool
 	// Limit bounds the rows returned. It is at least 1.
 	Limit int
-	// After continues behind a row: its key, and its value in OrderBy when
-	// OrderBy is set. Nil starts at the beginning.
+	// After resumes after a row, given by its key and, if OrderBy is set, its value in that column.
+	// Nil starts at the beginning.
 	After *Position
 }
 
@@ -229,7 +226,7 @@ const (
 	Ge
 )
 
-// String returns the operator as SQL spells it.
+// String returns the SQL operator.
 func (o Op) String() string {
 	switch o {
 	case Eq:

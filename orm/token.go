@@ -47,16 +47,16 @@ func (t Token) String() string {
 	return fmt.Sprintf("%d.%d.%d.%d", t.Generation, t.Epoch, t.Seq>>loadBit, t.Seq&(1<<loadBit-1))
 }
 
-// CanWrite reports whether a write that carries t may replace a row that
-// carries row: same owner, same load, later write (O2). The load matters when
-// the database has forgotten it: others may have written since, and the owner
-// that still believes in it must not overwrite them.
+// CanWrite reports whether a write with token t may replace a row with token row. That requires the
+// same owner, the same load and a later write (O2). The load is compared because a database crash
+// can lose it: other owners may have written since, and the owner of the lost load must not
+// overwrite their writes.
 func (t Token) CanWrite(row Token) bool {
 	return row.Fence() == t.Fence() && row.Seq>>loadBit == t.Seq>>loadBit && row.Seq < t.Seq
 }
 
-// FirstSeq returns the seq of the load that t belongs to: CanWrite in terms of
-// databases is FirstSeq <= row.Seq < t.Seq.
+// FirstSeq returns the seq of the load that t belongs to. A store can express the seq condition of
+// CanWrite as FirstSeq <= row.Seq < t.Seq.
 func (t Token) FirstSeq() uint64 { return t.Seq >> loadBit << loadBit }
 
 // CanLoad reports whether an owner with that fence may load a row that carries
@@ -68,16 +68,16 @@ func CanLoad(row Token, fence Fence) bool {
 	return row.Epoch <= fence.Epoch
 }
 
-// FirstToken returns the least token that load may install for an owner with
-// that fence. The number distinguishes the loads of one process.
+// FirstToken returns the smallest token that a load may install for an owner with the given fence.
+// The load number distinguishes the loads of one process.
 func FirstToken(fence Fence, load uint32) Token {
 	return Token{Generation: fence.Generation, Epoch: fence.Epoch, Seq: uint64(load&math.MaxInt32) << loadBit}
 }
 
-// LoadToken returns the token that loading installs over row: first, or the one
-// of the next load when a load under the same fence has that number or a later
-// one. It is the rule for stores; the caller has checked CanLoad. A row that
-// never existed counts as the zero Token.
+// LoadToken returns the token that a store must install over row on a load. That is first, unless
+// row already has the same fence and the same or a later load number; then it is the token of the
+// next load. The caller must have checked CanLoad. A row that never existed counts as the zero
+// Token.
 func LoadToken(row, first Token) Token {
 	if row.Fence() == first.Fence() && row.Seq >= first.Seq {
 		first.Seq = (row.Seq>>loadBit + 1) << loadBit

@@ -71,17 +71,17 @@ func (t *trouble) since(now time.Time) time.Time {
 	return oldest
 }
 
-// CannotSaveSince returns since when the database has not confirmed anything
-// although a group waits for it, once that is 2 s ago; zero otherwise. A node in a
-// cluster asks it, see troupe.Saver. Any goroutine may call it; it does not block.
+// CannotSaveSince returns the time since which writes have been waiting without any confirmation
+// from the database. It returns the zero time until that has lasted 2 s. A cluster node polls it;
+// see troupe.Saver. Any goroutine may call it. It does not block.
 func (db *DB) CannotSaveSince() time.Time { return db.trouble.since(time.Now()) }
 
 // checkedRow is the key that CheckSave writes to. Keys of actors have a slash.
 const checkedRow = "troupe:CheckSave"
 
-// CheckSave has the database save a row without a document, to see whether it can:
-// one that has failed over, or whose disk is full, may only read. It blocks until
-// then, or until ctx ends. One table that can be written is enough.
+// CheckSave tests whether the database accepts writes by saving a row without a document. A
+// database can be read-only after a failover or when its disk is full. One writable table is
+// sufficient. CheckSave blocks until it has the result or ctx ends.
 func (db *DB) CheckSave(ctx context.Context) error {
 	var err error
 	for _, t := range db.cfg.Types {

@@ -13,9 +13,8 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// Type is a document type: a Go struct, the table it lives in, its version and
-// how older versions become the current one. Make it with Document; it is
-// read-only afterwards.
+// Type is a document type: a Go struct, its table, its version and the upgrades from older
+// versions. Create it with Document. It is immutable.
 type Type struct {
 	name     string
 	goType   reflect.Type
@@ -32,11 +31,11 @@ type Type struct {
 	err error // reported by Open
 }
 
-// UpgradeFunc turns the stored bytes of one version into those of the next. It
-// must depend on nothing but its argument and must not keep it.
+// UpgradeFunc converts the stored bytes of one version to those of the next. It must depend only on
+// its argument, and must not retain it.
 type UpgradeFunc func(old []byte) ([]byte, error)
 
-// TypeOption changes a Type while Document makes it.
+// TypeOption is an option of Document.
 type TypeOption func(*Type)
 
 // Version sets the version of the type, 1 or more. Raise it whenever a stored
@@ -44,8 +43,8 @@ type TypeOption func(*Type)
 // no new version. Defaults to 1.
 func Version(n int) TypeOption { return func(t *Type) { t.version = n } }
 
-// Upgrade registers how documents of version from become version from+1. It
-// works on the stored JSON, so that it never changes when the Go type does.
+// Upgrade registers a migration of documents from version from to version from+1. It works on the
+// stored JSON, so it is independent of later changes to the Go type.
 func Upgrade(from int, fn UpgradeFunc) TypeOption {
 	return func(t *Type) {
 		if _, dup := t.upgrades[from]; dup {
@@ -82,8 +81,8 @@ func UpgradeFrom[Old, New any](from int, fn func(Old) (New, error)) TypeOption {
 	}
 }
 
-// Comparer is how the changes of a T are found. The default is compiled from
-// the type at registration; a code generator may provide a faster one.
+// Comparer detects changes of a T. The default is compiled from the type at registration. A code
+// generator may provide a faster one.
 type Comparer[T any] interface {
 	// Equal reports whether live and shadow would be stored the same way.
 	Equal(live, shadow *T) bool
@@ -127,14 +126,14 @@ func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
 	return p, err
 }
 
-// Document declares the document type T, stored in the table of that name:
-// lower-case letters, digits and underscores, at most 40 bytes. Give the result
-// to Open, which reports mistakes in the type.
+// Document declares the document type T, stored in the table with the given name. A name has
+// lower-case letters, digits and underscores, and at most 40 bytes. Pass the result to Open, which
+// reports errors in the type.
 //
-// Supported are booleans, integers, floats, strings, []byte, time.Time,
-// time.Duration, and structs, arrays, slices, pointers and maps (with string or
-// integer keys) of those, recursively. Fields must be exported or tagged
-// `orm:"-"`. Two pointers to one value become two values.
+// Supported field types are booleans, integers, floats, strings, []byte, time.Time and
+// time.Duration, and, recursively, structs, arrays, slices, pointers and maps (with string or
+// integer keys) of these. Fields must be exported or tagged `orm:"-"`. Two pointers to one value
+// are loaded as two values.
 func Document[T any](name string, options ...TypeOption) *Type {
 	t := &Type{
 		name: name, goType: reflect.TypeFor[T](), version: 1,
@@ -213,7 +212,7 @@ func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (unknown stri
 // decodeStrictly is decode that refuses unknown members.
 func (t *Type) decodeStrictly(schema int, data []byte, ptr unsafe.Pointer) (err error) {
 	if schema > t.version {
-		return fmt.Errorf("%w: %s: stored version %d, this program knows up to %d",
+		return fmt.Errorf("%w: %s: stored version %d, this program supports up to %d",
 			ErrNewer, t.name, schema, t.version)
 	}
 	for v := schema; v < t.version; v++ {

@@ -414,7 +414,7 @@ func TestOpaqueTypes(t *testing.T) {
 		Coins map[string]*big.Int
 	}
 	err := Document[purse]("purse").err
-	if !errors.Is(err, ErrType) || !strings.Contains(err.Error(), "purse.Coins[]: a big.Int keeps its value to itself: store that as text") {
+	if !errors.Is(err, ErrType) || !strings.Contains(err.Error(), "purse.Coins[]: a big.Int has no exported value: store it in a string") {
 		t.Errorf("got %v", err)
 	}
 	type mine struct{ hidden int }

@@ -369,7 +369,7 @@ func (u *unit) await(ctx context.Context) error {
 		return u.settle()
 	case <-ctx.Done():
 		if why := u.sent.reason(); why != nil {
-			return fmt.Errorf("save %s: %w: %w; the last try: %w", u.key, ErrUnsaved, ctx.Err(), why)
+			return fmt.Errorf("save %s: %w: %w; last attempt: %w", u.key, ErrUnsaved, ctx.Err(), why)
 		}
 		return fmt.Errorf("save %s: %w: %w", u.key, ErrUnsaved, ctx.Err())
 	}
@@ -444,6 +444,6 @@ func (u *unit) fenced() {
 	if u.ended.Swap(true) {
 		return
 	}
-	u.db.log.Warn("orm: a newer activation has loaded this owner's documents, ending this one", "owner", u.key)
+	u.db.log.Warn("orm: activation fenced by a newer one, stopping it", "owner", u.key)
 	u.owner.Fenced()
 }

@@ -134,7 +134,7 @@ func (z *zones) parse(s string) (time.Time, error) {
 	}
 	name, ok := strings.CutSuffix(name, "]")
 	if !ok {
-		return time.Time{}, fmt.Errorf("time %q: no ] behind the zone", s)
+		return time.Time{}, fmt.Errorf("time %q: missing ] after the zone", s)
 	}
 	loc := z.load(name)
 	if loc == nil {

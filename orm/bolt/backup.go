@@ -9,10 +9,10 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Backup writes a copy of the file to w, as it is at one moment: every Save is in it
-// completely or not at all. Open opens the copy. Loads and saves go on meanwhile. On
-// Windows, 32-bit systems and with files above 64 GiB, they may have to wait for the end
-// when the file grows: let w be a file there, not a slow connection.
+// Backup writes a consistent snapshot of the file to w: each Save is included completely or not at
+// all. Open can open the copy. Loads and saves continue during the backup. On Windows, on 32-bit
+// systems and with files above 64 GiB, they may block until the backup ends if the file has to
+// grow. In these cases w should be a file, not a slow connection.
 func (s *Store) Backup(w io.Writer) error {
 	err := s.db.View(func(tx *bbolt.Tx) error {
 		_, err := tx.WriteTo(w)

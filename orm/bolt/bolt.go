@@ -2,10 +2,9 @@
 
 // Package bolt is the embedded document store: one file, no server, pure Go.
 //
-// The file is locked while it is open, so there is exactly one process with one
-// Store. That is why a load costs no disk write here: fences are kept in memory
-// until the first save of the document. When the process dies, so do all owners
-// that a fence could have kept out.
+// The file is locked while it is open, so only one Store in one process can use it. A load
+// therefore needs no disk write: its fence stays in memory until the document is first saved. If
+// the process crashes, all owners that the fence would have excluded end with it.
 //
 // Every Save is one transaction with one fsync.
 package bolt
@@ -27,12 +26,12 @@ import (
 
 // Options configure a Store. A zero field has the documented default.
 type Options struct {
-	// LockTimeout bounds how long Open waits for another process that has the
-	// file. Defaults to 1 s.
+	// LockTimeout limits how long Open waits for another process to unlock the file. Defaults to 1
+	// s.
 	LockTimeout time.Duration
-	// MaxFences bounds the fences kept in memory, one for every document that
-	// was loaded and never saved; then they are written to the file. Defaults
-	// to 100,000, some 20 MB.
+	// MaxFences limits the number of fences in memory, one for each document that was loaded but
+	// not saved. At the limit they are written to the file. Defaults to 100,000, which is about 20
+	// MB.
 	MaxFences int
 }
 
@@ -66,7 +65,7 @@ func Open(path string, opts Options) (*Store, error) {
 		db, err = openFile(path, opts.LockTimeout, 0)
 	}
 	if errors.Is(err, bolterrors.ErrTimeout) {
-		return nil, fmt.Errorf("orm/bolt: %s is open already, in this process or another one: %w", path, err)
+		return nil, fmt.Errorf("orm/bolt: %s is open already, in this or another process: %w", path, err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("orm/bolt: open %s: %w", path, err)

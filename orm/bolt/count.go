@@ -14,8 +14,8 @@ import (
 
 var _ orm.CountStore = (*Store)(nil)
 
-// Count implements orm.CountStore. It walks the part of an index in which the first
-// condition other than Ne holds, or else the whole table.
+// Count implements orm.CountStore. It scans the index range of the first condition other than Ne,
+// or the whole table if there is no such condition.
 func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) (n int64, err error) {
 	tab, err := s.table(t)
 	if err != nil {

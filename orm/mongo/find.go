@@ -14,8 +14,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Migrate implements orm.Store. A field without an index is filled (again): the
-// index is created last.
+// Migrate implements orm.Store. It fills every field that has no index yet, and creates the index
+// last, so an interrupted migration is repeated.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	for _, t := range tables {
 		s.migrated.Store(t.Name, true)
@@ -61,7 +61,7 @@ func (s *Store) checkKind(ctx context.Context, c *mongo.Collection, col orm.Colu
 		bson.TypeInt64: orm.ColumnInt, bson.TypeDouble: orm.ColumnFloat, bson.TypeString: orm.ColumnText,
 	}[doc.Lookup(col.Name).Type]
 	if ok && there != col.Kind {
-		return fmt.Errorf("%w (or $unset it in all documents: Open fills it anew)", col.OtherKind(c.Name(), there))
+		return fmt.Errorf("%w (or $unset it in all documents: Open fills it again)", col.OtherKind(c.Name(), there))
 	}
 	return nil
 }

@@ -6,12 +6,11 @@
 //
 //	{_id: key, g: generation, e: epoch, s: seq, v: schema version,
 //	 data: the document as JSON text, absent if there is none,
-//	 c: a mark of the last save whose first answer was lost, see confirm,
+//	 c: a marker of the last save whose first response was lost,
 //	 ix_...: one field per indexed field}
 //
-// Writes of one owner to several collections are not atomic together: the
-// store does not use transactions, which only replica sets have. Each document
-// is.
+// Each document is written atomically, but the documents of one owner are not written atomically
+// together. The store does not use transactions, because they require a replica set.
 package mongo
 
 import (
@@ -33,9 +32,9 @@ import (
 type Options struct {
 	// Database is the name of the database. Defaults to "troupe".
 	Database string
-	// Prefix is put before the names of collections. Defaults to "doc_".
+	// Prefix is prepended to collection names. Defaults to "doc_".
 	Prefix string
-	// Writers is how many batches are written at the same time. Defaults to 4.
+	// Writers is the number of batches that are written concurrently. Defaults to 4.
 	Writers int
 }
 
@@ -50,9 +49,8 @@ type Store struct {
 	migrated sync.Map
 }
 
-// Open returns a store on the server that uri names. It does not wait for the
-// connection. Writes are acknowledged by a majority with a journal, and reads go to
-// the primary, whatever uri says.
+// Open returns a store on the server that uri names. It does not wait for the connection.
+// Regardless of uri, writes use journaled majority acknowledgment, and reads go to the primary.
 func Open(uri string, opts Options) (*Store, error) {
 	if opts.Database == "" {
 		opts.Database = "troupe"

@@ -155,7 +155,7 @@ func unapplied(ctx context.Context, c *mongo.Collection, writes []*orm.Write, be
 }
 
 // errChanged is an outcome that is not known: DB tries again.
-var errChanged = errors.New("orm/mongo: somebody changed a document while it was confirmed")
+var errChanged = errors.New("orm/mongo: a document changed while its save was being confirmed")
 
 // confirm waits until a majority has writes that only the primary is known to have: if that
 // is lost first, so are they. It changes the rows again, in a field of its own, because a

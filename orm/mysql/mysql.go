@@ -18,13 +18,13 @@ import (
 
 // Options configure a store. A zero field has the documented default.
 type Options struct {
-	// Prefix is put before the names of tables. Defaults to "doc_".
+	// Prefix is prepended to table names. Defaults to "doc_".
 	Prefix string
-	// MaxConns bounds the connections that read documents, and again those that
-	// set the fences of loads. Defaults to 16.
+	// MaxConns limits the connections that read documents. The same limit applies separately to the
+	// connections that install fences. Defaults to 16.
 	MaxConns int
-	// Writers is how many transactions save at the same time, each on a connection
-	// of its own. Defaults to 2.
+	// Writers is the number of concurrent save transactions, each on its own connection. Defaults
+	// to 2.
 	Writers int
 }
 

@@ -10,20 +10,20 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Locker is a transaction of its own that locks rows of a table by hand.
+// Locker is a separate transaction that locks rows of a table explicitly.
 type Locker interface {
-	// Lock locks a row and waits for whoever has it.
+	// Lock locks a row, waiting if another transaction holds it.
 	Lock(ctx context.Context, key string) error
-	// Locked reports whether somebody else has the row, without waiting.
+	// Locked reports whether another transaction holds the row. It does not wait.
 	Locked(ctx context.Context, key string) (bool, error)
 	// Rollback ends the transaction.
 	Rollback(ctx context.Context) error
 }
 
-// RunDeadlock makes a Save and another transaction lock two rows crosswise, so
-// that the database has to end one of them, and checks that the Save succeeds
-// all the same. begin opens a transaction on the table that the database must
-// not choose as the victim, as far as that can be arranged.
+// RunDeadlock creates a deadlock between a Save and another transaction on two rows, so that the
+// database has to abort one of them. It checks that the Save still succeeds. begin opens the other
+// transaction. If possible, it should prevent the database from choosing that transaction as the
+// victim.
 func RunDeadlock(t *testing.T, store orm.Store, begin func(ctx context.Context, table *orm.Table) (Locker, error)) {
 	f := newFixture(t, func(*testing.T) orm.Store { return store })
 	first, second := f.load("a/1", fence(1, 1)), f.load("a/2", fence(1, 1))

@@ -43,10 +43,10 @@ func (c *faultClerk) Add(ctx context.Context) (int64, error) {
 	return c.doc.Data.Count, c.doc.Save(ctx)
 }
 
-// RunFaults drives actors against a server behind a Proxy that breaks, and
-// checks that no acknowledged save is lost, that counts never go back, and, if the
-// store has AtomicGroups, that documents saved together stay together. target is the server's "host:port";
-// open returns a store that connects to addr, with the same tables every time.
+// RunFaults runs actors against a server behind a Proxy that injects network faults. It checks that
+// no acknowledged save is lost, that counters never decrease and, if the store has AtomicGroups,
+// that documents saved together stay consistent. target is the server's "host:port". open must
+// return a store that connects to addr, with the same tables every time.
 func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string) orm.Store) {
 	proxy := NewProxy(t, target)
 	f := startFaults(t, open(t, proxy.Addr()))
@@ -66,9 +66,9 @@ func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string)
 	f.check(direct)
 }
 
-// RunCrashes drives actors against a server that crash kills and starts again,
-// and checks the same as RunFaults. crash returns when the server answers; it
-// is called several times. open returns a store with the same tables every time.
+// RunCrashes runs actors against a server that crash kills and restarts, and makes the same checks
+// as RunFaults. crash is called several times, and must return when the server responds again. open
+// must return a store with the same tables every time.
 func RunCrashes(t *testing.T, open func(t *testing.T) orm.Store, crash func()) {
 	f := startFaults(t, open(t))
 	f.run(faultTime, crashEvery, crash, func() {})

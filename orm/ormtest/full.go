@@ -11,11 +11,10 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// RunFull fills the disk under a store that keeps its files in dir: the save that
-// does not fit fails with an error that full recognizes, what was saved stays, and
-// with room again saving goes on without reopening. Loads may fail as well while
-// there is no room. It takes root on Linux, to mount a disk of 8 MiB; elsewhere it
-// skips.
+// RunFull fills the disk of a store that keeps its files in dir. It checks that the save that does
+// not fit fails with an error that full recognizes, that saved data is intact, and that saving
+// resumes without reopening when space is free again. Loads may also fail while the disk is full.
+// RunFull mounts an 8 MiB disk, which requires root on Linux. Otherwise it skips the test.
 func RunFull(t *testing.T, full func(error) bool, open func(t *testing.T, dir string) orm.Store) {
 	dir, makeRoom := smallDisk(t)
 	f := newFixture(t, func(t *testing.T) orm.Store { return open(t, dir) })

@@ -21,13 +21,13 @@ import (
 // killEnv tells a test that it is the process to be killed.
 const killEnv = "TROUPE_ORMTEST_KILL"
 
-// RunKills is for stores that live in the process: it runs the test that calls it
-// again, in a process of its own, which saves as fast as it can, and kills that
-// with SIGKILL at random points, rounds times. After each time every acknowledged
-// save is there, counts never go back, and documents saved together agree.
+// RunKills tests crash safety of an in-process store. It runs the calling test again in a child
+// process that saves as fast as it can, and kills that process with SIGKILL at a random point,
+// rounds times. After each kill it checks that every acknowledged save is present, that counters
+// never decrease, and that documents saved together are consistent.
 //
-// path is where the store keeps its files, the same in every process; open opens
-// it. Call RunKills first in a test of the top level.
+// path is where the store keeps its files, and is the same in every process. open opens the store.
+// Call RunKills at the start of a top-level test.
 func RunKills(t *testing.T, path string, rounds int, open func(path string) (orm.Store, error)) {
 	k := &kills{t: t, open: open, faults: newFaults(t, "kill")}
 	if child := os.Getenv(killEnv); child != "" {

@@ -13,7 +13,7 @@ func testFenceLater(t *testing.T, open Open) {
 	f := newFixture(t, open)
 	later, ok := f.store.(orm.FenceLater)
 	if !ok {
-		t.Skip("the store is no orm.FenceLater")
+		t.Skip("the store does not implement orm.FenceLater")
 	}
 	read := func() orm.Row {
 		t.Helper()

@@ -14,13 +14,13 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Memory is a store on a map, for tests of actors. It forgets everything when
-// the process ends, and it can be made to fail.
+// Memory is an in-memory store for testing actors. It supports fault injection. Its data is lost
+// when the process ends.
 type Memory struct {
-	// Before, if set, is called before a Save is applied; an error is returned
-	// and nothing applied. After is called when it has been applied: an error
-	// hides that from the caller, like a connection that breaks after the
-	// commit. OnLoad is called before a load. Set them before first use.
+	// Before, After and OnLoad inject faults. Set them before first use. Before is called before a
+	// Save is applied; if it returns an error, Save returns that error and applies nothing. After
+	// is called after a Save is applied; its error simulates a connection that breaks after the
+	// commit. OnLoad is called before a load.
 	Before func(ctx context.Context, groups []orm.Group) error
 	After  func(ctx context.Context, groups []orm.Group) error
 	OnLoad func(ctx context.Context, key string) error
@@ -123,7 +123,7 @@ func (r *memoryRow) copy() orm.Row {
 	return row
 }
 
-// Late returns the store as one whose loads need not wait for their fence.
+// Late returns the same store as an orm.FenceLater.
 func (m *Memory) Late() orm.FenceLater { return lateMemory{m} }
 
 type lateMemory struct{ *Memory }
@@ -236,8 +236,8 @@ func (r *memoryRow) values(t *orm.Table) []any {
 	return append(slices.Clone(r.index), t.ZeroIndex()[min(len(r.index), len(t.Columns)):]...)
 }
 
-// Documents returns the data of a table by key, for assertions. name is the
-// document type's.
+// Documents returns the data of a table by key, for assertions. name is the name of the document
+// type.
 func (m *Memory) Documents(name string) map[string]string {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MIT
 
-// Package ormtest is the conformance suite for document stores: what orm.DB
-// relies on, tested. Run it on your own store:
+// Package ormtest provides an in-memory store for tests (Memory), and the conformance suite for
+// document stores. The suite tests the behavior that orm.DB relies on. Run it on your own store:
 //
 //	func TestStore(t *testing.T) {
 //		ormtest.Run(t, func(t *testing.T) orm.Store { return open(t) })
 //	}
 //
-// RunOwners takes documents from one node to the other for longer than Run does.
-// RunFaults and RunCrashes are for stores on a server, RunKills and RunFull for
-// those in the process, RunDeadlock for those that have deadlocks.
+// RunOwners is a longer test of ownership changes than the one in Run. RunFaults and RunCrashes are
+// for stores on a server, RunKills and RunFull for in-process stores, and RunDeadlock for databases
+// that can deadlock.
 package ormtest
 
 import (
@@ -30,8 +30,8 @@ import (
 // return stores of one database: tables have random names.
 type Open func(t *testing.T) orm.Store
 
-// Run runs the whole suite, except for the tests named in skip. Skip a test only
-// because of what is behind the store, and say why.
+// Run runs the whole suite, except for the tests named in skip. Skip a test only because of a
+// limitation of the database, and document the reason.
 func Run(t *testing.T, open Open, skip ...string) {
 	tests := []struct {
 		name string

@@ -23,17 +23,15 @@ type ownersData struct {
 // ownersTwin is saved in the same group and must carry the same count.
 type ownersTwin struct{ Count, Ticks int64 }
 
-// RunOwners lets two nodes take documents from each other, at random and
-// thousands of times: by hand-over, after crashes and panics, and from owners that
-// do not know it yet and go on buying. Requests to the store are delayed, lost,
-// answered into the void, and delivered after their sender has given up; loads
-// are forgotten, as a store may in a crash.
+// RunOwners moves documents between two nodes thousands of times, at random: by handoff, after
+// crashes and panics, and away from stale owners that keep writing. Requests to the store are
+// delayed, lost, or delivered after their timeout, and responses are lost. Fences of loads are
+// dropped, as they may be in a database crash.
 //
-// It checks that a purchase whose Save was acknowledged is in every load that
-// begins later (I6 of docs/reliability.md) and that the versions that are loaded
-// and acknowledged never go back (I3). fenced tells whether takeovers bring
-// newer fences, as in a cluster; otherwise the loads alone decide, as on nodes
-// by themselves. steps is the number of steps per document.
+// It checks that every acknowledged Save is visible in every later load (I6 in
+// docs/reliability.md), and that loaded and acknowledged versions never decrease (I3). If fenced is
+// true, each takeover has a newer fence, as in a cluster. Otherwise only load numbers distinguish
+// owners, as on standalone nodes. steps is the number of steps per document.
 func RunOwners(t *testing.T, store orm.Store, fenced bool, steps int) {
 	name := "o_" + randomName()
 	w := &ownersWorld{t: t, store: store, fenced: fenced, atomic: store.Capabilities().AtomicGroups}

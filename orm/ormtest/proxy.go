@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// Proxy stands between a store and its server and breaks the connection in the
-// ways that networks do.
+// Proxy is a TCP proxy between a store and its server that injects network faults.
 type Proxy struct {
 	target string
 	ln     net.Listener
@@ -48,10 +47,10 @@ func NewProxy(t *testing.T, target string) *Proxy {
 	return p
 }
 
-// Addr is what to connect to instead of the target.
+// Addr returns the address to connect to instead of the target.
 func (p *Proxy) Addr() string { return p.ln.Addr().String() }
 
-// Down refuses connections and cuts the present ones, or lets them through
+// Down, with true, closes all connections and refuses new ones. With false, it accepts connections
 // again.
 func (p *Proxy) Down(down bool) {
 	p.down.Store(down)
@@ -60,16 +59,16 @@ func (p *Proxy) Down(down bool) {
 	}
 }
 
-// Delay holds every reply back for d.
+// Delay delays every reply by d.
 func (p *Proxy) Delay(d time.Duration) { p.delay.Store(int64(d)) }
 
-// Swallow lets n-1 replies pass and cuts the connection of the n-th instead of
-// delivering it: the server has done its work, the client never hears of it.
+// Swallow forwards n-1 replies, and closes the connection instead of delivering the n-th. The
+// server has then executed a request whose result the client never receives.
 func (p *Proxy) Swallow(n int) { p.swallow.Store(int64(n)) }
 
-// Silence lets n-1 replies pass. From the n-th on nothing passes in either
-// direction, and no connection is closed, for good: to the server, the client
-// looks like a process that is stopped. The channel is closed when it is so.
+// Silence forwards n-1 replies. From the n-th reply on, it permanently drops all traffic in both
+// directions but closes no connection, so the client looks to the server like a paused process. The
+// returned channel is closed when the silence begins.
 func (p *Proxy) Silence(n int) <-chan struct{} {
 	p.silence.Store(int64(n))
 	return p.silent

@@ -14,7 +14,7 @@ import (
 func smallDisk(t *testing.T) (dir string, makeRoom func()) {
 	t.Helper()
 	if os.Getuid() != 0 {
-		t.Skip("mounting a small tmpfs takes root")
+		t.Skip("mounting a small tmpfs requires root")
 	}
 	dir = t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=8m"); err != nil {

@@ -14,14 +14,13 @@ import (
 // stoppedReplies is more than the replies to one Save of a group.
 const stoppedReplies = 6
 
-// RunStopped stops a node in the middle of saving a group of two documents, behind
-// each of the server's replies in turn, so that the server waits for the rest of a
-// transaction and keeps its locks. Another node must be able to take both
-// documents over within a minute. It takes some 15 s. target and open are those of
-// RunFaults.
+// RunStopped pauses a node while it saves a group of two documents, once after each of the server's
+// replies. The server then waits for the rest of the transaction and keeps its locks. Another node
+// must be able to take over both documents within a minute. The test takes about 15 s. target and
+// open are as in RunFaults.
 func RunStopped(t *testing.T, target string, open func(t *testing.T, addr string) orm.Store) {
 	if testing.Short() {
-		t.Skip("it waits for the server to lose its patience")
+		t.Skip("waits for the server's transaction timeout")
 	}
 	for n := 1; n <= stoppedReplies; n++ {
 		t.Run(fmt.Sprint("reply ", n), func(t *testing.T) {

@@ -29,9 +29,9 @@ func (s *Store) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, er
 	return row, fail(st, err)
 }
 
-// Install implements orm.FenceLater: one statement per table. It does not wait
-// for the disk, see Store, except with fences of generation 0. A fence that is there from
-// an earlier try is written again, for the reason in saveSQL.
+// Install implements orm.FenceLater with one statement per table. It waits for the disk only for
+// fences of generation 0. A fence that an earlier attempt has installed is written again, so that
+// the commit waits for synchronous replicas.
 func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
 	out := make([]orm.Outcome, len(fences))
 	for t, part := range sqldoc.ByTable(fences) {

@@ -28,7 +28,7 @@ func dialect() *sqldoc.Dialect {
 // maxName is how many bytes of a name PostgreSQL looks at.
 const maxName = 63
 
-// Migrate implements orm.Store, by the rule of sqldoc.Migrator.
+// Migrate implements orm.Store, following the rules of sqldoc.Migrator.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	if err := s.migrate(ctx, tables); err != nil {
 		return fmt.Errorf("postgres: %w", err)
@@ -42,7 +42,7 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 	for _, t := range tables {
 		st := s.statements(t).Statements
 		if other, taken := byName[st.Name]; taken && other != t.Name {
-			return fmt.Errorf("%w: %s and %s would share the table %s, because PostgreSQL looks at %d bytes of a name: choose a shorter Options.Prefix",
+			return fmt.Errorf("%w: %s and %s would share the table %s, because PostgreSQL truncates names to %d bytes: choose a shorter Options.Prefix",
 				orm.ErrConfig, other, t.Name, st.Name, maxName)
 		}
 		byName[st.Name] = t.Name

@@ -2,10 +2,9 @@
 
 // Package postgres is the document store on PostgreSQL.
 //
-// A Save is one UPDATE per table with arrays as parameters, whatever the number
-// of documents. Documents are stored as text that holds JSON: data::jsonb
-// queries them. (A jsonb column would cost a third of the speed, reorder
-// fields, and refuse the NUL character.)
+// A Save is one UPDATE per table with array parameters, regardless of the number of documents.
+// Documents are stored as JSON in a text column; query them with data::jsonb. A jsonb column is not
+// used because it would reduce throughput by 1/3, reorder fields, and reject the NUL character.
 package postgres
 
 import (
@@ -24,15 +23,15 @@ import (
 
 // Options configure a Store. A zero field has the documented default.
 type Options struct {
-	// Prefix is put before the names of tables. Defaults to "doc_".
+	// Prefix is prepended to table names. Defaults to "doc_".
 	Prefix string
-	// Writers is how many transactions save at the same time. Defaults to 2.
+	// Writers is the number of concurrent save transactions. Defaults to 2.
 	Writers int
 	// LoadConns bounds the connections for loads and queries. Defaults to 16.
 	LoadConns int
-	// PgBouncer avoids prepared statements, for connection poolers that hand
-	// every transaction another server connection. Give their role the setting
-	// idle_in_transaction_session_timeout, which the store then cannot: 15 s.
+	// PgBouncer disables prepared statements, for connection poolers in transaction mode. The store
+	// cannot configure the sessions of such a pooler, so set idle_in_transaction_session_timeout to
+	// 15 s on the database role.
 	PgBouncer bool
 }
 
@@ -128,8 +127,8 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// LoadFence implements orm.Store: one statement, one round trip, if the row
-// exists; otherwise a second one makes it, or finds that it is newer.
+// LoadFence implements orm.Store. If the row exists, it takes one statement and one round trip.
+// Otherwise a second statement creates the row or detects a newer owner.
 func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
 	st := s.statements(t)
 	row := orm.Row{Key: key, Token: first}

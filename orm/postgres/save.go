@@ -73,8 +73,7 @@ func arrayType(kind orm.ColumnKind) string {
 	return "bigint"
 }
 
-// Save implements orm.Store: all groups in one transaction, less those that
-// turn out to be fenced.
+// Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	plan := sqldoc.PlanSave(groups)
 	for len(plan.Tables) > 0 {

@@ -44,7 +44,7 @@ func alone(ctx context.Context, conn *pgx.Conn, do func(context.Context) error) 
 			break
 		}
 		if !pause(ctx, lockPoll) {
-			return fmt.Errorf("another node changes the schema: %w", ctx.Err())
+			return fmt.Errorf("another node is changing the schema: %w", ctx.Err())
 		}
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -53,7 +53,7 @@ func alone(ctx context.Context, conn *pgx.Conn, do func(context.Context) error) 
 		defer close(kept)
 		for pause(ctx, keepLock) {
 			if _, err := conn.Exec(ctx, keep); err != nil && ctx.Err() == nil {
-				cancel(fmt.Errorf("the lock of the schema is lost: %w", err))
+				cancel(fmt.Errorf("lost the schema lock: %w", err))
 			}
 		}
 	}()

@@ -10,7 +10,7 @@ import (
 
 var _ orm.CountStore = (*Store)(nil)
 
-// Count returns the SELECT of how many rows match, and its parameters.
+// Count returns the SELECT statement that counts the matching rows, and its parameters.
 func (s *Statements) Count(where []orm.Condition) (string, []any, error) {
 	f := finder{s: s}
 	f.sql.WriteString("SELECT COUNT(*)")

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: MIT
 
-// Package sqldoc is the document store for databases behind database/sql. It
-// links no driver: packages orm/mysql and orm/sqlite bring one, with the
-// Dialect for it. Package orm/postgres shares the SQL of this package and talks
-// to its driver directly.
+// Package sqldoc is the document store for databases that are accessed through database/sql. It
+// links no driver: packages orm/mysql and orm/sqlite each provide a driver and its Dialect. Package
+// orm/postgres uses the SQL of this package, but calls its driver directly.
 //
 // Every document type has a table:
 //
-//	doc_key         primary key, compared by its bytes
-//	generation, epoch, seq    the token of the row
-//	schema_version  version of the type that wrote data
-//	data            the document as JSON, NULL if there is none
-//	ix_...          one column per indexed field, each with an index
+//	doc_key                 primary key, compared bytewise
+//	generation, epoch, seq  the token of the row
+//	schema_version          version of the type that wrote data
+//	data                    the document as JSON, NULL if there is none
+//	ix_...                  one column per indexed field, each with an index
 //
-// Columns are created when they are missing, and never dropped or altered. All
-// values are bound parameters.
+// Missing columns are created. Columns are never dropped or altered. All values are bound
+// parameters.
 package sqldoc
 
 import (
@@ -28,7 +27,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Dialect is how one database spells what the store needs.
+// Dialect contains the SQL syntax and operations that are specific to one database.
 type Dialect struct {
 	// Name is used in error texts.
 	Name string
@@ -38,55 +37,54 @@ type Dialect struct {
 	Param func(n int) string
 	// Types of columns. Key and Text must compare by bytes.
 	Key, Int, Float, Text, Data string
-	// CompareRows: a condition (a, b) > (x, y) makes use of an index on a and b.
+	// CompareRows is true if the condition (a, b) > (x, y) uses an index on a and b.
 	CompareRows bool
 	// TableOptions is appended to CREATE TABLE.
 	TableOptions string
 
-	// Lock waits until nobody else changes the schema, and Unlock is the statement
-	// that lets others do it, both on one connection. Nil for none. LockBegins: Lock
-	// begins a transaction.
+	// Lock acquires the lock for schema changes, waiting if necessary. Unlock is the statement that
+	// releases it on the same connection. Lock is nil if the database needs no lock. LockBegins is
+	// true if Lock begins a transaction.
 	Lock       func(ctx context.Context, q Querier) error
 	Unlock     string
 	LockBegins bool
-	// Columns returns the columns of a table by name, with the first words of their
-	// types as the database says them, in upper or lower case; none if the table does
-	// not exist.
+	// Columns maps the column names of a table to the first words of their types as the database
+	// reports them, in upper or lower case. The result is empty if the table does not exist.
 	Columns func(ctx context.Context, q Querier, table string) (types map[string]string, err error)
 	// HasIndex reports whether the table has the index. It is not used with Indexed.
 	HasIndex func(ctx context.Context, q Querier, table, index string) (bool, error)
-	// Indexed returns the columns of a table that have an index of their own and doc_key,
-	// whatever its name, if it can be used.
+	// Indexed returns the columns of a table that have a usable index on the column and doc_key,
+	// regardless of the index name.
 	Indexed func(ctx context.Context, q Querier, table string) (columns map[string]bool, err error)
 
-	// Alter runs the statement of CreateTable or AddColumn, and AddIndex makes the index
-	// of a column, both by the rule of Migrator. If others use the table, they give up
-	// soon, with an error for which Busy reports true. Nil for databases in the same
-	// process: the plain statements.
+	// Alter runs a CreateTable or AddColumn statement, and AddIndex creates the index of a column.
+	// Both follow the rules of Migrator: if the table is in use, they time out quickly with an
+	// error for which Busy returns true. For in-process databases they are nil, and the plain
+	// statements are used.
 	Alter    func(ctx context.Context, q Querier, sql string) error
 	AddIndex func(ctx context.Context, q Querier, s *Statements, c orm.Column) error
 	Busy     func(error) bool
-	// MaxName is how many characters a table's name may have. Zero means no bound.
+	// MaxName is the maximum length of a table name, in characters. Zero means no limit.
 	MaxName int
 
-	// Load installs a fence and returns the row; sql.ErrNoRows when a newer
-	// owner has it.
+	// Load installs a fence and returns the row. It returns sql.ErrNoRows if a newer owner has
+	// loaded the row.
 	Load func(ctx context.Context, db *sql.DB, s *Statements, key string, first orm.Token) (orm.Row, error)
 	// Install installs the fences of orm.FenceLater in one table and returns how
 	// many rows it has changed. Only a LaterStore needs it.
 	Install func(ctx context.Context, s *Statements, fences []*orm.Install) (affected int64, err error)
-	// Update applies writes to one table inside tx, each under the rule of
-	// Token.CanWrite. It reports false when at least one may not have been
-	// applied; the caller then looks.
+	// Update applies writes to one table inside tx, each subject to Token.CanWrite. It returns
+	// false if any write may not have been applied. The caller then checks the tokens of the rows.
 	Update func(ctx context.Context, tx *sql.Tx, s *Statements, writes []*orm.Write) (all bool, err error)
-	// Touch changes the row of key inside tx and puts it back as it was. Where replicas
-	// confirm commits, one that has changed nothing waits for none of them, and must not
-	// vouch for what an earlier one wrote whose outcome is unknown. Nil if there are none.
+	// Touch changes the row of key inside tx and restores it. With synchronous replication, a
+	// transaction that changes nothing does not wait for the replicas, so it cannot confirm an
+	// earlier write whose outcome is unknown. Touch forces that wait. It is nil if the database has
+	// no replicas.
 	Touch func(ctx context.Context, tx *sql.Tx, s *Statements, key string) error
 
-	// Classify wraps a driver error in orm.ErrSchema or orm.ErrRefused if it is
-	// one. Retry reports whether the transaction was rolled back as a whole and
-	// may be repeated at once: deadlocks and the like.
+	// Classify wraps a driver error in orm.ErrSchema or orm.ErrRefused where these apply. Retry
+	// reports whether the whole transaction was rolled back and may be repeated immediately, as
+	// after a deadlock.
 	Classify func(error) error
 	Retry    func(error) bool
 }
@@ -109,8 +107,8 @@ type Statements struct {
 	prepared map[int]*sql.Stmt
 }
 
-// Prepared returns the statement for n rows, made by text when it is needed for
-// the first time. It lives as long as the store.
+// Prepared returns the prepared statement for n rows. It calls text for the SQL on first use. The
+// statement stays open as long as the store.
 func (s *Statements) Prepared(ctx context.Context, n int, text func(n int) string) (*sql.Stmt, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -163,11 +161,11 @@ func dataArg(w *orm.Write) any {
 	return Text(w.Data)
 }
 
-// Text returns data as a string without copying it. Drivers copy it once more
-// when they send it; nobody may keep it longer than the call.
+// Text returns data as a string without copying it, because drivers make their own copy when they
+// send it. The string must not be retained after the driver call.
 func Text(data []byte) string { return unsafe.String(unsafe.SliceData(data), len(data)) }
 
-// Params returns n placeholders from the first on, separated by commas.
+// Params returns n comma-separated placeholders, starting at number first.
 func (d *Dialect) Params(first, n int) string {
 	var b strings.Builder
 	for i := range n {
@@ -179,10 +177,9 @@ func (d *Dialect) Params(first, n int) string {
 	return b.String()
 }
 
-// UpsertLoad returns the statement that installs a fence and returns the row,
-// for databases with ON CONFLICT and RETURNING. Its parameters are the key and
-// the generation, epoch and seq of orm.LoadToken for an absent row. Without a
-// result row, a newer owner has it.
+// UpsertLoad returns the statement that installs a fence and returns the row, for databases with ON
+// CONFLICT and RETURNING. Its parameters are the key, and the generation, epoch and seq of
+// orm.LoadToken for a missing row. An empty result means that a newer owner has loaded the row.
 func (s *Statements) UpsertLoad() string {
 	return fmt.Sprintf(`INSERT INTO %[1]s AS d (doc_key, generation, epoch, seq, schema_version)
 VALUES (%[2]s, 0)

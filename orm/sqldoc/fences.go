@@ -13,8 +13,7 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// LaterStore is a Store whose loads need not wait for their fence. Its dialect
-// has Install.
+// LaterStore is a Store that implements orm.FenceLater. Its dialect must have Install.
 type LaterStore struct{ *Store }
 
 var _ orm.FenceLater = LaterStore{}
@@ -130,8 +129,8 @@ func InstallRowByRow(ctx context.Context, s *Statements, fences []*orm.Install) 
 	return affected, tx.Commit()
 }
 
-// ByTable returns fences by table, ordered by key, so that two transactions do
-// not lock rows crosswise.
+// ByTable groups fences by table and sorts them by key, so that concurrent transactions lock rows
+// in the same order and do not deadlock.
 func ByTable(fences []orm.Install) map[*orm.Table][]*orm.Install {
 	parts := make(map[*orm.Table][]*orm.Install)
 	for i := range fences {

@@ -12,38 +12,38 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Migrator brings the table of a document type up to date, over one connection. Others
-// are kept from doing the same meanwhile.
+// Migrator performs the schema migration of a document type's table over one connection. Other
+// migrators must be locked out while it makes changes.
 //
-// The rule for everything here: a migration never stops a running cluster. The nodes of
-// the release before load and save all the while, a dump may read the table for hours, and
-// this process may be killed at any statement. So:
+// A migration never stops a running cluster. It assumes that nodes of the previous release keep
+// loading and saving, that a dump may read the table for hours, and that this process may be killed
+// at any statement. It therefore follows these rules:
 //
-//   - Whoever has nothing to change locks nothing, not even other migrators out.
-//   - A statement that needs the table for itself gives up after a moment, and comes back
-//     after a pause (Patiently): loads and saves queue behind it as long as it waits.
-//   - Indexes are built beside the traffic. One that was left half-built is replaced.
-//   - Documents are read and written by the page, each page in a transaction of its own. It
-//     does not wait for a document while it keeps others locked, but gives up, too.
-//   - Every step looks at the database for what is left to do, and can be repeated. A
-//     column counts as filled when it has its index, which therefore comes last.
-//   - Nothing is dropped or made narrower: older nodes still use it.
+//   - A migrator with nothing to change takes no lock, not even the lock against other migrators.
+//   - A statement that needs an exclusive table lock times out quickly and is retried after a delay
+//     (Patiently), because loads and saves queue behind it while it waits.
+//   - Indexes are built without blocking traffic. An incomplete index is replaced.
+//   - Documents are read and written in pages, one transaction per page. A transaction that holds
+//     row locks times out instead of waiting for another row.
+//   - Every step reads from the database what remains to be done, and can be repeated. A column
+//     counts as filled when it has its index, so the index is created last.
+//   - Nothing is dropped or narrowed, because older nodes still use it.
 type Migrator struct {
 	// Exec runs a statement; Scan runs a query and calls each for every row,
 	// with a function that reads the row's columns.
 	Exec func(ctx context.Context, sql string, args ...any) (affected int64, err error)
 	Scan func(ctx context.Context, each func(read func(...any) error) error, sql string, args ...any) error
-	// Columns, HasIndex, Indexed, Alter, AddIndex and Busy are as in Dialect, and so is
-	// what may be nil.
+	// Columns, HasIndex, Indexed, Alter, AddIndex and Busy are as in Dialect, and may be nil in the
+	// same cases.
 	Columns  func(ctx context.Context, table string) (types map[string]string, err error)
 	HasIndex func(ctx context.Context, table, index string) (bool, error)
 	Indexed  func(ctx context.Context, table string) (columns map[string]bool, err error)
 	Alter    func(ctx context.Context, sql string) error
 	AddIndex func(ctx context.Context, s *Statements, c orm.Column) error
 	Busy     func(error) bool
-	// Retry is as in Dialect. If it is set, documents are filled in transactions of
-	// their own, which Begin begins, by default START TRANSACTION; without it, each
-	// statement is one, or all are in one already.
+	// Retry is as in Dialect. If it is set, columns are filled in separate transactions, each
+	// started by the statement Begin, which defaults to START TRANSACTION. If it is nil, each
+	// statement is its own transaction, or the caller has already started one.
 	Retry func(error) bool
 	Begin string
 }
@@ -182,8 +182,8 @@ const (
 	maxPause = 30 * time.Second
 )
 
-// Patiently repeats try while others use what it needs, with growing pauses, until ctx
-// ends. A nil busy means that try does not fail for that.
+// Patiently retries try with increasing delays while busy reports a lock conflict, until ctx ends.
+// A nil busy means that try never fails with a lock conflict.
 func Patiently(ctx context.Context, busy func(error) bool, try func() error) error {
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
 		err := try()

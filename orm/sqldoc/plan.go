@@ -9,8 +9,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// SavePlan is the writes of a Save by table, in an order that is the same in
-// every transaction, so that two of them do not lock rows crosswise.
+// SavePlan holds the writes of a Save, grouped by table. The order is the same in every
+// transaction, so that concurrent transactions do not deadlock.
 type SavePlan struct {
 	Tables   []TableWrites
 	Outcomes []orm.Outcome
@@ -35,7 +35,7 @@ func PlanSave(groups []orm.Group) *SavePlan {
 	return p
 }
 
-// Drop takes the groups of these writes out.
+// Drop removes the groups of these writes from the plan.
 func (p *SavePlan) Drop(fenced []*orm.Write) {
 	for _, w := range fenced {
 		p.Outcomes[p.groupOf[w]] = orm.Fenced

@@ -57,7 +57,7 @@ func (s *Statements) checkKinds(types map[string]string) error {
 		has := strings.ToLower(types[c.Name])
 		for _, kind := range []orm.ColumnKind{orm.ColumnInt, orm.ColumnFloat, orm.ColumnText} {
 			if has != "" && kind != c.Kind && strings.HasPrefix(strings.ToLower(s.Dialect.typeOf(kind)), has) {
-				return fmt.Errorf("%w (or drop the index %s and then the column: Open makes both anew)",
+				return fmt.Errorf("%w (or drop the index %s and then the column: Open creates both again)",
 					c.OtherKind(s.Name, kind), s.IndexName(c))
 			}
 		}
@@ -65,7 +65,7 @@ func (s *Statements) checkKinds(types map[string]string) error {
 	return nil
 }
 
-// Missing adds to an error about a missing table or column what to do about it.
+// Missing adds the remedy to an error about a missing table or column.
 func (s *Statements) Missing(err error) error {
 	run := s.CreateTable()
 	longest := 0 // ix_gold is in ix_gold_total
@@ -81,8 +81,8 @@ func (s *Statements) Missing(err error) error {
 // maxIndexName is the length that every database allows.
 const maxIndexName = 63
 
-// IndexName returns the name of the index on a column, unquoted. The end of a long one is
-// a checksum. Databases may have it under another name, see Dialect.Indexed.
+// IndexName returns the unquoted name of the index on a column. A long name ends in a checksum. An
+// existing index may have a different name; see Dialect.Indexed.
 func (s *Statements) IndexName(c orm.Column) string {
 	name := s.Name + "_" + c.Name
 	if len(name) <= maxIndexName {

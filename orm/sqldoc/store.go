@@ -16,17 +16,16 @@ import (
 
 // Options configure a Store.
 type Options struct {
-	// Prefix is put before the names of tables. Defaults to "doc_".
+	// Prefix is prepended to table names. Defaults to "doc_".
 	Prefix string
-	// Writers is how many transactions are useful at a time. Defaults to 1.
+	// Writers is the useful number of concurrent transactions. Defaults to 1.
 	Writers int
-	// Schema, if set, is used by Migrate, for databases whose usual connections
-	// bound the time of a statement. The store owns it.
+	// Schema, if set, is used by Migrate, for databases whose regular connections have a statement
+	// timeout. The store owns it.
 	Schema *sql.DB
 	// Saves, if set, is used by Save. The store owns it.
 	Saves *sql.DB
-	// Close, if set, is called when the store is closed: for what a dialect has
-	// of its own.
+	// Close, if set, is called when the store is closed, to release the dialect's resources.
 	Close func() error
 }
 
@@ -40,7 +39,7 @@ type Store struct {
 	tables sync.Map // *orm.Table -> *Statements
 }
 
-// New returns a store on db, which it owns from then on.
+// New returns a store on db. The store takes ownership of db.
 func New(db *sql.DB, d *Dialect, opts Options) *Store {
 	if opts.Prefix == "" {
 		opts.Prefix = "doc_"
@@ -326,8 +325,7 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 // deadlock) is repeated at once; after that, orm.DB repeats it with a pause.
 const maxRetries = 3
 
-// Save implements orm.Store: all groups in one transaction, less those that
-// turn out to be fenced.
+// Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	plan := PlanSave(groups)
 	for attempt := 0; ; {

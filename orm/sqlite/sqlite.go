@@ -22,13 +22,13 @@ import (
 
 // Options configure a store. A zero field has the documented default.
 type Options struct {
-	// Prefix is put before the names of tables. Defaults to "doc_".
+	// Prefix is prepended to table names. Defaults to "doc_".
 	Prefix string
 	// BusyTimeout bounds how long a statement waits for another process.
 	// Defaults to 5 s.
 	BusyTimeout time.Duration
-	// Unsafe skips the sync at every commit (synchronous=NORMAL): a power
-	// failure may lose what was confirmed last. For development.
+	// Unsafe skips the sync at each commit (synchronous=NORMAL), so a power failure may lose the
+	// most recent confirmed saves. Use it only for development.
 	Unsafe bool
 }
 
