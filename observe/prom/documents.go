@@ -3,8 +3,6 @@
 package prom
 
 import (
-	"strings"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/troupe-go/troupe/orm"
@@ -13,16 +11,29 @@ import (
 // ormSubsystem is the second part of the names of documents' metrics.
 const ormSubsystem = "orm"
 
+// ormHelp has the help text of each orm.Counter and orm.Sample, by name.
+var ormHelp = map[string]string{
+	"flushes":       "Transactions confirmed by the database.",
+	"documents":     "Documents saved.",
+	"bytes":         "Bytes of saved documents.",
+	"retries":       "Transactions that failed and were retried.",
+	"fenced":        "Saves refused because a newer activation has loaded the document.",
+	"refused":       "Saves refused because a document cannot be stored.",
+	"loads":         "Documents loaded.",
+	"flush_seconds": "Duration of confirmed transactions.",
+	"queue_seconds": "Age of an actor's oldest change when its save was confirmed.",
+	"load_seconds":  "Duration of document loads.",
+}
+
 // Documents is an orm.Metrics and a prometheus.Collector:
 //
 //	documents := prom.NewDocuments(prom.Options{})
 //	db, err := orm.Open(ctx, store, orm.Config{Metrics: documents})
 //	registry.MustRegister(documents, prom.Unsaved(db, prom.Options{}))
 //
-// The names are troupe_orm_flushes_total, troupe_orm_documents_total,
-// troupe_orm_flush_seconds and so on: one per counter and sample of package
-// orm, whose documentation says what they count. All methods may be called from
-// any goroutine.
+// The names are troupe_orm_flushes_total, troupe_orm_documents_total, troupe_orm_flush_seconds and
+// so on. There is one for each orm.Counter and orm.Sample, whose documentation describes it. All
+// methods may be called from any goroutine.
 type Documents struct {
 	counters []prometheus.Counter   // by orm.Counter
 	samples  []prometheus.Histogram // by orm.Sample
@@ -42,14 +53,14 @@ func NewDocuments(o Options) *Documents {
 	for _, c := range orm.Counters() {
 		d.counters = append(d.counters, prometheus.NewCounter(prometheus.CounterOpts{
 			Namespace: o.Namespace, Subsystem: ormSubsystem, Name: c.String() + "_total",
-			ConstLabels: o.ConstLabels, Help: "Number of " + c.String() + " of the database.",
+			ConstLabels: o.ConstLabels, Help: ormHelp[c.String()],
 		}))
 	}
 	for _, s := range orm.Samples() {
 		d.samples = append(d.samples, prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: o.Namespace, Subsystem: ormSubsystem, Name: s.String(),
 			ConstLabels: o.ConstLabels, Buckets: o.SecondsBuckets,
-			Help: "Distribution of " + strings.ReplaceAll(s.String(), "_", " ") + " of the database.",
+			Help: ormHelp[s.String()],
 		}))
 	}
 	return d
@@ -100,9 +111,9 @@ type gauge struct {
 	of   func(orm.Stats) float64
 }
 
-// Unsaved returns a collector of what waits for the database, read at each
-// scrape: troupe_orm_oldest_unsaved_seconds, the one to raise an alarm on, and
-// troupe_orm_pending_documents, _pending_bytes, _touched and _owners.
+// Unsaved returns a collector of gauges about unsaved changes, read at each scrape. Alert on
+// troupe_orm_oldest_unsaved_seconds. The others are troupe_orm_pending_documents, _pending_bytes,
+// _touched and _owners.
 func Unsaved(db *orm.DB, o Options) prometheus.Collector {
 	if o.Namespace == "" {
 		o.Namespace = DefaultNamespace
@@ -118,9 +129,9 @@ func Unsaved(db *orm.DB, o Options) prometheus.Collector {
 		func(s orm.Stats) float64 { return float64(s.PendingDocs) })
 	add("pending_bytes", "Size of the encoded documents that wait for the database.",
 		func(s orm.Stats) float64 { return float64(s.PendingBytes) })
-	add("touched", "Owners that ran and were not looked at since.",
+	add("touched", "Actors that have run since they were last checked for changes.",
 		func(s orm.Stats) float64 { return float64(s.Touched) })
-	add("owners", "Owners with loaded documents.",
+	add("owners", "Actors with loaded documents.",
 		func(s orm.Stats) float64 { return float64(s.Owners) })
 	return u
 }

@@ -68,13 +68,13 @@ func TestDocumentsAreCounted(t *testing.T) {
 		}
 	}
 	if err := testutil.GatherAndCompare(registry, strings.NewReader(`
-# HELP troupe_orm_documents_total Number of documents of the database.
+# HELP troupe_orm_documents_total Documents saved.
 # TYPE troupe_orm_documents_total counter
 troupe_orm_documents_total 2
-# HELP troupe_orm_loads_total Number of loads of the database.
+# HELP troupe_orm_loads_total Documents loaded.
 # TYPE troupe_orm_loads_total counter
 troupe_orm_loads_total 2
-# HELP troupe_orm_owners Owners with loaded documents.
+# HELP troupe_orm_owners Actors with loaded documents.
 # TYPE troupe_orm_owners gauge
 troupe_orm_owners 2
 # HELP troupe_orm_pending_documents Encoded documents that wait for the database.

@@ -16,12 +16,12 @@ import (
 //	registry.MustRegister(metrics)
 //
 // The names are troupe_gate_requests_total{kind,method,code},
-// troupe_gate_request_seconds{kind,method}, troupe_gate_pushes_total{event} and so
-// on. Clients cannot make up labels: requests that were refused before their
-// method was known have an empty one. All methods may be called from any
-// goroutine; each is a look-up or two and a few atomic operations.
+// troupe_gate_request_seconds{kind,method}, troupe_gate_pushes_total{event} and so on. Clients
+// cannot create label values: a request that is refused before its method is known has an empty
+// method label. All methods may be called from any goroutine, and cost a few map lookups and atomic
+// operations.
 //
-// This package does not import package gate, which would bring WebSockets along.
+// This package does not import package gate, to avoid a dependency on WebSockets.
 type Gate struct {
 	connections, disconnects       *prometheus.CounterVec
 	sessions                       prometheus.Gauge
@@ -34,10 +34,9 @@ type Gate struct {
 // gateSubsystem is the second part of the names of a gate's metrics.
 const gateSubsystem = "gate"
 
-// NewGate returns metrics to give to gate.Config.Metrics and to register. One is
-// for one gate; with several in a process, tell them apart by ConstLabels.
-// DepthBuckets is not used; SecondsBuckets defaults to powers of four from 16 us
-// to 268 s.
+// NewGate returns metrics to pass to gate.Config.Metrics and to register. Create one for each gate,
+// and distinguish the gates of one process with ConstLabels. DepthBuckets is not used.
+// SecondsBuckets defaults to powers of four from 16 us to 268 s.
 func NewGate(o Options) *Gate {
 	if o.Namespace == "" {
 		o.Namespace = DefaultNamespace
@@ -55,19 +54,19 @@ func NewGate(o Options) *Gate {
 		disconnects: counter("disconnects_total", "Connections ended.", "transport", "reason"),
 		sessions: prometheus.NewGauge(prometheus.GaugeOpts{
 			Namespace: o.Namespace, Subsystem: gateSubsystem, Name: "sessions",
-			Help: "Sessions at this gate, those without a connection included.", ConstLabels: o.ConstLabels,
+			Help: "Sessions at this gate, including disconnected sessions that can resume.", ConstLabels: o.ConstLabels,
 		}),
 		requests: counter("requests_total", "Requests finished; code 0 is success.", "kind", "method", "code"),
 		bytesIn:  counter("request_bytes_total", "Bytes of arguments.", "kind", "method"),
 		bytesOut: counter("reply_bytes_total", "Bytes of results.", "kind", "method"),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Namespace: o.Namespace, Subsystem: gateSubsystem, Name: "request_seconds", Buckets: o.SecondsBuckets,
-			Help: "Time that requests took at the gate.", ConstLabels: o.ConstLabels,
+			Help: "Request duration at the gate.", ConstLabels: o.ConstLabels,
 		}, []string{"kind", "method"}),
 		pushes:      counter("pushes_total", "Pushes accepted, one for each session.", "event"),
-		pushBytes:   counter("push_bytes_total", "Bytes of these.", "event"),
+		pushBytes:   counter("push_bytes_total", "Bytes of accepted pushes.", "event"),
 		pushDropped: counter("pushes_dropped_total", "Pushes not accepted.", "event", "reason"),
-		refused:     counter("refused_total", "Connections, logins, resumes and requests turned away.", "reason"),
+		refused:     counter("refused_total", "Connections, logins, resumes and requests refused.", "reason"),
 	}
 }
 

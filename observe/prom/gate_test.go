@@ -53,7 +53,7 @@ troupe_gate_request_bytes_total{kind="player",method=""} 5
 # HELP troupe_gate_pushes_dropped_total Pushes not accepted.
 # TYPE troupe_gate_pushes_dropped_total counter
 troupe_gate_pushes_dropped_total{event="3",reason="slow"} 1
-# HELP troupe_gate_sessions Sessions at this gate, those without a connection included.
+# HELP troupe_gate_sessions Sessions at this gate, including disconnected sessions that can resume.
 # TYPE troupe_gate_sessions gauge
 troupe_gate_sessions 1
 `

@@ -16,12 +16,12 @@ type health struct {
 
 // healthGauges are what Health reports, in one order.
 var healthGauges = [...]struct{ name, help string }{
-	{"ready", "1 when the node takes messages, holds its lease and has a quorum."},
-	{"quorum", "1 when the metadata store has committed something lately."},
-	{"members", "Nodes of the cluster as this one sees them."},
-	{"disk_state", "Room on a voter's disk: 0 ok, 1 low, 2 full."},
-	{"disk_free_bytes", "Bytes that are free for a voter's data directory."},
-	{"disk_write_seconds", "Longest write to a voter's log in the last seconds."},
+	{"ready", "1 if the node accepts messages, holds its lease, has a quorum and has disk space."},
+	{"quorum", "1 if the metadata store has committed an entry recently."},
+	{"members", "Cluster members known to this node."},
+	{"disk_state", "Free space on a voter's disk: 0 ok, 1 low, 2 full."},
+	{"disk_free_bytes", "Free bytes on the volume of a voter's data directory."},
+	{"disk_write_seconds", "Longest write to a voter's log in the last 5 to 10 seconds."},
 }
 
 // Health returns a collector of the gauges troupe_ready, troupe_quorum,

@@ -18,16 +18,16 @@ func TestHealth(t *testing.T) {
 	require.NoError(t, err)
 	h := prom.Health(node)
 	require.NoError(t, testutil.CollectAndCompare(h, strings.NewReader(`
-# HELP troupe_ready 1 when the node takes messages, holds its lease and has a quorum.
+# HELP troupe_ready 1 if the node accepts messages, holds its lease, has a quorum and has disk space.
 # TYPE troupe_ready gauge
 troupe_ready{node="n1"} 0
 `), "troupe_ready"))
 	require.NoError(t, node.Start(t.Context()))
 	require.NoError(t, testutil.CollectAndCompare(h, strings.NewReader(`
-# HELP troupe_ready 1 when the node takes messages, holds its lease and has a quorum.
+# HELP troupe_ready 1 if the node accepts messages, holds its lease, has a quorum and has disk space.
 # TYPE troupe_ready gauge
 troupe_ready{node="n1"} 1
-# HELP troupe_disk_state Room on a voter's disk: 0 ok, 1 low, 2 full.
+# HELP troupe_disk_state Free space on a voter's disk: 0 ok, 1 low, 2 full.
 # TYPE troupe_disk_state gauge
 troupe_disk_state{node="n1"} 0
 `), "troupe_ready", "troupe_disk_state"))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package prom shows a node's measurements to Prometheus.
+// Package prom exports the metrics of nodes, databases, gates and queues to Prometheus.
+// docs/monitoring.md lists them.
 //
 //	metrics := prom.New(prom.Options{})
 //	registry.MustRegister(metrics)
@@ -8,8 +9,8 @@
 //	registry.MustRegister(prom.Active(node))
 //
 // The names are troupe_turns_total{kind}, troupe_drops_total{kind,reason},
-// troupe_turn_seconds{kind} and so on: one per counter and sample of the root
-// package, whose documentation says what they count.
+// troupe_turn_seconds{kind} and so on. There is one series for each troupe.Counter and
+// troupe.Sample, whose documentation describes it.
 package prom
 
 import (
@@ -40,12 +41,11 @@ type Options struct {
 	DepthBuckets []float64
 }
 
-// Metrics is a troupe.Metrics and a prometheus.Collector. A kind's series
-// appear with its first measurement.
+// Metrics is a troupe.Metrics and a prometheus.Collector. The series of a kind appear with its
+// first measurement.
 //
-// All methods may be called from any goroutine. A measurement costs one look-up
-// in a concurrent map and one atomic add; it allocates only for the first of a
-// kind.
+// All methods may be called from any goroutine. A measurement costs one lookup in a concurrent map
+// and one atomic add. Only the first measurement of a kind allocates.
 type Metrics struct {
 	counters []*prometheus.CounterVec // by Counter; drops share one
 	reasons  []string                 // by Counter: the label of a drop
@@ -79,7 +79,7 @@ func New(o Options) *Metrics {
 			Namespace: o.Namespace, Name: name + "_total", Help: help, ConstLabels: o.ConstLabels,
 		}, append([]string{"kind"}, labels...))
 	}
-	drops := counter("drops", "Messages that no handler took, by reason.", "reason")
+	drops := counter("drops", "Messages that were dropped (dead letters), by reason.", "reason")
 	for _, c := range troupe.Counters() {
 		if reason, ok := strings.CutPrefix(c.String(), dropPrefix); ok {
 			m.counters = append(m.counters, drops)

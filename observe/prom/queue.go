@@ -14,9 +14,9 @@ import (
 //	queue, err := mq.Join(node, mq.Config{Metrics: metrics})
 //	registry.MustRegister(metrics)
 //
-// troupe_queue_oldest_seconds and troupe_queue_dead are the ones to raise alarms on; add the
-// nodes up, since only the one that reads the queue has figures. All methods may be called from
-// any goroutine. This package does not import package mq, which would bring NATS along.
+// Alert on troupe_queue_oldest_seconds and troupe_queue_dead. Sum them over all nodes, because only
+// the node that reads the queue reports values. All methods may be called from any goroutine. This
+// package does not import package mq, to avoid a dependency on NATS.
 type Queue struct {
 	sent, taken, givenUp           prometheus.Counter
 	sendSeconds, takeSeconds       prometheus.Histogram
@@ -47,15 +47,15 @@ func NewQueue(o Options) *Queue {
 		})
 	}
 	return &Queue{
-		sent:        counter("sent_total", "Durable messages and events that the servers have taken from this node."),
-		taken:       counter("taken_total", "Durable messages that were taken in by their actors."),
+		sent:        counter("sent_total", "Durable messages and events from this node that the queue servers have stored."),
+		taken:       counter("taken_total", "Durable messages processed by their actors."),
 		givenUp:     counter("given_up_total", "Durable messages that became dead letters."),
-		sendSeconds: histogram("send_seconds", "From sending a durable message until the servers have it."),
-		takeSeconds: histogram("take_seconds", "From then until its actor has taken it in."),
+		sendSeconds: histogram("send_seconds", "Time from sending a durable message until the queue servers have stored it."),
+		takeSeconds: histogram("take_seconds", "Time from storing a durable message until its actor has processed it."),
 		waiting:     gauge("waiting", "Durable messages that wait for their actors."),
-		oldest:      gauge("oldest_seconds", "Age of the oldest of them."),
+		oldest:      gauge("oldest_seconds", "Age of the oldest durable message that waits for its actor."),
 		trouble:     gauge("actors_in_trouble", "Actors whose durable messages wait because they are slow, fail or cannot be activated."),
-		dead:        gauge("dead", "Dead letters that wait for somebody to decide."),
+		dead:        gauge("dead", "Dead letters that wait for an operator to retry or discard them."),
 	}
 }
 

@@ -32,13 +32,13 @@ func TestQueueIsCounted(t *testing.T) {
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(q)
 	const want = `
-# HELP troupe_queue_dead Dead letters that wait for somebody to decide.
+# HELP troupe_queue_dead Dead letters that wait for an operator to retry or discard them.
 # TYPE troupe_queue_dead gauge
 troupe_queue_dead 4
-# HELP troupe_queue_oldest_seconds Age of the oldest of them.
+# HELP troupe_queue_oldest_seconds Age of the oldest durable message that waits for its actor.
 # TYPE troupe_queue_oldest_seconds gauge
 troupe_queue_oldest_seconds 90
-# HELP troupe_queue_sent_total Durable messages and events that the servers have taken from this node.
+# HELP troupe_queue_sent_total Durable messages and events from this node that the queue servers have stored.
 # TYPE troupe_queue_sent_total counter
 troupe_queue_sent_total 3
 `
