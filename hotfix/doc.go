@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 
-// Package hotfix corrects functions of a game while it runs: nobody is disconnected, no state is
-// lost, and nothing has to be registered before.
+// Package hotfix replaces functions of a running game (hot patching). Clients stay connected, no
+// state is lost, and functions do not have to be registered in advance.
 //
 //	fixes, err := hotfix.Join(node, hotfix.Config{Keys: []ed25519.PublicKey{releaseKey}}) // before node.Start
-//	desk.Mount("fixes", fixes.Handler())
+//	server.Mount("fixes", fixes.Handler()) // server is the result of admin.Join
 //
 // Then, in the game's repository, with the corrected source:
 //
@@ -12,8 +12,8 @@
 //	troupe fix sign wolves.fix -key release.key -why "wolves heal players"
 //	troupe fix apply wolves.fix -to https://game-1:8443/admin
 //
-// It works in programs for linux/amd64 that are built with cgo, and changes bodies of functions
-// only. docs/hotfix.md has the limits, and what to do where it says no.
+// The program must be built for linux/amd64 with cgo. A fix changes only function bodies.
+// docs/hotfix.md lists the limits and the alternatives.
 //
-// Nodes of one process share its code, so they get a fix together.
+// Nodes in one process share its code, so a fix applies to all of them together.
 package hotfix

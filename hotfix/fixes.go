@@ -20,28 +20,30 @@ import (
 	"github.com/troupe-go/troupe/rollout"
 )
 
-// The errors of this package. Apply also has those of rollout.
+// The errors of this package. Apply also returns the errors of package rollout.
 var (
-	// ErrUnsupported: this program cannot change its code. The game runs on without fixes.
+	// ErrUnsupported means that this program cannot load hot fixes. The game can continue without
+	// them.
 	ErrUnsupported = live.ErrUnsupported
-	// ErrConfig: a Config that cannot be.
+	// ErrConfig means that the Config is invalid.
 	ErrConfig = errors.New("hotfix: bad configuration")
-	// ErrFile and ErrUnsigned: a file that is no fix, or that nobody answers for.
+	// ErrFile means that a file is not a valid fix. ErrUnsigned means that it has no valid
+	// signature from a trusted key.
 	ErrFile     = fixfile.ErrFile
 	ErrUnsigned = fixfile.ErrUnsigned
 )
 
 // Config configures Join.
 type Config struct {
-	// Keys are those whose signature a fix needs, one of them. The private ones belong on no
-	// server. Without any, Join fails.
+	// Keys are the trusted public keys. A fix must be signed with one of them. Do not store the
+	// private keys on a server. Join fails if Keys is empty.
 	Keys []ed25519.PublicKey
 }
 
 // ParseKey reads a public key as "troupe fix key" prints it.
 func ParseKey(text string) (ed25519.PublicKey, error) { return fixfile.ParseKey(text) }
 
-// Fixes is a node's part in the fixes of its cluster. Any goroutine may call its methods.
+// Fixes manages the hot fixes of a node and its cluster. Any goroutine may call its methods.
 type Fixes struct {
 	node  *troupe.Node
 	set   *rollout.Set
@@ -55,12 +57,12 @@ const setName = "fixes"
 // fileName is the one file of its versions.
 const fileName = "fix"
 
-// Join lets a node take fixes, before its Start and after admin.Join. With a database, which has
-// the types of rollout.Documents, the active fix is in force when Join returns. ErrUnsupported
-// says that this program cannot: go on without.
+// Join enables hot fixes on a node. Call it after admin.Join and before Node.Start. If the node has
+// a database with the types of rollout.Documents, the active fix is applied when Join returns.
+// ErrUnsupported means that this program cannot load fixes; the caller can continue without them.
 func Join(node *troupe.Node, cfg Config) (*Fixes, error) {
 	if len(cfg.Keys) == 0 {
-		return nil, fmt.Errorf("%w: no Keys: whoever can apply a fix can run anything", ErrConfig)
+		return nil, fmt.Errorf("%w: no Keys: a fix can run arbitrary code, so it must be signed", ErrConfig)
 	}
 	for _, key := range cfg.Keys {
 		if len(key) != ed25519.PublicKeySize {
@@ -72,7 +74,7 @@ func Join(node *troupe.Node, cfg Config) (*Fixes, error) {
 		return nil, forbidden
 	}
 	if forbidden != nil {
-		node.Logger().Warn("hotfix: this node cannot take fixes", "err", forbidden)
+		node.Logger().Warn("hotfix: this node cannot apply fixes", "err", forbidden)
 	}
 	own, err := identify()
 	if err != nil {
@@ -112,7 +114,7 @@ func (f *Fixes) read(text []byte, build string) (*fixfile.File, error) {
 		return nil, fmt.Errorf("the fix is for build %.12s (commit %.12s), this is build %.12s: %w", file.Build, file.Commit, build, rollout.ErrElsewhere)
 	}
 	if file.Go != runtime.Version() {
-		return nil, fmt.Errorf("%w: it is for %s, this is %s", ErrFile, file.Go, runtime.Version())
+		return nil, fmt.Errorf("%w: it was built with %s, this program with %s", ErrFile, file.Go, runtime.Version())
 	}
 	if err := live.Check(); err != nil {
 		return nil, fmt.Errorf("%w: %w", err, rollout.ErrElsewhere)
@@ -134,10 +136,11 @@ func blame(fault troupe.Fault, v *rollout.Version) bool {
 	return false
 }
 
-// Apply brings a signed fix to all nodes of its build: to one first, and to the others while
-// nothing panics in it, unless options of package rollout say otherwise (First, AtOnce, By). It
-// replaces the fix before: each is the whole difference from the program. why defaults to what
-// the signature says.
+// Apply rolls out a signed fix to all nodes that run the program it was built for. It starts with
+// one canary node, and continues with the others as long as the fix does not panic. The options of
+// package rollout (First, AtOnce, By) change these defaults. The fix replaces the previous one,
+// because each fix contains all differences from the program. why defaults to the reason in the
+// signature.
 func (f *Fixes) Apply(ctx context.Context, file []byte, why string, options ...rollout.Option) error {
 	parsed, err := fixfile.Parse(file)
 	if err != nil {
@@ -152,18 +155,19 @@ func (f *Fixes) Apply(ctx context.Context, file []byte, why string, options ...r
 	return f.set.Apply(ctx, map[string][]byte{fileName: file}, why, options...)
 }
 
-// Undo takes the last fix back, on all nodes at once. The one before is in force again, if there
-// was one.
+// Undo rolls back the last fix on all nodes at once. The previous fix, if any, becomes active
+// again.
 func (f *Fixes) Undo(ctx context.Context, why string, options ...rollout.Option) error {
 	return f.set.Undo(ctx, why, options...)
 }
 
-// Status is what is known of the fixes of a cluster.
+// Status describes the hot fixes of a cluster.
 type Status struct {
 	rollout.Status
 	// Fixes describes the versions that Active and Trying name.
 	Fixes map[string]fixfile.Head `json:"fixes"`
-	// Processes has what those nodes say that have answered, by their name; it needs a desk.
+	// Processes holds the state of each node that responded, by node name. It requires an admin
+	// server; see admin.Join.
 	Processes map[string]Process `json:"processes"`
 }
 
@@ -187,7 +191,7 @@ func (f *Fixes) head(ctx context.Context, id string) (fixfile.Head, error) {
 	return file.Head, nil
 }
 
-// Status asks the cluster.
+// Status queries the cluster for the state of its fixes.
 func (f *Fixes) Status(ctx context.Context) (Status, error) {
 	s := Status{Fixes: make(map[string]fixfile.Head), Processes: make(map[string]Process)}
 	var err error

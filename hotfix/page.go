@@ -26,8 +26,9 @@ type request struct {
 	Once  bool
 }
 
-// Handler returns the page of the fixes, for admin.Desk.Mount of this node's desk. Commands use it
-// as well. To apply and to undo takes the right Operate, and both are in the audit.
+// Handler returns the hot fix page and the API that the troupe fix commands use. Pass it to
+// admin.Desk.Mount of this node's admin server. Applying and rolling back require the permission
+// Operate, and are recorded in the audit log.
 func (f *Fixes) Handler() http.Handler {
 	mux := http.NewServeMux()
 	files, _ := fs.Sub(pageFiles, "page") // the folder is there, or this does not compile
@@ -62,7 +63,7 @@ func (f *Fixes) act(do string, fn func(context.Context, *request, rollout.Option
 	return func(w http.ResponseWriter, r *http.Request) {
 		desk := admin.Of(f.node)
 		if desk == nil {
-			admin.WriteError(w, fmt.Errorf("%w: the node has no desk", admin.ErrDenied))
+			admin.WriteError(w, fmt.Errorf("%w: the node has no admin server: call admin.Join first", admin.ErrDenied))
 			return
 		}
 		act := admin.Act{Right: admin.Operate, Do: do}

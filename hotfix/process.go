@@ -42,14 +42,15 @@ type process struct {
 
 // Process is the state of a process.
 type Process struct {
-	// Since is when the code changed last, Held how long messages waited then, and Busy how many
-	// handlers were running on in old code.
+	// Since is the time of the last code change. Held is how long messages were paused for it, and
+	// Busy is the number of handlers that continued in the old code.
 	Since time.Time     `json:"since,omitzero"`
 	Held  time.Duration `json:"held"`
 	Busy  int           `json:"busy"`
-	// Slow is how many functions are still called by way of a trap, since somebody stands in them.
+	// Slow is the number of functions that are still called through a signal handler, because some
+	// goroutine is always executing them.
 	Slow int `json:"slow"`
-	// Loaded is how many fixes the process has in memory, of live.MaxLoaded.
+	// Loaded is the number of fixes in the memory of the process, at most live.MaxLoaded.
 	Loaded int `json:"loaded"`
 }
 
@@ -107,7 +108,7 @@ func (p *process) load(f *fixfile.File) (*live.Code, error) {
 	}
 	for name, hash := range f.New {
 		if old, known := p.added[name]; known && old != hash {
-			return nil, fmt.Errorf("hotfix: an older fix has brought another %s, which stays until this process ends: give the new one another name", name)
+			return nil, fmt.Errorf("hotfix: an older fix has defined %s differently, and stays loaded until this process ends: rename the new definition", name)
 		}
 	}
 	plugin, err := f.Plugin()
@@ -131,7 +132,7 @@ func (p *process) load(f *fixfile.File) (*live.Code, error) {
 	fix, err := live.Load(file, names)
 	if err != nil {
 		if strings.Contains(err.Error(), "failed to map segment") {
-			err = fmt.Errorf("%w: programs may not run from %s: set TMPDIR", err, os.TempDir())
+			err = fmt.Errorf("%w: code cannot be executed from %s: set TMPDIR", err, os.TempDir())
 		}
 		return nil, err
 	}

@@ -20,7 +20,7 @@ import (
 	"unsafe"
 )
 
-// Code is new code for functions, which stays in memory.
+// Code is loaded replacement code for a set of functions. It is never unloaded.
 type Code struct {
 	module    *module
 	functions []string
@@ -50,13 +50,13 @@ func (m *module) find(name string) uintptr {
 	return at
 }
 
-// Load brings a plugin into the program that has new code for these functions, and changes
-// nothing yet. The file may be removed then.
+// Load loads a plugin that has new code for the named functions. The code is not active until Use.
+// The file may be removed after Load returns.
 func Load(path string, functions []string) (*Code, error) {
 	mu.Lock()
 	defer mu.Unlock()
 	if len(loaded) >= MaxLoaded {
-		return nil, fmt.Errorf("hotfix: %d fixes are loaded, and none can leave memory: restart this process", len(loaded))
+		return nil, fmt.Errorf("hotfix: %d fixes are loaded, and fixes cannot be unloaded: restart this process", len(loaded))
 	}
 	if _, err := plugin.Open(path); err != nil {
 		return nil, fmt.Errorf("hotfix: load: %w", err)
@@ -65,11 +65,11 @@ func Load(path string, functions []string) (*Code, error) {
 	defer C.free(unsafe.Pointer(text))
 	c := &Code{&module{C.hotfix_module(text), make(map[string]uintptr)}, slices.Clone(functions)}
 	if c.module.handle == nil {
-		return nil, errors.New("hotfix: load: the plugin cannot be found again")
+		return nil, errors.New("hotfix: load: cannot find the plugin after loading it")
 	}
 	for _, name := range functions {
 		if c.module.find(name) == 0 {
-			return nil, fmt.Errorf("hotfix: load: the fix has no %s", name)
+			return nil, fmt.Errorf("hotfix: load: the fix does not contain %s", name)
 		}
 	}
 	loaded = append(loaded, c)
@@ -96,9 +96,9 @@ func modules() []*module {
 	return all
 }
 
-// Use makes c the code that is active, or that of the program if c is nil (HF3). It calls hold when all
-// is ready for that, and the function that hold returns as soon as every call runs it. For left
-// functions calls are slow until Settle returns 0.
+// Use activates c, or the program's own code if c is nil (HF3). It calls hold just before the switch,
+// and calls the function that hold returns as soon as every new call runs the new code. left is
+// the number of functions whose calls go through the signal handler until Settle returns 0.
 func Use(c *Code, hold func() (open func())) (left int, err error) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -147,13 +147,13 @@ func Use(c *Code, hold func() (open func())) (left int, err error) {
 	return settle()
 }
 
-// Settle makes calls fast that are slow because somebody stood in the way, and returns how many
-// functions still are.
+// Settle replaces the traps that Use had to leave because a goroutine was executing the function.
+// It returns the number of functions that still have a trap.
 func Settle() (left int, err error) {
 	mu.Lock()
 	defer mu.Unlock()
 	return settle()
 }
 
-// Traps returns how many calls went the slow way so far.
+// Traps returns the number of calls that have gone through the signal handler.
 func Traps() uint64 { return uint64(C.hotfix_traps) }

@@ -7,7 +7,7 @@ package live
 // Code is new code for functions.
 type Code struct{}
 
-// Check says why this process cannot change its code.
+// Check returns ErrUnsupported.
 func Check() error { return ErrUnsupported }
 
 // Load fails with ErrUnsupported.

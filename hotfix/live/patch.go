@@ -62,14 +62,14 @@ func pointer(at uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Point
 
 func code(at uintptr, n int) []byte { return unsafe.Slice((*byte)(pointer(at)), n) }
 
-// Check says why this process cannot change its code, if it cannot: the system forbids it, or a
-// debugger would get the traps. It returns ErrUnsupported for a program that cannot load plugins.
+// Check returns an error if this process cannot change its code: the system forbids it, or a debugger
+// would intercept the traps. It returns ErrUnsupported for a program that cannot load plugins.
 // It changes nothing.
 func Check() error {
 	mu.Lock()
 	defer mu.Unlock()
 	if C.hotfix_glibc() == 0 {
-		return fmt.Errorf("%w: this one is not linked with glibc", ErrUnsupported)
+		return fmt.Errorf("%w: this program is not linked with glibc", ErrUnsupported)
 	}
 	if program.find(runtime.FuncForPC(probed).Name()) == 0 {
 		return fmt.Errorf("%w: the dynamic loader does not find its functions, as in a statically linked program", ErrUnsupported)
@@ -110,7 +110,7 @@ func begin() error {
 		return nil
 	}
 	if _, _, err := syscall.RawSyscall(sysMembarrier, barrierRegister, 0, 0); err != 0 {
-		return fmt.Errorf("hotfix: the system has no barrier between processor cores: %w", err)
+		return fmt.Errorf("hotfix: the membarrier system call failed: %w", err)
 	}
 	if err := C.hotfix_listen(); err != 0 {
 		return fmt.Errorf("hotfix: %w", syscall.Errno(err))
@@ -159,7 +159,7 @@ func placeAt(at uintptr) (*place, error) {
 	}
 	f := runtime.FuncForPC(at)
 	if f == nil || f.Entry() != at || at%alignment != 0 {
-		return nil, errors.New("no function of Go begins there")
+		return nil, errors.New("no Go function begins at this address")
 	}
 	const most = int(C.HOTFIX_ROUTES) / 2
 	if len(places) >= most {
@@ -269,11 +269,11 @@ func build(at uintptr) (*bridge, error) {
 			binary.LittleEndian.PutUint32(text[i+2:], pageSize-6)              // the same place in the next page
 		}
 		if err := protect([]uintptr{want}, syscall.PROT_READ|syscall.PROT_EXEC); err != nil {
-			return nil, fmt.Errorf("new code is forbidden: %w", err)
+			return nil, fmt.Errorf("cannot allocate executable memory: %w", err)
 		}
 		return &bridge{at: want}, nil
 	}
-	return nil, errors.New("no room near the code")
+	return nil, errors.New("no free address space near the code")
 }
 
 // route makes a trap at the place lead to an address.

@@ -122,10 +122,10 @@ func (m *maker) locate(ctx context.Context) error {
 	}
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	if len(lines) < 2 || filepath.Base(lines[0]) != "go.mod" {
-		return fmt.Errorf("%w: %s is in no module", ErrProgram, m.options.Dir)
+		return fmt.Errorf("%w: %s is not in a Go module", ErrProgram, m.options.Dir)
 	}
 	if want := toolchainOf(m.program.goVersion); want != toolchainOf(lines[1]) {
-		return fmt.Errorf("%w: it was built by %s, this is %s; with GOTOOLCHAIN=%s, the go command gets the right one", ErrProgram, want, lines[1], want)
+		return fmt.Errorf("%w: it was built with %s, but the go command is %s: set GOTOOLCHAIN=%s", ErrProgram, want, lines[1], want)
 	}
 	m.root = filepath.Dir(lines[0])
 	if text, err = m.run(ctx, "go", "mod", "edit", "-json"); err != nil {
@@ -137,7 +137,7 @@ func (m *maker) locate(ctx context.Context) error {
 	}
 	m.module = mod.Module.Path
 	if m.program.module != m.module {
-		return fmt.Errorf("%w: its module is %s, and %s has %s", ErrProgram, m.program.module, m.root, m.module)
+		return fmt.Errorf("%w: its module is %s, but the module in %s is %s", ErrProgram, m.program.module, m.root, m.module)
 	}
 	text, err = m.run(ctx, "go", "list", "-f", `{{join context.ToolTags " "}}`, "unsafe")
 	m.toolTags = strings.Fields(text)
@@ -149,9 +149,9 @@ func (m *maker) askGit(ctx context.Context) (source string, err error) {
 	if m.options.Base == "" {
 		switch {
 		case m.program.commit == "":
-			return "", fmt.Errorf("%w: it does not know its commit (it was built with -buildvcs=false, or outside of git): say -base", ErrProgram)
+			return "", fmt.Errorf("%w: it does not record its commit (it was built with -buildvcs=false, or outside of git): pass -base", ErrProgram)
 		case m.program.dirty:
-			return "", fmt.Errorf("%w: it was built with changes that were not committed: if they do not matter, say -base %s", ErrProgram, m.program.commit)
+			return "", fmt.Errorf("%w: it was built with changes that were not committed: if they do not matter, pass -base %s", ErrProgram, m.program.commit)
 		}
 		m.options.Base = m.program.commit
 	}

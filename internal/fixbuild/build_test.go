@@ -90,16 +90,16 @@ var restart = []change{
 	{"another receiver", gameFile, "func (w Wolf) Size()", "func (w *Wolf) Size()", "no game.Wolf.Size exported method removed"},
 	{"a generic function", gameFile, "return len(m) }", "return len(m) + 1 }", "no game.Map generic"},
 	{"a method of a generic type", gameFile, "return b.v }", "return *new(T) }", "no game.(*Box).Get generic"},
-	{"an init", gameFile, "{ Start++ }", "{ Start += 2 }", "no game.init (game.go, 1) inits"},
-	{"a new init", gameFile, "", "func init() { Start++ }\n", "no game.init (game.go, 2) inits"},
+	{"an init", gameFile, "{ Start++ }", "{ Start += 2 }", "no game.init (game.go, 1) init functions"},
+	{"a new init", gameFile, "", "func init() { Start++ }\n", "no game.init (game.go, 2) init functions"},
 	{"package main", "server/main.go", "held := probe.Hold()", "held := probe.Hold() // \n	_ = held", "no main.main package main"},
-	{"a type inside a function", gameFile, "return pair{1, 2}.a", "return pair{1, 2}.b", "no game.Local declares a type"},
+	{"a type inside a function", gameFile, "return pair{1, 2}.a", "return pair{1, 2}.b", "no game.Local declares a local type"},
 	{"a package with C", "csum/csum.go", "return int(C.one())", "return int(C.one()) + 1", "no csum.One its package has C"},
 	{"assembly", "game/asm_amd64.s", "$7", "$8", "no asm_amd64.s assembly"},
-	{"Go instead of assembly", gameFile, "func Assembled() int64", "func Assembled() int64 { return 7 }", "no game.Assembled its code"},
+	{"Go instead of assembly", gameFile, "func Assembled() int64", "func Assembled() int64 { return 7 }", "no game.Assembled it has no Go body"},
 	{"an embedded file", "game/rules.txt", "rules", "no rules", "no rules.txt an embedded file"},
-	{"another version of a module", "go.mod", "go 1.26.0", "go 1.26.1", "no go.mod other versions"},
-	{"what made a variable", gameFile, "return []int64{1, 2, 3} }", "return []int64{3} }", "old game.Table was made at start"},
+	{"another version of a module", "go.mod", "go 1.26.0", "go 1.26.1", "no go.mod module dependencies"},
+	{"what made a variable", gameFile, "return []int64{1, 2, 3} }", "return []int64{3} }", "old game.Table was initialized at startup"},
 }
 
 // writeGame puts the program of the tests into a folder and returns its files.
@@ -258,7 +258,7 @@ func TestSeventeen(t *testing.T) {
 		files = append(files, file)
 	}
 	out, err := command(server, files...)
-	if err == nil || !strings.Contains(out, "16 fixes are loaded, and none can leave memory: restart this process") {
+	if err == nil || !strings.Contains(out, "16 fixes are loaded, and fixes cannot be unloaded: restart this process") {
 		t.Errorf("the last one: %v\n%s", err, out)
 	}
 	parts := strings.Split(out, "---\n")

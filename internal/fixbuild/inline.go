@@ -146,7 +146,7 @@ func (p *plan) closures(t *tree, program *program, d *decl, why string) {
 		switch own := ownClosure.MatchString(strings.TrimPrefix(name, d.symbol)); {
 		case !own || p.replace[name] != "":
 		case p.replace[d.symbol] == "changed": // it may hold other variables now
-			p.say("old", name, "where somebody has it already")
+			p.say("old", name, "in closures that already exist")
 		default:
 			p.replace[name] = why
 		}

@@ -129,7 +129,7 @@ func vouch(host *program, plugin []byte, mayDiffer func(pkg string) bool) error 
 		}
 	}
 	if len(hashes) == 0 {
-		return fmt.Errorf("%w: %s does not import package hotfix, or was stripped of what the linker notes", ErrProgram, host.path)
+		return fmt.Errorf("%w: %s does not import package hotfix, or was stripped of its linker metadata", ErrProgram, host.path)
 	}
 	fix, err := readSymbols(plugin)
 	if err != nil {
@@ -154,7 +154,7 @@ func vouch(host *program, plugin []byte, mayDiffer func(pkg string) bool) error 
 			continue
 		}
 		if !mayDiffer(path) {
-			return fmt.Errorf("%w: package %s is not that of the program: other versions, flags, or, without -trimpath, another folder", ErrProgram, path)
+			return fmt.Errorf("%w: package %s differs from the one in the program: check module versions, build flags and, without -trimpath, the directory", ErrProgram, path)
 		}
 		copy(have, want)
 	}

@@ -88,7 +88,7 @@ func TestReportsWhatStaysOld(t *testing.T) {
 	require.NoError(t, err)
 	got := verdictsOf(p)
 	for _, want := range []string{
-		"fix rules.Critical contains", "old rules.Skills contains", "old rules.Traps contains", "old rules.Top was made at start",
+		"fix rules.Critical contains", "old rules.Skills contains", "old rules.Traps contains", "old rules.Top was initialized at startup",
 		"old rules.init (rules.go, 1) contains", "old rules.Arm.skill.func1 is a copy", "old main.main contains",
 		"old example.com/event (event.go:4) contains",
 	} {

@@ -19,9 +19,9 @@ func (p *plan) madeAtStart(was *tree) {
 		for _, callee := range g.calledAtStart(d) {
 			if s := cause[callee]; s != "" {
 				if d.kind == isVar {
-					p.say("old", d.symbol, "was made at start, by "+s)
+					p.say("old", d.symbol, "was initialized at startup by "+s)
 				} else {
-					p.say("old", d.symbol, "ran at start, with "+s)
+					p.say("old", d.symbol, "ran at startup with "+s)
 				}
 				break
 			}

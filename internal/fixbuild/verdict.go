@@ -56,7 +56,7 @@ func compare(was, now *tree, changed []string) *plan {
 		}
 		switch {
 		case any.pkg.main:
-			p.say("no", any.symbol, "package main keeps its code: let a package of its own have what changes")
+			p.say("no", any.symbol, "package main cannot be fixed: move the code to another package")
 		case any.pkg.cgo:
 			p.say("no", any.symbol, "its package has C code")
 		case any.kind == isFunc:
@@ -66,7 +66,7 @@ func compare(was, now *tree, changed []string) *plan {
 		case w != nil:
 			p.data(w, n)
 		case n.kind == isVar && !now.plain(n.pkg, n.value) && was.pkgs[n.pkg.path] != nil:
-			p.say("no", n.symbol, "a new variable whose value has to be computed: nothing would do that; make it in a function, when it is needed")
+			p.say("no", n.symbol, "a new variable with a computed value: a fix runs no initializers, so compute it in a function on first use")
 		case n.kind != isConst:
 			p.added[n.symbol] = n.text
 		}
@@ -80,7 +80,7 @@ func (p *plan) files(was, now *tree, changed []string) {
 	for _, name := range changed {
 		switch ext := path.Ext(name); {
 		case name == "go.mod" || name == "go.sum":
-			p.say("no", name, "other versions of other modules")
+			p.say("no", name, "module dependencies changed")
 			continue
 		case ext == ".go":
 			continue
@@ -132,13 +132,13 @@ func (k *pkg) embedded(name string) bool {
 func (p *plan) data(w, n *decl) {
 	switch {
 	case w.kind != n.kind:
-		p.say("no", n.symbol, "it was something else: what runs has the old one")
+		p.say("no", n.symbol, "kind of declaration changed: the running program has the old one")
 	case n.kind == isType:
 		p.say("no", n.symbol, "type changed: running values have the old layout")
 	case n.kind == isConst:
-		p.say("no", n.symbol, "constant changed: its value is in the code of all who use it; write the new one where it matters")
+		p.say("no", n.symbol, "constant changed: its value is compiled into every use; write the new value in the functions that need it")
 	default:
-		p.say("no", n.symbol, "variable changed: the program has the old one, with the value of now")
+		p.say("no", n.symbol, "variable changed: the running program keeps the old variable and its current value")
 	}
 }
 
@@ -156,7 +156,7 @@ func (p *plan) function(was, now *tree, w, n *decl) {
 	switch {
 	case isInit(either):
 		if was.pkgs[either.pkg.path] != nil {
-			p.say("no", either.symbol, "inits have run at start")
+			p.say("no", either.symbol, "init functions have already run")
 		}
 	case n == nil && sameType && ast.IsExported(method):
 		p.say("no", w.symbol, "exported method removed: running values still have it")
@@ -165,17 +165,17 @@ func (p *plan) function(was, now *tree, w, n *decl) {
 	case isGeneric(n.fn) || w != nil && isGeneric(w.fn):
 		p.say("no", n.symbol, "generic: the program has a copy for each type")
 	case n.fn.Body == nil || w != nil && w.fn.Body == nil:
-		p.say("no", n.symbol, "its code is assembly, or elsewhere")
+		p.say("no", n.symbol, "it has no Go body (assembly or linkname)")
 	case w != nil && w.head != n.head:
-		p.say("no", n.symbol, "signature changed: callers have the old one")
+		p.say("no", n.symbol, "signature changed: callers use the old signature")
 	case hasType(n.fn):
-		p.say("no", n.symbol, "declares a type inside: move that out of the function")
+		p.say("no", n.symbol, "declares a local type: move the type out of the function")
 	case w != nil:
 		p.replace[n.symbol] = "changed"
 	case sameType && ast.IsExported(method):
-		p.say("no", n.symbol, "new exported method: handlers are listed at start, and running values do not have it")
+		p.say("no", n.symbol, "new exported method: handlers are registered at startup, and running values do not have it")
 	case sameType && now.asked(method):
-		p.say("no", n.symbol, "new method that an interface wants: running values do not have it")
+		p.say("no", n.symbol, "new method that an interface requires: running values do not have it")
 	default:
 		p.replace[n.symbol] = "new"
 	}

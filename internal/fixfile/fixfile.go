@@ -131,7 +131,7 @@ func Parse(b []byte) (*File, error) {
 	head, rest, _ := bytes.Cut(rest, []byte("\n"))
 	text, packed, ok := bytes.Cut(rest, []byte("\n"))
 	if !ok || len(head) > maxHead {
-		return nil, fmt.Errorf("%w: it is cut off", ErrFile)
+		return nil, fmt.Errorf("%w: it is truncated", ErrFile)
 	}
 	f := &File{head: head, packed: packed}
 	var err error
@@ -142,7 +142,7 @@ func Parse(b []byte) (*File, error) {
 		return nil, fmt.Errorf("%w: %w", ErrFile, err)
 	}
 	if f.Packed != len(packed) || f.Sum != Sum(packed) {
-		return nil, fmt.Errorf("%w: the code is not that which was signed", ErrFile)
+		return nil, fmt.Errorf("%w: the code does not match the signed checksum", ErrFile)
 	}
 	return f, nil
 }
@@ -150,14 +150,14 @@ func Parse(b []byte) (*File, error) {
 // Verify fails with ErrUnsigned unless one of the keys has signed the file.
 func (f *File) Verify(keys []ed25519.PublicKey) error {
 	if len(f.signature) == 0 {
-		return fmt.Errorf("%w: it is not signed: troupe fix sign", ErrUnsigned)
+		return fmt.Errorf("%w: it is not signed: run troupe fix sign", ErrUnsigned)
 	}
 	for _, key := range keys {
 		if len(key) == ed25519.PublicKeySize && ed25519.Verify(key, f.head, f.signature) {
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: it is signed by %s with another one", ErrUnsigned, f.By)
+	return fmt.Errorf("%w: it is signed by %s with an unknown key", ErrUnsigned, f.By)
 }
 
 // Plugin returns the code.
@@ -211,7 +211,7 @@ func ReadKey(path string) (ed25519.PrivateKey, error) {
 	}
 	private, ok := key.(ed25519.PrivateKey)
 	if !ok {
-		return nil, fmt.Errorf("%w: %s has one for another algorithm, want Ed25519", ErrKey, path)
+		return nil, fmt.Errorf("%w: %s has a key for another algorithm, want Ed25519", ErrKey, path)
 	}
 	return private, nil
 }
