@@ -23,14 +23,14 @@ const SOON = 12; // fixes in memory; a process takes live.MaxLoaded
 
 const t = words(
   {
-    none: "No fix is in force: the program runs as it was built.", active: "is in force everywhere.", trying: "is being tried:", before: "Elsewhere:", built: "as built",
-    how: "A fix is built, signed and applied in a terminal:",
-    undo: "Take back", undoNote: "The fix before is in force again within a second, or the program's own code.",
-    functions: "Changed functions", fn: "Function", reason: "Why", by: "signed by", from: "source",
-    nodes: "Nodes", node: "Node", fix: "Fix", since: "Since", held: "Messages waited",
-    silent: "does not answer", busy: "Handlers that ended in old code:", slow: "Functions that are slower, since somebody always stands in them:", loaded: "Restart the node soon. Fixes in memory, of 16 at most:",
-    acts: "What was done", time: "Ago", who: "Who", what: "What", nothing: "Nothing yet.",
-    apply: "applied", undone: "taken back", halt: "halted", everywhere: "reached all nodes",
+    none: "No fix is active: the program runs as it was built.", active: "is active on all nodes.", trying: "is being rolled out:", before: "Other nodes:", built: "as built",
+    how: "Build, sign and apply a fix in a terminal:",
+    undo: "Roll back", undoNote: "Within a second, the previous fix or the program's own code is active again.",
+    functions: "Changed functions", fn: "Function", reason: "Reason", by: "signed by", from: "source",
+    nodes: "Nodes", node: "Node", fix: "Fix", since: "Since", held: "Message pause",
+    silent: "not responding", busy: "Handlers that finished in the old code:", slow: "Functions that are slower because a goroutine is always executing them:", loaded: "Restart the node soon. Fixes in memory (limit 16):",
+    acts: "History", time: "Age", who: "User", what: "Action", nothing: "No actions yet.",
+    apply: "applied", undone: "rolled back", halt: "halted", everywhere: "reached all nodes",
   },
   {
     none: "当前没有热修复：程序按构建时的代码运行。", active: "已在所有节点生效。", trying: "试用中：", before: "其他节点：", built: "构建时的代码",

@@ -75,7 +75,7 @@ async function run(url, browser) {
   });
   await step("hot fixes: every node reports the code that it runs", async () => {
     await page.goto(`${admin}fixes/`);
-    await page.waitForSelector("text=No fix is in force");
+    await page.waitForSelector("text=No fix is active");
     await page.waitForFunction(() => [...document.querySelectorAll("td")].filter((td) => td.textContent === "as built").length === 3 && !document.querySelector(".bad"));
     await shoot(page, "fixes");
   });
