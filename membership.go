@@ -470,7 +470,7 @@ func (cl *cluster) alive(session uint64) bool {
 
 // What follows is what an operator does to a cluster, rarely and by hand: replace
 // a voter for good, and start again after a majority of them was lost. See
-// docs/operate.md for the procedures.
+// docs/recovery.md for the procedures.
 
 // Voter is a node that stores the cluster's Raft log, whether it is running or not.
 type Voter struct {
