@@ -14,18 +14,21 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Option says who gets a version, and who applies it.
+// Option is an option of [Set.Apply]. [First], [AtOnce], and [Share] or [Only] exclude each other.
+// [By] is also an option of [Set.Undo].
 type Option func(*request) error
 
-// First begins with that node, instead of any.
+// First makes the named node the canary. By default, Apply chooses the first node.
 func First(node string) Option { return func(q *request) error { q.First = node; return nil } }
 
-// Share gives a version to that part of all actors, from 0 to 1, until it is applied further.
+// Share gives a version to a fraction of all actors, until the next Apply or Undo. part must be
+// more than 0 and at most 1.
 func Share(part float64) Option {
 	return func(q *request) error { q.Share = part; return checkShare(part) }
 }
 
-// Only gives a version to these actors, such as testers, besides those of Share: at most 1,000.
+// Only gives a version to the listed actors, such as testers, in addition to those of [Share]. It
+// takes 1 to 1,000 actors.
 func Only(refs ...troupe.Ref) Option {
 	return func(q *request) error {
 		q.Only = append(q.Only, refs...)
@@ -37,16 +40,16 @@ func Only(refs ...troupe.Ref) Option {
 	}
 }
 
-// AtOnce gives a version to everybody.
+// AtOnce gives a version to all nodes and actors at once, without a canary.
 func AtOnce() Option { return func(q *request) error { q.Once = true; return nil } }
 
-// BasedOn makes Apply fail with ErrStale unless the active version and the one being tried are
+// BasedOn makes Apply fail with [ErrStale] unless the active version and the canary version are
 // still those of status. It keeps two operators from overwriting each other's changes.
 func BasedOn(status Status) Option {
 	return func(q *request) error { q.Based, q.Active, q.Trying = true, status.Active, status.Trying; return nil }
 }
 
-// By names who acts, for Status.
+// By records the user who applies or rolls back a version, for Status.Acts.
 func By(user string) Option { return func(q *request) error { q.By = user; return nil } }
 
 func newRequest(why string, options []Option) (*request, error) {
@@ -70,20 +73,23 @@ func newRequest(why string, options []Option) (*request, error) {
 // readyTime is how long nodes have to prepare a version, and to take it.
 const readyTime = 10 * time.Second
 
-// Apply makes files the version of all nodes, in the way that the options say. No files: nobody
-// has a version any more. It returns when the nodes that can be reached and have the version
-// first go by it; those that cannot be reached follow later. To apply what everybody has
-// already does nothing.
+// Apply rolls out files as a new version, as the options specify. why is recorded in the history.
+// Empty files remove the version from all nodes. Applying the active version changes nothing,
+// except that it ends a canary.
 //
-// Errors: ErrRefused, ErrStale, ErrConfig, troupe.ErrTooLarge; others are those of reaching the actor that
-// keeps the set, or of its database: then nobody knows, and Apply may be repeated.
+// Apply returns when the reachable nodes that get the version first have switched to it.
+// Unreachable nodes follow later. If ctx has no deadline, the timeout is 1 minute.
+//
+// The errors [ErrRefused], [ErrStale], [ErrConfig] and [troupe.ErrTooLarge] mean that the version
+// is not applied. Other errors come from the call to the actor that stores the set, or from its
+// database. The outcome is then unknown, and it is safe to repeat Apply.
 func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, options ...Option) error {
 	q, err := newRequest(why, options)
 	if err == nil {
 		err = checkFiles(files)
 	}
 	if err == nil && s.hooks.whole && (q.Share > 0 || len(q.Only) > 0) {
-		err = fmt.Errorf("%w: %s are for whole nodes, not for some actors", ErrConfig, s.name)
+		err = fmt.Errorf("%w: set %s has one version per node and does not support Share or Only", ErrConfig, s.name)
 	}
 	if err != nil {
 		return err
@@ -107,9 +113,9 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 	}
 }
 
-// Undo takes the last version back, from everybody at once: the one before is active again. While
-// a version is being tried, that one goes. Undo can go back 32 versions; beyond that it returns
-// ErrNothing.
+// Undo rolls back the last version on all nodes at once, so that the previous version is active
+// again. During a canary, it removes the canary version. Undo can go back at most 32 versions, and
+// then returns [ErrNothing].
 func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
 	q, err := newRequest(why, options)
 	if err != nil {
@@ -154,7 +160,7 @@ func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 		switch {
 		case errors.Is(a.err, troupe.ErrUnknownKind) || a.err == nil && !a.Joined:
 		case a.err != nil:
-			s.node.Logger().Warn("rollout: a node is silent, and follows later", "set", s.name, "node", a.node, "err", a.err)
+			s.node.Logger().Warn("rollout: node did not respond, it gets the version later", "set", s.name, "node", a.node, "err", a.err)
 		case a.Other:
 			others = append(others, a.node+": "+a.Refused)
 		case a.Refused != "":
@@ -170,7 +176,7 @@ func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 		return fmt.Errorf("%w: %s", ErrRefused, strings.Join(refused, "; "))
 	}
 	if len(q.Ready) == 0 {
-		return fmt.Errorf("%w: no node has answered", troupe.ErrUnreachable)
+		return fmt.Errorf("%w: no node responded", troupe.ErrUnreachable)
 	}
 	return nil
 }
@@ -187,7 +193,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 	case done.Stale:
 		return ErrStale
 	case done.Nothing && done.Error != "":
-		return fmt.Errorf("%w to go back to: %s", ErrNothing, done.Error)
+		return fmt.Errorf("%w to roll back to: %s", ErrNothing, done.Error)
 	case done.Nothing:
 		return ErrNothing
 	case done.Error != "":
@@ -204,7 +210,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 		}
 	}
 	if len(failed) > 0 && q.Undo {
-		return fmt.Errorf("rollout: %s: taken back, but nodes keep it until they restart: %s", s.name, strings.Join(failed, "; "))
+		return fmt.Errorf("rollout: %s: rolled back, but some nodes keep the version until they restart: %s", s.name, strings.Join(failed, "; "))
 	}
 	if len(failed) > 0 {
 		why := strings.Join(failed, "; ")
@@ -236,33 +242,37 @@ func each[T any](ctx context.Context, node *troupe.Node, ask func(ctx context.Co
 	return answers
 }
 
-// Status is what is known of a set.
+// Status is the state of a set in the cluster.
 type Status struct {
+	// Set is the name of the set.
 	Set string `json:"set"`
-	// Active is the version of everybody but those who try another one. Empty: none.
+	// Active is the version of all nodes and actors outside the canary. It is empty if there is none.
 	Active string `json:"active"`
-	// Trying is the version that some have, and To says who.
+	// Trying is the canary version, if there is one.
 	Trying string `json:"trying,omitempty"`
-	To     string `json:"to,omitempty"`
-	// Nodes are those with the set that live, by name.
+	// To describes the nodes or actors that have the canary version.
+	To string `json:"to,omitempty"`
+	// Nodes are the live nodes that have joined the set, sorted by name.
 	Nodes []NodeStatus `json:"nodes"`
-	// Versions are those whose files are kept, the last one applied at the end.
+	// Versions are the IDs of the stored versions. The most recently applied version is last.
 	Versions []string `json:"versions"`
-	// Acts are the last 1,000, the newest first.
+	// Acts are the last 1,000 entries of the history, newest first.
 	Acts []Act `json:"acts"`
 }
 
-// NodeStatus is what a node has last said of itself.
+// NodeStatus is the latest report of a node.
 type NodeStatus struct {
+	// Node is the node's name.
 	Node string `json:"node"`
-	// Active is the version of the node itself. Missing says why that is not the one that it
-	// should have.
-	Active  string    `json:"active"`
-	Missing string    `json:"missing,omitempty"`
-	Heard   time.Time `json:"heard"`
+	// Active is the version that the node runs.
+	Active string `json:"active"`
+	// Missing explains why the node does not run the version that it should. It is usually empty.
+	Missing string `json:"missing,omitempty"`
+	// Heard is the time of the report.
+	Heard time.Time `json:"heard"`
 }
 
-// Status asks the actor that keeps the set.
+// Status returns the state of the set. It calls the actor that stores the set.
 func (s *Set) Status(ctx context.Context) (Status, error) {
 	var status Status
 	err := s.ask(ctx, "Tell", &status)

@@ -1,56 +1,64 @@
 // SPDX-License-Identifier: MIT
 
-// Package rollout brings versions of files to all nodes of a cluster while it runs: charts,
-// tables, fixes. One node first, or a few actors; then everybody, and back at once if
-// something panics.
+// Package rollout distributes versions of files, such as charts, game tables and hot fixes, to all
+// nodes of a running cluster. A version can start as a canary on one node or on some actors. It can
+// be rolled back at once, by an operator or automatically after panics.
 //
 //	set, err := rollout.Join(node, "tables",
 //		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) {
-//			return parseTables(files) // an error refuses the version, with its text
+//			return parseTables(files) // an error refuses the version; Apply returns its text
 //		}))
 //	err = node.Start(ctx)
 //
 //	err = set.Apply(ctx, map[string][]byte{"items.csv": text}, "cheaper swords")
 //	err = set.Undo(ctx, "swords were free")
 //
-// Join it on every node under the same name, before Start. What an actor goes by is one
-// atomic load away:
+// Call [Join] with the same name on every node, before Node.Start. An actor gets its version with
+// one atomic load:
 //
-//	if v := set.For(p.Ref()); v != nil { // nil: nothing was applied yet, go by your own files
-//		tables := v.Value.(*Tables) // what Prepare has returned
+//	if v := set.For(p.Ref()); v != nil { // nil: no version is applied, use the built-in files
+//		tables := v.Value.(*Tables) // the result of Prepare
 //	}
 //
-// # How a version spreads
+// # Canary releases
 //
-//	Apply(ctx, files, why)                 any node, 10 s later a quarter of all, and so on
-//	Apply(ctx, files, why, First("n2"))    the same, beginning with n2
-//	Apply(ctx, files, why, Share(0.1))     a tenth of the actors, until somebody applies it further
-//	Apply(ctx, files, why, Only(testers))  these actors, until then
-//	Apply(ctx, files, why, AtOnce())       everybody
+// The options of [Set.Apply] select the nodes or actors that get a version:
 //
-// An actor belongs to a share by its name and the version: on any node, and a greater share
-// has everybody who was in the smaller one. To go on from a share, apply the same files again.
+//	no option         one node, then 1/4 of the nodes every 10 s
+//	First("n2")       the same, starting with node n2
+//	Share(0.1)        10% of the actors, until the next Apply or Undo
+//	Only(testers...)  these actors, until the next Apply or Undo
+//	AtOnce()          all nodes at once
 //
-// Before anything is active, every node that can be reached has prepared the version. If one
-// refuses, Apply fails with ErrRefused and the nodes' reasons. One that comes later and
-// cannot read it goes by the newest one that it can.
+// A hash of the actor's identity and the version decides whether an actor is in a share. The result
+// is the same on every node, and a larger share includes all actors of a smaller share. To widen a
+// canary, apply the same files again with other options.
 //
-// # When it goes wrong
+// Every reachable node prepares a version before it becomes active anywhere. If a node refuses the
+// version, Apply fails with [ErrRefused] and the nodes' reasons. A node that joins later and
+// refuses the active version uses the newest version that it accepts.
 //
-// With Blame, a version to which a node attributes 3 panics within a minute is taken back,
-// on that node at once and then everywhere: the version before is active again, and Status
-// says which node it was, and why. The same happens when Switch fails on a node while the
-// version spreads. A node that dies within a minute of a Switch starts without that version; with
-// the second such node it is taken back everywhere. An orderly Stop is not a crash, even when the
-// whole cluster stops. Once a version has run on all nodes for a minute, crashes no longer count
-// against it.
+// # Automatic rollback
 //
-// # Where it is kept
+// A rollback activates the previous version. [Set.Status] reports the node that caused it, and the
+// reason. A version is rolled back automatically in these cases:
 //
-// One actor in the cluster keeps the last 100 versions and the last 1,000 acts. With an *orm.DB,
-// which all nodes Provide before Join and which was opened with the types of Documents, they
-// outlive everything, and Join reads what is active before the first actor comes to life.
-// Without one they live as long as a node does, and a new node asks right after its Start.
-// Nodes hear of changes at once and ask every 10 s besides. While nobody can be asked, they go
-// on with what they have.
+//   - [Blame] attributes 3 panics or other faults on one node to the version within 1 minute. That
+//     node rolls back at once, and the other nodes follow.
+//   - [Switch] fails on a node during the rollout.
+//   - Two nodes crash, each within 1 minute of its Switch. After one such crash, only that node
+//     restarts without the version. A graceful Stop is not a crash, even when the whole cluster
+//     stops. Once a version has run on all nodes for 1 minute, crashes no longer count against it.
+//
+// # Persistence
+//
+// One actor in the cluster stores the last 100 versions of a set and the last 1,000 entries of its
+// history. To persist them, open an *orm.DB with the types of [Documents], and pass it to
+// troupe.Provide on all nodes before Join. Versions then survive a restart of the whole cluster,
+// and Join loads the active version before the first actor is activated. Without a database,
+// versions last as long as at least one node runs, and a new node fetches the active version right
+// after its Start.
+//
+// Nodes are notified of changes at once, and also poll every 10 s. While the storing actor is
+// unreachable, nodes keep their current versions.
 package rollout

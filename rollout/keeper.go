@@ -98,12 +98,12 @@ func (piece) GateCall() {}
 // upload is a piece on its way to the keeper, which gates may not send.
 type upload piece
 
-// PartData is a document with a part of a version's files.
+// PartData is the document type that stores one chunk of a version's files. See [Documents].
 type PartData struct {
-	// Of is the set and the version.
+	// Of identifies the set and the version, as SET/VERSION.
 	Of   string `orm:"index"`
-	N    int
-	Data []byte
+	N    int    // the chunk's index, from 0
+	Data []byte // at most 256 KiB
 }
 
 // Documents returns the document types of this package, for orm.Config.Types.
@@ -155,7 +155,7 @@ func (k *keeper) leaves(ctx context.Context, node string) {
 	before := len(k.doc.Data.Taken)
 	if k.doc.Data.end(node, true); k.db != nil && len(k.doc.Data.Taken) != before {
 		if err := k.doc.Save(ctx); err != nil {
-			k.Logger().Warn("rollout: a node may start without its version, since that it stops in order cannot be saved", "node", node, "err", err)
+			k.Logger().Warn("rollout: failed to record clean shutdown", "node", node, "err", err)
 		}
 	}
 }
@@ -219,7 +219,7 @@ func (k *keeper) Put(_ context.Context, p upload) error {
 	delete(k.coming, p.ID)
 	packed := bytes.Join(parts, nil)
 	if idOf(packed) != p.ID {
-		return fmt.Errorf("%w: the parts are not version %s", troupe.ErrBadArguments, p.ID)
+		return fmt.Errorf("%w: the uploaded files do not match version %s", troupe.ErrBadArguments, p.ID)
 	}
 	k.packed[p.ID], k.used = packed, time.Now()
 	return nil
@@ -237,7 +237,7 @@ func (k *keeper) Part(ctx context.Context, p piece) (piece, error) {
 		k.packed[p.ID] = packed // the others ask soon; tick forgets it
 	}
 	if packed == nil {
-		return p, fmt.Errorf("%w: version %s is not kept any more", troupe.ErrNoActor, p.ID)
+		return p, fmt.Errorf("%w: version %s is no longer kept", troupe.ErrNoActor, p.ID)
 	}
 	all := slices.Collect(slices.Chunk(packed, partBytes))
 	if p.N < 0 || p.N >= len(all) {
@@ -251,11 +251,11 @@ type outcome struct {
 	Seq     uint64
 	Error   string // the request cannot be
 	Nothing bool   // there was nothing to undo
-	Missing bool   // the files are not here: the keeper has moved since
+	Missing bool   // the files of the version were lost during the upload: the keeper has moved since
 	Stale   bool   // the request is based on another version
 }
 
-var errMissing = errors.New("the files are not here")
+var errMissing = errors.New("the files of the version were lost during the upload")
 
 // Change applies or undoes.
 func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
@@ -376,7 +376,7 @@ func (k *keeper) commit(ctx context.Context, change func(record) (record, error)
 		delete(k.packed, id)
 		if k.db != nil {
 			if err := k.erase(ctx, id); err != nil {
-				k.Logger().Warn("rollout: an old version stays in the database", "version", id, "err", err)
+				k.Logger().Warn("rollout: failed to delete an old version", "version", id, "err", err)
 			}
 		}
 	}
@@ -398,8 +398,8 @@ func (k *keeper) tick(ctx context.Context) {
 	}
 	k.prove(nodes)
 	if v, died := k.doc.Data.deadly(); v.ID != "" {
-		if err := k.Halt(ctx, harm{v, "rollout", "nodes died within a minute of taking it: " + died}); err != nil {
-			k.Logger().Warn("rollout: a version that kills nodes could not be taken back yet", "version", v.ID, "err", err)
+		if err := k.Halt(ctx, harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died}); err != nil {
+			k.Logger().Warn("rollout: failed to roll back a version after node crashes", "version", v.ID, "err", err)
 		}
 		return
 	}
@@ -407,7 +407,7 @@ func (k *keeper) tick(ctx context.Context) {
 	for _, n := range nodes {
 		if h := k.heard[n.Node]; h.Failed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) && h.Seq == k.doc.Data.Seq {
 			if err := k.Halt(ctx, harm{target, n.Node, h.Missing}); err != nil {
-				k.Logger().Warn("rollout: a version that fails could not be taken back yet", "version", target.ID, "err", err)
+				k.Logger().Warn("rollout: failed to roll back a version after a failed switch", "version", target.ID, "err", err)
 			}
 			return
 		}
@@ -419,7 +419,7 @@ func (k *keeper) tick(ctx context.Context) {
 		return
 	}
 	if err := k.commit(ctx, func(record) (record, error) { return next, nil }); err != nil {
-		k.Logger().Warn("rollout: a version does not spread, since that cannot be saved", "version", target.ID, "err", err)
+		k.Logger().Warn("rollout: failed to save rollout progress", "version", target.ID, "err", err)
 	}
 }
 

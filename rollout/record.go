@@ -31,17 +31,20 @@ const (
 	stages = 4
 )
 
-// Act is something that was done to a set.
+// Act is an entry in the history of a set.
 type Act struct {
 	At time.Time `json:"at"`
-	// By is who did it; a node that has halted a version says so itself.
+	// By is the user of the option [By]. For an automatic entry, it is the name of the node that
+	// caused it, or "rollout".
 	By string `json:"by"`
-	// Do is "apply", "undo", "halt", or "everywhere" when a version has reached all nodes.
+	// Do is "apply", "undo", "halt" for an automatic rollback, or "everywhere" when a version has
+	// reached all nodes.
 	Do string `json:"do"`
-	// Version is the one that it was done to. Empty: all were taken away.
+	// Version is the version that was applied or rolled back. Empty means a version without files.
 	Version string `json:"version"`
-	// To says who got it, if not everybody: "first n2", "10 % of the actors".
-	To  string `json:"to,omitempty"`
+	// To describes the canary, if there was one: "first n2", "10 % of the actors".
+	To string `json:"to,omitempty"`
+	// Why is the reason that the user or the node gave.
 	Why string `json:"why,omitempty"`
 }
 
@@ -164,7 +167,7 @@ func (r record) apply(q *request, bytes int64, now time.Time) (record, error) {
 	default:
 		first := firstNodes(q)
 		if len(first) == 0 {
-			return r, fmt.Errorf("%w: no node %q has the set %s: there are %s", ErrConfig, q.First, r.Set, names(q.Ready))
+			return r, fmt.Errorf("%w: node %q is not ready for set %s; the ready nodes are: %s", ErrConfig, q.First, r.Set, names(q.Ready))
 		}
 		r.Next, r.Reach = next, reach{Nodes: first}
 		act.To = "first " + strings.Join(first, ", ")
@@ -450,7 +453,7 @@ func saltOf(text string) uint64 {
 
 func checkShare(share float64) error {
 	if math.IsNaN(share) || share <= 0 || share > 1 {
-		return fmt.Errorf("%w: a Share of %v: want more than 0 and at most 1", ErrConfig, share)
+		return fmt.Errorf("%w: Share is %v, want more than 0 and at most 1", ErrConfig, share)
 	}
 	return nil
 }

@@ -418,7 +418,7 @@ func TestKills(t *testing.T) {
 		time.Sleep(12 * time.Second)
 		status, err := w.set(0).Status(ctx)
 		require.NoError(t, err)
-		require.Contains(t, status.Nodes[3].Missing, "has died")
+		require.Contains(t, status.Nodes[3].Missing, "this node crashed")
 		w.Crash(second)
 		time.Sleep(10 * time.Second)
 		require.Equal(t, "a a a a", w.active(), "two were enough")

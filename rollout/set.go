@@ -20,23 +20,25 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// The errors of this package.
+// Errors of this package.
 var (
-	// ErrConfig: a name or an option that cannot be.
+	// ErrConfig means that a name or an option is invalid.
 	ErrConfig = errors.New("rollout: bad configuration")
-	// ErrRefused: nodes cannot take the version. The text has their reasons; nothing changed.
+	// ErrRefused means that nodes refused the version, so it is not applied. The error text has
+	// their reasons.
 	ErrRefused = errors.New("rollout: refused")
-	// ErrNothing: there is nothing to undo.
+	// ErrNothing means that there is no version to roll back, or none to roll back to.
 	ErrNothing = errors.New("rollout: nothing is applied")
-	// ErrStale: the active version is not the one that BasedOn names. Nothing changed.
+	// ErrStale means that the active or the canary version differs from that of BasedOn. Nothing
+	// has changed.
 	ErrStale = errors.New("rollout: another version was applied meanwhile")
-	// ErrElsewhere: a Prepare wraps it for a version that is meant for other nodes, such as
-	// those of another build. This one goes by the version before, and hinders nobody.
+	// ErrElsewhere is for a Prepare function to wrap if a version is meant for other nodes, such as
+	// those of another build. The node keeps the previous version, and does not block the rollout.
 	ErrElsewhere = errors.New("not for this node")
 )
 
-// Set is a node's part in a set of files that has the same versions on all nodes. Any goroutine
-// may call its methods.
+// Set is a node's handle to a named set of files whose versions all nodes share. It is safe for
+// concurrent use.
 type Set struct {
 	node  *troupe.Node
 	name  string
@@ -87,33 +89,35 @@ type hooks struct {
 	whole   bool
 }
 
-// Hook is what a node does with versions; see Join.
+// Hook is an option of [Join] that defines how a node handles versions.
 type Hook func(*hooks)
 
-// Prepare is called with the files of a version before it can become active on this node: fn
-// checks them and returns what For is to bring as Version.Value. An error refuses the version
-// everywhere, see also ErrElsewhere. fn may be called again for the same files, and not at the
-// same time.
+// Prepare sets the function that validates and parses the files of a version before the version can
+// become active on this node. Its result becomes Version.Value. An error refuses the version for
+// the whole cluster, unless it wraps [ErrElsewhere]. fn may be called again for the same files, but
+// never concurrently.
 func Prepare(fn func(ctx context.Context, files map[string][]byte) (any, error)) Hook {
 	return func(h *hooks) { h.prepare = fn }
 }
 
-// Switch is called when the version of this node changes, with nil when there is none any more,
-// and has to return when it is in force. After an error, the node keeps the version before.
-// Versions for some actors only do not concern it.
+// Switch sets the function that is called when the node's version changes. v is nil if the node no
+// longer has a version. fn must return only when the version is in effect. After an error, the node
+// keeps the previous version. fn is not called for a canary that uses Share or Only.
 func Switch(fn func(ctx context.Context, v *Version) error) Hook {
 	return func(h *hooks) { h.change = fn }
 }
 
-// Blame is asked about each new warning and error of the node (see troupe.Inspector.Faults), and
-// reports whether v is to blame. With 3 of them in a minute, v is taken back. It is called about
-// once a second while a version is active.
+// Blame sets the function that decides whether version v has caused a fault. It is called for each
+// new warning and error of the node (see troupe.Inspector.Faults). The node checks for new faults
+// about once per second while a version is active. After 3 such faults within 1 minute, v is rolled
+// back.
 func Blame(fn func(f troupe.Fault, v *Version) bool) Hook { return func(h *hooks) { h.blame = fn } }
 
-// WholeNodes refuses Share and Only: a node has one version.
+// WholeNodes makes Apply refuse Share and Only, so that all actors of a node have the same version.
 func WholeNodes() Hook { return func(h *hooks) { h.whole = true } }
 
-// Group names nodes that can only change together, such as those of one process.
+// Group puts the node into a group of nodes that can only switch versions together, such as the
+// nodes of one process.
 func Group(name string) Hook { return func(h *hooks) { h.group = name } }
 
 // sets are those of a node.
@@ -139,14 +143,15 @@ func (s *sets) all() []*Set {
 
 var setName = regexp.MustCompile(`^[a-z][a-z0-9_.-]{0,39}$`)
 
-// Join makes a node take part in the set of that name, before its Start. With a database (see
-// the package) it reads what is active there, which may block for up to 15 s.
+// Join adds a node to the named set. Call it before Node.Start. A name has at most 40 lower-case
+// letters, digits, '-', '.' and '_', and starts with a letter. If the node has a database (see the
+// package comment), Join loads the active version, which may block for up to 15 s.
 func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 	if node == nil {
 		return nil, fmt.Errorf("%w: no node", ErrConfig)
 	}
 	if !setName.MatchString(name) {
-		return nil, fmt.Errorf("%w: a set named %.60q: want lower-case letters, digits, '-', '.' and '_'", ErrConfig, name)
+		return nil, fmt.Errorf("%w: invalid set name %.60q: want at most 40 lower-case letters, digits, '-', '.' and '_', starting with a letter", ErrConfig, name)
 	}
 	all, ok := troupe.Service[*sets](node)
 	if !ok {
@@ -170,7 +175,7 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if all.list[name] != nil {
-		return nil, fmt.Errorf("%w: node %s has joined the set %s already", ErrConfig, node.Name(), name)
+		return nil, fmt.Errorf("%w: node %s has already joined set %s", ErrConfig, node.Name(), name)
 	}
 	if db, ok := troupe.Service[*orm.DB](node); ok {
 		s.db = db
@@ -203,8 +208,8 @@ func (s *Set) begin() error {
 	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.killed(s.node.Name())})
 }
 
-// For returns the version that an actor goes by, or nil if none was applied. It costs a load,
-// and a hash while a version is tried with a share of the actors.
+// For returns the version that an actor must use, or nil if none is applied. It costs one atomic
+// load, plus a hash during a canary that uses Share.
 func (s *Set) For(ref troupe.Ref) *Version {
 	p := s.plan.Load()
 	if p.next == nil {
@@ -219,17 +224,19 @@ func (s *Set) For(ref troupe.Ref) *Version {
 	return p.base
 }
 
-// Active returns the version of the node itself, or nil if there is none.
+// Active returns the node's version, or nil if there is none. It ignores a canary that uses Share
+// or Only.
 func (s *Set) Active() *Version {
 	v, _ := s.plan.Load().own()
 	return v
 }
 
-// Version returns a version that was applied once, for what goes on by it. The last 100 versions
-// are kept, up to 64 MiB. It blocks if the files are not at hand.
+// Version returns a current or earlier version by its ID, for work that must finish on the version
+// that it started with. The last 100 versions are kept, up to 64 MiB in total. Version blocks if
+// the node has to fetch the files.
 func (s *Set) Version(ctx context.Context, id string) (*Version, error) { return s.obtain(ctx, id) }
 
-// Files returns the files of a version that was applied once, also if this node cannot take it.
+// Files returns the files of a current or earlier version, even if Prepare refuses it on this node.
 func (s *Set) Files(ctx context.Context, id string) (map[string][]byte, error) {
 	packed, err := s.fetch(ctx, id)
 	if err != nil {
@@ -360,7 +367,7 @@ func (s *Set) reportLocked() report {
 func (s *Set) adopt(ctx context.Context, o order) error {
 	s.failed = false
 	for _, v := range o.Killed {
-		s.refused[v] = "this node has died within a minute of taking it"
+		s.refused[v] = "this node crashed within 1 minute of switching to the version"
 	}
 	for {
 		p, err := s.planFor(ctx, o)
@@ -385,7 +392,7 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 			s.plan.Store(p)
 			break
 		}
-		s.node.Logger().Error("rollout: a node could not switch", "set", s.name, "version", as.ID, "err", err)
+		s.node.Logger().Error("rollout: failed to switch version", "set", s.name, "version", as.ID, "err", err)
 		s.failed = true
 		if v == nil {
 			s.missing = err.Error()
@@ -528,7 +535,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is away
 		}
 		if err != nil {
-			return nil, fmt.Errorf("the files of version %s: %w", id, err)
+			return nil, fmt.Errorf("fetch the files of version %s: %w", id, err)
 		}
 		packed, of = append(packed, p.Data...), p.Of
 	}
@@ -567,7 +574,7 @@ func (s *Set) put(ctx context.Context, id string, packed []byte) error {
 func (s *Set) guard(hook string, fn func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			s.node.Logger().Error("rollout: panic", "set", s.name, "in", hook, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			s.node.Logger().Error("rollout: hook panicked", "set", s.name, "in", hook, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
 			err = fmt.Errorf("panic in %s: %v", hook, v)
 		}
 	}()
@@ -667,11 +674,11 @@ func (s *Set) halt(ctx context.Context, v issue, why string) {
 	if s.lock(ctx) != nil {
 		return
 	}
-	s.node.Logger().Error("rollout: a version is taken back", "set", s.name, "version", v.ID, "why", why)
+	s.node.Logger().Error("rollout: version rolled back automatically", "set", s.name, "version", v.ID, "why", why)
 	s.refused[v] = why
 	s.harms = append(s.harms, harm{v, s.node.Name(), why})
 	if err := s.adopt(ctx, s.plan.Load().order); err != nil {
-		s.node.Logger().Error("rollout: the version before is not at hand", "set", s.name, "err", err)
+		s.node.Logger().Error("rollout: failed to load the previous version", "set", s.name, "err", err)
 	}
 	s.unlock()
 	_ = s.update(ctx) // or within a second: run tries again

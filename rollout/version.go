@@ -14,23 +14,24 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// MaxBytes is how much a version may have, with the names of its files.
+// MaxBytes is the maximum size of a version, including its file names.
 const MaxBytes = 64 << 20
 
 // maxName is the longest name of a file, in bytes.
 const maxName = 1024
 
-// Version is a set of files that was applied. Nobody may change it.
+// Version is a set of files that was applied. It is shared and must not be modified.
 type Version struct {
-	// ID is the beginning of a hash of the files: the same files are the same version.
-	ID    string
+	// ID is a prefix of a hash of the files, so the same files are always the same version.
+	ID string
+	// Files maps file names to their content.
 	Files map[string][]byte
-	// Value is what Prepare has made of the files on this node; nil without Prepare.
+	// Value is the result of Prepare on this node, or nil without Prepare.
 	Value any
 }
 
-// ID returns the name that a version with these files has: 16 hexadecimal digits, or "" if
-// there are none.
+// ID returns the ID of the version with these files: 16 hexadecimal digits, or "" if there are no
+// files.
 func ID(files map[string][]byte) string { return idOf(pack(files)) }
 
 func idOf(packed []byte) string {
@@ -57,7 +58,7 @@ func pack(files map[string][]byte) []byte {
 // unpack reads what pack has written, and refuses anything that is not the version id.
 func unpack(id string, packed []byte) (map[string][]byte, error) {
 	if idOf(packed) != id {
-		return nil, fmt.Errorf("rollout: the files that arrived are not those of version %s", id)
+		return nil, fmt.Errorf("rollout: the received files do not match version %s", id)
 	}
 	files := make(map[string][]byte)
 	next := func() (field []byte, ok bool) {
@@ -72,7 +73,7 @@ func unpack(id string, packed []byte) (map[string][]byte, error) {
 		name, ok := next()
 		content, whole := next()
 		if !ok || !whole {
-			return nil, fmt.Errorf("rollout: version %s cannot be read", id)
+			return nil, fmt.Errorf("rollout: version %s is corrupt", id)
 		}
 		files[string(name)] = content
 	}
@@ -83,12 +84,12 @@ func checkFiles(files map[string][]byte) error {
 	size := 0
 	for name, content := range files {
 		if name == "" || len(name) > maxName || !utf8.ValidString(name) {
-			return fmt.Errorf("%w: a file named %.60q", ErrConfig, name)
+			return fmt.Errorf("%w: invalid file name %.60q", ErrConfig, name)
 		}
 		size += len(name) + len(content)
 	}
 	if size > MaxBytes {
-		return fmt.Errorf("%w: files of %d bytes, the limit is %d", troupe.ErrTooLarge, size, MaxBytes)
+		return fmt.Errorf("%w: the files have %d bytes, but the limit is %d", troupe.ErrTooLarge, size, MaxBytes)
 	}
 	return nil
 }
