@@ -12,19 +12,19 @@ interface Tool { title: string; help: string; names: string; make: () => Box }
 function tools(words: Words, chart: Chart, charts: Record<string, Chart | undefined>): Tool[] {
   const box = (more: Partial<Box>) => (): Box => ({ id: fresh(), ...more });
   const about: Record<string, string> = {
-    steps: say("boxes one after another, with jumps between them", "按顺序执行，可跳转"), first: say("the first that does not fail; more urgent ones take over", "第一个不失败的；更紧急的会接管"),
-    all: say("until all are done, or one fails", "直到全部完成，或有一个失败"), race: say("until one ends", "直到有一个结束"), pick: say("by weight", "按权重"),
+    steps: say("Runs its children in order, with optional jumps", "按顺序执行子节点，可跳转"), first: say("Runs the first child that does not fail; a higher child can interrupt", "执行第一个不失败的子节点；优先级更高的子节点可以打断"),
+    all: say("Runs all children until all succeed or one fails", "同时执行所有子节点，直到全部成功或有一个失败"), race: say("Runs all children until one ends", "同时执行所有子节点，直到有一个结束"), pick: say("Runs one child, chosen by weight", "按权重随机执行一个子节点"),
   };
   return [
-    ...words.of("do").map((f) => ({ title: named(f), help: f.help, names: `${f.name} ${f.title}`, make: box({ do: f.name }) })),
-    { title: say("Wait", "等待"), help: say("for a time, or until a time of day", "一段时间，或到某个时刻"), names: "wait time", make: box({ wait: "1s" }) },
-    { title: say("Wait until", "等到"), help: say("questions say yes", "问题回答为是"), names: "until question", make: box({ until: [] }) },
+    ...words.of("do").map((f) => ({ title: named(f), help: f.help, names: `${f.name} ${f.title} ${say("action", "动作")}`, make: box({ do: f.name }) })),
+    { title: say("Wait", "等待"), help: say("Waits for a duration, or until a time of day", "等待一段时间，或等到某个时刻"), names: "wait time", make: box({ wait: "1s" }) },
+    { title: say("Wait until", "等待条件"), help: say("Waits until its conditions are true", "等待条件成立"), names: "until condition", make: box({ until: [] }) },
     ...words.all.events.map((e) => ({ title: `${say("When", "当")} ${named(e)}`, help: e.help, names: `on event ${e.name}`, make: box({ on: e.name }) })),
     ...LISTS.map((k) => ({ title: does(k), help: about[k]!, names: k, make: (): Box => ({ id: fresh(), [k]: [] }) })),
-    { title: does("repeat"), help: say("what is in it, a number of times or for ever", "重复其中内容，若干次或无限"), names: "repeat loop", make: (): Box => ({ id: fresh(), repeat: { id: fresh(), steps: [] } }) },
+    { title: does("repeat"), help: say("Repeats its child a number of times, or forever", "重复执行子节点，可指定次数或无限重复"), names: "repeat loop", make: (): Box => ({ id: fresh(), repeat: { id: fresh(), steps: [] } }) },
     ...Object.keys(chart.vars ?? {}).slice(0, 1).map((v) => ({ title: say("Set a variable", "设置变量"), help: "", names: "set add variable", make: box({ set: v, to: 0 }) })),
-    { title: say("Fail", "失败"), help: say("the box around it goes on with its “if it fails”", "外层转到“失败时”"), names: "fail", make: box({ fail: true }) },
-    ...Object.entries(charts).filter(([name, c]) => name !== chart.chart && c?.self === chart.self).map(([name, c]) => ({ title: name, help: c?.note ?? "", names: "chart", make: box({ chart: name }) })),
+    { title: say("Fail", "失败"), help: say("Always fails", "总是失败"), names: "fail", make: box({ fail: true }) },
+    ...Object.entries(charts).filter(([name, c]) => name !== chart.chart && c?.self === chart.self).map(([name, c]) => ({ title: name, help: c?.note ?? "", names: "subchart subtree", make: box({ chart: name }) })),
   ];
 }
 
@@ -40,21 +40,21 @@ export function Add({ words, chart, charts, box, onAdd, close }: {
   const add = (t: Tool | undefined): void => { if (t) { close(); onAdd(t.make(), where); } };
   useEffect(() => dialog.current?.querySelector("[aria-selected=true]")?.scrollIntoView({ block: "nearest" }), [at]);
   return (
-    <dialog ref={dialog} class="add" onClose={close} aria-label={say("Add a box", "添加框")}>
+    <dialog ref={dialog} class="add" onClose={close} aria-label={say("Add a box", "添加节点")}>
       <form onSubmit={(e) => { e.preventDefault(); add(fits[at]); }}>
         <input type="search" value={text} placeholder={say("Search", "搜索")} aria-label={say("Search", "搜索")} autocomplete="off" onInput={(e) => { setText(e.currentTarget.value); setAt(0); }}
           onKeyDown={(e) => {
             const by = { ArrowDown: 1, ArrowUp: -1 }[e.key];
             if (by) { e.preventDefault(); setAt(Math.max(0, Math.min(fits.length - 1, at + by))); }
           }} />
-        <div class="where" role="radiogroup" aria-label={say("Where", "位置")}>
+        <div class="where" role="radiogroup" aria-label={say("Position", "位置")}>
           {(holds ? ["in", "after", "before"] as const : ["after", "before"] as const).map((w) => (
-            <label key={w}><input type="radio" name="where" checked={where === w} onChange={() => setWhere(w)} /> {{ in: say("in it", "内部"), after: say("after", "之后"), before: say("before", "之前") }[w]} </label>
+            <label key={w}><input type="radio" name="where" checked={where === w} onChange={() => setWhere(w)} /> {{ in: say("inside", "内部"), after: say("after", "之后"), before: say("before", "之前") }[w]} </label>
           ))}<small>{words.title(box)}</small>
         </div>
         <ul role="listbox">{fits.map((t, i) => (
           <li key={t.title + t.names} role="option" aria-selected={i === at} onClick={() => add(t)}><b>{t.title}</b> <small>{t.help}</small></li>
-        ))}{fits.length === 0 && <li class="empty">{say("Nothing has this name.", "没有匹配项。")}</li>}</ul>
+        ))}{fits.length === 0 && <li class="empty">{say("No matches.", "没有匹配项。")}</li>}</ul>
       </form>
     </dialog>
   );
@@ -70,8 +70,8 @@ export function Create({ selves, taken, onCreate, close }: { selves: string[]; t
       <form onSubmit={(e) => { e.preventDefault(); if (fits && !known) { close(); onCreate(clean, self); } }}>
         <h2>{say("New chart", "新建流程图")}</h2>
         <label>{say("Name", "名称")}<input value={name} placeholder="quest/wolves" autocomplete="off" onInput={(e) => setName(e.currentTarget.value)} /></label>
-        {known && <p class="bad">{say("There is a chart of that name.", "已有同名流程图。")}</p>}
-        <label>{say("For", "用于")}<select value={self} onChange={(e) => setSelf(e.currentTarget.value)}>{selves.map((s) => <option key={s}>{s}</option>)}</select></label>
+        {known && <p class="bad">{say("A chart with this name already exists.", "已有同名流程图。")}</p>}
+        <label>{say("Entity type", "实体类型")}<select value={self} onChange={(e) => setSelf(e.currentTarget.value)}>{selves.map((s) => <option key={s}>{s}</option>)}</select></label>
         <footer><button type="button" onClick={close}>{say("Cancel", "取消")}</button><button class="main" disabled={!fits || known}>{say("Create", "创建")}</button></footer>
       </form>
     </dialog>

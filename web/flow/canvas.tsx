@@ -36,7 +36,7 @@ function Card({ p, words, step, marks, pick, onPick }: { p: Placed; words: Words
     <button type="button" data-id={b.id} role="treeitem" aria-level={p.depth + 1} aria-selected={b.id === pick} tabIndex={b.id === pick ? 0 : -1}
       aria-expanded={kids(b).length ? !p.folded : undefined} class={`card ${state}`} style={{ left: `${p.x}px`, top: `${p.y}px`, height: `${p.h}px` }} onClick={() => onPick(b.id)}>
       <span class="name"><span>{p.around && kids(p.around.box).length > 1 && <i>{p.place + 1}</i>}{words.title(b)}</span>
-        {bad !== undefined && <em class={bad ? "wrong" : "warn"} title={bad ? say("mistake", "错误") : say("warning", "警告")}>{bad ? "▲" : "△"}</em>}
+        {bad !== undefined && <em class={bad ? "wrong" : "warn"} title={bad ? say("error", "错误") : say("warning", "警告")}>{bad ? "▲" : "△"}</em>}
         {n !== undefined && n > 0 && <em class="count">{count(n)}</em>}
         {p.folded > 0 && <em>+{p.folded - 1}</em>}</span>
       {words.lines(b, step).map((l, i) => <small key={i} class={l.kind}>{l.text}</small>)}

@@ -114,7 +114,7 @@ function Asks({ name, label, hint, list, vars, words, wrong, onSet }: {
             <span class="line">
               <Choose value={a.not ? "no" : "yes"} options={[["yes", say("yes:", "是：")], ["no", say("no:", "否：")]]} onSet={(v) => { const { not: _, ...r } = a; set(i, v === "no" ? { ...r, not: true } : r); }} />
               <Choose value={a.var ? `var ${a.var}` : (a.ask ?? "")} options={options} onSet={(v) => set(i, { ...(v.startsWith("var ") ? { var: v.slice(4) } : { ask: v }), ...(a.not ? { not: true } : {}) })} />
-              <button type="button" aria-label={say("Remove the question", "移除问题")} onClick={() => set(i, undefined)}>×</button>
+              <button type="button" aria-label={say("Remove the condition", "移除条件")} onClick={() => set(i, undefined)}>×</button>
             </span>
             {value && <span class="line">
               <Choose value={bound} options={[["is", "="], ["above", ">"], ["below", "<"]]} onSet={(k) => set(i, { ...rest(), [k]: a[bound] ?? 0 })} />
@@ -125,7 +125,7 @@ function Asks({ name, label, hint, list, vars, words, wrong, onSet }: {
         );
       })}
       {mine.map((p) => <small key={p.text} class="bad" role="alert">{p.text}</small>)}
-      <button type="button" class="plain" disabled={options.length === 0} onClick={() => onSet([...all, options[0]![0].startsWith("var ") ? { var: options[0]![0].slice(4) } : { ask: options[0]![0] }])}>+ {say("question", "问题")}</button>
+      <button type="button" class="plain" disabled={options.length === 0} onClick={() => onSet([...all, options[0]![0].startsWith("var ") ? { var: options[0]![0].slice(4) } : { ask: options[0]![0] }])}>+ {say("Condition", "条件")}</button>
     </fieldset>
   );
 }
@@ -159,7 +159,7 @@ export function Fields({ chart, box, charts, words, wrong, onBox, onChart, onPic
   const vars = Object.keys(chart.vars ?? {}), f = words.func(box.do), around = parentOf(chart.root, box.id), list = listOf(box), event = words.event(box.on);
   const mine = wrong.filter((p) => p.box === box.id || (box === chart.root && !p.box)), known = new Set(["if", "while", "until", "within", "next", "else", "do", "wait", "on", "chart", "set", "to", "add", "times", "weight", "vars", "moved"]);
   const rest = mine.filter((p) => !known.has(p.field.split(".")[0]!) && !/^(with|where)\./.test(p.field));
-  const steps: Options = [["end", say("the end", "结束")], ...kids(around ?? box).filter((b) => around && b !== box).map((b): [string, string] => [b.id, words.title(b)])];
+  const steps: Options = [["end", say("end of the sequence", "结束顺序节点")], ...kids(around ?? box).filter((b) => around && b !== box).map((b): [string, string] => [b.id, words.title(b)])];
   const sub = charts[box.chart ?? ""], variable: Param = { name: box.set ?? "", type: typeof chart.vars?.[box.set ?? ""] === "boolean" ? "bool" : "number", help: "", default: "", min: "", max: "", list: "", choices: [] };
   return (
     <div class="fields" key={box.id}>
@@ -172,8 +172,8 @@ export function Fields({ chart, box, charts, words, wrong, onBox, onChart, onPic
         <Field name="on" label={say("Event", "事件")} wrong={mine}><Choose value={box.on} options={words.all.events.map((e) => [e.name, named(e)])} onSet={(v) => set({ on: v, where: undefined })} /></Field>
         <Given field="where" params={event?.fields ?? []} values={box.where} vars={[]} words={words} wrong={mine} onSet={(v) => set({ where: v })} />
       </>}
-      {(box.on !== undefined || box.repeat) && <Field name="times" label={say("Times", "次数")} wrong={mine}><Text value={shown(box.times)} placeholder={box.on !== undefined ? "1" : say("for ever", "无限")} onSet={(t) => set({ times: number(t) })} /></Field>}
-      {box.wait !== undefined && <Field name="wait" label={say("How long", "时长")} hint="2s, 0s..4s, 7d, cron 0 20 * * 6" wrong={mine}><Text value={box.wait} onSet={(t) => set({ wait: t || "0s" })} /></Field>}
+      {(box.on !== undefined || box.repeat) && <Field name="times" label={say("Times", "次数")} wrong={mine}><Text value={shown(box.times)} placeholder={box.on !== undefined ? "1" : say("forever", "无限")} onSet={(t) => set({ times: number(t) })} /></Field>}
+      {box.wait !== undefined && <Field name="wait" label={say("Duration", "时长")} hint="2s, 0s..4s, 7d, cron 0 20 * * 6" wrong={mine}><Text value={box.wait} onSet={(t) => set({ wait: t || "0s" })} /></Field>}
       {box.until && <Asks name="until" label={say("Until", "直到")} hint="" list={box.until} vars={chart.vars ?? {}} words={words} wrong={mine} onSet={(v) => set({ until: v })} />}
       {box.set !== undefined && <>
         <Field name="set" label={say("Variable", "变量")} wrong={mine}><Choose value={box.set} options={vars.map((v) => [v, v])} onSet={(v) => set({ set: v })} /></Field>
@@ -183,30 +183,30 @@ export function Fields({ chart, box, charts, words, wrong, onBox, onChart, onPic
         </Field>
       </>}
       {box.chart !== undefined && <>
-        <Field name="chart" label={say("Chart", "流程图")} wrong={mine}><Choose value={box.chart} options={Object.entries(charts).filter(([k, c]) => c?.self === chart.self && k !== chart.chart).map(([k]) => [k, k])} onSet={(v) => set({ chart: v, with: undefined })} /></Field>
+        <Field name="chart" label={say("Subchart", "子流程图")} wrong={mine}><Choose value={box.chart} options={Object.entries(charts).filter(([k, c]) => c?.self === chart.self && k !== chart.chart).map(([k]) => [k, k])} onSet={(v) => set({ chart: v, with: undefined })} /></Field>
         <Given field="with" params={Object.entries(sub?.vars ?? {}).map(([name, v]): Param => ({ ...variable, name, type: typeof v === "boolean" ? "bool" : "number", default: shown(v) }))} values={box.with} vars={vars} words={words} wrong={mine} onSet={(v) => set({ with: v })} />
       </>}
-      {list && <Field name="list" label={say("What is in it runs", "内部执行方式")} wrong={mine}>
+      {list && <Field name="list" label={say("Node type", "节点类型")} wrong={mine}>
         <Choose value={list} options={LISTS.map((k) => [k, does(k)])} onSet={(k) => { const { [list]: inside, ...b } = box; onBox({ ...b, [k]: inside } as Box); }} />
       </Field>}
       {around && listOf(around) === "steps" && (["next", "else"] as const).map((k) => (
-        <Field key={k} name={k} label={k === "next" ? say("Then", "然后") : say("If it fails", "失败时")} wrong={mine}>
-          <span class="line"><Choose value={box[k] ?? ""} none={k === "next" ? say("the next step", "下一步") : say("all fails", "整体失败")} options={steps} onSet={(v) => set({ [k]: v })} />
-            {box[k] && box[k] !== "end" && <button type="button" aria-label={say("Go there", "前往")} onClick={() => onPick(box[k]!)}>→</button>}</span>
+        <Field key={k} name={k} label={k === "next" ? say("On success", "成功时") : say("On failure", "失败时")} wrong={mine}>
+          <span class="line"><Choose value={box[k] ?? ""} none={k === "next" ? say("next box", "下一个节点") : say("fail the sequence", "顺序节点失败")} options={steps} onSet={(v) => set({ [k]: v })} />
+            {box[k] && box[k] !== "end" && <button type="button" aria-label={say("Select the target", "选中目标节点")} onClick={() => onPick(box[k]!)}>→</button>}</span>
         </Field>
       ))}
       {around && listOf(around) === "pick" && <Field name="weight" label={say("Weight", "权重")} wrong={mine}><Text value={shown(box.weight)} placeholder="1" onSet={(t) => set({ weight: number(t) })} /></Field>}
-      <Asks name="if" label={say("If", "如果")} hint={say("asked when it begins", "开始时询问")} list={box.if} vars={chart.vars ?? {}} words={words} wrong={mine} onSet={(v) => set({ if: v })} />
-      <Asks name="while" label={say("While", "只要")} hint={say("asked at every step; a no stops the box", "每步询问，否则停止")} list={box.while} vars={chart.vars ?? {}} words={words} wrong={mine} onSet={(v) => set({ while: v })} />
-      <Field name="within" label={say("Fails after", "超时失败")} wrong={mine}><Text value={box.within ?? ""} placeholder={say("never", "从不")} onSet={(t) => set({ within: t.trim() })} /></Field>
+      <Asks name="if" label={say("If", "如果")} hint={say("checked when the box starts", "节点开始时检查")} list={box.if} vars={chart.vars ?? {}} words={words} wrong={mine} onSet={(v) => set({ if: v })} />
+      <Asks name="while" label={say("While", "持续条件")} hint={say("checked at every step; stops the box if false", "每步检查，不成立则中止节点")} list={box.while} vars={chart.vars ?? {}} words={words} wrong={mine} onSet={(v) => set({ while: v })} />
+      <Field name="within" label={say("Timeout", "超时")} wrong={mine}><Text value={box.within ?? ""} placeholder={say("none", "无")} onSet={(t) => set({ within: t.trim() })} /></Field>
       <Field name="note" label={say("Note", "备注")} wrong={mine}><Text area value={box.note ?? ""} onSet={(t) => set({ note: t })} /></Field>
-      {around && <label class="check"><input type="checkbox" checked={!!box.off} onChange={(e) => set({ off: e.currentTarget.checked })} /> {say("Leave it out", "停用")}</label>}
+      {around && <label class="check"><input type="checkbox" checked={!!box.off} onChange={(e) => set({ off: e.currentTarget.checked })} /> {say("Disabled", "禁用")}</label>}
       {!around && <>
-        <h3>{say("The chart", "整个流程图")}</h3>
-        <Field name="chartnote" label={say("What it is for", "用途")} wrong={[]}><Text area value={chart.note ?? ""} onSet={(t) => { const { note: _, ...c } = chart; onChart(t ? { ...c, note: t } : c); }} /></Field>
+        <h3>{say("Chart settings", "流程图设置")}</h3>
+        <Field name="chartnote" label={say("Description", "说明")} wrong={[]}><Text area value={chart.note ?? ""} onSet={(t) => { const { note: _, ...c } = chart; onChart(t ? { ...c, note: t } : c); }} /></Field>
         <Pairs name="vars" label={say("Variables", "变量")} hint={say("numbers, true or false", "数字、true 或 false")} list={chart.vars} wrong={mine} onSet={(v) => { const { vars: _, ...c } = chart; onChart(v ? { ...c, vars: v } : c); }}
           read={(t) => (t === "true" || t === "false" ? t === "true" : (number(t) ?? 0))} />
-        <Pairs name="moved" label={say("Moved boxes", "已迁移的框")} hint={say("old id, new id: saved runs go on there", "旧 id、新 id：已保存的运行从那里继续")} list={chart.moved} wrong={mine} onSet={(v) => { const { moved: _, ...c } = chart; onChart(v ? { ...c, moved: v } : c); }} read={(t) => t} />
+        <Pairs name="moved" label={say("Moved boxes", "节点迁移")} hint={say("old id, new id: saved runs continue in the new box", "旧 id、新 id：已保存的实例在新节点继续")} list={chart.moved} wrong={mine} onSet={(v) => { const { moved: _, ...c } = chart; onChart(v ? { ...c, moved: v } : c); }} read={(t) => t} />
       </>}
       <p class="help"><code>{box.id}</code></p>
     </div>

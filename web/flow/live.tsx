@@ -74,16 +74,16 @@ function Holds({ film, of, picked, place, title }: { film: Film; of: Sight; pick
   return (
     <>
       <p class="line holds">
-        <button type="button" onClick={() => hold({ paused: !paused })}>{paused ? say("Go on", "继续") : say("Pause", "暂停")}</button>
-        <button type="button" disabled={!paused} onClick={() => hold({ steps: 1 })}>{say("One step", "单步")}</button>
-        <button type="button" onClick={() => hold({ at: at === picked ? "" : picked })}>{at === picked ? say("Do not stop at", "不再停在") : say("Stop at", "停在")} {title(picked)}</button>
+        <button type="button" onClick={() => hold({ paused: !paused })}>{paused ? say("Resume", "继续") : say("Pause", "暂停")}</button>
+        <button type="button" disabled={!paused} onClick={() => hold({ steps: 1 })}>{say("Step", "单步")}</button>
+        <button type="button" onClick={() => hold({ at: at === picked ? "" : picked })}>{at === picked ? say("Remove breakpoint:", "移除断点：") : say("Set breakpoint:", "设置断点：")} {title(picked)}</button>
       </p>
       <Trouble why={trouble} />
     </>
   );
 }
 
-const ends: Record<string, () => string> = { running: () => say("begins", "开始"), done: () => say("done", "完成"), failed: () => say("failed", "失败"), stopped: () => say("stopped", "停止") };
+const ends: Record<string, () => string> = { running: () => say("started", "开始"), done: () => say("done", "完成"), failed: () => say("failed", "失败"), stopped: () => say("stopped", "停止") };
 
 export function Live({ place, chart, words, picked, title, onSeen, go }: { place: Place; chart: string; words: Words; picked: string; title: (id: string) => string; onSeen: (s: Seen) => void; go: (chart: string) => void }): JSX.Element {
   const [all, trouble] = useWatched<Census>(place, `runs?chart=${encodeURIComponent(chart)}`);
@@ -101,15 +101,15 @@ export function Live({ place, chart, words, picked, title, onSeen, go }: { place
       setFound(await get<Sight[]>(`${place.base}watch?actor=${encodeURIComponent(text.trim())}`));
     } catch (why) {
       setFound(undefined);
-      setDenied(why instanceof Refused && why.status === 404 ? new Error(say("It is not in memory.", "不在内存中。")) : (why as Error));
+      setDenied(why instanceof Refused && why.status === 404 ? new Error(say("The actor is not in memory.", "该 actor 不在内存中。")) : (why as Error));
     }
   };
   if (of) {
     return (
       <div class="live">
-        <p class="line"><button type="button" onClick={() => setOf(undefined)}>←</button><b>{of.name || of.of || of.run}</b>{film?.is.held && <span class="bad">{say("stands still: its box is gone", "已停住：所在的框已不存在")}</span>}</p>
+        <p class="line"><button type="button" onClick={() => setOf(undefined)}>←</button><b>{of.name || of.of || of.run}</b>{film?.is.held && <span class="bad">{say("stalled: its box was removed", "已停滞：所在节点已被删除")}</span>}</p>
         <Trouble why={lost} />
-        {film && !film.here && <p class="empty">{say("It has not moved since you look, or is gone.", "自查看以来没有变化，或已结束。")}</p>}
+        {film && !film.here && <p class="empty">{say("This run has not stepped since you selected it, or has ended.", "该实例自选中以来尚未执行，或已结束。")}</p>}
         {film?.here && !place.about.why && may && <Holds film={film} of={of} picked={picked} place={place} title={title} />}
         {film && film.told.length > 0 && <Known told={film.told} words={words} title={title} />}
         <ol class="course">{film?.cuts.toReversed().map((c) => <li key={c.number}><time>{clock(c.at, true)}</time><span>{title(c.box)} <small>{ends[c.status]?.() ?? c.status}</small></span></li>)}</ol>
@@ -122,15 +122,15 @@ export function Live({ place, chart, words, picked, title, onSeen, go }: { place
   return (
     <div class="live">
       <Trouble why={trouble} />
-      {all && <p><b>{count(all.runs)}</b> {all.runs === 1 ? say("run", "个运行") : say("runs", "个运行")}{all.held > 0 && <span class="bad">, {count(all.held)} {say("stand still: their box is gone", "个已停住：所在的框已不存在")}</span>}</p>}
-      {(all?.silent.length ?? 0) > 0 && <p class="bad">{say("No answer from", "没有回应：")} {all!.silent.join(", ")}</p>}
-      <p class="help">{say("The numbers say how many are in a box now. A pale box was not reached since you look.", "数字表示当前有多少个在该框中；变淡的框自查看以来未被到达。")}</p>
+      {all && <p><b>{count(all.runs)}</b> {all.runs === 1 ? say("run", "个实例") : say("runs", "个实例")}{all.held > 0 && <span class="bad">, {count(all.held)} {say("stalled in a removed box", "个已停滞：所在节点已被删除")}</span>}</p>}
+      {(all?.silent.length ?? 0) > 0 && <p class="bad">{say("No response from", "以下服务器节点无响应：")} {all!.silent.join(", ")}</p>}
+      <p class="help">{say("Each box shows how many runs are in it now. No run has reached a dimmed box since you opened this tab.", "数字表示当前位于该节点的实例数；变淡的节点自打开此页以来未被执行。")}</p>
       {may ? <>
         <form class="line" onSubmit={(e) => void search(e)}><input value={text} placeholder="player/42" aria-label="Actor" autocomplete="off" onInput={(e) => setText(e.currentTarget.value)} /><button>{say("Find", "查找")}</button></form>
         <Trouble why={denied} />
-        {found?.length === 0 && <p class="empty">{say("No chart runs for it.", "没有为它运行的流程图。")}</p>}
+        {found?.length === 0 && <p class="empty">{say("This actor has no saved runs.", "该 actor 没有已保存的实例。")}</p>}
         <ul class="runs">{(found ?? all?.some ?? []).map(row)}</ul>
-      </> : <p class="empty">{say("To watch one of them, you need the right to read.", "查看单个运行需要读取权限。")}</p>}
+      </> : <p class="empty">{say("You need the read permission to watch a run.", "查看单个实例需要读取权限。")}</p>}
     </div>
   );
 }

@@ -58,26 +58,26 @@ export class Words {
     if (b.until) return `${say("Until", "直到")} ${b.until.map((a) => this.ask(a)).join(say(" and ", " 且 "))}`;
     if (b.set) return `${b.set} ${b.add !== undefined ? "+" : "="} ${shown(b.add ?? b.to)}`;
     if (b.fail) return say("Fail", "失败");
-    if (b.repeat) return b.times ? `${say("Repeat", "重复")} × ${shown(b.times)}` : say("Again and again", "一直重复");
+    if (b.repeat) return b.times ? `${say("Repeat", "重复")} × ${shown(b.times)}` : say("Repeat forever", "无限重复");
     const list = listOf(b);
-    return list ? does(list) : say("Nothing yet", "空");
+    return list ? does(list) : say("Empty", "空");
   }
   /** The lines under the title, with the part of the box that they belong to. */
   lines(b: Box, step: (id: string) => string): { kind: "asked" | "with" | "remark" | "jump"; text: string }[] {
     const lines: { kind: "asked" | "with" | "remark" | "jump"; text: string }[] = [];
     for (const a of b.if ?? []) lines.push({ kind: "asked", text: `${say("if", "如果")} ${this.ask(a)}` });
-    for (const a of b.while ?? []) lines.push({ kind: "asked", text: `${say("while", "只要")} ${this.ask(a)}` });
+    for (const a of b.while ?? []) lines.push({ kind: "asked", text: `${say("while", "持续条件")} ${this.ask(a)}` });
     const values = b.do || b.chart ? this.values(b.with, this.func(b.do)?.params) : this.values(b.where, this.event(b.on)?.fields);
     if (values) lines.push({ kind: "with", text: values });
-    if (b.within) lines.push({ kind: "with", text: `${say("within", "限时")} ${b.within}` });
+    if (b.within) lines.push({ kind: "with", text: `${say("timeout", "超时")} ${b.within}` });
     if (b.next) lines.push({ kind: "jump", text: `→ ${step(b.next)}` });
-    if (b.else) lines.push({ kind: "jump", text: `${say("else", "否则")} → ${step(b.else)}` });
+    if (b.else) lines.push({ kind: "jump", text: `${say("on failure", "失败时")} → ${step(b.else)}` });
     if (b.note) lines.push({ kind: "remark", text: b.note });
     return lines;
   }
 }
 
 export const does = (list: string): string => ({
-  steps: say("One after another", "依次执行"), first: say("First that fits", "优先选择"), all: say("All at once", "同时执行"),
-  race: say("Until one is done", "竞速"), pick: say("One at random", "随机一个"), repeat: say("Again and again", "一直重复"),
+  steps: say("Sequence", "顺序"), first: say("Selector", "选择"), all: say("Parallel", "并行"),
+  race: say("Parallel race", "并行竞速"), pick: say("Random selector", "随机选择"), repeat: say("Repeat", "重复"),
 })[list] ?? list;

@@ -50,7 +50,7 @@ function Charts({ now, open, go, onCreate }: { now: string; open: boolean; go: (
         {asked ? hits.map((h) => <li key={h.chart + h.box}><button type="button" onClick={() => go(h.chart, h.box)}><b>{h.chart}</b> <small>{h.what}</small></button></li>)
           : store.names().slice(0, 500).map((name) => {
             const wrong = store.problems.some((p) => p.chart === name && !p.warning);
-            return <li key={name}><button type="button" aria-current={name === now ? "page" : undefined} onClick={() => go(name)}>{name}{store.docs.get(name)?.changed && <i title={say("not saved", "未保存")}> •</i>}{wrong && <em class="bad" title={say("mistake", "错误")}> ▲</em>}</button></li>;
+            return <li key={name}><button type="button" aria-current={name === now ? "page" : undefined} onClick={() => go(name)}>{name}{store.docs.get(name)?.changed && <i title={say("not saved", "未保存")}> •</i>}{wrong && <em class="bad" title={say("error", "错误")}> ▲</em>}</button></li>;
           })}
         {asked && hits.length === 0 && <li class="empty">{say("Nothing found.", "没有结果。")}</li>}
       </ul>
@@ -93,7 +93,7 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
   const paste = (text: string): void => {
     const boxes = pasted(text);
     if (boxes) put(boxes, listOf(box) ? "in" : "after");
-    else setTold(say("The clipboard has no box.", "剪贴板中没有框。"));
+    else setTold(say("The clipboard does not contain a box.", "剪贴板中没有节点。"));
   };
   const fold = (): void => {
     if (!kids(box).length) return;
@@ -126,15 +126,15 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
     ask({
       title: `${say("Save", "保存")} ${doc.name}`, button: say("Save", "保存"),
       children: <>
-        <p>{store.listing!.pinned ? say("It does not run until you apply it under Versions.", "在“版本”中应用后才会生效。") : say("It runs at once: whatever is under way goes on with it at its next step.", "立即生效：正在进行的运行会在下一步采用它。")}</p>
-        {waiting && <p class="bad">{say("In boxes that are gone:", "位于已删除框中的运行：")} {waiting}. {say("Quests stand still there until “Moved boxes” of the first box says where they go on.", "任务会停住，直到第一个框的“已迁移的框”指明去向。")}</p>}
+        <p>{store.listing!.pinned ? say("The chart does not run until you apply it on the Versions tab.", "在“版本”中应用后才会生效。") : say("The chart takes effect at once: its runs switch to it at their next step.", "立即生效：运行中的实例会在下一步切换到新版本。")}</p>
+        {waiting && <p class="bad">{say("Runs in removed boxes:", "位于已删除节点中的实例：")} {waiting}. {say("Saved runs, such as quests, stall until you name a replacement under “Moved boxes” of the root box.", "任务等已保存的实例会停滞，直到在根节点的“节点迁移”中指定替代节点。")}</p>}
       </>,
       run: async (why) => {
         const saved = await store.save(doc, why);
         const wrong = saved.problems?.map((p) => `${p.chart !== doc.name ? p.chart + ": " : p.box ? title(p.box) + ": " : ""}${p.text}`).join("\n");
         if (wrong && !saved.text) throw new Error(wrong);
-        if (wrong) { setTold(`${say("Saved. It cannot run until other charts are fixed:", "已保存。需先修正其他流程图才能生效：")} ${wrong}`); return; }
-        setTold(saved.twice ? `${say("Not saved yet: somebody else has changed this, too. Yours is kept; look at it and save again:", "尚未保存：其他人也修改了以下内容。已保留你的版本，请检查后再次保存：")} ${saved.twice.map(title).join(", ")}` : say("Saved.", "已保存。"));
+        if (wrong) { setTold(`${say("Saved. The chart cannot run until other charts are fixed:", "已保存。需先修正其他流程图才能生效：")} ${wrong}`); return; }
+        setTold(saved.twice ? `${say("Not saved: another user has changed the same boxes. Your draft has your version of them. Review them and save again:", "尚未保存：其他人也修改了以下内容。已保留你的版本，请检查后再次保存：")} ${saved.twice.map(title).join(", ")}` : say("Saved.", "已保存。"));
       },
     });
   };
@@ -142,8 +142,8 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
     const text = { chart: doc.name, course: entries };
     let name = "";
     ask({
-      title: say("Keep as a test", "保存为测试"), button: say("Save", "保存"),
-      children: <label>{say("Name, if there are several", "名称（如有多个）")}<input autocomplete="off" onInput={(e) => { name = e.currentTarget.value.trim(); }} /></label>,
+      title: say("Save as test", "保存为测试"), button: say("Save", "保存"),
+      children: <label>{say("Name (optional, for several tests of one chart)", "名称（可选，用于区分同一流程图的多个测试）")}<input autocomplete="off" onInput={(e) => { name = e.currentTarget.value.trim(); }} /></label>,
       run: async (why) => {
         const { file } = await post<{ file: string }>(`${place.base}savetry`, { name, try: text, why });
         setTold(`${say("Saved:", "已保存：")} ${file}`);
@@ -220,7 +220,7 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
   const tool = (sign: string, name: string, keys: string, act: () => void, off = false): JSX.Element => (
     <button type="button" class="plain" title={keys ? `${name}  ${keys}` : name} aria-label={name} disabled={off} onClick={act}>{sign}</button>
   );
-  const tabs: [Tab, string][] = [["box", say("Box", "框")], ["try", say("Try it", "试运行")], ["live", say("Live", "实时")]];
+  const tabs: [Tab, string][] = [["box", say("Box", "节点")], ["try", say("Simulate", "模拟")], ["live", say("Live", "实时")]];
   if (store.listing!.versions) tabs.push(["versions", say("Versions", "版本")]);
   return (
     <>
@@ -228,19 +228,19 @@ function Editor({ place, doc, go }: { place: Place; doc: Doc; go: (name: string,
       {adding && <Add words={words} chart={chart} charts={all} box={box} onAdd={(b, where) => put([b], where)} close={() => setAdding(false)} />}
       <section class="stage">
         <div class="tools" role="toolbar" aria-label={say("Editing", "编辑")}>
-          <button type="button" class="main" title="Insert" onClick={() => setAdding(true)}>+ {say("Box", "框")}</button>
+          <button type="button" class="main" title="Insert" onClick={() => setAdding(true)}>+ {say("Box", "节点")}</button>
           {tool("↶", say("Undo", "撤销"), "Ctrl+Z", () => store.undo(doc), !doc.past.length)}{tool("↷", say("Redo", "重做"), "Ctrl+Y", () => store.redo(doc), !doc.future.length)}
           {tool("↑", say("Move up", "上移"), "Alt+↑", () => set(move(chart.root, box.id, "up")))}{tool("↓", say("Move down", "下移"), "Alt+↓", () => set(move(chart.root, box.id, "down")))}
           {tool(say("Copy", "复制"), say("Copy", "复制"), "Ctrl+C", () => { void navigator.clipboard?.writeText(copy()).catch(() => undefined); setTold(say("Copied.", "已复制。")); })}
           {tool(say("Paste", "粘贴"), say("Paste", "粘贴"), "Ctrl+V", () => paste(localStorage.getItem("troupe.copied") ?? copied))}
-          {tool("✕", say("Delete", "删除"), "Delete", drop, box === chart.root)}{tool(doc.folded.has(box.id) ? "⊞" : "⊟", say("Fold", "折叠"), say("Space", "空格"), fold, !kids(box).length)}
+          {tool("✕", say("Delete", "删除"), "Delete", drop, box === chart.root)}{tool(doc.folded.has(box.id) ? "⊞" : "⊟", say("Collapse or expand", "折叠或展开"), say("Space", "空格"), fold, !kids(box).length)}
           <span class="rest" />
-          {tool("−", say("Smaller", "缩小"), "", () => hold.current?.zoom(0.8))}{tool("+", say("Larger", "放大"), "", () => hold.current?.zoom(1.25))}{tool("⤢", say("All of it", "全部"), "", () => hold.current?.fit())}
-          {doc.changed && doc.began && tool("⟲", say("Give the draft up", "放弃草稿"), "", () => { if (confirm(say("Give all changes up?", "放弃所有修改？"))) store.drop(doc); })}
+          {tool("−", say("Zoom out", "缩小"), "", () => hold.current?.zoom(0.8))}{tool("+", say("Zoom in", "放大"), "", () => hold.current?.zoom(1.25))}{tool("⤢", say("Zoom to fit", "适应窗口"), "", () => hold.current?.fit())}
+          {doc.changed && doc.began && tool("⟲", say("Discard draft", "放弃草稿"), "", () => { if (confirm(say("Discard all unsaved changes?", "放弃所有修改？"))) store.drop(doc); })}
           <button type="button" class="save" disabled={(!doc.changed && !stale) || (mayChange && mistakes.length > 0)} title="Ctrl+S" onClick={() => void save()}>{mayChange ? say("Save", "保存") : say("Download", "下载")}</button>
         </div>
-        {doc.behind && <p class="note" role="status">{say("Others have saved this chart since. Yours will be merged with theirs.", "其他人已保存过此流程图。保存时会与之合并。")}</p>}
-        {stale && <p class="note" role="status">{say("A version from another node has changed the same boxes. Review them and save again:", "其他节点应用的版本也修改了这些框。请检查后再次保存：")} {stale.map(title).join(", ")}</p>}
+        {doc.behind && <p class="note" role="status">{say("Another user has saved this chart in the meantime. Saving merges both changes.", "其他人已保存过此流程图。保存时会与之合并。")}</p>}
+        {stale && <p class="note" role="status">{say("A version from another server node has changed the same boxes. Review them and save again:", "从其他服务器应用的版本也修改了这些节点。请检查后再次保存：")} {stale.map(title).join(", ")}</p>}
         {told && <p class="note" role="status">{told}</p>}
         <Canvas root={chart.root} words={words} pick={box.id} onPick={pick} marks={marks} folded={doc.folded} onKey={onKey} hold={hold} />
         {mine.length > 0 && <ul class="problems">{mine.slice(0, 20).map((p: Problem) => (

@@ -56,7 +56,7 @@ export function Try({ chart, drafts, base, words, course, setCourse, onScene, ti
     post<{ scenes?: Scene[]; error?: string; problems?: Problem[] }>(base + "try", { drafts, try: { chart: chart.chart, course } }).then((played) => {
       if (gone) return;
       setScenes(played.scenes ?? []);
-      setError(played.error ?? (played.problems ? say("The chart has mistakes: see the boxes with a sign.", "流程图有错误：请查看带标记的框。") : ""));
+      setError(played.error ?? (played.problems ? say("The chart has errors. See the boxes marked ▲.", "流程图有错误，请查看带 ▲ 标记的节点。") : ""));
       onScene(played.scenes?.at(-1));
     }, (why: Error) => { if (!gone) setError(why.message); });
     return () => { gone = true; };
@@ -75,12 +75,12 @@ export function Try({ chart, drafts, base, words, course, setCourse, onScene, ti
   ].filter(Boolean).join(", ");
   return (
     <div class="try">
-      <p class="clock" role="status"><b>{now ? time(now.at) : "…"}</b> {now?.ended ? (now.ended === "done" ? say("It has ended: done.", "已结束：完成。") : say("It has ended: failed.", "已结束：失败。")) : now && now.runs.map(title).join(", ")}</p>
+      <p class="clock" role="status"><b>{now ? time(now.at) : "…"}</b> {now?.ended ? (now.ended === "done" ? say("Ended: done.", "已结束：完成。") : say("Ended: failed.", "已结束：失败。")) : now && now.runs.map(title).join(", ")}</p>
       {error && <p class="bad" role="alert">{error}</p>}
       <div class="line">
-        <button type="button" class="main" disabled={!now?.next} onClick={() => add({ wait: time(now!.next) })}>{now?.next ? `+${time(now.next)}` : say("Nothing is due", "无到期事项")}</button>
-        <input value={wait} aria-label={say("A time", "时间")} onInput={(e) => setWait(e.currentTarget.value)} />
-        <button type="button" disabled={!now || !!now.ended} onClick={() => add({ wait: wait.trim() || "1s" })}>{say("Pass", "经过")}</button>
+        <button type="button" class="main" disabled={!now?.next} onClick={() => add({ wait: time(now!.next) })}>{now?.next ? `+${time(now.next)}` : say("No timer", "无定时")}</button>
+        <input value={wait} aria-label={say("Duration", "时长")} onInput={(e) => setWait(e.currentTarget.value)} />
+        <button type="button" disabled={!now || !!now.ended} onClick={() => add({ wait: wait.trim() || "1s" })}>{say("Advance", "快进")}</button>
       </div>
       {[...events].map(([name, where]) => {
         const e = words.event(name), given = { ...where, ...fields[name] };
@@ -105,7 +105,7 @@ export function Try({ chart, drafts, base, words, course, setCourse, onScene, ti
           </div>
         );
       })}
-      <h3>{say("You answer for the game", "由你代替游戏回答")}</h3>
+      <h3>{say("Conditions and action results", "条件与动作结果")}</h3>
       <ul class="answers">{funcs.map((name) => {
         const f = words.func(name);
         return (
@@ -115,14 +115,14 @@ export function Try({ chart, drafts, base, words, course, setCourse, onScene, ti
           </li>
         );
       })}</ul>
-      <h3>{say("So far", "经过")}</h3>
+      <h3>{say("History", "记录")}</h3>
       <ol class="course">{scenes.map((s, i) => (
-        <li key={i}><time>{time(s.at)}</time><span>{i > 0 && course[i - 1] ? told(course[i - 1]!) : say("It begins", "开始")}{s.did.length > 0 && <b> → {s.did.map((name) => named(words.func(name) ?? { name, title: "" })).join(", ")}</b>}</span></li>
+        <li key={i}><time>{time(s.at)}</time><span>{i > 0 && course[i - 1] ? told(course[i - 1]!) : say("Start", "开始")}{s.did.length > 0 && <b> → {s.did.map((name) => named(words.func(name) ?? { name, title: "" })).join(", ")}</b>}</span></li>
       ))}</ol>
       <div class="line">
-        <button type="button" disabled={!course.length} onClick={() => setCourse(course.slice(0, -1))}>{say("One back", "后退一步")}</button>
-        <button type="button" disabled={!course.length} onClick={() => setCourse([])}>{say("From the start", "重新开始")}</button>
-        {onSave && <button type="button" disabled={!!error || !course.length} onClick={() => onSave(expected(course, scenes))}>{say("Keep as a test", "保存为测试")}</button>}
+        <button type="button" disabled={!course.length} onClick={() => setCourse(course.slice(0, -1))}>{say("Step back", "后退一步")}</button>
+        <button type="button" disabled={!course.length} onClick={() => setCourse([])}>{say("Restart", "重新开始")}</button>
+        {onSave && <button type="button" disabled={!!error || !course.length} onClick={() => onSave(expected(course, scenes))}>{say("Save as test", "保存为测试")}</button>}
       </div>
     </div>
   );

@@ -12,9 +12,9 @@ interface Applied {
   acts: { at: string; by: string; do: string; version: string; to?: string; why?: string }[] | null;
 }
 
-const short = (id: string): string => (id ? id.slice(0, 5) : say("the build's own", "构建自带"));
+const short = (id: string): string => (id ? id.slice(0, 5) : say("built-in", "内置版本"));
 const acts: Record<string, () => string> = {
-  apply: () => say("applied", "应用"), undo: () => say("taken back", "撤回"), halt: () => say("halted", "停止"), everywhere: () => say("everywhere", "已全部生效"),
+  apply: () => say("applied", "已应用"), undo: () => say("rolled back", "已回滚"), halt: () => say("rolled back automatically", "已自动回滚"), everywhere: () => say("active on all nodes", "已全量生效"),
 };
 
 /** What runs in the cluster, and the way there and back. */
@@ -27,19 +27,19 @@ export function Versions({ place, ask, mayChange, reload }: { place: Place; ask:
       title: say("Apply the saved charts", "应用已保存的流程图"), button: say("Apply", "应用"),
       children: <>
         <p>{say("Changed:", "已修改：")} {now.differ.join(", ")}</p>
-        <label>{say("For whom", "范围")}<select onChange={(e) => { q.to = e.currentTarget.value; }}>
-          <option value="first">{say("one node, and soon the others", "先一个节点，随后其他节点")}</option>
-          <option value="share">{say("a share of the actors, and testers", "部分 actor 和测试者")}</option>
-          <option value="all">{say("everybody at once", "立即全部")}</option></select></label>
-        <label>{say("Share in %", "比例（%）")}<input inputMode="decimal" defaultValue="10" onInput={(e) => { q.share = Number(e.currentTarget.value) / 100; }} /></label>
-        <label>{say("Testers", "测试者")}<input placeholder="player/42, zone/1" autocomplete="off" onInput={(e) => { q.only = e.currentTarget.value.split(",").map((s) => s.trim()).filter(Boolean); }} /></label>
+        <label>{say("Rollout", "发布方式")}<select onChange={(e) => { q.to = e.currentTarget.value; }}>
+          <option value="first">{say("Canary: one server node, then the others", "灰度：先一个服务器节点，再逐步全量")}</option>
+          <option value="share">{say("Canary: a share of the actors, and testers", "灰度：部分 actor 和测试账号")}</option>
+          <option value="all">{say("All server nodes at once", "立即全量")}</option></select></label>
+        <label>{say("Canary share in %", "灰度比例（%）")}<input inputMode="decimal" defaultValue="10" onInput={(e) => { q.share = Number(e.currentTarget.value) / 100; }} /></label>
+        <label>{say("Testers", "测试账号")}<input placeholder="player/42, zone/1" autocomplete="off" onInput={(e) => { q.only = e.currentTarget.value.split(",").map((s) => s.trim()).filter(Boolean); }} /></label>
       </>,
       run: async (why) => { await post(`${place.base}apply`, { ...q, why }); await reload(); },
     });
   };
   const last = now.acts?.find((a) => a.do !== "everywhere");
   const undo = (): void => ask({
-    title: say("Take the last version back", "撤回上一版本"), button: say("Take back", "撤回"), children: <p>{say("The version before is active again, for everybody, at once.", "立即对所有人恢复之前的版本。")}</p>,
+    title: say("Roll back the last version", "回滚最新版本"), button: say("Roll back", "回滚"), children: <p>{say("The previous version becomes active on all server nodes at once.", "所有服务器节点立即恢复到上一个版本。")}</p>,
     run: async (why) => { await post(`${place.base}apply`, { undo: true, why }); await reload(); },
   });
   const restore = (title: string, what: { version: string } | { chart: string }): void => ask({
@@ -47,14 +47,14 @@ export function Versions({ place, ask, mayChange, reload }: { place: Place; ask:
     run: async (why) => { await post(`${place.base}restore`, { ...what, why }); await reload(); },
   });
   const takenBack = last && last.do !== "apply" && last.version !== now.files ? last.version : "";
-  const fromVersion = say("Restore the changes that were taken back", "恢复已撤回的修改");
+  const fromVersion = say("Restore the rolled-back changes", "恢复已回滚的修改");
   return (
     <div class="versions">
       <Trouble why={trouble} />
-      <p>{say("Active:", "当前版本：")} <code>{short(now.active)}</code>{now.trying && <> · {say("tried:", "试用中：")} <code>{short(now.trying)}</code> {now.to}</>}</p>
-      <p class="help">{now.differ.length === 0 || now.files === now.active ? say("The saved charts are the active ones.", "已保存的流程图即为当前版本。") : `${say("Saved, not applied:", "已保存、未应用：")} ${now.differ.join(", ")}`}</p>
-      {may && <p class="line"><button type="button" class="main" disabled={now.files === now.active} onClick={apply}>{now.files === now.trying ? say("Apply further", "扩大范围") : say("Apply", "应用")}</button>
-        <button type="button" disabled={!last || (!now.active && !now.trying)} onClick={undo}>{say("Take back", "撤回")}</button></p>}
+      <p>{say("Active:", "当前版本：")} <code>{short(now.active)}</code>{now.trying && <> · {say("Canary:", "灰度中：")} <code>{short(now.trying)}</code> {now.to}</>}</p>
+      <p class="help">{now.differ.length === 0 || now.files === now.active ? say("The saved charts match the active version.", "已保存的流程图即为当前版本。") : `${say("Saved, not applied:", "已保存、未应用：")} ${now.differ.join(", ")}`}</p>
+      {may && <p class="line"><button type="button" class="main" disabled={now.files === now.active} onClick={apply}>{now.files === now.trying ? say("Expand canary", "扩大灰度") : say("Apply", "应用")}</button>
+        <button type="button" disabled={!last || (!now.active && !now.trying)} onClick={undo}>{say("Roll back", "回滚")}</button></p>}
       {mayChange && takenBack && <p><button type="button" class="restore" onClick={() => restore(fromVersion, { version: takenBack })}>{fromVersion}</button></p>}
       {mayChange && now.built.length > 0 && <details><summary>{say("Different in this build:", "与此构建不同：")} {now.built.length}</summary>{now.built.map((chart) => (
         <p key={chart} class="line"><span>{chart}</span><button type="button" onClick={() => restore(`${say("Restore from the build:", "从构建恢复：")} ${chart}`, { chart })}>{say("Restore", "恢复")}</button></p>

@@ -17,6 +17,15 @@ const dir = await mkdtemp(join(tmpdir(), "charts-"));
 const picked = (page) => page.textContent(".card.pick .name");
 const saved = (name) => readFile(join(dir, name), "utf8");
 
+/** Returns the labels of the toolbar's buttons that are cut off or out of view. */
+const clippedTools = (page) => page.evaluate(() => {
+  const bar = document.querySelector(".tools").getBoundingClientRect();
+  return [...document.querySelectorAll(".tools button")].filter((button) => {
+    const { left, right } = button.getBoundingClientRect();
+    return button.scrollWidth > button.clientWidth || left < bar.left || right > Math.min(bar.right, innerWidth);
+  }).map((button) => button.textContent);
+});
+
 async function run(url, browser) {
   const page = await open(browser, `${url}#/monster%2Fcommon`, ".card", desktop);
   const keys = async (...all) => { for (const key of all) await page.keyboard.press(key); };
@@ -24,6 +33,7 @@ async function run(url, browser) {
     await page.focus(".card.pick");
     await keys("ArrowRight", "ArrowDown", "ArrowRight", "ArrowDown");
     assert.match(await picked(page), /bite/);
+    assert.match(await page.textContent(".canvas"), /Selector.*Sequence/);
     await shoot(page, "flow-editor");
     await keys("Insert");
     await page.keyboard.type("chase");
@@ -66,7 +76,7 @@ async function run(url, browser) {
     await page.click(".charts li button");
     await page.waitForFunction(() => /pay/.test(document.querySelector(".card.pick .name")?.textContent));
   });
-  await step("tried: a week passes at once, and becomes a test", async () => {
+  await step("simulated: a week passes at once, and becomes a test", async () => {
     await page.click("[role=tab]:nth-child(2)");
     await page.waitForFunction(() => /When Slain/.test(document.querySelector(".clock")?.textContent));
     await page.fill(".tell .few input", "4");
@@ -75,7 +85,7 @@ async function run(url, browser) {
     await page.click(".try .main");
     await page.waitForFunction(() => /^7d/.test(document.querySelector(".clock b")?.textContent) && document.querySelector(".card.on"));
     await shoot(page, "flow-try");
-    await page.click("text=Keep as a test");
+    await page.click("text=Save as test");
     await page.click("dialog .main");
     await page.waitForFunction(() => document.querySelector(".note")?.textContent.includes("wolves.try.json"));
     const test = JSON.parse(await saved("quest/wolves.try.json"));
@@ -90,9 +100,9 @@ async function run(url, browser) {
     await page.waitForFunction(() => document.querySelector(".card.on") && document.querySelectorAll(".live .course li").length > 1);
     await page.waitForFunction(() => /(yes|no)/.test(document.querySelector(".live .known")?.textContent));
     await page.click(".holds button");
-    await page.waitForFunction(() => /Go on/.test(document.querySelector(".holds")?.textContent));
+    await page.waitForFunction(() => /Resume/.test(document.querySelector(".holds")?.textContent));
     await page.click(".holds button:nth-child(3)");
-    await page.waitForFunction(() => /Do not stop at/.test(document.querySelector(".holds")?.textContent));
+    await page.waitForFunction(() => /Remove breakpoint/.test(document.querySelector(".holds")?.textContent));
     assert.ok(await page.evaluate(() => { const side = document.querySelector(".flow .side"); return side.scrollWidth <= side.clientWidth; }), "nothing sticks out");
     await shoot(page, "flow-watch");
     await page.click(".live button");
@@ -100,17 +110,17 @@ async function run(url, browser) {
     await page.click(".live form button");
     await page.waitForFunction(() => /quest\/wolves/.test(document.querySelector(".runs")?.textContent));
   });
-  await step("applied to the cluster, and taken back", async () => {
+  await step("applied to the cluster, and rolled back", async () => {
     await page.click("[role=tab]:nth-child(4)");
     await page.click(".versions .main");
     await page.selectOption("dialog select", "all");
     await page.click("dialog .main");
-    await page.waitForFunction(() => /are the active ones/.test(document.querySelector(".versions")?.textContent));
+    await page.waitForFunction(() => /match the active version/.test(document.querySelector(".versions")?.textContent));
     await page.click(".versions summary");
     await shoot(page, "flow-versions");
     await page.click(".versions .line button:nth-child(2)");
     await page.click("dialog .main");
-    await page.waitForFunction(() => /the build's own/.test(document.querySelector(".versions")?.textContent));
+    await page.waitForFunction(() => /built-in/.test(document.querySelector(".versions")?.textContent));
     await page.waitForFunction(() => document.querySelectorAll(".card").length === 8);
     await page.click(".versions .restore");
     await page.click("dialog .main");
@@ -120,13 +130,25 @@ async function run(url, browser) {
   const phone = await open(browser, `${url}#/quest%2Fwolves`, ".card", { ...phoneSize, colorScheme: "dark", locale: "zh-CN" });
   await step("on a phone, in Chinese", async () => {
     assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth - innerWidth) <= 0, "nothing sticks out");
-    assert.ok(await phone.evaluate(() => document.querySelector(".save").getBoundingClientRect().right <= innerWidth), "Save is in sight");
+    assert.deepEqual(await clippedTools(phone), []);
     await phone.tap(".card:nth-of-type(4)");
     await phone.waitForSelector(".fields");
     await shoot(phone, "flow-phone");
     await phone.tap(".tools .main");
     await phone.waitForSelector("dialog.add li");
     await shoot(phone, "flow-phone-add");
+  });
+  const english = await open(browser, `${url}#/monster%2Fcommon`, ".card", phoneSize);
+  await step("the toolbar wraps in narrow windows, also with a draft", async () => {
+    await english.tap(".card:nth-of-type(2)");
+    await english.tap("[aria-label='Move down']");
+    await english.waitForSelector("[aria-label='Discard draft']");
+    await shoot(english, "flow-phone-en");
+    for (const width of [390, 320, 960]) {
+      await english.setViewportSize({ width, height: 844 });
+      assert.deepEqual(await clippedTools(english), [], `${width} px`);
+    }
+    await shoot(english, "flow-narrow");
   });
   const large = await open(browser, `${url}#/monster%2Fcommon`, ".card", desktop);
   await step("500 boxes move within 30 ms a frame", async () => {
@@ -158,7 +180,7 @@ async function run(url, browser) {
     await shoot(large, "flow-large");
     assert.ok(work <= 30, `${work} ms`);
   });
-  for (const one of [page, phone, large]) assert.deepEqual(one.problems, []);
+  for (const one of [page, phone, english, large]) assert.deepEqual(one.problems, []);
 }
 
 try {
