@@ -2,73 +2,74 @@
 
 package flow
 
-// Source is a chart as its file has it. [Parse] reads one, [Format] writes it.
+// Source is the content of a chart file. [Parse] reads it, and [Format] writes it.
 type Source struct {
-	Chart string // name: the file's path without .json
-	Self  string // the type whose functions it calls, as the palette names it
-	Note  string
-	Vars  []Named // variables of the chart: numbers and yes or no, with their first values
-	// Moved says where saved runs go on that were in a box which is gone: its id, and
-	// that of the box that takes its place (FC6).
+	Chart string  // the chart's name: the path of the file without .json
+	Self  string  // the type whose functions the chart calls, as in Func.Self
+	Note  string  // a comment
+	Vars  []Named // the chart's variables (numbers and booleans), with their initial values
+	// Moved maps the id of a removed box to the id of the box in which saved runs continue (FC6).
 	Moved []Named
-	Root  *Box
+	Root  *Box // the root of the tree
 }
 
-// Box is a box of a chart. One of Steps to Chart says what it does.
+// Box is a node of a chart. Exactly one of the fields from Steps to Sub is set, and gives its type.
+// The package comment describes the types.
 type Box struct {
-	ID     string // unique in the chart; four letters in files that an editor writes
-	Note   string
-	Off    bool    // left out, as if it were not there
-	Weight float64 // of a child of pick; 0 is 1, unless ZeroWeight is set
-	If     []Ask   // asked when the box begins
-	While  []Ask   // asked when it begins and at every step
-	Within string  // a time after which the box fails
-	Next   string  // of a step: where to go when it is done; "" is the next one
-	Else   string  // of a step: where to go when it has failed; "" fails all
+	ID     string  // unique in the chart; the editor generates four characters
+	Note   string  // a comment
+	Off    bool    // disabled: the chart runs as if the box were absent
+	Weight float64 // for a child of Pick; 0 means 1, unless ZeroWeight is set
+	If     []Ask   // conditions that are checked when the box starts
+	While  []Ask   // conditions that are checked when the box starts and at every step
+	Within string  // a timeout after which the box fails
+	Next   string  // for a child of Steps: the sibling that runs when it is done; "" is the next one
+	Else   string  // for a child of Steps: the sibling that runs if it fails; "" fails the sequence
 
-	Steps, First, All, Race, Pick []*Box
-	Repeat                        *Box
-	Do                            string
-	Wait                          string
-	Until                         []Ask
-	On                            string
-	Set                           string
-	Fail                          bool
-	Sub                           string // "chart" in files
+	Steps, First, All, Race, Pick []*Box // the children of a composite box
+	Repeat                        *Box   // the child to repeat
+	Do                            string // the name of an action
+	Wait                          string // a duration, a range of durations, or a cron schedule
+	Until                         []Ask  // the conditions to wait for
+	On                            string // the name of the event to wait for
+	Set                           string // the name of the variable to change
+	Fail                          bool   // the box always fails
+	Sub                           string // the name of a subchart; its key in the file is "chart"
 
-	With  []Named // arguments of Do and Sub
-	Where []Named // fields of the event of On
-	Times int     // of On and Repeat; 0 is once, and for ever
-	To    *Arg    // of Set
-	Add   *Arg    // of Set
+	With  []Named // the arguments of Do and Sub
+	Where []Named // the field values that the event of On must have
+	Times int     // 0 means once for On, and forever for Repeat
+	To    *Arg    // for Set: the value to assign
+	Add   *Arg    // for Set: the amount to add
 
-	ZeroWeight bool // the file says "weight": 0, so pick never chooses the box
+	ZeroWeight bool // the file has "weight": 0, so Pick never chooses the box
 }
 
-// Ask is a question: a function that answers with yes or no, or a value to compare.
+// Ask is a condition: a boolean function or variable, or a comparison of a value with a literal.
 type Ask struct {
-	Ask  string // a function, or
-	Var  string // a variable of the chart
-	Not  bool
-	With []Named
-	// At most one, for functions that give a value, and for variables.
+	Ask  string  // the name of a function; either Ask or Var is set
+	Var  string  // the name of a variable of the chart
+	Not  bool    // negates the condition
+	With []Named // the arguments of the function
+	// Is, Above and Below compare a variable, or the value that the function returns, with a
+	// literal. At most one of them is set.
 	Is, Above, Below *Arg
 }
 
-// Named is an argument, a field, or a variable.
+// Named is an argument, an event field or a variable, with its value.
 type Named struct {
 	Name string
 	Arg  Arg
 }
 
-// Arg is a value in a chart: a number, a text, yes or no, or something that is
-// looked up whenever it is needed.
+// Arg is a value in a chart: a literal (a number, a string or a boolean), or a function or variable
+// that is read each time the value is needed.
 type Arg struct {
-	Text   string // of a number as it is written, of a text
-	Number bool
-	Truth  bool // true or false, in Text
-	Get    string
-	Var    string
+	Text   string // the literal; a number is kept as it is written
+	Number bool   // Text is a number
+	Truth  bool   // Text is true or false
+	Get    string // the name of a function that returns the value
+	Var    string // the name of a variable that holds the value
 }
 
 // children returns the boxes inside of b, in order.

@@ -17,7 +17,7 @@ const (
 // leftOut stays in run.wake if a step did not happen, because the editor has paused the run.
 const leftOut = -1
 
-var errBehind = errors.New("the run is too far behind: the rest of the time is skipped")
+var errBehind = errors.New("the run is too far behind and skips to the present")
 
 // progress says what has ended in a step. A loop that goes back without progress is busy: it does
 // one round in each step of its owner, and is not replayed.

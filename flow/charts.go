@@ -18,18 +18,18 @@ import (
 	"time"
 )
 
-// Errors of charts.
+// Errors of loading and starting charts.
 var (
-	// ErrCharts: a chart cannot run. The error is an [Errors], which has every problem.
+	// ErrCharts means that a chart is invalid. The returned error is an [Errors] with all problems.
 	ErrCharts = errors.New("flow: charts with errors")
-	// ErrNoChart: no chart has that name, or it is for another type.
+	// ErrNoChart means that no chart has the name, or that the chart is for another type.
 	ErrNoChart = errors.New("flow: no such chart")
 )
 
-// Errors are the problems of charts that cannot run.
+// Errors lists the problems that prevent charts from running.
 type Errors []Problem
 
-// Error implements error: a line for each of the first 100 problems.
+// Error returns one line for each of the first 100 problems.
 func (e Errors) Error() string {
 	lines := []string{ErrCharts.Error()}
 	const most = 100
@@ -45,19 +45,20 @@ func (e Errors) Error() string {
 // Unwrap returns ErrCharts.
 func (e Errors) Unwrap() error { return ErrCharts }
 
-// Config is what charts are made of.
+// Config configures [Open].
 type Config struct {
-	Palettes []Palette // of the packages whose functions charts call
-	Files    fs.FS     // charts of this build, such as an embed.FS; name.json, in folders
-	// Dir is a folder whose files take the place of those in Files, one by one. It need
-	// not exist. In a cluster, they run once they are applied: see Join.
+	Palettes []Palette // the functions and events that charts can use, one Palette per package
+	Files    fs.FS     // the charts of this build, such as an embed.FS: NAME.json files, in any folders
+	// Dir is a folder whose files override the files of the same name in Files. It need not exist.
+	// In a cluster, its charts run only after they are applied: see [Charts.Join].
 	Dir    string
-	Lists  []List
-	Zone   *time.Location // of "cron ..."; nil is time.Local
-	Logger *slog.Logger   // hears warnings and panics; nil is slog.Default()
+	Lists  []List         // the choices for parameters whose values come from tables
+	Zone   *time.Location // the time zone of "cron ..." waits; nil means time.Local
+	Logger *slog.Logger   // receives warnings and panics; nil means slog.Default()
 }
 
-// Charts are the charts of a program. It is safe for concurrent use.
+// Charts holds the charts of a program. It is safe for concurrent use, except for the result of
+// [Charts.In].
 type Charts struct {
 	*book
 	of *member // nil: everybody
@@ -97,7 +98,7 @@ type shared struct {
 	told  sync.Map // versions and boxes whose first error was logged
 }
 
-// Open reads and checks all charts. If one of them cannot run, the error is an [Errors].
+// Open reads and checks all charts. If any chart is invalid, the error is an [Errors].
 func Open(cfg Config) (*Charts, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	cfg.Zone = cmp.Or(cfg.Zone, time.Local)
@@ -111,9 +112,11 @@ func Open(cfg Config) (*Charts, error) {
 	return c, c.Reload()
 }
 
-// Reload reads the charts again. Runs go on with the new versions at their next step, unless
-// only Apply changes what runs (see Join): then Reload checks the charts, and logs a warning
-// if some are not applied. If one chart cannot run, all stay as they are, and the error is an [Errors].
+// Reload reads the charts again. Runs switch to the new versions at their next step. If any chart
+// is invalid, no chart changes, and the error is an [Errors].
+//
+// If the charts are pinned (see [Charts.Pinned]), Reload only checks them, and logs a warning about
+// those that are not applied.
 func (c *Charts) Reload() error {
 	if err := c.reload(); err != nil || !c.Pinned() {
 		return err
@@ -133,7 +136,7 @@ func (c *Charts) reload() error {
 		return Errors(wrong)
 	}
 	for _, p := range problems {
-		c.cfg.Logger.Warn("flow: a chart has a warning", "problem", p.String())
+		c.cfg.Logger.Warn("flow: chart has a warning", "problem", p.String())
 	}
 	if !c.Pinned() {
 		c.built = programs
@@ -192,7 +195,7 @@ func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]
 			continue
 		}
 		if s.Chart != "" && s.Chart != name {
-			problems = append(problems, Problem{Chart: name, Text: fmt.Sprintf("the file says that it is %s: let both names be the same", s.Chart)})
+			problems = append(problems, Problem{Chart: name, Text: fmt.Sprintf("the \"chart\" field is %s, but must match the file name", s.Chart)})
 		}
 		s.Chart = name
 		sources[name] = s
@@ -200,13 +203,13 @@ func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]
 	return sources, problems
 }
 
-// Names returns the names of the charts in the node's active version, in order.
+// Names returns the sorted names of the charts in the node's active version.
 func (c *Charts) Names() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(*c.entries.Load())), func(name string) bool { return c.Version(name) == "" })
 }
 
-// Version returns that of a chart: the beginning of a hash of its canonical text, and of
-// those that it puts in; "" if there is no such chart.
+// Version returns the version of a chart, or "" if there is no such chart. The version is a prefix
+// of a hash over the canonical text of the chart and of its subcharts.
 func (c *Charts) Version(chart string) string {
 	if e := (*c.entries.Load())[chart]; e != nil {
 		if p := e.active.Load(); p != nil {
@@ -238,12 +241,12 @@ func (e *entry) panicked(p *program, box string) {
 // failed hears of an error of an action.
 func (e *entry) failed(p *program, box string, err error) {
 	if _, before := e.told.LoadOrStore([2]string{p.version, box}, true); !before {
-		e.logger().Warn("flow: an action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)
+		e.logger().Warn("flow: action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)
 	}
 }
 
-// Begin begins a chart for a T, whose functions it calls. The chart does nothing before
-// its first Step.
+// Begin creates an in-memory run of a chart that calls the functions of T. The run does nothing
+// before its first Step. The error is [ErrNoChart] if the active version has no such chart for T.
 func Begin[T any](c *Charts, chart string) (*Run[T], error) {
 	e, p := c.entry(chart)
 	if p == nil && e != nil && c.Pinned() {

@@ -15,17 +15,19 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Problem is what is wrong with a chart.
+// Problem is an error or a warning about a chart.
 type Problem struct {
-	Chart   string
-	Box     string // its id; "" for the chart itself
-	What    string // what the box does
-	Field   string // of the box, such as with.pace
-	Text    string
-	Warning bool // the chart runs all the same
+	Chart   string // the chart's name
+	Box     string // the box's id; "" for the chart as a whole
+	What    string // the box's action or type
+	Field   string // the field of the box, such as with.pace
+	Text    string // the description of the problem
+	Warning bool   // the chart can still run
 }
 
-// String says where and what: monster/common, box c7ty "chase": pace is 5, at most 3.
+// String returns the location and the description:
+//
+//	monster/common, box c7ty "chase": pace is 5, but must be at most 3
 func (p Problem) String() string {
 	var b strings.Builder
 	b.WriteString(p.Chart)
@@ -41,8 +43,8 @@ func (p Problem) String() string {
 
 // Limits of charts.
 const (
-	MaxBoxes    = 1000 // with the charts that are put in
-	MaxChildren = 32   // of first, all and race
+	MaxBoxes    = 1000 // boxes in a chart, including its subcharts
+	MaxChildren = 32   // children of a first, all or race box
 )
 
 // builder makes programs of charts, and finds what is wrong.
@@ -133,10 +135,10 @@ func (b *builder) build(name string) *program {
 	b.used, b.stack = []string{name}, []string{name}
 	b.saved = map[string]bool{}
 	if b.funcs[s.Self] == nil {
-		b.wrong(nil, "self", "no functions for %q%s", s.Self, hint(s.Self, slices.Collect(maps.Keys(b.funcs))))
+		b.wrong(nil, "self", "type %q has no chart functions%s", s.Self, hint(s.Self, slices.Collect(maps.Keys(b.funcs))))
 	}
 	if s.Root.Off {
-		b.wrong(s.Root, "off", "the root cannot be off")
+		b.wrong(s.Root, "off", "the root box cannot be disabled")
 	}
 	b.declare(s.Vars)
 	b.p.vars = b.slots(s.Vars, nil, nil)
@@ -165,7 +167,7 @@ func (b *builder) build(name string) *program {
 	}
 	for _, m := range s.Moved {
 		if _, movesOn := b.p.moved[m.Arg.Text]; b.p.find(m.Arg.Text) < 0 && !movesOn {
-			b.wrong(nil, "moved", "moved leads from %s to %q, which is no box", m.Name, m.Arg.Text)
+			b.wrong(nil, "moved", "moved box %s points to %q, which does not exist", m.Name, m.Arg.Text)
 		}
 	}
 	h := sha256.New()
@@ -232,14 +234,14 @@ func (b *builder) declare(vars []Named) {
 			b.wrong(nil, "vars."+v.Name, "variable %q has a control character in its name", v.Name)
 			continue
 		case b.saved[s.name]:
-			b.wrong(nil, "vars."+v.Name, "a variable of the outer chart is named %q, too: rename one of them", b.scope+v.Name)
+			b.wrong(nil, "vars."+v.Name, "the parent chart also has a variable named %q: rename one of them", b.scope+v.Name)
 			continue
 		case v.Arg.Number:
 			s.typ = Float
 		case v.Arg.Truth:
 			s.typ = Bool
 		default:
-			b.wrong(nil, "vars."+v.Name, "variable %s is %s: only numbers and yes or no can be kept", v.Name, quote(v.Arg))
+			b.wrong(nil, "vars."+v.Name, "variable %s is %s: a variable can only hold a number, true or false", v.Name, quote(v.Arg))
 			continue
 		}
 		b.vars[v.Name], b.saved[s.name] = s, true
@@ -294,12 +296,12 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 		return
 	}
 	if i >= MaxBoxes {
-		b.wrong(nil, "", "more than %d boxes, with the charts that are put in", MaxBoxes)
+		b.wrong(nil, "", "the chart has more than %d boxes, including its subcharts", MaxBoxes)
 		b.full = true
 		return
 	}
 	if depth > maxDepth {
-		b.wrong(x, "", "more than %d boxes lie in each other", maxDepth)
+		b.wrong(x, "", "boxes are nested more than %d levels deep", maxDepth)
 		return
 	}
 	o := op{parent: parent, cell: b.cell(), id: b.scope + x.ID}
@@ -309,9 +311,9 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 	case strings.ContainsFunc(x.ID, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && r != '_' && r != '-'
 	}) || len(x.ID) > 32 || x.ID == "end":
-		b.wrong(x, "id", "%q cannot be an id: letters, digits, - and _, at most 32", x.ID)
+		b.wrong(x, "id", "%q is not a valid id: use at most 32 letters, digits, - and _, and not \"end\"", x.ID)
 	case b.p.find(o.id) >= 0:
-		b.wrong(x, "id", "two boxes have the id %s: give one of them another", x.ID)
+		b.wrong(x, "id", "two boxes have the id %s: change one of them", x.ID)
 	}
 	b.p.byID[o.id] = i
 	if x.Within != "" {
@@ -342,7 +344,7 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 			bit++
 		}
 		if x.Steps == nil && (child.Next != "" || child.Else != "") {
-			b.wrong(child, "next", "only a step can lead to another one")
+			b.wrong(child, "next", "next and else are only allowed on a child of a sequence")
 		}
 		for _, j := range [...]leap{{at, child, child.Next, false}, {at, child, child.Else, true}} {
 			if j.to != "" {
@@ -351,7 +353,7 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 		}
 	}
 	if len(x.children()) > 0 && len(b.p.ops) == int(i)+1 && !b.full {
-		b.wrong(x, "", "all that is in it is off")
+		b.wrong(x, "", "all children of the box are disabled")
 	}
 	b.p.ops[i].end, b.p.ops[i].cellsEnd = int32(len(b.p.ops)), int32(b.p.cells)
 	b.warn(x, i)
@@ -361,19 +363,19 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 func (b *builder) does(x *Box, o *op) {
 	children := x.children()
 	if children != nil && len(children) == 0 {
-		b.wrong(x, "", "there is nothing in it")
+		b.wrong(x, "", "the box has no children")
 	}
 	if (x.First != nil || x.All != nil || x.Race != nil) && len(children) > MaxChildren {
-		b.wrong(x, "", "%d boxes in it, at most %d", len(children), MaxChildren)
+		b.wrong(x, "", "the box has %d children, but the limit is %d", len(children), MaxChildren)
 	}
 	if len(x.With) > 0 && x.Do == "" && x.Sub == "" {
-		b.wrong(x, "with", "there is nothing that takes arguments")
+		b.wrong(x, "with", "only an action or a subchart takes arguments")
 	}
 	if x.Times != 0 && x.On == "" && x.Repeat == nil {
-		b.wrong(x, "times", "only on and repeat have times")
+		b.wrong(x, "times", "times is only allowed on an event or a repeat box")
 	}
 	if len(x.Where) > 0 && x.On == "" {
-		b.wrong(x, "where", "only on has where")
+		b.wrong(x, "where", "where is only allowed on an event box")
 	}
 	switch {
 	case x.Do != "":
@@ -382,7 +384,7 @@ func (b *builder) does(x *Box, o *op) {
 			return
 		}
 		if o.call.fn.Do == nil {
-			b.wrong(x, "do", "%s answers a question and does nothing", x.Do)
+			b.wrong(x, "do", "%s is a condition or a value, not an action", x.Do)
 		}
 		o.act, o.tidy, o.waits = o.call.fn.Do, o.call.fn.Tidy, o.call.fn.Waits
 		o.n = actionID(o.call.fn.Name)
@@ -417,7 +419,7 @@ func (b *builder) does(x *Box, o *op) {
 	case x.Until != nil:
 		o.kind, o.waits = kindUntil, true
 		if o.until = b.conds(x, "until", x.Until); len(x.Until) == 0 {
-			b.wrong(x, "until", "until has no question")
+			b.wrong(x, "until", "the box has no condition to wait for")
 		}
 	case x.On != "":
 		o.kind, o.waits, o.n = kindOn, true, int64(max(1, x.Times))
@@ -430,7 +432,7 @@ func (b *builder) does(x *Box, o *op) {
 	case x.Sub != "":
 		o.kind = kindSub
 	default:
-		b.wrong(x, "", "the box does nothing")
+		b.wrong(x, "", "the box has no node type, such as do, wait or steps")
 		o.kind = kindFail
 	}
 }
@@ -448,14 +450,14 @@ func (b *builder) weights(x *Box) []float64 {
 			w = 1
 		}
 		if w < 0 || w > 1e9 {
-			b.wrong(child, "weight", "weight is %v", w)
+			b.wrong(child, "weight", "weight is %v, but must be between 0 and 1000000000", w)
 		}
 		if weights = append(weights, w); w != 0 {
 			end = len(weights)
 		}
 	}
 	if end == 0 && len(weights) > 0 {
-		b.wrong(x, "", "all weights in it are 0")
+		b.wrong(x, "", "all children of the box have weight 0")
 	}
 	return weights[:end]
 }
@@ -509,11 +511,11 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 			return
 		}
 		if fn.Get == nil {
-			b.wrong(x, field, "%s gives no value", a.Get)
+			b.wrong(x, field, "%s does not return a value", a.Get)
 			return
 		}
 		if len(fn.Params) > 0 {
-			b.wrong(x, field, "%s needs arguments: it can be asked, not put in here", a.Get)
+			b.wrong(x, field, "%s has parameters, so it can only be used in a condition", a.Get)
 			return
 		}
 		l.fn, l.from = fn, fn.Result
@@ -533,7 +535,7 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 	}
 	number := func(t Type) bool { return t == Int || t == Float }
 	if l.from != p.Type && (!number(l.from) || !number(p.Type)) {
-		b.wrong(x, field, "%s is %s, %s is expected", p.Name, l.from, p.Type)
+		b.wrong(x, field, "%s is %s, but must be %s", p.Name, l.from, p.Type)
 	}
 	l.least, l.most, l.choices = p.bound(p.Min), p.bound(p.Max), b.tables[p.List]
 	if p.List == "" && p.Choices != nil {
@@ -558,7 +560,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 				continue
 			}
 			if c.call.fn.Do != nil {
-				b.wrong(x, field, "%s does something, and answers no question", a.Ask)
+				b.wrong(x, field, "%s is an action, not a condition", a.Ask)
 				continue
 			}
 			c.ask = c.call.fn.Ask
@@ -566,7 +568,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 				c.typ = c.call.fn.Result
 			}
 		default:
-			b.wrong(x, field, "a question without ask")
+			b.wrong(x, field, "the condition has neither ask nor var")
 			continue
 		}
 		n := 0
@@ -580,7 +582,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 			}
 			n++
 			if c.compare = bound.sign; bound.arg.Get != "" || bound.arg.Var != "" {
-				b.wrong(x, field, "%s needs a plain value", bound.word)
+				b.wrong(x, field, "%s needs a fixed value, not a function or a variable", bound.word)
 				continue
 			}
 			v, err := c.typ.read(*bound.arg)
@@ -591,11 +593,11 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 		}
 		switch {
 		case n > 1:
-			b.wrong(x, field, "a question has one of is, above and below: use two questions")
+			b.wrong(x, field, "a condition can have only one of is, above and below: use two conditions")
 		case n == 0 && c.typ != Bool:
 			b.wrong(x, field, "%s is %s: compare it with is, above or below", cmp.Or(a.Ask, a.Var), c.typ)
 		case n > 0 && c.call.fn != nil && c.call.fn.Ask != nil:
-			b.wrong(x, field, "%s says yes or no: there is nothing to compare", a.Ask)
+			b.wrong(x, field, "%s returns true or false and cannot be compared", a.Ask)
 		}
 		list = append(list, c)
 	}
@@ -619,7 +621,7 @@ func (b *builder) event(x *Box, o *op) {
 			continue
 		}
 		if w.Arg.Get != "" || w.Arg.Var != "" {
-			b.wrong(x, "where."+w.Name, "%s needs a plain value", w.Name)
+			b.wrong(x, "where."+w.Name, "%s needs a fixed value, not a function or a variable", w.Name)
 			continue
 		}
 		f := &o.event.Fields[i]
@@ -643,7 +645,7 @@ func (b *builder) assign(x *Box, o *op) {
 	case x.To != nil:
 		o.call = b.single(x, "to", Param{Name: x.Set, Type: v.typ}, *x.To)
 	case v.typ != Float:
-		b.wrong(x, "add", "%s is %s: nothing can be added", x.Set, v.typ)
+		b.wrong(x, "add", "%s is %s, but add needs a number", x.Set, v.typ)
 	default:
 		o.m = 1
 		o.call = b.single(x, "add", Param{Name: x.Set, Type: Float}, *x.Add)
@@ -662,7 +664,7 @@ func (b *builder) put(x *Box, i int32, depth int) {
 		return
 	}
 	if sub.Self != b.self {
-		b.wrong(x, "chart", "%s is for %s, this one for %s", x.Sub, sub.Self, b.self)
+		b.wrong(x, "chart", "subchart %s is for %s, but this chart is for %s", x.Sub, sub.Self, b.self)
 		return
 	}
 	chart, scope, vars := b.chart, b.scope, b.vars
@@ -702,7 +704,7 @@ func (b *builder) resolve() {
 						beside = append(beside, strings.TrimPrefix(b.p.ops[i].id, scope))
 					}
 				}
-				b.wrong(j.box, map[bool]string{false: "next", true: "else"}[j.failed], "no step %q beside it%s", j.to, hint(j.to, beside))
+				b.wrong(j.box, map[bool]string{false: "next", true: "else"}[j.failed], "jump target %q is not in the same sequence%s", j.to, hint(j.to, beside))
 				continue
 			}
 			reached[to] = true
@@ -723,7 +725,7 @@ func (b *builder) resolve() {
 			before = b.p.ops[before].end
 		}
 		if b.p.ops[before].next != 0 {
-			b.tell(&Box{ID: o.id}, "", true, "nothing leads to this step")
+			b.tell(&Box{ID: o.id}, "", true, "the box is unreachable")
 		}
 	}
 }
@@ -738,5 +740,5 @@ func (b *builder) warn(x *Box, i int32) {
 			return
 		}
 	}
-	b.tell(x, "repeat", true, "nothing in it waits: it runs at every step")
+	b.tell(x, "repeat", true, "the loop never waits, so it repeats at every step")
 }

@@ -21,43 +21,43 @@ func TestProblems(t *testing.T) {
 		numbers[i] = i
 	}
 	for _, c := range []struct{ root, want string }{
-		{`{"id": "c7ty", "do": "chase", "with": {"pace": 5}}`, `test, box c7ty "chase": pace is 5, at most 3`},
-		{`{"id": "a", "do": "chase", "with": {"pace": "1,5"}}`, `pace is "1,5", a number is expected`},
+		{`{"id": "c7ty", "do": "chase", "with": {"pace": 5}}`, `test, box c7ty "chase": pace is 5, but must be at most 3`},
+		{`{"id": "a", "do": "chase", "with": {"pace": "1,5"}}`, `pace is "1,5", but must be a number`},
 		{`{"id": "a", "do": "chase", "with": {"speed": 1}}`, `chase has no argument "speed"`},
 		{`{"id": "a", "do": "chasse"}`, `no function "chasse" for beast; did you mean "chase"?`},
-		{`{"id": "a", "do": "say", "with": {"item": 5}}`, `item is 5, which is none of the 2 choices`},
+		{`{"id": "a", "do": "say", "with": {"item": 5}}`, `item is 5, which is not one of the 2 choices`},
 		{`{"id": "a", "do": "say", "with": {"item": "Iron swird"}}`, `did you mean "Iron sword"?`},
-		{`{"id": "a", "do": "say", "with": {"times": 1.5}}`, `times is 1.5, a whole number is expected`},
-		{`{"id": "a", "do": "yes"}`, `yes answers a question and does nothing`},
-		{`{"id": "a", "if": [{"ask": "bite"}], "do": "bite"}`, `bite does something, and answers no question`},
+		{`{"id": "a", "do": "say", "with": {"times": 1.5}}`, `times is 1.5, but must be a whole number`},
+		{`{"id": "a", "do": "yes"}`, `yes is a condition or a value, not an action`},
+		{`{"id": "a", "if": [{"ask": "bite"}], "do": "bite"}`, `bite is an action, not a condition`},
 		{`{"id": "a", "if": [{"ask": "health"}], "do": "bite"}`, `health is a whole number: compare it with is, above or below`},
-		{`{"id": "a", "if": [{"ask": "yes", "above": 5}], "do": "bite"}`, `above is 5, yes or no is expected`},
-		{`{"id": "a", "wait": "soon"}`, `wait is "soon": a time looks like`},
-		{`{"id": "a", "wait": "4s..2s"}`, `ends before it begins`},
+		{`{"id": "a", "if": [{"ask": "yes", "above": 5}], "do": "bite"}`, `above is 5, but must be true or false`},
+		{`{"id": "a", "wait": "soon"}`, `wait is "soon": write a duration like`},
+		{`{"id": "a", "wait": "4s..2s"}`, `the shorter duration must come first`},
 		{`{"id": "a", "wait": "cron 61 * * * *"}`, `minute`},
 		{`{"id": "a", "on": "slein"}`, `no event "slein"; did you mean "slain"?`},
 		{`{"id": "a", "on": "slain", "where": {"who": 1}}`, `slain has no field "who"`},
-		{`{"id": "a", "on": "slain", "where": {"monster": null}}`, `box a: a field of where is null, which would fit anything`},
+		{`{"id": "a", "on": "slain", "where": {"monster": null}}`, `box a: a field of where is null, which would match any event`},
 		{`{"id": "a", "set": "x", "to": 1}`, `the chart has no variable "x"`},
 		{`{"id": "a", "chart": "nowhere"}`, `no chart "nowhere"`},
 		{`{"id": "a", "chart": "test"}`, `the chart contains itself: test, test`},
-		{`{"id": "a"}`, `test, box a: the box does nothing`},
-		{`{"id": "a", "steps": []}`, `there is nothing in it`},
-		{`{"id": "a b", "do": "bite"}`, `"a b" cannot be an id`},
+		{`{"id": "a"}`, `test, box a: the box has no node type`},
+		{`{"id": "a", "steps": []}`, `the box has no children`},
+		{`{"id": "a b", "do": "bite"}`, `"a b" is not a valid id`},
 		{`{"do": "bite"}`, `the box has no id`},
-		{`{"id": "r", "steps": [{"id": "a", "do": "bite"}, {"id": "a", "do": "bite"}]}`, `two boxes have the id a: give one of them another`},
-		{`{"id": "r", "steps": [{"id": "a", "do": "bite", "next": "bb"}, {"id": "b", "do": "bite"}]}`, `test, box a "bite": no step "bb" beside it`},
-		{`{"id": "r", "first": [{"id": "a", "do": "bite", "next": "b"}, {"id": "b", "do": "bite"}]}`, `only a step can lead to another one`},
-		{`{"id": "r", "first": [` + fmt.Sprintf(wide, numbers...) + `]}`, `33 boxes in it, at most 32`},
-		{`{"id": "r", "do": "bite", "wait": "1s"}`, `box r has "do" and "wait": one box does one thing`},
+		{`{"id": "r", "steps": [{"id": "a", "do": "bite"}, {"id": "a", "do": "bite"}]}`, `two boxes have the id a: change one of them`},
+		{`{"id": "r", "steps": [{"id": "a", "do": "bite", "next": "bb"}, {"id": "b", "do": "bite"}]}`, `test, box a "bite": jump target "bb" is not in the same sequence`},
+		{`{"id": "r", "first": [{"id": "a", "do": "bite", "next": "b"}, {"id": "b", "do": "bite"}]}`, `next and else are only allowed on a child of a sequence`},
+		{`{"id": "r", "first": [` + fmt.Sprintf(wide, numbers...) + `]}`, `the box has 33 children, but the limit is 32`},
+		{`{"id": "r", "do": "bite", "wait": "1s"}`, `box r has "do" and "wait": a box can have only one node type`},
 		{`{"id": "r", "do": "bite", "within": "1x"}`, `within is "1x"`},
 		{`{"id": "r", "dо": "bite"}`, `has no field`}, // a Cyrillic o
 		{`{"id": "r", "stesp": []}`, `box r has no field "stesp"; did you mean "steps"?`},
-		{"{\"id\": \"r\",\n\"do\": \"bite\",\n\"do\": \"goHome\"}", `line 3: "do" is there twice`},
+		{"{\"id\": \"r\",\n\"do\": \"bite\",\n\"do\": \"goHome\"}", `line 3: duplicate key "do"`},
 		{`{"id": "r", "do": "bite"`, `line 1: `},
-		{"{\n<<<<<<< ours\n\"id\": \"r\"}", `line 2: a merge was not finished`},
-		{strings.Repeat(`{"id": "r", "repeat": `, 300) + `{}` + strings.Repeat("}", 300), `more than 64 boxes lie in each other`},
-		{`{"id": "r", "note": "` + strings.Repeat("x", MaxBytes) + `"}`, `at most 262144 are allowed`},
+		{"{\n<<<<<<< ours\n\"id\": \"r\"}", `line 2: unresolved merge conflict`},
+		{strings.Repeat(`{"id": "r", "repeat": `, 300) + `{}` + strings.Repeat("}", 300), `boxes are nested more than 64 levels deep`},
+		{`{"id": "r", "note": "` + strings.Repeat("x", MaxBytes) + `"}`, `but the limit is 262144`},
 	} {
 		_, err := open("test", c.root)
 		require.ErrorIs(t, err, ErrCharts, "%s", c.want)
@@ -76,8 +76,8 @@ func TestWarnings(t *testing.T) {
 		{"id": "a", "do": "bite", "next": "end"}, {"id": "b", "repeat": {"id": "c", "do": "bite"}}]}}`)})
 	b.build("test")
 	require.Equal(t, []Problem{
-		{Chart: "test", Box: "b", What: "repeat", Field: "repeat", Text: "nothing in it waits: it runs at every step", Warning: true},
-		{Chart: "test", Box: "b", Text: "nothing leads to this step", Warning: true},
+		{Chart: "test", Box: "b", What: "repeat", Field: "repeat", Text: "the loop never waits, so it repeats at every step", Warning: true},
+		{Chart: "test", Box: "b", Text: "the box is unreachable", Warning: true},
 	}, b.problems)
 }
 
@@ -123,9 +123,9 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 func TestNamesOfFiles(t *testing.T) {
 	chart := []byte(`{"chart": "wolf", "self": "beast", "root": {"id": "r", "do": "bite"}}`)
 	_, err := Open(Config{Palettes: []Palette{palette()}, Files: fstest.MapFS{"fox.json": {Data: chart}}})
-	require.ErrorContains(t, err, "fox: the file says that it is wolf")
+	require.ErrorContains(t, err, `fox: the "chart" field is wolf`)
 	_, err = Open(Config{Palettes: []Palette{palette()}, Files: fstest.MapFS{"wolf.json": {Data: chart}, "Wolf.json": {Data: chart}}})
-	require.ErrorContains(t, err, "capital letters only")
+	require.ErrorContains(t, err, "only in letter case")
 	c, err := Open(Config{Palettes: []Palette{palette()}, Files: fstest.MapFS{"wolf.json": {Data: chart}}, Dir: t.TempDir() + "/absent"})
 	require.NoError(t, err)
 	_, err = Begin[beast](c, "wolfs")

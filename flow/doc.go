@@ -1,42 +1,52 @@
 // SPDX-License-Identifier: MIT
 
-// Package flow runs charts: behaviour that designers draw as a tree of boxes, and
-// that actors run on their turns. A chart says when, Go functions say how.
+// Package flow runs behavior trees, called charts. Designers draw a chart as a tree of boxes (the
+// nodes of the tree), and actors run it on their turns. A chart decides when something happens; Go
+// functions implement its conditions and actions. The guide is docs/flow.md.
 //
-// A box runs, and ends as done or failed:
+// [Open] loads and checks the charts. A run is one instance of a chart. A [Run] lives in memory,
+// and its owner steps (ticks) it, as for a monster. [Runs] are saved in a document of their actor
+// and step themselves, as for the quests of a player.
 //
-//	steps   one after another; next and else lead to a sister step or to "end"
-//	first   the first child that does not fail; a more urgent one takes over (FC3)
-//	all     all children at once, until all are done or one fails
-//	race    all children at once, until one ends, with its result
-//	pick    one child at random, by weight; one with the weight 0 never
-//	repeat  its child again, times times or for ever
-//	do      a function of the game, with its arguments by name (with)
-//	wait    a time: "2s", "0s..4s" for a random one, "7d", "cron 0 20 * * 6"
-//	until   questions say yes
-//	on      an event, times times, where its fields fit (where)
-//	set     a variable of the chart (vars), to a value, or add an amount
-//	fail    fails
-//	chart   another chart, put in here when it is loaded, with values for its vars
+// # Node types
 //
-// Any box may have questions: if, asked when it begins, and while, asked at every
-// step. within fails it when the time is up, note is a comment, and off leaves it out.
+// A box runs until it is done or has failed. Its key in the chart file gives its type:
 //
-// Rules, which the tests are named after:
+//	steps   sequence: runs its children in order; next and else jump to a sibling or to "end"
+//	first   selector: runs the first child that does not fail; an earlier child can interrupt (FC3)
+//	all     parallel: runs all children until all are done or one fails
+//	race    runs all children until one ends, and has the result of that child
+//	pick    random selector: runs one child, chosen by weight; never one with weight 0
+//	repeat  repeats its child; times is the number of rounds, without a limit by default
+//	do      action: calls a function of the game, with named arguments (with)
+//	wait    waits: "2s", "0s..4s" for a random duration, "7d", "cron 0 20 * * 6"
+//	until   waits until its conditions are true
+//	on      waits for an event whose fields match (where); times is the number of events
+//	set     assigns a value (to) or adds an amount (add) to a variable of the chart (vars)
+//	fail    fails at once
+//	chart   subchart: includes another chart at load time, with values for its variables
 //
-//	FC1  A step visits a box at most once: going back (repeat, a jump backwards)
-//	     waits for the next step. So a step ends, whatever was drawn.
-//	FC2  A while that says no stops its box, which has then failed. What runs in it
-//	     is stopped first, the last child before the others.
-//	FC3  In first, a child above the running one takes over when its questions say
-//	     yes; one without questions never does. One that took over and failed may not
-//	     try again before its questions have said no.
-//	FC4  An event is heard by every on box whose turn came before it: the run
-//	     catches up first. A box that the event itself leads to does not hear it.
-//	FC5  State has all that a run needs to go on: saved together with what the run
-//	     did, a reward is neither lost nor doubled.
-//	FC6  A run with saved state never begins anew by itself: if a box that it was in is
-//	     gone, it stands still until the chart's moved says where it goes on.
-//	FC7  A run that is behind replays what was due, each step at its own time, and so
-//	     ends where a run would that was stepped all along.
+// Any box can have conditions: if is checked when the box starts, and while is also checked at
+// every step. within is a timeout after which the box fails, note is a comment, and off disables
+// the box.
+//
+// # Execution rules
+//
+// The tests and the other comments refer to these rules by number.
+//
+//	FC1  A step visits each box at most once. A repeat or a backward jump continues at
+//	     the next step, so every step terminates.
+//	FC2  A false while condition stops its box, which then has failed. The running boxes
+//	     inside it are stopped first, from the last to the first.
+//	FC3  In a selector, a child before the running child interrupts it when its conditions
+//	     become true. A child without conditions never interrupts. A child that has
+//	     interrupted and failed cannot interrupt again until its conditions have been false.
+//	FC4  A run catches up before it receives an event. Every on box that is waiting by then
+//	     receives the event. A box that starts as a result of the event does not.
+//	FC5  State holds everything that a run needs to continue. If it is saved together with
+//	     the effects of the run, a reward is neither lost nor doubled.
+//	FC6  A saved run never restarts by itself. If a new version lacks a box that the run is
+//	     in, the run stalls until the chart's moved names the box in which it continues.
+//	FC7  A run that is behind replays the steps that were due, each at its own time. It
+//	     reaches the same state as a run that was stepped all the time.
 package flow

@@ -16,21 +16,21 @@ import (
 
 // Errors of Save.
 var (
-	// ErrNoDir: charts have no folder to be saved to.
+	// ErrNoDir means that charts cannot be saved, because Config.Dir is empty.
 	ErrNoDir = errors.New("flow: charts are those of the build: set Config.Dir to save them")
-	// ErrName: a chart's file cannot have that name.
+	// ErrName means that the name is not valid for a chart file.
 	ErrName = errors.New("flow: a chart is named like quest/wolves: letters, digits, - and _, in folders")
 )
 
-// Texts returns the files of all charts by the charts' names, as people have left them: those
-// of Config.Dir take the place of the others. After Join, they are those of the active version
-// with the edits that were saved on this node and not applied yet.
+// Texts returns the file content of all charts, by chart name. Files in Config.Dir override those
+// in Config.Files. After Join, Texts returns the active version with the edits that were saved on
+// this node and are not applied yet.
 func (c *Charts) Texts() map[string][]byte { return c.workspace().texts }
 
-// Dir returns the folder that charts are saved to; "" if there is none.
+// Dir returns the folder in which charts are saved, or "" if there is none.
 func (c *Charts) Dir() string { return c.cfg.Dir }
 
-// Palettes returns what charts may call, and the choices of Config.Lists by their types.
+// Palettes returns Config.Palettes, and the current choices of Config.Lists by type name.
 func (c *Charts) Palettes() (palettes []Palette, lists map[string][]Choice) {
 	lists = make(map[string][]Choice, len(c.cfg.Lists))
 	for _, l := range c.cfg.Lists {
@@ -46,33 +46,37 @@ func (c *Charts) drafted(drafts map[string][]byte) (map[string]*Source, []Proble
 	return c.parse(w.texts, w.problems)
 }
 
-// Check returns what is wrong, and what looks wrong, in all charts, with drafts in the place of
-// their files.
+// Check returns the errors and warnings of all charts. drafts maps chart names to texts that are
+// checked instead of the saved files. It may be nil.
 func (c *Charts) Check(drafts map[string][]byte) []Problem {
 	_, problems := c.build(c.drafted(drafts))
 	return problems
 }
 
-// Saved says what became of a chart that somebody wanted to save.
+// Saved is the result of [Charts.Save].
 type Saved struct {
-	// Text is the chart in its canonical form, merged with what others have saved meanwhile.
+	// Text is the chart in canonical form, merged with the changes that were saved in the meantime.
 	Text []byte
-	// Twice are the boxes that others have changed meanwhile, too, in another way. Then nothing
-	// was written: Text has them as the caller wants them, and Base is the present file.
+	// Twice has the ids of the conflicting boxes, which another writer has changed in a different
+	// way. If there are conflicts, nothing was written, and Text has the caller's version of them.
 	Twice []string
-	Base  []byte
+	// Base is the current text of the chart if there are conflicts. Pass it to the next Save.
+	Base []byte
 }
 
 var chartName = regexp.MustCompile(`^[\pL\pN_-]+(/[\pL\pN_-]+)*$`)
 
 const maxName = 120 // bytes of a chart's name
 
-// Save writes a chart into Config.Dir. Runs go on with it at their next step, unless the charts
-// are Pinned: then it runs once it is applied.
-// base is the text that its writer began with, nil for a new chart. If the file has changed
-// since, both changes are merged by the ids of their boxes. An [Errors] says why the chart
-// cannot run; nothing is written then. If there is a Text beside it, the chart is written, and
-// mistakes of others keep all from being loaded.
+// Save writes a chart to Config.Dir. Runs switch to it at their next step. If the charts are pinned
+// (see [Charts.Pinned]), the chart runs only after it is applied.
+//
+// base is the text that the edit started from, or nil for a new chart. If the file has changed
+// since, Save merges both changes by box id.
+//
+// If the chart is invalid, the error is an [Errors], and nothing is written. An [Errors] together
+// with a Saved.Text means that the chart was written, but errors in other charts prevented the
+// reload.
 func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	if c.cfg.Dir == "" {
 		return Saved{}, ErrNoDir
@@ -100,7 +104,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 			return Saved{}, Errors{{Chart: chart, Text: err.Error()}}
 		}
 	} else if other := nearestFold(chart, slices.Collect(maps.Keys(w.texts))); other != "" {
-		return Saved{}, fmt.Errorf("%w: %q differs from %q in capital letters only", ErrName, chart, other)
+		return Saved{}, fmt.Errorf("%w: %q differs from %q only in letter case", ErrName, chart, other)
 	}
 	if err := c.runs(ours); err != nil { // as it is merged
 		return Saved{}, err
@@ -116,7 +120,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 func (c *Charts) runs(s *Source) error {
 	text := Format(s)
 	if len(text) > MaxBytes {
-		return Errors{{Chart: s.Chart, Text: fmt.Sprintf("the chart has %d bytes, at most %d are allowed", len(text), MaxBytes)}}
+		return Errors{{Chart: s.Chart, Text: fmt.Sprintf("the chart has %d bytes, but the limit is %d", len(text), MaxBytes)}}
 	}
 	present := map[Problem]bool{} // another chart with mistakes must not keep this one from being fixed
 	for _, p := range c.Check(nil) {
@@ -149,7 +153,7 @@ func (w *workspace) merge(ours *Source, base []byte) (Saved, error) {
 	began := &Source{Chart: ours.Chart, Root: &Box{}}
 	if len(base) > 0 {
 		if began, err = Parse(base); err != nil {
-			return Saved{}, fmt.Errorf("%w: what the change is based on: %w", ErrCharts, err)
+			return Saved{}, fmt.Errorf("%w: the base text of the edit is invalid: %w", ErrCharts, err)
 		}
 	}
 	theirs.Chart, began.Chart = ours.Chart, ours.Chart
@@ -172,8 +176,9 @@ func nearestFold(name string, names []string) string {
 	return ""
 }
 
-// SaveTry writes a try beside its chart, as quest/wolves.NAME.try.json, or without a name. It is
-// played before, and not written if the chart does something else.
+// SaveTry writes a chart test (see [Charts.Try]) next to its chart, as quest/wolves.NAME.try.json,
+// or as quest/wolves.try.json if name is empty. It runs the test first, and does not write a test
+// that fails.
 func (c *Charts) SaveTry(name string, text []byte) (file string, err error) {
 	if c.cfg.Dir == "" {
 		return "", ErrNoDir

@@ -18,7 +18,7 @@ var units = [...]struct {
 	size time.Duration
 }{{"d", 24 * time.Hour}, {"h", time.Hour}, {"m", time.Minute}, {"s", time.Second}, {"ms", time.Millisecond}}
 
-var errDuration = errors.New(`a time looks like "2s", "500ms", "1h30m" or "7d"`)
+var errDuration = errors.New(`write a duration like "2s", "500ms", "1h30m" or "7d"`)
 
 const maxDurationText = 100
 
@@ -67,7 +67,7 @@ func parseDuration(text string) (time.Duration, error) {
 	}
 	ns := new(big.Int).Quo(sum.Num(), sum.Denom())
 	if !ns.IsInt64() || ns.Int64() > math.MaxInt64/4 {
-		return 0, fmt.Errorf("%q is longer than 70 years", text)
+		return 0, fmt.Errorf("%q: the limit is about 70 years", text)
 	}
 	return time.Duration(ns.Int64()), nil
 }
@@ -79,10 +79,10 @@ func parseSpan(text string) (least, most time.Duration, err error) {
 		return least, least, err
 	}
 	if strings.HasPrefix(to, ".") { // "0s...4s" would end at 0.4s
-		return 0, 0, fmt.Errorf(`%q: a random time looks like "0s..4s"`, text)
+		return 0, 0, fmt.Errorf(`%q: write a random duration like "0s..4s"`, text)
 	}
 	if most, err = parseDuration(to); err == nil && most < least {
-		err = fmt.Errorf("%q ends before it begins", text)
+		err = fmt.Errorf("%q: the shorter duration must come first", text)
 	}
 	return least, most, err
 }

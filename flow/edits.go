@@ -78,7 +78,7 @@ func (c *Charts) builtIn() (map[string][]byte, []Problem) {
 	return readCharts(c.cfg.Files)
 }
 
-// BuiltIn returns the charts of the build, by their names. They run while no version is applied.
+// BuiltIn returns the charts of the build, by chart name. They run while no version is applied.
 func (c *Charts) BuiltIn() map[string][]byte {
 	texts, _ := c.builtIn() // a file that cannot be read is empty, which Check reports
 	return texts
@@ -121,19 +121,20 @@ func rebase(name string, base, edited, active []byte) (text []byte, twice []stri
 	return text, twice
 }
 
-// Stale returns the charts that were saved on this node and then changed in the same boxes by a
-// version from elsewhere, with the ids of those boxes. They have to be saved again before they can
-// be applied.
+// Stale returns the charts with conflicts, and the ids of the conflicting boxes. A conflict arises
+// when a chart is saved on this node and a version from another node then changes the same boxes.
+// Such a chart must be saved again before it can be applied.
 func (c *Charts) Stale() map[string][]string {
 	stale := c.workspace().stale
 	maps.DeleteFunc(stale, func(_ string, boxes []string) bool { return boxes == nil })
 	return stale
 }
 
-// Edited returns the files of the active version with the edits that were saved on this node, and
-// an option for set.Apply that refuses them if another version is applied first. The error is
-// rollout.ErrStale if applying the files would undo a change that was applied elsewhere, or an
-// [Errors] if a file cannot be read.
+// Edited returns the files of the active version with the edits that were saved on this node. Pass
+// files and based to set.Apply: based makes Apply fail if another version is applied first.
+//
+// The error is [rollout.ErrStale] if applying the files would revert a change that was applied from
+// another node, or an [Errors] if a file cannot be read.
 func (c *Charts) Edited(ctx context.Context, set *rollout.Set) (files map[string][]byte, based rollout.Option, err error) {
 	status, err := set.Status(ctx)
 	if err != nil {
@@ -148,7 +149,7 @@ func (c *Charts) Edited(ctx context.Context, set *rollout.Set) (files map[string
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.stale)) {
 		if boxes := w.stale[name]; boxes != nil {
-			return nil, nil, fmt.Errorf("%w: it has changed the same boxes of %s (%s): review the chart and save it again",
+			return nil, nil, fmt.Errorf("%w: conflicting changes in %s (boxes %s): review the chart and save it again",
 				rollout.ErrStale, name, strings.Join(boxes, ", "))
 		}
 	}
@@ -159,7 +160,7 @@ func (c *Charts) Edited(ctx context.Context, set *rollout.Set) (files map[string
 		}
 		for name, text := range textsOf(tried) {
 			if !w.includes(name, text) {
-				return nil, nil, fmt.Errorf("%w: version %s is being tried, and this node lacks its change of %s: finish that trial or take it back",
+				return nil, nil, fmt.Errorf("%w: version %s is in canary, and this node lacks its change to %s: apply that version everywhere or roll it back",
 					rollout.ErrStale, status.Trying, name)
 			}
 		}
@@ -201,8 +202,8 @@ func (c *Charts) keep(w *workspace, chart string, text []byte) error {
 	return c.write(baseFile(chart), w.active[chart])
 }
 
-// Restore saves several charts at once, such as those of a version that was taken back. It does
-// not replace an edit that was not applied yet. An [Errors] says why nothing was written.
+// Restore saves several charts at once, such as those of a version that was rolled back. It refuses
+// to overwrite an edit that is not applied yet. An [Errors] explains why nothing was written.
 func (c *Charts) Restore(texts map[string][]byte) error {
 	if c.cfg.Dir == "" {
 		return ErrNoDir

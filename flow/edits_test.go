@@ -160,7 +160,7 @@ func TestStaleEditIsRefused(t *testing.T) {
 		s.edit(0, "bear", "1s", "4s")
 		require.NoError(t, s.apply(0, rollout.Share(0.1)))
 		s.edit(1, "wolf", "8s", "5s")
-		require.ErrorContains(t, s.apply(1, rollout.AtOnce()), "is being tried")
+		require.ErrorContains(t, s.apply(1, rollout.AtOnce()), "is in canary")
 		s.edit(0, "bear", "4s", "6s")
 		require.NoError(t, s.apply(0, rollout.AtOnce()), "the node of the trial may go on")
 	})
@@ -171,7 +171,7 @@ func TestChartsThatDoNotRunAreReported(t *testing.T) {
 		dirs := tempDirs(t)
 		require.NoError(t, os.WriteFile(filepath.Join(dirs[0], "fox.json"), []byte(naps), 0o600))
 		s := startStudio(t, dirs)
-		require.Contains(t, s.warnings(), `only as part of an applied version" chart=fox`)
+		require.Contains(t, s.warnings(), `does not run until it is applied" chart=fox`)
 		_, err := flow.Begin[den](s.charts[0], "fox")
 		require.ErrorContains(t, err, "not in the active version")
 		s.edit(0, "wolf", "1s", "7s")
@@ -199,10 +199,10 @@ func TestMisnamedChartsAreRefused(t *testing.T) {
 		s := startStudio(t, [3]string{})
 		chart := []byte(naps)
 		for cause, files := range map[string]map[string][]byte{
-			"bear is not read: rename it to bear.json": s.charts[0].BuiltIn(),
-			"wolf.jsn is not read":                     {"wolf.jsn": chart},
-			"wolf.json.txt is not read":                {"wolf.json.txt": chart, "bear.json": chart},
-			"are the same chart":                       {"wolf.json": chart, "wolf.JSON": chart},
+			"bear is not loaded: rename it to bear.json": s.charts[0].BuiltIn(),
+			"wolf.jsn is not loaded":                     {"wolf.jsn": chart},
+			"wolf.json.txt is not loaded":                {"wolf.json.txt": chart, "bear.json": chart},
+			"are the same chart":                         {"wolf.json": chart, "wolf.JSON": chart},
 		} {
 			require.ErrorContains(t, s.sets[0].Apply(t.Context(), files, "", rollout.AtOnce()), cause)
 		}

@@ -53,7 +53,7 @@ func readCharts(folder fs.FS) (map[string][]byte, []Problem) {
 			return
 		}
 		if other := seen[small]; other != "" {
-			problems = append(problems, Problem{Chart: name, Text: other + " differs from it in capital letters only"})
+			problems = append(problems, Problem{Chart: name, Text: "the name differs from " + other + " only in letter case"})
 			return
 		}
 		seen[small] = file
@@ -83,5 +83,5 @@ func misnamed(file string) (chart string, ok bool) {
 }
 
 func misnamedProblem(file, chart string) Problem {
-	return Problem{Chart: chart, Text: fmt.Sprintf("%s is not read: rename it to %s.json", file, chart)}
+	return Problem{Chart: chart, Text: fmt.Sprintf("%s is not loaded: rename it to %s.json", file, chart)}
 }

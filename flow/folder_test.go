@@ -24,7 +24,7 @@ func TestFolder(t *testing.T) {
 	require.Equal(t, []string{"a", "b"}, c.Names())
 	for _, file := range []string{"a.json.txt", "a.jsonc"} {
 		_, err = Open(Config{Palettes: []Palette{palette()}, Files: fstest.MapFS{file: biter}})
-		require.ErrorContains(t, err, file+" is not read: rename it to a.json")
+		require.ErrorContains(t, err, file+" is not loaded: rename it to a.json")
 	}
 }
 

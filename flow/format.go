@@ -9,10 +9,9 @@ import (
 	"strings"
 )
 
-// Format writes a chart in the canonical form: keys in a fixed order, a box without
-// children on one line. It is what the editor writes, so that git shows and merges
-// what has changed: commas stand in front of boxes, so that a new box is a new line and
-// changes no other. Parse reads it back to the same chart.
+// Format returns the canonical form of a chart, which the editor writes and [Parse] reads back
+// unchanged. The form suits git diffs and merges: keys have a fixed order, a box without children
+// takes one line, and commas precede boxes, so that adding a box changes no other line.
 func Format(s *Source) []byte {
 	w := &writer{}
 	w.WriteString("{\n  ")

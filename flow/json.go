@@ -28,7 +28,7 @@ const maxDepth = 64
 // Windows line ends, which do not matter, and with what is no JSON, which is named.
 func readJSON(text []byte) (*value, error) {
 	if len(text) > MaxBytes {
-		return nil, fmt.Errorf("the chart has %d bytes, at most %d are allowed", len(text), MaxBytes)
+		return nil, fmt.Errorf("the chart has %d bytes, but the limit is %d", len(text), MaxBytes)
 	}
 	if len(text) == 0 {
 		return nil, errors.New("the file is empty, too large or unreadable")
@@ -42,7 +42,7 @@ func readJSON(text []byte) (*value, error) {
 	}
 	for n, line := range bytes.Split(text, []byte("\n")) {
 		if bytes.HasPrefix(line, []byte("<<<<<<<")) || bytes.HasPrefix(line, []byte(">>>>>>>")) {
-			return nil, fmt.Errorf("line %d: a merge was not finished", n+1)
+			return nil, fmt.Errorf("line %d: unresolved merge conflict", n+1)
 		}
 	}
 	text = mendCommas(text)
@@ -51,12 +51,12 @@ func readJSON(text []byte) (*value, error) {
 	v, err := r.next(0)
 	if err == nil {
 		if _, more := r.dec.Token(); more != io.EOF {
-			err = errors.New("something follows the end of the chart")
+			err = errors.New("unexpected text after the end of the chart")
 		}
 	}
 	if err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errors.New("the file ends in the middle")
+			err = errors.New("unexpected end of file")
 		}
 		at := r.dec.InputOffset()
 		if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
@@ -130,7 +130,7 @@ func (r *reader) lineAt(offset int64) int {
 
 func (r *reader) next(depth int) (*value, error) {
 	if depth > 4*maxDepth {
-		return nil, fmt.Errorf("more than %d boxes lie in each other", maxDepth)
+		return nil, fmt.Errorf("boxes are nested more than %d levels deep", maxDepth)
 	}
 	token, err := r.dec.Token()
 	if err != nil {
@@ -172,13 +172,13 @@ func (r *reader) next(depth int) (*value, error) {
 // name that comes twice is an error, which JSON itself would swallow.
 func (v *value) each(f func(key string, v *value) error) error {
 	if v.kind != '{' {
-		return fmt.Errorf("line %d: {...} is expected here", v.line)
+		return fmt.Errorf("line %d: expected an object in {...}", v.line)
 	}
 	seen := make(map[string]bool, len(v.keys))
 	for i, key := range v.keys {
 		small := strings.ToLower(strings.TrimSpace(key))
 		if seen[small] {
-			return fmt.Errorf("line %d: %q is there twice", v.vals[i].line, key)
+			return fmt.Errorf("line %d: duplicate key %q", v.vals[i].line, key)
 		}
 		seen[small] = true
 		if v.vals[i].kind == 'n' {
@@ -193,7 +193,7 @@ func (v *value) each(f func(key string, v *value) error) error {
 
 func (v *value) string() (string, error) {
 	if v.kind != '"' {
-		return "", fmt.Errorf("line %d: a text in quotes is expected here", v.line)
+		return "", fmt.Errorf("line %d: expected a string in quotes", v.line)
 	}
 	return v.text, nil
 }

@@ -8,11 +8,14 @@ import (
 	"slices"
 )
 
-// Merge joins two charts that both come from base. Boxes are told apart by their ids, so it does
-// not matter where they stand. twice are the boxes that both have changed, in different ways: the
-// merged chart has them as in ours. The root stands for the chart's note, type, variables and
-// moved boxes, and a box for the order of those in it. If the two cannot be joined in one tree, it is ours alone,
-// and twice has all that theirs has changed.
+// Merge does a three-way merge of two charts that both derive from base. It matches boxes by id,
+// not by position.
+//
+// twice has the ids of the conflicting boxes, which both sides have changed in different ways. For
+// these, merged has the version of ours. A conflict in the chart's note, type, variables or moved
+// boxes is reported for the root. A conflict in the order of children is reported for their parent.
+// If the changes cannot form one tree, merged is ours, and twice has every box that theirs has
+// changed.
 func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
 	m := merger{base: plant(base), ours: plant(ours), theirs: plant(theirs), alive: map[string]*sapling{}, twice: map[string]bool{}}
 	if m.base.same(m.theirs) && bytes.Equal(head(base), head(theirs)) {

@@ -69,22 +69,22 @@ func (l *look) convert(v Value) (Value, error) {
 	case l.from == Float && p.Type == Int:
 		n, ok := v.whole()
 		if !ok {
-			return v, fmt.Errorf("%s is %s, %s is expected", p.Name, Float.text(v), Int)
+			return v, fmt.Errorf("%s is %s, but must be %s", p.Name, Float.text(v), Int)
 		}
 		v = IntOf(n)
 	case p.Type != Float:
 	case v.rest != 0 && !l.keeps:
 		return v, fmt.Errorf("%s is %s, which a floating-point parameter would round", p.Name, Float.text(v))
 	case math.IsNaN(f) && (l.keeps || l.least != nil || l.most != nil):
-		return v, fmt.Errorf("%s is NaN, %s is expected", p.Name, Float)
+		return v, fmt.Errorf("%s is NaN, but must be %s", p.Name, Float)
 	}
 	switch {
 	case l.least != nil && p.Type.compare(v, *l.least) == -1:
-		return v, fmt.Errorf("%s is %s, at least %s", p.Name, p.Type.text(v), p.Min)
+		return v, fmt.Errorf("%s is %s, but must be at least %s", p.Name, p.Type.text(v), p.Min)
 	case l.most != nil && p.Type.compare(v, *l.most) == 1:
-		return v, fmt.Errorf("%s is %s, at most %s", p.Name, p.Type.text(v), p.Max)
+		return v, fmt.Errorf("%s is %s, but must be at most %s", p.Name, p.Type.text(v), p.Max)
 	case l.choices != nil && !l.choices.has(p.Type, v):
-		return v, fmt.Errorf("%s is %s, which is none of the choices", p.Name, strconv.Quote(p.Type.text(v)))
+		return v, fmt.Errorf("%s is %s, which is not one of the choices", p.Name, strconv.Quote(p.Type.text(v)))
 	}
 	if err := p.checkSize(v); err != nil {
 		return v, fmt.Errorf("%s %w", p.Name, err)

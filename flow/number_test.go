@@ -97,7 +97,7 @@ func TestWeightZero(t *testing.T) {
 		r.Step(b, at(ms))
 	}
 	require.Equal(t, 200, count(b.did, "b"))
-	for weight, want := range map[string]string{"0": "all weights in it are 0", `"NaN"`: "a number is expected"} {
+	for weight, want := range map[string]string{"0": "all children of the box have weight 0", `"NaN"`: "expected a number"} {
 		_, err := open("test", strings.Replace(loot, "0.1", weight, 1))
 		require.ErrorContains(t, err, want)
 	}

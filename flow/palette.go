@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// Palette is what a package offers to charts. troupe gen writes it from the
-// functions marked //troupe:chart and the types marked //troupe:event.
+// Palette lists the functions and events that a Go package offers to charts. troupe gen generates
+// it from the methods marked //troupe:chart and the types marked //troupe:event.
 type Palette struct {
 	Package string
 	Funcs   []Func
@@ -23,20 +23,20 @@ type Palette struct {
 
 // Func is a function that charts can call. Exactly one of Ask, Do and Get is set.
 type Func struct {
-	Self   string   // the type that it belongs to, as charts name it
-	Name   string   // its name in Go, which is its identity
-	Was    []string // former names, under which older charts may call it
-	Title  string   // what the card says; "" is the name
-	Help   string
+	Self   string   // the name of the receiver type, as in Source.Self
+	Name   string   // the Go name, by which charts call the function
+	Was    []string // former names, which older charts may still use
+	Title  string   // the label in the editor; "" means Name
+	Help   string   // the help text in the editor
 	Params []Param
-	Result Type // of Get
+	Result Type // the type that Get returns
 
-	Ask func(self any, t *Turn) bool   // a question
+	Ask func(self any, t *Turn) bool   // a condition
 	Do  func(self any, t *Turn) Status // an action
 	Get func(self any, t *Turn) Value  // a value
-	// Tidy: Do is called once more when its box is stopped while it runs.
+	// Tidy means that Do is called once more, to clean up, when its running box is stopped.
 	Tidy bool
-	// Waits: Do may return Running.
+	// Waits means that Do may return Running.
 	Waits bool
 }
 
@@ -44,37 +44,37 @@ type Func struct {
 type Param struct {
 	Name     string
 	Type     Type
-	Help     string
-	Default  string // as a chart would write it; "" is the zero value
-	Min, Max string // bounds of numbers and times; "" is none
-	// List names the type whose values are the choices: a table of Config.Lists. Choices
-	// are those of a type that has constants.
-	List    string
+	Help     string // the help text in the editor
+	Default  string // in chart syntax; "" means the zero value
+	Min, Max string // the bounds of a number or a duration; "" means no bound
+	// List is the name of a type whose choices come from Config.Lists.
+	List string
+	// Choices are the constants of the parameter's type, if it has any.
 	Choices []Choice
 	// Bits is the size of a Go integer type with fewer than 64 bits, or 0. Values that the type
 	// cannot hold are refused.
 	Bits     int
-	Unsigned bool // of a type with Bits
+	Unsigned bool // the type that Bits describes is unsigned
 }
 
 // Choice is one of the values that a parameter can have.
 type Choice struct {
-	Value string // as a chart writes it
-	Name  string // what people read; charts may name a choice by it
-	Help  string
+	Value string // in chart syntax
+	Name  string // the label in the editor; a chart may use it instead of Value
+	Help  string // the help text in the editor
 }
 
-// Event is a type whose values actors tell their charts.
+// Event describes a Go type whose values actors pass to their runs with Tell.
 type Event struct {
-	Name   string
-	Title  string
-	Help   string
+	Name   string // the Go name, by which charts refer to the event
+	Title  string // the label in the editor; "" means Name
+	Help   string // the help text in the editor
 	Fields []Param
 	Type   reflect.Type
-	Field  func(event any, i int) Value
+	Field  func(event any, i int) Value // returns the value of Fields[i]
 }
 
-// Type is that of an argument.
+// Type is the type of an argument.
 type Type uint8
 
 // Types of arguments.
@@ -86,19 +86,20 @@ const (
 	Duration
 )
 
-var typeNames = [...]string{"nothing", "yes or no", "a whole number", "a number", "a text", "a time"}
+var typeNames = [...]string{"nothing", "true or false", "a whole number", "a number", "text", "a duration"}
 
 // String implements fmt.Stringer.
 func (t Type) String() string { return typeNames[min(int(t), len(typeNames)-1)] }
 
-// Value is an argument or a result of a function. Its type is known from the palette.
+// Value is an argument or a result of a function. It does not record its type, which the palette
+// defines.
 type Value struct {
 	bits uint64
 	text string
 	rest int64 // of a Float: see numberOf
 }
 
-// BoolOf makes a value of yes or no.
+// BoolOf returns a Value of type Bool.
 func BoolOf(v bool) Value {
 	if v {
 		return Value{bits: 1}
@@ -106,16 +107,16 @@ func BoolOf(v bool) Value {
 	return Value{}
 }
 
-// IntOf makes a value of a whole number.
+// IntOf returns a Value of type Int.
 func IntOf(v int64) Value { return Value{bits: uint64(v)} }
 
-// FloatOf makes a value of a number.
+// FloatOf returns a Value of type Float.
 func FloatOf(v float64) Value { return Value{bits: math.Float64bits(v)} }
 
-// StringOf makes a value of a text.
+// StringOf returns a Value of type String.
 func StringOf(v string) Value { return Value{text: v} }
 
-// DurationOf makes a value of a time.
+// DurationOf returns a Value of type Duration.
 func DurationOf(v time.Duration) Value { return Value{bits: uint64(v)} }
 
 // compare returns which of two values of type t is the greater one: -1, 0 or 1. NaN
@@ -148,7 +149,7 @@ func (t Type) compare(a, b Value) int {
 // read makes a value of type t of what a chart says.
 func (t Type) read(a Arg) (Value, error) {
 	text := strings.TrimSpace(a.Text)
-	wrong := func() (Value, error) { return Value{}, fmt.Errorf("is %s, %s is expected", quote(a), t) }
+	wrong := func() (Value, error) { return Value{}, fmt.Errorf("is %s, but must be %s", quote(a), t) }
 	switch t {
 	case Bool:
 		switch strings.ToLower(text) {
@@ -213,13 +214,15 @@ func quote(a Arg) string {
 	return strconv.Quote(a.Text)
 }
 
-// List is the table behind the parameters of a type.
+// List supplies the choices for all parameters of one Go type. Create it with [ListOf].
 type List struct {
-	Type    string
-	Choices func() []Choice // called when charts are loaded, and for a looked-up value that was not among them
+	Type string // the name of the Go type, with its package
+	// Choices is called when charts are loaded, and again when a function or a variable yields a
+	// value that was not among the choices.
+	Choices func() []Choice
 }
 
-// ListOf says what the values of T are, such as the rows of a table of items.
+// ListOf returns a List with the valid values of T, such as the rows of an item table.
 func ListOf[T any](choices func() []Choice) List {
 	return List{Type: reflect.TypeFor[T]().String(), Choices: choices}
 }
@@ -255,7 +258,7 @@ func (p *Param) checkSize(v Value) error {
 		least, most = 0, most-least
 	}
 	if n := int64(v.bits); n < least || n > most {
-		return fmt.Errorf("is %d, which is not between %d and %d", n, least, most)
+		return fmt.Errorf("is %d, but must be between %d and %d", n, least, most)
 	}
 	return nil
 }
@@ -286,7 +289,7 @@ func (p *Param) value(a Arg, lists map[string][]Choice) (Value, error) {
 		for _, c := range choices {
 			names = append(names, c.Name)
 		}
-		return Value{}, fmt.Errorf("is %s, which is none of the %d choices%s", quote(a), len(choices), hint(a.Text, names))
+		return Value{}, fmt.Errorf("is %s, which is not one of the %d choices%s", quote(a), len(choices), hint(a.Text, names))
 	}
 	v, err := p.Type.read(a)
 	if err != nil {
@@ -300,7 +303,7 @@ func (p *Param) value(a Arg, lists map[string][]Choice) (Value, error) {
 		sign       int
 	}{{p.Min, "least", -1}, {p.Max, "most", 1}} {
 		if b := p.bound(bound.text); b != nil && p.Type.compare(v, *b) == bound.sign {
-			return v, fmt.Errorf("is %s, at %s %s", quote(a), bound.word, bound.text)
+			return v, fmt.Errorf("is %s, but must be at %s %s", quote(a), bound.word, bound.text)
 		}
 	}
 	if err := p.checkSize(v); err != nil {

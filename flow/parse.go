@@ -11,12 +11,11 @@ import (
 	"strings"
 )
 
-// MaxBytes bounds a chart's file.
+// MaxBytes is the maximum size of a chart file.
 const MaxBytes = 256 << 10
 
-// Parse reads a chart's file. What is wrong in it as text, such as a field that no
-// box has, is the error, with its line or its box; what the boxes mean is checked
-// when the chart is loaded.
+// Parse reads a chart file. It reports syntax errors, such as an unknown field, with their line or
+// box. It does not check functions, arguments or jumps: that happens when the chart is loaded.
 func Parse(text []byte) (*Source, error) {
 	v, err := readJSON(text)
 	if err != nil {
@@ -66,7 +65,7 @@ func parseBox(v *value) (*Box, error) {
 	kind := ""
 	does := func(key string) error {
 		if kind != "" {
-			return fmt.Errorf("%s has %q and %q: one box does one thing", place(b, v), kind, key)
+			return fmt.Errorf("%s has %q and %q: a box can have only one node type", place(b, v), kind, key)
 		}
 		kind = key
 		return nil
@@ -118,12 +117,12 @@ func parseBox(v *value) (*Box, error) {
 			b.With, err = named(v)
 		case "where":
 			if b.Where, err = named(v); err == nil && len(b.Where) < len(v.keys) {
-				err = fmt.Errorf("%s: a field of where is null, which would fit anything: give a value, or leave it out", place(b, v))
+				err = fmt.Errorf("%s: a field of where is null, which would match any event: give it a value, or remove it", place(b, v))
 			}
 		case "times":
 			var n float64
 			if n, err = v.number(); err == nil && (n != float64(int(n)) || n < 1 || n > 1e9) {
-				err = fmt.Errorf("%s: times is %s, a whole number from 1 on is expected", place(b, v), v.text)
+				err = fmt.Errorf("%s: times is %s, but must be a whole number from 1 to 1000000000", place(b, v), v.text)
 			}
 			b.Times = int(n)
 		case "to":
@@ -163,7 +162,7 @@ func (e *textError) Unwrap() error { return e.error }
 
 func parseBoxes(v *value) ([]*Box, error) {
 	if v.kind != '[' {
-		return nil, fmt.Errorf("line %d: a list of boxes in [...] is expected here", v.line)
+		return nil, fmt.Errorf("line %d: expected a list of boxes in [...]", v.line)
 	}
 	list := make([]*Box, 0, len(v.vals))
 	for _, inner := range v.vals {
@@ -201,7 +200,7 @@ func asks(v *value) ([]Ask, error) {
 			case "below":
 				a.Below, err = argOf(v)
 			default:
-				err = unknown(v, key, "a question", []string{"ask", "var", "not", "with", "is", "above", "below"})
+				err = unknown(v, key, "a condition", []string{"ask", "var", "not", "with", "is", "above", "below"})
 			}
 			return err
 		})
@@ -215,13 +214,13 @@ func asks(v *value) ([]Ask, error) {
 
 func named(v *value) ([]Named, error) {
 	if v.kind != '{' {
-		return nil, fmt.Errorf("line %d: {...} is expected here", v.line)
+		return nil, fmt.Errorf("line %d: expected an object in {...}", v.line)
 	}
 	list := make([]Named, 0, len(v.keys))
 	seen := make(map[string]bool, len(v.keys))
 	for i, key := range v.keys {
 		if seen[key] {
-			return nil, fmt.Errorf("line %d: %q is there twice", v.vals[i].line, key)
+			return nil, fmt.Errorf("line %d: duplicate key %q", v.vals[i].line, key)
 		}
 		seen[key] = true
 		if v.vals[i].kind == 'n' {
@@ -259,11 +258,11 @@ func argOf(v *value) (*Arg, error) {
 			return err
 		})
 		if err == nil && (a.Get == "") == (a.Var == "") {
-			err = fmt.Errorf(`line %d: {"get": ...} or {"var": ...} is expected here`, v.line)
+			err = fmt.Errorf(`line %d: expected {"get": ...} or {"var": ...}`, v.line)
 		}
 		return a, err
 	}
-	return nil, fmt.Errorf("line %d: a number, a text, or yes or no is expected here", v.line)
+	return nil, fmt.Errorf("line %d: expected a number, a string, true or false", v.line)
 }
 
 func (v *value) truth() (bool, error) {
@@ -273,13 +272,13 @@ func (v *value) truth() (bool, error) {
 	case "false", "no":
 		return false, nil
 	}
-	return false, fmt.Errorf("line %d: true or false is expected here", v.line)
+	return false, fmt.Errorf("line %d: expected true or false", v.line)
 }
 
 func (v *value) number() (float64, error) {
 	n, err := strconv.ParseFloat(strings.TrimSpace(v.text), 64)
 	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) || (v.kind != '0' && v.kind != '"') {
-		return 0, fmt.Errorf("line %d: a number is expected here", v.line)
+		return 0, fmt.Errorf("line %d: expected a number", v.line)
 	}
 	return n, nil
 }

@@ -701,26 +701,27 @@ func (o *op) fits(what any) bool {
 	return true
 }
 
-// Run is a chart at work for one T, such as a monster. Whoever has it steps it: it has no
-// clock and no goroutine, and is not safe for concurrent use.
+// Run is an in-memory run of a chart for one T, such as a monster. It has no timer and no
+// goroutine: its owner calls Step. It is not safe for concurrent use.
 type Run[T any] struct{ run run }
 
-// Step brings the run up to now. It replays the waits and time limits that have ended since the
-// last step, each at its own time, and then runs the chart once (FC1, FC7). A chart that has ended
-// begins anew with the next step. If the active version does not have the chart, Step stops its
-// actions and returns Failed. It costs some 50 ns and no allocation besides the chart's functions.
+// Step advances the run to now. It replays the waits and timeouts that have ended since the last
+// step, each at its own time, and then runs the chart once (FC1, FC7). A chart that has ended
+// restarts at the next step. If the active version lacks the chart, Step stops the running actions
+// and returns Failed. Apart from the chart's functions and a switch of version, Step does not
+// allocate.
 func (r *Run[T]) Step(self *T, now time.Time) Status {
 	return r.run.advance(self, now.UnixMilli(), nil, nil)
 }
 
-// Tell is Step with something that has happened: a value of a type marked //troupe:event. The run
-// catches up before it hears the event (FC4). If it ends by that, the event is dropped.
+// Tell is Step with an event, which is a value of a type marked //troupe:event. The run catches up
+// before it receives the event (FC4). If the run ends while it catches up, the event is dropped.
 func (r *Run[T]) Tell(self *T, now time.Time, event any) Status {
 	return r.run.advance(self, now.UnixMilli(), r.run.from.charts.event(event), event)
 }
 
-// Wake returns when the next step is due: a time in the past if at once, and the zero
-// time if the run waits for questions and events only.
+// Wake returns the time at which the next step is due. A time in the past means at once. The zero
+// time means that the run waits only for conditions and events.
 func (r *Run[T]) Wake() time.Time {
 	if r.run.wake == never {
 		return time.Time{}

@@ -17,16 +17,16 @@ import (
 
 // Errors of Runs.
 var (
-	// ErrBegun: the actor has a run of that chart already.
+	// ErrBegun means that the actor already has a run of the chart.
 	ErrBegun = errors.New("flow: the chart runs already")
-	// ErrRuns: the actor has MaxRuns already.
+	// ErrRuns means that the actor already has MaxRuns runs.
 	ErrRuns = errors.New("flow: too many charts run")
-	// ErrOwner: Runs belong to a type that embeds troupe.Actor, on a node that was given
-	// the charts: troupe.Provide(node, charts).
+	// ErrOwner means that Runs.Start was not called, that T does not embed troupe.Actor, or that
+	// the node has no charts. Call troupe.Provide(node, charts) before the node starts.
 	ErrOwner = errors.New("flow: no actor, or its node has no charts")
 )
 
-// MaxRuns bounds the charts that run for an actor at a time.
+// MaxRuns is the maximum number of saved runs that an actor can have at a time.
 const MaxRuns = 100
 
 const (
@@ -38,19 +38,20 @@ const (
 	timerLimit = 10 * time.Minute // a timer does not notice that the clock is set
 )
 
-// Runs are the charts that run for an actor, such as a player's quests, with their state
-// in one of its documents. The zero value is ready for Start. Its methods may be called
-// on the actor's turns only, from chart functions, too.
+// Runs manages the saved runs of an actor, such as a player's quests. Their state is in one of the
+// actor's documents. The zero value is ready for Start. Call its methods only on the actor's turns,
+// which includes chart functions.
 //
-// A run that waits costs nothing. It is stepped when its time comes, when the actor tells
-// it of an event, and, if it has questions or actions that take time, up to four times a second
-// while the actor has something to do. Runs do not keep an idle actor in memory.
-// Times go on while the actor is not in memory. When it is back, its runs
-// replay what was due, in the order of time, before it handles a message (FC7).
+// A waiting run uses no CPU. It is stepped when a wait or a timeout ends, and when it receives an
+// event. A run that polls conditions or has running actions is also stepped up to 4 times per
+// second while the actor has other turns. Runs do not keep an idle actor in memory.
 //
-// A panic in a chart function goes to the actor's supervisor. The run is then suspended for a
-// minute, and twice as long after each further panic, up to an hour, or until its chart changes.
-// The actor and its other runs go on.
+// Time passes while the actor is not in memory. At the next activation, its runs replay the steps
+// that were due, in time order, before the actor handles a message (FC7).
+//
+// A panic in a chart function goes to the actor's supervisor. The run is then suspended for 1
+// minute, or until its chart changes. The pause doubles with each further panic, up to 1 hour. The
+// actor and its other runs continue.
 type Runs[T any] struct {
 	self   *T
 	owner  owner
@@ -110,8 +111,8 @@ type owner interface {
 	Logger() *slog.Logger
 }
 
-// Start goes on with the runs of states, a field of a document that was loaded before.
-// Call it in OnActivate.
+// Start resumes the runs in states, which points to a field of a loaded document. Call it in
+// OnActivate.
 func (r *Runs[T]) Start(self *T, states *[]State) error {
 	o, ok := any(self).(owner)
 	if !ok {
@@ -144,7 +145,7 @@ func (r *Runs[T]) item(s *State) *item {
 	return &item{post: posts.add(r.owner.Ref(), s)}
 }
 
-// Begin begins a chart.
+// Begin starts a run of a chart. Its errors are [ErrBegun], [ErrRuns], [ErrNoChart] and [ErrOwner].
 func (r *Runs[T]) Begin(chart string) error {
 	if r.owner == nil {
 		return ErrOwner
@@ -174,14 +175,14 @@ func (r *Runs[T]) Begin(chart string) error {
 	return nil
 }
 
-// End ends the run of a chart, if there is one. What runs in it is not stopped first.
+// End removes the run of a chart, if there is one. It does not call running actions to clean up.
 func (r *Runs[T]) End(chart string) {
 	if i := r.find(chart); i >= 0 {
 		r.remove(i)
 	}
 }
 
-// Running reports whether a chart runs, or stands still.
+// Running reports whether the actor has a run of the chart, including a stalled or suspended run.
 func (r *Runs[T]) Running(chart string) bool { return r.find(chart) >= 0 }
 
 // find catches up, and returns the index of the run of a chart, or -1.
@@ -193,8 +194,7 @@ func (r *Runs[T]) find(chart string) int {
 	return slices.IndexFunc(*r.states, func(s State) bool { return s.Chart == chart })
 }
 
-// Tell tells all runs of something that has happened: a value of a type marked
-// //troupe:event.
+// Tell passes an event to all runs. The event is a value of a type marked //troupe:event.
 func (r *Runs[T]) Tell(event any) {
 	if r.owner != nil {
 		r.step(true, event)

@@ -33,7 +33,7 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 	it.program, it.known = p, true
 	if p == nil {
 		r.hold(it, now)
-		r.owner.Logger().Warn("flow: a run stands still, its chart is gone", "chart", s.Chart, "version", s.Version)
+		r.owner.Logger().Warn("flow: run stalled, its chart is missing", "chart", s.Chart, "version", s.Version)
 		return
 	}
 	if it.post.posts != &e.posts { // the chart is back
@@ -49,7 +49,7 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 	next, lost, err := p.load(s, now)
 	if len(lost) > 0 || err != nil {
 		r.hold(it, now)
-		r.owner.Logger().Warn("flow: a run stands still, its box is gone", "chart", s.Chart, "version", p.version, "boxes", lost, "error", err)
+		r.owner.Logger().Warn("flow: run stalled, its box is missing", "chart", s.Chart, "version", p.version, "boxes", lost, "error", err)
 		return
 	}
 	run := it.run

@@ -9,18 +9,17 @@ import (
 	"strings"
 )
 
-// State is where a run is, as a document keeps it. It names boxes by their ids, so a
-// newer version of the chart goes on with it. Save it together with what the run did
-// (FC5).
+// State is the persistent state of a run. It identifies boxes by id, so the run can continue in a
+// newer version of its chart. Save it together with the effects of the run (FC5).
 type State struct {
-	Chart   string
-	Version string // that it ran on
-	// Boxes are those that run, each as id:kind:value, or id:kind:value:end if it has a
-	// within, with its variables as $name:value, and those in it in parentheses. A first adds the
-	// children that may not take over (FC3) as a fifth part.
+	Chart   string // the chart's name
+	Version string // the version of the chart that last ran
+	// Boxes encodes the running boxes, each as id:kind:value, or as id:kind:value:end if it has a
+	// timeout. Variables precede their box as $name:value, and running children follow it in
+	// parentheses. A selector has a fifth part: the children that may not interrupt (FC3).
 	Boxes string
-	Seed  uint64
-	Acts  uint32 // actions that have ended: for Turn.Key
+	Seed  uint64 // identifies the run, and seeds its random choices
+	Acts  uint32 // the number of actions that have ended, for Turn.Key
 }
 
 // save returns the state of a run that runs.
@@ -125,7 +124,7 @@ type saved struct {
 	boxes          []saved
 }
 
-var errState = errors.New("flow: a saved state cannot be read")
+var errState = errors.New("flow: invalid saved state")
 
 // cutVariable reads "name:value " from the start of text. Older versions left colons in the name.
 func cutVariable(text string) (name string, value int64, rest string, ok bool) {

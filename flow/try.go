@@ -13,7 +13,7 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// ErrTry: a chart did something else than its try says.
+// ErrTry means that a chart did not behave as its test expects.
 var ErrTry = errors.New("flow: a chart does something else than its try says")
 
 const (
@@ -24,9 +24,9 @@ const (
 	tryStart  = 1.7e12 // ms since 1970: a Tuesday evening in November 2023
 )
 
-// Try plays a chart without the game, in virtual time, and compares what it does. text is a
-// file such as quest/wolves.try.json: what the game's functions answer, what happens, and what
-// is expected then. Package flowtest plays all that lie beside the charts.
+// Try runs a chart test: it simulates a chart without the game, in virtual time, and compares the
+// behavior with the expected one. text is the content of a file such as quest/wolves.try.json.
+// Package flowtest runs all such files.
 //
 //	{
 //	  "chart": "quest/wolves", "note": "four wolves are not enough",
@@ -37,41 +37,51 @@ const (
 //	  ]
 //	}
 //
-// An entry lets time pass, changes answers, such as {"seesPrey": true, "health": 20,
-// "chase": "3s", "bite": "fail"}, and tells an event, in this order. did are the
-// actions that have begun since the last did, runs the ids of the boxes that wait or act now.
-// Without an answer, a question says no, and an action is done at once.
+// Each entry of the course has optional inputs, which take effect in this order:
 //
-// The error is ErrTry, or says what is wrong with the file.
+//   - wait advances the time.
+//   - answers sets the mock results of functions, such as {"seesPrey": true, "health": 20, "chase":
+//     "3s", "bite": "fail"}. By default a condition is false, and an action is done at once. An
+//     answers key next to course sets the initial results.
+//   - on sends an event, with the field values in with. times repeats it.
+//
+// The entry's optional expectations are checked afterwards:
+//
+//   - did lists the actions that have started since the previous did.
+//   - runs lists the ids of the boxes that are waiting or running an action.
+//   - ended is the chart's status: "done", "failed" or "running".
+//
+// The error is [ErrTry] if an expectation is not met. Other errors describe an invalid test or
+// chart.
 func (c *Charts) Try(text []byte) error {
 	_, err := c.Play(text, nil)
 	return err
 }
 
-// Scene is what a chart has done in one entry of a try.
+// Scene is the result of one entry of a chart test.
 type Scene struct {
-	At    time.Duration // since the try began
-	Did   []string      // the actions that have begun in it
-	Runs  []string      // ids of the boxes that wait or act at its end
-	Next  time.Duration // until something is due; 0 if nothing is
-	Boxes []Visit       // what became of those that were looked at, in the order of the chart
+	At    time.Duration // the virtual time since the start of the test
+	Did   []string      // the actions that started during the entry
+	Runs  []string      // the ids of the boxes that are waiting or running an action after the entry
+	Next  time.Duration // the time until the next step is due; 0 if none is due
+	Boxes []Visit       // the boxes that were visited during the entry, in chart order
 	Ended Status        // Running until the chart ends
 }
 
-// Visit is what became of a box.
+// Visit is the id of a box and its last status in a [Scene].
 type Visit struct {
 	Box    string
 	Status Status
 }
 
-// Play is Try for those who want to see what happens: the first scene is how the chart begins, and
-// each entry of the course adds one. drafts are texts in the place of files, or nil. After an
-// error, the scenes before it are there.
+// Play is like [Charts.Try], but also returns what happened. The first scene is the start of the
+// chart, and each entry of the course adds a scene. drafts maps chart names to texts that run
+// instead of the saved files, and may be nil. With an error, Play returns the scenes before it.
 func (c *Charts) Play(text []byte, drafts map[string][]byte) ([]Scene, error) {
 	return c.PlayContext(context.Background(), text, drafts)
 }
 
-// PlayContext is Play, and ends early with ctx.
+// PlayContext is like [Charts.Play], but stops when ctx is done.
 func (c *Charts) PlayContext(ctx context.Context, text []byte, drafts map[string][]byte) ([]Scene, error) {
 	play, err := readTry(text)
 	if err != nil {
@@ -119,12 +129,12 @@ func readTry(text []byte) (t try, err error) {
 		case "course":
 			t.course = v
 		default:
-			err = unknown(v, key, "a try", []string{"chart", "note", "answers", "course"})
+			err = unknown(v, key, "a chart test", []string{"chart", "note", "answers", "course"})
 		}
 		return err
 	})
 	if err == nil && (t.course == nil || t.course.kind != '[') {
-		err = fmt.Errorf("line %d: a try has a course, a list in [...]", v.line)
+		err = fmt.Errorf("line %d: a chart test needs a course, which is a list in [...]", v.line)
 	}
 	return t, err
 }
@@ -313,7 +323,7 @@ func readOutcome(text string) (a answer, err error) {
 	if len(words) > 0 {
 		var d time.Duration
 		if d, err = parseDuration(strings.Join(words, "")); err != nil {
-			err = fmt.Errorf(`is %q: an action ends with "done", "fail", "3s" or "3s fail"`, text)
+			err = fmt.Errorf(`is %q, but the result of an action must be like "done", "fail", "3s" or "3s fail"`, text)
 		}
 		a.takes = d.Milliseconds()
 	}
@@ -346,7 +356,7 @@ func (t *trial) entry(ctx context.Context, v *value) error {
 			with, err = named(v)
 		case "times":
 			if times, err = v.number(); err == nil && (times < 1 || times > maxSteps || times != float64(int(times))) {
-				err = fmt.Errorf("line %d: times is %s, a whole number from 1 on is expected", v.line, v.text)
+				err = fmt.Errorf("line %d: times is %s, but must be a whole number from 1 to %d", v.line, v.text, int(maxSteps))
 			}
 		case "did":
 			did = v
@@ -363,7 +373,7 @@ func (t *trial) entry(ctx context.Context, v *value) error {
 		return err
 	}
 	if event == "" && with != nil {
-		return fmt.Errorf("line %d: with belongs to an event, and there is no on", v.line)
+		return fmt.Errorf("line %d: with needs an event in on", v.line)
 	}
 	if err := t.pass(ctx, wait.Milliseconds()); err != nil {
 		return fmt.Errorf("line %d: %w", v.line, err)
@@ -415,7 +425,7 @@ func (t *trial) tell(ctx context.Context, name string, with []Named, times int) 
 // goesOn returns an error if the try has done too much work, or its caller has left.
 func (t *trial) goesOn(ctx context.Context) error {
 	if t.work > maxWork {
-		return fmt.Errorf("%w: the try is too long: at most %d visits of boxes are allowed", troupe.ErrTooLarge, int(maxWork))
+		return fmt.Errorf("%w: the chart test exceeds the limit of %d box visits", troupe.ErrTooLarge, int(maxWork))
 	}
 	return ctx.Err()
 }
@@ -443,7 +453,7 @@ func (t *trial) pass(ctx context.Context, ms int64) error {
 			break
 		}
 		if n >= maxSteps {
-			return fmt.Errorf("the chart has not come to rest after %d steps", n)
+			return fmt.Errorf("the wait needs more than %d steps of the chart: shorten the wait, or slow down the chart's loop", n)
 		}
 		if err := t.goesOn(ctx); err != nil {
 			return err
@@ -460,22 +470,22 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 		if slices.Equal(got, want) {
 			return nil
 		}
-		return fmt.Errorf("%w: line %d: %s [%s], not [%s]", ErrTry, line, what, strings.Join(got, ", "), strings.Join(want, ", "))
+		return fmt.Errorf("%w: line %d: %s [%s], expected [%s]", ErrTry, line, what, strings.Join(got, ", "), strings.Join(want, ", "))
 	}
 	if did != nil {
 		got := t.did
 		t.did = nil
-		if err := differs("it did", got, did.words()); err != nil {
+		if err := differs("started actions are", got, did.words()); err != nil {
 			return err
 		}
 	}
 	if runs != nil {
-		if err := differs("it is in", t.at(), runs.words()); err != nil {
+		if err := differs("running boxes are", t.at(), runs.words()); err != nil {
 			return err
 		}
 	}
 	if ended != "" && ended != t.ended.String() {
-		return fmt.Errorf("%w: line %d: it is %v, not %s", ErrTry, line, t.ended, ended)
+		return fmt.Errorf("%w: line %d: status is %v, expected %s", ErrTry, line, t.ended, ended)
 	}
 	return nil
 }

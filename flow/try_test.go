@@ -38,16 +38,16 @@ func TestWrongTries(t *testing.T) {
 	c, err := open("wolf", common, "busy", `{"id": "r", "repeat": {"id": "a", "do": "a"}}`)
 	require.NoError(t, err)
 	for _, x := range []struct{ course, want string }{
-		{`{"did": ["bite"]}`, "it did [wander], not [bite]"},
-		{`{"runs": []}`, "it is in [e1jg], not []"},
-		{`{"ended": "done"}`, "it is running, not done"},
+		{`{"did": ["bite"]}`, "started actions are [wander], expected [bite]"},
+		{`{"runs": []}`, "running boxes are [e1jg], expected []"},
+		{`{"ended": "done"}`, "status is running, expected done"},
 		{"\n{\"wait\": \"soon\"}", `line 2: wait is "soon"`},
 		{`{"on": "slein"}`, `no event "slein"; did you mean "slain"?`},
 		{`{"on": "slain", "with": {"who": 1}}`, `slain has no field "who"`},
-		{`{"on": "slain", "with": {"monster": "x"}}`, `monster is "x", a whole number is expected`},
-		{`{"with": {"monster": 1}}`, "there is no on"},
+		{`{"on": "slain", "with": {"monster": "x"}}`, `monster is "x", but must be a whole number`},
+		{`{"with": {"monster": 1}}`, "with needs an event in on"},
 		{`{"answers": {"seesPray": true}}`, `no function "seesPray"; did you mean "seesPrey"?`},
-		{`{"answers": {"bite": "soon"}}`, `an action ends with "done", "fail", "3s" or "3s fail"`},
+		{`{"answers": {"bite": "soon"}}`, `the result of an action must be like "done", "fail", "3s" or "3s fail"`},
 		{`{"times": 0.5}`, "times is 0.5"},
 		{`{"dit": []}`, `an entry has no field "dit"; did you mean "did"?`},
 	} {
@@ -55,8 +55,8 @@ func TestWrongTries(t *testing.T) {
 	}
 	require.ErrorIs(t, c.Try([]byte(`{"chart": "wolf", "course": [{"did": []}]}`)), ErrTry)
 	require.ErrorIs(t, c.Try([]byte(`{"chart": "wulf", "course": []}`)), ErrNoChart)
-	require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf"}`)), "a try has a course")
-	require.ErrorContains(t, c.Try([]byte(`{"chart": "busy", "course": [{"wait": "7d"}]}`)), "has not come to rest")
+	require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf"}`)), "a chart test needs a course")
+	require.ErrorContains(t, c.Try([]byte(`{"chart": "busy", "course": [{"wait": "7d"}]}`)), "the wait needs more than")
 }
 
 func TestTryIsBounded(t *testing.T) {

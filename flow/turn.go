@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// Status is how an action ended, or that it has not.
+// Status is the result of an action, a box or a chart.
 type Status uint8
 
-// Results of actions.
+// Results of actions: success, failure, and not finished yet.
 const (
 	Done Status = iota + 1
 	Failed
@@ -32,8 +32,7 @@ func (s Status) String() string {
 	return "none"
 }
 
-// Turn is what a chart function hears about the step that calls it. It is valid
-// until the function returns.
+// Turn describes the step that calls a chart function. It is valid until the function returns.
 type Turn struct {
 	now      int64 // in ms
 	run      *run
@@ -56,15 +55,15 @@ const maxParams = 8
 // at which the step was due.
 func (t *Turn) Now() time.Time { return time.UnixMilli(t.now) }
 
-// First reports whether the action begins: it did not run at the last step.
+// First reports whether this call starts the action, rather than continuing a running action.
 func (t *Turn) First() bool { return t.first }
 
-// Stopping reports whether the action is stopped and only has to tidy up
-// (//troupe:tidy). What it returns does not count.
+// Stopping reports whether the action is being stopped and must only clean up (see //troupe:tidy).
+// The action's result is then ignored.
 func (t *Turn) Stopping() bool { return t.stopping }
 
-// Ended is the result of an action that returned err: done, or failed. The first error
-// of each box is logged.
+// Ended converts the error of an action to a Status: Done for nil, and Failed otherwise. It logs
+// the first error of each box.
 func (t *Turn) Ended(err error) Status {
 	if err == nil {
 		return Done
@@ -75,14 +74,15 @@ func (t *Turn) Ended(err error) Status {
 	return Failed
 }
 
-// Key is the same number when a crash makes this step run again, and another one
-// for each other call: for other actors that must not do the same twice.
+// Key returns an idempotency key for the action. The key is the same if a crash makes the action
+// run again, and different for every other action. Pass it to other actors that must not repeat an
+// effect.
 func (t *Turn) Key() uint64 {
 	r := t.run
 	return mix(r.seed ^ mix(uint64(r.serial)<<32|uint64(hash(r.p.ops[t.op].id))))
 }
 
-// Bool returns argument i of the call. It and its like are for generated code.
+// Bool returns argument i of the call. Bool, Int, Float, Text and Duration are for generated code.
 func (t *Turn) Bool(i int) bool { return t.args[i].bits != 0 }
 
 // Int returns argument i.

@@ -19,13 +19,14 @@ import (
 // joined is what Join leaves at a node.
 type joined struct{ set *rollout.Set }
 
-// Join makes a node go by the charts that were applied in its cluster, in place of the files of its
-// build. Call it before Start, when all kinds are registered. See package rollout, which keeps the
-// versions, and takes one back whose functions panic. Nodes that share these Charts change together.
+// Join makes a node run the chart versions that are applied in its cluster, instead of the files of
+// its build. Call it before Node.Start, after all kinds are registered. Package rollout stores the
+// versions, and rolls back a version whose functions panic. Nodes that share one Charts switch
+// versions together.
 //
-// In a cluster, only Apply changes what runs from then on. While no version is applied, the charts of
-// Config.Files run, or those of Config.Dir as they are now if there are no Files. A standalone node
-// runs what is saved until its first version is applied.
+// In a cluster, only Apply changes the running charts after Join. While no version is applied, the
+// charts of Config.Files run. Without Config.Files, the charts that Config.Dir has at the time of
+// Join run. A standalone node runs the saved charts until its first version is applied.
 func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 	own, _ := c.files() // Open has reported what is wrong with them
 	var unapplied []string
@@ -46,7 +47,7 @@ func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 		w := c.workspace()
 		for _, name := range unapplied {
 			if !sameChart(w.texts[name], w.active[name]) {
-				c.cfg.Logger.Warn("flow: a chart of the folder runs only as part of an applied version", "chart", name)
+				c.cfg.Logger.Warn("flow: chart in Dir does not run until it is applied", "chart", name)
 			}
 		}
 	}
@@ -58,7 +59,7 @@ func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 	return set, nil
 }
 
-// Pinned reports whether only Apply changes what runs, and Save and Reload do not.
+// Pinned reports whether only Apply changes the running charts, and Save and Reload do not.
 func (c *Charts) Pinned() bool {
 	from := c.source.Load()
 	return from != nil && from.pinned
@@ -74,7 +75,7 @@ func (c *Charts) pin() (unapplied []string) {
 	programs, problems := c.build(c.parse(own, problems))
 	c.source.Store(&source{pinned: true, own: own})
 	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
-		c.cfg.Logger.Warn("flow: the charts of the build cannot run without those of the folder, nodes may differ", "error", Errors(wrong))
+		c.cfg.Logger.Warn("flow: built-in charts are invalid without Dir, nodes may run different charts", "error", Errors(wrong))
 		return nil
 	}
 	for name, p := range c.built {
@@ -86,7 +87,7 @@ func (c *Charts) pin() (unapplied []string) {
 	return unapplied
 }
 
-// Applied returns the set that Join has made at a node, or nil.
+// Applied returns the set that [Charts.Join] has created on the caller's node, or nil.
 func Applied(from troupe.Caller) *rollout.Set {
 	if j, ok := troupe.Service[*joined](from); ok {
 		return j.set
@@ -94,10 +95,10 @@ func Applied(from troupe.Caller) *rollout.Set {
 	return nil
 }
 
-// Files returns this node's own charts as they are to be applied: those of Config.Files and
-// Config.Dir, by the names of their files. Applying them replaces all that was applied before, as
-// after a new build. Config.Dir may differ between nodes, and has edits that were taken back or
-// replaced since. To apply edits on top of the active version, use Edited.
+// Files returns this node's own charts, from Config.Files and Config.Dir, by file name, for
+// [rollout.Set.Apply]. Applying them replaces everything that was applied before, which suits a new
+// build. Config.Dir may differ between nodes, and may contain edits that were rolled back or
+// replaced. To apply edits on top of the active version, use [Charts.Edited].
 func (c *Charts) Files() map[string][]byte {
 	texts, _ := c.files() // a file that cannot be read is empty, which Apply refuses
 	return filesOf(texts)
@@ -206,7 +207,7 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	c.source.Store(&next)
 	c.activate(programs)
 	if missing := slices.DeleteFunc(slices.Sorted(maps.Keys(c.built)), func(name string) bool { return programs[name] != nil }); len(missing) > 0 {
-		c.cfg.Logger.Warn("flow: the applied version lacks charts of this build, Begin refuses them until they are applied",
+		c.cfg.Logger.Warn("flow: the applied version lacks charts of this build",
 			"version", next.version, "charts", missing)
 	}
 	return nil
@@ -231,8 +232,9 @@ type actor interface {
 	Logger() *slog.Logger
 }
 
-// In returns the charts for what is in an actor: it may be among those with whom a new version is
-// tried, and its steps cost less. Only the actor may use them. Runs does so by itself.
+// In returns a view of the charts for the entities inside an actor, such as the monsters of a zone.
+// Their runs use the actor's version, which may be a canary, and their steps are faster. Use the
+// result only on that actor's turns. [Runs] needs no call of In.
 func (c *Charts) In(a actor) *Charts {
 	return &Charts{book: c.book, of: &member{set: Applied(a), ref: a.Ref(), log: a.Logger(), entries: map[string]*entry{}}}
 }

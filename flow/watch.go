@@ -15,66 +15,67 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Census says where the runs of a chart are.
+// Census counts the runs of a chart and the boxes that they are in.
 type Census struct {
-	// Charts is another number for each Charts: nodes of one process may share them.
+	// Charts identifies the Charts value. Nodes of one process may share it, and then report the
+	// same runs.
 	Charts uint64
-	Runs   int
-	Held   int            // runs of saved state whose box or chart is gone: they stand still (FC6)
-	In     map[string]int // how many runs are in a box
-	// Reached are the boxes that began, or went on, since somebody looks.
+	Runs   int            // the number of runs
+	Held   int            // the number of stalled runs: saved runs whose box or chart is missing (FC6)
+	In     map[string]int // the number of runs in each box, by box id
+	// Reached has the ids of the boxes that have started or continued since counting began.
 	Reached []string
-	Some    []Sight // some of the runs
+	Some    []Sight // a sample of at most 50 runs
 }
 
-// Sight is one run.
+// Sight is a snapshot of one run.
 type Sight struct {
-	Run     string // stays with it, on other nodes, too
-	Chart   string
-	Version string     // that it runs on; "" for one that waits in its actor's state
-	Of      troupe.Ref // the actor whose state it is in; zero for a thing in an actor
-	Name    string     // what that thing says of itself: its String method
-	In      []string   // the boxes that run
-	Held    bool
+	Run     string     // the run's id, which stays the same when its actor moves to another node
+	Chart   string     // the chart's name
+	Version string     // the chart's version; "" for a saved run that is waiting
+	Of      troupe.Ref // the actor of a saved run; zero for an in-memory Run
+	Name    string     // the result of the String method of the run's T, if it has one
+	In      []string   // the ids of the running boxes
+	Held    bool       // the run is stalled (FC6)
 }
 
-// Film is what a run did since somebody watches it.
+// Film is the trace of a run since the first [Charts.Watch].
 type Film struct {
 	Sight
 	Here bool // the run is on this node
-	// Cuts are the changes, the newest last. Each has its number.
+	// Cuts are the status changes of boxes, oldest first.
 	Cuts []Cut
-	// Told are the last answers of questions, and the arguments of actions when they were called last.
+	// Told has the latest result of each condition, and the latest arguments of each action.
 	Told []Told
-	Hold Hold
+	Hold Hold // the current pause and breakpoint
 }
 
-// Hold stops a run that somebody watches, and not its actor: its steps are left out, with the events
-// that came then. It ends ten seconds after the last Watch.
+// Hold pauses a watched run, but not its actor. A paused run skips its steps and misses their
+// events. The pause ends 10 s after the last Watch.
 type Hold struct {
 	Paused bool
-	Steps  int    // to do all the same
-	At     string // a box: pause after the step in which it begins; "" is none
+	Steps  int    // the number of steps to run while paused
+	At     string // a breakpoint: pause after the step in which this box starts; "" means none
 }
 
-// Told is a value that a chart was given.
+// Told is the result of a condition, or an argument of an action, in a [Film].
 type Told struct {
-	Number int // counted with those of the cuts
-	Box    string
-	Name   string // of the question or the variable, or of the argument
-	Asked  bool   // it is an answer
-	Value  string // as a chart writes it
+	Number int    // the sequence number; Told and Cut share one sequence
+	Box    string // the box's id
+	Name   string // the name of the condition, the variable or the argument
+	Asked  bool   // the value is the result of a condition
+	Value  string // in chart syntax
 }
 
-// Cut is a change in a run: a box has begun to run, or has ended.
+// Cut is a status change in a [Film]: a box has started or ended.
 type Cut struct {
-	Number int
+	Number int // the sequence number; Told and Cut share one sequence
 	At     time.Time
-	Box    string
-	Status Status // Stopped: something else took over, or time was up
+	Box    string // the box's id
+	Status Status // Stopped if the box was interrupted or timed out
 }
 
-// Stopped is the status of a box in a Cut that ran and was stopped.
+// Stopped is the status, in a [Cut], of a box that was stopped while it was running.
 const Stopped Status = 4
 
 const (
@@ -353,9 +354,9 @@ func (s *saved) ids(list []string) []string {
 	return list
 }
 
-// Census counts the runs of a chart in this process: those in the state of active actors, and
-// things in actors that have stepped lately. The first call begins to look, so things are
-// counted from the second one on, a second later. It costs the runs next to nothing.
+// Census counts the runs of a chart in this process: the saved runs of active actors, and the
+// in-memory runs that have stepped recently. The first call starts the counting, so in-memory runs
+// appear only in a later call, after 1 s. The overhead for the runs is negligible.
 func (c *Charts) Census(chart string) (Census, error) {
 	e := (*c.entries.Load())[chart]
 	if e == nil {
@@ -407,7 +408,7 @@ func (c *Census) add(list []*post, chart string) (in []string) {
 	return in
 }
 
-// Runs returns the runs in the state of an actor that is active in this process.
+// Runs returns the saved runs of an actor that is active in this process.
 func (c *Charts) Runs(of troupe.Ref) []Sight {
 	list := c.gone.list()
 	for _, e := range *c.entries.Load() {
@@ -423,8 +424,8 @@ func (c *Charts) Runs(of troupe.Ref) []Sight {
 	return all
 }
 
-// Watch returns what a run did, and what it was told, since the number after. The first call begins to
-// watch; the run is watched while somebody goes on asking.
+// Watch returns the trace of a run, with the entries whose sequence number is greater than after.
+// run is a Sight.Run. The first call starts the tracing, which ends 10 s after the last call.
 func (c *Charts) Watch(chart, run string, after int) (Film, error) {
 	e := (*c.entries.Load())[chart]
 	seed, err := strconv.ParseUint(run, 36, 64)
@@ -459,7 +460,7 @@ func (c *Charts) Watch(chart, run string, after int) (Film, error) {
 	return film, nil
 }
 
-// Control holds a run that is watched, or lets it go on.
+// Control pauses, single-steps or resumes a watched run, or sets its breakpoint.
 func (c *Charts) Control(chart, run string, hold Hold) error {
 	if _, err := c.Watch(chart, run, 0); err != nil {
 		return err
@@ -475,7 +476,7 @@ func (c *Charts) Control(chart, run string, hold Hold) error {
 	return nil
 }
 
-// ErrWatched: too many people watch the runs of a chart.
+// ErrWatched means that the maximum number of runs of the chart, 20, is already being watched.
 var ErrWatched = fmt.Errorf("flow: %d runs of the chart are watched already", maxFilms)
 
 func (l *lookout) film(seed uint64) (*film, error) {

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
 
-// Package editor is a page on which designers draw charts, try them, and watch them at work. Mount
-// it on the desk of each node, before Start, which decides who may do what:
+// Package editor is a web page on which designers edit, simulate, debug and apply charts (behavior
+// trees). Mount it on the admin server of each node, before Node.Start. The admin server checks the
+// permissions.
 //
 //	desk, err := admin.Join(node, admin.Config{Dev: true})
 //	desk.Mount("charts", editor.Handler(node, charts))
 //
-// Without an Allow or Dev in admin.Config, people at the machine itself may look and try, and
-// nobody may save. Charts are saved to flow.Config.Dir; without one, the page hands out files.
+// If admin.Config has neither Allow nor Dev, users on the node's own machine can view and simulate
+// charts, and no user can save. Charts are saved to flow.Config.Dir. Without a Dir, the page offers
+// them as downloads.
 package editor
 
 import (
@@ -39,15 +41,21 @@ type editor struct {
 	charts *flow.Charts
 }
 
-// Handler returns the page. GET charts, runs and POST check, try need admin.Look; GET watch, which
-// names players, admin.Read; POST save, savetry and restore admin.Change, POST apply admin.Operate;
-// POST hold, which stops a run, a desk with Dev. Without a desk it refuses everything.
+// Handler returns the editor's page and its HTTP API. The requests need these permissions:
+//
+//	admin.Look     GET charts, versions, runs, applied; POST check, try
+//	admin.Read     GET watch, which identifies players
+//	admin.Change   POST save, savetry, restore
+//	admin.Operate  POST apply; POST hold, which pauses a run
+//
+// The page offers hold only with admin.Config.Dev, because it sends no reason for the audit log. If
+// admin.Join was not called for the node, the handler refuses all requests.
 func Handler(node *troupe.Node, charts *flow.Charts) http.Handler {
 	e := &editor{desk: admin.Of(node), charts: charts}
 	files, err := fs.Sub(page, "page")
 	if e.desk == nil || err != nil {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			admin.WriteError(w, fmt.Errorf("%w: the node has no desk: call admin.Join first", admin.ErrDenied))
+			admin.WriteError(w, fmt.Errorf("%w: the node has no admin server: call admin.Join first", admin.ErrDenied))
 		})
 	}
 	e.answer()
@@ -97,7 +105,7 @@ func read(r *http.Request, v any) error {
 	if err := json.NewDecoder(http.MaxBytesReader(nil, r.Body, maxBody)).Decode(v); err != nil {
 		var large *http.MaxBytesError
 		if errors.As(err, &large) {
-			return fmt.Errorf("%w: at most %d bytes", troupe.ErrTooLarge, maxBody)
+			return fmt.Errorf("%w: the request exceeds %d bytes", troupe.ErrTooLarge, maxBody)
 		}
 		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
 	}
@@ -248,7 +256,7 @@ func (e *editor) serveSave(w http.ResponseWriter, r *http.Request) {
 		err = e.desk.Do(r, admin.Act{Right: admin.Change, Do: "save chart", Detail: q.Chart, Why: q.Why}, func(context.Context) (string, error) {
 			var err error
 			if saved, err = e.charts.Save(q.Chart, q.Text, []byte(q.Base)); saved.Twice != nil {
-				return "nothing was written: somebody else has changed the same boxes", err
+				return "not saved: another user has changed the same boxes", err
 			}
 			if e.charts.Pinned() {
 				return "saved, not applied", err

@@ -19,7 +19,7 @@ import (
 )
 
 // errAlone: charts are not applied in this program.
-var errAlone = errors.New("editor: charts run from their files here: call Charts.Join to apply versions")
+var errAlone = errors.New("editor: chart versions are not enabled on this node: call Charts.Join")
 
 // maxActs bounds what the page shows of the past.
 const maxActs = 50
@@ -162,7 +162,7 @@ func (e *editor) serveApply(w http.ResponseWriter, r *http.Request) {
 				return "", err
 			}
 			if id := rollout.ID(files); id != q.Files {
-				return "", fmt.Errorf("%w: the files have changed since: look at them again", troupe.ErrBadArguments)
+				return "", fmt.Errorf("%w: the saved charts have changed in the meantime: review them and apply again", troupe.ErrBadArguments)
 			}
 			return "done", set.Apply(ctx, files, q.Why, append(options, based)...)
 		})

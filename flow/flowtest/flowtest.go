@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-// Package flowtest checks a game's charts in its tests, and plays the tries that lie beside
-// them:
+// Package flowtest validates a game's charts (behavior trees) in a Go test, and runs the chart
+// tests that are stored next to them:
 //
 //	func TestCharts(t *testing.T) {
 //		flowtest.Run(t, flow.Config{Palettes: []flow.Palette{game.ChartPalette()}, Files: content.Charts()})
 //	}
 //
-// A try is a file such as quest/wolves.try.json; flow.Charts.Try says what is in it.
+// A chart test is a file such as quest/wolves.try.json. [flow.Charts.Try] describes its format.
 package flowtest
 
 import (
@@ -21,8 +21,9 @@ import (
 	"github.com/troupe-go/troupe/flow/internal/chartfile"
 )
 
-// Run opens the charts of cfg, as the game does, and plays every try, each as a test of its own
-// that has the name of the file. Warnings are in the test's log, unless cfg has a Logger.
+// Run opens the charts of cfg as the game does, and fails the test if any chart is invalid. It then
+// runs each chart test as a subtest that is named after the file. Warnings go to the test's log,
+// unless cfg has a Logger.
 func Run(t *testing.T, cfg flow.Config) {
 	t.Helper()
 	if cfg.Logger == nil {

@@ -26,7 +26,7 @@ func Walk(folder fs.FS, visit func(file string)) error {
 
 func walk(folder fs.FS, dir string, depth int, visit func(file string)) error {
 	if depth > maxDepth {
-		return fmt.Errorf("%s: more than %d nested folders; a link may lead in a circle", dir, maxDepth)
+		return fmt.Errorf("%s: more than %d nested folders; check for a symbolic link loop", dir, maxDepth)
 	}
 	entries, err := fs.ReadDir(folder, dir)
 	if err != nil {
@@ -63,7 +63,7 @@ func Read(folder fs.FS, file string, limit int64) ([]byte, error) {
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s is not a regular file", file)
 	case info.Size() > limit:
-		return nil, fmt.Errorf("%s has %d bytes, at most %d are allowed", file, info.Size(), limit)
+		return nil, fmt.Errorf("%s has %d bytes, but the limit is %d", file, info.Size(), limit)
 	}
 	f, err := folder.Open(file)
 	if err != nil {
