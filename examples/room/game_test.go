@@ -66,7 +66,7 @@ type pupil struct {
 
 func (w *world) dial(name string) *pupil {
 	p := &pupil{t: w.t}
-	p.session = w.Dial(troupe.Name("player", name), client.Config{OnPush: p.push})
+	p.session = w.Dial(troupe.Name("player", name), client.Config{OnPush: p.push, BackoffMax: time.Second})
 	p.PlayerClient = bots.NewPlayerClient(p.session)
 	return p
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
@@ -39,6 +40,7 @@ func TestDrill(t *testing.T) {
 				actors := []troupe.Ref{troupe.ID(KindZone, 1), troupe.ID(KindZone, 2), players[0].ref, players[1].ref}
 				troupetest.Drill{
 					Seed: seed, Rounds: 2,
+					Within: 3 * time.Second, // below touchEvery, after which the game repairs a frozen view by itself
 					Workload: func(ctx context.Context) error {
 						var all sync.WaitGroup
 						for _, p := range players {
