@@ -16,35 +16,38 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Bounds of questions. A node answers one at a time.
+// Limits of queries. A node processes one query at a time.
 const (
-	// Patience is how long a node has for an answer.
+	// Patience is the default timeout of a query.
 	Patience = 400 * time.Millisecond
-	// MaxAnswer is how many bytes of JSON an answer may have: nodes cut their lists.
+	// MaxAnswer is the maximum size of a response, in bytes of JSON. A larger response fails with
+	// troupe.ErrTooLarge, so query handlers must truncate long lists.
 	MaxAnswer = 64 << 10
-	// MaxResult is the same for those who wait longer than Patience, such as for a profile.
+	// MaxResult replaces MaxAnswer for a query whose context has its own deadline, such as a
+	// request for a profile.
 	MaxResult = 640 << 10
 )
 
-// ErrNowhere: the actor is not active on any node, so nobody can be asked about it.
+// ErrNowhere means that the actor is not active on any node, so no node can be queried about it.
 var ErrNowhere = errors.New("admin: the actor is not active anywhere")
 
 // errUnasked and errStill come from the node that was asked, as text.
 var (
-	errUnasked = errors.New("this node does not know the question: it may have another build")
-	errStill   = errors.New("this node is still busy with the last question of this name")
+	errUnasked = errors.New("unknown admin query; the node may run a different version")
+	errStill   = errors.New("the node is still busy with the previous query of this name")
 )
 
 const kindName = "admin"
 
-// Question is what another node wants to know.
+// Question is a query that this node has received.
 type Question struct {
-	// Ref is the actor that the question is about. Zero: the node itself.
+	// Ref is the actor that the query is about. It is zero for a query about the node.
 	Ref  troupe.Ref
 	body []byte
 }
 
-// Read stores what was asked with in v, a pointer.
+// Read decodes the argument of the query into v, which must be a pointer. An argument that
+// does not match v is a troupe.ErrBadArguments.
 func (q Question) Read(v any) error {
 	if err := json.Unmarshal(q.body, v); err != nil {
 		return fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
@@ -58,10 +61,12 @@ type answerer struct {
 	busy chan struct{} // capacity 1: full while fn runs
 }
 
-// Answer makes this node answer the questions of that name, from any node: with what fn
-// returns, as JSON. fn is called on a goroutine of its own, one call at a time, and should
-// return when its context ends, after Patience: its answer is lost then, and until it does
-// the question is refused. A second function for a name replaces the first.
+// Answer registers fn as this node's handler for the queries with the given name, from any
+// node. The result of fn is sent as JSON. A second handler for a name replaces the first.
+//
+// fn runs on its own goroutine, one call at a time. It should return when its context ends,
+// by default after Patience. A later result is discarded, and the node refuses queries with
+// this name until fn returns.
 func (d *Desk) Answer(name string, fn func(ctx context.Context, q Question) (any, error)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -124,7 +129,7 @@ func (t *teller) Ask(ctx context.Context, q asked) ([]byte, error) {
 func (d *Desk) answer(ctx context.Context, a *answerer, q asked) (b []byte, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			d.log.Error("admin: panic in an answer", "question", q.Name, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			d.log.Error("admin: query handler panicked", "question", q.Name, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
 			err = fmt.Errorf("%w: %v", troupe.ErrPanic, v)
 		}
 	}()
@@ -137,34 +142,34 @@ func (d *Desk) answer(ctx context.Context, a *answerer, q asked) (b []byte, err 
 		most = MaxResult
 	}
 	if b, err = json.Marshal(v); err == nil && len(b) > most {
-		err = fmt.Errorf("%w: an answer to %q of %d bytes, the limit is %d", troupe.ErrTooLarge, q.Name, len(b), most)
+		err = fmt.Errorf("%w: the response to %q has %d bytes, the limit is %d", troupe.ErrTooLarge, q.Name, len(b), most)
 	}
 	return b, err
 }
 
-// An Answer is that of one node.
+// An Answer is the response of one node to a query.
 type Answer struct {
 	Node string
-	// Err says why there is none: the node was silent, does not know the question, or has
-	// failed.
+	// Err is set if there is no response: the node did not respond in time, does not know the
+	// query, or its handler failed.
 	Err error
-	// Took is how long the answer was on its way, there and back.
+	// Took is the round-trip time of the query.
 	Took time.Duration
 	body []byte
 }
 
-// Read stores the answer in v, a pointer, or returns Err.
+// Read decodes the response into v, which must be a pointer. If Err is set, Read returns it.
 func (a Answer) Read(v any) error {
 	if a.Err != nil {
 		return a.Err
 	}
 	if err := json.Unmarshal(a.body, v); err != nil {
-		return fmt.Errorf("admin: the answer of %s: %w", a.Node, err)
+		return fmt.Errorf("admin: decode the response of %s: %w", a.Node, err)
 	}
 	return nil
 }
 
-// Silent returns the names of the nodes that did not answer.
+// Silent returns the names of the nodes whose Answer has an error.
 func Silent(answers []Answer) []string {
 	silent := []string{}
 	for _, a := range answers {
@@ -204,8 +209,9 @@ func (d *Desk) askNode(ctx context.Context, node string, q asked) Answer {
 	return a
 }
 
-// AskNode asks one node, and stores the answer in answer, a pointer. It waits for Patience, or,
-// for acts that may take longer, until the deadline of ctx if that has one.
+// AskNode sends a query to one node and decodes the response into answer, which must be a
+// pointer. question is sent as JSON. The timeout is Patience, unless ctx has a deadline; set
+// a deadline for actions that may take longer.
 func (d *Desk) AskNode(ctx context.Context, node, name string, question, answer any) error {
 	body, err := json.Marshal(question)
 	if err != nil {
@@ -214,8 +220,8 @@ func (d *Desk) AskNode(ctx context.Context, node, name string, question, answer 
 	return d.askNode(ctx, node, asked{Name: name, Body: body}).Read(answer)
 }
 
-// Ask is AskNode for the node on which ref is active. It stores the answer in answer, a pointer.
-// question is sent as JSON. ErrNowhere says that ref is not active.
+// Ask is like AskNode, but queries the node on which ref is active. It returns ErrNowhere if
+// ref is not active.
 func (d *Desk) Ask(ctx context.Context, ref troupe.Ref, name string, question, answer any) error {
 	body, err := json.Marshal(question)
 	if err != nil {
@@ -240,9 +246,11 @@ func (d *Desk) Ask(ctx context.Context, ref troupe.Ref, name string, question, a
 	}
 }
 
-// AskAll asks all nodes at the same time, and returns their answers ordered by name, those of
-// the silent ones, too. It takes Patience at most. Those who ask the same within a second
-// (two, if there are more than 16 nodes) share the answers, until somebody acts through Do.
+// AskAll queries all nodes concurrently and returns one Answer per node, sorted by node name,
+// including the nodes that did not respond. It takes at most Patience.
+//
+// Identical queries within 1 s (2 s with more than 16 nodes) share their responses. An action
+// through Do clears this cache.
 func (d *Desk) AskAll(ctx context.Context, name string, question any) ([]Answer, error) {
 	body, err := json.Marshal(question)
 	if err != nil {

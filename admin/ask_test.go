@@ -116,7 +116,7 @@ func TestBadAnswers(t *testing.T) {
 		})
 		d := admin.Of(c.Node(0))
 		for name, want := range map[string]string{
-			"hangs": "", "large": "the limit is", "panics": "no", "fails": "<b>why</b>", "unheard": "does not know the question",
+			"hangs": "", "large": "the limit is", "panics": "no", "fails": "<b>why</b>", "unheard": "unknown admin query",
 		} {
 			begin := time.Now()
 			answers, err := d.AskAll(bg, name, nil)

@@ -15,16 +15,16 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Entry is a line of the audit. Each act has two: one before it, and one that says how it
-// went.
+// Entry is a record of the audit log. Each action has two entries: one before it runs, and one
+// with its outcome.
 type Entry struct {
-	// ID is the same in both entries of an act, and grows on a node.
+	// ID is the same in both entries of an action. It increases with each action on a node.
 	ID   uint64    `json:"id"`
 	At   time.Time `json:"at"`
-	Node string    `json:"node"` // that serves the page
+	Node string    `json:"node"` // the node that serves the page
 	User string    `json:"user"`
 	Act
-	// Done is set in the second entry, which has the outcome, or the error.
+	// Done is set in the second entry, which has Outcome, Error and Took.
 	Done    bool          `json:"done"`
 	Outcome string        `json:"outcome,omitempty"`
 	Error   string        `json:"error,omitempty"`
@@ -75,8 +75,8 @@ func lowestLevel(ctx context.Context, h slog.Handler) slog.Level {
 	return slog.LevelError
 }
 
-// Check asks whether the user of r has a right, and returns the user's name. It is for what
-// is only read; see Do for the rest.
+// Check returns the name of the user of r, and an ErrLogin or ErrDenied if the user lacks the
+// permission for act. It writes no audit entry. Use Check for reads and Do for changes.
 func (d *Desk) Check(r *http.Request, act Act) (user string, err error) {
 	if who, ok := r.Context().Value(socketUser{}).(string); ok {
 		return who, nil // the system has let him open the socket
@@ -87,19 +87,19 @@ func (d *Desk) Check(r *http.Request, act Act) (user string, err error) {
 	user, err = d.cfg.Allow(r, act)
 	switch {
 	case err == nil && user == "":
-		err = fmt.Errorf("%w: Config.Allow names nobody", ErrDenied)
+		err = fmt.Errorf("%w: Config.Allow returned an empty user name", ErrDenied)
 	case err != nil && !errors.Is(err, ErrLogin) && !errors.Is(err, ErrDenied):
 		err = fmt.Errorf("%w: %w", ErrDenied, err)
 	}
 	return user, err
 }
 
-// Do does act for the user of r: it asks whether he may, writes the audit, calls fn, and
-// writes the audit again with the outcome that fn returns, which must have no secrets. The
-// context of fn is that of the request.
+// Do runs an action for the user of r. It checks the permission, writes an audit entry, calls
+// fn with the context of the request, and writes a second entry with the outcome that fn
+// returns. The outcome must not contain secrets.
 //
-// ErrDenied, ErrLogin, ErrReason and ErrAudit say that fn was not called. With ErrReason, the
-// act has none and the node is not for development; looking needs none.
+// If Do returns ErrDenied, ErrLogin, ErrReason or ErrAudit, fn was not called. An action with
+// the permission Change or Operate needs a reason in act.Why, unless Config.Dev is set.
 func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcome string, err error)) error {
 	if v, ok := r.Context().Value(visited{}).(*visit); ok {
 		v.asked = true
@@ -113,7 +113,7 @@ func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcom
 	}
 	e := Entry{ID: d.acts.Add(1), At: time.Now(), Node: d.node.Name(), User: user, Act: act}
 	if err := d.cfg.Audit(r.Context(), e); err != nil {
-		d.log.Error("admin: the audit cannot be written, nothing was done", "user", user, "do", act.Do, "err", err)
+		d.log.Error("admin: failed to write audit entry, action refused", "user", user, "do", act.Do, "err", err)
 		return fmt.Errorf("%w: %w", ErrAudit, err)
 	}
 	outcome, err := d.protect(r.Context(), fn)
@@ -125,7 +125,7 @@ func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcom
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), auditPatience)
 	defer cancel()
 	if failed := d.cfg.Audit(ctx, e); failed != nil {
-		d.log.Error("admin: an act is done, but its outcome is not in the audit", "id", e.ID, "user", user, "do", act.Do, "err", failed)
+		d.log.Error("admin: failed to write the outcome of an action to the audit log", "id", e.ID, "user", user, "do", act.Do, "err", failed)
 	}
 	return err
 }
@@ -134,7 +134,7 @@ func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcom
 func (d *Desk) protect(ctx context.Context, fn func(ctx context.Context) (string, error)) (outcome string, err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			d.log.Error("admin: panic in an act", "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			d.log.Error("admin: action panicked", "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
 			err = fmt.Errorf("%w: %v", troupe.ErrPanic, v)
 		}
 	}()

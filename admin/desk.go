@@ -20,29 +20,32 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Config configures a Desk. The zero Config lets people at the machine itself look.
+// Config configures a Desk. With the zero Config, only requests from the local machine are
+// allowed, with the permission Look.
 type Config struct {
-	// Allow says whether the user of a request may do something, and who he is, for the
-	// audit: it is the studio's login, or Token. It is asked for each request and each act,
-	// by any goroutine. ErrLogin makes browsers ask for a password; any other error is an
-	// ErrDenied, with its text. Nil: see the package.
+	// Allow authenticates the user of a request and authorizes act. It returns the user's name for
+	// the audit log. Connect it to your own login, or use Token. It is called for each request and
+	// each action, from any goroutine, except for requests over the socket of ServeUnix.
+	//
+	// Return ErrLogin to make browsers prompt for a password. Any other error becomes an ErrDenied
+	// with the error's text. If Allow is nil, only the local machine has access; see Dev.
 	Allow func(r *http.Request, act Act) (user string, err error)
-	// Audit gets an Entry before each act and one after it, and must have written it when it
-	// returns. If it fails before, nothing is done. Defaults to Logger: at level Info, or
-	// at the lowest level above it that Logger writes.
+	// Audit receives an Entry before each action and another after it. It must store the entry
+	// before it returns. If it fails for the first entry, the action does not run. By default
+	// entries go to Logger, at level Info or at the lowest level above it that Logger writes.
 	Audit func(ctx context.Context, e Entry) error
-	// Label is shown on all pages, so that nobody takes one cluster for another:
-	// "production".
+	// Label is shown on all pages so that operators do not confuse clusters, for example
+	// "production". It has at most 40 bytes and no control characters.
 	Label string
-	// Dev is for a machine of one's own: without Allow, whoever is there may do everything,
-	// and no act needs a reason.
+	// Dev is for a developer's own machine. Actions need no reason, and if Allow is nil, requests
+	// from the local machine have all permissions.
 	Dev bool
-	// Logger defaults to the node's.
+	// Logger defaults to the node's logger.
 	Logger *slog.Logger
 }
 
-// Desk serves the pages that were mounted on it. All its methods may be called by any
-// goroutine.
+// Desk is the admin server of a node. It serves the pages that are mounted on it. Its methods
+// are safe for concurrent use.
 type Desk struct {
 	node   *troupe.Node
 	cfg    Config
@@ -57,14 +60,14 @@ type Desk struct {
 	sharing sharing
 }
 
-// Join makes the desk of a node, before its Start. It registers a pool named "admin", which
-// answers the desks of other nodes.
+// Join creates the admin server of a node. Call it before Node.Start. It registers a pool named
+// "admin", which handles the queries of all nodes.
 func Join(node *troupe.Node, cfg Config) (*Desk, error) {
 	if node == nil {
-		return nil, fmt.Errorf("%w: no node", ErrConfig)
+		return nil, fmt.Errorf("%w: node is nil", ErrConfig)
 	}
 	if len(cfg.Label) > 40 || strings.ContainsFunc(cfg.Label, isControl) {
-		return nil, fmt.Errorf("%w: Label %.60q: want a few words", ErrConfig, cfg.Label)
+		return nil, fmt.Errorf("%w: Label %.60q: want at most 40 bytes and no control characters", ErrConfig, cfg.Label)
 	}
 	d := &Desk{
 		node: node, cfg: cfg, log: cfg.Logger, origin: http.NewCrossOriginProtection(),
@@ -85,33 +88,36 @@ func Join(node *troupe.Node, cfg Config) (*Desk, error) {
 
 func isControl(r rune) bool { return r < ' ' || r == 0x7f }
 
-// Of returns the desk of a node, or of the node of an actor; nil if it has none.
+// Of returns the admin server of a node or of an actor's node, or nil if the node has none.
 func Of(from troupe.Caller) *Desk {
 	d, _ := troupe.Service[*Desk](from)
 	return d
 }
 
-// Node returns the node of the desk.
+// Node returns the node that the admin server belongs to.
 func (d *Desk) Node() *troupe.Node { return d.node }
 
 var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
-// Mount serves page under NAME/, or, with an empty name, under all that no other page has.
-// It sees paths without the name. Like http.ServeMux it panics when the name is taken or is
-// none: lower-case letters, digits and '-'; not "api", which the page without a name keeps.
+// Mount serves page under name + "/". The page receives paths without this prefix. The page
+// with the empty name receives all paths that belong to no other page.
+//
+// A name has up to 40 lower-case letters, digits and '-', and starts with a letter. "api" is
+// reserved for the page with the empty name. Like http.ServeMux, Mount panics if the name is
+// invalid or already in use.
 func (d *Desk) Mount(name string, page http.Handler) {
 	if name != "" && !pageName.MatchString(name) || name == "api" {
-		panic(fmt.Sprintf("admin: %q is no name for a page", name))
+		panic(fmt.Sprintf("admin: invalid page name %q", name))
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.pages[name] != nil {
-		panic(fmt.Sprintf("admin: there is a page %q already", name))
+		panic(fmt.Sprintf("admin: page %q is already mounted", name))
 	}
 	d.pages[name] = page
 }
 
-// Pages returns the names of what is mounted, in order.
+// Pages returns the sorted names of the mounted pages, without the empty name.
 func (d *Desk) Pages() []string {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
@@ -161,13 +167,13 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cross-Origin-Opener-Policy", "same-origin")
 	h.Set("Cache-Control", "no-cache")
 	if err := d.origin.Check(r); err != nil {
-		WriteError(w, fmt.Errorf("%w: the request comes from a page of another site", ErrDenied))
+		WriteError(w, fmt.Errorf("%w: cross-origin request", ErrDenied))
 		return
 	}
 	looks := r.Method == http.MethodGet || r.Method == http.MethodHead
 	if !looks && isForm(r.Header.Get("Content-Type")) {
 		// Any site can make a browser send these without asking, if the browser is old.
-		WriteError(w, fmt.Errorf("%w: send JSON, with its Content-Type", errForm))
+		WriteError(w, fmt.Errorf("%w: send JSON with Content-Type: application/json", errForm))
 		return
 	}
 	if _, err := d.Check(r, Act{Right: Look}); err != nil {
@@ -202,7 +208,7 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer := &statusWriter{ResponseWriter: w}
 	page.ServeHTTP(answer, inner)
 	if !v.asked && answer.status < http.StatusBadRequest { // a request that was refused has done nothing
-		d.log.Error("admin: a page acts without Desk.Do: nobody was asked and the audit has nothing", "page", name, "path", rest)
+		d.log.Error("admin: page accepted a write request without Desk.Do, so it was not authorized or audited", "page", name, "path", rest)
 	}
 }
 
@@ -225,15 +231,16 @@ func (d *Desk) find(path string) (name, rest string, page http.Handler) {
 	return "", "/" + path, d.pages[""]
 }
 
-// About is what pages know of the desk: GET desk.json.
+// About describes the admin server and the current user to pages. It is the response to
+// GET desk.json.
 type About struct {
 	Node  string   `json:"node"`
 	Label string   `json:"label"`
 	User  string   `json:"user"`
-	May   []Right  `json:"may"`
-	Why   bool     `json:"why"` // acts need a reason
+	May   []Right  `json:"may"` // the user's permissions
+	Why   bool     `json:"why"` // actions need a reason
 	Pages []string `json:"pages"`
-	// Console: there is a page without a name.
+	// Console reports whether a page is mounted with the empty name.
 	Console bool `json:"console"`
 }
 
@@ -267,7 +274,7 @@ func (d *Desk) list(w http.ResponseWriter, r *http.Request) {
 }
 
 var (
-	errForm     = errors.New("admin: forms are not taken")
+	errForm     = errors.New("admin: form posts are not accepted")
 	errNotFound = errors.New("admin: not found")
 )
 
@@ -277,7 +284,7 @@ func isForm(contentType string) bool {
 	return err != nil || t == "text/plain" || t == "multipart/form-data" || t == "application/x-www-form-urlencoded"
 }
 
-// WriteJSON answers with v.
+// WriteJSON writes v as a JSON response.
 func WriteJSON(w http.ResponseWriter, v any) {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -314,13 +321,13 @@ var statuses = []struct {
 	{context.DeadlineExceeded, http.StatusGatewayTimeout},
 }
 
-// Refusal is the JSON of an error.
+// Refusal is the JSON body of an error response.
 type Refusal struct {
 	Error string `json:"error"`
 }
 
-// WriteError answers with a Refusal and the status that fits err; 422 for errors of a game's
-// own handlers, and others that are nobody's fault but the request's.
+// WriteError writes a Refusal with the HTTP status that matches err. The status is 422 for
+// errors that the package does not know, such as those of a game's handlers.
 func WriteError(w http.ResponseWriter, err error) {
 	status := http.StatusUnprocessableEntity
 	for _, s := range statuses {

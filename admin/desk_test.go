@@ -232,7 +232,7 @@ func TestSocket(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "admin.sock")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "file"), nil, 0o600))
-	require.ErrorContains(t, d.ServeUnix(filepath.Join(dir, "file")), "is no socket")
+	require.ErrorContains(t, d.ServeUnix(filepath.Join(dir, "file")), "is not a socket")
 
 	left, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"}) // of a process that was killed
 	require.NoError(t, err)

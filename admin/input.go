@@ -61,10 +61,10 @@ func decodeObject(data []byte, v any) error {
 // a spreadsheet's 4.2E+17, numbers beyond 64 bits, "42 player/43", and digits between punctuation: 42/, '42'.
 var almostID = regexp.MustCompile(`^[-+#]? ?(\d[\d ]*([,;]|\.0*)?|\d{1,3}([,.'_]\d{3})+|\d(\.\d+)?[eE]\+\d+|\d+[ ,;、].*/.*)$|^[\pP<>` + "`" + ` ]*\d+[\pP<>` + "`" + ` ]*$`)
 
-// ParseRef is troupe.ParseRef for text that a person has typed or pasted. It ignores spaces and line
-// ends around the kind and the key, and reads full-width digits as a number. It refuses a key that
-// is almost a number or has control characters, because a call would create an actor of that name.
-// A key in double quotes is taken as it is.
+// ParseRef is like troupe.ParseRef, for text that a person has typed or pasted. It ignores
+// whitespace around the kind and the key, and reads full-width digits as a number. It refuses a
+// key that resembles a number, such as 007 or 42.0, or that has control characters, because a
+// call would create an actor with that name. A key in double quotes is always accepted as a name.
 func ParseRef(text string) (troupe.Ref, error) {
 	if !utf8.ValidString(text) {
 		return troupe.Ref{}, fmt.Errorf("%w: %.80q is not UTF-8", troupe.ErrBadArguments, text)
@@ -97,8 +97,8 @@ func ParseRef(text string) (troupe.Ref, error) {
 
 func isInvisible(r rune) bool { return !unicode.IsGraphic(r) }
 
-// FormatRef returns the text from which ParseRef reads ref. It is ref.String(), with quotes where
-// that would be read as another actor or refused.
+// FormatRef returns a text that ParseRef parses as ref. The text is ref.String(), with quotes
+// added if ParseRef would otherwise refuse it or read it as another actor.
 func FormatRef(ref troupe.Ref) string {
 	text := ref.String()
 	if back, err := ParseRef(text); ref.IsZero() || err == nil && back == ref {

@@ -13,17 +13,17 @@ import (
 func userOf(c net.Conn) string {
 	u, ok := c.(*net.UnixConn)
 	if !ok {
-		return "somebody"
+		return "unknown"
 	}
 	raw, err := u.SyscallConn()
 	if err != nil {
-		return "somebody"
+		return "unknown"
 	}
 	var cred *syscall.Ucred
 	if e := raw.Control(func(fd uintptr) {
 		cred, err = syscall.GetsockoptUcred(int(fd), syscall.SOL_SOCKET, syscall.SO_PEERCRED)
 	}); e != nil || err != nil {
-		return "somebody"
+		return "unknown"
 	}
 	id := strconv.FormatUint(uint64(cred.Uid), 10)
 	if known, err := user.LookupId(id); err == nil {

@@ -14,5 +14,5 @@ func userOf(net.Conn) string {
 	if u, err := user.Current(); err == nil {
 		return u.Username
 	}
-	return "somebody"
+	return "unknown"
 }

@@ -15,18 +15,19 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Right is what somebody may do. The constants are in order: whoever may do one thing may
-// usually do those before it, and Token goes by that.
+// Right is a permission. The constants are in ascending order. A permission usually includes
+// the lower ones, and with Token it always does.
 type Right uint8
 
 const (
-	// Look: figures, names of actors and nodes, errors. Nothing personal.
+	// Look allows viewing statistics, errors and the names of actors and nodes, but no personal data.
 	Look Right = iota + 1
-	// Read: personal data, such as documents and messages.
+	// Read allows reading personal data, such as documents and messages.
 	Read
-	// Change: the state of actors, by their handlers.
+	// Change allows changing the state of actors, by calling handlers or editing documents.
 	Change
-	// Operate: moving, restarting and stopping, profiles, new versions of anything.
+	// Operate allows moving and restarting actors, stopping nodes, profiling and rolling out
+	// new versions.
 	Operate
 )
 
@@ -40,10 +41,10 @@ func (r Right) String() string {
 	return fmt.Sprintf("right %d", r)
 }
 
-// MarshalText writes the name, for JSON.
+// MarshalText returns the name of the permission, as String does.
 func (r Right) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
 
-// UnmarshalText reads what MarshalText has written.
+// UnmarshalText parses the name of a permission.
 func (r *Right) UnmarshalText(text []byte) error {
 	for i, name := range rightNames {
 		if i > 0 && name == string(text) {
@@ -51,55 +52,57 @@ func (r *Right) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%q is no right: look, read, change or operate", text)
+	return fmt.Errorf("unknown permission %q: want look, read, change or operate", text)
 }
 
-// Act is what somebody wants to do.
+// Act describes an action, for the permission check and the audit log.
 type Act struct {
+	// Right is the permission that the action requires.
 	Right Right `json:"right"`
-	// Do says what, in a word or two: "call", "send again". Empty for looking.
+	// Do names the action in a word or two, such as "call". It is empty for viewing a page.
 	Do string `json:"do,omitempty"`
-	// Ref is the actor that it is done to. Zero: none.
+	// Ref is the target actor, or zero if there is none.
 	Ref troupe.Ref `json:"ref,omitzero"`
 	// Method is the handler that is called.
 	Method string `json:"method,omitempty"`
-	// Detail is whatever else it depends on, as one reads it: the arguments of a call, the
-	// old and the new value of a field. Without secrets.
+	// Detail is a readable description of the other inputs, such as the arguments of a call or
+	// the old and new value of a field. It must not contain secrets.
 	Detail string `json:"detail,omitempty"`
-	// Why is the reason that was given.
+	// Why is the reason that the user gave.
 	Why string `json:"why,omitempty"`
 }
 
-// The errors of this package. WriteError knows their HTTP status.
+// The errors of this package. WriteError maps them to HTTP status codes.
 var (
-	// ErrLogin: nobody knows yet who it is. An Allow returns it to make browsers ask for a
-	// name and a password, which Token understands.
+	// ErrLogin means that the user is not authenticated. Config.Allow returns it to make browsers
+	// prompt for a name and a password. Token reads the password as the token.
 	ErrLogin = errors.New("admin: log in first")
-	// ErrDenied: somebody may not do that.
+	// ErrDenied means that the user lacks the permission.
 	ErrDenied = errors.New("admin: not allowed")
-	// ErrReason: the act needs a reason.
+	// ErrReason means that the action needs a reason and has none.
 	ErrReason = errors.New("admin: a reason is needed: it goes into the audit")
-	// ErrAudit: nothing was done, because the audit could not be written.
+	// ErrAudit means that the action did not run because its audit entry could not be written.
 	ErrAudit = errors.New("admin: nothing was done, the audit could not be written")
-	// ErrConfig: a Config that cannot be.
+	// ErrConfig means that the arguments of Join are invalid.
 	ErrConfig = errors.New("admin: bad configuration")
 )
 
-// Holder is somebody who has a token.
+// Holder is a user with a token.
 type Holder struct {
-	// User is the name for the audit.
+	// User is the user's name in the audit log.
 	User string
-	// Token is the secret, of at least 16 characters; a shorter one opens nothing.
+	// Token is the secret. A token shorter than 16 bytes is never accepted.
 	Token string
-	// Most is the highest right that the holder has, along with those before it.
+	// Most is the user's highest permission. It includes all lower permissions.
 	Most Right
 }
 
 // leastToken is the shortest token that is taken, so that an empty setting is no password.
 const leastToken = 16
 
-// Token returns a Config.Allow for those who have a secret token: commands send it as a
-// bearer, browsers ask for it as the password. Use it over TLS or on loopback only.
+// Token returns a Config.Allow that authenticates users by secret tokens. The CLI sends the
+// token as a bearer token, and browsers prompt for it as the password. Use it only over TLS or
+// on loopback.
 func Token(holders ...Holder) func(*http.Request, Act) (string, error) {
 	type known struct {
 		Holder
@@ -125,11 +128,11 @@ func Token(holders ...Holder) func(*http.Request, Act) (string, error) {
 				continue
 			}
 			if act.Right > all[i].Most {
-				return all[i].User, fmt.Errorf("%w: %s may %s, not %s", ErrDenied, all[i].User, all[i].Most, act.Right)
+				return all[i].User, fmt.Errorf("%w: %s has the permission %s, but needs %s", ErrDenied, all[i].User, all[i].Most, act.Right)
 			}
 			return all[i].User, nil
 		}
-		return "", fmt.Errorf("%w: nobody has this token", ErrLogin)
+		return "", fmt.Errorf("%w: unknown token", ErrLogin)
 	}
 }
 
@@ -145,13 +148,13 @@ func byDefault(r *http.Request, right Right, dev bool) error {
 	case !isLocalHost(r.Host):
 		why = fmt.Sprintf("the request is for %q, not for localhost", r.Host)
 	case forwardedBy(r.Header) != "":
-		why = "a proxy has passed the request on (" + forwardedBy(r.Header) + ")"
+		why = "the request was forwarded by a proxy (" + forwardedBy(r.Header) + ")"
 	case right > Look && !dev:
-		why = "from the machine itself one may look, no more"
+		why = "local requests have only the permission look"
 	default:
 		return nil
 	}
-	return fmt.Errorf("%w: %s; set admin.Config.Allow to say who may do what, or Dev on a machine of your own", ErrDenied, why)
+	return fmt.Errorf("%w: %s; set admin.Config.Allow to grant permissions, or Dev on a development machine", ErrDenied, why)
 }
 
 func isLocalAddr(remote string) bool {

@@ -73,7 +73,7 @@ func TestToken(t *testing.T) {
 
 	_, err = ask(bearer(good), Operate)
 	require.ErrorIs(t, err, ErrDenied)
-	require.ErrorContains(t, err, "gm may change, not operate")
+	require.ErrorContains(t, err, "gm has the permission change, but needs operate")
 	for _, token := range []string{"", weak, "correct horse", good + "y", "Bearer " + good} {
 		_, err = ask(bearer(token), Look)
 		require.ErrorIs(t, err, ErrLogin, "%q", token)

@@ -16,10 +16,12 @@ import (
 // socketUser is the key of the system user's name in contexts of requests over a socket.
 type socketUser struct{}
 
-// ServeUnix serves the desk on a socket at path, for commands in a terminal. Only the user of
-// this process may open it (mode 0600), and may do everything through it; the audit has the
-// name that the system knows. A socket that a process has left behind is replaced, one that
-// answers is not. It returns as soon as the socket is there, which ends with the node.
+// ServeUnix serves the admin server on a Unix socket at path, for the CLI. It returns as soon
+// as the socket is listening. The socket closes when the node stops.
+//
+// Only the user of this process can open the socket (mode 0600). Requests over it have all
+// permissions, and the audit log records the operating system's user name. ServeUnix replaces
+// a stale socket file, and fails if another process is listening on it.
 func (d *Desk) ServeUnix(path string) error {
 	l, err := listenUnix(path)
 	if err != nil {
@@ -34,7 +36,7 @@ func (d *Desk) ServeUnix(path string) error {
 	}
 	go func() {
 		if err := s.Serve(&removing{l, path}); !errors.Is(err, http.ErrServerClosed) {
-			d.log.Error("admin: the socket is closed", "path", path, "err", err)
+			d.log.Error("admin: socket server failed", "path", path, "err", err)
 		}
 	}()
 	context.AfterFunc(d.node.Inspect().Context(), func() {
@@ -55,7 +57,7 @@ const closePatience = time.Second
 func listenUnix(path string) (net.Listener, error) {
 	if info, err := os.Lstat(path); err == nil {
 		if info.Mode()&os.ModeSocket == 0 {
-			return nil, fmt.Errorf("%s exists and is no socket", path)
+			return nil, fmt.Errorf("%s exists and is not a socket", path)
 		}
 		if c, err := net.DialTimeout("unix", path, time.Second); err == nil {
 			_ = c.Close()
