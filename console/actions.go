@@ -184,14 +184,14 @@ func (c *console) act(r *http.Request) (any, error) {
 		do = func(ctx context.Context) error { return c.desk.Ask(ctx, act.Ref, askMove, node, new(any)) }
 	case "block":
 		if c.cfg.Block == nil {
-			return nil, fmt.Errorf("%w: the game blocks nobody: set console.Config.Block", troupe.ErrBadArguments)
+			return nil, fmt.Errorf("%w: blocking is not configured: set console.Config.Block", troupe.ErrBadArguments)
 		}
 		act.Right = admin.Change
 		do = func(ctx context.Context) error { return c.cfg.Block(ctx, act.Ref, body.Why) }
 	case "drain":
 		do = func(ctx context.Context) error { return c.desk.AskNode(ctx, node, askDrain, nil, new(any)) }
 	default:
-		return nil, fmt.Errorf("%w: %q: known are restart, move, block and drain", troupe.ErrBadArguments, body.Do)
+		return nil, fmt.Errorf("%w: unknown action %q: want restart, move, block or drain", troupe.ErrBadArguments, body.Do)
 	}
 	var err error
 	switch needsNode := body.Do == "move" || body.Do == "drain"; {

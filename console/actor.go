@@ -19,21 +19,22 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// Actor is what the console knows of one actor: GET api/actor/player/42.
+// Actor describes one actor. It is the response to GET api/actor/player/42.
 type Actor struct {
-	// Active: it is in memory on a node. Otherwise the rest is empty, and a call activates it.
+	// Active reports whether the actor is in memory on a node. If it is not, the details are
+	// empty, and a call activates the actor.
 	Active bool   `json:"active"`
 	Actor  string `json:"ref"` // player/42
 	troupe.ActorInfo
-	// Wait is what a message waits now, in nanoseconds; -1: it did not get its turn in time.
+	// Wait is the current mailbox latency in nanoseconds, or -1 if the measurement timed out.
 	Wait time.Duration `json:"wait"`
-	// Faults are the last warnings and errors of its node that name it.
+	// Faults are the recent warnings and errors of the actor's node that name the actor.
 	Faults []Fault `json:"faults"`
-	// Personal: the documents are left out, because the user may not read them.
+	// Personal reports that the documents are omitted because the user may not read them.
 	Personal bool `json:"personal"`
 }
 
-// Fault is a line of the log of a node, or several that say the same.
+// Fault is a warning or an error in the log of a node. Times counts identical log lines.
 type Fault struct {
 	troupe.Fault
 	Node  string `json:"node"`
@@ -208,7 +209,7 @@ func (c *console) answerField(ctx context.Context, q admin.Question) (any, error
 	return c.node.Inspect().Field(ctx, q.Ref, field)
 }
 
-// Method is a handler as the form for a call wants it: GET api/methods/player.
+// Method describes a handler for the call form. GET api/methods/player returns a list of them.
 type Method struct {
 	Name    string      `json:"name"`
 	Access  string      `json:"access"`
@@ -216,11 +217,11 @@ type Method struct {
 	Results []string    `json:"results"`
 }
 
-// Parameter is one of a handler.
+// Parameter describes a parameter of a handler.
 type Parameter struct {
 	Name   string `json:"name"`
 	Type   string `json:"type"`
-	Secret bool   `json:"secret,omitempty"` // it is a secret, or contains one
+	Secret bool   `json:"secret,omitempty"` // the value is secret or contains a secret field
 }
 
 func (c *console) methods(r *http.Request) (any, error) {

@@ -8,21 +8,21 @@ import (
 	"time"
 )
 
-// Build is one version of the program, and what its nodes did in the last 5 minutes: the same work
-// at the same time as those of the others.
+// Build has the statistics of the last 5 minutes for the nodes that run one version of the
+// program. All versions cover the same period, so they can be compared during a rolling upgrade.
 type Build struct {
 	Build string   `json:"build"`
 	Nodes []string `json:"nodes"`
-	// Started is when its last node was.
+	// Started is the latest start time among the nodes.
 	Started time.Time   `json:"started"`
 	Kinds   []BuildKind `json:"kinds"`
 }
 
-// BuildKind is a kind of actors on the nodes of a build.
+// BuildKind has the statistics of one kind on the nodes of a Build. See Kind for Turn and Seen.
 type BuildKind struct {
 	Name  string        `json:"name"`
-	Turns int64         `json:"turns"` // messages
-	Turn  time.Duration `json:"turn"`  // that one takes, in nanoseconds
+	Turns int64         `json:"turns"` // messages handled
+	Turn  time.Duration `json:"turn"`  // mean time per message, in nanoseconds
 	Seen  int64         `json:"seen"`
 	// Failed counts panics, failed activations and messages that were dropped.
 	Failed int64 `json:"failed"`

@@ -15,20 +15,21 @@ import (
 	"github.com/troupe-go/troupe/admin"
 )
 
-// Failure is a group of calls that failed and of messages that no handler took, for one reason, in
-// the last hour.
+// Failure groups the failed calls and dead letters of the last hour that have the same sender
+// kind, receiver kind, method and reason.
 type Failure struct {
 	// From and To are kinds; From is empty for clients and code outside of actors.
 	From   string `json:"from"`
 	To     string `json:"to"`
 	Method string `json:"method"`
 	Reason string `json:"reason"`
-	// Calls failed where they were made, Letters were dropped where they should have been handled;
-	// a call that was dropped is in both. Of each there may be more: in a storm one in a
-	// millisecond counts.
+	// Calls counts failed calls at the caller, and Letters counts dead letters at the receiver. A
+	// dropped call counts in both. Both are lower bounds: in a burst, only one failure per
+	// millisecond is counted.
 	Calls   int `json:"calls"`
 	Letters int `json:"letters"`
-	// Last is when it happened last, between Sender, if that was an actor, and Ref, on Node.
+	// Last, Sender, Ref and Node describe the latest occurrence: its time, the sender if it was
+	// an actor, the receiver, and the reporting node.
 	Last   time.Time `json:"last"`
 	Sender string    `json:"sender,omitempty"`
 	Ref    string    `json:"ref"`
@@ -123,7 +124,8 @@ func newestFirst(all []Failure) {
 	slices.SortFunc(all, func(a, b Failure) int { return cmp.Or(b.Last.Compare(a.Last), cmp.Compare(a.Ref, b.Ref)) })
 }
 
-// Calls is what came to nothing on all nodes, the newest first: GET api/calls.
+// Calls lists the failed calls and dead letters of all nodes, newest first. It is the response
+// to GET api/calls.
 type Calls struct {
 	Silent []Silence `json:"silent"`
 	Failed []Failure `json:"failed"`

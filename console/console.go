@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: MIT
 
-// Package console is the page on which people see how a cluster is, and why: what is wrong
-// first, in a sentence; then the nodes, the busiest actors, any single actor with its state,
-// and the last errors. Handlers can be called from there, with a reason for the audit.
+// Package console is the web console for monitoring and administering a cluster. It shows the
+// current problems with their remedies, the nodes, the busiest actors, the state of any actor
+// and recent errors. Operators can also call handlers, edit documents, move actors and drain
+// nodes. Each action is recorded in the audit log with a reason.
 //
 //	desk, err := admin.Join(node, admin.Config{...})
 //	desk.Mount("", console.Handler(desk, console.Config{Name: "mmo"})) // on each node
 //
-// Nodes work for it only while somebody looks; on its own each takes a sample every 15 s.
+// Each node samples its actors continuously while the console is open, and otherwise for 1 s
+// in every 15. See docs/console.md for the screens, the CLI and the finding rules.
 package console
 
 import (
@@ -28,23 +30,26 @@ import (
 
 // Config configures the console of a node.
 type Config struct {
-	// Name is that of the game, for the page.
+	// Name is the name of the game, shown on the page.
 	Name string
-	// Players returns how many players are connected to this node. Nil: the page does not say.
+	// Players returns the number of players connected to this node. If it is nil, the page shows
+	// no player count.
 	Players func() int
-	// Find returns actors whose name, or whatever else players know of each other, matches a
-	// text that somebody typed. Nil: only names such as player/42 are found.
+	// Find returns the actors that match a search text, such as a player's display name. It is
+	// called only for users with the permission admin.Read, and the first 20 results are shown.
+	// If it is nil, the search finds only references such as player/42.
 	Find func(ctx context.Context, text string) ([]Found, error)
-	// Drain makes this node stop in good order. Defaults to SIGTERM for the own process.
+	// Drain starts a graceful shutdown of this node. The default sends SIGTERM to this process.
 	Drain func() error
-	// Block keeps a player out and ends his session: accounts are the game's. It is called on
-	// the node that serves the page. Nil: the page has no such button.
+	// Block bans a player and ends the player's session. The game implements it, because the game
+	// owns the accounts. It is called on the node that serves the page. If it is nil, the page has
+	// no Block button.
 	Block func(ctx context.Context, player troupe.Ref, why string) error
-	// Build names the version of the program. Defaults to the commit that Go has noted in it.
+	// Build is the version of the program. It defaults to the commit in Go's build information.
 	Build string
 }
 
-// Found is an actor that Config.Find knows.
+// Found is a search result of Config.Find: an actor and its display name.
 type Found struct {
 	Ref  troupe.Ref
 	Name string
@@ -82,8 +87,9 @@ const (
 	askUnsaved = "console.unsaved"
 )
 
-// Handler returns the page, to be mounted on the desk, on each node: it also answers the
-// consoles of the others. Call it before the node's Start.
+// Handler returns the console page and its JSON API. Call it on every node, before Node.Start,
+// and mount the result on desk. It also registers the handlers for the queries that the
+// consoles of other nodes send.
 func Handler(desk *admin.Desk, cfg Config) http.Handler {
 	if cfg.Drain == nil {
 		cfg.Drain = func() error { return signalSelf() }

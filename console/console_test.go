@@ -158,7 +158,7 @@ func TestCluster(t *testing.T) {
 		got = ask.cluster()
 		require.Empty(t, got.Silent, "it is no member any more")
 		require.Equal(t, "gone", headlines(got)[0])
-		require.Contains(t, got.Findings[0].What.En, "n2 is gone")
+		require.Contains(t, got.Findings[0].What.En, "n2 has been down")
 		c.Heal()
 		time.Sleep(20 * time.Second)
 		require.Empty(t, headlines(ask.cluster()))
@@ -283,7 +283,7 @@ func TestListen(t *testing.T) {
 			`{"do":"move","ref":"guest/1","node":"n7","why":"x"}`:  `"n7" hosts no guest`,
 			`{"do":"move","ref":"player/1","node":"n1","why":"x"}`: "placed by hash",
 			`{"do":"block","ref":"player/1","why":"x"}`:            "set console.Config.Block",
-			`{"do":"fly","ref":"player/1","why":"x"}`:              "known are restart, move, block and drain",
+			`{"do":"fly","ref":"player/1","why":"x"}`:              "want restart, move, block or drain",
 		} {
 			require.GreaterOrEqual(t, ask.send("operate", "POST", "/api/act", body, &refused), 400, body)
 			require.Contains(t, refused.Error, want)
@@ -391,7 +391,7 @@ func TestProfile(t *testing.T) {
 			require.Equal(t, http.StatusOK, w.Code, w.Body)
 			require.Equal(t, []byte{0x1f, 0x8b}, w.Body.Bytes()[:2], "compressed, as go tool pprof wants it")
 		}
-		require.Contains(t, get("/api/profile/n2?type=gold").Body.String(), "known are")
+		require.Contains(t, get("/api/profile/n2?type=gold").Body.String(), "unknown profile")
 		require.Equal(t, http.StatusBadRequest, get("/api/profile/n2?seconds=1000").Code)
 		require.GreaterOrEqual(t, get("/api/profile/n9?type=heap").Code, 400)
 	})

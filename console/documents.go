@@ -12,26 +12,26 @@ import (
 	"github.com/troupe-go/troupe/admin"
 )
 
-// Unsaved is an actor whose documents wait for the database, or that it does not take.
+// Unsaved is an actor whose documents are waiting to be saved or were refused by the database.
 type Unsaved struct {
 	Ref  string `json:"ref"`
 	Node string `json:"node"`
-	// Since is the time of its oldest change that is not saved, or that was lost.
+	// Since is the time of the oldest unsaved change, or of the log line that reported the failure.
 	Since time.Time `json:"since"`
-	// Error is what the database says; empty: nothing yet.
+	// Error is the error of the last attempt to save, or empty if no attempt has failed.
 	Error string `json:"error,omitempty"`
-	// Lost: the actor has ended, and its last changes with it.
+	// Lost reports that the actor has stopped and its last changes were not saved.
 	Lost bool `json:"lost,omitempty"`
 }
 
-// Documents is how the documents of all nodes get into the database: GET api/documents.
+// Documents is the persistence status of all nodes. It is the response to GET api/documents.
 type Documents struct {
 	Silent []Silence    `json:"silent"`
 	Nodes  []NodeSaving `json:"nodes"`
 	Actors []Unsaved    `json:"actors"`
 }
 
-// NodeSaving is Saving with the name of its node.
+// NodeSaving is the persistence status of the named node.
 type NodeSaving struct {
 	Node string `json:"node"`
 	Saving

@@ -11,16 +11,16 @@ import (
 	"time"
 )
 
-// Finding is something that is wrong, in a sentence that says what to do.
+// Finding is a problem that the console has detected, with its cause and remedy.
 type Finding struct {
-	// Rule names the rule that found it, as docs/operate.md does.
+	// Rule names the rule that produced the finding. docs/console.md lists all rules.
 	Rule string `json:"rule"`
-	// Weight orders findings: 100 is a cluster that does not work, 10 a remark.
+	// Weight is the severity: 100 means that the cluster does not work, and 10 is a notice.
 	Weight int `json:"weight"`
-	// What is the headline, Why what is behind it and what helps.
+	// What is the headline. Why gives the details and the remedy.
 	What Text `json:"what"`
 	Why  Text `json:"why"`
-	// Ref and Node are what it is about, if it is about one.
+	// Ref and Node name the affected actor and node, if any.
 	Ref  string `json:"ref,omitempty"`
 	Node string `json:"node,omitempty"`
 }
@@ -50,7 +50,7 @@ var rules = []func(c *Cluster) []Finding{
 	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems,
 }
 
-// Findings returns what is wrong in a picture, the worst first.
+// Findings applies all rules to a snapshot and returns the problems, most severe first.
 func Findings(c *Cluster) []Finding {
 	found := []Finding{}
 	for _, rule := range rules {
@@ -75,9 +75,9 @@ func silentNodes(c *Cluster) (found []Finding) {
 	for _, s := range c.Silent {
 		found = append(found, Finding{
 			Rule: "silent", Weight: 90, Node: s.Node,
-			What: Text{s.Node + " does not answer.", s.Node + " 没有响应。"},
+			What: Text{s.Node + " is not responding.", s.Node + " 没有响应。"},
 			Why: Text{
-				"It is a member of the cluster: " + s.Why + ". Its actors are taken over when its lease is over.",
+				"The node is still a cluster member, but a query failed: " + s.Why + ". If its lease expires, other nodes take over its actors.",
 				"它仍是集群成员：" + s.Why + "。租约到期后，其 actor 会被接管。",
 			},
 		})
@@ -105,10 +105,10 @@ func goneNodes(c *Cluster) (found []Finding) {
 		}
 		found = append(found, Finding{
 			Rule: "gone", Weight: 85, Node: e.Node,
-			What: Text{fmt.Sprintf("%s is gone for %s.", e.Node, span(ago)), fmt.Sprintf("%s 已失联 %s。", e.Node, spanZh(ago))},
+			What: Text{fmt.Sprintf("%s has been down for %s.", e.Node, span(ago)), fmt.Sprintf("%s 已失联 %s。", e.Node, spanZh(ago))},
 			Why: Text{
-				"It ended without a word, or nobody reaches it. The others have what it had; start it again.",
-				"它未经通知就结束，或无法联系。其 actor 已由其他节点接管；请重新启动它。",
+				"The node crashed or is unreachable. Other nodes have taken over its actors. Restart the node.",
+				"该节点已崩溃或无法连接。其 actor 已由其他节点接管；请重新启动它。",
 			},
 		})
 	}
@@ -161,18 +161,18 @@ func quorum(c *Cluster) []Finding {
 	if 2*reached > voters && longest < election {
 		return []Finding{{
 			Rule: "leader", Weight: 48, Node: without[0],
-			What: Text{"The voters choose a leader.", "投票节点正在选举领导者。"},
+			What: Text{"The voters are electing a leader.", "投票节点正在选举领导者。"},
 			Why: Text{
-				"The last one is gone. A majority is there, so it takes a second or two; what has an owner goes on.",
+				"The previous leader is unreachable. A majority of voters is available, so the election takes 1-2 s. Active actors keep running.",
 				"原领导者已失联。多数节点仍在，只需一两秒；已有归属的 actor 继续运行。",
 			},
 		}}
 	}
 	return []Finding{{
 		Rule: "quorum", Weight: 100, Node: without[0],
-		What: Text{"No majority of the voters can be reached.", "无法联系到多数投票节点。"},
+		What: Text{"Quorum lost: no majority of the voters is reachable.", "无法联系到多数投票节点。"},
 		Why: Text{
-			names + " say so. What has an owner goes on, nothing is taken over: bring voters back, with their directories.",
+			"Reported by " + names + ". Active actors keep running, but there is no failover. Restart the voters with their data directories.",
 			"报告节点：" + names + "。已有归属的 actor 继续运行，但不会被接管。请恢复投票节点及其数据目录。",
 		},
 	}}
@@ -186,12 +186,12 @@ func leases(c *Cluster) []Finding {
 		case n.Health.Lease == "fenced":
 			return &Finding{
 				Rule: "lease", Weight: 95, What: Text{n.Name + " has lost its lease.", n.Name + " 失去了租约。"},
-				Why: Text{"Its actors live elsewhere by now. Look at its network, and for pauses of the process.", "其 actor 已在其他节点运行。请检查网络以及进程是否曾停顿。"},
+				Why: Text{"Other nodes have taken over its actors. Check the node's network, and whether its process was paused.", "其 actor 已在其他节点运行。请检查网络以及进程是否曾停顿。"},
 			}
 		case n.Health.Lease == "hold":
 			return &Finding{
-				Rule: "lease", Weight: 60, What: Text{n.Name + " waits for its lease.", n.Name + " 正在等待租约确认。"},
-				Why: Text{"It paused or was cut off. Its actors handle nothing until it is proven to be a member.", "它曾停顿或断开。确认成员身份之前，其 actor 不处理消息。"},
+				Rule: "lease", Weight: 60, What: Text{n.Name + " is waiting for its lease.", n.Name + " 正在等待租约确认。"},
+				Why: Text{"The node was paused or disconnected. Its actors handle no messages until its membership is confirmed.", "它曾停顿或断开。确认成员身份之前，其 actor 不处理消息。"},
 			}
 		}
 		return nil
@@ -204,8 +204,8 @@ func failedStores(c *Cluster) []Finding {
 			return nil
 		}
 		return &Finding{
-			Rule: "store", Weight: 98, What: Text{"The store of " + n.Name + " has failed for good.", n.Name + " 的存储已永久失效。"},
-			Why: Text{n.Health.Error + ". Replace the disk, and end the process.", n.Health.Error + "。请更换磁盘并结束进程。"},
+			Rule: "store", Weight: 98, What: Text{"The Raft store of " + n.Name + " has failed permanently.", n.Name + " 的存储已永久失效。"},
+			Why: Text{n.Health.Error + ". Stop the process and replace the disk.", n.Health.Error + "。请结束进程并更换磁盘。"},
 		}
 	})
 }
@@ -217,12 +217,12 @@ func disks(c *Cluster) []Finding {
 		case "full":
 			return &Finding{
 				Rule: "disk", Weight: 92, What: Text{"The disk of " + n.Name + " is full.", n.Name + " 的磁盘已满。"},
-				Why: Text{free + " are left, on what the ballast had kept. Make room now.", "仅剩 " + free + "，来自预留空间。请立即清理。"},
+				Why: Text{"Only " + free + " are free, released from the ballast file. Free disk space now.", "仅剩 " + free + "，来自预留空间。请立即清理。"},
 			}
 		case "low":
 			return &Finding{
 				Rule: "disk", Weight: 55, What: Text{"The disk of " + n.Name + " is nearly full.", n.Name + " 的磁盘即将用尽。"},
-				Why: Text{free + " are left for its data directory.", "数据目录仅剩 " + free + "。"},
+				Why: Text{"Only " + free + " are free for the data directory.", "数据目录仅剩 " + free + "。"},
 			}
 		}
 		if n.Health.DiskWrite < slowDisk {
@@ -231,11 +231,11 @@ func disks(c *Cluster) []Finding {
 		return &Finding{
 			Rule: "disk", Weight: 57,
 			What: Text{
-				fmt.Sprintf("The disk of %s took %s for a write.", n.Name, span(n.Health.DiskWrite)),
+				fmt.Sprintf("A disk write on %s took %s.", n.Name, span(n.Health.DiskWrite)),
 				fmt.Sprintf("%s 的磁盘写入耗时 %s。", n.Name, spanZh(n.Health.DiskWrite)),
 			},
 			Why: Text{
-				"It is a voter: new actors and leases wait for its log. Give DataDir a disk of its own, or look at what else writes there.",
+				"The node is a voter, so activations and leases wait for its Raft log. Put DataDir on a dedicated disk, or check what else writes to the disk.",
 				"它是投票节点：新的 actor 和租约要等待其日志。请为 DataDir 提供独立磁盘，或检查还有什么在写入。",
 			},
 		}
@@ -250,8 +250,8 @@ func certificates(c *Cluster) []Finding {
 		}
 		return &Finding{
 			Rule: "certificate", Weight: 58,
-			What: Text{fmt.Sprintf("The certificate of %s ends in %s.", n.Name, span(left)), fmt.Sprintf("%s 的证书将在 %s后到期。", n.Name, spanZh(left))},
-			Why:  Text{"Nobody talks to it then. Give it new files and call Credentials.Reload.", "到期后其他节点将拒绝通信。请更新文件并调用 Credentials.Reload。"},
+			What: Text{fmt.Sprintf("The certificate of %s expires in %s.", n.Name, span(left)), fmt.Sprintf("%s 的证书将在 %s后到期。", n.Name, spanZh(left))},
+			Why:  Text{"Other nodes reject an expired certificate. Install a new certificate and call Credentials.Reload.", "到期后其他节点将拒绝通信。请更新文件并调用 Credentials.Reload。"},
 		}
 	})
 }
@@ -283,7 +283,7 @@ func stuckActors(c *Cluster) []Finding {
 			Rule: "stuck", Weight: 80,
 			What: Text{b.Actor + " is stuck.", b.Actor + " 卡住了。"},
 			Why: Text{
-				fmt.Sprintf("It has been in one message for %s, on %s.%s Its stack says where.", span(b.For), n.Name, waits),
+				fmt.Sprintf("The actor has been handling one message for %s on %s.%s Its stack trace shows where it is blocked.", span(b.For), n.Name, waits),
 				fmt.Sprintf("它在 %s 上处理同一条消息已 %s。%s 查看调用栈可知位置。", n.Name, spanZh(b.For), waitsZh),
 			},
 		}
@@ -299,8 +299,8 @@ func slowActors(c *Cluster) []Finding {
 			Rule: "wait", Weight: 70,
 			What: Text{fmt.Sprintf("Messages to %s wait %s.", b.Actor, span(b.Wait)), fmt.Sprintf("发往 %s 的消息要等 %s。", b.Actor, spanZh(b.Wait))},
 			Why: Text{
-				fmt.Sprintf("It is busy for %.0f%% of the time, on %s, and %s. Find the slow handler, use Go for what blocks, or divide its work among several actors.", 100*b.Share, n.Name, waiting(b.Queued)),
-				fmt.Sprintf("它在 %s 上 %.0f%% 的时间处于忙碌，%d 条消息等待。请查找慢处理函数，用 Go 处理阻塞操作，或拆分到多个 actor。", n.Name, 100*b.Share, b.Queued),
+				fmt.Sprintf("The actor is busy %.0f%% of the time on %s, and %s. Find the slow handler, move blocking work to troupe.Go, or split the work among several actors.", 100*b.Share, n.Name, waiting(b.Queued)),
+				fmt.Sprintf("它在 %s 上 %.0f%% 的时间处于忙碌，%d 条消息等待。请查找慢处理函数，用 troupe.Go 处理阻塞操作，或拆分到多个 actor。", n.Name, 100*b.Share, b.Queued),
 			},
 		}
 	})
@@ -314,9 +314,9 @@ func lateNodes(c *Cluster) []Finding {
 		}
 		return &Finding{
 			Rule: "late", Weight: 74,
-			What: Text{fmt.Sprintf("%s has more to do than it can.", n.Name), fmt.Sprintf("%s 超出处理能力。", n.Name)},
+			What: Text{fmt.Sprintf("%s is overloaded.", n.Name), fmt.Sprintf("%s 超出处理能力。", n.Name)},
 			Why: Text{
-				fmt.Sprintf("Calls from outside wait %s for their turn, and players are kept out at its gate. Add nodes if it lasts for minutes.", span(n.Health.Line)),
+				fmt.Sprintf("External calls wait %s in the admission queue, and the node's gateway rejects new logins. Add nodes if this lasts for minutes.", span(n.Health.Line)),
 				fmt.Sprintf("外部调用要等 %s，网关暂不接受新玩家。若持续数分钟，请增加节点。", spanZh(n.Health.Line)),
 			},
 		}
@@ -336,9 +336,9 @@ func slowWays(c *Cluster) []Finding {
 		}
 		return &Finding{
 			Rule: "way", Weight: 56,
-			What: Text{fmt.Sprintf("%s answers after %s.", n.Name, span(n.Way)), fmt.Sprintf("%s 的响应需要 %s。", n.Name, spanZh(n.Way))},
+			What: Text{fmt.Sprintf("%s takes %s to respond.", n.Name, span(n.Way)), fmt.Sprintf("%s 的响应需要 %s。", n.Name, spanZh(n.Way))},
 			Why: Text{
-				"The way to it is slow or loses packets, or its process gets no processor. Look at the network, and at its neighbours on the machine.",
+				"The connection to the node is slow or loses packets, or its process gets too little CPU. Check the network and the other processes on its machine.",
 				"到该节点的网络缓慢或丢包，或其进程得不到处理器。请检查网络以及同一机器上的其他进程。",
 			},
 		}
@@ -352,9 +352,9 @@ func busyNodes(c *Cluster) []Finding {
 		}
 		return &Finding{
 			Rule: "cpu", Weight: 50,
-			What: Text{fmt.Sprintf("The processors of %s are busy.", n.Name), fmt.Sprintf("%s 的处理器繁忙。", n.Name)},
+			What: Text{fmt.Sprintf("CPU usage on %s is high.", n.Name), fmt.Sprintf("%s 的处理器繁忙。", n.Name)},
 			Why: Text{
-				fmt.Sprintf("It uses %.0f%% of %d. Add nodes, or look at a profile.", 100*n.CPU, n.Processors),
+				fmt.Sprintf("The process uses %.0f%% of its CPUs (GOMAXPROCS=%d). Add nodes, or take a CPU profile.", 100*n.CPU, n.Processors),
 				fmt.Sprintf("已使用 %d 个处理器的 %.0f%%。请增加节点或查看性能剖析。", n.Processors, 100*n.CPU),
 			},
 		}
@@ -371,9 +371,9 @@ func unsaved(c *Cluster) []Finding {
 			d := n.At.Sub(s.Since) // by the clock of the node, as Since
 			return &Finding{
 				Rule: "database", Weight: 94,
-				What: Text{fmt.Sprintf("%s cannot save anything for %s.", n.Name, span(d)), fmt.Sprintf("%s 已 %s无法保存任何数据。", n.Name, spanZh(d))},
+				What: Text{fmt.Sprintf("%s has been unable to save for %s.", n.Name, span(d)), fmt.Sprintf("%s 已 %s无法保存任何数据。", n.Name, spanZh(d))},
 				Why: Text{
-					"The database does not take its writes, and its actors wait. Look at the way to the database.",
+					"The database does not accept the node's writes, and its actors are waiting. Check the database and the connection to it.",
 					"数据库不接受写入，其 actor 正在等待。请检查到数据库的连接。",
 				},
 			}
@@ -382,17 +382,17 @@ func unsaved(c *Cluster) []Finding {
 				Rule: "refused", Weight: 78,
 				What: Text{fmt.Sprintf("%s has documents that cannot be saved.", n.Name), fmt.Sprintf("%s 有无法保存的文档。", n.Name)},
 				Why: Text{
-					"The database refuses them as they are, or one is too large. The log names them.",
+					"The database rejects their content, or a document is too large. The log names the documents.",
 					"数据库拒绝当前内容，或文档过大。日志中有具体名称。",
 				},
 			}
 		case s.Oldest > unsavedLimit:
 			return &Finding{
 				Rule: "unsaved", Weight: 75,
-				What: Text{fmt.Sprintf("A change on %s is unsaved for %s.", n.Name, span(s.Oldest)), fmt.Sprintf("%s 上有更改 %s未保存。", n.Name, spanZh(s.Oldest))},
+				What: Text{fmt.Sprintf("A change on %s has been unsaved for %s.", n.Name, span(s.Oldest)), fmt.Sprintf("%s 上有更改 %s未保存。", n.Name, spanZh(s.Oldest))},
 				Why: Text{
-					fmt.Sprintf("%d documents wait for the database. It may be behind.", s.Pending),
-					fmt.Sprintf("%d 个文档等待写入，数据库可能落后。", s.Pending),
+					fmt.Sprintf("Documents waiting to be saved: %d. The database may be overloaded.", s.Pending),
+					fmt.Sprintf("%d 个文档等待写入，数据库可能过载。", s.Pending),
 				},
 			}
 		case s.Slow > slowSaving:
@@ -400,8 +400,8 @@ func unsaved(c *Cluster) []Finding {
 				Rule: "database", Weight: 45,
 				What: Text{"The database is slow.", "数据库缓慢。"},
 				Why: Text{
-					fmt.Sprintf("One of 100 transactions of %s takes over %s.", n.Name, span(s.Slow)),
-					fmt.Sprintf("%s 的事务中有 1%% 超过 %s。", n.Name, spanZh(s.Slow)),
+					fmt.Sprintf("The p99 transaction latency on %s is %s.", n.Name, span(s.Slow)),
+					fmt.Sprintf("%s 的事务 p99 延迟为 %s。", n.Name, spanZh(s.Slow)),
 				},
 			}
 		}
@@ -468,7 +468,7 @@ func panics(c *Cluster) []Finding {
 		return Finding{
 			Rule: "panics", Weight: 65,
 			What: Text{fmt.Sprintf("%s panicked %s in 5 minutes.", kind, times(n)), fmt.Sprintf("%s 在 5 分钟内 panic %d 次。", kind, n)},
-			Why:  Text{"That is a bug. Faults has the stacks; the actors run meanwhile.", "这是程序缺陷。“故障”中有调用栈；actor 仍在运行。"},
+			Why:  Text{"A panic is a bug. The Faults screen shows the stack traces. The actors keep running.", "这是程序缺陷。“故障”中有调用栈；actor 仍在运行。"},
 		}
 	})
 }
@@ -479,17 +479,17 @@ func drops(c *Cluster) []Finding {
 			Rule: "full", Weight: 68,
 			What: Text{fmt.Sprintf("Mailboxes of %s are full.", kind), fmt.Sprintf("%s 的邮箱已满。", kind)},
 			Why: Text{
-				fmt.Sprintf("%d messages were refused in 5 minutes: they come faster than they are handled.", n),
-				fmt.Sprintf("5 分钟内拒绝了 %d 条消息：到达速度超过处理速度。", n),
+				fmt.Sprintf("Messages rejected or dropped in 5 minutes: %d. They arrive faster than the actors handle them.", n),
+				fmt.Sprintf("5 分钟内拒绝或丢弃了 %d 条消息：到达速度超过处理速度。", n),
 			},
 		}
 	})
 	found = append(found, byKind(ofGame(c, sums(c, "drop_expired")), func(kind string, n int64) Finding {
 		return Finding{
 			Rule: "expired", Weight: 62,
-			What: Text{fmt.Sprintf("Callers of %s give up.", kind), fmt.Sprintf("%s 的调用方已放弃等待。", kind)},
+			What: Text{fmt.Sprintf("Calls to %s time out.", kind), fmt.Sprintf("对 %s 的调用超时。", kind)},
 			Why: Text{
-				fmt.Sprintf("%d messages were too old when their turn came, in 5 minutes.", n),
+				fmt.Sprintf("Messages that expired in the mailbox in 5 minutes: %d.", n),
 				fmt.Sprintf("5 分钟内有 %d 条消息轮到处理时已过期。", n),
 			},
 		}
@@ -499,7 +499,7 @@ func drops(c *Cluster) []Finding {
 			Rule: "poison", Weight: 64,
 			What: Text{fmt.Sprintf("%s cannot handle a message.", kind), fmt.Sprintf("%s 无法处理某条消息。", kind)},
 			Why: Text{
-				fmt.Sprintf("It panics at each try; %d were given up in 5 minutes. Their dead letters name them.", n),
+				fmt.Sprintf("The handler panics on every attempt. Messages dead-lettered in 5 minutes: %d. The Calls screen lists them.", n),
 				fmt.Sprintf("每次重试都会 panic；5 分钟内放弃了 %d 条，见死信。", n),
 			},
 		}
@@ -512,7 +512,7 @@ func activations(c *Cluster) []Finding {
 			Rule: "activation", Weight: 72,
 			What: Text{fmt.Sprintf("%s cannot be activated.", kind), fmt.Sprintf("%s 无法激活。", kind)},
 			Why: Text{
-				fmt.Sprintf("OnActivate failed %s in 5 minutes: usually it is the database. Faults has the errors.", times(n)),
+				fmt.Sprintf("OnActivate failed %s in 5 minutes: the usual cause is the database. The Faults screen shows the errors.", times(n)),
 				fmt.Sprintf("OnActivate 在 5 分钟内失败 %d 次，通常是数据库问题。“故障”中有错误信息。", n),
 			},
 		}
@@ -535,9 +535,9 @@ func restless(c *Cluster) []Finding {
 		}
 		return Finding{
 			Rule: "restless", Weight: 50,
-			What: Text{fmt.Sprintf("Actors of %s leave and come back at once.", kind), fmt.Sprintf("%s 的 actor 频繁离开又返回。", kind)},
+			What: Text{fmt.Sprintf("Actors of %s are repeatedly passivated and reactivated.", kind), fmt.Sprintf("%s 的 actor 频繁钝化又重新激活。", kind)},
 			Why: Text{
-				fmt.Sprintf("%d in 5 minutes, while %d are active. Raise IdleAfter or MaxActive.", both, active[kind]),
+				fmt.Sprintf("This happened %d times in 5 minutes, with %d actors active. Raise IdleAfter or MaxActive.", both, active[kind]),
 				fmt.Sprintf("5 分钟内 %d 次，当前活动 %d 个。请提高 IdleAfter 或 MaxActive。", both, active[kind]),
 			},
 		}
@@ -554,8 +554,8 @@ func clocks(c *Cluster) []Finding {
 			Rule: "clock", Weight: 40,
 			What: Text{fmt.Sprintf("The clock of %s is off by %s.", n.Name, span(off)), fmt.Sprintf("%s 的时钟相差 %s。", n.Name, spanZh(off))},
 			Why: Text{
-				"Leases and timers do not mind; Cron, ids and whatever the game does with the time of day do.",
-				"租约和定时器不受影响；Cron、ID 以及游戏中使用时间的逻辑会受影响。",
+				"Leases and timers are not affected. Cron, ids and game logic that uses the time of day are affected. Synchronize the clocks.",
+				"租约和定时器不受影响；Cron、ID 以及游戏中使用时间的逻辑会受影响。请同步时钟。",
 			},
 		}
 	})
@@ -575,11 +575,11 @@ func slowBuilds(c *Cluster) (found []Finding) {
 		found = append(found, Finding{
 			Rule: "slower", Weight: 66,
 			What: Text{
-				fmt.Sprintf("%s is %.0f times slower with %s.", now.Name, float64(now.Turn)/float64(was.Turn), newest.Build),
+				fmt.Sprintf("%s is %.0f times slower in version %s.", now.Name, float64(now.Turn)/float64(was.Turn), newest.Build),
 				fmt.Sprintf("%s 在版本 %s 中慢了 %.0f 倍。", now.Name, newest.Build, float64(now.Turn)/float64(was.Turn)),
 			},
 			Why: Text{
-				fmt.Sprintf("A message takes %s; with %s it takes %s. Kinds has the builds side by side.", short(now.Turn), before.Build, short(was.Turn)),
+				fmt.Sprintf("A message takes %s. In version %s it takes %s. The Kinds screen compares the versions.", short(now.Turn), before.Build, short(was.Turn)),
 				fmt.Sprintf("每条消息需要 %s；版本 %s 需要 %s。“类型”中有版本对比。", short(now.Turn), before.Build, short(was.Turn)),
 			},
 		})
@@ -614,16 +614,16 @@ func builds(c *Cluster) []Finding {
 	all := strings.Join(parts, "; ")
 	return []Finding{{
 		Rule: "builds", Weight: 10,
-		What: Text{fmt.Sprintf("%d builds run side by side.", len(nodes)), fmt.Sprintf("%d 个版本同时运行。", len(nodes))},
-		Why:  Text{all + ". Go on with the upgrade when the new nodes are healthy.", all + "。新节点健康后请继续升级。"},
+		What: Text{fmt.Sprintf("%d versions are running.", len(nodes)), fmt.Sprintf("%d 个版本同时运行。", len(nodes))},
+		Why:  Text{all + ". Continue the rolling upgrade when the new nodes are healthy.", all + "。新节点健康后请继续升级。"},
 	}}
 }
 
 func waiting(messages int) string {
 	if messages == 1 {
-		return "1 message waits"
+		return "1 message is queued"
 	}
-	return fmt.Sprintf("%d messages wait", messages)
+	return fmt.Sprintf("%d messages are queued", messages)
 }
 
 func times(n int64) string {
@@ -637,7 +637,7 @@ func times(n int64) string {
 func span(d time.Duration) string {
 	switch {
 	case d < 0:
-		return "no time"
+		return "0 s"
 	case d < time.Second:
 		return fmt.Sprintf("%d ms", d.Milliseconds())
 	case d < 10*time.Second:
@@ -652,6 +652,6 @@ func span(d time.Duration) string {
 	return fmt.Sprintf("%.0f days", d.Hours()/24)
 }
 
-var inChinese = strings.NewReplacer("no time", "0 秒", " ms", " 毫秒", " min", " 分钟", " days", " 天", " h", " 小时", " s", " 秒")
+var inChinese = strings.NewReplacer(" ms", " 毫秒", " min", " 分钟", " days", " 天", " h", " 小时", " s", " 秒")
 
 func spanZh(d time.Duration) string { return inChinese.Replace(span(d)) }

@@ -4,6 +4,8 @@ package console
 
 import (
 	"fmt"
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -67,8 +69,8 @@ func TestRules(t *testing.T) {
 		rule, says string
 		breaks     func(c *Cluster)
 	}{
-		{"silent", "n4 does not answer", func(c *Cluster) { c.Silent = []Silence{{Node: "n4", Why: "timeout"}} }},
-		{"gone", "n4 is gone for 4 min", func(c *Cluster) {
+		{"silent", "n4 is not responding", func(c *Cluster) { c.Silent = []Silence{{Node: "n4", Why: "timeout"}} }},
+		{"gone", "n4 has been down for 4 min", func(c *Cluster) {
 			gone := func(node string, minutes int) Event {
 				return Event{At: evening.Add(-time.Duration(minutes) * time.Minute), Node: node, Gone: true}
 			}
@@ -76,56 +78,56 @@ func TestRules(t *testing.T) {
 			left.Gone = false
 			c.Events = []Event{gone("n1", 1), left, gone("n4", 4), gone("n4", 5), gone("n5", 6)}
 		}},
-		{"quorum", "No majority", func(c *Cluster) {
+		{"quorum", "Quorum lost", func(c *Cluster) {
 			for i := range c.Nodes {
 				c.Nodes[i].Health.Quorum, c.Nodes[i].Health.Lease = false, "hold"
 			}
 		}},
-		{"leader", "choose a leader", func(c *Cluster) {
+		{"leader", "electing a leader", func(c *Cluster) {
 			for i := range c.Nodes {
 				c.Nodes[i].Voter, c.Nodes[i].Health.Quorum = true, i == 2
 			}
 		}},
-		{"quorum", "No majority", func(c *Cluster) {
+		{"quorum", "Quorum lost", func(c *Cluster) {
 			for i := range c.Nodes {
 				c.Nodes[i].Voter, c.Nodes[i].Health.Quorum, c.Nodes[i].Without = true, false, 6*time.Second
 			}
 		}},
 		{"lease", "n2 has lost its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "fenced" }},
-		{"lease", "n2 waits for its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "hold" }},
-		{"store", "failed for good", func(c *Cluster) { c.Nodes[1].Health.Error = "input/output error" }},
+		{"lease", "n2 is waiting for its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "hold" }},
+		{"store", "failed permanently", func(c *Cluster) { c.Nodes[1].Health.Error = "input/output error" }},
 		{"disk", "is full", func(c *Cluster) { c.Nodes[0].Health.Disk, c.Nodes[0].Health.DiskFree = "full", 9<<20 }},
-		{"disk", "disk of n1 took 2.5 s", func(c *Cluster) { c.Nodes[0].Health.DiskWrite = 2500 * time.Millisecond }},
+		{"disk", "disk write on n1 took 2.5 s", func(c *Cluster) { c.Nodes[0].Health.DiskWrite = 2500 * time.Millisecond }},
 		{"disk", "nearly full", func(c *Cluster) { c.Nodes[0].Health.Disk = "low" }},
-		{"certificate", "ends in 3 days", func(c *Cluster) { c.Nodes[0].Health.CertificateEnds = evening.Add(74 * time.Hour) }},
+		{"certificate", "expires in 3 days", func(c *Cluster) { c.Nodes[0].Health.CertificateEnds = evening.Add(74 * time.Hour) }},
 		{"stuck", "zone/4 is stuck", func(c *Cluster) {
 			c.Nodes[2].Busy[1] = Busy{Busy: troupe.Busy{Share: 1, For: 38 * time.Second, Queued: 9}, Actor: "zone/4", Stuck: true}
 		}},
 		{"wait", "Messages to zone/3 wait 400 ms", func(c *Cluster) { c.Nodes[2].Busy[0].Wait = 400 * time.Millisecond }},
-		{"late", "n1 has more to do", func(c *Cluster) { c.Nodes[0].Health.Line = 2 * time.Second }},
-		{"way", "n2 answers after 90 ms", func(c *Cluster) { c.Nodes[1].Way = 90 * time.Millisecond }},
-		{"slower", "zone is 14 times slower with 9ab2e11", func(c *Cluster) {
+		{"late", "n1 is overloaded", func(c *Cluster) { c.Nodes[0].Health.Line = 2 * time.Second }},
+		{"way", "n2 takes 90 ms to respond", func(c *Cluster) { c.Nodes[1].Way = 90 * time.Millisecond }},
+		{"slower", "zone is 14 times slower in version 9ab2e11", func(c *Cluster) {
 			kind := func(turn time.Duration) []BuildKind {
 				return []BuildKind{{Name: "zone", Turns: 5000, Turn: turn, Seen: 300}}
 			}
 			c.Builds = []Build{{Build: "7c1e09a", Kinds: kind(3 * time.Millisecond)}, {Build: "9ab2e11", Kinds: kind(41 * time.Millisecond)}}
 		}},
-		{"cpu", "processors of n3", func(c *Cluster) { c.Nodes[2].CPU = 0.97 }},
-		{"database", "n1 cannot save anything for 4 min", func(c *Cluster) { c.Nodes[0].Saving.Since = evening.Add(-4 * time.Minute) }},
+		{"cpu", "CPU usage on n3", func(c *Cluster) { c.Nodes[2].CPU = 0.97 }},
+		{"database", "n1 has been unable to save for 4 min", func(c *Cluster) { c.Nodes[0].Saving.Since = evening.Add(-4 * time.Minute) }},
 		{"refused", "cannot be saved", func(c *Cluster) { c.Nodes[0].Saving.Refused = 1 }},
 		{"unsaved", "unsaved for 4 min", func(c *Cluster) { c.Nodes[0].Saving.Oldest = 4 * time.Minute }},
 		{"database", "is slow", func(c *Cluster) { c.Nodes[0].Saving.Slow = 3 * time.Second }},
 		{"panics", "zone panicked 2 times", count("panics", 2)},
 		{"full", "Mailboxes of zone are full", count("drop_full", 12)},
 		{"full", "Mailboxes of zone are full", count("drop_oldest", 12)},
-		{"expired", "Callers of zone give up", count("drop_expired", 12)},
+		{"expired", "Calls to zone time out", count("drop_expired", 12)},
 		{"poison", "zone cannot handle", count("drop_poison", 1)},
 		{"activation", "zone cannot be activated", count("activation_errors", 1)},
-		{"restless", "Actors of zone leave", func(c *Cluster) {
+		{"restless", "Actors of zone are repeatedly", func(c *Cluster) {
 			c.Nodes[0].Kinds[1].Counts = map[string]int64{"activations": 9000, "deactivations": 9000}
 		}},
 		{"clock", "clock of n1 is off by 60 min", func(c *Cluster) { c.Nodes[0].At = evening.Add(-time.Hour) }},
-		{"builds", "2 builds", func(c *Cluster) { c.Nodes[0].Build = "9ab2e11" }},
+		{"builds", "2 versions", func(c *Cluster) { c.Nodes[0].Build = "9ab2e11" }},
 	} {
 		t.Run(test.rule+" "+test.says, func(t *testing.T) {
 			c := healthy()
@@ -149,7 +151,7 @@ func TestDatabaseByTheClockOfTheNode(t *testing.T) {
 	c := healthy()
 	c.Nodes[0].At = evening.Add(time.Hour)
 	c.Nodes[0].Saving.Since = c.Nodes[0].At.Add(-4 * time.Minute)
-	require.Equal(t, "n1 cannot save anything for 4 min.", Findings(c)[0].What.En)
+	require.Equal(t, "n1 has been unable to save for 4 min.", Findings(c)[0].What.En)
 }
 
 // TestCompare: the nodes of a build count together, by how much each has done.
@@ -213,7 +215,7 @@ func TestPast(t *testing.T) {
 
 func TestSpan(t *testing.T) {
 	for d, want := range map[time.Duration][2]string{
-		-time.Second: {"no time", "0 秒"}, 3 * time.Millisecond: {"3 ms", "3 毫秒"}, 400 * time.Millisecond: {"400 ms", "400 毫秒"},
+		-time.Second: {"0 s", "0 秒"}, 3 * time.Millisecond: {"3 ms", "3 毫秒"}, 400 * time.Millisecond: {"400 ms", "400 毫秒"},
 		5 * time.Second: {"5.0 s", "5.0 秒"}, 38 * time.Second: {"38 s", "38 秒"}, 4 * time.Minute: {"4 min", "4 分钟"},
 		3 * time.Hour: {"3 h", "3 小时"}, 74 * time.Hour: {"3 days", "3 天"},
 	} {
@@ -227,4 +229,17 @@ func TestTimeoutsOfInternalKindsAreNoFindings(t *testing.T) {
 	require.Len(t, Findings(c), 1)
 	c.Nodes[0].Kinds[2].Internal = true
 	require.Empty(t, Findings(c))
+}
+
+func TestManualListsEveryRule(t *testing.T) {
+	source, err := os.ReadFile("findings.go")
+	require.NoError(t, err)
+	manual, err := os.ReadFile("../docs/console.md")
+	require.NoError(t, err)
+	found := regexp.MustCompile(`Rule: "(\w+)", Weight: (\d+)`).FindAllStringSubmatch(string(source), -1)
+	require.NotEmpty(t, found)
+	for _, rule := range found {
+		row := fmt.Sprintf("| `%s` | %s |", rule[1], rule[2])
+		require.True(t, strings.Contains(string(manual), row), "docs/console.md lacks the row %s", row)
+	}
 }

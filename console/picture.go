@@ -10,43 +10,43 @@ import (
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
-// Cluster is a picture of all nodes, as far as they answered: GET api/cluster.
+// Cluster is a snapshot of all nodes that responded. It is the response to GET api/cluster.
 type Cluster struct {
 	Name string    `json:"name"`
 	At   time.Time `json:"at"`
-	// Silent are the nodes that did not answer in time, and why.
+	// Silent lists the nodes that did not respond in time.
 	Silent   []Silence `json:"silent"`
 	Nodes    []Node    `json:"nodes"`
 	Findings []Finding `json:"findings"`
 	Events   []Event   `json:"events"`
-	// Builds are side by side if there are several.
+	// Builds compares the versions of the program, if more than one is running.
 	Builds []Build `json:"builds,omitempty"`
-	// Block: there is a Config.Block.
+	// Block reports whether Config.Block is set.
 	Block bool `json:"block,omitempty"`
 }
 
-// Silence is a node that did not answer.
+// Silence is a node that did not respond to a query. Why is the error.
 type Silence struct {
 	Node  string `json:"node"`
 	Why   string `json:"why"`
 	Voter bool   `json:"voter,omitempty"`
 }
 
-// Node is what a node tells of itself.
+// Node is the status that one node reports.
 type Node struct {
 	Name string `json:"name"`
-	// At is the node's clock.
+	// At is the time of the report, by the node's clock.
 	At      time.Time `json:"at"`
 	Started time.Time `json:"started"`
-	// Build is the revision of the program, "" if the build did not note it.
+	// Build is the version of the program, or "" if it is unknown. See Config.Build.
 	Build  string        `json:"build"`
 	Health troupe.Health `json:"health"`
-	// Without is how long it has not heard of a quorum.
+	// Without is how long the console has seen the node without a quorum.
 	Without    time.Duration `json:"without,omitempty"` // in nanoseconds
 	Voter      bool          `json:"voter"`
 	Processors int           `json:"processors"`
-	// CPU is the share of its processors that the process used lately, from 0 to 1. -1:
-	// unknown on this system.
+	// CPU is the recent CPU usage of the process as a fraction of Processors (GOMAXPROCS), from
+	// 0 to 1. It is -1 if the operating system does not report it.
 	CPU        float64 `json:"cpu"`
 	Heap       uint64  `json:"heap"` // bytes
 	Goroutines int     `json:"goroutines"`
@@ -54,80 +54,83 @@ type Node struct {
 	Kinds      []Kind  `json:"kinds"`
 	Busy       []Busy  `json:"busy"`
 	Saving     *Saving `json:"saving,omitempty"` // nil: no *orm.DB on the node
-	// Queue lists the lasting faults of durable messages that the node sees.
+	// Queue lists the persistent problems with durable messages that the node detects.
 	Queue []QueueProblem `json:"queue,omitempty"`
-	// Way is how long its answer was on the way to the node that serves the page, and back.
+	// Way is the round-trip time between this node and the node that serves the page: the median
+	// of the last 5 queries.
 	Way time.Duration `json:"way"` // in nanoseconds
-	// History has a point every 15 s, the newest last.
+	// History has one point per 15 s for the last hour, oldest first.
 	History []Point `json:"history"`
 }
 
 // QueueProblem is mq.Problem: the effect of a fault, its cause and its remedy.
 type QueueProblem = postman.Problem
 
-// Kind is one kind of actors on a node. Counts are of the last 5 minutes, and have only what
-// is not zero.
+// Kind has the statistics of one actor kind on one node. Turns and Counts cover the last
+// 5 minutes. Counts omits counters that are zero.
 type Kind struct {
 	Name  string `json:"name"`
 	Class string `json:"class"`
-	// Internal: the kind belongs to the library, not to the game.
+	// Internal reports that the kind belongs to the library, not to the game.
 	Internal bool    `json:"internal,omitempty"`
 	Active   int     `json:"active"`
 	Rate     float64 `json:"rate"` // messages per second
-	// Turn is the time that a message takes, Seen how often an actor was found at it; the less,
-	// the less exact.
+	// Turn is the mean time per message, estimated by sampling. Seen is the number of samples in
+	// which an actor of the kind was running. With few samples, Turn is imprecise.
 	Turn   time.Duration    `json:"turn"` // in nanoseconds
 	Seen   int64            `json:"seen"`
-	Turns  int64            `json:"turns"` // messages
+	Turns  int64            `json:"turns"` // messages handled
 	Counts map[string]int64 `json:"counts,omitempty"`
-	// Lately are those that have grown in the last half minute.
+	// Lately names the counters that increased in the last 30 s.
 	Lately []string `json:"lately,omitempty"`
 }
 
-// Busy is an actor that takes time.
+// Busy is one of the busiest actors of a node.
 type Busy struct {
 	troupe.Busy
 	Actor string `json:"ref"` // player/42
-	// Wait is what a message waits now, measured by an empty one. Zero: not measured.
+	// Wait is the current mailbox latency, measured with an empty message, or 0 if not measured.
 	Wait time.Duration `json:"wait"` // in nanoseconds
-	// Stuck: the same message has run for longer than 2 s, and the actor does not answer.
+	// Stuck reports that the actor has been handling one message for more than 2 s and does not
+	// respond.
 	Stuck bool `json:"stuck"`
 }
 
-// Saving is how a node's documents get into the database.
+// Saving is the persistence status of a node.
 type Saving struct {
-	Pending int `json:"pending"` // documents on their way
+	Pending int `json:"pending"` // documents waiting to be saved
 	// Oldest is the age of the oldest change that may be unsaved.
 	Oldest time.Duration `json:"oldest"` // in nanoseconds
-	// Since is when the database stopped taking anything. Zero: it takes writes.
+	// Since is when the database stopped accepting writes, or zero if it accepts them.
 	Since time.Time `json:"since,omitzero"`
-	// Refused are groups of documents that cannot be saved as they are, in the last 5 minutes.
+	// Refused counts the groups of documents that could not be saved because of their content,
+	// in the last 5 minutes.
 	Refused uint64 `json:"refused"`
-	// Slow is the time in which 99% of the transactions of the last 5 minutes were done.
+	// Slow is the p99 latency of the transactions of the last 5 minutes.
 	Slow time.Duration `json:"slow"` // in nanoseconds
 }
 
-// Point is one moment of a node's history.
+// Point is one sample of a node's history.
 type Point struct {
 	At   int64   `json:"at"`   // Unix time in seconds
 	Rate float64 `json:"rate"` // messages per second
 	CPU  float64 `json:"cpu"`
-	Wait float64 `json:"wait"` // of the actor for which messages wait longest, in seconds
+	Wait float64 `json:"wait"` // the highest mailbox latency of an actor, in seconds
 	Heap uint64  `json:"heap"`
 }
 
-// Event is something that changed.
+// Event is a change of the cluster's membership or leader.
 type Event struct {
 	At   time.Time `json:"at"`
 	Bad  bool      `json:"bad"`
 	Text Text      `json:"text"`
-	// Node is what it is about, if it is about one. Gone: it ended without a word to the others.
+	// Node is the affected node, if any. Gone reports that it left without a graceful shutdown.
 	Node string `json:"node,omitempty"`
 	Gone bool   `json:"gone,omitempty"`
 }
 
-// Text is a sentence in both languages. Names of actors in it are texts like all else: the page
-// makes links of those that it is told to be refs.
+// Text is a plain-text message in English and Chinese. It contains no markup: the page turns an
+// actor's name into a link only if Finding.Ref names that actor.
 type Text struct {
 	En string `json:"en"`
 	Zh string `json:"zh"`

@@ -61,7 +61,7 @@ func answerProfile(ctx context.Context, q admin.Question) (any, error) {
 	if wish.Type != "cpu" {
 		p := pprof.Lookup(wish.Type)
 		if p == nil {
-			return nil, fmt.Errorf("%w: no profile %q: known are cpu, heap, goroutine", troupe.ErrBadArguments, wish.Type)
+			return nil, fmt.Errorf("%w: unknown profile %q: want cpu, heap or goroutine", troupe.ErrBadArguments, wish.Type)
 		}
 		err := p.WriteTo(&b, 0)
 		return b.Bytes(), err

@@ -197,7 +197,7 @@ func (w *watcher) sampleLocked(now time.Time) {
 	w.counts = last(append(w.counts, s), countsKept)
 	if leader := w.leaderName(); leader != w.leader {
 		if w.leader != "" && leader != "" {
-			w.noteLocked(Event{At: now, Text: Text{"Leader is " + leader + ", was " + w.leader, "领导者由 " + w.leader + " 变为 " + leader}})
+			w.noteLocked(Event{At: now, Text: Text{"Leader changed from " + w.leader + " to " + leader, "领导者由 " + w.leader + " 变为 " + leader}})
 		}
 		w.leader = leader
 	}
@@ -248,13 +248,13 @@ func (w *watcher) memberChanged(e troupe.MemberEvent) {
 	defer w.mu.Unlock()
 	switch now := time.Now(); {
 	case e.Left && e.Member.Draining:
-		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " has left", name + " 已离开"}})
+		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " left the cluster", name + " 已离开"}})
 	case e.Left:
-		w.noteLocked(Event{At: now, Bad: true, Node: name, Gone: true, Text: Text{name + " is gone, the others take over what it had", name + " 已失联，其余节点接管其 actor"}})
+		w.noteLocked(Event{At: now, Bad: true, Node: name, Gone: true, Text: Text{name + " crashed or is unreachable; other nodes take over its actors", name + " 已失联，其余节点接管其 actor"}})
 	case e.Member.Draining:
-		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " stops, and hands its actors over", name + " 正在停机并移交 actor"}})
+		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " is draining: it hands over its actors and stops", name + " 正在停机并移交 actor"}})
 	default:
-		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " has joined", name + " 已加入"}})
+		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " joined the cluster", name + " 已加入"}})
 	}
 }
 

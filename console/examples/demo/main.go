@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Demo runs a cluster of three nodes in one process, with a console and things that go wrong,
-// for those who work on the page and for its browser test.
+// Demo runs a three-node cluster in one process, with a console and deliberate faults. Use it to
+// try the console or to work on its page. The browser test also runs it.
 //
 //	go run ./console/examples/demo -http 127.0.0.1:8090 [-well]
 package main
@@ -28,7 +28,7 @@ import (
 	"github.com/troupe-go/troupe/transport/memory"
 )
 
-// Sheet is what a player has.
+// Sheet is the state of a player.
 type Sheet struct {
 	Name  string
 	Gold  int64
@@ -38,13 +38,13 @@ type Sheet struct {
 	Token string `troupe:",secret"`
 }
 
-// Player is an actor with a document that nobody stores.
+// Player is an actor whose document is not persisted.
 type Player struct {
 	troupe.Actor
 	doc struct{ Data Sheet }
 }
 
-// OnActivate begins with a name that a browser must not take for markup.
+// OnActivate sets a name that a browser must not interpret as markup.
 func (p *Player) OnActivate(context.Context) error {
 	p.doc.Data = Sheet{Name: fmt.Sprintf("<b>Ash</b><script>document.title='harmed'</script> %d", p.ID()), Gold: 488, XP: 1250, Zone: 12, Bag: map[int32]int32{3: 1, 9: 4, 12: 1}, Token: "marked text"}
 	return nil
@@ -59,25 +59,25 @@ func (p *Player) Grant(_ context.Context, gold int64) (int64, error) {
 	return p.doc.Data.Gold, nil
 }
 
-// Buy fails now and then.
+// Buy panics if the item does not exist.
 func (p *Player) Buy(_ context.Context, item int) error {
 	shop := make([]int, 7)
 	p.doc.Data.Gold -= int64(shop[item])
 	return nil
 }
 
-// Zone is an actor that has more to do than it can.
+// Zone is an actor that the demo overloads.
 type Zone struct{ troupe.Actor }
 
-// Move takes its time.
+// Move blocks for the given time.
 func (z *Zone) Move(_ context.Context, took time.Duration) error {
 	time.Sleep(took)
 	return nil
 }
 
 func main() {
-	address := flag.String("http", "127.0.0.1:8090", "where the console is served")
-	well := flag.Bool("well", false, "nothing goes wrong")
+	address := flag.String("http", "127.0.0.1:8090", "listen address of the console")
+	well := flag.Bool("well", false, "run without faults")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := run(ctx, *address, *well, os.Stdout)
