@@ -97,7 +97,7 @@ export function ActorScreen({ of, about, all, place }: { of: string; about: Abou
         <h1>{of} {nameOf(actor) && <small>{nameOf(actor)}</small>}</h1>
         <Trouble why={trouble ?? problem} />
         {actor && <p>{actor.active ? <>{t("lives")} <b>{actor.node}</b>{actor.since && <> {say(`since ${clock(actor.since, true)}`, `，自 ${clock(actor.since, true)}`)}</>}</> : t("inactive")}</p>}
-        {actor?.state === "busy" && <p class="trouble"><Sign /><span>{t("stuck").replace(/ for$/, "")}</span></p>}
+        {actor?.state === "busy" && <p class="trouble"><Sign /><span>{t("blocked")}</span></p>}
         <p class="buttons">
           {may("change") && <button class="main" onClick={() => setCalling(true)}>{t("call")}…</button>}
           {may("operate") && actor?.active && <button onClick={restart}>{t("restart")}…</button>}

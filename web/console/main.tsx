@@ -98,7 +98,7 @@ function App(): JSX.Element {
         <span class="rest" />
         {all && <time class="wide" dateTime={all.at}>{clock(all.at, true)} <small>{zone()}</small></time>}
         <button class="plain" onClick={translate}>{lang === "en" ? "中文" : "English"}</button>
-        <button class="plain" aria-label={say("Light or dark", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
+        <button class="plain" aria-label={say("Switch between light and dark theme", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
       </header>
       <nav aria-label={say("Screens", "页面")}>
         {tab("", t("cluster"), found)}{tab("kinds", t("kinds"))}{tab("faults", t("faults"))}{tab("calls", t("calls"))}{tab("documents", t("documents"))}

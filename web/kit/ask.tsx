@@ -6,7 +6,7 @@ import type { About } from "./desk";
 import { words } from "./text";
 
 const t = words(
-  { reason: "Reason, for the audit", example: "ticket 5512", same: "The same in a terminal", cancel: "Cancel", type: "Type this to go on:" },
+  { reason: "Reason (for the audit log)", example: "ticket 5512", same: "Equivalent command", cancel: "Cancel", type: "To confirm, type:" },
   { reason: "原因（写入审计）", example: "工单 5512", same: "终端中的等效命令", cancel: "取消", type: "请输入以下内容以继续：" },
 );
 

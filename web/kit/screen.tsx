@@ -54,7 +54,7 @@ export function useAsk(about: About): [dialogue: JSX.Element | null, ask: (plan:
 
 /** A triangle: trouble. */
 export const Sign = (): JSX.Element => (
-  <svg class="sign" viewBox="0 0 12 12" role="img" aria-label={say("trouble", "问题")}><path d="M6 .8 11.6 11H.4z" /></svg>
+  <svg class="sign" viewBox="0 0 12 12" role="img" aria-label={say("problem", "问题")}><path d="M6 .8 11.6 11H.4z" /></svg>
 );
 
 /** Why there is nothing to see; nothing if there is no reason. */

@@ -40,7 +40,7 @@ function Shell(): JSX.Element {
         <a class="home" href="../">{titles[lang]}{about?.label && <small>{about.label}</small>}</a>
         <span class="rest" />
         <button class="plain" onClick={translate}>{lang === "en" ? "中文" : "English"}</button>
-        <button class="plain" aria-label={say("Light or dark", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
+        <button class="plain" aria-label={say("Switch between light and dark theme", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
       </header>
       <Trouble why={trouble} />
       <main ref={main} />

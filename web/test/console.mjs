@@ -25,6 +25,7 @@ async function run(url, browser) {
     await desk.waitForSelector(".fields");
     assert.match(await desk.textContent(".fields"), /<script>/, "text of players is text");
     assert.doesNotMatch(await desk.content(), /marked text/);
+    assert.match(await desk.textContent(".actor"), /Active on.*mailbox latency/);
     await shoot(desk, "console-actor");
   });
   await step("call a handler, with its mistakes", async () => {
@@ -44,17 +45,27 @@ async function run(url, browser) {
     await call("1000");
     await desk.waitForFunction((least) => Number(document.querySelector(".fields tr:nth-child(2) td").textContent) >= least, before + 1000);
   });
-  await step("the actor's messages, while somebody looks", async () => {
+  await step("the actor's messages while the page is open", async () => {
     await desk.waitForFunction(() => document.querySelector(".messages")?.textContent?.includes("Grant(1000)"));
     await shoot(desk, "console-messages");
   });
-  await step("an edit says what is wrong, and which command it is", async () => {
+  await step("an edit shows its error and the equivalent command", async () => {
     await desk.click(".fields tr:nth-child(3) button");
     await desk.fill("dialog input", "a lot");
     assert.match(await desk.textContent("dialog .term"), /troupe edit player\/42 'doc.XP=a lot'/);
     await desk.click("dialog .main");
     await desk.waitForFunction(() => document.querySelector("dialog .bad")?.textContent?.includes("want int64"));
     await desk.keyboard.press("Escape");
+  });
+  await step("a stuck actor shows its stack trace", async () => {
+    const stuck = await open(browser, url + "#/actor/zone%2F7", ".who .trouble", desktop);
+    await stuck.click(".buttons button:text-is('Stack trace')");
+    await stuck.waitForSelector("pre.stack");
+    assert.match(await stuck.textContent(".who"), /does not respond/);
+    await shoot(stuck, "console-stuck");
+    // Requests for the messages of a stuck actor time out.
+    assert.deepEqual(stuck.problems.filter((p) => !/status of 504/.test(p)), []);
+    await stuck.close();
   });
   await step("faults with their stacks", async () => {
     await desk.goto(url + "#/faults");
@@ -77,6 +88,15 @@ async function run(url, browser) {
     await phone.waitForSelector(".fields");
     assert.ok(await overflow(phone) <= 0);
     await shoot(phone, "console-phone-actor");
+  });
+  await step("the longer English labels fit a phone", async () => {
+    await phone.click("header button:text-is('English')");
+    for (const [screen, label] of [["", "uptime"], ["kinds", "time/msg"], ["calls", "last seen"], ["faults", "stack trace"], ["actor/player%2F42", "mailbox latency"]]) {
+      await phone.goto(url + "#/" + screen);
+      await phone.waitForFunction((text) => document.querySelector("main").textContent.includes(text), label);
+      assert.ok(await overflow(phone) <= 0, label);
+      await shoot(phone, "console-phone-en-" + (screen.split("/")[0] || "cluster"));
+    }
   });
   for (const page of [desk, phone]) {
     assert.notEqual(await page.title(), "harmed");
