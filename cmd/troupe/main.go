@@ -1,54 +1,73 @@
 // SPDX-License-Identifier: MIT
 
-// Command troupe is the tool of the actor library of the same name.
+// Troupe is the command-line tool of the troupe actor library. It generates code, administers a
+// running cluster, and builds and applies hot fixes. "troupe COMMAND -h" prints the flags of a
+// command. The exit code is 0 for success, 1 for a failure and 2 for incorrect usage.
+//
+// # Code generation
 //
 //	troupe gen [flags] [packages]
 //
-// writes typed references, dispatchers and codecs beside the actor types of
-// the packages. In a package:
+// writes typed references, dispatchers and serialization code for the actor types of the
+// packages. To run it with "go generate", add this line to a package:
 //
 //	//go:generate go tool troupe gen
 //
-// Run "troupe gen -h" for the flags. Directives in comments of the source:
+// Directives in doc comments control the generator. On a type:
 //
-//	//troupe:kind name [form]  on a type: its registered name, and virtual (default),
-//	                           stub, singleton, pool or local. Needed only if the
-//	                           type is not registered in its own package, with a
-//	                           constant name, or in several ways. Without both, the
-//	                           name is the type's in lower case
-//	//troupe:client            on a method: clients may call it through the gate
-//	//troupe:level 3           on such a method: only clients of this rank or above
-//	//troupe:system            on a method: gm and system nodes only
-//	//troupe:durable           on a method: it takes durable messages, too
-//	//troupe:max 4096          on a method: cap of the encoded arguments in bytes
-//	//troupe:message [client]  on a struct type: methods AppendWire and ParseWire, for
-//	                           pushes and topics; with client, clients know it too
-//	//troupe:live 1            on a struct type that gate/live shows: the number by which
-//	                           clients know it, unique in the game
-//	//troupe:secret token      on a method: parameters that no page, log or audit shows; for a
-//	                           field the tag is `troupe:",secret"`
-//	//troupe:ignore            on a method or type: not a handler, not a kind
+//	//troupe:kind name [form]  the registered name and the form: virtual (default), stub,
+//	                           singleton, pool or local. Required unless the type's own
+//	                           package registers it in one way, with a constant name. With
+//	                           neither, the name is the type's name in lower case
+//	//troupe:message [client]  generate AppendWire and ParseWire for a struct, for pushes
+//	                           and topics; with client, also generate it for clients
+//	//troupe:live 1 [space]    a struct that gate/live synchronizes to clients, with a number
+//	                           that is unique in the game; with space, for area of interest
+//	//troupe:event             a struct that is an event for behavior trees (package flow)
+//	//troupe:ignore            the type is not a kind
 //
-// Other commands ask a cluster that runs, through the desk of package admin, and need its
-// console:
+// On a method:
 //
-//	troupe top                                        what is wrong, the nodes, the busiest actors
-//	troupe actor player/42                            where it lives, and its state
-//	troupe call player/42 Grant 100 -why "ticket 5"   calls a handler; without one, lists them
-//	troupe edit player/42 Gold=500 -why "ticket 5"    changes a field of its document
-//	troupe tap player/42                              prints the messages that it handles
-//	troupe faults, troupe calls, troupe unsaved       the last errors, the messages that no handler
-//	                                                  took, and what the database does not take
-//	troupe profile n3 > n3.pb.gz                      for go tool pprof: cpu, heap or goroutine
-//	troupe restart player/42, troupe drain n3         saves and reloads an actor, stops a node
-//	troupe move player/42 n2, troupe block player/42  to another node; out of the game
+//	//troupe:client            clients may call it through the gateway
+//	//troupe:level 3           with client: only clients of this level or higher
+//	//troupe:system            only gm and system nodes may call it
+//	//troupe:durable           it also accepts durable messages
+//	//troupe:max 4096          the maximum size of the encoded arguments in bytes
+//	//troupe:secret token      parameters to omit from pages, logs and the audit log; for
+//	                           a struct field, use the tag `troupe:",secret"`
+//	//troupe:chart [title]     behavior trees may call it; docs/flow.md also describes
+//	                           //troupe:param, //troupe:was and //troupe:tidy
+//	//troupe:ignore            the method is not a handler
 //
-// with -to, the socket or the URL of the desk, or TROUPE_TO.
+// # Administering a cluster
+//
+// These commands connect to the admin server of a node (package admin), on which the console
+// must be mounted. Pass its socket path or URL with -to or in TROUPE_TO. For a URL, put the
+// token in TROUPE_TOKEN. Actions need a reason for the audit log, given with -why.
+//
+//	troupe top                       show problems, nodes and the busiest actors
+//	troupe actor player/42           show an actor's node and state
+//	troupe tap player/42             print the messages that an actor handles
+//	troupe faults                    show recent warnings and errors
+//	troupe calls                     show failed calls and dead letters
+//	troupe unsaved                   show documents that are not saved yet
+//	troupe call player/42            list an actor's handlers
+//	troupe call player/42 Grant 100  call a handler
+//	troupe edit player/42 Gold=500   change a field of a document
+//	troupe restart player/42         save and passivate an actor
+//	troupe move player/42 n2         move an actor to another node
+//	troupe block player/42           ban a player
+//	troupe drain n3                  shut a node down gracefully
+//	troupe profile n3 > n3.pb.gz     write a cpu, heap or goroutine profile for go tool pprof
+//
+// See docs/console.md.
+//
+// # Hot fixes
 //
 //	troupe fix build -for ./server
 //
-// and the other commands of troupe fix correct functions of a game that runs: "troupe fix -h"
-// lists them.
+// builds a hot fix, which replaces functions in a running program. "troupe fix -h" lists the
+// commands that sign, apply and roll back a fix. See docs/hotfix.md.
 package main
 
 import (
@@ -60,12 +79,20 @@ import (
 	"os"
 	"os/signal"
 	"slices"
-	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/fix"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 )
+
+const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
+       troupe fix COMMAND             build, sign, apply or roll back a hot fix
+       troupe COMMAND [arguments]     administer a running cluster
+
+Commands for a running cluster:
+%s
+Add -h to a command for its flags.
+`
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
@@ -83,7 +110,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return fix.Run(ctx, args[1:], stdout, stderr)
 	}
 	if len(args) == 0 || args[0] != "gen" {
-		fmt.Fprintln(stderr, "usage: troupe gen [flags] [packages], or troupe fix|"+strings.Join(remote.Names(), "|")+"; -h explains the flags")
+		fmt.Fprintf(stderr, usage, remote.Summaries())
 		return 2
 	}
 	options, err := gen.ParseFlags(args[1:], stderr)

@@ -11,10 +11,10 @@ export interface BeastState {
   readonly aim: number;
 }
 
-/** BeastField has the bits that Space.onChange gives. */
+/** BeastField has the field bits that Space.onChange reports. */
 export const BeastField = { pos: 1, hp: 2, name: 4, marks: 8, aim: 16 } as const;
 
-/** BeastSpace is what the server shows of many beasts; give it to Views. */
+/** BeastSpace holds the synchronized beast entities in the client's area of interest. Pass it to Views. */
 export class BeastSpace extends Space<BeastState> {
   constructor() {
     super(4, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "hp", "int"], [3, "name", "string"], [4, "marks", { list: "int", length: 0 }], [5, "aim", "int"]] });

@@ -40,7 +40,7 @@ export interface SampleState {
   readonly maybe: number | undefined;
 }
 
-/** SampleView is what the server shows of a sample; give it to Views. */
+/** SampleView holds the synchronized state of one sample. Pass it to Views. */
 export class SampleView extends View<SampleState> {
   constructor() {
     super(3, { struct: [[1, "flag", "bool"], [2, "u8", "uint"], [3, "i32", "int"], [4, "u64", "uint64"], [5, "i64", "int64"], [6, "f32", "float"], [7, "f64", "double"], [8, "turn", { steps: 4 }], [9, "text", "string"], [10, "raw", "bytes"], [11, "when", "time"], [12, "wait", "duration"], [13, "place", { struct: [[1, "x", "int"], [2, "y", "int"]] }], [14, "bag", { map: ["int", "int64"] }], [15, "parts", { map: ["string", { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] }] }], [40, "list", { list: { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] }, length: 0 }], [17, "grid", { list: "int", length: 2 }], [18, "best", { pointer: { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] } }], [19, "maybe", { pointer: "int" }]] });

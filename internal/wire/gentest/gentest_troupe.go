@@ -14,27 +14,27 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// GameRef calls and sends to one actor of kind "game".
+// GameRef is a typed reference to one actor of kind "game".
 type GameRef struct {
 	troupe.Handle
 }
 
-// GameAt returns the reference to the actor that ref names.
+// GameAt returns a typed reference to the actor that ref identifies.
 func GameAt(from troupe.Caller, ref troupe.Ref) GameRef {
 	return GameRef{troupe.HandleOf(from, ref)}
 }
 
-// GameOf returns the reference to the game with that key.
+// GameOf returns a reference to the game with the given id.
 func GameOf(from troupe.Caller, id int64) GameRef {
 	return GameRef{troupe.HandleOf(from, troupe.ID("game", id))}
 }
 
-// GameNamed returns the reference to the game with that string key.
+// GameNamed returns a reference to the game with the given name.
 func GameNamed(from troupe.Caller, name string) GameRef {
 	return GameRef{troupe.HandleOf(from, troupe.Name("game", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r GameRef) With(ctx context.Context) GameRef {
 	return GameRef{r.Handle.With(ctx)}
 }
@@ -47,7 +47,7 @@ func (r GameRef) Travel(ctx context.Context, route []int32, caller int64) error 
 	return err
 }
 
-// SendTravel sends to Game.Travel without waiting.
+// SendTravel sends a one-way message to Game.Travel without waiting.
 func (r GameRef) SendTravel(route []int32, caller int64) error {
 	return troupe.Post(r.Handle, &gameTravel, gameTravelArgs{Route: route, Caller: caller})
 }
@@ -60,7 +60,7 @@ func (r GameRef) Route(ctx context.Context, task Task, all Array) (Map, error) {
 	return reply.R0, err
 }
 
-// SendRoute sends to Game.Route without waiting.
+// SendRoute sends a one-way message to Game.Route without waiting.
 func (r GameRef) SendRoute(task Task, all Array) error {
 	return troupe.Post(r.Handle, &gameRoute, gameRouteArgs{Task: task, All: all})
 }
@@ -73,7 +73,7 @@ func (r GameRef) Echo(ctx context.Context, all Everything) (Everything, error) {
 	return reply.R0, err
 }
 
-// SendEcho sends to Game.Echo without waiting.
+// SendEcho sends a one-way message to Game.Echo without waiting.
 func (r GameRef) SendEcho(all Everything) error {
 	return troupe.Post(r.Handle, &gameEcho, gameEchoArgs{All: all})
 }
@@ -86,7 +86,7 @@ func (r GameRef) EchoPtr(ctx context.Context, all *Everything, ok bool) (*Everyt
 	return reply.Out, reply.Count, err
 }
 
-// SendEchoPtr sends to Game.EchoPtr without waiting.
+// SendEchoPtr sends a one-way message to Game.EchoPtr without waiting.
 func (r GameRef) SendEchoPtr(all *Everything, ok bool) error {
 	return troupe.Post(r.Handle, &gameEchoPtr, gameEchoPtrArgs{All: all, Ok: ok})
 }
@@ -99,7 +99,7 @@ func (r GameRef) Cast(ctx context.Context, target int64, spell string, at Positi
 	return reply.Damage, err
 }
 
-// SendCast sends to Game.Cast without waiting.
+// SendCast sends a one-way message to Game.Cast without waiting.
 func (r GameRef) SendCast(target int64, spell string, at Position, hits []Stats) error {
 	return troupe.Post(r.Handle, &gameCast, gameCastArgs{Target: target, Spell: spell, At: at, Hits: hits})
 }
@@ -112,7 +112,7 @@ func (r GameRef) Say(ctx context.Context, words ...string) error {
 	return err
 }
 
-// SendSay sends to Game.Say without waiting.
+// SendSay sends a one-way message to Game.Say without waiting.
 func (r GameRef) SendSay(words ...string) error {
 	return troupe.Post(r.Handle, &gameSay, gameSayArgs{Words: words})
 }
@@ -126,7 +126,7 @@ func (r GameRef) Ping(ctx context.Context) error {
 	return err
 }
 
-// SendPing sends to Game.Ping without waiting.
+// SendPing sends a one-way message to Game.Ping without waiting.
 func (r GameRef) SendPing() error {
 	return troupe.Post(r.Handle, &gamePing, gamePingArgs{})
 }
@@ -139,7 +139,7 @@ func (r GameRef) Odd(ctx context.Context, r_ int, troupe_ string, a2 int64, err_
 	return reply.Reply, err
 }
 
-// SendOdd sends to Game.Odd without waiting.
+// SendOdd sends a one-way message to Game.Odd without waiting.
 func (r GameRef) SendOdd(r_ int, troupe_ string, a2 int64, err_ Title, args []Title, string_ []byte) error {
 	return troupe.Post(r.Handle, &gameOdd, gameOddArgs{R: r_, Troupe: troupe_, A2: a2, Err: err_, Args: args, String: string_})
 }
@@ -152,13 +152,13 @@ func (r GameRef) Trees(ctx context.Context, tree Tree, byName map[string]Tree, l
 	return err
 }
 
-// SendTrees sends to Game.Trees without waiting.
+// SendTrees sends a one-way message to Game.Trees without waiting.
 func (r GameRef) SendTrees(tree Tree, byName map[string]Tree, list []*Tree) error {
 	return troupe.Post(r.Handle, &gameTrees, gameTreesArgs{Tree: tree, ByName: byName, List: list})
 }
 
-// gameHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// gameHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type gameHandlers interface {
 	Travel(ctx context.Context, route []int32, caller int64) error
 	Route(ctx context.Context, task Task, all Array) (Map, error)
@@ -432,29 +432,29 @@ func gameInvokeTrees(ctx context.Context, self any, args *gameTreesArgs, _ *game
 	return err
 }
 
-// HasherRef calls and sends to one actor of kind "hasher".
+// HasherRef is a typed reference to one actor of kind "hasher".
 type HasherRef struct {
 	troupe.Handle
 }
 
-// HasherAt returns the reference to the actor that ref names.
+// HasherAt returns a typed reference to the actor that ref identifies.
 func HasherAt(from troupe.Caller, ref troupe.Ref) HasherRef {
 	return HasherRef{troupe.HandleOf(from, ref)}
 }
 
-// HasherAny returns the reference to a member of this node's pool, each in
-// turn.
+// HasherAny returns a reference to a member of this node's pool, chosen
+// round-robin.
 func HasherAny(from troupe.Caller) HasherRef {
 	return HasherRef{troupe.Pick(from, "hasher")}
 }
 
-// HasherFor returns the reference to the member to which all messages with
-// this key go.
+// HasherFor returns a reference to the pool member that handles all
+// messages with this key.
 func HasherFor(from troupe.Caller, key int64) HasherRef {
 	return HasherRef{troupe.PickFor(from, "hasher", key)}
 }
 
-// HasherForName is HasherFor with a string key.
+// HasherForName is like HasherFor, with a string key.
 func HasherForName(from troupe.Caller, key string) HasherRef {
 	return HasherRef{troupe.PickForName(from, "hasher", key)}
 }
@@ -465,12 +465,12 @@ type HasherBroadcast struct {
 	from troupe.Caller
 }
 
-// HasherAll returns the reference to all actors of the kind.
+// HasherAll returns a reference to all actors of the kind.
 func HasherAll(from troupe.Caller) HasherBroadcast {
 	return HasherBroadcast{from}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r HasherRef) With(ctx context.Context) HasherRef {
 	return HasherRef{r.Handle.With(ctx)}
 }
@@ -483,19 +483,19 @@ func (r HasherRef) Hash(ctx context.Context, data []byte) (Digest, error) {
 	return reply.R0, err
 }
 
-// SendHash sends to Hasher.Hash without waiting.
+// SendHash sends a one-way message to Hasher.Hash without waiting.
 func (r HasherRef) SendHash(data []byte) error {
 	return troupe.Post(r.Handle, &hasherHash, hasherHashArgs{Data: data})
 }
 
-// SendHash sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendHash sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r HasherBroadcast) SendHash(data []byte) error {
 	return troupe.Broadcast(r.from, "hasher", &hasherHash, hasherHashArgs{Data: data})
 }
 
-// hasherHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// hasherHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type hasherHandlers interface {
 	Hash(ctx context.Context, data []byte) (Digest, error)
 }
@@ -536,27 +536,27 @@ func hasherInvokeHash(ctx context.Context, self any, args *hasherHashArgs, reply
 	return err
 }
 
-// ChatRef calls and sends to one actor of kind "talk".
+// ChatRef is a typed reference to one actor of kind "talk".
 type ChatRef struct {
 	troupe.Handle
 }
 
-// ChatAt returns the reference to the actor that ref names.
+// ChatAt returns a typed reference to the actor that ref identifies.
 func ChatAt(from troupe.Caller, ref troupe.Ref) ChatRef {
 	return ChatRef{troupe.HandleOf(from, ref)}
 }
 
-// ChatFor returns the reference to the shard that is responsible for key.
+// ChatFor returns a reference to the shard that is responsible for key.
 func ChatFor(from troupe.Caller, key int64) ChatRef {
 	return ChatRef{troupe.StubFor(from, "talk", key)}
 }
 
-// ChatForName is ChatFor with a string key.
+// ChatForName is like ChatFor, with a string key.
 func ChatForName(from troupe.Caller, key string) ChatRef {
 	return ChatRef{troupe.StubForName(from, "talk", key)}
 }
 
-// ChatShard returns the reference to one shard, counted from 0.
+// ChatShard returns a reference to one shard, counted from 0.
 func ChatShard(from troupe.Caller, shard int) ChatRef {
 	return ChatRef{troupe.HandleOf(from, troupe.ID("talk", int64(shard)))}
 }
@@ -567,12 +567,12 @@ type ChatBroadcast struct {
 	from troupe.Caller
 }
 
-// ChatAll returns the reference to all actors of the kind.
+// ChatAll returns a reference to all actors of the kind.
 func ChatAll(from troupe.Caller) ChatBroadcast {
 	return ChatBroadcast{from}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r ChatRef) With(ctx context.Context) ChatRef {
 	return ChatRef{r.Handle.With(ctx)}
 }
@@ -585,19 +585,19 @@ func (r ChatRef) Join(ctx context.Context, room Title, ids []int64, set map[int6
 	return reply.R0, err
 }
 
-// SendJoin sends to Chat.Join without waiting.
+// SendJoin sends a one-way message to Chat.Join without waiting.
 func (r ChatRef) SendJoin(room Title, ids []int64, set map[int64]bool) error {
 	return troupe.Post(r.Handle, &chatJoin, chatJoinArgs{Room: room, Ids: ids, Set: set})
 }
 
-// SendJoin sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendJoin sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r ChatBroadcast) SendJoin(room Title, ids []int64, set map[int64]bool) error {
 	return troupe.Broadcast(r.from, "talk", &chatJoin, chatJoinArgs{Room: room, Ids: ids, Set: set})
 }
 
-// chatHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// chatHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type chatHandlers interface {
 	Join(ctx context.Context, room Title, ids []int64, set map[int64]bool) (int, error)
 }
@@ -640,17 +640,17 @@ func chatInvokeJoin(ctx context.Context, self any, args *chatJoinArgs, reply *ch
 	return err
 }
 
-// WorkerRef calls and sends to one actor of kind "worker".
+// WorkerRef is a typed reference to one actor of kind "worker".
 type WorkerRef struct {
 	troupe.Handle
 }
 
-// WorkerAt returns the reference to the actor that ref names.
+// WorkerAt returns a typed reference to the actor that ref identifies.
 func WorkerAt(from troupe.Caller, ref troupe.Ref) WorkerRef {
 	return WorkerRef{troupe.HandleOf(from, ref)}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r WorkerRef) With(ctx context.Context) WorkerRef {
 	return WorkerRef{r.Handle.With(ctx)}
 }
@@ -663,13 +663,13 @@ func (r WorkerRef) Work(ctx context.Context, d *durationpb.Duration) error {
 	return err
 }
 
-// SendWork sends to Worker.Work without waiting.
+// SendWork sends a one-way message to Worker.Work without waiting.
 func (r WorkerRef) SendWork(d *durationpb.Duration) error {
 	return troupe.Post(r.Handle, &workerWork, workerWorkArgs{D: d})
 }
 
-// workerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// workerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type workerHandlers interface {
 	Work(ctx context.Context, d *durationpb.Duration) error
 }
@@ -709,22 +709,22 @@ func workerInvokeWork(ctx context.Context, self any, args *workerWorkArgs, _ *wo
 	return err
 }
 
-// WorldRef calls and sends to one actor of kind "world".
+// WorldRef is a typed reference to one actor of kind "world".
 type WorldRef struct {
 	troupe.Handle
 }
 
-// WorldAt returns the reference to the actor that ref names.
+// WorldAt returns a typed reference to the actor that ref identifies.
 func WorldAt(from troupe.Caller, ref troupe.Ref) WorldRef {
 	return WorldRef{troupe.HandleOf(from, ref)}
 }
 
-// WorldOf returns the reference to the only actor of the kind.
+// WorldOf returns a reference to the only actor of the kind.
 func WorldOf(from troupe.Caller) WorldRef {
 	return WorldRef{troupe.HandleOf(from, troupe.ID("world", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r WorldRef) With(ctx context.Context) WorldRef {
 	return WorldRef{r.Handle.With(ctx)}
 }
@@ -737,13 +737,13 @@ func (r WorldRef) Time(ctx context.Context) (time.Time, time.Duration, error) {
 	return reply.Now, reply.Since, err
 }
 
-// SendTime sends to World.Time without waiting.
+// SendTime sends a one-way message to World.Time without waiting.
 func (r WorldRef) SendTime() error {
 	return troupe.Post(r.Handle, &worldTime, worldTimeArgs{})
 }
 
-// worldHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// worldHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type worldHandlers interface {
 	Time(ctx context.Context) (time.Time, time.Duration, error)
 }
@@ -3637,7 +3637,7 @@ func (m *Position) AppendWire(b []byte) []byte {
 	return troupeAppendPosition(b, m, 1)
 }
 
-// ParseWire decodes b into m, whose old value is lost. Nothing in m refers to b.
+// ParseWire decodes b into m, replacing its contents. m keeps no reference to b.
 func (m *Position) ParseWire(b []byte) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge

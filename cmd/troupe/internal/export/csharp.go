@@ -94,10 +94,10 @@ func csMethod(kind, name string) string {
 
 func (p *csPrinter) client(k Kind) {
 	p.printf("\n")
-	p.doc("    ", fmt.Sprintf("Calls actors of kind %q. Without a route it is the player's own actor.", k.Name))
+	p.doc("    ", fmt.Sprintf("Calls actors of kind %q. Without a route, it calls the player's own actor.", k.Name))
 	p.printf("    public sealed class %sClient\n    {\n        private readonly ICaller caller;\n        private readonly Route route;\n\n", k.Type)
 	p.printf("        public %sClient(ICaller caller, Route route = null)\n        {\n            this.caller = caller;\n            this.route = route;\n        }\n", k.Type)
-	p.printf("\n        /// <summary>Calls by the methods of a session, as in new %sClient(session.Call, session.Send).</summary>\n", k.Type)
+	p.printf("\n        /// <summary>Uses the methods of a session, as in new %sClient(session.Call, session.Send).</summary>\n", k.Type)
 	p.printf("        public %sClient(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send, Route route = null)\n"+
 		"            : this(new SessionCaller(call, send), route) { }\n", k.Type)
 	for _, m := range k.Methods {
@@ -132,7 +132,7 @@ func (p *csPrinter) client(k Kind) {
 		case len(replies) > 1:
 			p.printf("            return reply;\n")
 		}
-		p.printf("        }\n\n        /// <summary>The one-way form of %s: no reply, no error.</summary>\n", name)
+		p.printf("        }\n\n        /// <summary>The one-way form of %s. The server sends no reply and no error.</summary>\n", name)
 		p.printf("        public void Send%s(%s)\n        {\n            this.caller.Send(%d, %s.Encode(), this.route);\n        }\n", m.Name, strings.Join(list, ", "), m.Number, object)
 	}
 	p.printf("    }\n")

@@ -41,10 +41,10 @@ func (p *csPrinter) view(v *model.View) {
 		p.printf("\n%s", class)
 	}
 	p.printf("    }\n")
-	base, what := "View", fmt.Sprintf("What the server shows of a %s; give it to Views.", v.Type)
+	base, what := "View", fmt.Sprintf("The synchronized state of one %s. Pass it to Views.", v.Type)
 	if v.Space {
-		base, what = "SpaceView", fmt.Sprintf("What the server shows of many %ss; give it to Views.", v.Type)
-		p.printf("\n    /// <summary>The bits that OnChange of %sSpace gives.</summary>\n    public static class %sField\n    {\n", name, name)
+		base, what = "SpaceView", fmt.Sprintf("The synchronized %s entities in the client's area of interest. Pass it to Views.", v.Type)
+		p.printf("\n    /// <summary>The field bits that %sSpace.OnChange reports.</summary>\n    public static class %sField\n    {\n", name, name)
 		for i, member := range c.members(name+"Field", v.Members) {
 			p.printf("        public const int %s = %d;\n", member, 1<<min(i, 30))
 		}

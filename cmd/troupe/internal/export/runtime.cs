@@ -16,14 +16,14 @@ namespace Troupe
         public string Key;
     }
 
-    /// <summary>A connection to the gate, by which calls go out.</summary>
+    /// <summary>A connection to the gateway that sends calls.</summary>
     public interface ICaller
     {
         Task<byte[]> Call(int method, byte[] args, Route route);
         void Send(int method, byte[] args, Route route);
     }
 
-    /// <summary>Calls by the methods of a session.</summary>
+    /// <summary>An ICaller that uses the methods of a session.</summary>
     internal sealed class SessionCaller : ICaller
     {
         private static readonly Route Own = new Route();
@@ -49,14 +49,14 @@ namespace Troupe
         }
     }
 
-    /// <summary>What has an encoding.</summary>
+    /// <summary>A message that can be serialized.</summary>
     public interface IMessage
     {
         void Write(Writer w);
         void Merge(Reader r);
     }
 
-    /// <summary>The bytes do not decode.</summary>
+    /// <summary>Thrown when received bytes cannot be decoded.</summary>
     public sealed class MalformedException : Exception
     {
         public MalformedException(string text) : base(text) { }
@@ -203,7 +203,7 @@ namespace Troupe
             Close(start);
         }
 
-        /// <summary>Writes nothing if nothing in m is present.</summary>
+        /// <summary>Writes m, or nothing if its encoding is empty.</summary>
         public void MessageOrNothing(ulong tag, IMessage m)
         {
             var before = size;
@@ -296,7 +296,7 @@ namespace Troupe
 
         public string String() { return Wire.Utf8.GetString(Bytes()); }
 
-        /// <summary>Returns a reader of the length-delimited value here.</summary>
+        /// <summary>Returns a reader for the length-delimited value at the current position.</summary>
         public Reader Sub()
         {
             var size = Varint();
@@ -327,7 +327,7 @@ namespace Troupe
             return ticks;
         }
 
-        /// <summary>Passes over an unknown field. A known one of another type is an error.</summary>
+        /// <summary>Skips an unknown field. Throws if a known field has the wrong wire type.</summary>
         public void Skip(ulong tag, params int[] known)
         {
             if (System.Array.IndexOf(known, (int)(tag >> 3)) >= 0) throw new MalformedException("field " + (tag >> 3) + " has wire type " + (tag & 7));

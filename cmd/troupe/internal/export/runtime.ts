@@ -1,5 +1,5 @@
 // 64-bit integers are bigint, durations are milliseconds, times are Date
-// (undefined is Go's zero time); both lose what is below a millisecond.
+// (undefined is Go's zero time); both lose precision below a millisecond.
 // proto.Message values are their encoded bytes.
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -11,13 +11,13 @@ export interface Route {
   key?: string;
 }
 
-/** Caller is a connection to the gate, by which calls go out. */
+/** Caller is a connection to the gateway that sends calls. */
 export interface Caller {
   call(method: number, args: Uint8Array, route?: Route): Promise<Uint8Array>;
   send(method: number, args: Uint8Array, route?: Route): void;
 }
 
-/** skip passes over an unknown field. A known one of another type is an error. */
+/** skip skips an unknown field. It throws if a known field has the wrong wire type. */
 function skip(r: BinaryReader, no: number, type: number, known: number[]): void {
   if (known.includes(no)) throw new Error(`field ${no} has wire type ${type}`);
   r.skip(type, no);

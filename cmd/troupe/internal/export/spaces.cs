@@ -1,15 +1,15 @@
 namespace Troupe
 {
-    /// <summary>One value of a space, the same object for as long as this client sees it.</summary>
+    /// <summary>One entity of a space. The object stays the same while the entity is visible to this client.</summary>
     public sealed class Seen<T>
     {
-        /// <summary>The value's number on the server.</summary>
+        /// <summary>The number that identifies the entity on the server.</summary>
         public int Handle { get; private set; }
 
-        /// <summary>Changed in place.</summary>
+        /// <summary>The entity's state, updated in place.</summary>
         public T State { get; private set; }
 
-        /// <summary>The game's own, such as the object on the screen.</summary>
+        /// <summary>For use by the game, for example to hold the object on the screen.</summary>
         public object Tag;
 
         internal T Next; // when it is shown in full again, until the push was read
@@ -26,8 +26,8 @@ namespace Troupe
     }
 
     /// <summary>
-    /// What this client sees of many values of one type, such as the creatures that are near. Listeners are called when a
-    /// push was applied as a whole: for what came into sight, for what changed, for events, and for what is out of sight.
+    /// The entities of one type in this client's area of interest, such as nearby creatures. Listeners are called after a
+    /// whole push is applied: for entities that entered, for changes, for events, and for entities that left.
     /// </summary>
     public abstract class SpaceView<T> : View where T : ShownStruct, new()
     {
@@ -53,32 +53,33 @@ namespace Troupe
 
         internal SpaceView(int number) : base(number) { }
 
-        /// <summary>What this client sees, by handle.</summary>
+        /// <summary>The visible entities, by handle.</summary>
         public IReadOnlyDictionary<int, Seen<T>> All { get { return seen; } }
 
-        /// <summary>The value with a handle, or null if it is out of sight.</summary>
+        /// <summary>Returns the entity with the given handle, or null if it is not visible.</summary>
         public Seen<T> Get(int handle)
         {
             Seen<T> e;
             return seen.TryGetValue(handle, out e) ? e : null;
         }
 
-        /// <summary>The value from which this client watches, or null.</summary>
+        /// <summary>The entity at the center of this client's area of interest, or null.</summary>
         public Seen<T> Own { get { return Get(own); } }
 
-        /// <summary>Calls listener for all that is in sight, and for what comes. All four end when the result is disposed of.</summary>
+        /// <summary>Calls listener for each visible entity, and later for each entity that becomes visible. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnEnter(Action<Seen<T>> listener)
         {
             foreach (var e in new List<Seen<T>>(seen.Values)) listener(e);
             return entering.Add(listener);
         }
 
-        /// <summary>Calls listener with the bits of the fields that differ; the generated constants name them.</summary>
+        /// <summary>Calls listener with the bits of the changed fields. The generated constants name the bits. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnChange(Action<Seen<T>, int> listener) { return changing.Add(listener); }
 
+        /// <summary>Calls listener for each entity that is no longer visible. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnLeave(Action<Seen<T>> listener) { return leaving.Add(listener); }
 
-        /// <summary>Calls listener with what the server emits: the game's own number, and data.</summary>
+        /// <summary>Calls listener for each event that the server emits, with the game's event number and data. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnEvent(Action<Seen<T>, int, byte[]> listener) { return happening.Add(listener); }
 
         internal override void Take(int what, Changes changes)

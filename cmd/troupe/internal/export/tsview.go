@@ -29,7 +29,7 @@ func (p *tsPrinter) view(v *model.View) {
 		return
 	}
 	p.printf("\n%sexport interface %sState %s\n", jsdoc("", v.Doc), name, viewState(v.Members, ""))
-	p.printf("\n/** %sView is what the server shows of a %s; give it to Views. */\n", name, v.Type)
+	p.printf("\n/** %sView holds the synchronized state of one %s. Pass it to Views. */\n", name, v.Type)
 	p.printf("export class %sView extends View<%sState> {\n  constructor() {\n    super(%d, %s);\n  }\n}\n",
 		name, name, v.Number, viewShape(&model.Shown{Kind: model.ShownStruct, Members: v.Members}))
 }
@@ -41,8 +41,8 @@ func (p *tsPrinter) space(v *model.View, name string) {
 	for i, member := range memberNames(v.Members) {
 		bits = append(bits, fmt.Sprintf("%s: %d", member, 1<<min(i, 30)))
 	}
-	p.printf("\n/** %sField has the bits that Space.onChange gives. */\nexport const %sField = { %s } as const;\n", name, name, strings.Join(bits, ", "))
-	p.printf("\n/** %sSpace is what the server shows of many %ss; give it to Views. */\n", name, v.Type)
+	p.printf("\n/** %sField has the field bits that Space.onChange reports. */\nexport const %sField = { %s } as const;\n", name, name, strings.Join(bits, ", "))
+	p.printf("\n/** %sSpace holds the synchronized %s entities in the client's area of interest. Pass it to Views. */\n", name, v.Type)
 	p.printf("export class %sSpace extends Space<%sState> {\n  constructor() {\n    super(%d, %s);\n  }\n}\n",
 		name, name, v.Number, viewShape(&model.Shown{Kind: model.ShownStruct, Members: v.Members}))
 }

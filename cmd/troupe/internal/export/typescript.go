@@ -136,7 +136,7 @@ func jsdoc(indent, text string) string {
 
 func (p *tsPrinter) client(k Kind) {
 	p.printf("\n%sexport class %sClient {\n", jsdoc("", fmt.Sprintf(
-		"%sClient calls actors of kind %q. Without a route it is the player's own actor.", k.Type, k.Name)), k.Type)
+		"%sClient calls actors of kind %q. Without a route, it calls the player's own actor.", k.Type, k.Name)), k.Type)
 	p.printf("  private readonly caller: Caller;\n  private readonly route: Route | undefined;\n\n")
 	p.printf("  constructor(caller: Caller, route?: Route) {\n    this.caller = caller;\n    this.route = route;\n  }\n")
 	methods := tsMethods(k)
@@ -168,7 +168,7 @@ func (p *tsPrinter) client(k Kind) {
 		} else {
 			p.printf("    return decode%s(reply)%s;\n", m.Reply.Name, unpack)
 		}
-		p.printf("  }\n\n  /** send%s is the one-way form: no reply, no error. */\n", m.Name)
+		p.printf("  }\n\n  /** send%s sends a one-way message. The server sends no reply and no error. */\n", m.Name)
 		p.printf("  send%s(%s): void {\n    this.caller.send(%d, encode%s(%s), this.route);\n  }\n", m.Name, list, m.Number, m.Args.Name, object)
 	}
 	p.printf("}\n")

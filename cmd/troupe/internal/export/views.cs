@@ -1,6 +1,6 @@
 namespace Troupe
 {
-    /// <summary>A struct, list or map that the server shows. It is changed in place.</summary>
+    /// <summary>A synchronized struct, list or map. It is updated in place.</summary>
     public abstract class ShownPart
     {
         internal int Version; // grows when something in it changes
@@ -8,20 +8,20 @@ namespace Troupe
         /// <summary>Applies the changes up to the end of their group, 0: of the push, and reports whether something differs now.</summary>
         internal abstract bool Read(Changes from, ulong end);
 
-        /// <summary>Takes over what other, of the same type, has. Nobody may use that afterwards.</summary>
+        /// <summary>Takes the contents of other, which has the same type and must not be used afterward.</summary>
         internal abstract bool Become(ShownPart other);
     }
 
-    /// <summary>A struct that the server shows.</summary>
+    /// <summary>A synchronized struct.</summary>
     public abstract class ShownStruct : ShownPart
     {
-        /// <summary>Reads one field and returns its bit if it differs now, else 0.</summary>
+        /// <summary>Reads one field and returns its bit if it changed, otherwise 0.</summary>
         internal abstract int Field(Changes from, ulong tag);
 
         /// <summary>Returns the bits of the fields that differ.</summary>
         internal abstract int Copy(ShownStruct other);
 
-        /// <summary>The bit of the field at a place: those from the 31st on share one.</summary>
+        /// <summary>Returns the bit of the field at the given position. The 31st and later fields share one bit.</summary>
         internal static int Bit(bool differs, int place) { return differs ? 1 << Math.Min(place, 30) : 0; }
 
         internal override bool Read(Changes from, ulong end)
@@ -40,14 +40,14 @@ namespace Troupe
         }
     }
 
-    /// <summary>A list that the server shows.</summary>
+    /// <summary>A synchronized list.</summary>
     public sealed class ShownList<T> : ShownPart, IReadOnlyList<T>
     {
         private readonly Form<T> form;
         private readonly List<T> items = new List<T>();
         private readonly bool isSlice;
 
-        /// <summary>length: that of an array; a slice begins with 0.</summary>
+        /// <summary>length is the length of a Go array, or 0 for a slice.</summary>
         internal ShownList(Form<T> form, int length)
         {
             this.form = form;
@@ -133,7 +133,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>A map that the server shows.</summary>
+    /// <summary>A synchronized map.</summary>
     public sealed class ShownMap<K, V> : ShownPart, IReadOnlyDictionary<K, V>
     {
         private readonly Form<K> keys;
@@ -151,7 +151,7 @@ namespace Troupe
         public bool ContainsKey(K key) { return items.ContainsKey(key); }
         public bool TryGetValue(K key, out V value) { return items.TryGetValue(key, out value); }
 
-        /// <summary>The value of a key, or, if there is none, otherwise.</summary>
+        /// <summary>Returns the value for key, or otherwise if the key is missing.</summary>
         public V Get(K key, V otherwise = default(V))
         {
             V value;
@@ -219,7 +219,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>Two to four floats that the server sends in steps.</summary>
+    /// <summary>Two to four floats that the server sends quantized.</summary>
     public struct Packed : IEquatable<Packed>
     {
         public float X, Y, Z, W;
@@ -230,22 +230,22 @@ namespace Troupe
         public override string ToString() { return "(" + X + ", " + Y + ", " + Z + ", " + W + ")"; }
     }
 
-    /// <summary>How values of one type travel in changes.</summary>
+    /// <summary>Decodes the changes to values of one type.</summary>
     internal abstract class Form<T>
     {
         private readonly ulong wire;
 
         protected Form(int wire) { this.wire = (ulong)wire; }
 
-        /// <summary>Reports whether a value may come behind that tag.</summary>
+        /// <summary>Reports whether the tag has the wire type of this value.</summary>
         internal virtual bool Takes(ulong tag) { return (tag & 7) == wire; }
 
         internal abstract T Zero();
 
-        /// <summary>Applies what is behind the tag, and reports whether value differs now.</summary>
+        /// <summary>Applies the data after the tag, and reports whether value changed.</summary>
         internal abstract bool Read(Changes from, ulong tag, ref T value);
 
-        /// <summary>Makes value the same as fresh, and reports whether it was another.</summary>
+        /// <summary>Makes value equal to fresh, and reports whether value changed.</summary>
         internal abstract bool Become(ref T value, T fresh);
     }
 
@@ -335,7 +335,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>Numbers and the like that may be null.</summary>
+    /// <summary>Numbers and other value types that may be null.</summary>
     internal sealed class Maybe<T> : Form<T?> where T : struct
     {
         private readonly Form<T> form;
@@ -445,7 +445,7 @@ namespace Troupe
             return (int)count;
         }
 
-        /// <summary>Passes bytes and returns where they begin.</summary>
+        /// <summary>Skips bytes and returns their offset.</summary>
         private int Pass(ulong size)
         {
             if (size > (ulong)(end - At)) throw new MalformedException("changes are cut off");
@@ -476,7 +476,7 @@ namespace Troupe
             return bytes;
         }
 
-        /// <summary>Reads UTF-8. Each byte that is none becomes U+FFFD, as for the other clients.</summary>
+        /// <summary>Reads UTF-8. Each invalid byte becomes U+FFFD, as in the other clients.</summary>
         internal string Text()
         {
             var size = Number();
@@ -518,7 +518,7 @@ namespace Troupe
             }
         }
 
-        /// <summary>Reads a time, null: Go's zero time. What DateTime cannot hold becomes its first or last moment.</summary>
+        /// <summary>Reads a time. Go's zero time is null. Times outside the range of DateTime are clamped.</summary>
         internal DateTime? Time()
         {
             var v = Number();
@@ -530,7 +530,7 @@ namespace Troupe
             return Wire.UnixEpoch.AddTicks(Math.Min(Math.Max(ms, least), most) * TimeSpan.TicksPerMillisecond);
         }
 
-        /// <summary>Returns the tag of the next field, 0 behind the last one of a group that end closes; end 0: of the push.</summary>
+        /// <summary>Returns the tag of the next field, or 0 at the end of the group. An end of 0 means the end of the push.</summary>
         internal ulong Next(ulong end)
         {
             if (end == 0 && !More) return 0;
@@ -557,7 +557,7 @@ namespace Troupe
             throw new MalformedException("changes have tag " + tag);
         }
 
-        /// <summary>Throws unless fields go on to the end, so that no state is changed by half.</summary>
+        /// <summary>Throws unless all remaining fields are well-formed, so that a push is never applied partially.</summary>
         internal void Check()
         {
             var from = At;
@@ -565,7 +565,7 @@ namespace Troupe
             At = from;
         }
 
-        /// <summary>Reads a field into value, or skips it if it is of another type, and reports whether value differs now.</summary>
+        /// <summary>Reads a field into value, or skips it if it has another type. Reports whether value changed.</summary>
         internal bool Read<T>(Form<T> form, ulong tag, ref T value)
         {
             if (form.Takes(tag)) return form.Read(this, tag, ref value);
@@ -580,7 +580,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>Functions of the game that are called until they are disposed of. Their errors come together in Complain.</summary>
+    /// <summary>Callbacks of the game, called until they are disposed of. Complain rethrows their exceptions.</summary>
     internal sealed class Listeners<F> where F : class
     {
         internal sealed class One : IDisposable
@@ -616,18 +616,18 @@ namespace Troupe
         }
     }
 
-    /// <summary>What the server shows of something; `troupe gen -cs` writes a class for each type. Give it to Views.</summary>
+    /// <summary>State that the server synchronizes to this client. `troupe gen -cs` writes a subclass for each type. Pass it to Views.</summary>
     public abstract class View
     {
         internal const int Changed = 0, Everything = 1, Gone = 2, Part = 3;
 
-        /// <summary>By which the server knows it.</summary>
+        /// <summary>The number that identifies the view on the server.</summary>
         public int Number { get; private set; }
 
-        /// <summary>The slot of the server's Viewer.InSlot, for several mirrors of one type. Set it before Views gets the mirror.</summary>
+        /// <summary>The slot of the server's Viewer.InSlot, for several views of one type. Set it before you pass the view to Views.</summary>
         public byte Slot { get; set; }
 
-        /// <summary>Whether the server shows something.</summary>
+        /// <summary>Whether the server is currently synchronizing this view.</summary>
         public bool IsShown { get; internal set; }
 
         private ulong source, seq, generation, epoch, viewer;
@@ -676,8 +676,8 @@ namespace Troupe
     }
 
     /// <summary>
-    /// The state of one actor as the server shows it. It lives as long as the game: lost connections and new sessions
-    /// change only what differs.
+    /// The synchronized state of one actor. Keep the object for the lifetime of the game: after a reconnect or a new
+    /// session, only the differences are applied.
     /// </summary>
     public abstract class View<T> : View where T : ShownStruct, new()
     {
@@ -685,15 +685,15 @@ namespace Troupe
 
         internal View(int number) : base(number) { State = new T(); }
 
-        /// <summary>Changed in place, and the same object for ever. Its fields are zero while nothing is shown.</summary>
+        /// <summary>The state. It is always the same object, updated in place. Its fields are zero while the server sends no state.</summary>
         public T State { get; private set; }
 
         /// <summary>Calls listener after each change, until the result is disposed of.</summary>
         public IDisposable Subscribe(Action listener) { return listeners.Add(listener); }
 
         /// <summary>
-        /// Calls listener with what select returns: now, and whenever that is another value, or a struct, list or map in
-        /// which something changed. The second argument is the value before; of what changes in place it is the same object.
+        /// Calls listener with the result of select: immediately, and whenever the result changes, including changes inside a
+        /// struct, list or map. The second argument is the previous value, which is the same object if it was updated in place.
         /// </summary>
         public IDisposable On<V>(Func<T, V> select, Action<V, V> listener)
         {
@@ -758,10 +758,10 @@ namespace Troupe
         }
     }
 
-    /// <summary>Gives the pushes of a session to the views they are for. Use it on one thread, that of the callbacks.</summary>
+    /// <summary>Applies the pushes of a session to their views. Use it only on the thread that runs the session's callbacks.</summary>
     public sealed class Views
     {
-        /// <summary>For ClientOptions.ListEdits: this code applies removals from lists and insertions into them.</summary>
+        /// <summary>The value for ClientOptions.ListEdits: this code supports insertions into lists and removals from them.</summary>
         public const bool ListEdits = true;
 
         private const int Event = 127;
@@ -773,7 +773,7 @@ namespace Troupe
 
         public Views(params View[] views) : this(null, views) { }
 
-        /// <summary>reload, a session's method, is called with the reason when a push does not fit its view.</summary>
+        /// <summary>reload is a method of the session. It is called with the reason when a push does not match its view.</summary>
         public Views(Action<string> reload, params View[] views)
         {
             this.reload = reload;
@@ -781,8 +781,8 @@ namespace Troupe
         }
 
         /// <summary>
-        /// Applies a push and reports whether it was one for views. If it does not fit the view, that keeps its state until
-        /// the server shows everything again, and without a reload a MalformedException says so. Exceptions of listeners come here, too.
+        /// Applies a push and reports whether it was a push for views. If the push does not match its view, the view keeps its state until
+        /// the server sends a full snapshot, and without a reload, a MalformedException is thrown. Exceptions of listeners are also thrown here.
         /// </summary>
         public bool Take(int number, byte[] data)
         {
@@ -818,7 +818,7 @@ namespace Troupe
             view.Take((int)(first & 3), changes);
         }
 
-        /// <summary>Puts large pushes together again, which come in parts.</summary>
+        /// <summary>Reassembles large pushes, which arrive in parts.</summary>
         private sealed class Whole
         {
             private ulong source, seq;

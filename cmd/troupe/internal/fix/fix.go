@@ -50,11 +50,17 @@ var commands = map[string]command{
 var order = []string{"build", "key", "sign", "apply", "status", "undo", "check"}
 
 const help = `
-build compares the source with that of a program that runs and builds the difference, or says why
-the program has to start anew. key makes a key whose public half goes into hotfix.Config. apply,
-status, undo and check talk to the game: -to is the socket or the URL of its desk (TROUPE_TO if it
-is not given), TROUPE_TOKEN a token for a URL. check fails if the source of a new build lacks the
-fix that is active.
+  build   compare the source with that of the running program and build the changed functions,
+          or report why the change needs a restart
+  key     create a signing key; put the public key into hotfix.Config
+  sign    sign a fix and record its reason
+  apply   apply a fix, to one node first (canary) unless -at-once is given
+  status  show the active fix on each node
+  undo    roll back the last fix
+  check   fail if the source of a new version lacks the active fix
+
+apply, status, undo and check connect to the admin server. Pass its socket path or URL with -to
+or in TROUPE_TO. A token for a URL is read from TROUPE_TOKEN.
 `
 
 // Run runs a command and returns the exit code: 0, 1 for a failure, 2 for wrong usage.
@@ -62,14 +68,14 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var o options
 	flags := flag.NewFlagSet("troupe fix", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
-	flags.StringVar(&o.program, "for", "", "the program that runs")
-	flags.StringVar(&o.base, "base", "", "its commit, if it does not know that")
+	flags.StringVar(&o.program, "for", "", "the executable of the running program")
+	flags.StringVar(&o.base, "base", "", "the program's commit, if the executable does not record it")
 	flags.StringVar(&o.out, "o", "game.fix", "the file to write")
 	flags.StringVar(&o.key, "key", "", "the private key")
-	flags.StringVar(&o.to, "to", "", "the desk of the game")
+	flags.StringVar(&o.to, "to", "", "the socket path or URL of the admin server")
 	flags.StringVar(&o.why, "why", "", "the reason")
-	flags.StringVar(&o.first, "first", "", "the node that begins")
-	flags.BoolVar(&o.once, "at-once", false, "all nodes at the same time")
+	flags.StringVar(&o.first, "first", "", "the canary node")
+	flags.BoolVar(&o.once, "at-once", false, "apply to all nodes at the same time")
 	flags.BoolVar(&o.json, "json", false, "print JSON")
 	var err error
 	for rest := args; ; {
@@ -106,7 +112,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 func makeFix(ctx context.Context, o *options, out io.Writer) error {
 	if o.program == "" {
-		return errors.New("say which program runs: -for")
+		return errors.New("missing -for: pass the executable of the running program")
 	}
 	begun := time.Now()
 	r, err := fixbuild.Make(ctx, fixbuild.Options{Program: o.program, Base: o.base})
@@ -136,7 +142,7 @@ func key(_ context.Context, o *options, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%s is secret: keep it off the servers. They get the public key:\n%s\n", o.words[0], public)
+	fmt.Fprintf(out, "%s is the private key: keep it off the servers. Configure them with this public key:\n%s\n", o.words[0], public)
 	return nil
 }
 
@@ -154,7 +160,7 @@ func read(name string) (*fixfile.File, []byte, error) {
 
 func sign(_ context.Context, o *options, out io.Writer) error {
 	if o.key == "" || strings.TrimSpace(o.why) == "" {
-		return errors.New("a signature needs -key and -why")
+		return errors.New("sign requires -key and -why")
 	}
 	f, _, err := read(o.words[0])
 	if err != nil {
@@ -229,11 +235,11 @@ func status(ctx context.Context, o *options, out io.Writer) error {
 	var b strings.Builder
 	switch {
 	case s.Trying != "":
-		fmt.Fprintf(&b, "fix %s is tried on %s: %s\n", s.Trying, s.To, s.Fixes[s.Trying].Why)
+		fmt.Fprintf(&b, "fix %s is in canary on %s: %s\n", s.Trying, s.To, s.Fixes[s.Trying].Why)
 	case s.Active != "":
-		fmt.Fprintf(&b, "fix %s is in force: %s\n", s.Active, s.Fixes[s.Active].Why)
+		fmt.Fprintf(&b, "fix %s is active: %s\n", s.Active, s.Fixes[s.Active].Why)
 	default:
-		b.WriteString("no fix is in force\n")
+		b.WriteString("no fix is active\n")
 	}
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for _, n := range s.Nodes {
@@ -241,15 +247,15 @@ func status(ctx context.Context, o *options, out io.Writer) error {
 		p, ok := s.Processes[n.Node]
 		switch {
 		case !ok:
-			notes = append(notes, "silent")
+			notes = append(notes, "not responding")
 		case !p.Since.IsZero():
-			notes = append(notes, fmt.Sprintf("since %s, messages waited %v", p.Since.Local().Format(time.TimeOnly), p.Held.Round(10*time.Microsecond)))
+			notes = append(notes, fmt.Sprintf("since %s, messages were paused for %v", p.Since.Local().Format(time.TimeOnly), p.Held.Round(10*time.Microsecond)))
 		}
 		if p.Busy > 0 {
-			notes = append(notes, fmt.Sprintf("%d handlers ended in old code", p.Busy))
+			notes = append(notes, fmt.Sprintf("%d running handlers continued in the old code", p.Busy))
 		}
 		if p.Slow > 0 {
-			notes = append(notes, fmt.Sprintf("%d functions are slow, since somebody stands in them", p.Slow))
+			notes = append(notes, fmt.Sprintf("%d functions are called through a slow trap because a goroutine is still executing them", p.Slow))
 		}
 		notes = slices.DeleteFunc(notes, func(s string) bool { return s == "" })
 		active := n.Active
@@ -280,9 +286,9 @@ func check(ctx context.Context, o *options, out io.Writer) error {
 			return err
 		}
 		if len(missing) > 0 {
-			return fmt.Errorf("%s lacks fix %s (%s): the bug would come back. Other than in the fix: %s", o.words[0], id, fix.Why, strings.Join(missing, ", "))
+			return fmt.Errorf("%s lacks fix %s (%s): deploying it would reintroduce the bug. Functions that differ from the fix: %s", o.words[0], id, fix.Why, strings.Join(missing, ", "))
 		}
 	}
-	fmt.Fprintf(out, "%s has all that is fixed\n", o.words[0])
+	fmt.Fprintf(out, "%s contains all active fixes\n", o.words[0])
 	return nil
 }

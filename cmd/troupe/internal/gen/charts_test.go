@@ -79,9 +79,9 @@ type Night int
 		t.Fatalf("got %v, want load.Errors", err)
 	}
 	for _, text := range []string{
-		"Wolf.Howl: exported methods of actors are handlers", "alone: //troupe:chart is for methods",
-		"Wolf.eat: charts know no value of type []string", "Wolf.walk: //troupe:param far: there is no such parameter",
-		"Wolf.look: a chart function has one result at most", "Night: //troupe:event is for structs",
+		"Wolf.Howl: exported methods of actors are handlers", "alone: //troupe:chart applies only to methods",
+		"Wolf.eat: charts do not support values of type []string", "Wolf.walk: //troupe:param far: there is no such parameter",
+		"Wolf.look: a chart function has at most one result", "Night: //troupe:event applies only to structs",
 	} {
 		if !strings.Contains(err.Error(), text) {
 			t.Errorf("no error with %q in\n%v", text, err)

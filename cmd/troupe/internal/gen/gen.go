@@ -46,15 +46,15 @@ func ParseFlags(args []string, w io.Writer) (Options, error) {
 	set := flag.NewFlagSet("troupe gen", flag.ContinueOnError)
 	set.SetOutput(w)
 	set.BoolVar(&o.Check, "check", false, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
-	set.BoolVar(&o.Accept, "accept", false, "accept incompatible schema changes: no node or client runs the old code any more")
-	set.BoolVar(&o.List, "list", false, "print kind, method, number, access and size cap of every handler; write nothing")
+	set.BoolVar(&o.Accept, "accept", false, "accept incompatible schema changes; use it only when no node or client runs the old code")
+	set.BoolVar(&o.List, "list", false, "print kind, method, number, access and size limit of every handler; write nothing")
 	set.StringVar(&o.Proto, "proto", "", "write the .proto `file` of the client-callable handlers")
 	set.StringVar(&o.TS, "ts", "", "write a TypeScript client to this `file`")
 	set.StringVar(&o.CS, "cs", "", "write a C# client to this `file`")
-	set.StringVar(&o.Go, "go", "", "write a Go client, for bots and load tests, to this `file` of a package of its own")
+	set.StringVar(&o.Go, "go", "", "write a Go client, for bots and load tests, to this `file` in a separate package")
 	set.StringVar(&o.Dir, "dir", "", "resolve package patterns in this `directory`")
 	set.Usage = func() {
-		fmt.Fprintf(w, "usage: troupe gen [flags] [packages]\n\nWrites <package>_troupe.go and %s beside the actors of the packages (\".\").\n\n", lock.FileName)
+		fmt.Fprintf(w, "usage: troupe gen [flags] [packages]\n\nWrites <package>_troupe.go and %s into each package that has actors. The default package is \".\".\n\n", lock.FileName)
 		set.PrintDefaults()
 	}
 	if err := set.Parse(args); err != nil {
@@ -112,7 +112,7 @@ func packageFiles(p *model.Package, accept bool) ([]output, error) {
 	old.Number(p)
 	now := lock.Of(p, old)
 	if bad := lock.Incompatible(old, now); len(bad) > 0 && !accept {
-		return nil, fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients with the old code would misunderstand the new one. "+
+		return nil, fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients that run the old code could not communicate correctly with the new code. "+
 			"Undo the edit, or run \"troupe gen -accept\" if no old code is running",
 			p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(bad, "\n\t"))
 	}

@@ -27,12 +27,12 @@ func goClient(s *export.Surface, pkgs []*model.Package, o Options) (output, erro
 		return output{}, err
 	}
 	if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
-		return output{}, fmt.Errorf("-go %s: the name of a Go client ends with .go, not with _test.go", o.Go)
+		return output{}, fmt.Errorf("-go %s: the file name must end with .go, and not with _test.go", o.Go)
 	}
 	dir := filepath.Dir(name)
 	for _, p := range pkgs {
 		if p.Dir == dir {
-			return output{}, fmt.Errorf("-go %s: package %s has these messages already; a Go client wants a folder of its own, such as %s",
+			return output{}, fmt.Errorf("-go %s: package %s already declares these messages; write the Go client to a separate directory, such as %s",
 				o.Go, p.Name, filepath.Join(filepath.Dir(o.Go), p.Name+"client", filepath.Base(o.Go)))
 		}
 	}

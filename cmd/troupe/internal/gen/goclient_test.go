@@ -59,7 +59,7 @@ func TestGoClientPlace(t *testing.T) {
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	_, err := w.gen("-go", "shop/client.go", "./shop")
-	if want := "folder of its own, such as " + filepath.Join("shop", "shopclient", "client.go"); err == nil || !strings.Contains(err.Error(), want) {
+	if want := "separate directory, such as " + filepath.Join("shop", "shopclient", "client.go"); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("%v, want %q", err, want)
 	}
 	w.write("cmd/load/main.go", "package main\n\nfunc main() {}\n")

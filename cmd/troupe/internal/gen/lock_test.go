@@ -33,7 +33,7 @@ func TestSchemaLock(t *testing.T) {
 		{"rename a field", "Note  *string", "Remark *string", ""},
 		{"change access", "//troupe:system\n", "", ""},
 		{"move a method", "func (p *Player) Whisper(_ context.Context, text string) error { return nil }\n", "", "method player.Whisper was removed or renamed: callers with old code get ErrUnknownMethod for number 3"},
-		{"take no durable messages any more", "//troupe:durable\n", "", "method player.Whisper is no longer //troupe:durable; durable messages of before may be on their way"},
+		{"take no durable messages any more", "//troupe:durable\n", "", "method player.Whisper is no longer //troupe:durable; durable messages for the old method may still be pending"},
 		{"rename a method", ") Kick(", ") Expel(", "method player.Kick was removed or renamed"},
 		{"retype a parameter", "count uint32", "count uint64", "method player.Buy: parameter Count (number 2) was retyped from uint32 to uint64"},
 		{"narrow a parameter", "count uint32", "count uint8", "retyped from uint32 to uint32 (8 bits)"},
@@ -114,7 +114,7 @@ func TestNumbersAreNotReused(t *testing.T) {
 		t.Fatalf("got %s, want number 6 for the new Kick", list)
 	}
 	w.replace("shop/shop.go", "	Until time.Time\n", "	Until time.Time\n	Other int64\n")
-	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "field Other uses number 5, which a removed one had") {
+	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "field Other uses number 5, which belonged to a removed field") {
 		t.Fatalf("got %v, want a refusal of number 5", err)
 	}
 }

@@ -25,7 +25,7 @@ func TestMergedBranches(t *testing.T) {
 	}
 
 	w.write("shop/troupe.lock.json", strings.Replace(w.read("shop/troupe.lock.json"), "{\n", "{\n<<<<<<< HEAD\n", 1))
-	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "conflicts of a merge") {
+	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "merge conflicts") {
 		t.Errorf("a lock with conflicts: got %v", err)
 	}
 }

@@ -61,7 +61,7 @@ func TestRegisteredKinds(t *testing.T) {
 	w.goVet(".")
 
 	for _, c := range []struct{ name, old, new, want string }{
-		{"another form", "type Guild", "//troupe:kind guilds\ntype Guild", "//troupe:kind says virtual guilds, but it is registered as stub guilds"},
+		{"another form", "type Guild", "//troupe:kind guilds\ntype Guild", "//troupe:kind declares virtual guilds, but it is registered as stub guilds"},
 		{"two names", "troupe.Local[Duel](duels)", `troupe.Local[Duel](duels), troupe.Virtual[Duel]("duel")`, "registered as local duels and as virtual duel"},
 	} {
 		w.write("town.go", strings.Replace(registered, c.old, c.new, 1))

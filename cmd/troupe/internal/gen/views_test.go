@@ -40,12 +40,12 @@ func TestViewsForClients(t *testing.T) {
 
 	for _, edit := range []struct{ from, to, want string }{
 		{"troupe:live 3", "troupe:live 4", "view sample was renumbered from 3 to 4"},
-		{"troupe:live 3", "troupe:live 3 space", "view sample is not the same with and without the word space"},
+		{"troupe:live 3", "troupe:live 3 space", "view sample changed between a view and a space"},
 		{"I32   int32 ", "I32   int64 ", "view sample: field I32 (number 3) was retyped from int to int64"},
 		{"	Power float32\n", "", "view sample: field Marks moved from number 15.3 to 15.2"},
 		{"	U8 ", "	New string `live:\"all\"`\n	U8 ", "view sample: field U8 moved from number 2 to 3"},
 		{"`live:\"all,step=1/4\"`", "`live:\"all,step=x\"`", "sample.Turn: step=x is not a positive number"},
-		{"map[int32]int64", "map[int32]any", "sample.Bag[]: a any cannot be shown"},
+		{"map[int32]int64", "map[int32]any", "sample.Bag[]: type any cannot be synchronized"},
 		{"	Marks []uint16\n", "	Marks []part\n", "contains itself"},
 	} {
 		before := w.read("game/game.go")
@@ -83,7 +83,7 @@ func TestSpacesForClients(t *testing.T) {
 		t.Errorf("beast.ts is not as committed; run with -update and look at the difference:\n%s", got)
 	}
 	for _, edit := range []struct{ from, to, want string }{
-		{"4 space", "4 room", "and perhaps the word space"},
+		{"4 space", "4 room", "optionally followed by the word space"},
 		{"[2]float32", "[2]int32", "beast.Pos: pack is for arrays of 2 to 4 floats"},
 		{"[2]float32", "[5]float32", "beast.Pos: pack is for arrays of 2 to 4 floats"},
 		{"step=1/32", "step=1/16", "view beast: field Pos (number 1) was retyped"},
@@ -138,7 +138,7 @@ type base struct {
 	A int32 ` + "`live:\"owner\"`" + `
 }
 `)
-	const unknown = "has a live tag, but clients cannot know it"
+	const unknown = "has a live tag, but is hidden from clients"
 	wants = append(wants, "Hidden.base: "+unknown, "Hidden.c: "+unknown, "Hidden.D: "+unknown, "Hidden.E.F: the tag has a wider audience")
 
 	w := newWorkspace(t, nil)

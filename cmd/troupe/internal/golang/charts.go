@@ -21,7 +21,7 @@ func Charts(p *model.Package) ([]byte, error) {
 	}
 	im := newImports(p.Types)
 	w := &chartWriter{im: im, flow: im.use(load.FlowPath, "flow")}
-	w.line("// ChartPalette returns what charts can call and hear of this package.")
+	w.line("// ChartPalette returns the functions and events that this package offers to behavior trees.")
 	w.line("func ChartPalette() %s.Palette {", w.flow)
 	w.line("return %s.Palette{", w.flow)
 	w.line("Package: %q,", p.Name)

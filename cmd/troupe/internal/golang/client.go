@@ -41,15 +41,15 @@ func Client(p *model.Package) ([]byte, error) {
 		}
 	}
 	for _, m := range p.Messages {
-		what := "is part of what clients and the server say to each other."
+		what := "is used in messages between clients and the server."
 		if m.Marked {
-			what = "is pushed to clients, or sent by them: decode it with ParseWire."
+			what = "is a message that the server pushes or a client sends. Decode it with ParseWire."
 		}
 		fmt.Fprintf(&body, "\n// %s %s\ntype %s struct {\n%s}\n\n", m.Name, what, m.Name, e.structBody(m))
 		e.nested(m)
 	}
 	var file bytes.Buffer
-	fmt.Fprintf(&file, "%s\n\n// Package %s is a client of the game in Go, for sessions of package gate/client.\npackage %s\n\n%s\n",
+	fmt.Fprintf(&file, "%s\n\n// Package %s is a typed Go client of the game. It uses a session of package gate/client.\npackage %s\n\n%s\n",
 		load.Header, p.Name, p.Name, im.block())
 	file.Write(body.Bytes())
 	file.Write(e.out.Bytes())

@@ -92,7 +92,7 @@ func (e *emitter) marked(m *model.Message) {
 	name := e.im.typeName(m.Type)
 	e.p("// AppendWire appends the encoding of m to b. It cannot fail.")
 	e.p("func (m *%s) AppendWire(b []byte) []byte {\nreturn %s%s(b, m, 1)\n}\n", name, appendPrefix, m.Name)
-	e.p("// ParseWire decodes b into m, whose old value is lost. Nothing in m refers to b.")
+	e.p("// ParseWire decodes b into m, replacing its contents. m keeps no reference to b.")
 	e.p("func (m *%s) ParseWire(b []byte) error {", name)
 	e.p("if len(b) > %s {\nreturn %s\n}", e.wire("MaxBytes"), e.wire("ErrTooLarge"))
 	e.p("*m = %s{}\nreturn %s%s(b, m, 1)\n}\n", name, parsePrefix, m.Name)

@@ -49,7 +49,7 @@ func File(p *model.Package) ([]byte, error) {
 		e.nested(m)
 	}
 	for _, v := range p.Views {
-		fmt.Fprintf(&e.out, "\n// LiveView returns the number by which clients know the view.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
+		fmt.Fprintf(&e.out, "\n// LiveView returns the number that identifies the view to clients.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
 	}
 	var file bytes.Buffer
 	fmt.Fprintf(&file, "%s\n\npackage %s\n\n%s\n", load.Header, p.Name, im.block())
@@ -171,7 +171,7 @@ func newMethodView(e *emitter, k *kindView, m *model.Method) *methodView {
 		v.Results = "(" + strings.Join(append(results, "error"), ", ") + ")"
 	}
 	v.Comment = comment(fmt.Sprintf("%s calls the handler %s.%s and waits for its reply.", m.Name, k.Type, m.Name), m.Doc)
-	v.SendComment = comment(fmt.Sprintf("Send%s sends to %s.%s without waiting.", m.Name, k.Type, m.Name), "")
+	v.SendComment = comment(fmt.Sprintf("Send%s sends a one-way message to %s.%s without waiting.", m.Name, k.Type, m.Name), "")
 	return v
 }
 

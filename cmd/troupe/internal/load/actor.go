@@ -59,7 +59,7 @@ func (s *scanner) checkActor(named *types.Named) {
 		_, pointer := types.Unalias(sig.Recv().Type()).(*types.Pointer)
 		switch {
 		case want != "" && signature(sig) != want:
-			s.errs.add(pos, "%s.%s: it is called by troupe and must be %s", name, fn.Name(), want)
+			s.errs.add(pos, "%s.%s: a lifecycle hook must be %s", name, fn.Name(), want)
 		case !pointer && fn.Exported() && (want != "" || notHandler(sig) == ""):
 			s.errs.add(pos, "%s.%s works on a copy of the actor: declare it on *%s", name, fn.Name(), name)
 		}

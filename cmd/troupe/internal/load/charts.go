@@ -112,7 +112,7 @@ func (s *scanner) chartFunc(decl *ast.FuncDecl) *model.ChartFunc {
 	sig := fn.Signature()
 	recv := sig.Recv()
 	if recv == nil {
-		s.errs.add(pos, "%s: //troupe:chart is for methods: of an actor, or of a thing in one", fn.Name())
+		s.errs.add(pos, "%s: //troupe:chart applies only to methods of an actor or of a value that an actor holds", fn.Name())
 		return nil
 	}
 	t := recv.Type()
@@ -122,10 +122,10 @@ func (s *scanner) chartFunc(decl *ast.FuncDecl) *model.ChartFunc {
 	named, ok := t.(*types.Named)
 	switch {
 	case !ok || named.TypeParams().Len() > 0:
-		s.errs.add(pos, "%s: charts do not know generic types", fn.Name())
+		s.errs.add(pos, "%s: charts do not support generic types", fn.Name())
 		return nil
 	case fn.Exported() && embedsActor(named):
-		s.errs.add(pos, "%s.%s: exported methods of actors are handlers; a chart function begins with a small letter", named.Obj().Name(), fn.Name())
+		s.errs.add(pos, "%s.%s: exported methods of actors are handlers; a chart function must be unexported", named.Obj().Name(), fn.Name())
 		return nil
 	}
 	f := &model.ChartFunc{Self: named.Obj().Name(), Name: fn.Name(), Was: d.was, Title: d.title, Help: d.help, Tidy: d.tidy}
@@ -135,7 +135,7 @@ func (s *scanner) chartFunc(decl *ast.FuncDecl) *model.ChartFunc {
 		f.Turn, params = true, params[1:]
 	}
 	if len(params) > maxChartParams || sig.Variadic() {
-		s.errs.add(pos, "%s: a chart function has at most %d parameters, and no list", name, maxChartParams)
+		s.errs.add(pos, "%s: a chart function has at most %d parameters and must not be variadic", name, maxChartParams)
 		return nil
 	}
 	for _, v := range params {
@@ -154,7 +154,7 @@ func (s *scanner) chartFunc(decl *ast.FuncDecl) *model.ChartFunc {
 
 func (s *scanner) chartResult(f *model.ChartFunc, sig *types.Signature, name string, pos token.Position) *model.ChartFunc {
 	if sig.Results().Len() > 1 {
-		s.errs.add(pos, "%s: a chart function has one result at most", name)
+		s.errs.add(pos, "%s: a chart function has at most one result", name)
 		return nil
 	}
 	if sig.Results().Len() == 1 {
@@ -170,7 +170,7 @@ func (s *scanner) chartResult(f *model.ChartFunc, sig *types.Signature, name str
 		case value != "":
 			f.Result, f.Value = model.ChartValue, value
 		default:
-			s.errs.add(pos, "%s: charts know no result of type %s", name, t)
+			s.errs.add(pos, "%s: charts do not support results of type %s", name, t)
 			return nil
 		}
 	}
@@ -220,11 +220,11 @@ func (s *scanner) chartParam(v *types.Var, owner string, said *model.ChartParam)
 	}
 	p.Name, p.Go, p.Type = v.Name(), v.Type(), chartType(v.Type())
 	if p.Type == "" {
-		s.errs.add(s.position(v.Pos()), "%s: charts know no value of type %s: bool, numbers, string, time.Duration and types of these", owner, v.Type())
+		s.errs.add(s.position(v.Pos()), "%s: charts do not support values of type %s; use bool, a number, string, time.Duration or a type based on one of these", owner, v.Type())
 		return nil
 	}
 	if p.Name == "" || p.Name == "_" {
-		s.errs.add(s.position(v.Pos()), "%s: a parameter needs a name, charts use it", owner)
+		s.errs.add(s.position(v.Pos()), "%s: a parameter needs a name, because charts refer to it by name", owner)
 		return nil
 	}
 	named, ok := types.Unalias(v.Type()).(*types.Named)
@@ -289,7 +289,7 @@ func (s *scanner) chartEvent(spec *ast.TypeSpec) *model.ChartEvent {
 	}
 	fields, ok := obj.Type().Underlying().(*types.Struct)
 	if !ok {
-		s.errs.add(pos, "%s: //troupe:event is for structs", obj.Name())
+		s.errs.add(pos, "%s: //troupe:event applies only to structs", obj.Name())
 		return nil
 	}
 	e := &model.ChartEvent{Name: obj.Name(), Title: d.title, Help: d.help}

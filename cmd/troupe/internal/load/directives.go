@@ -41,7 +41,7 @@ func parseDirectives(group *ast.CommentGroup, allowed ...string) (d directives, 
 		}
 		words := strings.Fields(line)
 		if len(words) == 0 || !slices.Contains(allowed, words[0]) {
-			return d, fmt.Errorf("unknown directive //troupe:%s here; known are %s", line, strings.Join(allowed, ", "))
+			return d, fmt.Errorf("unknown directive //troupe:%s here; valid directives are %s", line, strings.Join(allowed, ", "))
 		}
 		if err := d.apply(words[0], words[1:]); err != nil {
 			return d, err
@@ -59,7 +59,7 @@ func (d *directives) apply(name string, args []string) (err error) {
 		d.ignore = true
 	case "durable":
 		if d.durable = true; len(args) > 0 {
-			return fmt.Errorf("//troupe:durable takes nothing")
+			return fmt.Errorf("//troupe:durable takes no arguments")
 		}
 	case "secret":
 		if d.secret = append(d.secret, args...); len(args) == 0 {
@@ -70,7 +70,7 @@ func (d *directives) apply(name string, args []string) (err error) {
 		if len(args) == 1 && args[0] == "client" {
 			d.access = model.Client
 		} else if len(args) > 0 {
-			return fmt.Errorf("//troupe:message takes nothing, or the word client")
+			return fmt.Errorf("//troupe:message takes no arguments, or only the word client")
 		}
 	case "live":
 		var number int64
@@ -79,7 +79,7 @@ func (d *directives) apply(name string, args []string) (err error) {
 			number, err = strconv.ParseInt(args[0], 10, 29)
 		}
 		if err != nil || number <= 0 {
-			return fmt.Errorf("//troupe:live needs the number by which clients know the view, 1 or more, and perhaps the word space")
+			return fmt.Errorf("//troupe:live needs a positive number that identifies the view, optionally followed by the word space")
 		}
 		d.view = int32(number)
 	case "client", "system":
@@ -105,7 +105,7 @@ func (d *directives) apply(name string, args []string) (err error) {
 		d.level = int32(level)
 	case "kind":
 		if len(args) == 0 || len(args) > 2 {
-			return fmt.Errorf("//troupe:kind needs a name, and perhaps a form: virtual, stub, singleton, pool or local")
+			return fmt.Errorf("//troupe:kind needs a name, optionally followed by a form: virtual, stub, singleton, pool or local")
 		}
 		d.kind = args[0]
 		if len(args) == 2 {
@@ -114,7 +114,7 @@ func (d *directives) apply(name string, args []string) (err error) {
 		switch d.form {
 		case model.Virtual, model.Stub, model.Singleton, model.Pool, model.Local:
 		default:
-			return fmt.Errorf("unknown form %q in //troupe:kind; known are virtual, stub, singleton, pool and local", d.form)
+			return fmt.Errorf("unknown form %q in //troupe:kind; valid forms are virtual, stub, singleton, pool and local", d.form)
 		}
 	}
 	return nil

@@ -31,7 +31,7 @@ func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 	st, ok := named.Underlying().(*types.Struct)
 	switch {
 	case !ok:
-		s.errs.add(pos, "%s: //troupe:live is for structs", obj.Name())
+		s.errs.add(pos, "%s: //troupe:live applies only to structs", obj.Name())
 		return nil
 	case named.TypeParams().Len() > 0:
 		s.errs.add(pos, "%s: generic views are not supported", obj.Name())
@@ -43,7 +43,7 @@ func (s *scanner) view(obj *types.TypeName, d directives) *model.View {
 	v := &viewScanner{scanner: s, pos: pos, space: d.space}
 	members := v.shown(st, obj.Name(), livetag.Tag{})
 	if len(members) == 0 && !v.audits {
-		s.errs.add(pos, "%s shows nothing: tag its fields, as in `live:\"owner\"`", obj.Name())
+		s.errs.add(pos, "%s has no synchronized fields: tag its fields, as in `live:\"owner\"`", obj.Name())
 		return nil
 	}
 	return &model.View{Type: obj.Name(), Number: d.view, Space: d.space, Members: members, Doc: d.doc, Pos: pos}
@@ -86,7 +86,7 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		if tag.Who == livetag.Each && (m.Shape.Kind != model.ShownMap || m.Shape.Key.Kind != model.ShownText && !isInt64(f.Type())) {
-			v.refuse(path, "each is for maps from player to value: their keys are int64 or strings, as the ids of actors")
+			v.refuse(path, "each is for maps from player id to value: the key type must be int64 or string")
 		}
 		if m.Shape = v.coarse(m.Shape, tag, path); m.Shape != nil && tag.Who != "" {
 			members = append(members, m)
@@ -98,7 +98,7 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 // suits refuses what has a meaning only in a space, or only elsewhere.
 func (v *viewScanner) suits(tag livetag.Tag, path string) {
 	if v.space && (tag.Who == livetag.Owner || tag.Who == livetag.Each || tag.Audit) || !v.space && tag.Who == livetag.Team {
-		v.refuse(path, "its live tag has no meaning here: team is for //troupe:live with the word space; owner, each and audit for those without")
+		v.refuse(path, "its live tag has no meaning here: team requires //troupe:live with the word space; owner, each and audit require //troupe:live without it")
 	}
 }
 
@@ -137,7 +137,7 @@ func (v *viewScanner) numbered(st *types.Struct, path string, fn func(f *types.V
 		f, tag := st.Field(i), reflect.StructTag(st.Tag(i))
 		if !f.Exported() || tag.Get("troupe") == "-" {
 			if wantsLive(f, tag) {
-				v.refuse(path+"."+f.Name(), "has a live tag, but clients cannot know it: export it, without `troupe:\"-\"`")
+				v.refuse(path+"."+f.Name(), "has a live tag, but is hidden from clients: export the field and remove any `troupe:\"-\"` tag")
 			}
 			continue
 		}
@@ -165,7 +165,7 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 		return &model.Shown{Kind: model.ShownDuration}
 	}
 	if slices.ContainsFunc(v.open, func(o types.Type) bool { return types.Identical(o, t) }) {
-		return v.refuse(path, "%s contains itself: show what has an end", types.TypeString(t, types.RelativeTo(v.pkg.Types)))
+		return v.refuse(path, "%s contains itself: recursive types cannot be synchronized", types.TypeString(t, types.RelativeTo(v.pkg.Types)))
 	}
 	v.open = append(v.open, t)
 	defer func() { v.open = v.open[:len(v.open)-1] }()
@@ -174,14 +174,14 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		if out.Kind = shownBasic(u); out.Kind == "" {
-			return v.refuse(path, "a %s cannot be shown", u)
+			return v.refuse(path, "type %s cannot be synchronized", u)
 		}
 		return out
 	case *types.Struct:
 		out.Kind, out.Type = model.ShownStruct, typeName(t)
 		v.numbered(u, path, func(f *types.Var, num int32, tag reflect.StructTag, path string) {
 			if tag.Get("live") != "" {
-				v.refuse(path, "a live tag inside a map, slice, array or pointer: tag the field that holds it")
+				v.refuse(path, "a live tag inside a map, slice, array or pointer is not allowed: tag the field that holds it")
 			} else if tag.Get("orm") != "-" {
 				out.Members = append(out.Members, &model.Member{Name: f.Name(), Num: num, Shape: v.value(f.Type(), path)})
 			}
@@ -201,7 +201,7 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 		out.Kind, elem = model.ShownMap, u.Elem()
 		out.Key = v.value(u.Key(), path+", key")
 	default:
-		return v.refuse(path, "a %s cannot be shown", types.TypeString(t, types.RelativeTo(v.pkg.Types)))
+		return v.refuse(path, "type %s cannot be synchronized", types.TypeString(t, types.RelativeTo(v.pkg.Types)))
 	}
 	if out.Elem = v.value(elem, path+"[]"); out.Elem == nil {
 		return nil

@@ -119,12 +119,12 @@ func parseTag(tag string, place int32) (num int32, option string, err error) {
 		}
 	}
 	if n < 1 || n > maxNumber || n >= 19000 && n <= 19999 {
-		return 0, "", fmt.Errorf("field number %d is not between 1 and %d, or reserved by protobuf", n, maxNumber)
+		return 0, "", fmt.Errorf("field number %d is not between 1 and %d, or is reserved by protobuf", n, maxNumber)
 	}
 	options := slices.DeleteFunc(strings.Split(option, ","), func(o string) bool { return o == "secret" })
 	switch option = strings.Join(options, ","); option {
 	case "", "fixed", "zigzag":
 		return int32(n), option, nil
 	}
-	return 0, "", fmt.Errorf("unknown option %q in tag; known are fixed, zigzag and secret", option)
+	return 0, "", fmt.Errorf("unknown option %q in tag; valid options are fixed, zigzag and secret", option)
 }

@@ -23,7 +23,7 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	}
 	sig := fn.Signature()
 	if why := notHandler(sig); why != "" {
-		s.errs.add(pos, "%s.%s: %s; handlers are func(ctx context.Context, args...) (results..., error). Unexport it or mark it //troupe:ignore if it is none",
+		s.errs.add(pos, "%s.%s: %s; handlers are func(ctx context.Context, args...) (results..., error). Unexport it or mark it //troupe:ignore if it is not a handler",
 			k.Type, fn.Name(), why)
 		return nil
 	}
@@ -75,9 +75,9 @@ func hasParameter(sig *types.Signature, name string) bool {
 func notDurable(k *model.Kind, fn *types.Func) string {
 	switch {
 	case fn.Signature().Results().Len() > 1:
-		return "nobody waits for its results; answer with a durable message"
+		return "a durable handler returns only an error; send a durable message to respond"
 	case k.Form == model.Pool || k.Form == model.Local:
-		return fmt.Sprintf("%s actors end with their node, and nobody would take what comes later", k.Form)
+		return fmt.Sprintf("%s actors stop with their node, so they cannot receive durable messages", k.Form)
 	}
 	for _, prefix := range []string{"Durable", "Withdraw"} {
 		if other, _, _ := types.LookupFieldOrMethod(fn.Signature().Recv().Type(), true, fn.Pkg(), prefix+fn.Name()); other != nil {

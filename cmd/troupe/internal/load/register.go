@@ -76,9 +76,9 @@ func (s *scanner) nameKind(k *model.Kind, obj types.Object, d *directives, pos t
 	said := registration{d.kind, d.form}
 	switch {
 	case d.kind != "" && len(calls) > 0 && !slices.ContainsFunc(calls, func(r registration) bool { return r.form == said.form }):
-		s.errs.add(pos, "%s: //troupe:kind says %v, but it is registered as %v", k.Type, said, calls[0])
+		s.errs.add(pos, "%s: //troupe:kind declares %v, but it is registered as %v", k.Type, said, calls[0])
 	case d.kind == "" && len(calls) > 1:
-		s.errs.add(pos, "%s is registered as %v and as %v: say with //troupe:kind which of them references are for", k.Type, calls[0], calls[1])
+		s.errs.add(pos, "%s is registered as %v and as %v: use //troupe:kind to choose the registration that generated references use", k.Type, calls[0], calls[1])
 	case d.kind == "" && len(calls) == 1:
 		said = calls[0]
 	}

@@ -146,7 +146,7 @@ func (s *scanner) marked(p *model.Package, obj *types.TypeName) {
 	st, ok := named.Underlying().(*types.Struct)
 	switch {
 	case !ok:
-		s.errs.add(pos, "%s: //troupe:message is for structs", obj.Name())
+		s.errs.add(pos, "%s: //troupe:message applies only to structs", obj.Name())
 		return
 	case named.TypeParams().Len() > 0:
 		s.errs.add(pos, "%s: generic messages are not supported", obj.Name())

@@ -45,7 +45,7 @@ func (s *scanner) field(t types.Type, num int32, option, path string, pos token.
 			return nil, err
 		}
 		if key.Kind > model.String || key.Kind == model.Float {
-			return nil, s.fail(pos, path, t, "map keys are integers, bool or strings")
+			return nil, s.fail(pos, path, t, "map keys must be integers, bool or strings")
 		}
 		f.Key = &key
 	}
@@ -91,7 +91,7 @@ func (s *scanner) value(t types.Type, option, path string, pos token.Position) (
 			v.Kind, v.Len = model.ByteArray, u.Len()
 		case *types.Struct:
 			if isProto(types.NewPointer(t)) {
-				return fail("proto messages are passed by pointer")
+				return fail("proto messages must be passed by pointer")
 			}
 			v.Kind = model.Struct
 			v.Msg, err = s.message(t, u, path, pos)
@@ -130,7 +130,7 @@ func (s *scanner) option(v model.Value, option, path string, pos token.Position)
 	case option == "fixed" && v.Kind == model.Uint && v.Bits >= 32:
 		v.Kind = model.FixedUint
 	default:
-		return v, s.fail(pos, path, v.Type, "option "+option+" does not apply: zigzag is for signed integers, fixed for those of 32 or 64 bits")
+		return v, s.fail(pos, path, v.Type, "option "+option+" does not apply: zigzag is for signed integers, fixed for 32-bit and 64-bit integers")
 	}
 	return v, nil
 }

@@ -81,7 +81,7 @@ func (c *comparer) kind(name string, old, now *Kind) {
 			c.add("methods %s and %s of kind %q have the same number %d: the lock file was edited or merged badly", other, method, name, n)
 		}
 		if slices.Contains(old.Retired, n) {
-			c.add("method %s.%s has number %d, which a removed method had", name, method, n)
+			c.add("method %s.%s has number %d, which belonged to a removed method", name, method, n)
 		}
 		numbers[n] = method
 	}
@@ -93,7 +93,7 @@ func (m *Method) stored() string {
 	if !m.Durable {
 		return ""
 	}
-	return "; durable messages of before may be on their way, or wait for their time for months: keep it until they are through, beside a new one"
+	return "; durable messages for the old method may still be pending, and reminders can wait for months: add a new method and keep the old one until they are processed"
 }
 
 // message compares field by field. A field whose name turns up under another
@@ -109,7 +109,7 @@ func (c *comparer) message(where, what string, old, now *Message) {
 		elsewhere, moved := place[was.Name]
 		switch {
 		case moved && elsewhere != num:
-			c.add("%s: %s %s moved from number %s to %s: old code would read another one's value; keep the order, or its tag", where, what, was.Name, num, elsewhere)
+			c.add("%s: %s %s moved from number %s to %s: old code would read the wrong value; restore the order, or keep the number with a tag", where, what, was.Name, num, elsewhere)
 		case !ok:
 			c.add("%s: %s %s (number %s, %s) was removed: old code would read a zero value", where, what, was.Name, num, was.Type)
 		case !sameType(was.Type, is.Type):
@@ -119,7 +119,7 @@ func (c *comparer) message(where, what string, old, now *Message) {
 	for _, num := range slices.SortedFunc(maps.Keys(now.Fields), byNumber) {
 		n, _ := strconv.ParseInt(num, 10, 32)
 		if slices.Contains(old.Retired, int32(n)) {
-			c.add("%s: %s %s uses number %s, which a removed one had", where, what, now.Fields[num].Name, num)
+			c.add("%s: %s %s uses number %s, which belonged to a removed %s", where, what, now.Fields[num].Name, num, what)
 		}
 	}
 }

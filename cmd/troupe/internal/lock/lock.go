@@ -82,7 +82,7 @@ func Read(dir string) (*File, error) {
 		return nil, err
 	}
 	if bytes.Contains(data, []byte("\n<<<<<<<")) {
-		return nil, fmt.Errorf("%s has the conflicts of a merge: keep the lines of one side, then run \"troupe gen\"", name)
+		return nil, fmt.Errorf("%s has merge conflicts: keep the lines of one side, then run \"troupe gen\"", name)
 	}
 	if len(bytes.TrimSpace(data)) == 0 {
 		return nil, fmt.Errorf("%s is empty: restore it from version control", name)
@@ -100,7 +100,7 @@ func Read(dir string) (*File, error) {
 		return nil, fmt.Errorf("%s: unexpected text after the closing brace at byte %d", name, decoder.InputOffset())
 	}
 	if f.Version != version {
-		return nil, fmt.Errorf("%s: version %d, this program knows %d", name, f.Version, version)
+		return nil, fmt.Errorf("%s: unsupported version %d; this generator supports version %d", name, f.Version, version)
 	}
 	if err := f.checkNumbers(); err != nil {
 		return nil, fmt.Errorf("%s: %w: restore the file from version control", name, err)

@@ -70,10 +70,10 @@ func typeOf(s *model.Shown) string {
 // for them.
 func (c *comparer) view(name string, old, now *View) {
 	if old.Number != now.Number {
-		c.add("view %s was renumbered from %d to %d: clients with old code see nothing", name, old.Number, now.Number)
+		c.add("view %s was renumbered from %d to %d: old clients would no longer receive it", name, old.Number, now.Number)
 	}
 	if old.Space != now.Space {
-		c.add("view %s is not the same with and without the word space: give it another number and type", name)
+		c.add("view %s changed between a view and a space: declare a new type with a new number", name)
 	}
 	parent := func(path string) string { return path[:strings.LastIndexByte(path, '.')+1] }
 	place := make(map[string]string)
@@ -84,14 +84,14 @@ func (c *comparer) view(name string, old, now *View) {
 		was := old.Fields[path]
 		is, ok := now.Fields[path]
 		if elsewhere, moved := place[parent(path)+was.Name]; moved && elsewhere != path {
-			c.add("view %s: field %s moved from number %s to %s: old clients would read another one's value; keep the order, or its tag", name, was.Name, path, elsewhere)
+			c.add("view %s: field %s moved from number %s to %s: old clients would read the wrong value; restore the order, or keep the number with a tag", name, was.Name, path, elsewhere)
 		} else if ok && was.Type != is.Type {
 			c.add("view %s: field %s (number %s) was retyped from %s to %s; add a new field instead", name, was.Name, path, was.Type, is.Type)
 		}
 	}
 	for _, path := range old.Retired {
 		if is, ok := now.Fields[path]; ok {
-			c.add("view %s: field %s uses number %s, which a removed one had", name, is.Name, path)
+			c.add("view %s: field %s uses number %s, which belonged to a removed field", name, is.Name, path)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func (m *message) String() string {
 		b.WriteString("  ▲ " + m.Error)
 	}
 	if m.Skipped > 0 {
-		return fmt.Sprintf("(%d more, too many to show)\n%s", m.Skipped, clean(b.String()))
+		return fmt.Sprintf("(%d messages skipped)\n%s", m.Skipped, clean(b.String()))
 	}
 	return clean(b.String())
 }

@@ -38,7 +38,7 @@ type client struct {
 	http  *http.Client
 }
 
-var errWhere = errors.New("say where the game is: -to with the socket or the URL of its desk, or TROUPE_TO")
+var errWhere = errors.New("no admin server given: pass its socket path or URL with -to, or set TROUPE_TO")
 
 // dial returns a client for a URL, or the path of a socket. It connects with the first request.
 func dial(to, token string) (*client, error) {
@@ -104,7 +104,7 @@ func (c *client) ask(ctx context.Context, path string, body, v any) error {
 		return nil
 	}
 	if err := json.Unmarshal(b, v); err != nil {
-		return fmt.Errorf("%s is no desk of a game: %w", c.base, err)
+		return fmt.Errorf("%s is not a troupe admin server: %w", c.base, err)
 	}
 	return nil
 }
@@ -131,7 +131,7 @@ func refusal(resp *http.Response, body []byte) error {
 	case said.Error == "":
 		said.Error = fmt.Sprintf("%s: %s", resp.Request.URL.Redacted(), resp.Status)
 	case resp.StatusCode == http.StatusUnauthorized:
-		said.Error += ": put a token into TROUPE_TOKEN"
+		said.Error += ": set TROUPE_TOKEN to a valid token"
 	}
 	return &refused{said.Error, resp.StatusCode}
 }
@@ -163,7 +163,7 @@ type options struct {
 func parse(args []string) (o options, err error) {
 	o.to = os.Getenv("TROUPE_TO")
 	if i := slices.IndexFunc(args, func(a string) bool { return !utf8.ValidString(a) }); i >= 0 {
-		return o, fmt.Errorf("word %d is not UTF-8; check the encoding of the terminal or script", i+1)
+		return o, fmt.Errorf("argument %d is not UTF-8; check the encoding of the terminal or script", i+1)
 	}
 	afterReason := false
 	for len(args) > 0 {
@@ -176,7 +176,7 @@ func parse(args []string) (o options, err error) {
 		if len(word) < 2 || word[0] != '-' || word[1] >= '0' && word[1] <= '9' || word[1] == '.' {
 			// In "call player/42 Grant -why ticket 5512", 5512 must not become the amount.
 			if afterReason && len(o.rest) >= 2 {
-				return o, errors.New("words follow the reason: put the reason in quotes, and arguments before -why")
+				return o, errors.New("unexpected argument after the reason: put the reason in quotes, and arguments before -why")
 			}
 			o.rest, afterReason = append(o.rest, word), false
 			continue
@@ -201,7 +201,7 @@ func parse(args []string) (o options, err error) {
 			continue
 		case "to", "why":
 		default:
-			return o, fmt.Errorf("unknown flag %s; put -- before words that begin with a minus", word)
+			return o, fmt.Errorf("unknown flag %s; put -- before arguments that begin with a minus sign", word)
 		}
 		if !given {
 			if len(args) == 0 {

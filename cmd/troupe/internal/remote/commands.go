@@ -23,25 +23,26 @@ import (
 // command is one of those that talk to a desk.
 type command struct {
 	usage       string
+	summary     string
 	least, most int  // words
 	reads       bool // it changes nothing, so -f may repeat it
 	run         func(ctx context.Context, c *client, o options, out io.Writer) error
 }
 
 var commands = map[string]command{
-	"top":     {"troupe top [-f]", 0, 0, true, top},
-	"actor":   {"troupe actor player/42 [-f]", 1, 1, true, actor},
-	"call":    {`troupe call player/42 [Grant 100 0 0 -why "ticket 5512"]`, 1, math.MaxInt, false, call},
-	"edit":    {`troupe edit player/42 Gold=500 -why "ticket 5512"`, 2, math.MaxInt, false, edit},
-	"tap":     {"troupe tap player/42", 1, 1, true, tap},
-	"faults":  {"troupe faults [-f]", 0, 0, true, faults},
-	"calls":   {"troupe calls [-f]", 0, 0, true, calls},
-	"unsaved": {"troupe unsaved [-f]", 0, 0, true, unsaved},
-	"profile": {"troupe profile n3 [cpu|heap|goroutine] > n3.pb.gz", 1, 2, false, profile},
-	"restart": {`troupe restart player/42 -why "..."`, 1, 1, false, act},
-	"move":    {`troupe move player/42 n2 -why "..."`, 2, 2, false, act},
-	"block":   {`troupe block player/42 -why "..."`, 1, 1, false, act},
-	"drain":   {`troupe drain n3 -why "..."`, 1, 1, false, act},
+	"top":     {"troupe top [-f]", "show problems, nodes and the busiest actors", 0, 0, true, top},
+	"actor":   {"troupe actor player/42 [-f]", "show an actor's node and state", 1, 1, true, actor},
+	"call":    {`troupe call player/42 [Grant 100 0 0 -why "ticket 5512"]`, "call a handler, or list the handlers", 1, math.MaxInt, false, call},
+	"edit":    {`troupe edit player/42 Gold=500 -why "ticket 5512"`, "change a field of a document", 2, math.MaxInt, false, edit},
+	"tap":     {"troupe tap player/42", "print the messages that an actor handles", 1, 1, true, tap},
+	"faults":  {"troupe faults [-f]", "show recent warnings and errors", 0, 0, true, faults},
+	"calls":   {"troupe calls [-f]", "show failed calls and dead letters", 0, 0, true, calls},
+	"unsaved": {"troupe unsaved [-f]", "show documents that are not saved yet", 0, 0, true, unsaved},
+	"profile": {"troupe profile n3 [cpu|heap|goroutine] > n3.pb.gz", "write a profile for go tool pprof", 1, 2, false, profile},
+	"restart": {`troupe restart player/42 -why "..."`, "save and passivate an actor", 1, 1, false, act},
+	"move":    {`troupe move player/42 n2 -why "..."`, "move an actor to another node", 2, 2, false, act},
+	"block":   {`troupe block player/42 -why "..."`, "ban a player", 1, 1, false, act},
+	"drain":   {`troupe drain n3 -why "..."`, "shut a node down gracefully", 1, 1, false, act},
 }
 
 // check refuses words and flags that the command would ignore or misread.
@@ -50,9 +51,9 @@ func (c command) check(o options) error {
 	case len(o.rest) < c.least:
 		return errors.New("usage: " + c.usage)
 	case len(o.rest) > c.most:
-		return fmt.Errorf("unexpected word %q; put text with spaces in quotes\nusage: %s", o.rest[c.most], c.usage)
+		return fmt.Errorf("unexpected argument %q; put text with spaces in quotes\nusage: %s", o.rest[c.most], c.usage)
 	case o.follow && !c.reads:
-		return errors.New("-f would repeat the action every second; it is for commands that only read")
+		return errors.New("-f would repeat the action every second; use it only with read-only commands")
 	}
 	return nil
 }
@@ -67,16 +68,25 @@ func Names() []string {
 	return names
 }
 
+// Summaries returns one line of help for each command.
+func Summaries() string {
+	var b strings.Builder
+	for _, name := range Names() {
+		fmt.Fprintf(&b, "  %-8s %s\n", name, commands[name].summary)
+	}
+	return b.String()
+}
+
 func (c command) help() string {
 	follow := ""
 	if c.reads {
 		follow = "  -f     repeat once a second\n"
 	}
-	return "usage: " + c.usage + `
+	return "usage: " + c.usage + "\n       " + c.summary + `
 
-  -to    the socket or the URL of the admin server; defaults to TROUPE_TO
+  -to    the socket path or URL of the admin server; defaults to TROUPE_TO
   -json  print the response as JSON
-  -why   the reason, for the audit
+  -why   the reason, for the audit log
 ` + follow + "A token for a URL is read from TROUPE_TOKEN.\n"
 }
 
@@ -191,9 +201,9 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 		fmt.Fprintf(out, "▲ %s %s\n", clean(f.What.En), clean(f.Why.En))
 	}
 	if len(all.Findings) == 0 {
-		fmt.Fprintln(out, "All is well.")
+		fmt.Fprintln(out, "No problems found.")
 	}
-	nodes := [][]string{{"node", "build", "up", "cpu", "heap", "players", "actors", "messages"}}
+	nodes := [][]string{{"node", "version", "uptime", "cpu", "heap", "players", "actors", "messages"}}
 	type row struct {
 		share float64
 		text  []string
@@ -217,7 +227,7 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 			case b.Stuck:
 				state = "stuck for " + span(b.For)
 			case b.Wait >= int64(10*time.Millisecond):
-				state = "a message waits " + span(b.Wait)
+				state = "mailbox latency " + span(b.Wait)
 			}
 			if b.Share >= 0.01 {
 				busy = append(busy, row{b.Share, []string{b.Ref, n.Name, fmt.Sprintf("%.0f%%", 100*b.Share), fmt.Sprint(b.Queued), state}})
@@ -225,7 +235,7 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 		}
 	}
 	for _, s := range all.Silent {
-		nodes = append(nodes, []string{s.Node, "silent: " + s.Why})
+		nodes = append(nodes, []string{s.Node, "not responding: " + s.Why})
 	}
 	fmt.Fprintln(out)
 	if err := table(out, nodes); err != nil || len(busy) == 0 {
@@ -273,7 +283,7 @@ func actor(ctx context.Context, c *client, o options, out io.Writer) error {
 		fmt.Fprintf(out, "%s is not in memory; a call activates it\n", clean(a.Ref))
 		return nil
 	}
-	fmt.Fprintf(out, "%s lives on %s since %s, %s, %d queued\n", clean(a.Ref), clean(a.Node), a.Since.Local().Format("Jan 2 15:04:05"), a.State, a.Queued)
+	fmt.Fprintf(out, "%s on %s since %s: %s, %d queued\n", clean(a.Ref), clean(a.Node), a.Since.Local().Format("Jan 2 15:04:05"), a.State, a.Queued)
 	for _, d := range a.Documents {
 		var fields map[string]json.RawMessage
 		if json.Unmarshal(d.Data, &fields) != nil {
@@ -294,7 +304,7 @@ func actor(ctx context.Context, c *client, o options, out io.Writer) error {
 		}
 	}
 	if a.Personal {
-		fmt.Fprintln(out, "its documents are personal data, which you may not read")
+		fmt.Fprintln(out, "documents omitted: you lack the permission to read them")
 	}
 	for _, f := range a.Faults {
 		fmt.Fprintf(out, "▲ %s %s %s\n", f.At.Local().Format("15:04:05"), clean(f.Text), clean(f.About["err"]+f.About["panic"]))

@@ -20,7 +20,7 @@ import (
 func edit(ctx context.Context, c *client, o options, out io.Writer) error {
 	path, next, ok := cutAssignment(o.rest[2])
 	if !ok || len(o.rest) > 3 {
-		return errors.New("want one Field=value or Field[key]=value, in quotes if there are spaces in it")
+		return errors.New("want one Field=value or Field[key]=value, in quotes if it contains spaces")
 	}
 	field, old, err := presentValue(ctx, c, o.rest[1], path)
 	if err != nil {
@@ -66,7 +66,7 @@ func presentValue(ctx context.Context, c *client, ref, path string) (field strin
 	case !a.Active:
 		return "", nil, fmt.Errorf("%s is not in memory: call one of its handlers first", ref)
 	case a.Personal:
-		return "", nil, errors.New("you may not read its documents, and so not change them")
+		return "", nil, errors.New("an edit requires the permission to read the actor's documents")
 	}
 	names, _ := typed.SplitPath(path) // see cutAssignment
 	for _, d := range a.Documents {
@@ -89,7 +89,7 @@ func presentValue(ctx context.Context, c *client, ref, path string) (field strin
 	err = c.ask(ctx, "/api/field/"+url.PathEscape(ref)+"?field="+url.QueryEscape(path), nil, &value)
 	var r *refused
 	if errors.As(err, &r) && (r.status == http.StatusNotFound || r.status == http.StatusForbidden) {
-		err = fmt.Errorf("%s shows no field %s: %w", ref, path, err)
+		err = fmt.Errorf("%s has no readable field %s: %w", ref, path, err)
 	}
 	return path, bytes.TrimSpace(value), err
 }

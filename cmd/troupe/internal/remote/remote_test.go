@@ -113,7 +113,7 @@ func TestCommands(t *testing.T) {
 	t.Setenv("TROUPE_TO", server.URL+"/admin/#/kinds") // as copied from a browser
 
 	code, out, _ := run(t, "top")
-	for _, want := range []string{"mailbox/7710 is stuck", "n1", "34%", "418", "5120", "11800/s", "silent: timeout", "stuck for 38s"} {
+	for _, want := range []string{"mailbox/7710 is stuck", "n1", "34%", "418", "5120", "11800/s", "not responding: timeout", "stuck for 38s"} {
 		if code != 0 || !strings.Contains(out, want) {
 			t.Errorf("top: %d, no %q in\n%s", code, want, out)
 		}
@@ -158,7 +158,7 @@ func TestEdit(t *testing.T) {
 		t.Errorf("%d, %q, %v", code, errs, d.body)
 	}
 	for words, want := range map[string]string{
-		"player/9 Gold=5": "write old.Gold", "player/42 Gould=5": "no field Gould", "player/42 Gold": "want one Field=value", "player/42 Gold =5": "want one Field=value",
+		"player/9 Gold=5": "write old.Gold", "player/42 Gould=5": "no readable field Gould", "player/42 Gold": "want one Field=value", "player/42 Gold =5": "want one Field=value",
 	} {
 		if code, _, errs := run(t, append([]string{"edit"}, strings.Fields(words)...)...); code != 1 || !strings.Contains(errs, want) {
 			t.Errorf("%s: %d, %q", words, code, errs)
@@ -184,8 +184,8 @@ func TestUnclearCommandsSendNothing(t *testing.T) {
 	defer server.Close()
 	t.Setenv("TROUPE_TO", server.URL)
 	cases := map[string]string{
-		"call player/42 Grant -why ticket 5512": "reason in quotes", "drain n3 -why disk full": `unexpected word "full"`,
-		"restart player/1 player/2": `unexpected word "player/2"`, "block guild/red dragons": "unexpected word", "top n1": "unexpected word",
+		"call player/42 Grant -why ticket 5512": "reason in quotes", "drain n3 -why disk full": `unexpected argument "full"`,
+		"restart player/1 player/2": `unexpected argument "player/2"`, "block guild/red dragons": "unexpected argument", "top n1": "unexpected argument",
 		"call player/42 Say \xb5": "not UTF-8", "top -f=often": "true or false",
 	}
 	for _, words := range []string{"call player/42 Grant 1", "edit player/42 Gold=1", "restart player/42", "move player/42 n2", "block player/42", "drain n3", "profile n3"} {
@@ -210,7 +210,7 @@ func TestPlayersTextStaysOnItsLine(t *testing.T) {
 
 func TestTap(t *testing.T) {
 	for actor, want := range map[string][]string{
-		"player/42": {`Say(text "hi\u001b[2J", 5)  210µs  from zone/3  -> true`, "(3 more, too many to show)\n", "Buy()  0s  ▲ too dear \uFFFD[31m"},
+		"player/42": {`Say(text "hi\u001b[2J", 5)  210µs  from zone/3  -> true`, "(3 messages skipped)\n", "Buy()  0s  ▲ too dear \uFFFD[31m"},
 		"player/43": {"player/43 is not in memory; waiting for it\n"},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -230,8 +230,8 @@ func TestTrouble(t *testing.T) {
 	server := httptest.NewServer(&desk{t: t})
 	defer server.Close()
 	for command, want := range map[string][]string{
-		"calls":   {"n4 is silent", "player/7 Grant", "timeout", "  3  "},
-		"unsaved": {"4m0s", "cannot save anything since", "player/9031", "value too long for column name"},
+		"calls":   {"n4 is not responding", "player/7 Grant", "timeout", "  3  "},
+		"unsaved": {"4m0s", "unable to save since", "player/9031", "value too long for column name"},
 	} {
 		code, out, errs := run(t, command, "-to", server.URL)
 		for _, text := range want {

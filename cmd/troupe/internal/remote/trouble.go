@@ -15,7 +15,7 @@ type silence struct{ Node, Why string }
 
 func tellSilent(out io.Writer, silent []silence) {
 	for _, s := range silent {
-		fmt.Fprintf(out, "▲ %s is silent: %s\n", clean(s.Node), clean(s.Why))
+		fmt.Fprintf(out, "▲ %s is not responding: %s\n", clean(s.Node), clean(s.Why))
 	}
 }
 
@@ -40,7 +40,7 @@ func calls(ctx context.Context, c *client, o options, out io.Writer) error {
 		fmt.Fprintln(out, "No call has failed in the last hour.")
 		return nil
 	}
-	rows := [][]string{{"last", "times", "node", "message", "from", "reason"}}
+	rows := [][]string{{"last seen", "times", "node", "message", "from", "reason"}}
 	for _, f := range all.Failed {
 		rows = append(rows, []string{f.Last.Local().Format("15:04:05"), fmt.Sprint(max(f.Calls, f.Letters)), f.Node, f.Ref + " " + f.Method, cmp.Or(f.Sender, "-"), f.Reason})
 	}
@@ -70,11 +70,11 @@ func unsaved(ctx context.Context, c *client, o options, out io.Writer) error {
 		return err
 	}
 	tellSilent(out, all.Silent)
-	rows := [][]string{{"node", "waiting", "oldest", "99% within", ""}}
+	rows := [][]string{{"node", "pending", "oldest", "p99 latency", ""}}
 	for _, n := range all.Nodes {
 		state := ""
 		if !n.Since.IsZero() {
-			state = "▲ cannot save anything since " + n.Since.Local().Format("15:04:05")
+			state = "▲ unable to save since " + n.Since.Local().Format("15:04:05")
 		}
 		rows = append(rows, []string{n.Node, fmt.Sprint(n.Pending), span(n.Oldest), span(n.Slow), state})
 	}
@@ -85,7 +85,7 @@ func unsaved(ctx context.Context, c *client, o options, out io.Writer) error {
 	for _, a := range all.Actors {
 		state := "unsaved"
 		if a.Lost {
-			state = "has ended, its last changes are lost"
+			state = "stopped, last changes lost"
 		}
 		rows = append(rows, []string{a.Since.Local().Format("15:04:05"), a.Node, a.Ref, state, a.Error})
 	}
