@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// payerRef calls and sends to one actor of kind "payer".
+// payerRef is a typed reference to one actor of kind "payer".
 type payerRef struct {
 	troupe.Handle
 }
 
-// payerAt returns the reference to the actor that ref names.
+// payerAt returns a typed reference to the actor that ref identifies.
 func payerAt(from troupe.Caller, ref troupe.Ref) payerRef {
 	return payerRef{troupe.HandleOf(from, ref)}
 }
 
-// payerOf returns the reference to the payer with that key.
+// payerOf returns a reference to the payer with the given id.
 func payerOf(from troupe.Caller, id int64) payerRef {
 	return payerRef{troupe.HandleOf(from, troupe.ID("payer", id))}
 }
 
-// payerNamed returns the reference to the payer with that string key.
+// payerNamed returns a reference to the payer with the given name.
 func payerNamed(from troupe.Caller, name string) payerRef {
 	return payerRef{troupe.HandleOf(from, troupe.Name("payer", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r payerRef) With(ctx context.Context) payerRef {
 	return payerRef{r.Handle.With(ctx)}
 }
@@ -43,7 +43,7 @@ func (r payerRef) Pay(ctx context.Context, number int64, to int64, gold int64) e
 	return err
 }
 
-// SendPay sends to payer.Pay without waiting.
+// SendPay sends a one-way message to payer.Pay without waiting.
 func (r payerRef) SendPay(number int64, to int64, gold int64) error {
 	return troupe.Post(r.Handle, &payerPay, payerPayArgs{Number: number, To: to, Gold: gold})
 }
@@ -56,24 +56,25 @@ func (r payerRef) Remind(ctx context.Context, a0 int64) error {
 	return err
 }
 
-// SendRemind sends to payer.Remind without waiting.
+// SendRemind sends a one-way message to payer.Remind without waiting.
 func (r payerRef) SendRemind(a0 int64) error {
 	return troupe.Post(r.Handle, &payerRemind, payerRemindArgs{A0: a0})
 }
 
-// DurableRemind sends to payer.Remind a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableRemind sends a durable message to payer.Remind. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r payerRef) DurableRemind(a0 int64) error {
 	return troupe.PostDurable(r.Handle, &payerRemind, time.Time{}, payerRemindArgs{A0: a0})
 }
 
-// DurableRemind is payerRef.DurableRemind, later.
+// DurableRemind is like payerRef.DurableRemind, but sends at the scheduled time.
 func (r payerLater) DurableRemind(a0 int64) error {
 	return troupe.PostDurable(r.handle, &payerRemind, r.at, payerRemindArgs{A0: a0})
 }
 
-// WithdrawRemind takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawRemind cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r payerRef) WithdrawRemind(a0 int64) int {
 	return troupe.WithdrawDurable(r.Handle, &payerRemind, payerRemindArgs{A0: a0})
 }
@@ -86,42 +87,43 @@ func (r payerRef) Returned(ctx context.Context, l Payment) error {
 	return err
 }
 
-// SendReturned sends to payer.Returned without waiting.
+// SendReturned sends a one-way message to payer.Returned without waiting.
 func (r payerRef) SendReturned(l Payment) error {
 	return troupe.Post(r.Handle, &payerReturned, payerReturnedArgs{L: l})
 }
 
-// DurableReturned sends to payer.Returned a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableReturned sends a durable message to payer.Returned. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r payerRef) DurableReturned(l Payment) error {
 	return troupe.PostDurable(r.Handle, &payerReturned, time.Time{}, payerReturnedArgs{L: l})
 }
 
-// DurableReturned is payerRef.DurableReturned, later.
+// DurableReturned is like payerRef.DurableReturned, but sends at the scheduled time.
 func (r payerLater) DurableReturned(l Payment) error {
 	return troupe.PostDurable(r.handle, &payerReturned, r.at, payerReturnedArgs{L: l})
 }
 
-// WithdrawReturned takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawReturned cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r payerRef) WithdrawReturned(l Payment) int {
 	return troupe.WithdrawDurable(r.Handle, &payerReturned, payerReturnedArgs{L: l})
 }
 
-// payerLater sends durable messages that leave at a time to come.
+// payerLater schedules durable messages for a future time.
 type payerLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r payerRef) At(at time.Time) payerLater {
 	return payerLater{r.Handle, at}
 }
 
-// payerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// payerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type payerHandlers interface {
 	Pay(ctx context.Context, number int64, to int64, gold int64) error
 	Remind(ctx context.Context, a0 int64) error
@@ -219,27 +221,27 @@ func payerInvokeReturned(ctx context.Context, self any, args *payerReturnedArgs,
 	return err
 }
 
-// purseRef calls and sends to one actor of kind "purse".
+// purseRef is a typed reference to one actor of kind "purse".
 type purseRef struct {
 	troupe.Handle
 }
 
-// purseAt returns the reference to the actor that ref names.
+// purseAt returns a typed reference to the actor that ref identifies.
 func purseAt(from troupe.Caller, ref troupe.Ref) purseRef {
 	return purseRef{troupe.HandleOf(from, ref)}
 }
 
-// purseOf returns the reference to the purse with that key.
+// purseOf returns a reference to the purse with the given id.
 func purseOf(from troupe.Caller, id int64) purseRef {
 	return purseRef{troupe.HandleOf(from, troupe.ID("purse", id))}
 }
 
-// purseNamed returns the reference to the purse with that string key.
+// purseNamed returns a reference to the purse with the given name.
 func purseNamed(from troupe.Caller, name string) purseRef {
 	return purseRef{troupe.HandleOf(from, troupe.Name("purse", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r purseRef) With(ctx context.Context) purseRef {
 	return purseRef{r.Handle.With(ctx)}
 }
@@ -252,42 +254,43 @@ func (r purseRef) Receive(ctx context.Context, l Payment) error {
 	return err
 }
 
-// SendReceive sends to purse.Receive without waiting.
+// SendReceive sends a one-way message to purse.Receive without waiting.
 func (r purseRef) SendReceive(l Payment) error {
 	return troupe.Post(r.Handle, &purseReceive, purseReceiveArgs{L: l})
 }
 
-// DurableReceive sends to purse.Receive a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableReceive sends a durable message to purse.Receive. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r purseRef) DurableReceive(l Payment) error {
 	return troupe.PostDurable(r.Handle, &purseReceive, time.Time{}, purseReceiveArgs{L: l})
 }
 
-// DurableReceive is purseRef.DurableReceive, later.
+// DurableReceive is like purseRef.DurableReceive, but sends at the scheduled time.
 func (r purseLater) DurableReceive(l Payment) error {
 	return troupe.PostDurable(r.handle, &purseReceive, r.at, purseReceiveArgs{L: l})
 }
 
-// WithdrawReceive takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawReceive cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r purseRef) WithdrawReceive(l Payment) int {
 	return troupe.WithdrawDurable(r.Handle, &purseReceive, purseReceiveArgs{L: l})
 }
 
-// purseLater sends durable messages that leave at a time to come.
+// purseLater schedules durable messages for a future time.
 type purseLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r purseRef) At(at time.Time) purseLater {
 	return purseLater{r.Handle, at}
 }
 
-// purseHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// purseHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type purseHandlers interface {
 	Receive(ctx context.Context, l Payment) error
 }

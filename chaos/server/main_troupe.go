@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// deskRef calls and sends to one actor of kind "desk".
+// deskRef is a typed reference to one actor of kind "desk".
 type deskRef struct {
 	troupe.Handle
 }
 
-// deskAt returns the reference to the actor that ref names.
+// deskAt returns a typed reference to the actor that ref identifies.
 func deskAt(from troupe.Caller, ref troupe.Ref) deskRef {
 	return deskRef{troupe.HandleOf(from, ref)}
 }
 
-// deskFor returns the reference to the shard that is responsible for key.
+// deskFor returns a reference to the shard that is responsible for key.
 func deskFor(from troupe.Caller, key int64) deskRef {
 	return deskRef{troupe.StubFor(from, "desk", key)}
 }
 
-// deskForName is deskFor with a string key.
+// deskForName is like deskFor, with a string key.
 func deskForName(from troupe.Caller, key string) deskRef {
 	return deskRef{troupe.StubForName(from, "desk", key)}
 }
 
-// deskShard returns the reference to one shard, counted from 0.
+// deskShard returns a reference to one shard, counted from 0.
 func deskShard(from troupe.Caller, shard int) deskRef {
 	return deskRef{troupe.HandleOf(from, troupe.ID("desk", int64(shard)))}
 }
@@ -41,12 +41,12 @@ type deskBroadcast struct {
 	from troupe.Caller
 }
 
-// deskAll returns the reference to all actors of the kind.
+// deskAll returns a reference to all actors of the kind.
 func deskAll(from troupe.Caller) deskBroadcast {
 	return deskBroadcast{from}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r deskRef) With(ctx context.Context) deskRef {
 	return deskRef{r.Handle.With(ctx)}
 }
@@ -59,13 +59,13 @@ func (r deskRef) Serve(ctx context.Context) (Served, error) {
 	return reply.R0, err
 }
 
-// SendServe sends to desk.Serve without waiting.
+// SendServe sends a one-way message to desk.Serve without waiting.
 func (r deskRef) SendServe() error {
 	return troupe.Post(r.Handle, &deskServe, deskServeArgs{})
 }
 
-// SendServe sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendServe sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r deskBroadcast) SendServe() error {
 	return troupe.Broadcast(r.from, "desk", &deskServe, deskServeArgs{})
 }
@@ -80,19 +80,19 @@ func (r deskRef) Hear(ctx context.Context, n Note) error {
 	return err
 }
 
-// SendHear sends to desk.Hear without waiting.
+// SendHear sends a one-way message to desk.Hear without waiting.
 func (r deskRef) SendHear(n Note) error {
 	return troupe.Post(r.Handle, &deskHear, deskHearArgs{N: n})
 }
 
-// SendHear sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendHear sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r deskBroadcast) SendHear(n Note) error {
 	return troupe.Broadcast(r.from, "desk", &deskHear, deskHearArgs{N: n})
 }
 
-// deskHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// deskHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type deskHandlers interface {
 	Serve(ctx context.Context) (Served, error)
 	Hear(ctx context.Context, n Note) error
@@ -158,27 +158,27 @@ func deskInvokeHear(ctx context.Context, self any, args *deskHearArgs, _ *deskHe
 	return err
 }
 
-// entityRef calls and sends to one actor of kind "entity".
+// entityRef is a typed reference to one actor of kind "entity".
 type entityRef struct {
 	troupe.Handle
 }
 
-// entityAt returns the reference to the actor that ref names.
+// entityAt returns a typed reference to the actor that ref identifies.
 func entityAt(from troupe.Caller, ref troupe.Ref) entityRef {
 	return entityRef{troupe.HandleOf(from, ref)}
 }
 
-// entityOf returns the reference to the entity with that key.
+// entityOf returns a reference to the entity with the given id.
 func entityOf(from troupe.Caller, id int64) entityRef {
 	return entityRef{troupe.HandleOf(from, troupe.ID("entity", id))}
 }
 
-// entityNamed returns the reference to the entity with that string key.
+// entityNamed returns a reference to the entity with the given name.
 func entityNamed(from troupe.Caller, name string) entityRef {
 	return entityRef{troupe.HandleOf(from, troupe.Name("entity", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r entityRef) With(ctx context.Context) entityRef {
 	return entityRef{r.Handle.With(ctx)}
 }
@@ -191,7 +191,7 @@ func (r entityRef) Append(ctx context.Context, op int64) (Placed, error) {
 	return reply.R0, err
 }
 
-// SendAppend sends to entity.Append without waiting.
+// SendAppend sends a one-way message to entity.Append without waiting.
 func (r entityRef) SendAppend(op int64) error {
 	return troupe.Post(r.Handle, &entityAppend, entityAppendArgs{Op: op})
 }
@@ -204,13 +204,13 @@ func (r entityRef) Read(ctx context.Context) (Placed, error) {
 	return reply.R0, err
 }
 
-// SendRead sends to entity.Read without waiting.
+// SendRead sends a one-way message to entity.Read without waiting.
 func (r entityRef) SendRead() error {
 	return troupe.Post(r.Handle, &entityRead, entityReadArgs{})
 }
 
-// entityHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// entityHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type entityHandlers interface {
 	Append(ctx context.Context, op int64) (Placed, error)
 	Read(ctx context.Context) (Placed, error)
@@ -277,27 +277,27 @@ func entityInvokeRead(ctx context.Context, self any, _ *entityReadArgs, reply *e
 	return err
 }
 
-// guestRef calls and sends to one actor of kind "guest".
+// guestRef is a typed reference to one actor of kind "guest".
 type guestRef struct {
 	troupe.Handle
 }
 
-// guestAt returns the reference to the actor that ref names.
+// guestAt returns a typed reference to the actor that ref identifies.
 func guestAt(from troupe.Caller, ref troupe.Ref) guestRef {
 	return guestRef{troupe.HandleOf(from, ref)}
 }
 
-// guestOf returns the reference to the guest with that key.
+// guestOf returns a reference to the guest with the given id.
 func guestOf(from troupe.Caller, id int64) guestRef {
 	return guestRef{troupe.HandleOf(from, troupe.ID("guest", id))}
 }
 
-// guestNamed returns the reference to the guest with that string key.
+// guestNamed returns a reference to the guest with the given name.
 func guestNamed(from troupe.Caller, name string) guestRef {
 	return guestRef{troupe.HandleOf(from, troupe.Name("guest", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r guestRef) With(ctx context.Context) guestRef {
 	return guestRef{r.Handle.With(ctx)}
 }
@@ -310,7 +310,7 @@ func (r guestRef) Ask(ctx context.Context, life uint64, number uint64) error {
 	return err
 }
 
-// SendAsk sends to guest.Ask without waiting.
+// SendAsk sends a one-way message to guest.Ask without waiting.
 func (r guestRef) SendAsk(life uint64, number uint64) error {
 	return troupe.Post(r.Handle, &guestAsk, guestAskArgs{Life: life, Number: number})
 }
@@ -323,13 +323,13 @@ func (r guestRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to guest.Session without waiting.
+// SendSession sends a one-way message to guest.Session without waiting.
 func (r guestRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &guestSession, guestSessionArgs{E: e})
 }
 
-// guestHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// guestHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type guestHandlers interface {
 	Ask(ctx context.Context, life uint64, number uint64) error
 	Session(ctx context.Context, e gate.SessionEvent) error
@@ -397,27 +397,27 @@ func guestInvokeSession(ctx context.Context, self any, args *guestSessionArgs, _
 	return err
 }
 
-// shelfRef calls and sends to one actor of kind "shelf".
+// shelfRef is a typed reference to one actor of kind "shelf".
 type shelfRef struct {
 	troupe.Handle
 }
 
-// shelfAt returns the reference to the actor that ref names.
+// shelfAt returns a typed reference to the actor that ref identifies.
 func shelfAt(from troupe.Caller, ref troupe.Ref) shelfRef {
 	return shelfRef{troupe.HandleOf(from, ref)}
 }
 
-// shelfOf returns the reference to the shelf with that key.
+// shelfOf returns a reference to the shelf with the given id.
 func shelfOf(from troupe.Caller, id int64) shelfRef {
 	return shelfRef{troupe.HandleOf(from, troupe.ID("shelf", id))}
 }
 
-// shelfNamed returns the reference to the shelf with that string key.
+// shelfNamed returns a reference to the shelf with the given name.
 func shelfNamed(from troupe.Caller, name string) shelfRef {
 	return shelfRef{troupe.HandleOf(from, troupe.Name("shelf", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r shelfRef) With(ctx context.Context) shelfRef {
 	return shelfRef{r.Handle.With(ctx)}
 }
@@ -431,13 +431,13 @@ func (r shelfRef) Apply(ctx context.Context, t Txn) (Shelved, error) {
 	return reply.R0, err
 }
 
-// SendApply sends to shelf.Apply without waiting.
+// SendApply sends a one-way message to shelf.Apply without waiting.
 func (r shelfRef) SendApply(t Txn) error {
 	return troupe.Post(r.Handle, &shelfApply, shelfApplyArgs{T: t})
 }
 
-// shelfHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// shelfHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type shelfHandlers interface {
 	Apply(ctx context.Context, t Txn) (Shelved, error)
 }

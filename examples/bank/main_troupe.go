@@ -9,27 +9,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// AccountRef calls and sends to one actor of kind "account".
+// AccountRef is a typed reference to one actor of kind "account".
 type AccountRef struct {
 	troupe.Handle
 }
 
-// AccountAt returns the reference to the actor that ref names.
+// AccountAt returns a typed reference to the actor that ref identifies.
 func AccountAt(from troupe.Caller, ref troupe.Ref) AccountRef {
 	return AccountRef{troupe.HandleOf(from, ref)}
 }
 
-// AccountOf returns the reference to the account with that key.
+// AccountOf returns a reference to the account with the given id.
 func AccountOf(from troupe.Caller, id int64) AccountRef {
 	return AccountRef{troupe.HandleOf(from, troupe.ID("account", id))}
 }
 
-// AccountNamed returns the reference to the account with that string key.
+// AccountNamed returns a reference to the account with the given name.
 func AccountNamed(from troupe.Caller, name string) AccountRef {
 	return AccountRef{troupe.HandleOf(from, troupe.Name("account", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r AccountRef) With(ctx context.Context) AccountRef {
 	return AccountRef{r.Handle.With(ctx)}
 }
@@ -43,7 +43,7 @@ func (r AccountRef) Withdraw(ctx context.Context, transfer int64, amount int64) 
 	return err
 }
 
-// SendWithdraw sends to Account.Withdraw without waiting.
+// SendWithdraw sends a one-way message to Account.Withdraw without waiting.
 func (r AccountRef) SendWithdraw(transfer int64, amount int64) error {
 	return troupe.Post(r.Handle, &accountWithdraw, accountWithdrawArgs{Transfer: transfer, Amount: amount})
 }
@@ -57,7 +57,7 @@ func (r AccountRef) Deposit(ctx context.Context, transfer int64, amount int64) e
 	return err
 }
 
-// SendDeposit sends to Account.Deposit without waiting.
+// SendDeposit sends a one-way message to Account.Deposit without waiting.
 func (r AccountRef) SendDeposit(transfer int64, amount int64) error {
 	return troupe.Post(r.Handle, &accountDeposit, accountDepositArgs{Transfer: transfer, Amount: amount})
 }
@@ -71,7 +71,7 @@ func (r AccountRef) Refund(ctx context.Context, transfer int64, amount int64) er
 	return err
 }
 
-// SendRefund sends to Account.Refund without waiting.
+// SendRefund sends a one-way message to Account.Refund without waiting.
 func (r AccountRef) SendRefund(transfer int64, amount int64) error {
 	return troupe.Post(r.Handle, &accountRefund, accountRefundArgs{Transfer: transfer, Amount: amount})
 }
@@ -84,13 +84,13 @@ func (r AccountRef) Balance(ctx context.Context) (int64, error) {
 	return reply.R0, err
 }
 
-// SendBalance sends to Account.Balance without waiting.
+// SendBalance sends a one-way message to Account.Balance without waiting.
 func (r AccountRef) SendBalance() error {
 	return troupe.Post(r.Handle, &accountBalance, accountBalanceArgs{})
 }
 
-// accountHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// accountHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type accountHandlers interface {
 	Withdraw(ctx context.Context, transfer int64, amount int64) error
 	Deposit(ctx context.Context, transfer int64, amount int64) error
@@ -213,27 +213,27 @@ func accountInvokeBalance(ctx context.Context, self any, _ *accountBalanceArgs, 
 	return err
 }
 
-// TransferRef calls and sends to one actor of kind "transfer".
+// TransferRef is a typed reference to one actor of kind "transfer".
 type TransferRef struct {
 	troupe.Handle
 }
 
-// TransferAt returns the reference to the actor that ref names.
+// TransferAt returns a typed reference to the actor that ref identifies.
 func TransferAt(from troupe.Caller, ref troupe.Ref) TransferRef {
 	return TransferRef{troupe.HandleOf(from, ref)}
 }
 
-// TransferOf returns the reference to the transfer with that key.
+// TransferOf returns a reference to the transfer with the given id.
 func TransferOf(from troupe.Caller, id int64) TransferRef {
 	return TransferRef{troupe.HandleOf(from, troupe.ID("transfer", id))}
 }
 
-// TransferNamed returns the reference to the transfer with that string key.
+// TransferNamed returns a reference to the transfer with the given name.
 func TransferNamed(from troupe.Caller, name string) TransferRef {
 	return TransferRef{troupe.HandleOf(from, troupe.Name("transfer", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r TransferRef) With(ctx context.Context) TransferRef {
 	return TransferRef{r.Handle.With(ctx)}
 }
@@ -248,13 +248,13 @@ func (r TransferRef) Run(ctx context.Context, from int64, to int64, amount int64
 	return reply.R0, err
 }
 
-// SendRun sends to Transfer.Run without waiting.
+// SendRun sends a one-way message to Transfer.Run without waiting.
 func (r TransferRef) SendRun(from int64, to int64, amount int64) error {
 	return troupe.Post(r.Handle, &transferRun, transferRunArgs{From: from, To: to, Amount: amount})
 }
 
-// transferHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// transferHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type transferHandlers interface {
 	Run(ctx context.Context, from int64, to int64, amount int64) (State, error)
 }

@@ -9,27 +9,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// CounterRef calls and sends to one actor of kind "counter".
+// CounterRef is a typed reference to one actor of kind "counter".
 type CounterRef struct {
 	troupe.Handle
 }
 
-// CounterAt returns the reference to the actor that ref names.
+// CounterAt returns a typed reference to the actor that ref identifies.
 func CounterAt(from troupe.Caller, ref troupe.Ref) CounterRef {
 	return CounterRef{troupe.HandleOf(from, ref)}
 }
 
-// CounterOf returns the reference to the counter with that key.
+// CounterOf returns a reference to the counter with the given id.
 func CounterOf(from troupe.Caller, id int64) CounterRef {
 	return CounterRef{troupe.HandleOf(from, troupe.ID("counter", id))}
 }
 
-// CounterNamed returns the reference to the counter with that string key.
+// CounterNamed returns a reference to the counter with the given name.
 func CounterNamed(from troupe.Caller, name string) CounterRef {
 	return CounterRef{troupe.HandleOf(from, troupe.Name("counter", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r CounterRef) With(ctx context.Context) CounterRef {
 	return CounterRef{r.Handle.With(ctx)}
 }
@@ -42,13 +42,13 @@ func (r CounterRef) Add(ctx context.Context, d int64) (int64, string, error) {
 	return reply.Sum, reply.Home, err
 }
 
-// SendAdd sends to Counter.Add without waiting.
+// SendAdd sends a one-way message to Counter.Add without waiting.
 func (r CounterRef) SendAdd(d int64) error {
 	return troupe.Post(r.Handle, &counterAdd, counterAddArgs{D: d})
 }
 
-// counterHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// counterHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type counterHandlers interface {
 	Add(ctx context.Context, d int64) (int64, string, error)
 }

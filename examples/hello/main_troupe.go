@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// GreeterRef calls and sends to one actor of kind "greeter".
+// GreeterRef is a typed reference to one actor of kind "greeter".
 type GreeterRef struct {
 	troupe.Handle
 }
 
-// GreeterAt returns the reference to the actor that ref names.
+// GreeterAt returns a typed reference to the actor that ref identifies.
 func GreeterAt(from troupe.Caller, ref troupe.Ref) GreeterRef {
 	return GreeterRef{troupe.HandleOf(from, ref)}
 }
 
-// GreeterOf returns the reference to the greeter with that key.
+// GreeterOf returns a reference to the greeter with the given id.
 func GreeterOf(from troupe.Caller, id int64) GreeterRef {
 	return GreeterRef{troupe.HandleOf(from, troupe.ID("greeter", id))}
 }
 
-// GreeterNamed returns the reference to the greeter with that string key.
+// GreeterNamed returns a reference to the greeter with the given name.
 func GreeterNamed(from troupe.Caller, name string) GreeterRef {
 	return GreeterRef{troupe.HandleOf(from, troupe.Name("greeter", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r GreeterRef) With(ctx context.Context) GreeterRef {
 	return GreeterRef{r.Handle.With(ctx)}
 }
@@ -43,7 +43,7 @@ func (r GreeterRef) Greet(ctx context.Context) (string, int, error) {
 	return reply.R0, reply.R1, err
 }
 
-// SendGreet sends to Greeter.Greet without waiting.
+// SendGreet sends a one-way message to Greeter.Greet without waiting.
 func (r GreeterRef) SendGreet() error {
 	return troupe.Post(r.Handle, &greeterGreet, greeterGreetArgs{})
 }
@@ -57,7 +57,7 @@ func (r GreeterRef) RemindAfter(ctx context.Context, delay time.Duration) error 
 	return err
 }
 
-// SendRemindAfter sends to Greeter.RemindAfter without waiting.
+// SendRemindAfter sends a one-way message to Greeter.RemindAfter without waiting.
 func (r GreeterRef) SendRemindAfter(delay time.Duration) error {
 	return troupe.Post(r.Handle, &greeterRemindAfter, greeterRemindAfterArgs{Delay: delay})
 }
@@ -71,13 +71,13 @@ func (r GreeterRef) Stumble(ctx context.Context) error {
 	return err
 }
 
-// SendStumble sends to Greeter.Stumble without waiting.
+// SendStumble sends a one-way message to Greeter.Stumble without waiting.
 func (r GreeterRef) SendStumble() error {
 	return troupe.Post(r.Handle, &greeterStumble, greeterStumbleArgs{})
 }
 
-// greeterHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// greeterHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type greeterHandlers interface {
 	Greet(ctx context.Context) (string, int, error)
 	RemindAfter(ctx context.Context, delay time.Duration) error

@@ -11,27 +11,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -45,7 +45,7 @@ func (r PlayerRef) Find(ctx context.Context, item string) error {
 	return err
 }
 
-// SendFind sends to Player.Find without waiting.
+// SendFind sends a one-way message to Player.Find without waiting.
 func (r PlayerRef) SendFind(item string) error {
 	return troupe.Post(r.Handle, &playerFind, playerFindArgs{Item: item})
 }
@@ -58,7 +58,7 @@ func (r PlayerRef) Buy(ctx context.Context, item string, price int64) (int64, er
 	return reply.R0, err
 }
 
-// SendBuy sends to Player.Buy without waiting.
+// SendBuy sends a one-way message to Player.Buy without waiting.
 func (r PlayerRef) SendBuy(item string, price int64) error {
 	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item, Price: price})
 }
@@ -71,7 +71,7 @@ func (r PlayerRef) Enchant(ctx context.Context, item string, name string, power 
 	return err
 }
 
-// SendEnchant sends to Player.Enchant without waiting.
+// SendEnchant sends a one-way message to Player.Enchant without waiting.
 func (r PlayerRef) SendEnchant(item string, name string, power float64) error {
 	return troupe.Post(r.Handle, &playerEnchant, playerEnchantArgs{Item: item, Name: name, Power: power})
 }
@@ -85,13 +85,13 @@ func (r PlayerRef) Show(ctx context.Context) (Inventory, error) {
 	return reply.R0, err
 }
 
-// SendShow sends to Player.Show without waiting.
+// SendShow sends a one-way message to Player.Show without waiting.
 func (r PlayerRef) SendShow() error {
 	return troupe.Post(r.Handle, &playerShow, playerShowArgs{})
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Find(ctx context.Context, item string) error
 	Buy(ctx context.Context, item string, price int64) (int64, error)
@@ -215,27 +215,27 @@ func playerInvokeShow(ctx context.Context, self any, _ *playerShowArgs, reply *p
 	return err
 }
 
-// VeteranRef calls and sends to one actor of kind "veteran".
+// VeteranRef is a typed reference to one actor of kind "veteran".
 type VeteranRef struct {
 	troupe.Handle
 }
 
-// VeteranAt returns the reference to the actor that ref names.
+// VeteranAt returns a typed reference to the actor that ref identifies.
 func VeteranAt(from troupe.Caller, ref troupe.Ref) VeteranRef {
 	return VeteranRef{troupe.HandleOf(from, ref)}
 }
 
-// VeteranOf returns the reference to the veteran with that key.
+// VeteranOf returns a reference to the veteran with the given id.
 func VeteranOf(from troupe.Caller, id int64) VeteranRef {
 	return VeteranRef{troupe.HandleOf(from, troupe.ID("veteran", id))}
 }
 
-// VeteranNamed returns the reference to the veteran with that string key.
+// VeteranNamed returns a reference to the veteran with the given name.
 func VeteranNamed(from troupe.Caller, name string) VeteranRef {
 	return VeteranRef{troupe.HandleOf(from, troupe.Name("veteran", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r VeteranRef) With(ctx context.Context) VeteranRef {
 	return VeteranRef{r.Handle.With(ctx)}
 }
@@ -248,13 +248,13 @@ func (r VeteranRef) Earn(ctx context.Context, gold int, items []string) error {
 	return err
 }
 
-// SendEarn sends to Veteran.Earn without waiting.
+// SendEarn sends a one-way message to Veteran.Earn without waiting.
 func (r VeteranRef) SendEarn(gold int, items []string) error {
 	return troupe.Post(r.Handle, &veteranEarn, veteranEarnArgs{Gold: gold, Items: items})
 }
 
-// veteranHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// veteranHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type veteranHandlers interface {
 	Earn(ctx context.Context, gold int, items []string) error
 }

@@ -11,27 +11,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// InboxRef calls and sends to one actor of kind "inbox".
+// InboxRef is a typed reference to one actor of kind "inbox".
 type InboxRef struct {
 	troupe.Handle
 }
 
-// InboxAt returns the reference to the actor that ref names.
+// InboxAt returns a typed reference to the actor that ref identifies.
 func InboxAt(from troupe.Caller, ref troupe.Ref) InboxRef {
 	return InboxRef{troupe.HandleOf(from, ref)}
 }
 
-// InboxOf returns the reference to the inbox with that key.
+// InboxOf returns a reference to the inbox with the given id.
 func InboxOf(from troupe.Caller, id int64) InboxRef {
 	return InboxRef{troupe.HandleOf(from, troupe.ID("inbox", id))}
 }
 
-// InboxNamed returns the reference to the inbox with that string key.
+// InboxNamed returns a reference to the inbox with the given name.
 func InboxNamed(from troupe.Caller, name string) InboxRef {
 	return InboxRef{troupe.HandleOf(from, troupe.Name("inbox", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r InboxRef) With(ctx context.Context) InboxRef {
 	return InboxRef{r.Handle.With(ctx)}
 }
@@ -44,24 +44,25 @@ func (r InboxRef) Deliver(ctx context.Context, mail Mail) error {
 	return err
 }
 
-// SendDeliver sends to Inbox.Deliver without waiting.
+// SendDeliver sends a one-way message to Inbox.Deliver without waiting.
 func (r InboxRef) SendDeliver(mail Mail) error {
 	return troupe.Post(r.Handle, &inboxDeliver, inboxDeliverArgs{Mail: mail})
 }
 
-// DurableDeliver sends to Inbox.Deliver a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableDeliver sends a durable message to Inbox.Deliver. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r InboxRef) DurableDeliver(mail Mail) error {
 	return troupe.PostDurable(r.Handle, &inboxDeliver, time.Time{}, inboxDeliverArgs{Mail: mail})
 }
 
-// DurableDeliver is InboxRef.DurableDeliver, later.
+// DurableDeliver is like InboxRef.DurableDeliver, but sends at the scheduled time.
 func (r InboxLater) DurableDeliver(mail Mail) error {
 	return troupe.PostDurable(r.handle, &inboxDeliver, r.at, inboxDeliverArgs{Mail: mail})
 }
 
-// WithdrawDeliver takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawDeliver cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r InboxRef) WithdrawDeliver(mail Mail) int {
 	return troupe.WithdrawDurable(r.Handle, &inboxDeliver, inboxDeliverArgs{Mail: mail})
 }
@@ -74,7 +75,7 @@ func (r InboxRef) List(ctx context.Context) (map[int64]Mail, error) {
 	return reply.R0, err
 }
 
-// SendList sends to Inbox.List without waiting.
+// SendList sends a one-way message to Inbox.List without waiting.
 func (r InboxRef) SendList() error {
 	return troupe.Post(r.Handle, &inboxList, inboxListArgs{})
 }
@@ -87,7 +88,7 @@ func (r InboxRef) Claim(ctx context.Context, id int64) error {
 	return err
 }
 
-// SendClaim sends to Inbox.Claim without waiting.
+// SendClaim sends a one-way message to Inbox.Claim without waiting.
 func (r InboxRef) SendClaim(id int64) error {
 	return troupe.Post(r.Handle, &inboxClaim, inboxClaimArgs{Id: id})
 }
@@ -100,42 +101,43 @@ func (r InboxRef) Expire(ctx context.Context, id int64) error {
 	return err
 }
 
-// SendExpire sends to Inbox.Expire without waiting.
+// SendExpire sends a one-way message to Inbox.Expire without waiting.
 func (r InboxRef) SendExpire(id int64) error {
 	return troupe.Post(r.Handle, &inboxExpire, inboxExpireArgs{Id: id})
 }
 
-// DurableExpire sends to Inbox.Expire a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableExpire sends a durable message to Inbox.Expire. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r InboxRef) DurableExpire(id int64) error {
 	return troupe.PostDurable(r.Handle, &inboxExpire, time.Time{}, inboxExpireArgs{Id: id})
 }
 
-// DurableExpire is InboxRef.DurableExpire, later.
+// DurableExpire is like InboxRef.DurableExpire, but sends at the scheduled time.
 func (r InboxLater) DurableExpire(id int64) error {
 	return troupe.PostDurable(r.handle, &inboxExpire, r.at, inboxExpireArgs{Id: id})
 }
 
-// WithdrawExpire takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawExpire cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r InboxRef) WithdrawExpire(id int64) int {
 	return troupe.WithdrawDurable(r.Handle, &inboxExpire, inboxExpireArgs{Id: id})
 }
 
-// InboxLater sends durable messages that leave at a time to come.
+// InboxLater schedules durable messages for a future time.
 type InboxLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r InboxRef) At(at time.Time) InboxLater {
 	return InboxLater{r.Handle, at}
 }
 
-// inboxHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// inboxHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type inboxHandlers interface {
 	Deliver(ctx context.Context, mail Mail) error
 	List(ctx context.Context) (map[int64]Mail, error)
@@ -257,22 +259,22 @@ func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *
 	return err
 }
 
-// LeaderboardRef calls and sends to one actor of kind "leaderboard".
+// LeaderboardRef is a typed reference to one actor of kind "leaderboard".
 type LeaderboardRef struct {
 	troupe.Handle
 }
 
-// LeaderboardAt returns the reference to the actor that ref names.
+// LeaderboardAt returns a typed reference to the actor that ref identifies.
 func LeaderboardAt(from troupe.Caller, ref troupe.Ref) LeaderboardRef {
 	return LeaderboardRef{troupe.HandleOf(from, ref)}
 }
 
-// LeaderboardOf returns the reference to the only actor of the kind.
+// LeaderboardOf returns a reference to the only actor of the kind.
 func LeaderboardOf(from troupe.Caller) LeaderboardRef {
 	return LeaderboardRef{troupe.HandleOf(from, troupe.ID("leaderboard", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r LeaderboardRef) With(ctx context.Context) LeaderboardRef {
 	return LeaderboardRef{r.Handle.With(ctx)}
 }
@@ -285,13 +287,13 @@ func (r LeaderboardRef) Top(ctx context.Context) ([]Entry, error) {
 	return reply.R0, err
 }
 
-// SendTop sends to Leaderboard.Top without waiting.
+// SendTop sends a one-way message to Leaderboard.Top without waiting.
 func (r LeaderboardRef) SendTop() error {
 	return troupe.Post(r.Handle, &leaderboardTop, leaderboardTopArgs{})
 }
 
-// leaderboardHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// leaderboardHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type leaderboardHandlers interface {
 	Top(ctx context.Context) ([]Entry, error)
 }
@@ -330,27 +332,27 @@ func leaderboardInvokeTop(ctx context.Context, self any, _ *leaderboardTopArgs, 
 	return err
 }
 
-// MatchRef calls and sends to one actor of kind "match".
+// MatchRef is a typed reference to one actor of kind "match".
 type MatchRef struct {
 	troupe.Handle
 }
 
-// MatchAt returns the reference to the actor that ref names.
+// MatchAt returns a typed reference to the actor that ref identifies.
 func MatchAt(from troupe.Caller, ref troupe.Ref) MatchRef {
 	return MatchRef{troupe.HandleOf(from, ref)}
 }
 
-// MatchOf returns the reference to the match with that key.
+// MatchOf returns a reference to the match with the given id.
 func MatchOf(from troupe.Caller, id int64) MatchRef {
 	return MatchRef{troupe.HandleOf(from, troupe.ID("match", id))}
 }
 
-// MatchNamed returns the reference to the match with that string key.
+// MatchNamed returns a reference to the match with the given name.
 func MatchNamed(from troupe.Caller, name string) MatchRef {
 	return MatchRef{troupe.HandleOf(from, troupe.Name("match", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r MatchRef) With(ctx context.Context) MatchRef {
 	return MatchRef{r.Handle.With(ctx)}
 }
@@ -363,42 +365,43 @@ func (r MatchRef) Begin(ctx context.Context, a int64, b int64) error {
 	return err
 }
 
-// SendBegin sends to Match.Begin without waiting.
+// SendBegin sends a one-way message to Match.Begin without waiting.
 func (r MatchRef) SendBegin(a int64, b int64) error {
 	return troupe.Post(r.Handle, &matchBegin, matchBeginArgs{A: a, B: b})
 }
 
-// DurableBegin sends to Match.Begin a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableBegin sends a durable message to Match.Begin. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r MatchRef) DurableBegin(a int64, b int64) error {
 	return troupe.PostDurable(r.Handle, &matchBegin, time.Time{}, matchBeginArgs{A: a, B: b})
 }
 
-// DurableBegin is MatchRef.DurableBegin, later.
+// DurableBegin is like MatchRef.DurableBegin, but sends at the scheduled time.
 func (r MatchLater) DurableBegin(a int64, b int64) error {
 	return troupe.PostDurable(r.handle, &matchBegin, r.at, matchBeginArgs{A: a, B: b})
 }
 
-// WithdrawBegin takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawBegin cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r MatchRef) WithdrawBegin(a int64, b int64) int {
 	return troupe.WithdrawDurable(r.Handle, &matchBegin, matchBeginArgs{A: a, B: b})
 }
 
-// MatchLater sends durable messages that leave at a time to come.
+// MatchLater schedules durable messages for a future time.
 type MatchLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r MatchRef) At(at time.Time) MatchLater {
 	return MatchLater{r.Handle, at}
 }
 
-// matchHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// matchHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type matchHandlers interface {
 	Begin(ctx context.Context, a int64, b int64) error
 }
@@ -440,22 +443,22 @@ func matchInvokeBegin(ctx context.Context, self any, args *matchBeginArgs, _ *ma
 	return err
 }
 
-// MatchmakerRef calls and sends to one actor of kind "matchmaker".
+// MatchmakerRef is a typed reference to one actor of kind "matchmaker".
 type MatchmakerRef struct {
 	troupe.Handle
 }
 
-// MatchmakerAt returns the reference to the actor that ref names.
+// MatchmakerAt returns a typed reference to the actor that ref identifies.
 func MatchmakerAt(from troupe.Caller, ref troupe.Ref) MatchmakerRef {
 	return MatchmakerRef{troupe.HandleOf(from, ref)}
 }
 
-// MatchmakerOf returns the reference to the only actor of the kind.
+// MatchmakerOf returns a reference to the only actor of the kind.
 func MatchmakerOf(from troupe.Caller) MatchmakerRef {
 	return MatchmakerRef{troupe.HandleOf(from, troupe.ID("matchmaker", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r MatchmakerRef) With(ctx context.Context) MatchmakerRef {
 	return MatchmakerRef{r.Handle.With(ctx)}
 }
@@ -468,24 +471,25 @@ func (r MatchmakerRef) Join(ctx context.Context, t Ticket) error {
 	return err
 }
 
-// SendJoin sends to Matchmaker.Join without waiting.
+// SendJoin sends a one-way message to Matchmaker.Join without waiting.
 func (r MatchmakerRef) SendJoin(t Ticket) error {
 	return troupe.Post(r.Handle, &matchmakerJoin, matchmakerJoinArgs{T: t})
 }
 
-// DurableJoin sends to Matchmaker.Join a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableJoin sends a durable message to Matchmaker.Join. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r MatchmakerRef) DurableJoin(t Ticket) error {
 	return troupe.PostDurable(r.Handle, &matchmakerJoin, time.Time{}, matchmakerJoinArgs{T: t})
 }
 
-// DurableJoin is MatchmakerRef.DurableJoin, later.
+// DurableJoin is like MatchmakerRef.DurableJoin, but sends at the scheduled time.
 func (r MatchmakerLater) DurableJoin(t Ticket) error {
 	return troupe.PostDurable(r.handle, &matchmakerJoin, r.at, matchmakerJoinArgs{T: t})
 }
 
-// WithdrawJoin takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawJoin cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r MatchmakerRef) WithdrawJoin(t Ticket) int {
 	return troupe.WithdrawDurable(r.Handle, &matchmakerJoin, matchmakerJoinArgs{T: t})
 }
@@ -498,42 +502,43 @@ func (r MatchmakerRef) Leave(ctx context.Context, player int64) error {
 	return err
 }
 
-// SendLeave sends to Matchmaker.Leave without waiting.
+// SendLeave sends a one-way message to Matchmaker.Leave without waiting.
 func (r MatchmakerRef) SendLeave(player int64) error {
 	return troupe.Post(r.Handle, &matchmakerLeave, matchmakerLeaveArgs{Player: player})
 }
 
-// DurableLeave sends to Matchmaker.Leave a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableLeave sends a durable message to Matchmaker.Leave. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r MatchmakerRef) DurableLeave(player int64) error {
 	return troupe.PostDurable(r.Handle, &matchmakerLeave, time.Time{}, matchmakerLeaveArgs{Player: player})
 }
 
-// DurableLeave is MatchmakerRef.DurableLeave, later.
+// DurableLeave is like MatchmakerRef.DurableLeave, but sends at the scheduled time.
 func (r MatchmakerLater) DurableLeave(player int64) error {
 	return troupe.PostDurable(r.handle, &matchmakerLeave, r.at, matchmakerLeaveArgs{Player: player})
 }
 
-// WithdrawLeave takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawLeave cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r MatchmakerRef) WithdrawLeave(player int64) int {
 	return troupe.WithdrawDurable(r.Handle, &matchmakerLeave, matchmakerLeaveArgs{Player: player})
 }
 
-// MatchmakerLater sends durable messages that leave at a time to come.
+// MatchmakerLater schedules durable messages for a future time.
 type MatchmakerLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r MatchmakerRef) At(at time.Time) MatchmakerLater {
 	return MatchmakerLater{r.Handle, at}
 }
 
-// matchmakerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// matchmakerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type matchmakerHandlers interface {
 	Join(ctx context.Context, t Ticket) error
 	Leave(ctx context.Context, player int64) error
@@ -602,27 +607,27 @@ func matchmakerInvokeLeave(ctx context.Context, self any, args *matchmakerLeaveA
 	return err
 }
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -635,7 +640,7 @@ func (r PlayerRef) ClaimDaily(ctx context.Context) error {
 	return err
 }
 
-// SendClaimDaily sends to Player.ClaimDaily without waiting.
+// SendClaimDaily sends a one-way message to Player.ClaimDaily without waiting.
 func (r PlayerRef) SendClaimDaily() error {
 	return troupe.Post(r.Handle, &playerClaimDaily, playerClaimDailyArgs{})
 }
@@ -648,24 +653,25 @@ func (r PlayerRef) AddScore(ctx context.Context, points int64) error {
 	return err
 }
 
-// SendAddScore sends to Player.AddScore without waiting.
+// SendAddScore sends a one-way message to Player.AddScore without waiting.
 func (r PlayerRef) SendAddScore(points int64) error {
 	return troupe.Post(r.Handle, &playerAddScore, playerAddScoreArgs{Points: points})
 }
 
-// DurableAddScore sends to Player.AddScore a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableAddScore sends a durable message to Player.AddScore. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r PlayerRef) DurableAddScore(points int64) error {
 	return troupe.PostDurable(r.Handle, &playerAddScore, time.Time{}, playerAddScoreArgs{Points: points})
 }
 
-// DurableAddScore is PlayerRef.DurableAddScore, later.
+// DurableAddScore is like PlayerRef.DurableAddScore, but sends at the scheduled time.
 func (r PlayerLater) DurableAddScore(points int64) error {
 	return troupe.PostDurable(r.handle, &playerAddScore, r.at, playerAddScoreArgs{Points: points})
 }
 
-// WithdrawAddScore takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawAddScore cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawAddScore(points int64) int {
 	return troupe.WithdrawDurable(r.Handle, &playerAddScore, playerAddScoreArgs{Points: points})
 }
@@ -678,7 +684,7 @@ func (r PlayerRef) Rank(ctx context.Context) (int64, error) {
 	return reply.R0, err
 }
 
-// SendRank sends to Player.Rank without waiting.
+// SendRank sends a one-way message to Player.Rank without waiting.
 func (r PlayerRef) SendRank() error {
 	return troupe.Post(r.Handle, &playerRank, playerRankArgs{})
 }
@@ -691,7 +697,7 @@ func (r PlayerRef) WriteMail(ctx context.Context, to int64, text string, attachm
 	return err
 }
 
-// SendWriteMail sends to Player.WriteMail without waiting.
+// SendWriteMail sends a one-way message to Player.WriteMail without waiting.
 func (r PlayerRef) SendWriteMail(to int64, text string, attachment Goods) error {
 	return troupe.Post(r.Handle, &playerWriteMail, playerWriteMailArgs{To: to, Text: text, Attachment: attachment})
 }
@@ -704,7 +710,7 @@ func (r PlayerRef) ClaimMail(ctx context.Context, id int64) error {
 	return err
 }
 
-// SendClaimMail sends to Player.ClaimMail without waiting.
+// SendClaimMail sends a one-way message to Player.ClaimMail without waiting.
 func (r PlayerRef) SendClaimMail(id int64) error {
 	return troupe.Post(r.Handle, &playerClaimMail, playerClaimMailArgs{Id: id})
 }
@@ -717,7 +723,7 @@ func (r PlayerRef) Search(ctx context.Context) error {
 	return err
 }
 
-// SendSearch sends to Player.Search without waiting.
+// SendSearch sends a one-way message to Player.Search without waiting.
 func (r PlayerRef) SendSearch() error {
 	return troupe.Post(r.Handle, &playerSearch, playerSearchArgs{})
 }
@@ -730,7 +736,7 @@ func (r PlayerRef) CancelSearch(ctx context.Context) error {
 	return err
 }
 
-// SendCancelSearch sends to Player.CancelSearch without waiting.
+// SendCancelSearch sends a one-way message to Player.CancelSearch without waiting.
 func (r PlayerRef) SendCancelSearch() error {
 	return troupe.Post(r.Handle, &playerCancelSearch, playerCancelSearchArgs{})
 }
@@ -743,24 +749,25 @@ func (r PlayerRef) SearchEnded(ctx context.Context, match int64) error {
 	return err
 }
 
-// SendSearchEnded sends to Player.SearchEnded without waiting.
+// SendSearchEnded sends a one-way message to Player.SearchEnded without waiting.
 func (r PlayerRef) SendSearchEnded(match int64) error {
 	return troupe.Post(r.Handle, &playerSearchEnded, playerSearchEndedArgs{Match: match})
 }
 
-// DurableSearchEnded sends to Player.SearchEnded a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableSearchEnded sends a durable message to Player.SearchEnded. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r PlayerRef) DurableSearchEnded(match int64) error {
 	return troupe.PostDurable(r.Handle, &playerSearchEnded, time.Time{}, playerSearchEndedArgs{Match: match})
 }
 
-// DurableSearchEnded is PlayerRef.DurableSearchEnded, later.
+// DurableSearchEnded is like PlayerRef.DurableSearchEnded, but sends at the scheduled time.
 func (r PlayerLater) DurableSearchEnded(match int64) error {
 	return troupe.PostDurable(r.handle, &playerSearchEnded, r.at, playerSearchEndedArgs{Match: match})
 }
 
-// WithdrawSearchEnded takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawSearchEnded cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawSearchEnded(match int64) int {
 	return troupe.WithdrawDurable(r.Handle, &playerSearchEnded, playerSearchEndedArgs{Match: match})
 }
@@ -773,24 +780,25 @@ func (r PlayerRef) Grant(ctx context.Context, g Goods) error {
 	return err
 }
 
-// SendGrant sends to Player.Grant without waiting.
+// SendGrant sends a one-way message to Player.Grant without waiting.
 func (r PlayerRef) SendGrant(g Goods) error {
 	return troupe.Post(r.Handle, &playerGrant, playerGrantArgs{G: g})
 }
 
-// DurableGrant sends to Player.Grant a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableGrant sends a durable message to Player.Grant. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r PlayerRef) DurableGrant(g Goods) error {
 	return troupe.PostDurable(r.Handle, &playerGrant, time.Time{}, playerGrantArgs{G: g})
 }
 
-// DurableGrant is PlayerRef.DurableGrant, later.
+// DurableGrant is like PlayerRef.DurableGrant, but sends at the scheduled time.
 func (r PlayerLater) DurableGrant(g Goods) error {
 	return troupe.PostDurable(r.handle, &playerGrant, r.at, playerGrantArgs{G: g})
 }
 
-// WithdrawGrant takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawGrant cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawGrant(g Goods) int {
 	return troupe.WithdrawDurable(r.Handle, &playerGrant, playerGrantArgs{G: g})
 }
@@ -803,7 +811,7 @@ func (r PlayerRef) Status(ctx context.Context) (Status, error) {
 	return reply.R0, err
 }
 
-// SendStatus sends to Player.Status without waiting.
+// SendStatus sends a one-way message to Player.Status without waiting.
 func (r PlayerRef) SendStatus() error {
 	return troupe.Post(r.Handle, &playerStatus, playerStatusArgs{})
 }
@@ -816,7 +824,7 @@ func (r PlayerRef) OfferTrade(ctx context.Context, buyer int64, goods Goods, pri
 	return reply.R0, err
 }
 
-// SendOfferTrade sends to Player.OfferTrade without waiting.
+// SendOfferTrade sends a one-way message to Player.OfferTrade without waiting.
 func (r PlayerRef) SendOfferTrade(buyer int64, goods Goods, price Goods) error {
 	return troupe.Post(r.Handle, &playerOfferTrade, playerOfferTradeArgs{Buyer: buyer, Goods: goods, Price: price})
 }
@@ -829,7 +837,7 @@ func (r PlayerRef) AcceptTrade(ctx context.Context, name string, seen Offer) err
 	return err
 }
 
-// SendAcceptTrade sends to Player.AcceptTrade without waiting.
+// SendAcceptTrade sends a one-way message to Player.AcceptTrade without waiting.
 func (r PlayerRef) SendAcceptTrade(name string, seen Offer) error {
 	return troupe.Post(r.Handle, &playerAcceptTrade, playerAcceptTradeArgs{Name: name, Seen: seen})
 }
@@ -842,25 +850,25 @@ func (r PlayerRef) CancelTrade(ctx context.Context, name string) error {
 	return err
 }
 
-// SendCancelTrade sends to Player.CancelTrade without waiting.
+// SendCancelTrade sends a one-way message to Player.CancelTrade without waiting.
 func (r PlayerRef) SendCancelTrade(name string) error {
 	return troupe.Post(r.Handle, &playerCancelTrade, playerCancelTradeArgs{Name: name})
 }
 
-// PlayerLater sends durable messages that leave at a time to come.
+// PlayerLater schedules durable messages for a future time.
 type PlayerLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r PlayerRef) At(at time.Time) PlayerLater {
 	return PlayerLater{r.Handle, at}
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	ClaimDaily(ctx context.Context) error
 	AddScore(ctx context.Context, points int64) error
@@ -1225,27 +1233,27 @@ func playerInvokeCancelTrade(ctx context.Context, self any, args *playerCancelTr
 	return err
 }
 
-// TradeRef calls and sends to one actor of kind "trade".
+// TradeRef is a typed reference to one actor of kind "trade".
 type TradeRef struct {
 	troupe.Handle
 }
 
-// TradeAt returns the reference to the actor that ref names.
+// TradeAt returns a typed reference to the actor that ref identifies.
 func TradeAt(from troupe.Caller, ref troupe.Ref) TradeRef {
 	return TradeRef{troupe.HandleOf(from, ref)}
 }
 
-// TradeOf returns the reference to the trade with that key.
+// TradeOf returns a reference to the trade with the given id.
 func TradeOf(from troupe.Caller, id int64) TradeRef {
 	return TradeRef{troupe.HandleOf(from, troupe.ID("trade", id))}
 }
 
-// TradeNamed returns the reference to the trade with that string key.
+// TradeNamed returns a reference to the trade with the given name.
 func TradeNamed(from troupe.Caller, name string) TradeRef {
 	return TradeRef{troupe.HandleOf(from, troupe.Name("trade", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r TradeRef) With(ctx context.Context) TradeRef {
 	return TradeRef{r.Handle.With(ctx)}
 }
@@ -1258,7 +1266,7 @@ func (r TradeRef) Terms(ctx context.Context) (Offer, error) {
 	return reply.R0, err
 }
 
-// SendTerms sends to Trade.Terms without waiting.
+// SendTerms sends a one-way message to Trade.Terms without waiting.
 func (r TradeRef) SendTerms() error {
 	return troupe.Post(r.Handle, &tradeTerms, tradeTermsArgs{})
 }
@@ -1271,24 +1279,25 @@ func (r TradeRef) Open(ctx context.Context, o Offer) error {
 	return err
 }
 
-// SendOpen sends to Trade.Open without waiting.
+// SendOpen sends a one-way message to Trade.Open without waiting.
 func (r TradeRef) SendOpen(o Offer) error {
 	return troupe.Post(r.Handle, &tradeOpen, tradeOpenArgs{O: o})
 }
 
-// DurableOpen sends to Trade.Open a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableOpen sends a durable message to Trade.Open. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r TradeRef) DurableOpen(o Offer) error {
 	return troupe.PostDurable(r.Handle, &tradeOpen, time.Time{}, tradeOpenArgs{O: o})
 }
 
-// DurableOpen is TradeRef.DurableOpen, later.
+// DurableOpen is like TradeRef.DurableOpen, but sends at the scheduled time.
 func (r TradeLater) DurableOpen(o Offer) error {
 	return troupe.PostDurable(r.handle, &tradeOpen, r.at, tradeOpenArgs{O: o})
 }
 
-// WithdrawOpen takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawOpen cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r TradeRef) WithdrawOpen(o Offer) int {
 	return troupe.WithdrawDurable(r.Handle, &tradeOpen, tradeOpenArgs{O: o})
 }
@@ -1301,24 +1310,25 @@ func (r TradeRef) Settle(ctx context.Context, o Offer) error {
 	return err
 }
 
-// SendSettle sends to Trade.Settle without waiting.
+// SendSettle sends a one-way message to Trade.Settle without waiting.
 func (r TradeRef) SendSettle(o Offer) error {
 	return troupe.Post(r.Handle, &tradeSettle, tradeSettleArgs{O: o})
 }
 
-// DurableSettle sends to Trade.Settle a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableSettle sends a durable message to Trade.Settle. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r TradeRef) DurableSettle(o Offer) error {
 	return troupe.PostDurable(r.Handle, &tradeSettle, time.Time{}, tradeSettleArgs{O: o})
 }
 
-// DurableSettle is TradeRef.DurableSettle, later.
+// DurableSettle is like TradeRef.DurableSettle, but sends at the scheduled time.
 func (r TradeLater) DurableSettle(o Offer) error {
 	return troupe.PostDurable(r.handle, &tradeSettle, r.at, tradeSettleArgs{O: o})
 }
 
-// WithdrawSettle takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawSettle cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r TradeRef) WithdrawSettle(o Offer) int {
 	return troupe.WithdrawDurable(r.Handle, &tradeSettle, tradeSettleArgs{O: o})
 }
@@ -1331,42 +1341,43 @@ func (r TradeRef) Cancel(ctx context.Context, seller int64) error {
 	return err
 }
 
-// SendCancel sends to Trade.Cancel without waiting.
+// SendCancel sends a one-way message to Trade.Cancel without waiting.
 func (r TradeRef) SendCancel(seller int64) error {
 	return troupe.Post(r.Handle, &tradeCancel, tradeCancelArgs{Seller: seller})
 }
 
-// DurableCancel sends to Trade.Cancel a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableCancel sends a durable message to Trade.Cancel. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r TradeRef) DurableCancel(seller int64) error {
 	return troupe.PostDurable(r.Handle, &tradeCancel, time.Time{}, tradeCancelArgs{Seller: seller})
 }
 
-// DurableCancel is TradeRef.DurableCancel, later.
+// DurableCancel is like TradeRef.DurableCancel, but sends at the scheduled time.
 func (r TradeLater) DurableCancel(seller int64) error {
 	return troupe.PostDurable(r.handle, &tradeCancel, r.at, tradeCancelArgs{Seller: seller})
 }
 
-// WithdrawCancel takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawCancel cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r TradeRef) WithdrawCancel(seller int64) int {
 	return troupe.WithdrawDurable(r.Handle, &tradeCancel, tradeCancelArgs{Seller: seller})
 }
 
-// TradeLater sends durable messages that leave at a time to come.
+// TradeLater schedules durable messages for a future time.
 type TradeLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r TradeRef) At(at time.Time) TradeLater {
 	return TradeLater{r.Handle, at}
 }
 
-// tradeHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// tradeHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type tradeHandlers interface {
 	Terms(ctx context.Context) (Offer, error)
 	Open(ctx context.Context, o Offer) error

@@ -10,22 +10,22 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// LobbyRef calls and sends to one actor of kind "lobby".
+// LobbyRef is a typed reference to one actor of kind "lobby".
 type LobbyRef struct {
 	troupe.Handle
 }
 
-// LobbyAt returns the reference to the actor that ref names.
+// LobbyAt returns a typed reference to the actor that ref identifies.
 func LobbyAt(from troupe.Caller, ref troupe.Ref) LobbyRef {
 	return LobbyRef{troupe.HandleOf(from, ref)}
 }
 
-// LobbyOf returns the reference to the only actor of the kind.
+// LobbyOf returns a reference to the only actor of the kind.
 func LobbyOf(from troupe.Caller) LobbyRef {
 	return LobbyRef{troupe.HandleOf(from, troupe.ID("lobby", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r LobbyRef) With(ctx context.Context) LobbyRef {
 	return LobbyRef{r.Handle.With(ctx)}
 }
@@ -38,7 +38,7 @@ func (r LobbyRef) Wait(ctx context.Context, name string, client gate.Viewer) err
 	return err
 }
 
-// SendWait sends to Lobby.Wait without waiting.
+// SendWait sends a one-way message to Lobby.Wait without waiting.
 func (r LobbyRef) SendWait(name string, client gate.Viewer) error {
 	return troupe.Post(r.Handle, &lobbyWait, lobbyWaitArgs{Name: name, Client: client})
 }
@@ -51,13 +51,13 @@ func (r LobbyRef) Where(ctx context.Context) (string, error) {
 	return reply.R0, err
 }
 
-// SendWhere sends to Lobby.Where without waiting.
+// SendWhere sends a one-way message to Lobby.Where without waiting.
 func (r LobbyRef) SendWhere() error {
 	return troupe.Post(r.Handle, &lobbyWhere, lobbyWhereArgs{})
 }
 
-// lobbyHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// lobbyHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type lobbyHandlers interface {
 	Wait(ctx context.Context, name string, client gate.Viewer) error
 	Where(ctx context.Context) (string, error)
@@ -124,27 +124,27 @@ func lobbyInvokeWhere(ctx context.Context, self any, _ *lobbyWhereArgs, reply *l
 	return err
 }
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -157,7 +157,7 @@ func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to Player.Session without waiting.
+// SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
@@ -170,7 +170,7 @@ func (r PlayerRef) Play(ctx context.Context, name string) error {
 	return err
 }
 
-// SendPlay sends to Player.Play without waiting.
+// SendPlay sends a one-way message to Player.Play without waiting.
 func (r PlayerRef) SendPlay(name string) error {
 	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{Name: name})
 }
@@ -183,7 +183,7 @@ func (r PlayerRef) Back(ctx context.Context) error {
 	return err
 }
 
-// SendBack sends to Player.Back without waiting.
+// SendBack sends a one-way message to Player.Back without waiting.
 func (r PlayerRef) SendBack() error {
 	return troupe.Post(r.Handle, &playerBack, playerBackArgs{})
 }
@@ -196,7 +196,7 @@ func (r PlayerRef) Leave(ctx context.Context) error {
 	return err
 }
 
-// SendLeave sends to Player.Leave without waiting.
+// SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerRef) SendLeave() error {
 	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
 }
@@ -209,7 +209,7 @@ func (r PlayerRef) Invite(ctx context.Context, room string, seat int32) error {
 	return err
 }
 
-// SendInvite sends to Player.Invite without waiting.
+// SendInvite sends a one-way message to Player.Invite without waiting.
 func (r PlayerRef) SendInvite(room string, seat int32) error {
 	return troupe.Post(r.Handle, &playerInvite, playerInviteArgs{Room: room, Seat: seat})
 }
@@ -223,7 +223,7 @@ func (r PlayerRef) Pick(ctx context.Context, move int32, colour int32) error {
 	return err
 }
 
-// SendPick sends to Player.Pick without waiting.
+// SendPick sends a one-way message to Player.Pick without waiting.
 func (r PlayerRef) SendPick(move int32, colour int32) error {
 	return troupe.Post(r.Handle, &playerPick, playerPickArgs{Move: move, Colour: colour})
 }
@@ -236,7 +236,7 @@ func (r PlayerRef) Pay(ctx context.Context, room string, points int32) error {
 	return err
 }
 
-// SendPay sends to Player.Pay without waiting.
+// SendPay sends a one-way message to Player.Pay without waiting.
 func (r PlayerRef) SendPay(room string, points int32) error {
 	return troupe.Post(r.Handle, &playerPay, playerPayArgs{Room: room, Points: points})
 }
@@ -249,7 +249,7 @@ func (r PlayerRef) Ranking(ctx context.Context) (Ranking, error) {
 	return reply.R0, err
 }
 
-// SendRanking sends to Player.Ranking without waiting.
+// SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerRef) SendRanking() error {
 	return troupe.Post(r.Handle, &playerRanking, playerRankingArgs{})
 }
@@ -263,7 +263,7 @@ func (r PlayerRef) Rename(ctx context.Context, player string, name string) error
 	return err
 }
 
-// SendRename sends to Player.Rename without waiting.
+// SendRename sends a one-way message to Player.Rename without waiting.
 func (r PlayerRef) SendRename(player string, name string) error {
 	return troupe.Post(r.Handle, &playerRename, playerRenameArgs{Player: player, Name: name})
 }
@@ -276,13 +276,13 @@ func (r PlayerRef) Renamed(ctx context.Context, name string) error {
 	return err
 }
 
-// SendRenamed sends to Player.Renamed without waiting.
+// SendRenamed sends a one-way message to Player.Renamed without waiting.
 func (r PlayerRef) SendRenamed(name string) error {
 	return troupe.Post(r.Handle, &playerRenamed, playerRenamedArgs{Name: name})
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Play(ctx context.Context, name string) error
@@ -565,27 +565,27 @@ func playerInvokeRenamed(ctx context.Context, self any, args *playerRenamedArgs,
 	return err
 }
 
-// RoomRef calls and sends to one actor of kind "room".
+// RoomRef is a typed reference to one actor of kind "room".
 type RoomRef struct {
 	troupe.Handle
 }
 
-// RoomAt returns the reference to the actor that ref names.
+// RoomAt returns a typed reference to the actor that ref identifies.
 func RoomAt(from troupe.Caller, ref troupe.Ref) RoomRef {
 	return RoomRef{troupe.HandleOf(from, ref)}
 }
 
-// RoomOf returns the reference to the room with that key.
+// RoomOf returns a reference to the room with the given id.
 func RoomOf(from troupe.Caller, id int64) RoomRef {
 	return RoomRef{troupe.HandleOf(from, troupe.ID("room", id))}
 }
 
-// RoomNamed returns the reference to the room with that string key.
+// RoomNamed returns a reference to the room with the given name.
 func RoomNamed(from troupe.Caller, name string) RoomRef {
 	return RoomRef{troupe.HandleOf(from, troupe.Name("room", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r RoomRef) With(ctx context.Context) RoomRef {
 	return RoomRef{r.Handle.With(ctx)}
 }
@@ -599,7 +599,7 @@ func (r RoomRef) Wake(ctx context.Context) (string, error) {
 	return reply.R0, err
 }
 
-// SendWake sends to Room.Wake without waiting.
+// SendWake sends a one-way message to Room.Wake without waiting.
 func (r RoomRef) SendWake() error {
 	return troupe.Post(r.Handle, &roomWake, roomWakeArgs{})
 }
@@ -612,7 +612,7 @@ func (r RoomRef) Open(ctx context.Context, guests []Guest) error {
 	return err
 }
 
-// SendOpen sends to Room.Open without waiting.
+// SendOpen sends a one-way message to Room.Open without waiting.
 func (r RoomRef) SendOpen(guests []Guest) error {
 	return troupe.Post(r.Handle, &roomOpen, roomOpenArgs{Guests: guests})
 }
@@ -625,7 +625,7 @@ func (r RoomRef) Look(ctx context.Context, player string, client gate.Viewer) er
 	return err
 }
 
-// SendLook sends to Room.Look without waiting.
+// SendLook sends a one-way message to Room.Look without waiting.
 func (r RoomRef) SendLook(player string, client gate.Viewer) error {
 	return troupe.Post(r.Handle, &roomLook, roomLookArgs{Player: player, Client: client})
 }
@@ -638,7 +638,7 @@ func (r RoomRef) Leave(ctx context.Context, player string) error {
 	return err
 }
 
-// SendLeave sends to Room.Leave without waiting.
+// SendLeave sends a one-way message to Room.Leave without waiting.
 func (r RoomRef) SendLeave(player string) error {
 	return troupe.Post(r.Handle, &roomLeave, roomLeaveArgs{Player: player})
 }
@@ -651,7 +651,7 @@ func (r RoomRef) Paid(ctx context.Context, player string) error {
 	return err
 }
 
-// SendPaid sends to Room.Paid without waiting.
+// SendPaid sends a one-way message to Room.Paid without waiting.
 func (r RoomRef) SendPaid(player string) error {
 	return troupe.Post(r.Handle, &roomPaid, roomPaidArgs{Player: player})
 }
@@ -664,13 +664,13 @@ func (r RoomRef) Pick(ctx context.Context, player string, move int32, colour int
 	return err
 }
 
-// SendPick sends to Room.Pick without waiting.
+// SendPick sends a one-way message to Room.Pick without waiting.
 func (r RoomRef) SendPick(player string, move int32, colour int32) error {
 	return troupe.Post(r.Handle, &roomPick, roomPickArgs{Player: player, Move: move, Colour: colour})
 }
 
-// roomHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// roomHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type roomHandlers interface {
 	Wake(ctx context.Context) (string, error)
 	Open(ctx context.Context, guests []Guest) error
@@ -2332,11 +2332,11 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	return nil
 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*LobbyData) LiveView() int32 { return 3 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*RoomData) LiveView() int32 { return 2 }

@@ -9,27 +9,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// deskRef calls and sends to one actor of kind "desk".
+// deskRef is a typed reference to one actor of kind "desk".
 type deskRef struct {
 	troupe.Handle
 }
 
-// deskAt returns the reference to the actor that ref names.
+// deskAt returns a typed reference to the actor that ref identifies.
 func deskAt(from troupe.Caller, ref troupe.Ref) deskRef {
 	return deskRef{troupe.HandleOf(from, ref)}
 }
 
-// deskFor returns the reference to the shard that is responsible for key.
+// deskFor returns a reference to the shard that is responsible for key.
 func deskFor(from troupe.Caller, key int64) deskRef {
 	return deskRef{troupe.StubFor(from, "desk", key)}
 }
 
-// deskForName is deskFor with a string key.
+// deskForName is like deskFor, with a string key.
 func deskForName(from troupe.Caller, key string) deskRef {
 	return deskRef{troupe.StubForName(from, "desk", key)}
 }
 
-// deskShard returns the reference to one shard, counted from 0.
+// deskShard returns a reference to one shard, counted from 0.
 func deskShard(from troupe.Caller, shard int) deskRef {
 	return deskRef{troupe.HandleOf(from, troupe.ID("desk", int64(shard)))}
 }
@@ -40,12 +40,12 @@ type deskBroadcast struct {
 	from troupe.Caller
 }
 
-// deskAll returns the reference to all actors of the kind.
+// deskAll returns a reference to all actors of the kind.
 func deskAll(from troupe.Caller) deskBroadcast {
 	return deskBroadcast{from}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r deskRef) With(ctx context.Context) deskRef {
 	return deskRef{r.Handle.With(ctx)}
 }
@@ -58,13 +58,13 @@ func (r deskRef) Serve(ctx context.Context) (string, error) {
 	return reply.R0, err
 }
 
-// SendServe sends to desk.Serve without waiting.
+// SendServe sends a one-way message to desk.Serve without waiting.
 func (r deskRef) SendServe() error {
 	return troupe.Post(r.Handle, &deskServe, deskServeArgs{})
 }
 
-// SendServe sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendServe sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r deskBroadcast) SendServe() error {
 	return troupe.Broadcast(r.from, "desk", &deskServe, deskServeArgs{})
 }
@@ -77,19 +77,19 @@ func (r deskRef) Hear(ctx context.Context, from int64, epoch uint64, said int64)
 	return err
 }
 
-// SendHear sends to desk.Hear without waiting.
+// SendHear sends a one-way message to desk.Hear without waiting.
 func (r deskRef) SendHear(from int64, epoch uint64, said int64) error {
 	return troupe.Post(r.Handle, &deskHear, deskHearArgs{From: from, Epoch: epoch, Said: said})
 }
 
-// SendHear sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendHear sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r deskBroadcast) SendHear(from int64, epoch uint64, said int64) error {
 	return troupe.Broadcast(r.from, "desk", &deskHear, deskHearArgs{From: from, Epoch: epoch, Said: said})
 }
 
-// deskHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// deskHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type deskHandlers interface {
 	Serve(ctx context.Context) (string, error)
 	Hear(ctx context.Context, from int64, epoch uint64, said int64) error
@@ -157,27 +157,27 @@ func deskInvokeHear(ctx context.Context, self any, args *deskHearArgs, _ *deskHe
 	return err
 }
 
-// entityRef calls and sends to one actor of kind "entity".
+// entityRef is a typed reference to one actor of kind "entity".
 type entityRef struct {
 	troupe.Handle
 }
 
-// entityAt returns the reference to the actor that ref names.
+// entityAt returns a typed reference to the actor that ref identifies.
 func entityAt(from troupe.Caller, ref troupe.Ref) entityRef {
 	return entityRef{troupe.HandleOf(from, ref)}
 }
 
-// entityOf returns the reference to the entity with that key.
+// entityOf returns a reference to the entity with the given id.
 func entityOf(from troupe.Caller, id int64) entityRef {
 	return entityRef{troupe.HandleOf(from, troupe.ID("entity", id))}
 }
 
-// entityNamed returns the reference to the entity with that string key.
+// entityNamed returns a reference to the entity with the given name.
 func entityNamed(from troupe.Caller, name string) entityRef {
 	return entityRef{troupe.HandleOf(from, troupe.Name("entity", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r entityRef) With(ctx context.Context) entityRef {
 	return entityRef{r.Handle.With(ctx)}
 }
@@ -191,7 +191,7 @@ func (r entityRef) Append(ctx context.Context, op int64) (Placed, error) {
 	return reply.R0, err
 }
 
-// SendAppend sends to entity.Append without waiting.
+// SendAppend sends a one-way message to entity.Append without waiting.
 func (r entityRef) SendAppend(op int64) error {
 	return troupe.Post(r.Handle, &entityAppend, entityAppendArgs{Op: op})
 }
@@ -204,7 +204,7 @@ func (r entityRef) Note(ctx context.Context, op int64) (Placed, error) {
 	return reply.R0, err
 }
 
-// SendNote sends to entity.Note without waiting.
+// SendNote sends a one-way message to entity.Note without waiting.
 func (r entityRef) SendNote(op int64) error {
 	return troupe.Post(r.Handle, &entityNote, entityNoteArgs{Op: op})
 }
@@ -217,7 +217,7 @@ func (r entityRef) Read(ctx context.Context) ([]int64, error) {
 	return reply.R0, err
 }
 
-// SendRead sends to entity.Read without waiting.
+// SendRead sends a one-way message to entity.Read without waiting.
 func (r entityRef) SendRead() error {
 	return troupe.Post(r.Handle, &entityRead, entityReadArgs{})
 }
@@ -230,13 +230,13 @@ func (r entityRef) Notes(ctx context.Context) ([]int64, error) {
 	return reply.R0, err
 }
 
-// SendNotes sends to entity.Notes without waiting.
+// SendNotes sends a one-way message to entity.Notes without waiting.
 func (r entityRef) SendNotes() error {
 	return troupe.Post(r.Handle, &entityNotes, entityNotesArgs{})
 }
 
-// entityHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// entityHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type entityHandlers interface {
 	Append(ctx context.Context, op int64) (Placed, error)
 	Note(ctx context.Context, op int64) (Placed, error)
@@ -357,27 +357,27 @@ func entityInvokeNotes(ctx context.Context, self any, _ *entityNotesArgs, reply 
 	return err
 }
 
-// witnessRef calls and sends to one actor of kind "witness".
+// witnessRef is a typed reference to one actor of kind "witness".
 type witnessRef struct {
 	troupe.Handle
 }
 
-// witnessAt returns the reference to the actor that ref names.
+// witnessAt returns a typed reference to the actor that ref identifies.
 func witnessAt(from troupe.Caller, ref troupe.Ref) witnessRef {
 	return witnessRef{troupe.HandleOf(from, ref)}
 }
 
-// witnessOf returns the reference to the witness with that key.
+// witnessOf returns a reference to the witness with the given id.
 func witnessOf(from troupe.Caller, id int64) witnessRef {
 	return witnessRef{troupe.HandleOf(from, troupe.ID("witness", id))}
 }
 
-// witnessNamed returns the reference to the witness with that string key.
+// witnessNamed returns a reference to the witness with the given name.
 func witnessNamed(from troupe.Caller, name string) witnessRef {
 	return witnessRef{troupe.HandleOf(from, troupe.Name("witness", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r witnessRef) With(ctx context.Context) witnessRef {
 	return witnessRef{r.Handle.With(ctx)}
 }
@@ -390,13 +390,13 @@ func (r witnessRef) Hear(ctx context.Context, entity int64, epoch uint64, said i
 	return err
 }
 
-// SendHear sends to witness.Hear without waiting.
+// SendHear sends a one-way message to witness.Hear without waiting.
 func (r witnessRef) SendHear(entity int64, epoch uint64, said int64) error {
 	return troupe.Post(r.Handle, &witnessHear, witnessHearArgs{Entity: entity, Epoch: epoch, Said: said})
 }
 
-// witnessHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// witnessHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type witnessHandlers interface {
 	Hear(ctx context.Context, entity int64, epoch uint64, said int64) error
 }

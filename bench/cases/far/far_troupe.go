@@ -9,27 +9,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// CounterRef calls and sends to one actor of kind "counter".
+// CounterRef is a typed reference to one actor of kind "counter".
 type CounterRef struct {
 	troupe.Handle
 }
 
-// CounterAt returns the reference to the actor that ref names.
+// CounterAt returns a typed reference to the actor that ref identifies.
 func CounterAt(from troupe.Caller, ref troupe.Ref) CounterRef {
 	return CounterRef{troupe.HandleOf(from, ref)}
 }
 
-// CounterOf returns the reference to the counter with that key.
+// CounterOf returns a reference to the counter with the given id.
 func CounterOf(from troupe.Caller, id int64) CounterRef {
 	return CounterRef{troupe.HandleOf(from, troupe.ID("counter", id))}
 }
 
-// CounterNamed returns the reference to the counter with that string key.
+// CounterNamed returns a reference to the counter with the given name.
 func CounterNamed(from troupe.Caller, name string) CounterRef {
 	return CounterRef{troupe.HandleOf(from, troupe.Name("counter", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r CounterRef) With(ctx context.Context) CounterRef {
 	return CounterRef{r.Handle.With(ctx)}
 }
@@ -42,7 +42,7 @@ func (r CounterRef) Next(ctx context.Context, value int64) (int64, error) {
 	return reply.R0, err
 }
 
-// SendNext sends to Counter.Next without waiting.
+// SendNext sends a one-way message to Counter.Next without waiting.
 func (r CounterRef) SendNext(value int64) error {
 	return troupe.Post(r.Handle, &counterNext, counterNextArgs{Value: value})
 }
@@ -55,7 +55,7 @@ func (r CounterRef) Add(ctx context.Context, payload []byte) error {
 	return err
 }
 
-// SendAdd sends to Counter.Add without waiting.
+// SendAdd sends a one-way message to Counter.Add without waiting.
 func (r CounterRef) SendAdd(payload []byte) error {
 	return troupe.Post(r.Handle, &counterAdd, counterAddArgs{Payload: payload})
 }
@@ -68,7 +68,7 @@ func (r CounterRef) Total(ctx context.Context) (int64, int64, error) {
 	return reply.Sum, reply.Count, err
 }
 
-// SendTotal sends to Counter.Total without waiting.
+// SendTotal sends a one-way message to Counter.Total without waiting.
 func (r CounterRef) SendTotal() error {
 	return troupe.Post(r.Handle, &counterTotal, counterTotalArgs{})
 }
@@ -81,13 +81,13 @@ func (r CounterRef) Home(ctx context.Context) (string, error) {
 	return reply.R0, err
 }
 
-// SendHome sends to Counter.Home without waiting.
+// SendHome sends a one-way message to Counter.Home without waiting.
 func (r CounterRef) SendHome() error {
 	return troupe.Post(r.Handle, &counterHome, counterHomeArgs{})
 }
 
-// counterHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// counterHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type counterHandlers interface {
 	Next(ctx context.Context, value int64) (int64, error)
 	Add(ctx context.Context, payload []byte) error

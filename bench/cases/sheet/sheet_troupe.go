@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// KeeperRef calls and sends to one actor of kind "keeper".
+// KeeperRef is a typed reference to one actor of kind "keeper".
 type KeeperRef struct {
 	troupe.Handle
 }
 
-// KeeperAt returns the reference to the actor that ref names.
+// KeeperAt returns a typed reference to the actor that ref identifies.
 func KeeperAt(from troupe.Caller, ref troupe.Ref) KeeperRef {
 	return KeeperRef{troupe.HandleOf(from, ref)}
 }
 
-// KeeperOf returns the reference to the keeper with that key.
+// KeeperOf returns a reference to the keeper with the given id.
 func KeeperOf(from troupe.Caller, id int64) KeeperRef {
 	return KeeperRef{troupe.HandleOf(from, troupe.ID("keeper", id))}
 }
 
-// KeeperNamed returns the reference to the keeper with that string key.
+// KeeperNamed returns a reference to the keeper with the given name.
 func KeeperNamed(from troupe.Caller, name string) KeeperRef {
 	return KeeperRef{troupe.HandleOf(from, troupe.Name("keeper", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r KeeperRef) With(ctx context.Context) KeeperRef {
 	return KeeperRef{r.Handle.With(ctx)}
 }
@@ -43,13 +43,13 @@ func (r KeeperRef) Keep(ctx context.Context, s Sheet) error {
 	return err
 }
 
-// SendKeep sends to Keeper.Keep without waiting.
+// SendKeep sends a one-way message to Keeper.Keep without waiting.
 func (r KeeperRef) SendKeep(s Sheet) error {
 	return troupe.Post(r.Handle, &keeperKeep, keeperKeepArgs{S: s})
 }
 
-// keeperHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// keeperHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type keeperHandlers interface {
 	Keep(ctx context.Context, s Sheet) error
 }

@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// ClerkRef calls and sends to one actor of kind "clerk".
+// ClerkRef is a typed reference to one actor of kind "clerk".
 type ClerkRef struct {
 	troupe.Handle
 }
 
-// ClerkAt returns the reference to the actor that ref names.
+// ClerkAt returns a typed reference to the actor that ref identifies.
 func ClerkAt(from troupe.Caller, ref troupe.Ref) ClerkRef {
 	return ClerkRef{troupe.HandleOf(from, ref)}
 }
 
-// ClerkOf returns the reference to the clerk with that key.
+// ClerkOf returns a reference to the clerk with the given id.
 func ClerkOf(from troupe.Caller, id int64) ClerkRef {
 	return ClerkRef{troupe.HandleOf(from, troupe.ID("clerk", id))}
 }
 
-// ClerkNamed returns the reference to the clerk with that string key.
+// ClerkNamed returns a reference to the clerk with the given name.
 func ClerkNamed(from troupe.Caller, name string) ClerkRef {
 	return ClerkRef{troupe.HandleOf(from, troupe.Name("clerk", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r ClerkRef) With(ctx context.Context) ClerkRef {
 	return ClerkRef{r.Handle.With(ctx)}
 }
@@ -43,13 +43,13 @@ func (r ClerkRef) Offer(ctx context.Context, player int64, note string, at Place
 	return err
 }
 
-// SendOffer sends to Clerk.Offer without waiting.
+// SendOffer sends a one-way message to Clerk.Offer without waiting.
 func (r ClerkRef) SendOffer(player int64, note string, at Place, items []Item) error {
 	return troupe.Post(r.Handle, &clerkOffer, clerkOfferArgs{Player: player, Note: note, At: at, Items: items})
 }
 
-// clerkHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// clerkHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type clerkHandlers interface {
 	Offer(ctx context.Context, player int64, note string, at Place, items []Item) error
 }

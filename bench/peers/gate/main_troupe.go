@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// characterRef calls and sends to one actor of kind "character".
+// characterRef is a typed reference to one actor of kind "character".
 type characterRef struct {
 	troupe.Handle
 }
 
-// characterAt returns the reference to the actor that ref names.
+// characterAt returns a typed reference to the actor that ref identifies.
 func characterAt(from troupe.Caller, ref troupe.Ref) characterRef {
 	return characterRef{troupe.HandleOf(from, ref)}
 }
 
-// characterOf returns the reference to the character with that key.
+// characterOf returns a reference to the character with the given id.
 func characterOf(from troupe.Caller, id int64) characterRef {
 	return characterRef{troupe.HandleOf(from, troupe.ID("character", id))}
 }
 
-// characterNamed returns the reference to the character with that string key.
+// characterNamed returns a reference to the character with the given name.
 func characterNamed(from troupe.Caller, name string) characterRef {
 	return characterRef{troupe.HandleOf(from, troupe.Name("character", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r characterRef) With(ctx context.Context) characterRef {
 	return characterRef{r.Handle.With(ctx)}
 }
@@ -43,7 +43,7 @@ func (r characterRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to character.Session without waiting.
+// SendSession sends a one-way message to character.Session without waiting.
 func (r characterRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &characterSession, characterSessionArgs{E: e})
 }
@@ -56,7 +56,7 @@ func (r characterRef) Echo(ctx context.Context, data []byte) ([]byte, error) {
 	return reply.R0, err
 }
 
-// SendEcho sends to character.Echo without waiting.
+// SendEcho sends a one-way message to character.Echo without waiting.
 func (r characterRef) SendEcho(data []byte) error {
 	return troupe.Post(r.Handle, &characterEcho, characterEchoArgs{Data: data})
 }
@@ -69,13 +69,13 @@ func (r characterRef) Input(ctx context.Context, stamp int64) error {
 	return err
 }
 
-// SendInput sends to character.Input without waiting.
+// SendInput sends a one-way message to character.Input without waiting.
 func (r characterRef) SendInput(stamp int64) error {
 	return troupe.Post(r.Handle, &characterInput, characterInputArgs{Stamp: stamp})
 }
 
-// characterHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// characterHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type characterHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Echo(ctx context.Context, data []byte) ([]byte, error)
@@ -170,27 +170,27 @@ func characterInvokeInput(ctx context.Context, self any, args *characterInputArg
 	return err
 }
 
-// roomRef calls and sends to one actor of kind "room".
+// roomRef is a typed reference to one actor of kind "room".
 type roomRef struct {
 	troupe.Handle
 }
 
-// roomAt returns the reference to the actor that ref names.
+// roomAt returns a typed reference to the actor that ref identifies.
 func roomAt(from troupe.Caller, ref troupe.Ref) roomRef {
 	return roomRef{troupe.HandleOf(from, ref)}
 }
 
-// roomOf returns the reference to the room with that key.
+// roomOf returns a reference to the room with the given id.
 func roomOf(from troupe.Caller, id int64) roomRef {
 	return roomRef{troupe.HandleOf(from, troupe.ID("room", id))}
 }
 
-// roomNamed returns the reference to the room with that string key.
+// roomNamed returns a reference to the room with the given name.
 func roomNamed(from troupe.Caller, name string) roomRef {
 	return roomRef{troupe.HandleOf(from, troupe.Name("room", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r roomRef) With(ctx context.Context) roomRef {
 	return roomRef{r.Handle.With(ctx)}
 }
@@ -203,7 +203,7 @@ func (r roomRef) Enter(ctx context.Context, s gate.SessionRef) error {
 	return err
 }
 
-// SendEnter sends to room.Enter without waiting.
+// SendEnter sends a one-way message to room.Enter without waiting.
 func (r roomRef) SendEnter(s gate.SessionRef) error {
 	return troupe.Post(r.Handle, &roomEnter, roomEnterArgs{S: s})
 }
@@ -216,13 +216,13 @@ func (r roomRef) Input(ctx context.Context, slot int64, stamp int64) error {
 	return err
 }
 
-// SendInput sends to room.Input without waiting.
+// SendInput sends a one-way message to room.Input without waiting.
 func (r roomRef) SendInput(slot int64, stamp int64) error {
 	return troupe.Post(r.Handle, &roomInput, roomInputArgs{Slot: slot, Stamp: stamp})
 }
 
-// roomHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// roomHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type roomHandlers interface {
 	Enter(ctx context.Context, s gate.SessionRef) error
 	Input(ctx context.Context, slot int64, stamp int64) error

@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// brokenRef calls and sends to one actor of kind "broken".
+// brokenRef is a typed reference to one actor of kind "broken".
 type brokenRef struct {
 	troupe.Handle
 }
 
-// brokenAt returns the reference to the actor that ref names.
+// brokenAt returns a typed reference to the actor that ref identifies.
 func brokenAt(from troupe.Caller, ref troupe.Ref) brokenRef {
 	return brokenRef{troupe.HandleOf(from, ref)}
 }
 
-// brokenOf returns the reference to the broken with that key.
+// brokenOf returns a reference to the broken with the given id.
 func brokenOf(from troupe.Caller, id int64) brokenRef {
 	return brokenRef{troupe.HandleOf(from, troupe.ID("broken", id))}
 }
 
-// brokenNamed returns the reference to the broken with that string key.
+// brokenNamed returns a reference to the broken with the given name.
 func brokenNamed(from troupe.Caller, name string) brokenRef {
 	return brokenRef{troupe.HandleOf(from, troupe.Name("broken", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r brokenRef) With(ctx context.Context) brokenRef {
 	return brokenRef{r.Handle.With(ctx)}
 }
@@ -43,42 +43,43 @@ func (r brokenRef) Fail(ctx context.Context) error {
 	return err
 }
 
-// SendFail sends to broken.Fail without waiting.
+// SendFail sends a one-way message to broken.Fail without waiting.
 func (r brokenRef) SendFail() error {
 	return troupe.Post(r.Handle, &brokenFail, brokenFailArgs{})
 }
 
-// DurableFail sends to broken.Fail a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableFail sends a durable message to broken.Fail. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r brokenRef) DurableFail() error {
 	return troupe.PostDurable(r.Handle, &brokenFail, time.Time{}, brokenFailArgs{})
 }
 
-// DurableFail is brokenRef.DurableFail, later.
+// DurableFail is like brokenRef.DurableFail, but sends at the scheduled time.
 func (r brokenLater) DurableFail() error {
 	return troupe.PostDurable(r.handle, &brokenFail, r.at, brokenFailArgs{})
 }
 
-// WithdrawFail takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawFail cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r brokenRef) WithdrawFail() int {
 	return troupe.WithdrawDurable(r.Handle, &brokenFail, brokenFailArgs{})
 }
 
-// brokenLater sends durable messages that leave at a time to come.
+// brokenLater schedules durable messages for a future time.
 type brokenLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r brokenRef) At(at time.Time) brokenLater {
 	return brokenLater{r.Handle, at}
 }
 
-// brokenHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// brokenHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type brokenHandlers interface {
 	Fail(ctx context.Context) error
 }
@@ -117,27 +118,27 @@ func brokenInvokeFail(ctx context.Context, self any, _ *brokenFailArgs, _ *broke
 	return err
 }
 
-// receiverRef calls and sends to one actor of kind "receiver".
+// receiverRef is a typed reference to one actor of kind "receiver".
 type receiverRef struct {
 	troupe.Handle
 }
 
-// receiverAt returns the reference to the actor that ref names.
+// receiverAt returns a typed reference to the actor that ref identifies.
 func receiverAt(from troupe.Caller, ref troupe.Ref) receiverRef {
 	return receiverRef{troupe.HandleOf(from, ref)}
 }
 
-// receiverOf returns the reference to the receiver with that key.
+// receiverOf returns a reference to the receiver with the given id.
 func receiverOf(from troupe.Caller, id int64) receiverRef {
 	return receiverRef{troupe.HandleOf(from, troupe.ID("receiver", id))}
 }
 
-// receiverNamed returns the reference to the receiver with that string key.
+// receiverNamed returns a reference to the receiver with the given name.
 func receiverNamed(from troupe.Caller, name string) receiverRef {
 	return receiverRef{troupe.HandleOf(from, troupe.Name("receiver", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r receiverRef) With(ctx context.Context) receiverRef {
 	return receiverRef{r.Handle.With(ctx)}
 }
@@ -150,42 +151,43 @@ func (r receiverRef) Take(ctx context.Context, at int64) error {
 	return err
 }
 
-// SendTake sends to receiver.Take without waiting.
+// SendTake sends a one-way message to receiver.Take without waiting.
 func (r receiverRef) SendTake(at int64) error {
 	return troupe.Post(r.Handle, &receiverTake, receiverTakeArgs{At: at})
 }
 
-// DurableTake sends to receiver.Take a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableTake sends a durable message to receiver.Take. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r receiverRef) DurableTake(at int64) error {
 	return troupe.PostDurable(r.Handle, &receiverTake, time.Time{}, receiverTakeArgs{At: at})
 }
 
-// DurableTake is receiverRef.DurableTake, later.
+// DurableTake is like receiverRef.DurableTake, but sends at the scheduled time.
 func (r receiverLater) DurableTake(at int64) error {
 	return troupe.PostDurable(r.handle, &receiverTake, r.at, receiverTakeArgs{At: at})
 }
 
-// WithdrawTake takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawTake cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r receiverRef) WithdrawTake(at int64) int {
 	return troupe.WithdrawDurable(r.Handle, &receiverTake, receiverTakeArgs{At: at})
 }
 
-// receiverLater sends durable messages that leave at a time to come.
+// receiverLater schedules durable messages for a future time.
 type receiverLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r receiverRef) At(at time.Time) receiverLater {
 	return receiverLater{r.Handle, at}
 }
 
-// receiverHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// receiverHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type receiverHandlers interface {
 	Take(ctx context.Context, at int64) error
 }
@@ -226,27 +228,27 @@ func receiverInvokeTake(ctx context.Context, self any, args *receiverTakeArgs, _
 	return err
 }
 
-// senderRef calls and sends to one actor of kind "sender".
+// senderRef is a typed reference to one actor of kind "sender".
 type senderRef struct {
 	troupe.Handle
 }
 
-// senderAt returns the reference to the actor that ref names.
+// senderAt returns a typed reference to the actor that ref identifies.
 func senderAt(from troupe.Caller, ref troupe.Ref) senderRef {
 	return senderRef{troupe.HandleOf(from, ref)}
 }
 
-// senderOf returns the reference to the sender with that key.
+// senderOf returns a reference to the sender with the given id.
 func senderOf(from troupe.Caller, id int64) senderRef {
 	return senderRef{troupe.HandleOf(from, troupe.ID("sender", id))}
 }
 
-// senderNamed returns the reference to the sender with that string key.
+// senderNamed returns a reference to the sender with the given name.
 func senderNamed(from troupe.Caller, name string) senderRef {
 	return senderRef{troupe.HandleOf(from, troupe.Name("sender", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r senderRef) With(ctx context.Context) senderRef {
 	return senderRef{r.Handle.With(ctx)}
 }
@@ -260,7 +262,7 @@ func (r senderRef) Send(ctx context.Context, to int64, letters int) (int, error)
 	return reply.R0, err
 }
 
-// SendSend sends to sender.Send without waiting.
+// SendSend sends a one-way message to sender.Send without waiting.
 func (r senderRef) SendSend(to int64, letters int) error {
 	return troupe.Post(r.Handle, &senderSend, senderSendArgs{To: to, Letters: letters})
 }
@@ -273,13 +275,13 @@ func (r senderRef) SendTo(ctx context.Context, which string) error {
 	return err
 }
 
-// SendSendTo sends to sender.SendTo without waiting.
+// SendSendTo sends a one-way message to sender.SendTo without waiting.
 func (r senderRef) SendSendTo(which string) error {
 	return troupe.Post(r.Handle, &senderSendTo, senderSendToArgs{Which: which})
 }
 
-// senderHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// senderHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type senderHandlers interface {
 	Send(ctx context.Context, to int64, letters int) (int, error)
 	SendTo(ctx context.Context, which string) error

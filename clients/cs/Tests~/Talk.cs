@@ -18,14 +18,14 @@ namespace Troupe
         public string Key;
     }
 
-    /// <summary>A connection to the gate, by which calls go out.</summary>
+    /// <summary>A connection to the gateway that sends calls.</summary>
     public interface ICaller
     {
         Task<byte[]> Call(int method, byte[] args, Route route);
         void Send(int method, byte[] args, Route route);
     }
 
-    /// <summary>Calls by the methods of a session.</summary>
+    /// <summary>An ICaller that uses the methods of a session.</summary>
     internal sealed class SessionCaller : ICaller
     {
         private static readonly Route Own = new Route();
@@ -51,14 +51,14 @@ namespace Troupe
         }
     }
 
-    /// <summary>What has an encoding.</summary>
+    /// <summary>A message that can be serialized.</summary>
     public interface IMessage
     {
         void Write(Writer w);
         void Merge(Reader r);
     }
 
-    /// <summary>The bytes do not decode.</summary>
+    /// <summary>Thrown when received bytes cannot be decoded.</summary>
     public sealed class MalformedException : Exception
     {
         public MalformedException(string text) : base(text) { }
@@ -205,7 +205,7 @@ namespace Troupe
             Close(start);
         }
 
-        /// <summary>Writes nothing if nothing in m is present.</summary>
+        /// <summary>Writes m, or nothing if its encoding is empty.</summary>
         public void MessageOrNothing(ulong tag, IMessage m)
         {
             var before = size;
@@ -298,7 +298,7 @@ namespace Troupe
 
         public string String() { return Wire.Utf8.GetString(Bytes()); }
 
-        /// <summary>Returns a reader of the length-delimited value here.</summary>
+        /// <summary>Returns a reader for the length-delimited value at the current position.</summary>
         public Reader Sub()
         {
             var size = Varint();
@@ -329,7 +329,7 @@ namespace Troupe
             return ticks;
         }
 
-        /// <summary>Passes over an unknown field. A known one of another type is an error.</summary>
+        /// <summary>Skips an unknown field. Throws if a known field has the wrong wire type.</summary>
         public void Skip(ulong tag, params int[] known)
         {
             if (System.Array.IndexOf(known, (int)(tag >> 3)) >= 0) throw new MalformedException("field " + (tag >> 3) + " has wire type " + (tag & 7));
@@ -347,7 +347,7 @@ namespace Troupe
 
 namespace Troupe
 {
-    /// <summary>A struct, list or map that the server shows. It is changed in place.</summary>
+    /// <summary>A synchronized struct, list or map. It is updated in place.</summary>
     public abstract class ShownPart
     {
         internal int Version; // grows when something in it changes
@@ -355,20 +355,20 @@ namespace Troupe
         /// <summary>Applies the changes up to the end of their group, 0: of the push, and reports whether something differs now.</summary>
         internal abstract bool Read(Changes from, ulong end);
 
-        /// <summary>Takes over what other, of the same type, has. Nobody may use that afterwards.</summary>
+        /// <summary>Takes the contents of other, which has the same type and must not be used afterward.</summary>
         internal abstract bool Become(ShownPart other);
     }
 
-    /// <summary>A struct that the server shows.</summary>
+    /// <summary>A synchronized struct.</summary>
     public abstract class ShownStruct : ShownPart
     {
-        /// <summary>Reads one field and returns its bit if it differs now, else 0.</summary>
+        /// <summary>Reads one field and returns its bit if it changed, otherwise 0.</summary>
         internal abstract int Field(Changes from, ulong tag);
 
         /// <summary>Returns the bits of the fields that differ.</summary>
         internal abstract int Copy(ShownStruct other);
 
-        /// <summary>The bit of the field at a place: those from the 31st on share one.</summary>
+        /// <summary>Returns the bit of the field at the given position. The 31st and later fields share one bit.</summary>
         internal static int Bit(bool differs, int place) { return differs ? 1 << Math.Min(place, 30) : 0; }
 
         internal override bool Read(Changes from, ulong end)
@@ -387,14 +387,14 @@ namespace Troupe
         }
     }
 
-    /// <summary>A list that the server shows.</summary>
+    /// <summary>A synchronized list.</summary>
     public sealed class ShownList<T> : ShownPart, IReadOnlyList<T>
     {
         private readonly Form<T> form;
         private readonly List<T> items = new List<T>();
         private readonly bool isSlice;
 
-        /// <summary>length: that of an array; a slice begins with 0.</summary>
+        /// <summary>length is the length of a Go array, or 0 for a slice.</summary>
         internal ShownList(Form<T> form, int length)
         {
             this.form = form;
@@ -480,7 +480,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>A map that the server shows.</summary>
+    /// <summary>A synchronized map.</summary>
     public sealed class ShownMap<K, V> : ShownPart, IReadOnlyDictionary<K, V>
     {
         private readonly Form<K> keys;
@@ -498,7 +498,7 @@ namespace Troupe
         public bool ContainsKey(K key) { return items.ContainsKey(key); }
         public bool TryGetValue(K key, out V value) { return items.TryGetValue(key, out value); }
 
-        /// <summary>The value of a key, or, if there is none, otherwise.</summary>
+        /// <summary>Returns the value for key, or otherwise if the key is missing.</summary>
         public V Get(K key, V otherwise = default(V))
         {
             V value;
@@ -566,7 +566,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>Two to four floats that the server sends in steps.</summary>
+    /// <summary>Two to four floats that the server sends quantized.</summary>
     public struct Packed : IEquatable<Packed>
     {
         public float X, Y, Z, W;
@@ -577,22 +577,22 @@ namespace Troupe
         public override string ToString() { return "(" + X + ", " + Y + ", " + Z + ", " + W + ")"; }
     }
 
-    /// <summary>How values of one type travel in changes.</summary>
+    /// <summary>Decodes the changes to values of one type.</summary>
     internal abstract class Form<T>
     {
         private readonly ulong wire;
 
         protected Form(int wire) { this.wire = (ulong)wire; }
 
-        /// <summary>Reports whether a value may come behind that tag.</summary>
+        /// <summary>Reports whether the tag has the wire type of this value.</summary>
         internal virtual bool Takes(ulong tag) { return (tag & 7) == wire; }
 
         internal abstract T Zero();
 
-        /// <summary>Applies what is behind the tag, and reports whether value differs now.</summary>
+        /// <summary>Applies the data after the tag, and reports whether value changed.</summary>
         internal abstract bool Read(Changes from, ulong tag, ref T value);
 
-        /// <summary>Makes value the same as fresh, and reports whether it was another.</summary>
+        /// <summary>Makes value equal to fresh, and reports whether value changed.</summary>
         internal abstract bool Become(ref T value, T fresh);
     }
 
@@ -682,7 +682,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>Numbers and the like that may be null.</summary>
+    /// <summary>Numbers and other value types that may be null.</summary>
     internal sealed class Maybe<T> : Form<T?> where T : struct
     {
         private readonly Form<T> form;
@@ -792,7 +792,7 @@ namespace Troupe
             return (int)count;
         }
 
-        /// <summary>Passes bytes and returns where they begin.</summary>
+        /// <summary>Skips bytes and returns their offset.</summary>
         private int Pass(ulong size)
         {
             if (size > (ulong)(end - At)) throw new MalformedException("changes are cut off");
@@ -823,7 +823,7 @@ namespace Troupe
             return bytes;
         }
 
-        /// <summary>Reads UTF-8. Each byte that is none becomes U+FFFD, as for the other clients.</summary>
+        /// <summary>Reads UTF-8. Each invalid byte becomes U+FFFD, as in the other clients.</summary>
         internal string Text()
         {
             var size = Number();
@@ -865,7 +865,7 @@ namespace Troupe
             }
         }
 
-        /// <summary>Reads a time, null: Go's zero time. What DateTime cannot hold becomes its first or last moment.</summary>
+        /// <summary>Reads a time. Go's zero time is null. Times outside the range of DateTime are clamped.</summary>
         internal DateTime? Time()
         {
             var v = Number();
@@ -877,7 +877,7 @@ namespace Troupe
             return Wire.UnixEpoch.AddTicks(Math.Min(Math.Max(ms, least), most) * TimeSpan.TicksPerMillisecond);
         }
 
-        /// <summary>Returns the tag of the next field, 0 behind the last one of a group that end closes; end 0: of the push.</summary>
+        /// <summary>Returns the tag of the next field, or 0 at the end of the group. An end of 0 means the end of the push.</summary>
         internal ulong Next(ulong end)
         {
             if (end == 0 && !More) return 0;
@@ -904,7 +904,7 @@ namespace Troupe
             throw new MalformedException("changes have tag " + tag);
         }
 
-        /// <summary>Throws unless fields go on to the end, so that no state is changed by half.</summary>
+        /// <summary>Throws unless all remaining fields are well-formed, so that a push is never applied partially.</summary>
         internal void Check()
         {
             var from = At;
@@ -912,7 +912,7 @@ namespace Troupe
             At = from;
         }
 
-        /// <summary>Reads a field into value, or skips it if it is of another type, and reports whether value differs now.</summary>
+        /// <summary>Reads a field into value, or skips it if it has another type. Reports whether value changed.</summary>
         internal bool Read<T>(Form<T> form, ulong tag, ref T value)
         {
             if (form.Takes(tag)) return form.Read(this, tag, ref value);
@@ -927,7 +927,7 @@ namespace Troupe
         }
     }
 
-    /// <summary>Functions of the game that are called until they are disposed of. Their errors come together in Complain.</summary>
+    /// <summary>Callbacks of the game, called until they are disposed of. Complain rethrows their exceptions.</summary>
     internal sealed class Listeners<F> where F : class
     {
         internal sealed class One : IDisposable
@@ -963,18 +963,18 @@ namespace Troupe
         }
     }
 
-    /// <summary>What the server shows of something; `troupe gen -cs` writes a class for each type. Give it to Views.</summary>
+    /// <summary>State that the server synchronizes to this client. `troupe gen -cs` writes a subclass for each type. Pass it to Views.</summary>
     public abstract class View
     {
         internal const int Changed = 0, Everything = 1, Gone = 2, Part = 3;
 
-        /// <summary>By which the server knows it.</summary>
+        /// <summary>The number that identifies the view on the server.</summary>
         public int Number { get; private set; }
 
-        /// <summary>The slot of the server's Viewer.InSlot, for several mirrors of one type. Set it before Views gets the mirror.</summary>
+        /// <summary>The slot of the server's Viewer.InSlot, for several views of one type. Set it before you pass the view to Views.</summary>
         public byte Slot { get; set; }
 
-        /// <summary>Whether the server shows something.</summary>
+        /// <summary>Whether the server is currently synchronizing this view.</summary>
         public bool IsShown { get; internal set; }
 
         private ulong source, seq, generation, epoch, viewer;
@@ -1023,8 +1023,8 @@ namespace Troupe
     }
 
     /// <summary>
-    /// The state of one actor as the server shows it. It lives as long as the game: lost connections and new sessions
-    /// change only what differs.
+    /// The synchronized state of one actor. Keep the object for the lifetime of the game: after a reconnect or a new
+    /// session, only the differences are applied.
     /// </summary>
     public abstract class View<T> : View where T : ShownStruct, new()
     {
@@ -1032,15 +1032,15 @@ namespace Troupe
 
         internal View(int number) : base(number) { State = new T(); }
 
-        /// <summary>Changed in place, and the same object for ever. Its fields are zero while nothing is shown.</summary>
+        /// <summary>The state. It is always the same object, updated in place. Its fields are zero while the server sends no state.</summary>
         public T State { get; private set; }
 
         /// <summary>Calls listener after each change, until the result is disposed of.</summary>
         public IDisposable Subscribe(Action listener) { return listeners.Add(listener); }
 
         /// <summary>
-        /// Calls listener with what select returns: now, and whenever that is another value, or a struct, list or map in
-        /// which something changed. The second argument is the value before; of what changes in place it is the same object.
+        /// Calls listener with the result of select: immediately, and whenever the result changes, including changes inside a
+        /// struct, list or map. The second argument is the previous value, which is the same object if it was updated in place.
         /// </summary>
         public IDisposable On<V>(Func<T, V> select, Action<V, V> listener)
         {
@@ -1105,10 +1105,10 @@ namespace Troupe
         }
     }
 
-    /// <summary>Gives the pushes of a session to the views they are for. Use it on one thread, that of the callbacks.</summary>
+    /// <summary>Applies the pushes of a session to their views. Use it only on the thread that runs the session's callbacks.</summary>
     public sealed class Views
     {
-        /// <summary>For ClientOptions.ListEdits: this code applies removals from lists and insertions into them.</summary>
+        /// <summary>The value for ClientOptions.ListEdits: this code supports insertions into lists and removals from them.</summary>
         public const bool ListEdits = true;
 
         private const int Event = 127;
@@ -1120,7 +1120,7 @@ namespace Troupe
 
         public Views(params View[] views) : this(null, views) { }
 
-        /// <summary>reload, a session's method, is called with the reason when a push does not fit its view.</summary>
+        /// <summary>reload is a method of the session. It is called with the reason when a push does not match its view.</summary>
         public Views(Action<string> reload, params View[] views)
         {
             this.reload = reload;
@@ -1128,8 +1128,8 @@ namespace Troupe
         }
 
         /// <summary>
-        /// Applies a push and reports whether it was one for views. If it does not fit the view, that keeps its state until
-        /// the server shows everything again, and without a reload a MalformedException says so. Exceptions of listeners come here, too.
+        /// Applies a push and reports whether it was a push for views. If the push does not match its view, the view keeps its state until
+        /// the server sends a full snapshot, and without a reload, a MalformedException is thrown. Exceptions of listeners are also thrown here.
         /// </summary>
         public bool Take(int number, byte[] data)
         {
@@ -1165,7 +1165,7 @@ namespace Troupe
             view.Take((int)(first & 3), changes);
         }
 
-        /// <summary>Puts large pushes together again, which come in parts.</summary>
+        /// <summary>Reassembles large pushes, which arrive in parts.</summary>
         private sealed class Whole
         {
             private ulong source, seq;
@@ -1194,16 +1194,16 @@ namespace Troupe
 
 namespace Troupe
 {
-    /// <summary>One value of a space, the same object for as long as this client sees it.</summary>
+    /// <summary>One entity of a space. The object stays the same while the entity is visible to this client.</summary>
     public sealed class Seen<T>
     {
-        /// <summary>The value's number on the server.</summary>
+        /// <summary>The number that identifies the entity on the server.</summary>
         public int Handle { get; private set; }
 
-        /// <summary>Changed in place.</summary>
+        /// <summary>The entity's state, updated in place.</summary>
         public T State { get; private set; }
 
-        /// <summary>The game's own, such as the object on the screen.</summary>
+        /// <summary>For use by the game, for example to hold the object on the screen.</summary>
         public object Tag;
 
         internal T Next; // when it is shown in full again, until the push was read
@@ -1220,8 +1220,8 @@ namespace Troupe
     }
 
     /// <summary>
-    /// What this client sees of many values of one type, such as the creatures that are near. Listeners are called when a
-    /// push was applied as a whole: for what came into sight, for what changed, for events, and for what is out of sight.
+    /// The entities of one type in this client's area of interest, such as nearby creatures. Listeners are called after a
+    /// whole push is applied: for entities that entered, for changes, for events, and for entities that left.
     /// </summary>
     public abstract class SpaceView<T> : View where T : ShownStruct, new()
     {
@@ -1247,32 +1247,33 @@ namespace Troupe
 
         internal SpaceView(int number) : base(number) { }
 
-        /// <summary>What this client sees, by handle.</summary>
+        /// <summary>The visible entities, by handle.</summary>
         public IReadOnlyDictionary<int, Seen<T>> All { get { return seen; } }
 
-        /// <summary>The value with a handle, or null if it is out of sight.</summary>
+        /// <summary>Returns the entity with the given handle, or null if it is not visible.</summary>
         public Seen<T> Get(int handle)
         {
             Seen<T> e;
             return seen.TryGetValue(handle, out e) ? e : null;
         }
 
-        /// <summary>The value from which this client watches, or null.</summary>
+        /// <summary>The entity at the center of this client's area of interest, or null.</summary>
         public Seen<T> Own { get { return Get(own); } }
 
-        /// <summary>Calls listener for all that is in sight, and for what comes. All four end when the result is disposed of.</summary>
+        /// <summary>Calls listener for each visible entity, and later for each entity that becomes visible. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnEnter(Action<Seen<T>> listener)
         {
             foreach (var e in new List<Seen<T>>(seen.Values)) listener(e);
             return entering.Add(listener);
         }
 
-        /// <summary>Calls listener with the bits of the fields that differ; the generated constants name them.</summary>
+        /// <summary>Calls listener with the bits of the changed fields. The generated constants name the bits. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnChange(Action<Seen<T>, int> listener) { return changing.Add(listener); }
 
+        /// <summary>Calls listener for each entity that is no longer visible. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnLeave(Action<Seen<T>> listener) { return leaving.Add(listener); }
 
-        /// <summary>Calls listener with what the server emits: the game's own number, and data.</summary>
+        /// <summary>Calls listener for each event that the server emits, with the game's event number and data. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnEvent(Action<Seen<T>, int, byte[]> listener) { return happening.Add(listener); }
 
         internal override void Take(int what, Changes changes)
@@ -1485,7 +1486,7 @@ namespace TalkClient
 {
     using Troupe;
 
-    /// <summary>Calls actors of kind "player". Without a route it is the player's own actor.</summary>
+    /// <summary>Calls actors of kind "player". Without a route, it calls the player's own actor.</summary>
     public sealed class PlayerClient
     {
         private readonly ICaller caller;
@@ -1497,7 +1498,7 @@ namespace TalkClient
             this.route = route;
         }
 
-        /// <summary>Calls by the methods of a session, as in new PlayerClient(session.Call, session.Send).</summary>
+        /// <summary>Uses the methods of a session, as in new PlayerClient(session.Call, session.Send).</summary>
         public PlayerClient(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send, Route route = null)
             : this(new SessionCaller(call, send), route) { }
 
@@ -1508,7 +1509,7 @@ namespace TalkClient
             return reply;
         }
 
-        /// <summary>The one-way form of Say: no reply, no error.</summary>
+        /// <summary>The one-way form of Say. The server sends no reply and no error.</summary>
         public void SendSay(string text)
         {
             this.caller.Send(2, new PlayerSayArgs { Text = text }.Encode(), this.route);
@@ -1520,7 +1521,7 @@ namespace TalkClient
             PlayerShoutReply.Decode(await this.caller.Call(3, new PlayerShoutArgs { Text = text }.Encode(), this.route));
         }
 
-        /// <summary>The one-way form of Shout: no reply, no error.</summary>
+        /// <summary>The one-way form of Shout. The server sends no reply and no error.</summary>
         public void SendShout(string text)
         {
             this.caller.Send(3, new PlayerShoutArgs { Text = text }.Encode(), this.route);
@@ -1533,7 +1534,7 @@ namespace TalkClient
             return reply;
         }
 
-        /// <summary>The one-way form of Mumble: no reply, no error.</summary>
+        /// <summary>The one-way form of Mumble. The server sends no reply and no error.</summary>
         public void SendMumble(string text)
         {
             this.caller.Send(4, new PlayerMumbleArgs { Text = text }.Encode(), this.route);
@@ -1545,7 +1546,7 @@ namespace TalkClient
             PlayerSilenceReply.Decode(await this.caller.Call(5, new PlayerSilenceArgs {  }.Encode(), this.route));
         }
 
-        /// <summary>The one-way form of Silence: no reply, no error.</summary>
+        /// <summary>The one-way form of Silence. The server sends no reply and no error.</summary>
         public void SendSilence()
         {
             this.caller.Send(5, new PlayerSilenceArgs {  }.Encode(), this.route);
@@ -1965,7 +1966,7 @@ namespace TalkClient
         }
     }
 
-    /// <summary>The bits that OnChange of BeastSpace gives.</summary>
+    /// <summary>The field bits that BeastSpace.OnChange reports.</summary>
     public static class BeastField
     {
         public const int Pos = 1;
@@ -1975,7 +1976,7 @@ namespace TalkClient
         public const int Aim = 16;
     }
 
-    /// <summary>What the server shows of many Beasts; give it to Views.</summary>
+    /// <summary>The synchronized Beast entities in the client's area of interest. Pass it to Views.</summary>
     public sealed class BeastSpace : SpaceView<BeastState>
     {
         public BeastSpace() : base(4) { }
@@ -2165,7 +2166,7 @@ namespace TalkClient
         }
     }
 
-    /// <summary>What the server shows of a Sample; give it to Views.</summary>
+    /// <summary>The synchronized state of one Sample. Pass it to Views.</summary>
     public sealed class SampleView : View<SampleState>
     {
         public SampleView() : base(3) { }

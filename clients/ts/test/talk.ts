@@ -2,7 +2,7 @@
 
 import { Space, View } from "@troupe/client";
 // 64-bit integers are bigint, durations are milliseconds, times are Date
-// (undefined is Go's zero time); both lose what is below a millisecond.
+// (undefined is Go's zero time); both lose precision below a millisecond.
 // proto.Message values are their encoded bytes.
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -14,13 +14,13 @@ export interface Route {
   key?: string;
 }
 
-/** Caller is a connection to the gate, by which calls go out. */
+/** Caller is a connection to the gateway that sends calls. */
 export interface Caller {
   call(method: number, args: Uint8Array, route?: Route): Promise<Uint8Array>;
   send(method: number, args: Uint8Array, route?: Route): void;
 }
 
-/** skip passes over an unknown field. A known one of another type is an error. */
+/** skip skips an unknown field. It throws if a known field has the wrong wire type. */
 function skip(r: BinaryReader, no: number, type: number, known: number[]): void {
   if (known.includes(no)) throw new Error(`field ${no} has wire type ${type}`);
   r.skip(type, no);
@@ -31,7 +31,7 @@ function finish<T>(r: BinaryReader, end: number, m: T): T {
   return m;
 }
 
-/** PlayerClient calls actors of kind "player". Without a route it is the player's own actor. */
+/** PlayerClient calls actors of kind "player". Without a route, it calls the player's own actor. */
 export class PlayerClient {
   private readonly caller: Caller;
   private readonly route: Route | undefined;
@@ -47,7 +47,7 @@ export class PlayerClient {
     return decodePlayerSayReply(reply);
   }
 
-  /** sendSay is the one-way form: no reply, no error. */
+  /** sendSay sends a one-way message. The server sends no reply and no error. */
   sendSay(text: string): void {
     this.caller.send(2, encodePlayerSayArgs({ text }), this.route);
   }
@@ -58,7 +58,7 @@ export class PlayerClient {
     decodePlayerShoutReply(reply);
   }
 
-  /** sendShout is the one-way form: no reply, no error. */
+  /** sendShout sends a one-way message. The server sends no reply and no error. */
   sendShout(text: string): void {
     this.caller.send(3, encodePlayerShoutArgs({ text }), this.route);
   }
@@ -69,7 +69,7 @@ export class PlayerClient {
     return decodePlayerMumbleReply(reply);
   }
 
-  /** sendMumble is the one-way form: no reply, no error. */
+  /** sendMumble sends a one-way message. The server sends no reply and no error. */
   sendMumble(text: string): void {
     this.caller.send(4, encodePlayerMumbleArgs({ text }), this.route);
   }
@@ -80,7 +80,7 @@ export class PlayerClient {
     decodePlayerSilenceReply(reply);
   }
 
-  /** sendSilence is the one-way form: no reply, no error. */
+  /** sendSilence sends a one-way message. The server sends no reply and no error. */
   sendSilence(): void {
     this.caller.send(5, encodePlayerSilenceArgs({}), this.route);
   }
@@ -384,10 +384,10 @@ export interface BeastState {
   readonly aim: number;
 }
 
-/** BeastField has the bits that Space.onChange gives. */
+/** BeastField has the field bits that Space.onChange reports. */
 export const BeastField = { pos: 1, hp: 2, name: 4, marks: 8, aim: 16 } as const;
 
-/** BeastSpace is what the server shows of many Beasts; give it to Views. */
+/** BeastSpace holds the synchronized Beast entities in the client's area of interest. Pass it to Views. */
 export class BeastSpace extends Space<BeastState> {
   constructor() {
     super(4, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "hp", "int"], [3, "name", "string"], [4, "marks", { list: "int", length: 0 }], [5, "aim", "int"]] });
@@ -432,7 +432,7 @@ export interface SampleState {
   readonly maybe: number | undefined;
 }
 
-/** SampleView is what the server shows of a Sample; give it to Views. */
+/** SampleView holds the synchronized state of one Sample. Pass it to Views. */
 export class SampleView extends View<SampleState> {
   constructor() {
     super(3, { struct: [[1, "flag", "bool"], [2, "u8", "uint"], [3, "i32", "int"], [4, "u64", "uint64"], [5, "i64", "int64"], [6, "f32", "float"], [7, "f64", "double"], [8, "turn", { steps: 4 }], [9, "text", "string"], [10, "raw", "bytes"], [11, "when", "time"], [12, "wait", "duration"], [13, "place", { struct: [[1, "x", "int"], [2, "y", "int"]] }], [14, "bag", { map: ["int", "int64"] }], [15, "parts", { map: ["string", { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] }] }], [40, "list", { list: { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] }, length: 0 }], [17, "grid", { list: "int", length: 2 }], [18, "best", { pointer: { struct: [[1, "name", "string"], [2, "power", "float"], [3, "marks", { list: "uint", length: 0 }]] } }], [19, "maybe", { pointer: "int" }]] });

@@ -12,27 +12,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// ChatRef calls and sends to one actor of kind "chat".
+// ChatRef is a typed reference to one actor of kind "chat".
 type ChatRef struct {
 	troupe.Handle
 }
 
-// ChatAt returns the reference to the actor that ref names.
+// ChatAt returns a typed reference to the actor that ref identifies.
 func ChatAt(from troupe.Caller, ref troupe.Ref) ChatRef {
 	return ChatRef{troupe.HandleOf(from, ref)}
 }
 
-// ChatFor returns the reference to the shard that is responsible for key.
+// ChatFor returns a reference to the shard that is responsible for key.
 func ChatFor(from troupe.Caller, key int64) ChatRef {
 	return ChatRef{troupe.StubFor(from, "chat", key)}
 }
 
-// ChatForName is ChatFor with a string key.
+// ChatForName is like ChatFor, with a string key.
 func ChatForName(from troupe.Caller, key string) ChatRef {
 	return ChatRef{troupe.StubForName(from, "chat", key)}
 }
 
-// ChatShard returns the reference to one shard, counted from 0.
+// ChatShard returns a reference to one shard, counted from 0.
 func ChatShard(from troupe.Caller, shard int) ChatRef {
 	return ChatRef{troupe.HandleOf(from, troupe.ID("chat", int64(shard)))}
 }
@@ -43,12 +43,12 @@ type ChatBroadcast struct {
 	from troupe.Caller
 }
 
-// ChatAll returns the reference to all actors of the kind.
+// ChatAll returns a reference to all actors of the kind.
 func ChatAll(from troupe.Caller) ChatBroadcast {
 	return ChatBroadcast{from}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r ChatRef) With(ctx context.Context) ChatRef {
 	return ChatRef{r.Handle.With(ctx)}
 }
@@ -61,13 +61,13 @@ func (r ChatRef) Join(ctx context.Context, name string, player int64, session ga
 	return err
 }
 
-// SendJoin sends to Chat.Join without waiting.
+// SendJoin sends a one-way message to Chat.Join without waiting.
 func (r ChatRef) SendJoin(name string, player int64, session gate.SessionRef) error {
 	return troupe.Post(r.Handle, &chatJoin, chatJoinArgs{Name: name, Player: player, Session: session})
 }
 
-// SendJoin sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendJoin sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r ChatBroadcast) SendJoin(name string, player int64, session gate.SessionRef) error {
 	return troupe.Broadcast(r.from, "chat", &chatJoin, chatJoinArgs{Name: name, Player: player, Session: session})
 }
@@ -80,13 +80,13 @@ func (r ChatRef) Leave(ctx context.Context, name string, player int64) error {
 	return err
 }
 
-// SendLeave sends to Chat.Leave without waiting.
+// SendLeave sends a one-way message to Chat.Leave without waiting.
 func (r ChatRef) SendLeave(name string, player int64) error {
 	return troupe.Post(r.Handle, &chatLeave, chatLeaveArgs{Name: name, Player: player})
 }
 
-// SendLeave sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendLeave sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r ChatBroadcast) SendLeave(name string, player int64) error {
 	return troupe.Broadcast(r.from, "chat", &chatLeave, chatLeaveArgs{Name: name, Player: player})
 }
@@ -100,13 +100,13 @@ func (r ChatRef) Forget(ctx context.Context, name string) error {
 	return err
 }
 
-// SendForget sends to Chat.Forget without waiting.
+// SendForget sends a one-way message to Chat.Forget without waiting.
 func (r ChatRef) SendForget(name string) error {
 	return troupe.Post(r.Handle, &chatForget, chatForgetArgs{Name: name})
 }
 
-// SendForget sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendForget sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r ChatBroadcast) SendForget(name string) error {
 	return troupe.Broadcast(r.from, "chat", &chatForget, chatForgetArgs{Name: name})
 }
@@ -119,19 +119,19 @@ func (r ChatRef) Say(ctx context.Context, name string, line ChatEvent) error {
 	return err
 }
 
-// SendSay sends to Chat.Say without waiting.
+// SendSay sends a one-way message to Chat.Say without waiting.
 func (r ChatRef) SendSay(name string, line ChatEvent) error {
 	return troupe.Post(r.Handle, &chatSay, chatSayArgs{Name: name, Line: line})
 }
 
-// SendSay sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendSay sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r ChatBroadcast) SendSay(name string, line ChatEvent) error {
 	return troupe.Broadcast(r.from, "chat", &chatSay, chatSayArgs{Name: name, Line: line})
 }
 
-// chatHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// chatHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type chatHandlers interface {
 	Join(ctx context.Context, name string, player int64, session gate.SessionRef) error
 	Leave(ctx context.Context, name string, player int64) error
@@ -256,27 +256,27 @@ func chatInvokeSay(ctx context.Context, self any, args *chatSayArgs, _ *chatSayR
 	return err
 }
 
-// GuildRef calls and sends to one actor of kind "guild".
+// GuildRef is a typed reference to one actor of kind "guild".
 type GuildRef struct {
 	troupe.Handle
 }
 
-// GuildAt returns the reference to the actor that ref names.
+// GuildAt returns a typed reference to the actor that ref identifies.
 func GuildAt(from troupe.Caller, ref troupe.Ref) GuildRef {
 	return GuildRef{troupe.HandleOf(from, ref)}
 }
 
-// GuildOf returns the reference to the guild with that key.
+// GuildOf returns a reference to the guild with the given id.
 func GuildOf(from troupe.Caller, id int64) GuildRef {
 	return GuildRef{troupe.HandleOf(from, troupe.ID("guild", id))}
 }
 
-// GuildNamed returns the reference to the guild with that string key.
+// GuildNamed returns a reference to the guild with the given name.
 func GuildNamed(from troupe.Caller, name string) GuildRef {
 	return GuildRef{troupe.HandleOf(from, troupe.Name("guild", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r GuildRef) With(ctx context.Context) GuildRef {
 	return GuildRef{r.Handle.With(ctx)}
 }
@@ -289,7 +289,7 @@ func (r GuildRef) Join(ctx context.Context, name string, id int64, member string
 	return err
 }
 
-// SendJoin sends to Guild.Join without waiting.
+// SendJoin sends a one-way message to Guild.Join without waiting.
 func (r GuildRef) SendJoin(name string, id int64, member string, found bool) error {
 	return troupe.Post(r.Handle, &guildJoin, guildJoinArgs{Name: name, Id: id, Member: member, Found: found})
 }
@@ -302,7 +302,7 @@ func (r GuildRef) Leave(ctx context.Context, id int64) error {
 	return err
 }
 
-// SendLeave sends to Guild.Leave without waiting.
+// SendLeave sends a one-way message to Guild.Leave without waiting.
 func (r GuildRef) SendLeave(id int64) error {
 	return troupe.Post(r.Handle, &guildLeave, guildLeaveArgs{Id: id})
 }
@@ -315,13 +315,13 @@ func (r GuildRef) Members(ctx context.Context) ([]string, error) {
 	return reply.R0, err
 }
 
-// SendMembers sends to Guild.Members without waiting.
+// SendMembers sends a one-way message to Guild.Members without waiting.
 func (r GuildRef) SendMembers() error {
 	return troupe.Post(r.Handle, &guildMembers, guildMembersArgs{})
 }
 
-// guildHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// guildHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type guildHandlers interface {
 	Join(ctx context.Context, name string, id int64, member string, found bool) error
 	Leave(ctx context.Context, id int64) error
@@ -417,27 +417,27 @@ func guildInvokeMembers(ctx context.Context, self any, _ *guildMembersArgs, repl
 	return err
 }
 
-// MailboxRef calls and sends to one actor of kind "mailbox".
+// MailboxRef is a typed reference to one actor of kind "mailbox".
 type MailboxRef struct {
 	troupe.Handle
 }
 
-// MailboxAt returns the reference to the actor that ref names.
+// MailboxAt returns a typed reference to the actor that ref identifies.
 func MailboxAt(from troupe.Caller, ref troupe.Ref) MailboxRef {
 	return MailboxRef{troupe.HandleOf(from, ref)}
 }
 
-// MailboxOf returns the reference to the mailbox with that key.
+// MailboxOf returns a reference to the mailbox with the given id.
 func MailboxOf(from troupe.Caller, id int64) MailboxRef {
 	return MailboxRef{troupe.HandleOf(from, troupe.ID("mailbox", id))}
 }
 
-// MailboxNamed returns the reference to the mailbox with that string key.
+// MailboxNamed returns a reference to the mailbox with the given name.
 func MailboxNamed(from troupe.Caller, name string) MailboxRef {
 	return MailboxRef{troupe.HandleOf(from, troupe.Name("mailbox", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r MailboxRef) With(ctx context.Context) MailboxRef {
 	return MailboxRef{r.Handle.With(ctx)}
 }
@@ -450,24 +450,25 @@ func (r MailboxRef) Receive(ctx context.Context, sender int64, l Letter) error {
 	return err
 }
 
-// SendReceive sends to Mailbox.Receive without waiting.
+// SendReceive sends a one-way message to Mailbox.Receive without waiting.
 func (r MailboxRef) SendReceive(sender int64, l Letter) error {
 	return troupe.Post(r.Handle, &mailboxReceive, mailboxReceiveArgs{Sender: sender, L: l})
 }
 
-// DurableReceive sends to Mailbox.Receive a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableReceive sends a durable message to Mailbox.Receive. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r MailboxRef) DurableReceive(sender int64, l Letter) error {
 	return troupe.PostDurable(r.Handle, &mailboxReceive, time.Time{}, mailboxReceiveArgs{Sender: sender, L: l})
 }
 
-// DurableReceive is MailboxRef.DurableReceive, later.
+// DurableReceive is like MailboxRef.DurableReceive, but sends at the scheduled time.
 func (r MailboxLater) DurableReceive(sender int64, l Letter) error {
 	return troupe.PostDurable(r.handle, &mailboxReceive, r.at, mailboxReceiveArgs{Sender: sender, L: l})
 }
 
-// WithdrawReceive takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawReceive cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r MailboxRef) WithdrawReceive(sender int64, l Letter) int {
 	return troupe.WithdrawDurable(r.Handle, &mailboxReceive, mailboxReceiveArgs{Sender: sender, L: l})
 }
@@ -480,7 +481,7 @@ func (r MailboxRef) List(ctx context.Context) ([]Letter, error) {
 	return reply.R0, err
 }
 
-// SendList sends to Mailbox.List without waiting.
+// SendList sends a one-way message to Mailbox.List without waiting.
 func (r MailboxRef) SendList() error {
 	return troupe.Post(r.Handle, &mailboxList, mailboxListArgs{})
 }
@@ -493,7 +494,7 @@ func (r MailboxRef) Read(ctx context.Context, letter int64) (Letter, error) {
 	return reply.R0, err
 }
 
-// SendRead sends to Mailbox.Read without waiting.
+// SendRead sends a one-way message to Mailbox.Read without waiting.
 func (r MailboxRef) SendRead(letter int64) error {
 	return troupe.Post(r.Handle, &mailboxRead, mailboxReadArgs{Letter: letter})
 }
@@ -506,25 +507,25 @@ func (r MailboxRef) Remove(ctx context.Context, letter int64) error {
 	return err
 }
 
-// SendRemove sends to Mailbox.Remove without waiting.
+// SendRemove sends a one-way message to Mailbox.Remove without waiting.
 func (r MailboxRef) SendRemove(letter int64) error {
 	return troupe.Post(r.Handle, &mailboxRemove, mailboxRemoveArgs{Letter: letter})
 }
 
-// MailboxLater sends durable messages that leave at a time to come.
+// MailboxLater schedules durable messages for a future time.
 type MailboxLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r MailboxRef) At(at time.Time) MailboxLater {
 	return MailboxLater{r.Handle, at}
 }
 
-// mailboxHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// mailboxHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type mailboxHandlers interface {
 	Receive(ctx context.Context, sender int64, l Letter) error
 	List(ctx context.Context) ([]Letter, error)
@@ -647,27 +648,27 @@ func mailboxInvokeRemove(ctx context.Context, self any, args *mailboxRemoveArgs,
 	return err
 }
 
-// NamesRef calls and sends to one actor of kind "names".
+// NamesRef is a typed reference to one actor of kind "names".
 type NamesRef struct {
 	troupe.Handle
 }
 
-// NamesAt returns the reference to the actor that ref names.
+// NamesAt returns a typed reference to the actor that ref identifies.
 func NamesAt(from troupe.Caller, ref troupe.Ref) NamesRef {
 	return NamesRef{troupe.HandleOf(from, ref)}
 }
 
-// NamesFor returns the reference to the shard that is responsible for key.
+// NamesFor returns a reference to the shard that is responsible for key.
 func NamesFor(from troupe.Caller, key int64) NamesRef {
 	return NamesRef{troupe.StubFor(from, "names", key)}
 }
 
-// NamesForName is NamesFor with a string key.
+// NamesForName is like NamesFor, with a string key.
 func NamesForName(from troupe.Caller, key string) NamesRef {
 	return NamesRef{troupe.StubForName(from, "names", key)}
 }
 
-// NamesShard returns the reference to one shard, counted from 0.
+// NamesShard returns a reference to one shard, counted from 0.
 func NamesShard(from troupe.Caller, shard int) NamesRef {
 	return NamesRef{troupe.HandleOf(from, troupe.ID("names", int64(shard)))}
 }
@@ -678,12 +679,12 @@ type NamesBroadcast struct {
 	from troupe.Caller
 }
 
-// NamesAll returns the reference to all actors of the kind.
+// NamesAll returns a reference to all actors of the kind.
 func NamesAll(from troupe.Caller) NamesBroadcast {
 	return NamesBroadcast{from}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r NamesRef) With(ctx context.Context) NamesRef {
 	return NamesRef{r.Handle.With(ctx)}
 }
@@ -697,13 +698,13 @@ func (r NamesRef) Reserve(ctx context.Context, name string, secret string) (int6
 	return reply.R0, err
 }
 
-// SendReserve sends to Names.Reserve without waiting.
+// SendReserve sends a one-way message to Names.Reserve without waiting.
 func (r NamesRef) SendReserve(name string, secret string) error {
 	return troupe.Post(r.Handle, &namesReserve, namesReserveArgs{Name: name, Secret: secret})
 }
 
-// SendReserve sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendReserve sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r NamesBroadcast) SendReserve(name string, secret string) error {
 	return troupe.Broadcast(r.from, "names", &namesReserve, namesReserveArgs{Name: name, Secret: secret})
 }
@@ -716,19 +717,19 @@ func (r NamesRef) Find(ctx context.Context, name string) (int64, error) {
 	return reply.R0, err
 }
 
-// SendFind sends to Names.Find without waiting.
+// SendFind sends a one-way message to Names.Find without waiting.
 func (r NamesRef) SendFind(name string) error {
 	return troupe.Post(r.Handle, &namesFind, namesFindArgs{Name: name})
 }
 
-// SendFind sends to all actors of the kind without waiting. It returns the
-// first error after trying all.
+// SendFind sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
 func (r NamesBroadcast) SendFind(name string) error {
 	return troupe.Broadcast(r.from, "names", &namesFind, namesFindArgs{Name: name})
 }
 
-// namesHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// namesHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type namesHandlers interface {
 	Reserve(ctx context.Context, name string, secret string) (int64, error)
 	Find(ctx context.Context, name string) (int64, error)
@@ -799,27 +800,27 @@ func namesInvokeFind(ctx context.Context, self any, args *namesFindArgs, reply *
 	return err
 }
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -832,7 +833,7 @@ func (r PlayerRef) Born(ctx context.Context, name string) error {
 	return err
 }
 
-// SendBorn sends to Player.Born without waiting.
+// SendBorn sends a one-way message to Player.Born without waiting.
 func (r PlayerRef) SendBorn(name string) error {
 	return troupe.Post(r.Handle, &playerBorn, playerBornArgs{Name: name})
 }
@@ -845,7 +846,7 @@ func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to Player.Session without waiting.
+// SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
@@ -858,7 +859,7 @@ func (r PlayerRef) Join(ctx context.Context) (Self, error) {
 	return reply.R0, err
 }
 
-// SendJoin sends to Player.Join without waiting.
+// SendJoin sends a one-way message to Player.Join without waiting.
 func (r PlayerRef) SendJoin() error {
 	return troupe.Post(r.Handle, &playerJoin, playerJoinArgs{})
 }
@@ -871,7 +872,7 @@ func (r PlayerRef) Sheet(ctx context.Context) (Self, error) {
 	return reply.R0, err
 }
 
-// SendSheet sends to Player.Sheet without waiting.
+// SendSheet sends a one-way message to Player.Sheet without waiting.
 func (r PlayerRef) SendSheet() error {
 	return troupe.Post(r.Handle, &playerSheet, playerSheetArgs{})
 }
@@ -884,7 +885,7 @@ func (r PlayerRef) Slew(ctx context.Context, monster int32) error {
 	return err
 }
 
-// SendSlew sends to Player.Slew without waiting.
+// SendSlew sends a one-way message to Player.Slew without waiting.
 func (r PlayerRef) SendSlew(monster int32) error {
 	return troupe.Post(r.Handle, &playerSlew, playerSlewArgs{Monster: monster})
 }
@@ -897,7 +898,7 @@ func (r PlayerRef) SkipTasks(ctx context.Context) error {
 	return err
 }
 
-// SendSkipTasks sends to Player.SkipTasks without waiting.
+// SendSkipTasks sends a one-way message to Player.SkipTasks without waiting.
 func (r PlayerRef) SendSkipTasks() error {
 	return troupe.Post(r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
 }
@@ -910,7 +911,7 @@ func (r PlayerRef) Say(ctx context.Context, channel string, to string, text stri
 	return err
 }
 
-// SendSay sends to Player.Say without waiting.
+// SendSay sends a one-way message to Player.Say without waiting.
 func (r PlayerRef) SendSay(channel string, to string, text string) error {
 	return troupe.Post(r.Handle, &playerSay, playerSayArgs{Channel: channel, To: to, Text: text})
 }
@@ -923,7 +924,7 @@ func (r PlayerRef) Hear(ctx context.Context, line ChatEvent, from int64) error {
 	return err
 }
 
-// SendHear sends to Player.Hear without waiting.
+// SendHear sends a one-way message to Player.Hear without waiting.
 func (r PlayerRef) SendHear(line ChatEvent, from int64) error {
 	return troupe.Post(r.Handle, &playerHear, playerHearArgs{Line: line, From: from})
 }
@@ -936,7 +937,7 @@ func (r PlayerRef) Unheard(ctx context.Context, name string) error {
 	return err
 }
 
-// SendUnheard sends to Player.Unheard without waiting.
+// SendUnheard sends a one-way message to Player.Unheard without waiting.
 func (r PlayerRef) SendUnheard(name string) error {
 	return troupe.Post(r.Handle, &playerUnheard, playerUnheardArgs{Name: name})
 }
@@ -949,7 +950,7 @@ func (r PlayerRef) FoundGuild(ctx context.Context, name string) error {
 	return err
 }
 
-// SendFoundGuild sends to Player.FoundGuild without waiting.
+// SendFoundGuild sends a one-way message to Player.FoundGuild without waiting.
 func (r PlayerRef) SendFoundGuild(name string) error {
 	return troupe.Post(r.Handle, &playerFoundGuild, playerFoundGuildArgs{Name: name})
 }
@@ -962,7 +963,7 @@ func (r PlayerRef) JoinGuild(ctx context.Context, name string) error {
 	return err
 }
 
-// SendJoinGuild sends to Player.JoinGuild without waiting.
+// SendJoinGuild sends a one-way message to Player.JoinGuild without waiting.
 func (r PlayerRef) SendJoinGuild(name string) error {
 	return troupe.Post(r.Handle, &playerJoinGuild, playerJoinGuildArgs{Name: name})
 }
@@ -975,7 +976,7 @@ func (r PlayerRef) LeaveGuild(ctx context.Context) error {
 	return err
 }
 
-// SendLeaveGuild sends to Player.LeaveGuild without waiting.
+// SendLeaveGuild sends a one-way message to Player.LeaveGuild without waiting.
 func (r PlayerRef) SendLeaveGuild() error {
 	return troupe.Post(r.Handle, &playerLeaveGuild, playerLeaveGuildArgs{})
 }
@@ -988,7 +989,7 @@ func (r PlayerRef) GuildMembers(ctx context.Context) ([]string, error) {
 	return reply.R0, err
 }
 
-// SendGuildMembers sends to Player.GuildMembers without waiting.
+// SendGuildMembers sends a one-way message to Player.GuildMembers without waiting.
 func (r PlayerRef) SendGuildMembers() error {
 	return troupe.Post(r.Handle, &playerGuildMembers, playerGuildMembersArgs{})
 }
@@ -1001,7 +1002,7 @@ func (r PlayerRef) Ranking(ctx context.Context) ([]Standing, error) {
 	return reply.R0, err
 }
 
-// SendRanking sends to Player.Ranking without waiting.
+// SendRanking sends a one-way message to Player.Ranking without waiting.
 func (r PlayerRef) SendRanking() error {
 	return troupe.Post(r.Handle, &playerRanking, playerRankingArgs{})
 }
@@ -1015,7 +1016,7 @@ func (r PlayerRef) Write(ctx context.Context, to string, subject string, text st
 	return err
 }
 
-// SendWrite sends to Player.Write without waiting.
+// SendWrite sends a one-way message to Player.Write without waiting.
 func (r PlayerRef) SendWrite(to string, subject string, text string, gold int64, item int32, count int32) error {
 	return troupe.Post(r.Handle, &playerWrite, playerWriteArgs{To: to, Subject: subject, Text: text, Gold: gold, Item: item, Count: count})
 }
@@ -1028,24 +1029,25 @@ func (r PlayerRef) Returned(ctx context.Context, l Letter) error {
 	return err
 }
 
-// SendReturned sends to Player.Returned without waiting.
+// SendReturned sends a one-way message to Player.Returned without waiting.
 func (r PlayerRef) SendReturned(l Letter) error {
 	return troupe.Post(r.Handle, &playerReturned, playerReturnedArgs{L: l})
 }
 
-// DurableReturned sends to Player.Returned a message that survives crashes and takes
-// effect once. It leaves when the sender's documents are saved. See PostDurable.
+// DurableReturned sends a durable message to Player.Returned. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
 func (r PlayerRef) DurableReturned(l Letter) error {
 	return troupe.PostDurable(r.Handle, &playerReturned, time.Time{}, playerReturnedArgs{L: l})
 }
 
-// DurableReturned is PlayerRef.DurableReturned, later.
+// DurableReturned is like PlayerRef.DurableReturned, but sends at the scheduled time.
 func (r PlayerLater) DurableReturned(l Letter) error {
 	return troupe.PostDurable(r.handle, &playerReturned, r.at, playerReturnedArgs{L: l})
 }
 
-// WithdrawReturned takes back what the sender has sent for later with these arguments, and
-// returns how many messages that were. See WithdrawDurable.
+// WithdrawReturned cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawReturned(l Letter) int {
 	return troupe.WithdrawDurable(r.Handle, &playerReturned, playerReturnedArgs{L: l})
 }
@@ -1058,7 +1060,7 @@ func (r PlayerRef) Notified(ctx context.Context, from string, subject string) er
 	return err
 }
 
-// SendNotified sends to Player.Notified without waiting.
+// SendNotified sends a one-way message to Player.Notified without waiting.
 func (r PlayerRef) SendNotified(from string, subject string) error {
 	return troupe.Post(r.Handle, &playerNotified, playerNotifiedArgs{From: from, Subject: subject})
 }
@@ -1071,7 +1073,7 @@ func (r PlayerRef) Inbox(ctx context.Context) ([]Letter, error) {
 	return reply.R0, err
 }
 
-// SendInbox sends to Player.Inbox without waiting.
+// SendInbox sends a one-way message to Player.Inbox without waiting.
 func (r PlayerRef) SendInbox() error {
 	return troupe.Post(r.Handle, &playerInbox, playerInboxArgs{})
 }
@@ -1085,7 +1087,7 @@ func (r PlayerRef) Claim(ctx context.Context, letter int64) error {
 	return err
 }
 
-// SendClaim sends to Player.Claim without waiting.
+// SendClaim sends a one-way message to Player.Claim without waiting.
 func (r PlayerRef) SendClaim(letter int64) error {
 	return troupe.Post(r.Handle, &playerClaim, playerClaimArgs{Letter: letter})
 }
@@ -1100,7 +1102,7 @@ func (r PlayerRef) Buy(ctx context.Context, item int32, count int32, number int6
 	return reply.R0, err
 }
 
-// SendBuy sends to Player.Buy without waiting.
+// SendBuy sends a one-way message to Player.Buy without waiting.
 func (r PlayerRef) SendBuy(item int32, count int32, number int64) error {
 	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
 }
@@ -1113,7 +1115,7 @@ func (r PlayerRef) Sell(ctx context.Context, item int32, count int32) (int64, er
 	return reply.R0, err
 }
 
-// SendSell sends to Player.Sell without waiting.
+// SendSell sends a one-way message to Player.Sell without waiting.
 func (r PlayerRef) SendSell(item int32, count int32) error {
 	return troupe.Post(r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
 }
@@ -1126,7 +1128,7 @@ func (r PlayerRef) Use(ctx context.Context, item int32) error {
 	return err
 }
 
-// SendUse sends to Player.Use without waiting.
+// SendUse sends a one-way message to Player.Use without waiting.
 func (r PlayerRef) SendUse(item int32) error {
 	return troupe.Post(r.Handle, &playerUse, playerUseArgs{Item: item})
 }
@@ -1139,7 +1141,7 @@ func (r PlayerRef) Wares(ctx context.Context) ([]Ware, error) {
 	return reply.R0, err
 }
 
-// SendWares sends to Player.Wares without waiting.
+// SendWares sends a one-way message to Player.Wares without waiting.
 func (r PlayerRef) SendWares() error {
 	return troupe.Post(r.Handle, &playerWares, playerWaresArgs{})
 }
@@ -1152,7 +1154,7 @@ func (r PlayerRef) Grant(ctx context.Context, gold int64, item int32, count int3
 	return reply.R0, err
 }
 
-// SendGrant sends to Player.Grant without waiting.
+// SendGrant sends a one-way message to Player.Grant without waiting.
 func (r PlayerRef) SendGrant(gold int64, item int32, count int32) error {
 	return troupe.Post(r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
 }
@@ -1165,7 +1167,7 @@ func (r PlayerRef) Teleport(ctx context.Context, zone int64, x float32, y float3
 	return err
 }
 
-// SendTeleport sends to Player.Teleport without waiting.
+// SendTeleport sends a one-way message to Player.Teleport without waiting.
 func (r PlayerRef) SendTeleport(zone int64, x float32, y float32) error {
 	return troupe.Post(r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
 }
@@ -1178,7 +1180,7 @@ func (r PlayerRef) Move(ctx context.Context, x int32, y int32, seq int32) error 
 	return err
 }
 
-// SendMove sends to Player.Move without waiting.
+// SendMove sends a one-way message to Player.Move without waiting.
 func (r PlayerRef) SendMove(x int32, y int32, seq int32) error {
 	return troupe.Post(r.Handle, &playerMove, playerMoveArgs{X: x, Y: y, Seq: seq})
 }
@@ -1192,7 +1194,7 @@ func (r PlayerRef) Cross(ctx context.Context, from int64, to int64, x float32, y
 	return err
 }
 
-// SendCross sends to Player.Cross without waiting.
+// SendCross sends a one-way message to Player.Cross without waiting.
 func (r PlayerRef) SendCross(from int64, to int64, x float32, y float32) error {
 	return troupe.Post(r.Handle, &playerCross, playerCrossArgs{From: from, To: to, X: x, Y: y})
 }
@@ -1205,7 +1207,7 @@ func (r PlayerRef) Unknown(ctx context.Context, zone int64) error {
 	return err
 }
 
-// SendUnknown sends to Player.Unknown without waiting.
+// SendUnknown sends a one-way message to Player.Unknown without waiting.
 func (r PlayerRef) SendUnknown(zone int64) error {
 	return troupe.Post(r.Handle, &playerUnknown, playerUnknownArgs{Zone: zone})
 }
@@ -1218,7 +1220,7 @@ func (r PlayerRef) Entered(ctx context.Context, e ZoneEvent) error {
 	return err
 }
 
-// SendEntered sends to Player.Entered without waiting.
+// SendEntered sends a one-way message to Player.Entered without waiting.
 func (r PlayerRef) SendEntered(e ZoneEvent) error {
 	return troupe.Post(r.Handle, &playerEntered, playerEnteredArgs{E: e})
 }
@@ -1231,7 +1233,7 @@ func (r PlayerRef) Where(ctx context.Context) (Place, error) {
 	return reply.R0, err
 }
 
-// SendWhere sends to Player.Where without waiting.
+// SendWhere sends a one-way message to Player.Where without waiting.
 func (r PlayerRef) SendWhere() error {
 	return troupe.Post(r.Handle, &playerWhere, playerWhereArgs{})
 }
@@ -1244,7 +1246,7 @@ func (r PlayerRef) Attack(ctx context.Context, handle int32) error {
 	return err
 }
 
-// SendAttack sends to Player.Attack without waiting.
+// SendAttack sends a one-way message to Player.Attack without waiting.
 func (r PlayerRef) SendAttack(handle int32) error {
 	return troupe.Post(r.Handle, &playerAttack, playerAttackArgs{Handle: handle})
 }
@@ -1258,7 +1260,7 @@ func (r PlayerRef) Reward(ctx context.Context, gold int64, xp int64, item int32,
 	return err
 }
 
-// SendReward sends to Player.Reward without waiting.
+// SendReward sends a one-way message to Player.Reward without waiting.
 func (r PlayerRef) SendReward(gold int64, xp int64, item int32, count int32) error {
 	return troupe.Post(r.Handle, &playerReward, playerRewardArgs{Gold: gold, Xp: xp, Item: item, Count: count})
 }
@@ -1271,7 +1273,7 @@ func (r PlayerRef) Health(ctx context.Context, hp int32, died bool) error {
 	return err
 }
 
-// SendHealth sends to Player.Health without waiting.
+// SendHealth sends a one-way message to Player.Health without waiting.
 func (r PlayerRef) SendHealth(hp int32, died bool) error {
 	return troupe.Post(r.Handle, &playerHealth, playerHealthArgs{Hp: hp, Died: died})
 }
@@ -1284,25 +1286,25 @@ func (r PlayerRef) Placed(ctx context.Context, x float32, y float32) error {
 	return err
 }
 
-// SendPlaced sends to Player.Placed without waiting.
+// SendPlaced sends a one-way message to Player.Placed without waiting.
 func (r PlayerRef) SendPlaced(x float32, y float32) error {
 	return troupe.Post(r.Handle, &playerPlaced, playerPlacedArgs{X: x, Y: y})
 }
 
-// PlayerLater sends durable messages that leave at a time to come.
+// PlayerLater schedules durable messages for a future time.
 type PlayerLater struct {
 	handle troupe.Handle
 	at     time.Time
 }
 
-// At returns the reference whose durable messages wait in the sender's document until that
-// time, whatever crashes meanwhile. To the sender itself, they are reminders.
+// At returns a reference that schedules durable messages for the given time. They are stored
+// in the sender's document and survive crashes. A message to the sender itself is a reminder.
 func (r PlayerRef) At(at time.Time) PlayerLater {
 	return PlayerLater{r.Handle, at}
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Born(ctx context.Context, name string) error
 	Session(ctx context.Context, e gate.SessionEvent) error
@@ -2257,22 +2259,22 @@ func playerInvokePlaced(ctx context.Context, self any, args *playerPlacedArgs, _
 	return err
 }
 
-// RankRef calls and sends to one actor of kind "rank".
+// RankRef is a typed reference to one actor of kind "rank".
 type RankRef struct {
 	troupe.Handle
 }
 
-// RankAt returns the reference to the actor that ref names.
+// RankAt returns a typed reference to the actor that ref identifies.
 func RankAt(from troupe.Caller, ref troupe.Ref) RankRef {
 	return RankRef{troupe.HandleOf(from, ref)}
 }
 
-// RankOf returns the reference to the only actor of the kind.
+// RankOf returns a reference to the only actor of the kind.
 func RankOf(from troupe.Caller) RankRef {
 	return RankRef{troupe.HandleOf(from, troupe.ID("rank", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r RankRef) With(ctx context.Context) RankRef {
 	return RankRef{r.Handle.With(ctx)}
 }
@@ -2285,7 +2287,7 @@ func (r RankRef) Score(ctx context.Context, s Standing) error {
 	return err
 }
 
-// SendScore sends to Rank.Score without waiting.
+// SendScore sends a one-way message to Rank.Score without waiting.
 func (r RankRef) SendScore(s Standing) error {
 	return troupe.Post(r.Handle, &rankScore, rankScoreArgs{S: s})
 }
@@ -2298,13 +2300,13 @@ func (r RankRef) Top(ctx context.Context, n int32) ([]Standing, error) {
 	return reply.R0, err
 }
 
-// SendTop sends to Rank.Top without waiting.
+// SendTop sends a one-way message to Rank.Top without waiting.
 func (r RankRef) SendTop(n int32) error {
 	return troupe.Post(r.Handle, &rankTop, rankTopArgs{N: n})
 }
 
-// rankHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// rankHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type rankHandlers interface {
 	Score(ctx context.Context, s Standing) error
 	Top(ctx context.Context, n int32) ([]Standing, error)
@@ -2372,22 +2374,22 @@ func rankInvokeTop(ctx context.Context, self any, args *rankTopArgs, reply *rank
 	return err
 }
 
-// VaultRef calls and sends to one actor of kind "vault".
+// VaultRef is a typed reference to one actor of kind "vault".
 type VaultRef struct {
 	troupe.Handle
 }
 
-// VaultAt returns the reference to the actor that ref names.
+// VaultAt returns a typed reference to the actor that ref identifies.
 func VaultAt(from troupe.Caller, ref troupe.Ref) VaultRef {
 	return VaultRef{troupe.HandleOf(from, ref)}
 }
 
-// VaultOf returns the reference to the only actor of the kind.
+// VaultOf returns a reference to the only actor of the kind.
 func VaultOf(from troupe.Caller) VaultRef {
 	return VaultRef{troupe.HandleOf(from, troupe.ID("vault", 0))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r VaultRef) With(ctx context.Context) VaultRef {
 	return VaultRef{r.Handle.With(ctx)}
 }
@@ -2400,13 +2402,13 @@ func (r VaultRef) Secret(ctx context.Context) ([]byte, error) {
 	return reply.R0, err
 }
 
-// SendSecret sends to Vault.Secret without waiting.
+// SendSecret sends a one-way message to Vault.Secret without waiting.
 func (r VaultRef) SendSecret() error {
 	return troupe.Post(r.Handle, &vaultSecret, vaultSecretArgs{})
 }
 
-// vaultHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// vaultHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type vaultHandlers interface {
 	Secret(ctx context.Context) ([]byte, error)
 }
@@ -2445,27 +2447,27 @@ func vaultInvokeSecret(ctx context.Context, self any, _ *vaultSecretArgs, reply 
 	return err
 }
 
-// ZoneRef calls and sends to one actor of kind "zone".
+// ZoneRef is a typed reference to one actor of kind "zone".
 type ZoneRef struct {
 	troupe.Handle
 }
 
-// ZoneAt returns the reference to the actor that ref names.
+// ZoneAt returns a typed reference to the actor that ref identifies.
 func ZoneAt(from troupe.Caller, ref troupe.Ref) ZoneRef {
 	return ZoneRef{troupe.HandleOf(from, ref)}
 }
 
-// ZoneOf returns the reference to the zone with that key.
+// ZoneOf returns a reference to the zone with the given id.
 func ZoneOf(from troupe.Caller, id int64) ZoneRef {
 	return ZoneRef{troupe.HandleOf(from, troupe.ID("zone", id))}
 }
 
-// ZoneNamed returns the reference to the zone with that string key.
+// ZoneNamed returns a reference to the zone with the given name.
 func ZoneNamed(from troupe.Caller, name string) ZoneRef {
 	return ZoneRef{troupe.HandleOf(from, troupe.Name("zone", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r ZoneRef) With(ctx context.Context) ZoneRef {
 	return ZoneRef{r.Handle.With(ctx)}
 }
@@ -2478,7 +2480,7 @@ func (r ZoneRef) Enter(ctx context.Context, v Visitor) error {
 	return err
 }
 
-// SendEnter sends to Zone.Enter without waiting.
+// SendEnter sends a one-way message to Zone.Enter without waiting.
 func (r ZoneRef) SendEnter(v Visitor) error {
 	return troupe.Post(r.Handle, &zoneEnter, zoneEnterArgs{V: v})
 }
@@ -2491,7 +2493,7 @@ func (r ZoneRef) Leave(ctx context.Context, player int64) error {
 	return err
 }
 
-// SendLeave sends to Zone.Leave without waiting.
+// SendLeave sends a one-way message to Zone.Leave without waiting.
 func (r ZoneRef) SendLeave(player int64) error {
 	return troupe.Post(r.Handle, &zoneLeave, zoneLeaveArgs{Player: player})
 }
@@ -2504,7 +2506,7 @@ func (r ZoneRef) Touch(ctx context.Context, player int64, session gate.SessionRe
 	return err
 }
 
-// SendTouch sends to Zone.Touch without waiting.
+// SendTouch sends a one-way message to Zone.Touch without waiting.
 func (r ZoneRef) SendTouch(player int64, session gate.SessionRef) error {
 	return troupe.Post(r.Handle, &zoneTouch, zoneTouchArgs{Player: player, Session: session})
 }
@@ -2517,7 +2519,7 @@ func (r ZoneRef) Heal(ctx context.Context, player int64, hp int32) error {
 	return err
 }
 
-// SendHeal sends to Zone.Heal without waiting.
+// SendHeal sends a one-way message to Zone.Heal without waiting.
 func (r ZoneRef) SendHeal(player int64, hp int32) error {
 	return troupe.Post(r.Handle, &zoneHeal, zoneHealArgs{Player: player, Hp: hp})
 }
@@ -2530,7 +2532,7 @@ func (r ZoneRef) Status(ctx context.Context) (ZoneStatus, error) {
 	return reply.R0, err
 }
 
-// SendStatus sends to Zone.Status without waiting.
+// SendStatus sends a one-way message to Zone.Status without waiting.
 func (r ZoneRef) SendStatus() error {
 	return troupe.Post(r.Handle, &zoneStatus, zoneStatusArgs{})
 }
@@ -2543,7 +2545,7 @@ func (r ZoneRef) Spawn(ctx context.Context, monster int32, count int32, x float3
 	return err
 }
 
-// SendSpawn sends to Zone.Spawn without waiting.
+// SendSpawn sends a one-way message to Zone.Spawn without waiting.
 func (r ZoneRef) SendSpawn(monster int32, count int32, x float32, y float32) error {
 	return troupe.Post(r.Handle, &zoneSpawn, zoneSpawnArgs{Monster: monster, Count: count, X: x, Y: y})
 }
@@ -2556,7 +2558,7 @@ func (r ZoneRef) Attack(ctx context.Context, player int64, handle int32) error {
 	return err
 }
 
-// SendAttack sends to Zone.Attack without waiting.
+// SendAttack sends a one-way message to Zone.Attack without waiting.
 func (r ZoneRef) SendAttack(player int64, handle int32) error {
 	return troupe.Post(r.Handle, &zoneAttack, zoneAttackArgs{Player: player, Handle: handle})
 }
@@ -2570,13 +2572,13 @@ func (r ZoneRef) Move(ctx context.Context, player int64, x int32, y int32, a3 in
 	return err
 }
 
-// SendMove sends to Zone.Move without waiting.
+// SendMove sends a one-way message to Zone.Move without waiting.
 func (r ZoneRef) SendMove(player int64, x int32, y int32, a3 int32) error {
 	return troupe.Post(r.Handle, &zoneMove, zoneMoveArgs{Player: player, X: x, Y: y, A3: a3})
 }
 
-// zoneHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// zoneHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type zoneHandlers interface {
 	Enter(ctx context.Context, v Visitor) error
 	Leave(ctx context.Context, player int64) error
@@ -7439,8 +7441,8 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	return nil
 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*Creature) LiveView() int32 { return 2 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }

@@ -2,7 +2,7 @@
 
 import { Space, View } from "@troupe/client";
 // 64-bit integers are bigint, durations are milliseconds, times are Date
-// (undefined is Go's zero time); both lose what is below a millisecond.
+// (undefined is Go's zero time); both lose precision below a millisecond.
 // proto.Message values are their encoded bytes.
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -14,13 +14,13 @@ export interface Route {
   key?: string;
 }
 
-/** Caller is a connection to the gate, by which calls go out. */
+/** Caller is a connection to the gateway that sends calls. */
 export interface Caller {
   call(method: number, args: Uint8Array, route?: Route): Promise<Uint8Array>;
   send(method: number, args: Uint8Array, route?: Route): void;
 }
 
-/** skip passes over an unknown field. A known one of another type is an error. */
+/** skip skips an unknown field. It throws if a known field has the wrong wire type. */
 function skip(r: BinaryReader, no: number, type: number, known: number[]): void {
   if (known.includes(no)) throw new Error(`field ${no} has wire type ${type}`);
   r.skip(type, no);
@@ -60,7 +60,7 @@ function takeMillis(r: BinaryReader): number {
   return finish(r, end, millis);
 }
 
-/** PlayerClient calls actors of kind "player". Without a route it is the player's own actor. */
+/** PlayerClient calls actors of kind "player". Without a route, it calls the player's own actor. */
 export class PlayerClient {
   private readonly caller: Caller;
   private readonly route: Route | undefined;
@@ -76,7 +76,7 @@ export class PlayerClient {
     return decodePlayerJoinReply(reply).r0;
   }
 
-  /** sendJoin is the one-way form: no reply, no error. */
+  /** sendJoin sends a one-way message. The server sends no reply and no error. */
   sendJoin(): void {
     this.caller.send(3, encodePlayerJoinArgs({}), this.route);
   }
@@ -87,7 +87,7 @@ export class PlayerClient {
     return decodePlayerSheetReply(reply).r0;
   }
 
-  /** sendSheet is the one-way form: no reply, no error. */
+  /** sendSheet sends a one-way message. The server sends no reply and no error. */
   sendSheet(): void {
     this.caller.send(4, encodePlayerSheetArgs({}), this.route);
   }
@@ -98,7 +98,7 @@ export class PlayerClient {
     decodePlayerSkipTasksReply(reply);
   }
 
-  /** sendSkipTasks is the one-way form: no reply, no error. */
+  /** sendSkipTasks sends a one-way message. The server sends no reply and no error. */
   sendSkipTasks(): void {
     this.caller.send(35, encodePlayerSkipTasksArgs({}), this.route);
   }
@@ -109,7 +109,7 @@ export class PlayerClient {
     decodePlayerSayReply(reply);
   }
 
-  /** sendSay is the one-way form: no reply, no error. */
+  /** sendSay sends a one-way message. The server sends no reply and no error. */
   sendSay(channel: string, to: string, text: string): void {
     this.caller.send(5, encodePlayerSayArgs({ channel, to, text }), this.route);
   }
@@ -120,7 +120,7 @@ export class PlayerClient {
     decodePlayerFoundGuildReply(reply);
   }
 
-  /** sendFoundGuild is the one-way form: no reply, no error. */
+  /** sendFoundGuild sends a one-way message. The server sends no reply and no error. */
   sendFoundGuild(name: string): void {
     this.caller.send(7, encodePlayerFoundGuildArgs({ name }), this.route);
   }
@@ -131,7 +131,7 @@ export class PlayerClient {
     decodePlayerJoinGuildReply(reply);
   }
 
-  /** sendJoinGuild is the one-way form: no reply, no error. */
+  /** sendJoinGuild sends a one-way message. The server sends no reply and no error. */
   sendJoinGuild(name: string): void {
     this.caller.send(8, encodePlayerJoinGuildArgs({ name }), this.route);
   }
@@ -142,7 +142,7 @@ export class PlayerClient {
     decodePlayerLeaveGuildReply(reply);
   }
 
-  /** sendLeaveGuild is the one-way form: no reply, no error. */
+  /** sendLeaveGuild sends a one-way message. The server sends no reply and no error. */
   sendLeaveGuild(): void {
     this.caller.send(9, encodePlayerLeaveGuildArgs({}), this.route);
   }
@@ -153,7 +153,7 @@ export class PlayerClient {
     return decodePlayerGuildMembersReply(reply).r0;
   }
 
-  /** sendGuildMembers is the one-way form: no reply, no error. */
+  /** sendGuildMembers sends a one-way message. The server sends no reply and no error. */
   sendGuildMembers(): void {
     this.caller.send(10, encodePlayerGuildMembersArgs({}), this.route);
   }
@@ -164,7 +164,7 @@ export class PlayerClient {
     return decodePlayerRankingReply(reply).r0;
   }
 
-  /** sendRanking is the one-way form: no reply, no error. */
+  /** sendRanking sends a one-way message. The server sends no reply and no error. */
   sendRanking(): void {
     this.caller.send(11, encodePlayerRankingArgs({}), this.route);
   }
@@ -176,7 +176,7 @@ export class PlayerClient {
     decodePlayerWriteReply(reply);
   }
 
-  /** sendWrite is the one-way form: no reply, no error. */
+  /** sendWrite sends a one-way message. The server sends no reply and no error. */
   sendWrite(to: string, subject: string, text: string, gold: bigint, item: number, count: number): void {
     this.caller.send(12, encodePlayerWriteArgs({ to, subject, text, gold, item, count }), this.route);
   }
@@ -187,7 +187,7 @@ export class PlayerClient {
     return decodePlayerInboxReply(reply).r0;
   }
 
-  /** sendInbox is the one-way form: no reply, no error. */
+  /** sendInbox sends a one-way message. The server sends no reply and no error. */
   sendInbox(): void {
     this.caller.send(15, encodePlayerInboxArgs({}), this.route);
   }
@@ -199,7 +199,7 @@ export class PlayerClient {
     decodePlayerClaimReply(reply);
   }
 
-  /** sendClaim is the one-way form: no reply, no error. */
+  /** sendClaim sends a one-way message. The server sends no reply and no error. */
   sendClaim(letter: bigint): void {
     this.caller.send(16, encodePlayerClaimArgs({ letter }), this.route);
   }
@@ -212,7 +212,7 @@ export class PlayerClient {
     return decodePlayerBuyReply(reply).r0;
   }
 
-  /** sendBuy is the one-way form: no reply, no error. */
+  /** sendBuy sends a one-way message. The server sends no reply and no error. */
   sendBuy(item: number, count: number, number: bigint): void {
     this.caller.send(17, encodePlayerBuyArgs({ item, count, number }), this.route);
   }
@@ -223,7 +223,7 @@ export class PlayerClient {
     return decodePlayerSellReply(reply).r0;
   }
 
-  /** sendSell is the one-way form: no reply, no error. */
+  /** sendSell sends a one-way message. The server sends no reply and no error. */
   sendSell(item: number, count: number): void {
     this.caller.send(18, encodePlayerSellArgs({ item, count }), this.route);
   }
@@ -234,7 +234,7 @@ export class PlayerClient {
     decodePlayerUseReply(reply);
   }
 
-  /** sendUse is the one-way form: no reply, no error. */
+  /** sendUse sends a one-way message. The server sends no reply and no error. */
   sendUse(item: number): void {
     this.caller.send(19, encodePlayerUseArgs({ item }), this.route);
   }
@@ -245,7 +245,7 @@ export class PlayerClient {
     return decodePlayerWaresReply(reply).r0;
   }
 
-  /** sendWares is the one-way form: no reply, no error. */
+  /** sendWares sends a one-way message. The server sends no reply and no error. */
   sendWares(): void {
     this.caller.send(20, encodePlayerWaresArgs({}), this.route);
   }
@@ -256,7 +256,7 @@ export class PlayerClient {
     decodePlayerMoveReply(reply);
   }
 
-  /** sendMove is the one-way form: no reply, no error. */
+  /** sendMove sends a one-way message. The server sends no reply and no error. */
   sendMove(x: number, y: number, seq: number): void {
     this.caller.send(23, encodePlayerMoveArgs({ x, y, seq }), this.route);
   }
@@ -267,7 +267,7 @@ export class PlayerClient {
     return decodePlayerWhereReply(reply).r0;
   }
 
-  /** sendWhere is the one-way form: no reply, no error. */
+  /** sendWhere sends a one-way message. The server sends no reply and no error. */
   sendWhere(): void {
     this.caller.send(26, encodePlayerWhereArgs({}), this.route);
   }
@@ -278,7 +278,7 @@ export class PlayerClient {
     decodePlayerAttackReply(reply);
   }
 
-  /** sendAttack is the one-way form: no reply, no error. */
+  /** sendAttack sends a one-way message. The server sends no reply and no error. */
   sendAttack(handle: number): void {
     this.caller.send(27, encodePlayerAttackArgs({ handle }), this.route);
   }
@@ -2004,10 +2004,10 @@ export interface CreatureState {
   readonly id: bigint;
 }
 
-/** CreatureField has the bits that Space.onChange gives. */
+/** CreatureField has the field bits that Space.onChange reports. */
 export const CreatureField = { pos: 1, hp: 2, maxHp: 4, kind: 8, look: 16, level: 32, name: 64, id: 128 } as const;
 
-/** CreatureSpace is what the server shows of many Creatures; give it to Views. */
+/** CreatureSpace holds the synchronized Creature entities in the client's area of interest. Pass it to Views. */
 export class CreatureSpace extends Space<CreatureState> {
   constructor() {
     super(2, { struct: [[1, "pos", { pack: 2, per: 32 }], [2, "hp", "int"], [3, "maxHp", "int"], [4, "kind", "uint"], [5, "look", "int"], [6, "level", "int"], [7, "name", "string"], [8, "id", "int64"]] });
@@ -2031,7 +2031,7 @@ export interface PlayerDataState {
   }>;
 }
 
-/** PlayerDataView is what the server shows of a PlayerData; give it to Views. */
+/** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
     super(1, { struct: [[3, "gold", "int64"], [4, "xp", "int64"], [5, "hp", "int"], [9, "bag", { map: ["int", "int"] }], [14, "guild", "string"], [18, "level", "int"], [19, "nextXp", "int64"], [20, "maxHp", "int"], [22, "tasks", { list: { struct: [[1, "deed", "string"], [2, "text", "string"], [3, "done", "bool"]] }, length: 0 }]] });

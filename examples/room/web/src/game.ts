@@ -2,7 +2,7 @@
 
 import { View } from "@troupe/client";
 // 64-bit integers are bigint, durations are milliseconds, times are Date
-// (undefined is Go's zero time); both lose what is below a millisecond.
+// (undefined is Go's zero time); both lose precision below a millisecond.
 // proto.Message values are their encoded bytes.
 
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -14,13 +14,13 @@ export interface Route {
   key?: string;
 }
 
-/** Caller is a connection to the gate, by which calls go out. */
+/** Caller is a connection to the gateway that sends calls. */
 export interface Caller {
   call(method: number, args: Uint8Array, route?: Route): Promise<Uint8Array>;
   send(method: number, args: Uint8Array, route?: Route): void;
 }
 
-/** skip passes over an unknown field. A known one of another type is an error. */
+/** skip skips an unknown field. It throws if a known field has the wrong wire type. */
 function skip(r: BinaryReader, no: number, type: number, known: number[]): void {
   if (known.includes(no)) throw new Error(`field ${no} has wire type ${type}`);
   r.skip(type, no);
@@ -31,7 +31,7 @@ function finish<T>(r: BinaryReader, end: number, m: T): T {
   return m;
 }
 
-/** PlayerClient calls actors of kind "player". Without a route it is the player's own actor. */
+/** PlayerClient calls actors of kind "player". Without a route, it calls the player's own actor. */
 export class PlayerClient {
   private readonly caller: Caller;
   private readonly route: Route | undefined;
@@ -47,7 +47,7 @@ export class PlayerClient {
     decodePlayerPlayReply(reply);
   }
 
-  /** sendPlay is the one-way form: no reply, no error. */
+  /** sendPlay sends a one-way message. The server sends no reply and no error. */
   sendPlay(name: string): void {
     this.caller.send(2, encodePlayerPlayArgs({ name }), this.route);
   }
@@ -58,7 +58,7 @@ export class PlayerClient {
     decodePlayerBackReply(reply);
   }
 
-  /** sendBack is the one-way form: no reply, no error. */
+  /** sendBack sends a one-way message. The server sends no reply and no error. */
   sendBack(): void {
     this.caller.send(3, encodePlayerBackArgs({}), this.route);
   }
@@ -69,7 +69,7 @@ export class PlayerClient {
     decodePlayerLeaveReply(reply);
   }
 
-  /** sendLeave is the one-way form: no reply, no error. */
+  /** sendLeave sends a one-way message. The server sends no reply and no error. */
   sendLeave(): void {
     this.caller.send(4, encodePlayerLeaveArgs({}), this.route);
   }
@@ -81,7 +81,7 @@ export class PlayerClient {
     decodePlayerPickReply(reply);
   }
 
-  /** sendPick is the one-way form: no reply, no error. */
+  /** sendPick sends a one-way message. The server sends no reply and no error. */
   sendPick(move: number, colour: number): void {
     this.caller.send(6, encodePlayerPickArgs({ move, colour }), this.route);
   }
@@ -92,7 +92,7 @@ export class PlayerClient {
     return decodePlayerRankingReply(reply).r0;
   }
 
-  /** sendRanking is the one-way form: no reply, no error. */
+  /** sendRanking sends a one-way message. The server sends no reply and no error. */
   sendRanking(): void {
     this.caller.send(8, encodePlayerRankingArgs({}), this.route);
   }
@@ -104,7 +104,7 @@ export class PlayerClient {
     decodePlayerRenameReply(reply);
   }
 
-  /** sendRename is the one-way form: no reply, no error. */
+  /** sendRename sends a one-way message. The server sends no reply and no error. */
   sendRename(player: string, name: string): void {
     this.caller.send(9, encodePlayerRenameArgs({ player, name }), this.route);
   }
@@ -575,7 +575,7 @@ export interface LobbyDataState {
   readonly left: number;
 }
 
-/** LobbyDataView is what the server shows of a LobbyData; give it to Views. */
+/** LobbyDataView holds the synchronized state of one LobbyData. Pass it to Views. */
 export class LobbyDataView extends View<LobbyDataState> {
   constructor() {
     super(3, { struct: [[1, "names", { list: "string", length: 0 }], [2, "left", "int"]] });
@@ -592,7 +592,7 @@ export interface PlayerDataState {
   readonly seat: number;
 }
 
-/** PlayerDataView is what the server shows of a PlayerData; give it to Views. */
+/** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
     super(1, { struct: [[1, "name", "string"], [2, "points", "int64"], [3, "games", "int"], [4, "waiting", "bool"], [5, "room", "string"], [6, "seat", "int"]] });
@@ -617,7 +617,7 @@ export interface RoomDataState {
   readonly left: number;
 }
 
-/** RoomDataView is what the server shows of a RoomData; give it to Views. */
+/** RoomDataView holds the synchronized state of one RoomData. Pass it to Views. */
 export class RoomDataView extends View<RoomDataState> {
   constructor() {
     super(2, { struct: [[1, "board", { struct: [[1, "colours", "bytes"], [2, "owners", "bytes"]] }], [2, "seats", { list: { struct: [[1, "name", "string"], [2, "fields", "int"], [3, "points", "int"], [4, "missed", "int"]] }, length: 0 }], [3, "turn", "int"], [4, "moves", "int"], [5, "over", "bool"], [6, "left", "int"]] });

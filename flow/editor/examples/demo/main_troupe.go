@@ -9,27 +9,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -42,13 +42,13 @@ func (r PlayerRef) Wake(ctx context.Context) error {
 	return err
 }
 
-// SendWake sends to Player.Wake without waiting.
+// SendWake sends a one-way message to Player.Wake without waiting.
 func (r PlayerRef) SendWake() error {
 	return troupe.Post(r.Handle, &playerWake, playerWakeArgs{})
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Wake(ctx context.Context) error
 }
@@ -86,27 +86,27 @@ func playerInvokeWake(ctx context.Context, self any, _ *playerWakeArgs, _ *playe
 	return err
 }
 
-// WoodRef calls and sends to one actor of kind "wood".
+// WoodRef is a typed reference to one actor of kind "wood".
 type WoodRef struct {
 	troupe.Handle
 }
 
-// WoodAt returns the reference to the actor that ref names.
+// WoodAt returns a typed reference to the actor that ref identifies.
 func WoodAt(from troupe.Caller, ref troupe.Ref) WoodRef {
 	return WoodRef{troupe.HandleOf(from, ref)}
 }
 
-// WoodOf returns the reference to the wood with that key.
+// WoodOf returns a reference to the wood with the given id.
 func WoodOf(from troupe.Caller, id int64) WoodRef {
 	return WoodRef{troupe.HandleOf(from, troupe.ID("wood", id))}
 }
 
-// WoodNamed returns the reference to the wood with that string key.
+// WoodNamed returns a reference to the wood with the given name.
 func WoodNamed(from troupe.Caller, name string) WoodRef {
 	return WoodRef{troupe.HandleOf(from, troupe.Name("wood", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r WoodRef) With(ctx context.Context) WoodRef {
 	return WoodRef{r.Handle.With(ctx)}
 }
@@ -119,13 +119,13 @@ func (r WoodRef) Wake(ctx context.Context) error {
 	return err
 }
 
-// SendWake sends to Wood.Wake without waiting.
+// SendWake sends a one-way message to Wood.Wake without waiting.
 func (r WoodRef) SendWake() error {
 	return troupe.Post(r.Handle, &woodWake, woodWakeArgs{})
 }
 
-// woodHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// woodHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type woodHandlers interface {
 	Wake(ctx context.Context) error
 }

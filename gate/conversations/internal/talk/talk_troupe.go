@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -43,7 +43,7 @@ func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to Player.Session without waiting.
+// SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
@@ -56,7 +56,7 @@ func (r PlayerRef) Say(ctx context.Context, text string) (string, int32, error) 
 	return reply.Again, reply.Count, err
 }
 
-// SendSay sends to Player.Say without waiting.
+// SendSay sends a one-way message to Player.Say without waiting.
 func (r PlayerRef) SendSay(text string) error {
 	return troupe.Post(r.Handle, &playerSay, playerSayArgs{Text: text})
 }
@@ -69,7 +69,7 @@ func (r PlayerRef) Shout(ctx context.Context, text string) error {
 	return err
 }
 
-// SendShout sends to Player.Shout without waiting.
+// SendShout sends a one-way message to Player.Shout without waiting.
 func (r PlayerRef) SendShout(text string) error {
 	return troupe.Post(r.Handle, &playerShout, playerShoutArgs{Text: text})
 }
@@ -82,7 +82,7 @@ func (r PlayerRef) Mumble(ctx context.Context, text string) (string, int32, erro
 	return reply.Again, reply.Count, err
 }
 
-// SendMumble sends to Player.Mumble without waiting.
+// SendMumble sends a one-way message to Player.Mumble without waiting.
 func (r PlayerRef) SendMumble(text string) error {
 	return troupe.Post(r.Handle, &playerMumble, playerMumbleArgs{Text: text})
 }
@@ -95,13 +95,13 @@ func (r PlayerRef) Silence(ctx context.Context) error {
 	return err
 }
 
-// SendSilence sends to Player.Silence without waiting.
+// SendSilence sends a one-way message to Player.Silence without waiting.
 func (r PlayerRef) SendSilence() error {
 	return troupe.Post(r.Handle, &playerSilence, playerSilenceArgs{})
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Say(ctx context.Context, text string) (string, int32, error)
@@ -541,7 +541,7 @@ func (m *Line) AppendWire(b []byte) []byte {
 	return troupeAppendLine(b, m, 1)
 }
 
-// ParseWire decodes b into m, whose old value is lost. Nothing in m refers to b.
+// ParseWire decodes b into m, replacing its contents. m keeps no reference to b.
 func (m *Line) ParseWire(b []byte) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
@@ -790,8 +790,8 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	return nil
 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*Beast) LiveView() int32 { return 4 }
 
-// LiveView returns the number by which clients know the view.
+// LiveView returns the number that identifies the view to clients.
 func (*Sample) LiveView() int32 { return 3 }

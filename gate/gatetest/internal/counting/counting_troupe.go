@@ -10,27 +10,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// PlayerRef calls and sends to one actor of kind "player".
+// PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
 }
 
-// PlayerAt returns the reference to the actor that ref names.
+// PlayerAt returns a typed reference to the actor that ref identifies.
 func PlayerAt(from troupe.Caller, ref troupe.Ref) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, ref)}
 }
 
-// PlayerOf returns the reference to the player with that key.
+// PlayerOf returns a reference to the player with the given id.
 func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.ID("player", id))}
 }
 
-// PlayerNamed returns the reference to the player with that string key.
+// PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
 	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
@@ -43,7 +43,7 @@ func (r PlayerRef) Session(ctx context.Context, e gate.SessionEvent) error {
 	return err
 }
 
-// SendSession sends to Player.Session without waiting.
+// SendSession sends a one-way message to Player.Session without waiting.
 func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
@@ -56,7 +56,7 @@ func (r PlayerRef) Add(ctx context.Context, n int64) (int64, error) {
 	return reply.Total, err
 }
 
-// SendAdd sends to Player.Add without waiting.
+// SendAdd sends a one-way message to Player.Add without waiting.
 func (r PlayerRef) SendAdd(n int64) error {
 	return troupe.Post(r.Handle, &playerAdd, playerAddArgs{N: n})
 }
@@ -69,13 +69,13 @@ func (r PlayerRef) Forget(ctx context.Context) error {
 	return err
 }
 
-// SendForget sends to Player.Forget without waiting.
+// SendForget sends a one-way message to Player.Forget without waiting.
 func (r PlayerRef) SendForget() error {
 	return troupe.Post(r.Handle, &playerForget, playerForgetArgs{})
 }
 
-// playerHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// playerHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Add(ctx context.Context, n int64) (int64, error)
@@ -335,7 +335,7 @@ func (m *Sum) AppendWire(b []byte) []byte {
 	return troupeAppendSum(b, m, 1)
 }
 
-// ParseWire decodes b into m, whose old value is lost. Nothing in m refers to b.
+// ParseWire decodes b into m, replacing its contents. m keeps no reference to b.
 func (m *Sum) ParseWire(b []byte) error {
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge

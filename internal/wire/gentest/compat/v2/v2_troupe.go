@@ -9,27 +9,27 @@ import (
 	"github.com/troupe-go/troupe/wire"
 )
 
-// BankRef calls and sends to one actor of kind "bank".
+// BankRef is a typed reference to one actor of kind "bank".
 type BankRef struct {
 	troupe.Handle
 }
 
-// BankAt returns the reference to the actor that ref names.
+// BankAt returns a typed reference to the actor that ref identifies.
 func BankAt(from troupe.Caller, ref troupe.Ref) BankRef {
 	return BankRef{troupe.HandleOf(from, ref)}
 }
 
-// BankOf returns the reference to the bank with that key.
+// BankOf returns a reference to the bank with the given id.
 func BankOf(from troupe.Caller, id int64) BankRef {
 	return BankRef{troupe.HandleOf(from, troupe.ID("bank", id))}
 }
 
-// BankNamed returns the reference to the bank with that string key.
+// BankNamed returns a reference to the bank with the given name.
 func BankNamed(from troupe.Caller, name string) BankRef {
 	return BankRef{troupe.HandleOf(from, troupe.Name("bank", name))}
 }
 
-// With returns the reference with a context for one-way sends, see Handle.With.
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
 func (r BankRef) With(ctx context.Context) BankRef {
 	return BankRef{r.Handle.With(ctx)}
 }
@@ -42,7 +42,7 @@ func (r BankRef) Audit(ctx context.Context) error {
 	return err
 }
 
-// SendAudit sends to Bank.Audit without waiting.
+// SendAudit sends a one-way message to Bank.Audit without waiting.
 func (r BankRef) SendAudit() error {
 	return troupe.Post(r.Handle, &bankAudit, bankAuditArgs{})
 }
@@ -55,13 +55,13 @@ func (r BankRef) Move(ctx context.Context, t Transfer, labels []string, dry bool
 	return reply.Done, reply.Fee, err
 }
 
-// SendMove sends to Bank.Move without waiting.
+// SendMove sends a one-way message to Bank.Move without waiting.
 func (r BankRef) SendMove(t Transfer, labels []string, dry bool) error {
 	return troupe.Post(r.Handle, &bankMove, bankMoveArgs{T: t, Labels: labels, Dry: dry})
 }
 
-// bankHandlers is what the dispatcher calls. An interface, because the
-// method variables must not depend on the handlers' code, which uses them.
+// bankHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
 type bankHandlers interface {
 	Audit(ctx context.Context) error
 	Move(ctx context.Context, t Transfer, labels []string, dry bool) (Transfer, int64, error)
