@@ -7,14 +7,13 @@ package docs
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// TestClients begins a game as README.md says, and plays with a client as the first lines
-// of clients.md say.
+// TestClients begins a game as README.md says, and plays with a client as the first section
+// of clients.md says.
 func TestClients(t *testing.T) {
 	s := newShell(t)
 	readme, err := os.ReadFile(filepath.Join("..", "README.md"))
@@ -24,9 +23,11 @@ func TestClients(t *testing.T) {
 	}
 	text, err := os.ReadFile("clients.md")
 	require.NoError(t, err)
-	s.write("main.go", goBlock.FindStringSubmatch(section(t, string(text), "A gate"))[1])
-	begin, _, _ := strings.Cut(string(text), "\n## ")
-	s.run(shellBlock.FindStringSubmatch(begin)[1])
+	example := section(t, string(text), "A minimal gateway")
+	code := goBlock.FindAllStringSubmatch(example, -1)
+	require.Len(t, code, 2, "the program and its test")
+	s.write("main.go", code[0][1])
+	s.run(shellBlock.FindStringSubmatch(example)[1])
 	s.write("say_test.go", `package main
 
 import (
@@ -39,6 +40,6 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-`+goBlock.FindStringSubmatch(begin)[1])
+`+code[1][1])
 	require.Contains(t, s.run("go test -v -run TestSay ."), "--- PASS: TestSay")
 }
