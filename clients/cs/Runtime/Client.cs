@@ -10,12 +10,11 @@ using System.Threading.Tasks;
 namespace Troupe
 {
     /// <summary>
-    /// A session with a gate that survives lost connections: it resumes, sends again what the gate has not accepted
-    /// and drops what it has seen, so that a call runs once and a push arrives once. When the session is gone it logs
-    /// in again and reports Reload.
-    ///
-    /// It has no thread of its own. Call Update every frame: callbacks, and the code behind an await of a call, run in
-    /// there. The methods may be called from any thread.
+    /// A session with a gateway. The client reconnects automatically, resends requests that the gate has not
+    /// accepted, and discards duplicate frames, so that a call runs once and a push arrives once. If the session
+    /// has ended, it logs in again and reports Reload. The client has no thread of its own. Call Update every
+    /// frame: callbacks and the continuations of awaited calls run there. The methods may be called from any
+    /// thread.
     /// </summary>
     public sealed class Client : IDisposable
     {
@@ -74,19 +73,19 @@ namespace Troupe
 
         private static long Milliseconds() => (long)(Stopwatch.GetTimestamp() * (1000.0 / Stopwatch.Frequency));
 
-        /// <summary>Whether there is a connection now. Calls and Send work without one, too: they leave when it is back.</summary>
+        /// <summary>Whether the client is connected. Without a connection, Call and Send queue their requests.</summary>
         public bool Connected => ready;
 
-        /// <summary>Whether the client was closed, refused or thrown out. It does nothing any more then.</summary>
+        /// <summary>Whether the client was closed, refused or kicked. An ended client does nothing.</summary>
         public bool Ended => ended;
 
         /// <summary>The last round trip, from a ping.</summary>
         public TimeSpan RoundTrip { get; private set; }
 
         /// <summary>
-        /// Runs a method of the session's own actor, or of the one with that id or key on a route of the gate, and returns
-        /// the encoded reply. It fails with a StatusException when the server answered with a failure, and with an
-        /// InDoubtException when the method may have run without us hearing of it. Await it, do not block on it.
+        /// Runs a method of the session's own actor, or of the actor with that id or key on a route, and returns
+        /// the encoded reply. It fails with a StatusException if the server reports a failure, and with an
+        /// InDoubtException if the method may or may not have run. Await the task; do not block on it.
         /// </summary>
         public Task<byte[]> Call(int method, byte[] args, string? route = null, long id = 0, string? key = null)
         {
@@ -97,7 +96,7 @@ namespace Troupe
             return call.Task;
         }
 
-        /// <summary>Runs a method without waiting or hearing of it. It is delivered once as long as the session lives.</summary>
+        /// <summary>Calls a method one-way. The request is delivered once as long as the session lasts.</summary>
         public void Send(int method, byte[] args, string? route = null, long id = 0, string? key = null)
         {
             Exception? why;
@@ -106,8 +105,8 @@ namespace Troupe
         }
 
         /// <summary>
-        /// Takes what has arrived and does what is due. The first call begins to log in. An exception of a callback
-        /// changes nothing else; it is thrown here at the end, where Unity logs it.
+        /// Processes received data, pings and timeouts. The first call starts the login. An exception in a callback
+        /// does not affect the session; Update rethrows it at the end, and Unity logs it.
         /// </summary>
         public void Update()
         {
@@ -141,8 +140,8 @@ namespace Troupe
         }
 
         /// <summary>
-        /// Gives the session up and logs in again, so that the server shows everything anew: for a game that cannot make
-        /// sense of what it was sent. It is reported as Reload. After three times in a minute the client ends with why.
+        /// Ends the session and logs in again, so that the server sends full snapshots. Use it when the game cannot
+        /// process what it received. The client reports Reload. After three reloads in a minute it ends with why.
         /// </summary>
         public void Reload(string why)
         {
@@ -167,7 +166,7 @@ namespace Troupe
         /// <summary>The same as Close.</summary>
         public void Dispose() => Close();
 
-        /// <summary>Cuts the connection as a bad network would, for tests.</summary>
+        /// <summary>Drops the connection to simulate a network failure, for tests.</summary>
         public void Break()
         {
             lock (sync)

@@ -10,18 +10,18 @@ namespace Troupe
     public sealed class ClientOptions
     {
         /// <summary>
-        /// Called for the first connection, when the session is gone, and when the gate cannot be reached. A
-        /// RefusedException ends the client; after any other error it tries again. See Ticket.Read.
+        /// Called for the first connection, when the session has ended, and when the gate is unreachable. A
+        /// RefusedException ends the client. After any other error the client retries. See Ticket.Read.
         /// </summary>
         public Func<Task<Ticket>>? Login;
 
-        /// <summary>Called for each push, in order. It may call the client, but not wait for it.</summary>
+        /// <summary>Called for each push, in order. It may call the client, but must not block on the call.</summary>
         public Action<Push>? OnPush;
 
-        /// <summary>Called when something has become of the session. It may call the client, but not wait for it.</summary>
+        /// <summary>Called for each state change. It may call the client, but must not block on the call.</summary>
         public Action<ClientEvent>? OnState;
 
-        /// <summary>Names this device; a session can be resumed by the same one only. Defaults to a random name.</summary>
+        /// <summary>Names this device. Only the same device can resume a session. Defaults to a random name.</summary>
         public string? Device;
 
         /// <summary>Name and version of the application, for the server's log.</summary>
@@ -45,14 +45,14 @@ namespace Troupe
         /// <summary>Bounds of the pause between attempts to connect.</summary>
         public TimeSpan BackoffMin = TimeSpan.FromMilliseconds(100), BackoffMax = TimeSpan.FromSeconds(5);
 
-        /// <summary>Requests in flight.</summary>
+        /// <summary>The maximum number of requests in flight.</summary>
         public int MaxUnanswered = 1024;
 
         /// <summary>Opens a connection to a gate, for platforms without sockets, proxies, and tests.</summary>
         public Func<string, ITransport> Connect = Transport.Open;
     }
 
-    /// <summary>What has become of a session.</summary>
+    /// <summary>The connection state of a client.</summary>
     public enum ClientState
     {
         /// <summary>A new session: the first, or after Reload.</summary>
@@ -61,7 +61,10 @@ namespace Troupe
         /// <summary>The same session on another connection.</summary>
         Resumed,
 
-        /// <summary>There is no connection, and the client tries again. Also when the first attempts fail, once for each new reason.</summary>
+        /// <summary>
+        /// There is no connection, and the client is retrying. Failed first attempts are reported too, once for
+        /// each new reason.
+        /// </summary>
         Disconnected,
 
         /// <summary>The session is gone: load your state again.</summary>
@@ -70,7 +73,7 @@ namespace Troupe
         /// <summary>The gate dropped pushes: load your state again.</summary>
         Lossy,
 
-        /// <summary>The client was closed, refused or thrown out.</summary>
+        /// <summary>The client was closed, refused or kicked.</summary>
         Ended,
     }
 
@@ -79,7 +82,10 @@ namespace Troupe
     {
         public readonly ClientState State;
 
-        /// <summary>The gate's name when Connected or Resumed; the reason when Disconnected or Ended, with the server's words if it has some.</summary>
+        /// <summary>
+        /// The gate's name for Connected and Resumed. The reason for Disconnected and Ended, including the server's
+        /// text if any.
+        /// </summary>
         public readonly string Text;
 
         /// <summary>How many pushes are missing when Lossy.</summary>
@@ -100,7 +106,9 @@ namespace Troupe
     {
         public readonly int Event;
 
-        /// <summary>Belongs to the receiver. A message of the server is read by its Decode.</summary>
+        /// <summary>
+        /// The encoded event, owned by the receiver. Read it with the Decode method of the generated message class.
+        /// </summary>
         public readonly byte[] Data;
 
         /// <summary>Volatile pushes may be dropped on a slow connection; others arrive once and in order.</summary>

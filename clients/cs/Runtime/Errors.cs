@@ -33,22 +33,22 @@ namespace Troupe
         public NotSentException(string why) : base(why) { }
     }
 
-    /// <summary>The client was closed, refused or thrown out, before the call had a reply.</summary>
+    /// <summary>The client was closed, refused or kicked before the reply arrived.</summary>
     public sealed class ClosedException : Exception
     {
         public ClosedException(string why) : base(why) { }
     }
 
-    /// <summary>Thrown by ClientOptions.Login, it ends the client: the player may not come in, and is shown the text.</summary>
+    /// <summary>Thrown by ClientOptions.Login to reject the player. It ends the client with the exception's text.</summary>
     public sealed class RefusedException : Exception
     {
         public RefusedException(string text) : base(text) { }
     }
 
-    /// <summary>Thrown by ClientOptions.Login: there is no ticket now, but perhaps after a pause.</summary>
+    /// <summary>Thrown by ClientOptions.Login if the login failed temporarily. The client retries after a pause.</summary>
     public sealed class LaterException : Exception
     {
-        /// <summary>How long to wait at least.</summary>
+        /// <summary>The minimum time to wait before the retry.</summary>
         public TimeSpan Pause { get; }
 
         public LaterException(string why, TimeSpan pause) : base(why) { Pause = pause; }

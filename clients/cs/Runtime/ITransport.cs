@@ -12,10 +12,15 @@ namespace Troupe
         /// <summary>Whether the connection is open, so that Send works. It stays true when the connection has ended.</summary>
         bool IsOpen { get; }
 
-        /// <summary>Why the connection has ended or could not be opened, else null. What arrived before can still be received.</summary>
+        /// <summary>
+        /// Why the connection ended or could not be opened, or null. Data that arrived earlier can still be
+        /// received.
+        /// </summary>
         string? Error { get; }
 
-        /// <summary>Copies at most count bytes of what has arrived into buffer, and returns how many; 0: nothing has.</summary>
+        /// <summary>
+        /// Copies at most count received bytes into buffer and returns their number, or 0 if none are available.
+        /// </summary>
         int Receive(byte[] buffer, int offset, int count);
 
         /// <summary>Sends one frame behind those before. Over WebSocket it is one binary message. The buffer is the caller's again afterwards.</summary>

@@ -37,15 +37,15 @@ namespace Troupe
             }
         }
 
-        /// <summary>Connects, greets, and so on.</summary>
+        /// <summary>Connects and performs the handshakes.</summary>
         protected abstract Task Opening();
 
-        /// <summary>Reads what there is, at least a byte; 0: the other side has closed the connection.</summary>
+        /// <summary>Reads at least one byte. Returns 0 if the peer has closed the connection.</summary>
         protected abstract ValueTask<int> Read(Memory<byte> into);
 
         protected abstract Task Write(ArraySegment<byte> frame);
 
-        /// <summary>Tells the other side that nothing more comes.</summary>
+        /// <summary>Tells the peer that no more data follows.</summary>
         protected abstract Task Finish();
 
         /// <summary>Frees the connection, whatever its state.</summary>

@@ -5,7 +5,7 @@ using System;
 
 namespace Troupe
 {
-    /// <summary>What the login endpoint hands out.</summary>
+    /// <summary>The gate address and token that the login endpoint returns.</summary>
     public sealed class Ticket
     {
         /// <summary>"host:port" or "tcp://host:port" for TCP, "tls://host:port", or a ws:// or wss:// URL.</summary>
@@ -24,13 +24,13 @@ namespace Troupe
         private static readonly TimeSpan Nonsense = TimeSpan.FromSeconds(15);
 
         /// <summary>
-        /// Reads the answer of the server's gate.LoginHandler. It throws a RefusedException when the player may not
-        /// come in, and a LaterException when it is worth trying again: status 0 is that, for no answer at all.
+        /// Parses the response of gate.LoginHandler. It throws a RefusedException if the player is rejected, and a
+        /// LaterException if the failure is temporary. Pass status 0 if there was no response.
         /// </summary>
         /// <param name="status">The HTTP status.</param>
         /// <param name="text">The body.</param>
         /// <param name="retryAfter">The header Retry-After, if there is one.</param>
-        /// <param name="webSocket">Take the gate's address for WebSockets, also where it has one for TCP.</param>
+        /// <param name="webSocket">Use the gate's WebSocket address even if it has a TCP address.</param>
         public static Ticket Read(int status, string? text, string? retryAfter = null, bool webSocket = Transport.OnlyWebSocket)
         {
             text = (text ?? "").Trim('\uFEFF', ' ', '\r', '\n', '\t');

@@ -5,7 +5,7 @@ using System;
 
 namespace Troupe
 {
-    /// <summary>The transports that .NET has.</summary>
+    /// <summary>The built-in transports.</summary>
     public static class Transport
     {
         /// <summary>The subprotocol of WebSockets to a gate.</summary>
@@ -17,7 +17,7 @@ namespace Troupe
         internal const bool OnlyWebSocket = false;
 #endif
 
-        /// <summary>Opens a connection; the scheme of url chooses how. Without one it is TCP.</summary>
+        /// <summary>Opens a connection. The scheme of url selects the transport; the default is TCP.</summary>
         public static ITransport Open(string url)
         {
 #if UNITY_WEBGL && !UNITY_EDITOR

@@ -17,24 +17,31 @@ export type State =
 
 export interface PushEvent {
   event: number; data: Uint8Array; volatile: boolean;
-  /** Which session of the client it belongs to: 1 is the first. Pushes of a former one never follow. */
+  /**
+   * The number of the client's session that received the push, starting at 1. Pushes of an earlier
+   * session never follow.
+   */
   session?: number;
-  /** Client.reload of the client that got it, for those who cannot make sense of it. */
+  /** Client.reload of the receiving client, for consumers that cannot decode the push. */
   reload?: (why: string) => void;
 }
 
 export interface Options {
   /**
-   * Called for the first connection, when the session is gone, and when the gate cannot be reached. It returns
-   * a ticket, or the answer of the endpoint as fetch does: the client then tells a refusal, which ends it with
-   * the server's text, from one that passes. A RefusedError ends it, too; after any other error it tries again.
+   * Called for the first connection, when the session has ended, and when the gate is unreachable.
+   * It returns a ticket, or the endpoint's response as fetch does. A permanent refusal in the
+   * response ends the client with the server's text, and so does a RefusedError. After any other
+   * error the client retries.
    */
   login: () => Promise<Ticket | Answer>;
-  /** Names this device; a session can be resumed by the same one only. Defaults to a random name per page. */
+  /** Names this device. Only the same device can resume a session. Defaults to a random name per page. */
   device?: string;
   /** Name and version of the application, for the server's log. */
   client?: string;
-  /** An error of onPush or onState is reported as one that nobody caught, and changes nothing else. */
+  /**
+   * Called for each push. An error in onPush or onState is reported as uncaught and does not
+   * affect the session.
+   */
   onPush?: (push: PushEvent) => void;
   onState?: (state: State) => void;
   /** Milliseconds a call may take. Defaults to 10,000. */
@@ -46,7 +53,7 @@ export interface Options {
   /** Bounds of the pause between attempts, in milliseconds. Default to 100 and 5,000. */
   backoffMin?: number;
   backoffMax?: number;
-  /** Requests in flight. Defaults to 1,024. */
+  /** The maximum number of requests in flight. Defaults to 1,024. */
   maxUnanswered?: number;
   /** The WebSocket class, for tests and runtimes without a global one. */
   WebSocket?: typeof WebSocket;
@@ -120,10 +127,9 @@ function bytesOf(data: unknown): Uint8Array {
 }
 
 /**
- * Client is a session with a gate that survives lost connections: it resumes,
- * sends again what the gate has not accepted and drops what it has seen, so
- * that a call runs once and a push arrives once. When the session is gone it
- * logs in again and reports "reload".
+ * Client is a session with a gateway. It reconnects automatically, resends requests that the gate
+ * has not accepted, and discards duplicate frames, so that a call runs once and a push arrives
+ * once. If the session has ended, it logs in again and reports "reload".
  */
 export class Client {
   private socket: WebSocket | undefined;
@@ -163,7 +169,10 @@ export class Client {
     void this.connect();
   }
 
-  /** call runs a method of the session's own actor, or of route's, and returns the encoded reply. */
+  /**
+   * call runs a method of the session's own actor, or of the actor that route names, and returns
+   * the encoded reply.
+   */
   call(method: number, args: Uint8Array, route?: Route): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const ms = this.options.callTimeout ?? 10_000;
@@ -172,7 +181,7 @@ export class Client {
     });
   }
 
-  /** send runs a method without waiting; it is delivered once as long as the session lives. */
+  /** send calls a method one-way. The request is delivered once as long as the session lasts. */
   send(method: number, args: Uint8Array, route?: Route): void { this.submit(method, args, route); }
 
   /** close logs out. Unanswered calls are rejected. */
@@ -182,8 +191,9 @@ export class Client {
   }
 
   /**
-   * reload gives the session up and logs in again, so that the server shows everything anew: for a page that cannot
-   * make sense of what it was sent. It is reported as "reload". After three times in a minute the client ends with why.
+   * reload ends the session and logs in again, so that the server sends full snapshots. Use it
+   * when the page cannot process what it received. The client reports "reload". After three
+   * reloads in a minute it ends with why.
    */
   reload(why: string): void {
     if (this.ended) return;
@@ -195,7 +205,7 @@ export class Client {
     else this.forget(); // it is connecting, or about to
   }
 
-  /** break cuts the connection as a bad network would, for tests. */
+  /** break drops the connection to simulate a network failure, for tests. */
   break(): void { this.socket?.close(); }
 
   private submit(method: number, args: Uint8Array, route?: Route, done?: Pending["done"]) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-/** Ticket is what the login endpoint hands out. */
+/** Ticket is the gate address and token that the login endpoint returns. */
 export interface Ticket { url: string; token: string }
 
 /** Answer is the part of a fetch Response that the client reads. */
@@ -10,7 +10,10 @@ export interface Answer {
   text(): Promise<string>;
 }
 
-/** RefusedError, thrown by Options.login, ends the client: the player may not come in, and is shown the text. */
+/**
+ * RefusedError, thrown by Options.login, rejects the player and ends the client with the error's
+ * text.
+ */
 export class RefusedError extends Error {
   constructor(text: string) { super(text); this.name = "RefusedError"; }
 }

@@ -4,7 +4,7 @@ import { fieldsOf, keep, zero, type Changes, type Field, type Member } from "./c
 import { mistake } from "./client.js";
 import { CHANGES, checkedSlot, EVERYTHING, GONE, NOBODY, readViewer, type Shown } from "./views.js";
 
-/** Seen is one value of a space, the same object for as long as this client sees it. */
+/** Seen is one value of a space. It stays the same object for as long as the value is visible. */
 export interface Seen<T> {
   /** handle is the value's number on the server. */
   readonly handle: number;
@@ -46,11 +46,10 @@ class Listeners<A extends unknown[]> {
 }
 
 /**
- * Space is what this client sees of many values of one type, such as the creatures that are near;
- * `troupe gen -ts` writes a class for each type. It lives as long as the page.
- *
- * Listeners are called when a push was applied as a whole: for what came into sight, for what
- * changed, for events, and for what is out of sight.
+ * Space is this client's mirror of an area of interest: many values of one type, such as nearby
+ * creatures. `troupe gen -ts` generates a class for each type. Keep it for the lifetime of the
+ * page. Listeners run after a whole push is applied, in this order: onEnter, onChange, onEvent,
+ * onLeave.
  */
 export class Space<T extends object> implements Shown {
   slot = 0;
@@ -89,7 +88,7 @@ export class Space<T extends object> implements Shown {
     return this;
   }
 
-  /** seen is what this client sees, by handle. */
+  /** seen holds the visible values, by handle. */
   get seen(): ReadonlyMap<number, Seen<T>> { return this.entries; }
 
   picture(): unknown { return new Map([...this.entries].map(([handle, e]) => [handle, { ...e.state }])); }
@@ -97,7 +96,10 @@ export class Space<T extends object> implements Shown {
   /** own is the value from which this client watches. */
   get own(): Seen<T> | undefined { return this.entries.get(this.me); }
 
-  /** onEnter calls listener for all that is in sight, and for what comes. All four return how to end that. */
+  /**
+   * onEnter calls listener for each value that is visible now or becomes visible later. All four
+   * on methods return a function that removes the listener.
+   */
   onEnter(listener: (e: Seen<T>) => void): () => void {
     for (const e of this.entries.values()) {
       try { listener(e); } catch (err) { mistake(err); }
@@ -105,12 +107,15 @@ export class Space<T extends object> implements Shown {
     return this.entering.add(listener);
   }
 
-  /** onChange gets the bits of the fields that differ; the generated constants name them. */
+  /** onChange passes a bit mask of the changed fields. The generated constants name the bits. */
   onChange(listener: (e: Seen<T>, fields: number) => void): () => void { return this.changing.add(listener); }
 
   onLeave(listener: (e: Seen<T>) => void): () => void { return this.leaving.add(listener); }
 
-  /** onEvent gets what the server emits: the game's own number, and data that is valid during the call. */
+  /**
+   * onEvent passes events from the server's Space.Emit: the game's event number, and data that is
+   * valid only during the call.
+   */
   onEvent(listener: (e: Seen<T>, event: number, data: Uint8Array) => void): () => void { return this.happening.add(listener); }
 
   take(what: number, changes: Changes, session = 0): void {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-/** Trace hears of a value that a push has changed: "PlayerView.bag[7]", what it was, and what it is. */
+/**
+ * Trace receives each changed value: its path, such as "PlayerView.bag[7]", and its old and new
+ * value.
+ */
 export type Trace = (path: string, before: unknown, after: unknown) => void;
 
 /** partsOf returns what a value consists of, or undefined if it is one thing. */

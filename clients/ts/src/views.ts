@@ -26,24 +26,24 @@ export function checkedSlot(slot: number): number {
   return slot;
 }
 
-/** Shown is what Views gives pushes to: a View or a Space. */
+/** Shown is a mirror that receives pushes from Views: a View or a Space. */
 export interface Shown {
   readonly number: number;
   /** slot tells several mirrors of one type apart. Defaults to 0. */
   readonly slot?: number;
   /**
-   * take applies a push whose first number was read; what is none of its source's changes nothing. Viewers are in
-   * order within one session of the client.
+   * take applies a push whose first number was already read, and ignores pushes from other
+   * sources. Viewers are ordered within one session of the client.
    */
   take(what: number, changes: Changes, session?: number): void;
-  /** picture returns what is shown now, which later pushes do not change. */
+  /** picture returns a copy of the current state, which later pushes do not change. */
   picture(): unknown;
 }
 
 /**
- * View is the state of one actor as the server shows it to this client; `troupe gen -ts` writes a
- * class for each type. It lives as long as the page: lost connections and new sessions change only
- * what differs.
+ * View is this client's mirror of one actor's synchronized state. `troupe gen -ts` generates a
+ * class for each type. Keep it for the lifetime of the page: after a reconnect or a new session,
+ * only the values that differ change.
  */
 export class View<T extends object> implements Shown {
   slot = 0;
@@ -66,22 +66,28 @@ export class View<T extends object> implements Shown {
     return this;
   }
 
-  /** state is never changed in place: what differs is replaced, along its path. */
+  /** state is immutable: a change replaces each object on the path to the changed field. */
   get state(): T { return this.current; }
 
-  /** shown reports whether the server shows something. Otherwise state has its zero value. */
+  /**
+   * shown reports whether the server currently synchronizes this view. If not, state has its zero
+   * value.
+   */
   get shown(): boolean { return this.source >= 0; }
 
   picture(): unknown { return this.current; }
 
-  /** subscribe calls listener after each change, and returns how to end that; for useSyncExternalStore. */
+  /**
+   * subscribe calls listener after each change and returns a function that unsubscribes. It fits
+   * React's useSyncExternalStore.
+   */
   readonly subscribe = (listener: () => void): (() => void) => {
     const own = () => listener(); // the same function may be given twice
     this.listeners.add(own);
     return () => { this.listeners.delete(own); };
   };
 
-  /** on calls listener with what select returns: now, and whenever that is another value. */
+  /** on calls listener with the result of select: once now, and whenever the result changes. */
   on<V>(select: (state: T) => V, listener: (now: V, before: V | undefined) => void): () => void {
     let last = select(this.current);
     listener(last, undefined);
@@ -145,12 +151,15 @@ class Whole {
   }
 }
 
-/** Views gives the pushes of a Client to the views and spaces they are for. */
+/** Views routes the pushes of a Client to its views and spaces. */
 export class Views {
   private readonly views = new Map<number, Shown>();
   private readonly parts = new Map<number, Whole>();
 
-  /** trace, if it is set, hears of each value that changes: `views.trace = console.log` shows them in the browser. */
+  /**
+   * trace, if set, is called for each changed value. `views.trace = console.log` logs them in the
+   * browser.
+   */
   trace: Trace | undefined;
 
   constructor(...views: Shown[]) {
@@ -163,8 +172,8 @@ export class Views {
   }
 
   /**
-   * take applies a push and reports whether it was one for views. If the push does not fit the view, the client logs
-   * in again, so that the server shows everything anew.
+   * take applies a push and reports whether it was a state synchronization push. If the push does
+   * not match the view, the client logs in again to receive full snapshots.
    */
   take(push: PushEvent): boolean {
     if (push.event !== LIVE) return false;
