@@ -4,13 +4,12 @@ package gate
 
 import "github.com/troupe-go/troupe"
 
-// A Batch collects events for many audiences and sends each gate its share in
-// one message: for an actor that tells many small groups something at once, as
-// a zone does with every tick. Within a batch, and between batches of one actor,
-// each session gets its events in the order added.
+// A Batch collects events for many recipients and sends one message per gate. Use it in an
+// actor that pushes to many small groups at once, as a zone does in every tick. Each
+// session receives its events in the order added, within a batch and across the batches of
+// one actor.
 //
-// Keep it in an actor and use it on the actor's turn only. The zero value is
-// empty.
+// Keep a Batch in an actor and use it only on the actor's turn. The zero value is empty.
 type Batch struct {
 	gates map[string]*batchArgs
 	bytes map[string]int
@@ -73,8 +72,9 @@ func (b *Batch) add(from troupe.Caller, gate string, item batchItem) {
 	b.bytes[gate] += size
 }
 
-// Send sends what was added and empties the batch. from is the actor that adds.
-// The error is that of the first gate that could not be told; the others were.
+// Send sends the collected events and empties the batch. from is the actor that added
+// them. If some gates cannot be reached, Send still sends to the others and returns the
+// first error.
 func (b *Batch) Send(from troupe.Caller) error {
 	for gate := range b.gates {
 		b.send(from, gate)

@@ -27,11 +27,12 @@ const (
 // topicOf is where one gate is told things.
 func topicOf(gate string) string { return "gate.to." + gate }
 
-// A Cluster connects a node with the gates: Join it on every node, make a Gate
-// on those that serve clients.
+// A Cluster connects a node to the cluster's gates. Call Join on every node, and NewGate
+// on the nodes that serve clients.
 //
-// Nodes talk to a gate through the topic that only its node subscribes to: one
-// message per gate whatever the number of sessions, in order per sender.
+// Nodes reach a gate through a topic that only the gate's node subscribes to. A push takes
+// one message per gate, regardless of the number of sessions. Messages from one sender
+// stay in order.
 type Cluster struct {
 	node  *troupe.Node
 	codec *wire.Codec // of gateMessage
@@ -68,9 +69,8 @@ const (
 	infoTTL      = 10 * time.Second
 )
 
-// Join registers what gates and pushing actors need. Call it on every node of
-// the cluster that serves clients, pushes to them, or hands out gates; after
-// New and before Start.
+// Join registers what gates and pushing actors need. Call it after troupe.New and before
+// Start, on every node that serves clients, pushes to them, or runs a login endpoint.
 func Join(node *troupe.Node) (*Cluster, error) {
 	codec, err := newGateCodec()
 	if err != nil {
@@ -95,13 +95,13 @@ func Join(node *troupe.Node) (*Cluster, error) {
 	return c, nil
 }
 
-// NewGate makes the node's gate. Name, Backend and Peers of cfg are filled in.
-// A node has one gate at a time. Start the node before the first Serve.
+// NewGate creates the node's gate. It sets Name, Backend and Peers of cfg. A node has one
+// gate at a time. Start the node before you call a Serve method.
 func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.gate != nil && !c.gate.stopped.Load() {
-		return nil, fmt.Errorf("%w: node %q has a gate already", ErrConfig, c.node.Name())
+		return nil, fmt.Errorf("%w: node %q already has a gate", ErrConfig, c.node.Name())
 	}
 	cfg.Name = c.node.Name()
 	cfg.Backend = NewNodeBackend(c.node)
@@ -123,9 +123,9 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 	return g, nil
 }
 
-// Gates returns the gates of the cluster's members that were heard of within
-// the last two and a half seconds, for LoginConfig.Gates. When there is none,
-// as under heavy load, it returns those of the last ten.
+// Gates returns the gates of cluster members that announced themselves within the last 2.5
+// s, for LoginConfig.Gates. If there are none, as under heavy load, it returns those of
+// the last 10 s.
 func (c *Cluster) Gates(context.Context) ([]Info, error) {
 	now := time.Now()
 	c.mu.Lock()
@@ -152,8 +152,8 @@ func (c *Cluster) Gates(context.Context) ([]Info, error) {
 	return fresh, nil
 }
 
-// Listen makes this node hear of gates from now on. A node with a gate does so
-// by itself; others that hand out gates call it once, after Start.
+// Listen subscribes this node to gate announcements. A node with a gate subscribes
+// automatically. Other nodes that run a login endpoint call Listen once, after Start.
 func (c *Cluster) Listen() error {
 	return troupe.Post(troupe.HandleOf(c.node, troupe.Ref{Kind: kindHear, Node: c.node.Name()}), wakeMethod, wakeArgs{})
 }
@@ -213,7 +213,7 @@ func (c *Cluster) ask(from troupe.Caller, player troupe.Ref) {
 		return
 	}
 	if err := troupe.Publish(from, topicFind, find{player}); err != nil {
-		c.node.Logger().Debug("gate: session not looked for", "player", player, "error", err)
+		c.node.Logger().Debug("gate: failed to send session query", "player", player, "error", err)
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Config describes a gate. The zero value of every field is its default; -1
-// turns a limit off where the comment says so.
+// Config configures a gate. The zero value of each field selects its default. -1 turns a
+// limit off where documented.
 type Config struct {
 	// Name is unique in the cluster, normally the node's name. Required.
 	Name string
@@ -22,45 +22,46 @@ type Config struct {
 	Backend Backend
 	// Peers defaults to none: this is the only gate.
 	Peers Peers
-	// Keys signs resume tokens and verifies login tokens. Defaults to a random
-	// key: tokens then die with the process and no other gate takes them.
+	// Keys signs resume tokens and verifies login tokens. Defaults to a random key; tokens
+	// are then valid only at this gate and until the process exits.
 	Keys *Keys
-	// Authenticate turns a hello into an identity. Defaults to a login token
-	// signed by Keys. It may block until ctx ends. The client is shown an error as that
-	// of a handler, see NewNodeBackend, and comes back after one without a text for it.
+	// Authenticate turns a hello into an identity. The default verifies a login token
+	// signed by Keys. It may block until ctx ends. An error reaches the client like a
+	// handler's error; see NewNodeBackend. The client retries after an error that has no
+	// text for it.
 	Authenticate func(ctx context.Context, r AuthRequest) (Identity, error)
-	// Authorize is asked before each request, after the method was found to be
-	// AccessClient. Defaults to allowing. An error refuses the request; a
-	// *StatusError chooses what the client sees.
+	// Authorize is called before each request, after the gate has checked that the method
+	// is AccessClient. The default allows all requests. An error refuses the request; a
+	// *StatusError determines what the client sees.
 	Authorize func(ctx context.Context, who Identity, target troupe.Ref, method troupe.MethodInfo) error
-	// Routes are the kinds that clients may address beside their own actor, by
-	// the name they use for it (at most 32 bytes).
+	// Routes are the kinds that clients may call in addition to their own actor. The key
+	// is the route name that clients use, at most 32 bytes.
 	Routes map[string]Route
 	// OnDuplicate decides when a player logs in twice at this gate. Across
 	// gates the player's actor decides; see Backend.SessionChanged.
 	OnDuplicate DuplicatePolicy
-	// OnSlow decides about clients that do not read fast enough.
+	// OnSlow is the policy for clients that do not read fast enough.
 	OnSlow SlowPolicy
-	// OnFlood decides about clients that send faster than Limits allow.
+	// OnFlood is the policy for clients that exceed the rate limits in Limits.
 	OnFlood FloodPolicy
-	// Limits bound what clients can cost.
+	// Limits are the rate limits and resource limits for clients.
 	Limits Limits
 	// Timeouts bound how long clients can take.
 	Timeouts Timeouts
-	// TLS makes both listeners speak TLS. Without it they take loopback
-	// addresses only: frames carry no MAC of their own, so on a network plain
-	// text could be read, changed and replayed.
+	// TLS enables TLS on both listeners. Without it they accept only loopback addresses,
+	// because frames have no MAC: on a network, plain text could be read, changed and
+	// replayed.
 	TLS *tls.Config
-	// PlainText lets listeners without TLS take any address: for a gate behind
-	// a proxy that ends TLS, in a network that is trusted.
+	// PlainText allows listeners without TLS on any address. Use it in a trusted network,
+	// behind a proxy that terminates TLS.
 	PlainText bool
-	// Origins are the hosts, such as "game.example", or origins, such as
-	// "https://*.game.example", of the pages that may open WebSockets, beside those of the
-	// gate's own host. They are patterns of path.Match. Pages without a host, as in some
-	// apps, have "null" or "file://". Defaults to none.
+	// Origins lists the web pages that may open WebSockets, in addition to pages of the
+	// gate's own host. Each entry is a path.Match pattern for a host, such as
+	// "game.example", or for an origin, such as "https://*.game.example". Pages without a
+	// host, as in some apps, have the origin "null" or "file://". Defaults to none.
 	Origins []string
-	// TCPAddr and WebSocketURL are what other gates and the login endpoint tell
-	// clients. Default to unknown.
+	// TCPAddr and WebSocketURL are the public addresses of this gate, which other gates
+	// and the login endpoint give to clients. Both default to unknown.
 	TCPAddr, WebSocketURL string
 	// Logger defaults to slog.Default at New.
 	Logger *slog.Logger
@@ -77,8 +78,8 @@ type Config struct {
 	line func() time.Duration
 }
 
-// AuthRequest is what a client says about itself when it logs in. Every string
-// is the client's word, bounded in length, not escaped.
+// AuthRequest holds the data that a client sends at login. The strings are untrusted:
+// their length is limited, but they are not escaped.
 type AuthRequest struct {
 	Token  string
 	Device string
@@ -90,12 +91,12 @@ type AuthRequest struct {
 type Route struct {
 	// Kind is the kind of the target actors. Required.
 	Kind string
-	// Authorize decides whether this client may talk to this actor. Required:
-	// a virtual actor exists for every id, and each activation costs.
+	// Authorize decides whether this client may call this actor. It is required because a
+	// virtual actor exists for every id, and each activation uses resources.
 	Authorize func(ctx context.Context, who Identity, target troupe.Ref) error
 }
 
-// DuplicatePolicy decides about a second login of a player.
+// DuplicatePolicy decides what happens when a player logs in a second time.
 type DuplicatePolicy int
 
 // The policies. ReplaceOld is the default.
@@ -115,7 +116,7 @@ const (
 	SlowDrop                    // drop pushes and tell the client how many
 )
 
-// FloodPolicy decides what happens over the message or byte rate.
+// FloodPolicy decides what happens to clients that exceed the message or byte rate limit.
 type FloodPolicy int
 
 // The policies. FloodThrottle is the default.
@@ -124,17 +125,19 @@ const (
 	FloodClose                       // end the connection
 )
 
-// Limits bound what clients can cost. -1 turns a limit off.
+// Limits are the rate limits and resource limits for clients. -1 turns a limit off.
 type Limits struct {
-	// Connections per IP address (per /64 for IPv6). Defaults to 64 with Config.TLS. Without
-	// it a proxy is in front, from whose address all players come: the default is off then.
+	// ConnsPerIP limits the connections per IP address (per /64 for IPv6). Defaults to 64
+	// with Config.TLS. Without TLS it is off by default, because all players then share
+	// the address of a proxy.
 	ConnsPerIP int
-	// Handshakes per second and IP address, and their burst. Default 10 and 50 with
-	// Config.TLS, and to off without it.
+	// HandshakesPerIP and HandshakeBurst limit the handshakes per second from one IP
+	// address. They default to 10 and 50 with Config.TLS, and to off without it.
 	HandshakesPerIP, HandshakeBurst float64
-	// Sessions in all, connected or waiting for a resume. Defaults to 20,000.
+	// Sessions limits the gate's sessions, connected or waiting for a resume. Defaults to
+	// 20,000.
 	Sessions int
-	// Pending connections that have not logged in. Defaults to 1,024.
+	// Pending limits the connections that have not logged in yet. Defaults to 1,024.
 	Pending int
 	// MessagesPerSecond and MessageBurst bound a session's frames. Default 50
 	// and 200.
@@ -142,30 +145,29 @@ type Limits struct {
 	// BytesPerSecond and ByteBurst bound a session's bytes as they arrive from
 	// the network. Default 64 KiB and 256 KiB.
 	BytesPerSecond, ByteBurst float64
-	// RoutedPerSecond and RoutedBurst bound the requests of a session to actors
-	// other than the player's own: each may cost an activation, and that an
-	// entry of the cluster's log. Over it they are refused as busy. Default 5
-	// and 20.
+	// RoutedPerSecond and RoutedBurst limit a session's requests to actors other than the
+	// player's own. Each such request may activate an actor, which adds an entry to the
+	// Raft log. Excess requests are refused as busy. They default to 5 and 20.
 	RoutedPerSecond, RoutedBurst float64
 	// FrameBytes caps one frame from a client. Defaults to 64 KiB.
 	FrameBytes int
-	// InboxRequests and InboxBytes bound the requests of one session that wait
-	// for their turn; over it the gate stops reading. Default 64 and 256 KiB.
+	// InboxRequests and InboxBytes limit the queued requests of one session. At the limit
+	// the gate stops reading from the client. They default to 64 and 256 KiB.
 	InboxRequests, InboxBytes int
-	// InFlight bounds requests in all that run in the backend; over it they
-	// are refused as busy. Defaults to 16,384.
+	// InFlight limits the requests of all sessions that are running in the backend. Excess
+	// requests are refused as busy. Defaults to 16,384.
 	InFlight int
-	// WindowBytes is how much a client that keeps up leaves unacknowledged, each frame
-	// counted with 64 bytes of overhead. The largest reply among them does not count.
+	// WindowBytes is the amount of data that a client may leave unacknowledged. Each frame
+	// counts with 64 bytes of overhead. The largest unacknowledged reply does not count.
 	// Defaults to 256 KiB.
 	WindowBytes int
-	// QueueBytes is the same for frames that are not written yet. Volatile pushes are
-	// dropped while it is half full, all replies counted. Defaults to 256 KiB.
+	// QueueBytes is the same limit for frames that are not written yet. Volatile pushes
+	// are dropped while the queue is half full, counting all replies. Defaults to 256 KiB.
 	QueueBytes int
-	// BurstBytes is what a session may keep beyond WindowBytes and QueueBytes for a client
-	// that catches up: by another WindowBytes in each Timeouts.Write. One that does not, or
-	// that is further behind, is slow; see Config.OnSlow. Defaults to sixteen times
-	// WindowBytes, at most 4 MiB.
+	// BurstBytes is the extra buffer beyond WindowBytes and QueueBytes for a client that
+	// is catching up. The client must catch up by WindowBytes in each Timeouts.Write. A
+	// client that does not, or that exceeds the buffer, is slow; see Config.OnSlow.
+	// Defaults to 16 times WindowBytes, at most 4 MiB.
 	BurstBytes int
 	// BurstTotal bounds the bursts of all sessions together. Defaults to 256 MiB.
 	BurstTotal int
@@ -182,9 +184,9 @@ type Timeouts struct {
 	Frame time.Duration
 	// Heartbeat is how often a silent client must ping. Defaults to 15 s.
 	Heartbeat time.Duration
-	// Idle is the silence after which a connection is given up. Defaults to
-	// five heartbeats: over a minute, which is how often browsers let hidden pages
-	// run their timers.
+	// Idle is the time without a frame after which the gate closes a connection. Defaults
+	// to five heartbeats, because browsers may run the timers of hidden pages only once a
+	// minute.
 	Idle time.Duration
 	// Write bounds one write to a client, or each 256 KiB of a larger one, and is the time
 	// in which a client that is behind has to catch up; see Limits.BurstBytes. Defaults to
@@ -194,14 +196,13 @@ type Timeouts struct {
 	Resume time.Duration
 	// Call bounds one request in the backend. Defaults to 5 s.
 	Call time.Duration
-	// Announce is the interval of Alive events per connected session, which also
-	// keep the player's actor from being passivated. After a request that
-	// failed for lack of an actor the next one comes within a second. Defaults
-	// to 5 s.
+	// Announce is the interval of Alive events for each connected session. These events
+	// also prevent passivation of the player's actor. If a request fails because the actor
+	// is unavailable, the next event follows within 1 s. Defaults to 5 s.
 	Announce time.Duration
-	// Linger is how long a connection stays half open after a goodbye, so that
-	// the client can read it. Defaults to 1 s. -1 closes it at once: the client then
-	// does not hear why.
+	// Linger is how long a connection stays half open after a goodbye, so that the client
+	// can read the goodbye. Defaults to 1 s. With -1 the connection closes at once, and
+	// the client does not receive the reason.
 	Linger time.Duration
 }
 

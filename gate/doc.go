@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 
-// Package gate carries sessions between game clients and the cluster, over TCP
-// and WebSocket with one framing (PROTOCOL.md).
+// Package gate is the client gateway. It connects game clients to actors over TCP and
+// WebSocket, with login, reconnect, push and rate limits. See docs/clients.md for the
+// guide and PROTOCOL.md for the wire protocol.
 //
-// A client may call only methods marked //troupe:client, only of its own
-// player's actor or of kinds that a Route opens, and never says who it is: the
-// identity comes from a signed token when the session begins.
+// A client can call only methods marked //troupe:client, and only on its player's actor or
+// on kinds that a Route exposes. The client's identity comes from a signed token at the
+// start of the session, never from a request.
 //
 //	cluster, err := gate.Join(node)       // every node that pushes or serves; before node.Start
 //	g, err := cluster.NewGate(gate.Config{Keys: keys})
@@ -17,16 +18,16 @@
 //	g.Stop(ctx)
 //	node.Stop(ctx)
 //
-// A player's actor keeps a Presence, hears of its client in a Session handler,
-// and pushes through it; a zone keeps a Group and reaches all its players with
-// one message per gate.
+// A player's actor holds a Presence, updates it in a Session handler, and pushes events
+// through it. A room or zone holds a Group, which reaches all its players with one message
+// per gate.
 //
-// An idle session costs 3 to 4 KiB, and no goroutine where the gate runs on Linux without
-// TLS; elsewhere it has one, and 2 KiB more. A writer and a worker run while there is something
-// to do.
+// Replies and pushes are numbered, buffered until the client acknowledges them, and sent
+// again after a reconnect, even at another gate. The client receives them exactly once and
+// in order, or is told to reload its state. Requests are also numbered, so a request that
+// is sent again does not run twice.
 //
-// What a client gets is numbered, kept until it is acknowledged, and sent again
-// after a reconnect, also at another gate: exactly once and in order, or the
-// client is told to reload. What a client asks is numbered too and runs once.
-// See resume.go for the rules GS1 to GS3.
+// An idle session needs no goroutine on Linux without TLS. Otherwise it needs one
+// goroutine and 2 KiB more memory. Writer and worker goroutines run only while there is
+// work. docs/BENCHMARKS.md lists the memory per session.
 package gate

@@ -21,15 +21,16 @@ const (
 // others say every infoInterval that they are there.
 const drainAlone = infoFresh
 
-// Drain sends every client to another gate: new logins are refused as busy, so that
-// their clients ask the login endpoint again, and each connected client gets a
-// goodbye "move", reconnects there with its resume token and continues; nothing is
-// lost and no request fails.
+// Drain moves all clients to other gates, for a graceful shutdown. New logins are refused
+// as busy, so those clients ask the login endpoint again. Each connected client receives
+// the goodbye "move" and resumes its session at the other gate. No push is lost and no
+// request fails.
 //
-// It returns when no session is left, or with ctx's error. Sessions whose client stays away
-// remain until Stop. So do all of them when there is no other gate, which takes some seconds to
-// be sure of if the cluster has other nodes: then it returns nil, and Stop tells the clients to
-// come back. The gate keeps serving releases until Stop.
+// Drain returns when no session is left, or with ctx's error. Sessions whose client does
+// not reconnect remain until Stop. If there is no other gate, all sessions remain and
+// Drain returns nil; Stop then tells the clients to retry later. In a cluster with other
+// nodes, Drain needs a few seconds to determine that there is no other gate. The gate
+// keeps serving Release until Stop.
 func (g *Gate) Drain(ctx context.Context) error {
 	g.draining.Store(true)
 	g.announce()

@@ -15,9 +15,9 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// A Gate carries sessions between clients and the cluster. Make one with New,
-// give it listeners with ServeTCP and ServeWebSocket, and end it with Drain
-// and Stop. All methods may be called from any goroutine.
+// A Gate is a client gateway: it serves sessions between clients and the cluster. Create
+// it with Cluster.NewGate or New, give it listeners with ServeTCP and ServeWebSocket, and
+// shut it down with Drain and Stop. All methods may be called from any goroutine.
 type Gate struct {
 	cfg     Config
 	begun   time.Time
@@ -115,9 +115,9 @@ func (g *Gate) Sessions() int {
 	return len(g.sessions)
 }
 
-// Stop ends every session and connection, and waits for every goroutine of the
-// gate or for ctx. Clients are told to come back later. Call Drain first to
-// move them to other gates instead. Further calls do nothing.
+// Stop ends every session and connection, and waits until all goroutines of the gate have
+// exited or ctx ends. Clients are told to retry later. Call Drain first to move them to
+// other gates instead. Further calls do nothing.
 func (g *Gate) Stop(ctx context.Context) error {
 	first := g.stopped.CompareAndSwap(false, true)
 	for _, l := range g.openListeners() {

@@ -112,7 +112,7 @@ func (c *Cluster) hearPacket(p packet) {
 		err = c.handle(&m)
 	}
 	if err != nil && !errors.Is(err, ErrNoSession) && !errors.Is(err, ErrStale) && !errors.Is(err, ErrSlow) {
-		c.node.Logger().Warn("gate: message from another node", "error", err)
+		c.node.Logger().Warn("gate: failed to process message from another node", "error", err)
 	}
 }
 
@@ -194,7 +194,7 @@ func (c *Cluster) release(g *Gate, call releaseCall) {
 		reply := &releaseReply{Call: call.Call, OK: err == nil, State: state, Busy: errors.Is(err, errBusy)}
 		if err := c.tell(c.speaker(), call.From, &gateMessage{Reply: reply}); err != nil && reply.OK {
 			g.lose(SessionRef{Gate: state.Gate, ID: state.ID}, state.Identity)
-			c.node.Logger().Warn("gate: session lost on its way", "player", state.Identity.Player, "to", call.From, "error", err)
+			c.node.Logger().Warn("gate: session lost during transfer to another gate", "player", state.Identity.Player, "to", call.From, "error", err)
 		}
 	})
 }

@@ -4,10 +4,10 @@ package gate
 
 import "github.com/troupe-go/troupe"
 
-// A Group is a set of sessions that get the same events: a room, a zone, a
-// guild that is online. It costs one message per gate and push, and the gate
-// encodes the event once. Keep it in an actor and use it on the actor's turn
-// only. The zero value is empty.
+// A Group is a set of sessions that receive the same events, such as a room, a zone or the
+// online members of a guild. A push takes one message per gate, and each gate encodes the
+// event once. Keep a Group in an actor and use it only on the actor's turn. The zero value
+// is empty.
 type Group struct {
 	gates map[string]map[uint64]int // gate -> session -> index in ids
 	ids   map[string][]uint64       // what is sent: shared with messages, so copied before it changes
@@ -36,7 +36,7 @@ func (g *Group) Add(s SessionRef) bool {
 	return true
 }
 
-// Remove takes a session out. It reports whether it was in.
+// Remove removes a session. It reports whether the session was in the group.
 func (g *Group) Remove(s SessionRef) bool {
 	members := g.gates[s.Gate]
 	at, ok := members[s.ID]
@@ -58,7 +58,7 @@ func (g *Group) Remove(s SessionRef) bool {
 	return true
 }
 
-// Has reports whether the session is in.
+// Has reports whether the session is in the group.
 func (g *Group) Has(s SessionRef) bool {
 	_, ok := g.gates[s.Gate][s.ID]
 	return ok
@@ -81,13 +81,13 @@ func (g *Group) Len() int {
 	return n
 }
 
-// Push sends an event to all sessions of the group. The error joins those of
-// the gates that could not be told; the others were.
+// Push sends an event to all sessions of the group. If some gates cannot be reached, Push
+// still sends to the others and returns the joined errors.
 func (g *Group) Push(from troupe.Caller, event int32, data []byte) error {
 	return g.push(from, newPush(from, event, data, false))
 }
 
-// PushVolatile is Push for state that the next push repeats; see Push.Volatile.
+// PushVolatile is like Push, for data that the next push replaces; see Push.Volatile.
 func (g *Group) PushVolatile(from troupe.Caller, event int32, data []byte) error {
 	return g.push(from, newPush(from, event, data, true))
 }

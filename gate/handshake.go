@@ -36,9 +36,9 @@ func (g *Gate) serve(conn transport, begun time.Time) {
 	}
 	g.metrics.Refused(reason)
 	if bye != nil && bye.Reason != frame.ReasonReload && bye.Reason != frame.ReasonMove { // who says nothing is a health check
-		g.explain(slog.LevelInfo, reason, "no session", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+		g.explain(slog.LevelInfo, reason, "login or resume failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
 	}
-	g.log.Debug("connection refused", "remote", conn.RemoteAddr(), "reason", reason, "error", quote(err.Error()))
+	g.log.Debug("gate: connection refused", "remote", conn.RemoteAddr(), "reason", reason, "error", quote(err.Error()))
 	_ = conn.Close()
 	g.untrack(conn)
 	g.metrics.Disconnected(conn.Name(), reason)
@@ -133,7 +133,7 @@ const longLine = time.Second
 func (g *Gate) authenticate(ctx context.Context, r AuthRequest) (who Identity, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			g.log.Error("panic in Authenticate", "remote", r.Remote, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
+			g.log.Error("gate: panic in Authenticate", "remote", r.Remote, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
 			err = errInternal
 		}
 	}()

@@ -21,13 +21,13 @@ const (
 	transportWebSocket = "websocket"
 )
 
-// ServeTCP accepts clients from l until Stop or until l fails for good, and
-// closes l. It blocks. With Config.TLS it speaks TLS: give it a plain listener.
-// Without, l must be on loopback, unless Config.PlainText says otherwise: the
-// error is ErrConfig.
+// ServeTCP accepts clients from l until Stop is called or l fails permanently, and then
+// closes l. It blocks. With Config.TLS the gate performs the TLS handshake, so pass a
+// plain listener. Without TLS, ServeTCP returns ErrConfig unless l is on loopback or
+// Config.PlainText is set.
 //
-// Running out of file descriptors is not "for good": accepting goes on as soon
-// as some are free.
+// Running out of file descriptors is not a permanent failure: the gate accepts connections
+// again as soon as descriptors are free.
 func (g *Gate) ServeTCP(l net.Listener) error { return g.accept(l, g.serveTCP) }
 
 // accept gives each client of l to serve, on a goroutine of its own.
@@ -98,7 +98,7 @@ func (g *Gate) serveTCP(conn net.Conn) {
 			_ = t.SetDeadline(begun.Add(limit))
 		}
 		if err := t.HandshakeContext(g.ctx); err != nil {
-			g.refused("tls", "no TLS handshake", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+			g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
 			_ = conn.Close()
 			return
 		}
@@ -108,10 +108,9 @@ func (g *Gate) serveTCP(conn net.Conn) {
 	g.start(&streamConn{Conn: conn}, begun)
 }
 
-// ServeConn serves one connection that was accepted elsewhere, for transports
-// this package does not know and for tests. Per-address limits are the
-// caller's. It returns when the client has a session or was refused; the gate
-// owns and closes conn.
+// ServeConn serves one connection that was accepted elsewhere, for custom transports and
+// tests. The caller must enforce per-address limits. ServeConn returns when the client has
+// a session or was refused. The gate owns and closes conn.
 func (g *Gate) ServeConn(conn net.Conn) {
 	if !g.enter() {
 		_ = conn.Close()
@@ -158,7 +157,7 @@ func (c *streamConn) End(frame.Reason) error {
 func (g *Gate) listen(l net.Listener) (*limitedListener, error) {
 	if addr, ok := l.Addr().(*net.TCPAddr); ok && g.cfg.TLS == nil && !g.cfg.PlainText && !addr.IP.IsLoopback() {
 		_ = l.Close()
-		return nil, fmt.Errorf("%w: plain text on %v, which is not loopback: set TLS, or PlainText behind a proxy that ends it", ErrConfig, addr)
+		return nil, fmt.Errorf("%w: plain text on %v, which is not loopback: set TLS, or PlainText behind a proxy that terminates TLS", ErrConfig, addr)
 	}
 	limited := &limitedListener{Listener: g.readers.listener(l), g: g}
 	g.mu.Lock()
@@ -194,7 +193,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 				return nil, err
 			}
 			l.g.metrics.Refused("accept")
-			l.g.log.Warn("accept failed", "error", err, "retry", pause)
+			l.g.log.Warn("gate: accept failed", "error", err, "retry", pause)
 			if l.g.pause(pause) != nil {
 				return nil, net.ErrClosed
 			}
@@ -268,7 +267,7 @@ func (c *meteredConn) admit() bool {
 	}
 	ip := remoteIP(c.RemoteAddr())
 	if ip != "" && !c.g.ips.enter(ip, time.Now(), *lim) {
-		c.g.refused("address", "too many connections from one address, see Limits.ConnsPerIP and HandshakesPerIP, which a proxy or load balancer needs larger or off (-1)", "address", ip)
+		c.g.refused("address", "too many connections from one address, see Limits.ConnsPerIP and HandshakesPerIP, and raise them or turn them off (-1) behind a proxy or load balancer", "address", ip)
 		_ = c.Close()
 		return false
 	}

@@ -18,39 +18,40 @@ import (
 
 // LoginConfig describes the HTTP login endpoint.
 type LoginConfig struct {
-	// Authenticate checks the request's credentials (a password, a platform's
-	// ticket) and says who it is. Required. The body is cut at 4 KiB. An error
-	// that is a *StatusError is shown to the client with status 403 (CodeBusy: 503),
-	// and so is the game's text of a troupe.Coder, also from an actor that was called;
-	// any other is a 500 without text, or a 503 for troupe.ErrBusy.
+	// Authenticate checks the request's credentials, such as a password or a platform
+	// ticket, and returns the player's identity. Required. The request body is limited to
+	// 4 KiB. Errors map to HTTP responses as follows:
+	//   - A *StatusError is shown to the client with status 403, or 503 for CodeBusy.
+	//   - The text of a troupe.Coder is shown likewise, even if it comes from a called actor.
+	//   - troupe.ErrBusy is a 503, and any other error is a 500, without the error's text.
 	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
 	// Gates returns the gates to choose from. Required.
 	Gates func(ctx context.Context) ([]Info, error)
-	// Keys signs the tokens. Required: the gates' keys.
+	// Keys signs the tokens. Required; use the same keys as the gates.
 	Keys *Keys
-	// TTL is how long a token is good. Defaults to 1 minute.
+	// TTL is how long a token is valid. Defaults to 1 minute.
 	TTL time.Duration
-	// AnyGate makes tokens good at every gate. By default a token is good at
-	// the gate it was made for, and the client asks again for another.
+	// AnyGate makes tokens valid at every gate. By default a token is valid only at the
+	// gate it was issued for, and the client requests a new token for another gate.
 	AnyGate bool
-	// Origins are the pages of other sites that may call, as in Config.Origins. Defaults to
-	// none.
+	// Origins lists the cross-origin pages that may call the endpoint, in the format of
+	// Config.Origins. Defaults to none.
 	Origins []string
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
 }
 
-// LoginReply is the endpoint's JSON answer.
+// LoginReply is the JSON response of the login endpoint.
 type LoginReply struct {
 	Token string `json:"token"`
-	// Expires is the token's end, in seconds since 1970.
+	// Expires is the token's expiry time, in Unix seconds.
 	Expires int64 `json:"expires"`
 	Gate    Info  `json:"gate"`
 }
 
-// LoginHandler returns an endpoint for POST that answers with a gate, mostly one with
-// fewer sessions than others, and a signed token. It is not mounted anywhere. Rate limits and TLS are
-// those of the server it is mounted on.
+// LoginHandler returns an HTTP handler for POST requests that responds with a gate and a
+// signed token. It prefers gates with fewer sessions. Mount it on your own server, which
+// must provide rate limits and TLS.
 func LoginHandler(cfg LoginConfig) (http.Handler, error) {
 	if cfg.Authenticate == nil || cfg.Gates == nil || cfg.Keys == nil {
 		return nil, fmt.Errorf("%w: LoginConfig needs Authenticate, Gates and Keys", ErrConfig)
@@ -94,7 +95,7 @@ func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			h.cfg.Logger.Error("panic in login", "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
+			h.cfg.Logger.Error("gate: panic in login", "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
 			err = errInternal
 		}
 	}()
@@ -154,7 +155,7 @@ func (h *loginHandler) refuse(w http.ResponseWriter, r *http.Request, err error)
 	case errors.As(err, &status) && status.Code != CodeInternal:
 		code, text = http.StatusForbidden, status.Text
 	default:
-		h.cfg.Logger.Warn("login failed", "remote", r.RemoteAddr, "error", quote(err.Error()))
+		h.cfg.Logger.Warn("gate: login failed", "remote", r.RemoteAddr, "error", quote(err.Error()))
 	}
 	http.Error(w, text, code)
 }

@@ -17,12 +17,12 @@ type Metrics interface {
 	Sessions(n int)
 	// Request reports one finished request. code is CodeOK or a status code.
 	Request(kind, method string, code uint32, took time.Duration, bytesIn, bytesOut int)
-	// Pushed counts pushes accepted for one session; Dropped those that were
-	// not, by reason.
+	// Pushed counts each push that a session accepted. Dropped counts the others, by
+	// reason.
 	Pushed(event int32, bytes int)
 	Dropped(event int32, reason string)
-	// Refused counts connections, logins and resumes that were turned away, and
-	// as "routed" requests over Limits.RoutedPerSecond.
+	// Refused counts refused connections, logins and resumes. Requests over
+	// Limits.RoutedPerSecond count with the reason "routed".
 	Refused(reason string)
 }
 

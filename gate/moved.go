@@ -92,7 +92,7 @@ func (g *Gate) lose(s SessionRef, who Identity) {
 	g.mu.Unlock()
 	e := SessionEvent{Change: Closed, Session: s, Identity: who, Reason: "lost on its way"}
 	if err := g.report(g.ctx, e); err != nil {
-		g.log.Debug("session event not delivered", "player", who.Player, "change", e.Change, "error", err)
+		g.log.Debug("gate: session event not delivered", "player", who.Player, "change", e.Change, "error", err)
 	}
 }
 

@@ -11,22 +11,21 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// SessionMethod is the handler by which a player's type hears of its session:
+// SessionMethod is the name of the handler in which a player's actor receives session
+// events. With a Presence field named client:
 //
 //	func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 //		return p.client.Handle(p, e)
 //	}
 //
-// with a Presence named client. It must not be marked //troupe:client. Types
-// without it are not told.
+// The handler must not be marked //troupe:client. Types without it receive no events.
 const SessionMethod = "Session"
 
-// NewNodeBackend returns the Backend that calls actors through node. Cluster.NewGate
-// uses it.
+// NewNodeBackend returns a Backend that calls actors through node. Cluster.NewGate uses
+// it.
 //
-// A handler's error reaches the client with its text when it is a
-// troupe.Coder with a code other than zero; any other is an internal error to
-// the client, and in the gate's log.
+// A handler's error reaches the client with its text if it is a troupe.Coder with a
+// nonzero code. The gate logs any other error, and the client sees only an internal error.
 func NewNodeBackend(node *troupe.Node) Backend { return &nodeBackend{node: node} }
 
 type nodeBackend struct {

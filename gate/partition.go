@@ -53,9 +53,9 @@ func (g *Gate) checkAlone() {
 	alone := g.cfg.alone()
 	if g.alone.Swap(alone) != alone {
 		if alone {
-			g.log.Warn("gate: the node is cut off from the cluster, clients are sent to other gates")
+			g.log.Warn("gate: node isolated from the cluster, redirecting clients to other gates")
 		} else {
-			g.log.Info("gate: the node is back in the cluster")
+			g.log.Info("gate: node reconnected to the cluster")
 		}
 		g.announce()
 	}

@@ -125,7 +125,7 @@ func (p *nodePeers) Forward(gate string, ids []uint64, push Push) error {
 func (p *nodePeers) end(gate string, id uint64, bye frame.Goodbye) {
 	order := &endArgs{Session: id, Replaced: bye.Reason == frame.ReasonReplaced, Text: bye.Text}
 	if err := p.c.tell(p.c.speaker(), gate, &gateMessage{End: order}); err != nil {
-		p.c.node.Logger().Warn("gate: the order to end a session is lost", "gate", gate, "error", err)
+		p.c.node.Logger().Warn("gate: failed to send request to end a session", "gate", gate, "error", err)
 	}
 }
 

@@ -10,30 +10,28 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Presence is a player's connection as its actor sees it. Keep one in the
-// actor's struct and use it on the actor's turn only. The zero value is a
-// player of whom nothing is known yet.
+// Presence tracks a player's session for the player's actor. Keep one in the actor's
+// struct and use it only on the actor's turn. The zero value has no known session.
 //
-// An actor that is activated again, after a crash of its node or a hand-off,
-// has a new Presence while the client's session goes on at its gate. Find, or
-// the first Push, asks the gates; what is pushed until one answers waits.
+// An actor that is activated again after a node crash or a hand-off has a new Presence,
+// while the session continues at its gate. Find, or the first Push, queries the gates for
+// the session. Pushes wait until a gate responds.
 //
-// When the node of the session's gate dies, nobody is left to say so. Presence asks
-// when it has not heard of the session for a while, and the actor gets a Closed event
-// when there is no answer, 20 to 40 s after the last sign of life.
+// A crashed gate cannot report that its sessions have ended. Presence therefore queries
+// the gate when session events stop arriving. If there is no response, the actor receives
+// a Closed event 20 to 40 s after the last contact.
 //
-// When the session moves to another gate, what the actor pushes next waits for
-// what is still under way by the former gate, so that the client gets all of it
-// in the order pushed.
+// When the session moves to another gate, new pushes wait until those sent through the
+// previous gate have arrived. The client receives all of them in order.
 type Presence struct {
-	// RefuseSecond makes a second login fail while the first is connected.
-	// Otherwise the newer login replaces the older. While the gate of the first
-	// does not answer, the second is told to try again; the actor's turn waits for
-	// that answer, for half a second at most.
+	// RefuseSecond makes a second login fail while the first is connected. By default the
+	// newer login replaces the older. If the first session's gate is unreachable, the
+	// second login gets a retryable error. The actor's turn waits up to 0.5 s for that
+	// gate.
 	//
-	// A login that names the same Device replaces the first all the same. So does any login if
-	// the first client is silent and does not answer the gate's probe within 3 s; until then the
-	// second is told to try again.
+	// A login with the same Device still replaces the first. So does any login if the
+	// first client is silent and does not respond to the gate's probe within 3 s; until
+	// then the second login gets a retryable error.
 	RefuseSecond bool
 
 	session  SessionRef
@@ -65,9 +63,9 @@ const (
 	maxWaitingPushes = 1024
 )
 
-// Handle takes a session event; return its error from the Session handler. It
-// ends the player's older session wherever it is, so that one session per
-// player speaks in the whole cluster.
+// Handle processes a session event. Return its error from the Session handler. Handle ends
+// the player's older session at any gate, so each player has at most one active session in
+// the cluster.
 func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	same := e.Session.ID == p.session.ID
 	p.heard = p.heard || same
@@ -218,10 +216,10 @@ func (p *Presence) local(from troupe.Caller) bool {
 	return ok && p.session.Gate == c.node.Name()
 }
 
-// Find asks the gates which of them has the player's session, unless it is
-// known or has been asked. Call it in OnActivate if the actor wants to know
-// before its first Push; from is the actor. It does not block: the answer is a
-// session event, or none.
+// Find queries the gates for the player's session, unless the session is known or a query
+// was already sent. Call it in OnActivate if the actor needs the session before its first
+// Push. from is the actor. Find does not block: if a session exists, the actor receives a
+// session event.
 func (p *Presence) Find(from troupe.Caller) {
 	a, ok := from.(fenced)
 	if !p.session.IsZero() || !p.asked.IsZero() || !ok {
@@ -245,7 +243,7 @@ func (p *Presence) Push(from troupe.Caller, event int32, data []byte) error {
 	return p.push(from, newPush(from, event, data, false))
 }
 
-// PushVolatile is Push for state that the next push repeats; see Push.Volatile.
+// PushVolatile is like Push, for data that the next push replaces; see Push.Volatile.
 func (p *Presence) PushVolatile(from troupe.Caller, event int32, data []byte) error {
 	return p.push(from, newPush(from, event, data, true))
 }
@@ -288,20 +286,20 @@ func (p *Presence) push(from troupe.Caller, w Push) error {
 	return nil
 }
 
-// Push sends an event to a session from any node. from is the actor that
-// pushes, or a node; an actor's pushes carry its fence. It does not block and
-// nil does not mean that the client has it. data must not change afterwards.
+// Push sends an event to a session from any node. from is the pushing actor or a node; an
+// actor's pushes carry its Fence. Push does not block, and a nil error does not mean that
+// the client has received the event. data must not change afterward.
 func (s SessionRef) Push(from troupe.Caller, event int32, data []byte) error {
 	return push(from, s.Gate, []uint64{s.ID}, newPush(from, event, data, false))
 }
 
-// PushVolatile is Push for state that the next push repeats; see Push.Volatile.
+// PushVolatile is like Push, for data that the next push replaces; see Push.Volatile.
 func (s SessionRef) PushVolatile(from troupe.Caller, event int32, data []byte) error {
 	return push(from, s.Gate, []uint64{s.ID}, newPush(from, event, data, true))
 }
 
-// Kick ends the session; text is shown to the client. What was pushed before
-// from the same actor is sent first.
+// Kick ends the session and shows text to the client. Earlier pushes from the same actor
+// are sent first.
 func (s SessionRef) Kick(from troupe.Caller, text string) error {
 	return tellGate(from, s.Gate, &gateMessage{End: &endArgs{Session: s.ID, Text: text}})
 }

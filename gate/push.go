@@ -30,27 +30,27 @@ func (f Fence) Before(g Fence) bool {
 type Push struct {
 	// Event is the application's number for the type of Data.
 	Event int32
-	// Data is sent as it is. It is shared by all receivers: do not change it
-	// afterwards. It has at most MaxPushBytes, and a push to a gate on another node at
-	// most the MaxMessageBytes of the node: send larger states in parts.
+	// Data is sent unchanged. All receivers share it, so do not modify it afterward. The
+	// limit is MaxPushBytes. A push to a gate on another node is also limited by the
+	// node's MaxMessageBytes. Send larger data in parts.
 	Data []byte
-	// Volatile pushes are for state that the next one repeats, like positions:
-	// not kept for a resume, dropped first when a client is slow. Others reach
-	// the client exactly once and in order, or it is told to reload.
+	// Volatile marks data that the next push replaces, such as positions. Volatile pushes
+	// are not buffered for a resume, and are dropped first when a client is slow. Other
+	// pushes reach the client exactly once and in order, or the client is told to reload.
 	Volatile bool
-	// From and Fence name the activation that pushes. The gate refuses pushes
-	// of an activation after it has heard its successor (invariant I2).
+	// From and Fence identify the activation that pushes. The gate refuses an activation's
+	// pushes after it has received one from a newer activation of the same actor.
 	From  troupe.Ref
 	Fence Fence
 }
 
-// MaxPushBytes bounds the data of one push: clients take frames of up to 4 MiB.
+// MaxPushBytes limits the data of one push. Clients accept frames of up to 4 MiB.
 const MaxPushBytes = 4<<20 - 1<<10
 
 // checkSize refuses what no client takes, where it is made.
 func (p *Push) checkSize() error {
 	if len(p.Data) > MaxPushBytes {
-		return fmt.Errorf("gate: push of event %d: %w: %d bytes, the most is %d", p.Event, troupe.ErrTooLarge, len(p.Data), MaxPushBytes)
+		return fmt.Errorf("gate: push of event %d: %w: %d bytes, the limit is %d", p.Event, troupe.ErrTooLarge, len(p.Data), MaxPushBytes)
 	}
 	return nil
 }
@@ -61,13 +61,14 @@ func (p Push) kept() Push {
 	return p
 }
 
-// Deliver queues p for the sessions of this gate among ids and returns how
-// many took it. The body is encoded once. It does not block.
+// Deliver queues p for the sessions in ids that are at this gate, and returns how many
+// accepted it. It encodes the body once and does not block. Pushes for sessions that moved
+// to another gate are forwarded.
 //
-// Sessions that moved to another gate are forwarded there. The error is the
-// first one of ErrStale (nobody got it), ErrNoSession, ErrSlow and
-// troupe.ErrTooLarge. That is a push over MaxPushBytes, which nobody got, or one that the
-// gate's Limits never have room for: its client is told that one is missing.
+// Deliver returns the first error that occurs: ErrStale (no session received the push),
+// ErrNoSession, ErrSlow or troupe.ErrTooLarge. ErrTooLarge has two causes. If the push
+// exceeds MaxPushBytes, no session receives it. If the push can never fit within the
+// gate's Limits, the client is told that a push is missing.
 func (g *Gate) Deliver(p Push, ids ...uint64) (taken int, err error) {
 	if err := p.checkSize(); err != nil {
 		return 0, err
@@ -138,8 +139,8 @@ func (g *Gate) Broadcast(p Push) (taken int, err error) {
 	return g.Deliver(p, ids...)
 }
 
-// Kick ends a session; text is shown to the client. ErrNoSession also when it has
-// moved to another gate; SessionRef.Kick follows it.
+// Kick ends a session and shows text to the client. It returns ErrNoSession if the session
+// does not exist or has moved to another gate. SessionRef.Kick follows a moved session.
 func (g *Gate) Kick(id uint64, text string) error {
 	return g.end(id, frame.Goodbye{Reason: frame.ReasonKicked, Text: cut(text, frame.MaxTextBytes)})
 }
@@ -254,7 +255,7 @@ func (g *Gate) tooSlow(s *session) {
 // its panic.
 func (g *Gate) tell(s *session, change Change, reason string) {
 	if err := g.notify(g.ctx, s, change, reason); err != nil {
-		g.log.Debug("session event not delivered", "player", s.who.Player, "change", change, "error", err)
+		g.log.Debug("gate: session event not delivered", "player", s.who.Player, "change", change, "error", err)
 	}
 }
 
@@ -265,7 +266,7 @@ func (g *Gate) notify(ctx context.Context, s *session, change Change, reason str
 func (g *Gate) report(ctx context.Context, e SessionEvent) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			g.log.Error("panic in backend", "player", e.Identity.Player, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
+			g.log.Error("gate: panic in backend", "player", e.Identity.Player, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
 			err = errInternal
 		}
 	}()

@@ -178,12 +178,12 @@ func (s *session) execute(r frame.Request, here *errand) []byte {
 	start, bytesIn := time.Since(s.g.begun), len(r.Args)
 	target, info, data, err := s.perform(r, here)
 	if len(data) > MaxPushBytes { // no client takes it: it would lose its connection again and again
-		s.g.log.Warn("gate: a reply is too large for clients", "target", target, "method", info.Name, "bytes", len(data), "most", MaxPushBytes)
+		s.g.log.Warn("gate: reply too large for clients", "target", target, "method", info.Name, "bytes", len(data), "most", MaxPushBytes)
 		data, err = nil, errLargeReply
 	}
 	status := s.g.statusOf(err)
 	if err != nil && status == errInternal {
-		s.g.log.Warn("request failed", "player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
+		s.g.log.Warn("gate: request failed", "player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
 	}
 	took := time.Since(s.g.begun) - start
 	if here != nil {
@@ -251,7 +251,7 @@ func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, inf
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			g.log.Error("panic in request", "player", s.who.Player, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
+			g.log.Error("gate: panic in request", "player", s.who.Player, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
 			data, err = nil, errInDoubt
 		}
 	}()

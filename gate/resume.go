@@ -25,7 +25,7 @@ import (
 // moves, the holder keeps a forwarding note, and there is never a moment with
 // two copies that execute or push.
 
-// ReleaseRequest asks a gate to give a session up.
+// ReleaseRequest asks a gate to hand over a session.
 type ReleaseRequest struct {
 	Session uint64 `troupe:"1"`
 	Serial  uint64 `troupe:"2"`
@@ -34,7 +34,7 @@ type ReleaseRequest struct {
 	To string `troupe:"4"`
 }
 
-// SessionState is a session on its way to another gate.
+// SessionState is a session in transit to another gate.
 type SessionState struct {
 	ID          uint64       `troupe:"1"`
 	Identity    Identity     `troupe:"2"`
@@ -47,13 +47,13 @@ type SessionState struct {
 	Lost        uint64       `troupe:"8"`
 	Window      []StateFrame `troupe:"9"`
 	Inbox       []StateFrame `troupe:"10"`
-	// Gate is the one that gave it up.
+	// Gate is the gate that released the session.
 	Gate string `troupe:"12"`
-	// Ended and EndText are the reason, as in a goodbye, and the text for a session
-	// that was ended on its way.
+	// Ended and EndText are the goodbye reason and text of a session that was ended in
+	// transit.
 	Ended   uint32 `troupe:"13"`
 	EndText string `troupe:"14"`
-	// Missed: the player's actor has to hear that the client lost pushes.
+	// Missed is true if the player's actor must be told that the client lost pushes.
 	Missed bool `troupe:"15"`
 }
 
@@ -108,7 +108,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 			return g.resume(ctx, l, hello)
 		}
 		if err != nil {
-			g.log.Debug("session not fetched", "player", c.Player, "from", c.Gate, "error", err)
+			g.log.Debug("gate: failed to fetch session from another gate", "player", c.Player, "from", c.Gate, "error", err)
 			if errors.Is(err, errBusy) || errors.Is(err, ErrDuplicate) {
 				return loginError(err) // it stays where it is
 			}
@@ -238,13 +238,13 @@ func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, er
 	return s, nil
 }
 
-// Release gives a session up to another gate: no further request is begun, the
-// running one finishes, and the state is returned. Pushes that still arrive
-// are forwarded for a minute. It blocks for at most Timeouts.Call, and while the
-// session is on its way here.
+// Release hands a session over to another gate. It starts no further request, waits for
+// the running request, and returns the session's state. Pushes that still arrive are
+// forwarded for one minute. Release blocks for at most Timeouts.Call, and also while the
+// session is in transit to this gate.
 //
-// ErrReload when there is no such session, ErrToken when the token was used. After any
-// other error the session is still here.
+// It returns ErrReload if there is no such session, and ErrToken if the token was already
+// used. After any other error the session stays at this gate.
 func (g *Gate) Release(ctx context.Context, r ReleaseRequest) (SessionState, error) {
 	for {
 		s, to, err := g.claim(ctx, r)

@@ -18,14 +18,15 @@ type SourceChange int32
 
 // The changes of a source.
 const (
-	// SourceAdded: the source shows its state to the viewer.
+	// SourceAdded means that the source synchronizes its state to the viewer.
 	SourceAdded SourceChange = 1
-	// SourceRemoved: the source has removed the viewer.
+	// SourceRemoved means that the source has removed the viewer.
 	SourceRemoved SourceChange = 2
-	// SourceEnded: the instance of the source's actor has ended with the viewer still added.
+	// SourceEnded means that the instance of the source's actor has ended while the viewer
+	// was still added.
 	SourceEnded SourceChange = 3
-	// OwnerEnded: the instance of the player's own actor has ended. The gate sends the next Alive
-	// event early, which activates the actor again.
+	// OwnerEnded means that the instance of the player's own actor has ended. The gate sends
+	// the next Alive event early, which activates the actor again.
 	OwnerEnded SourceChange = 4
 )
 

@@ -11,13 +11,14 @@ type SessionStats struct {
 	Online   bool
 	// Transport and Remote are those of the newest connection.
 	Transport, Remote string
-	// Connections counts them; more than one means resumes.
+	// Connections counts the session's connections; more than one means that it was
+	// resumed.
 	Connections int
-	// Requests were executed, Failed of them with a status other than OK.
+	// Requests counts executed requests, and Failed those with a status other than OK.
 	Requests, Failed uint64
-	// Pushes were accepted; Dropped were not, for whatever reason.
+	// Pushes counts accepted pushes, and Dropped those that were dropped for any reason.
 	Pushes, Dropped uint64
-	// Window and Queue are bytes kept for a resume, and not yet written.
+	// WindowBytes are buffered for a resume. QueueBytes are not written yet.
 	WindowBytes, QueueBytes int
 }
 

@@ -61,30 +61,31 @@ const (
 
 // Errors of the gate's Go API.
 var (
-	// ErrNoSession: no session of that number is at this gate.
+	// ErrNoSession means that this gate has no session with that ID.
 	ErrNoSession = errors.New("gate: no such session")
-	// ErrStale: the push came from an activation that has a successor.
+	// ErrStale means that the push came from an activation that a newer one has replaced.
 	ErrStale = errors.New("gate: push from an older activation")
-	// ErrSlow: the session's send queue is full; the push was dropped or the
-	// session closed, by policy.
+	// ErrSlow means that the session's send queue is full. Depending on Config.OnSlow, the
+	// push was dropped or the session was closed.
 	ErrSlow = errors.New("gate: client too slow")
-	// ErrStopped: the gate is stopped or stopping.
+	// ErrStopped means that the gate is stopped or stopping.
 	ErrStopped = errors.New("gate: stopped")
-	// ErrToken: a token is malformed, forged, expired, or not meant for this.
+	// ErrToken means that a token is malformed, forged, expired, or issued for another
+	// purpose.
 	ErrToken = errors.New("gate: invalid token")
-	// ErrReload: the session cannot be resumed; the client must log in again.
+	// ErrReload means that the session cannot be resumed. The client must log in again.
 	ErrReload = errors.New("gate: session cannot be resumed")
-	// ErrDuplicate: the player has a session and the policy refuses another.
-	// A Backend's Attach returns it to refuse a login.
-	// It keeps its identity across nodes.
+	// ErrDuplicate means that the player has a session and the policy refuses another.
+	// Backend.SessionChanged returns it to refuse a login. errors.Is matches it across
+	// nodes.
 	ErrDuplicate error = &troupe.UserError{Code: duplicateCode, Text: "gate: player is already connected"}
 	// errSilent: as ErrDuplicate, if the gate that has the other session is alive,
 	// which shows within its node's lease. The client is told to try again.
 	errSilent    error = &troupe.UserError{Code: silentCode, Text: "gate: the gate of the player's session does not answer"}
-	errNotJoined       = errors.New("gate: the node has not joined; see Join")
+	errNotJoined       = errors.New("gate: gate.Join was not called on this node")
 	// errDeaf: this node does not know yet that the gate's node hears it, as when that has
 	// just joined the cluster, or again.
-	errDeaf = fmt.Errorf("%w: its gate is not heard of yet", ErrNoSession)
-	// ErrConfig: a Config value is invalid; the text names it.
+	errDeaf = fmt.Errorf("%w: its gate has not announced itself yet", ErrNoSession)
+	// ErrConfig means that a Config value is invalid. The error text names the field.
 	ErrConfig = errors.New("gate: bad configuration")
 )

@@ -65,7 +65,7 @@ func validKeyID(id string) bool {
 	return true
 }
 
-// Purpose keeps one sort of token from being used as another.
+// Purpose prevents one type of token from being used as another.
 type Purpose byte
 
 // The purposes.
@@ -74,12 +74,12 @@ const (
 	PurposeResume Purpose = 2
 )
 
-// Claims is what a token says.
+// Claims is the content of a token.
 type Claims struct {
 	Purpose Purpose
 	Expires time.Time // whole seconds
-	// Issued is when a login token was made, in milliseconds since 1970: of two
-	// logins under way at once the one with the newer token wins. 0: not known.
+	// Issued is the creation time of a login token in Unix milliseconds, or 0 if unknown.
+	// Of two concurrent logins, the one with the newer token wins.
 	Issued int64
 	// Player is the actor that the session's requests go to.
 	Player troupe.Ref
@@ -87,10 +87,10 @@ type Claims struct {
 	Device string
 	// Level is the caller's rank; see Identity.
 	Level int32
-	// Gate, when not empty, is the only gate that takes a login token, and the
-	// holder of the session of a resume token.
+	// Gate, if not empty, is the only gate that accepts a login token. In a resume token
+	// it is the gate that holds the session.
 	Gate string
-	// Session and Serial identify a resume token: each number is good once.
+	// Session and Serial identify a resume token. Each serial number is valid once.
 	Session uint64
 	Serial  uint64
 }
@@ -123,9 +123,9 @@ func (k *Keys) Sign(c Claims) string {
 	return signed + "." + tokenEncoding.EncodeToString(tokenMAC(k.Secrets[k.Active], signed))
 }
 
-// Verify returns the claims of a token for that purpose that has not expired
-// at now. Every failure is ErrToken: a client learns nothing from it. The MAC
-// is compared in constant time.
+// Verify returns the claims of a token that has the given purpose and has not expired at
+// now. Every failure is ErrToken, so that a client cannot learn the cause. The MAC is
+// compared in constant time.
 func (k *Keys) Verify(token string, purpose Purpose, now time.Time) (Claims, error) {
 	dot := strings.LastIndexByte(token, '.')
 	if len(token) > frame.MaxTokenBytes || dot < 0 || !strings.HasPrefix(token, tokenPrefix) {

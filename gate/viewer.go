@@ -10,12 +10,13 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// A Viewer is a client to whom something is shown anew and whole, and from then on what
-// changes. Package live takes it. It is a plain value that can be stored and sent in
-// messages.
+// A Viewer identifies a client that receives synchronized state from package live. Each
+// new Viewer triggers a full snapshot, followed by changes. A Viewer is a plain value that
+// can be stored and sent in messages.
 //
-// A client has one mirror for each type and slot. The state shown to a later viewer of one
-// player replaces the state shown to earlier ones there, wherever it comes from and however late.
+// A client has one mirror for each type and slot. In that mirror, state sent to a player's
+// newer Viewer replaces state sent to older ones, regardless of the source and the order
+// of arrival.
 type Viewer struct {
 	Player  troupe.Ref `troupe:"1"`
 	Session SessionRef `troupe:"2"`
@@ -26,7 +27,8 @@ type Viewer struct {
 	Slot uint8 `troupe:"5"`
 	// ListEdits is that of the client's Identity.
 	ListEdits bool `troupe:"6"`
-	// Owned lists the view numbers that the player's actor shows itself; see Owns.
+	// Owned lists the numbers of the views that the player's own actor synchronizes; see
+	// Owns.
 	Owned string `troupe:"7"`
 }
 
@@ -47,8 +49,9 @@ func (v Viewer) Owns(view int32) bool {
 // ownedEntry is a view number in Viewer.Owned, which is a string to keep Viewer comparable.
 func ownedEntry(view int32) string { return "(" + strconv.Itoa(int(view)) + ")" }
 
-// Own notes that the player's actor shows a view with that number to its client, or with
-// false that it has stopped. It reports whether that is a change.
+// Own records that the player's actor synchronizes the view with that number to its
+// client, or, if shown is false, that it has stopped. It reports whether the record
+// changed.
 //
 // Used by package live; games do not need it.
 func (p *Presence) Own(view int32, shown bool) bool {
@@ -59,7 +62,7 @@ func (p *Presence) Own(view int32, shown bool) bool {
 	return len(p.owned) != before
 }
 
-// IsZero reports whether v is nobody.
+// IsZero reports whether v has no session.
 func (v Viewer) IsZero() bool { return v.Session.IsZero() }
 
 // Before reports whether v is older than w, a viewer of the same player.
@@ -67,10 +70,10 @@ func (v Viewer) Before(w Viewer) bool {
 	return v.Fence.Before(w.Fence) || v.Fence == w.Fence && v.Number < w.Number
 }
 
-// Viewer returns the player's client as a new viewer, or the zero Viewer without a
-// session. from is the player's actor. Hand one to each room, zone or guild that shows
-// itself to the player, when the player enters and after each event for which
-// Change.Renews.
+// Viewer returns a new Viewer for the player's client, or the zero Viewer if there is no
+// session. from is the player's actor. Pass a Viewer to each room, zone or guild that
+// synchronizes state to the player: when the player enters, and after each event for which
+// Change.Renews is true.
 func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	a, ok := from.(fenced)
 	if !ok || p.session.IsZero() {
@@ -93,11 +96,11 @@ func (p *Presence) Viewer(from troupe.Caller) Viewer {
 // Used by package live; games do not need it.
 func (p *Presence) ListEdits() bool { return p.edits }
 
-// Missed returns how often the gate has said that the client lost pushes of this session.
+// Missed returns how many times the gate has reported lost pushes for this session.
 func (p *Presence) Missed() int { return p.misses }
 
-// Renews reports whether the client may have missed something after such a change, so that
-// others than the player's own actor have to show it everything again.
+// Renews reports whether the client may have missed state after this change. If so, other
+// actors that synchronize state to the client need a new Viewer, to send a full snapshot.
 func (c Change) Renews() bool {
 	return c == Opened || c == Moved || c == Online || c == Missed || c == Skipped
 }

@@ -20,14 +20,14 @@ import (
 // Subprotocol is the WebSocket subprotocol that clients must offer.
 const Subprotocol = "troupe.v1"
 
-// ServeWebSocket serves WebSocket clients, and nothing else, from l until Stop
-// or until l fails for good, and closes l. It blocks. Any path is accepted. What
-// ServeTCP says about TLS applies.
+// ServeWebSocket serves only WebSocket clients from l, until Stop is called or l fails
+// permanently, and then closes l. It blocks. It accepts any URL path. The TLS rules of
+// ServeTCP apply.
 func (g *Gate) ServeWebSocket(l net.Listener) error { return g.accept(l, g.serveWebSocket) }
 
-// WebSocketHandler returns the handler that turns requests into sessions, to
-// be mounted on a server of the application. Limits per address and byte rates
-// are then the application's; frame rates and sizes are still the gate's.
+// WebSocketHandler returns an HTTP handler that upgrades requests to sessions, to mount on
+// the application's own server. The application must then enforce per-address limits and
+// byte rates. The gate still limits frame rates and sizes.
 func (g *Gate) WebSocketHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		begun := time.Now()
@@ -50,7 +50,7 @@ func (g *Gate) WebSocketHandler() http.Handler {
 // openWebSocket answers a request. It returns nil if the answer is no.
 func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request) *wsConn {
 	if origin := r.Header.Get("Origin"); !sameHost(r, origin) && !originAllowed(g.cfg.Origins, origin) {
-		g.refused("origin", "a page of another origin; add it to Config.Origins if it is yours", "origin", quote(origin), "host", quote(r.Host))
+		g.refused("origin", "origin not allowed; add it to Config.Origins if it is yours", "origin", quote(origin), "host", quote(r.Host))
 		http.Error(w, "origin not allowed", http.StatusForbidden)
 		return nil
 	}
@@ -60,7 +60,7 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request) *wsConn {
 		return nil
 	}
 	if !offers(r.Header, Subprotocol) {
-		g.refused("subprotocol", "it does not offer the subprotocol "+Subprotocol, "remote", r.RemoteAddr)
+		g.refused("subprotocol", "missing WebSocket subprotocol "+Subprotocol, "remote", r.RemoteAddr)
 		conn.refuse("subprotocol " + Subprotocol + " required")
 		return nil
 	}

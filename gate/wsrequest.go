@@ -45,7 +45,7 @@ func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
 	if g.cfg.TLS != nil {
 		t := tls.Server(conn, g.cfg.TLS)
 		if err := t.HandshakeContext(g.ctx); err != nil {
-			g.refused("tls", "no TLS handshake", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+			g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
 			_ = conn.Close()
 			return nil
 		}

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 
-// Package client is the Go client of a troupe gate, for bots, tools and tests.
+// Package client is the Go client of a troupe gateway (package gate), for bots, tools and
+// tests.
 //
-// A Client survives lost connections: it reconnects, resumes its session,
-// sends again what the gate has not accepted and drops what it has seen, so
-// that a call runs once and a push arrives once. When the session is gone it
-// logs in again and tells the application to load its state.
+// A Client reconnects automatically. It resumes its session, resends requests that the
+// gate has not accepted, and discards duplicate frames, so that a call runs once and a
+// push arrives once. If the session has ended, the client logs in again and reports
+// Reload.
 //
 // A Client has one goroutine.
 package client
@@ -22,7 +23,7 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// Ticket is what the login endpoint hands out.
+// Ticket is the gate address and token that the login endpoint returns.
 type Ticket struct {
 	// Addr is "host:port" or "tcp://host:port" for TCP, "tls://host:port", or
 	// a ws:// or wss:// URL.
@@ -43,13 +44,13 @@ type Push struct {
 
 // Config describes a client. Login is required.
 type Config struct {
-	// Login returns a gate and a token. It is called for the first connection,
-	// when the session is gone, and when the gate cannot be reached. An error that is
-	// ErrRefused ends the client; see CheckLogin. After any other it tries again.
-	// It must return when ctx ends.
+	// Login returns a gate and a token. It is called for the first connection, when the
+	// session has ended, and when the gate is unreachable. An error that matches
+	// ErrRefused ends the client; see CheckLogin. After any other error the client
+	// retries. Login must return when ctx ends.
 	Login func(ctx context.Context) (Ticket, error)
-	// Device names this device; a session can be resumed by the same one only.
-	// Defaults to "go".
+	// Device names this device. Only the same device can resume a session. Defaults to
+	// "go".
 	Device string
 	// Name is the client's name and version for the server's log.
 	Name string
@@ -59,16 +60,17 @@ type Config struct {
 	// ReuseData makes Push.Data valid only until OnPush returns: one copy less
 	// for each push.
 	ReuseData bool
-	// ReadBytes is the buffer for frames from the gate; longer ones make it grow
-	// for their time. Defaults to 4 KiB.
+	// ReadBytes is the size of the read buffer. The buffer grows temporarily for larger
+	// frames. Defaults to 4 KiB.
 	ReadBytes int
-	// OnState is called on changes, on the client's goroutine.
+	// OnState is called for each state change, on the client's goroutine.
 	OnState func(Event)
 	// CallTimeout applies to calls whose context has no deadline. Defaults to
 	// 10 s.
 	CallTimeout time.Duration
-	// ConnectTimeout bounds Login, and then dialing with the TLS and WebSocket handshakes. The
-	// gate's answer to a login or resume may take half as long again. Defaults to 10 s.
+	// ConnectTimeout limits Login, and separately dialing with the TLS and WebSocket
+	// handshakes. The gate's response to a login or resume may take 1.5 times as long.
+	// Defaults to 10 s.
 	ConnectTimeout time.Duration
 	// BackoffMin and BackoffMax bound the pause between attempts to connect.
 	// Default to 50 ms and 5 s.
@@ -84,7 +86,7 @@ type Config struct {
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 }
 
-// State is what a client is doing.
+// State is the connection state of a client.
 type State int
 
 // The states reported to OnState.
@@ -94,7 +96,7 @@ const (
 	Disconnected                  // the connection was lost; trying again
 	Reload                        // the session is gone: load your state again
 	Lossy                         // the gate dropped Event.Lost pushes
-	Ended                         // the client is closed or was thrown out
+	Ended                         // the client was closed, refused or kicked
 )
 
 // Event is a change of state.
@@ -104,22 +106,23 @@ type Event struct {
 	Gate string
 	// Lost is the number of dropped pushes, for Lossy.
 	Lost uint64
-	// Err says why, for Disconnected and Ended.
+	// Err is the cause, for Disconnected and Ended.
 	Err error
 }
 
 // The errors of calls.
 var (
-	// ErrClosed: the client is closed, or the server ended it; see GoodbyeError.
+	// ErrClosed means that the client was closed, or that the server ended it; see
+	// GoodbyeError.
 	ErrClosed = errors.New("client: closed")
-	// ErrInDoubt: the session was lost with the request unanswered. It may
+	// ErrInDoubt means that the session was lost before the reply arrived. The request may
 	// have run.
 	ErrInDoubt = errors.New("client: outcome unknown, session lost")
-	// ErrTooLarge: the request is over the gate's frame size.
+	// ErrTooLarge means that the request exceeds the gate's frame size limit.
 	ErrTooLarge = errors.New("client: request too large")
-	// ErrRefused: the login endpoint does not let this player in.
+	// ErrRefused means that the login endpoint rejected this player.
 	ErrRefused = errors.New("client: login refused")
-	// ErrTooMany: MaxUnanswered requests are in flight.
+	// ErrTooMany means that MaxUnanswered requests are in flight.
 	ErrTooMany = errors.New("client: too many unanswered requests")
 )
 
@@ -148,12 +151,12 @@ func (e *GoodbyeError) Error() string { return "client: goodbye: " + e.Reason + 
 
 // Route names an actor other than the session's own.
 type Route struct {
-	Name string // of the gate's route
+	Name string // the name of the gate's route
 	ID   int64
 	Key  string // instead of ID, when not empty
 }
 
-// Stats counts a client's history.
+// Stats holds a client's counters.
 type Stats struct {
 	Connects, Resumes, Reloads int
 }
@@ -205,8 +208,8 @@ type result struct {
 	err  error
 }
 
-// Dial logs in and returns when the session is open, or with the reason why it
-// is not going to be. Close the client when done.
+// Dial logs in and returns when the session is open, or with an error when it cannot be
+// opened. Close the client when done.
 func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	if cfg.Login == nil {
 		return nil, errors.New("client: Config.Login is missing")
@@ -271,9 +274,9 @@ func setDefaults(cfg *Config) {
 	}
 }
 
-// Call runs a method of the session's own actor and returns its encoded reply.
-// The error is a *StatusError when the server answered; ErrInDoubt or ctx's
-// error when the method may have run without us hearing of it.
+// Call runs a method of the session's own actor and returns the encoded reply. The error
+// is a *StatusError if the server reported a failure. After ErrInDoubt or ctx's error, the
+// method may or may not have run.
 func (c *Client) Call(ctx context.Context, method int32, args []byte) ([]byte, error) {
 	return c.call(ctx, frame.Request{Method: uint32(method), Args: args})
 }
@@ -296,13 +299,13 @@ func (r Route) request(method int32, args []byte) frame.Request {
 	return q
 }
 
-// Send runs a method without waiting or hearing of it. It is delivered exactly
-// once as long as the session lives, also when the client is disconnected now.
+// Send calls a method one-way, without a reply. The request is delivered exactly once as
+// long as the session lasts, even if the client is currently disconnected.
 func (c *Client) Send(method int32, args []byte) error {
 	return c.SendRoute(Route{}, method, args)
 }
 
-// SendRoute is Send to an actor as CallRoute finds it.
+// SendRoute is like Send, for an actor on a route; see CallRoute.
 func (c *Client) SendRoute(to Route, method int32, args []byte) error {
 	r := to.request(method, args)
 	r.Flags |= frame.FlagOneWay
@@ -379,7 +382,7 @@ func (c *Client) pingLocked() {
 	c.writeLocked(p.Append(nil))
 }
 
-// Break cuts the connection as a bad network would. The client reconnects.
+// Break drops the connection to simulate a network failure. The client reconnects.
 func (c *Client) Break() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -388,7 +391,7 @@ func (c *Client) Break() {
 	}
 }
 
-// Stats returns what has happened so far.
+// Stats returns the client's counters.
 func (c *Client) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()

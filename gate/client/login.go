@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// CheckLogin returns what an answer of gate.LoginHandler says other than 200, for
-// Config.Login: an error that is ErrRefused, with the server's text, when the player may not
-// come in, and another one when it is worth trying again. It reads the body only then.
+// CheckLogin converts a response of gate.LoginHandler into an error for Config.Login. It
+// returns nil for status 200, without reading the body. If the player was rejected, the
+// error matches ErrRefused and has the server's text. Any other error is retryable.
 func CheckLogin(answer *http.Response) error {
 	if answer.StatusCode == http.StatusOK {
 		return nil

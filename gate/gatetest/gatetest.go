@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MIT
 
-// Package gatetest puts a gate on each node of a cluster of package troupetest, and
-// lets a test play through them with real clients, over pipes instead of a network:
+// Package gatetest starts a gateway on each node of a troupetest cluster. Tests connect
+// real clients to it through in-memory pipes:
 //
 //	c := gatetest.Start(t, troupetest.Config{Kinds: kinds})
 //	player := bots.NewPlayerClient(c.Dial(troupe.ID("player", 7), client.Config{}))
 //	receipt, err := player.Buy(t.Context(), sword, 1)
 //
-// PlayerClient is from "troupe gen -go". In a testing/synctest bubble all of it is in
-// virtual time: a test in which a node dies, its clients find another gate and its actors
-// another node takes milliseconds.
+// "troupe gen -go" generates PlayerClient. In a testing/synctest bubble everything runs in
+// virtual time, so a test of a node crash with client reconnects and actor failover takes
+// milliseconds.
 package gatetest
 
 import (
@@ -29,8 +29,8 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
-// Cluster is a running cluster with a gate on each node. Dial, Login and Gate may be
-// called by any goroutine, the others are the test's as in troupetest.
+// Cluster is a running cluster with a gate on each node. Any goroutine may call Dial,
+// Login and Gate. As in troupetest, only the test's goroutine may call the other methods.
 type Cluster struct {
 	*troupetest.Cluster
 	t    testing.TB
@@ -46,8 +46,9 @@ type door struct {
 	conns map[net.Conn]bool
 }
 
-// Start starts a cluster and its gates, which end with the test. Each change gets the
-// configuration of a node's gate before it is made, to add routes, say.
+// Start starts a cluster and its gates, which stop when the test ends. Each change
+// function can modify a gate's configuration before the gate is created, for example to
+// add routes.
 func Start(t testing.TB, cfg troupetest.Config, change ...func(node int, g *gate.Config)) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, keys: gate.NewKeys(), gates: make(map[string]*door)}
@@ -92,7 +93,7 @@ func (c *Cluster) open(n *troupe.Node, cfg gate.Config) error {
 	return nil
 }
 
-// Gate returns the gate of a node, nil while that is down.
+// Gate returns the gate of a node, or nil while the node is down.
 func (c *Cluster) Gate(node int) *gate.Gate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -102,9 +103,9 @@ func (c *Cluster) Gate(node int) *gate.Gate {
 	return nil
 }
 
-// Dial logs a player in at the gate with the fewest sessions. Login and Dial of cfg are
-// filled in; a Login that is there stays. The client is closed at the end of the test,
-// which fails when there is no session within 30 s.
+// Dial logs a player in at the gate with the fewest sessions. It sets cfg.Dial, and
+// cfg.Login if that is nil. The client is closed when the test ends. The test fails if no
+// session opens within 30 s.
 func (c *Cluster) Dial(player troupe.Ref, cfg client.Config) *client.Client {
 	c.t.Helper()
 	if cfg.Login == nil {
@@ -121,9 +122,9 @@ func (c *Cluster) Dial(player troupe.Ref, cfg client.Config) *client.Client {
 	return session
 }
 
-// Login returns what the login endpoint would tell a client that may come in with these
-// claims, such as the Level of a game master. A Gate in them, the name of a node, is the
-// only one that the client tries.
+// Login returns a client.Config.Login function that issues tokens with the given claims,
+// such as the Level of a game master. If who.Gate names a node, the client tries only that
+// node's gate.
 func (c *Cluster) Login(who gate.Claims) func(context.Context) (client.Ticket, error) {
 	return func(context.Context) (client.Ticket, error) {
 		c.mu.Lock()
@@ -136,7 +137,7 @@ func (c *Cluster) Login(who gate.Claims) func(context.Context) (client.Ticket, e
 		c.mu.Unlock()
 		best, ok := gate.LeastLoaded(infos, "")
 		if !ok {
-			return client.Ticket{}, errors.New("gatetest: no gate takes clients")
+			return client.Ticket{}, errors.New("gatetest: no gate accepts clients")
 		}
 		who := who
 		who.Purpose, who.Issued, who.Expires = gate.PurposeLogin, time.Now().UnixMilli(), time.Now().Add(time.Minute)
@@ -174,7 +175,7 @@ func (t *tracked) Close() error {
 	return t.Conn.Close()
 }
 
-// Crash ends a node and its gate without a word to the others or to the clients.
+// Crash stops a node and its gate abruptly, without notifying other nodes or clients.
 func (c *Cluster) Crash(i int) {
 	c.t.Helper()
 	c.Isolate(i) // first: nobody hears of the connections that break

@@ -114,7 +114,7 @@ func TestNoGate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := gatetest.Start(t, troupetest.Config{Nodes: 1, Kinds: kinds})
 		_, err := c.Login(gate.Claims{Player: ann, Gate: "n5"})(t.Context())
-		require.ErrorContains(t, err, "no gate takes clients")
+		require.ErrorContains(t, err, "no gate accepts clients")
 		require.False(t, errors.Is(err, client.ErrRefused))
 	})
 }

@@ -12,24 +12,27 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// A Change is one value that is another than before.
+// A Change records one changed value.
 type Change struct {
 	At time.Time `json:"at"`
 	// Path is "Gold", "Pos.X" in a struct, and "Bag[7]" or "Quests[2].Count" in a collection.
 	Path string `json:"path"`
-	// Before and After are the values as JSON, long ones cut; null where there was or is none.
+	// Before and After are the values as JSON, or null if the value is absent. Long values
+	// are truncated.
 	Before json.RawMessage `json:"before"`
 	After  json.RawMessage `json:"after"`
-	// Who sees the field: "all", "owner", "each" or "nobody".
+	// Who is the field's visibility: "all", "owner", "each" or "nobody".
 	Who string `json:"who"`
 }
 
-// Audit calls fn for each change of a field with `audit` in its live tag or, if the type has none,
-// of all that are shown; never of secret ones. It does so at the end of the turn that made the
-// change, or soon after: several assignments may be one Change. Those of the last turn before the
-// actor goes are not lost. fn must be quick, and may send messages.
+// Audit calls fn for each change of a field with `audit` in its live tag. If the type has
+// no such field, Audit reports all synchronized fields. Secret fields are never reported.
 //
-// Call it after Show; a second call replaces the first, and nil ends it.
+// fn runs at the end of the turn that made the change, or soon after, so several
+// assignments may form one Change. Changes in the last turn before deactivation are
+// reported too. fn must return quickly, and may send messages.
+//
+// Call Audit after Show. A second call replaces fn, and nil stops auditing.
 func (v *View) Audit(fn func(Change)) {
 	if v.subject.Live == nil {
 		return // Show has failed, or was not called
@@ -100,11 +103,11 @@ func (v *View) report(found []Change) {
 	}
 }
 
-// Stats is what a View has cost since Show.
+// Stats holds the counters of a View since Show.
 type Stats struct {
 	Viewers int           `json:"viewers"` // clients that see the data now
-	Looks   uint64        `json:"looks"`   // comparisons of the data
-	Time    time.Duration `json:"time"`    // that they took, with writing and handing over what changed
+	Looks   uint64        `json:"looks"`   // number of diffs
+	Time    time.Duration `json:"time"`    // time spent on diffs, including encoding and pushing
 	Bytes   uint64        `json:"bytes"`   // pushed, counted for each client
 	Clamped uint64        `json:"clamped"` // changes to floats that are NaN or out of range of their `step` or `pack`
 }
@@ -119,17 +122,18 @@ func (v *View) Stats() Stats {
 	return s
 }
 
-// Picture is what a View shows, to whom, and what has changed since somebody looks.
+// Picture describes a View for operators: its viewers, its size, and the changes since an
+// operator opened the page.
 type Picture struct {
 	Type string `json:"type"`
-	// Owner: the player whose data it is has a client that sees it.
+	// Owner is true if the owner's client receives the view.
 	Owner bool `json:"owner"`
-	// Guests are the players to whom it is shown besides, the first 100 of Watching.
+	// Guests lists the first 100 other viewers. Watching is their total number.
 	Guests   []string `json:"guests"`
 	Watching int      `json:"watching"`
-	// Changes are the last ones, the newest first.
+	// Changes are the most recent changes, newest first.
 	Changes []Change `json:"changes"`
-	// Bytes is what each field takes for a client that comes.
+	// Bytes is the size of each field in a full snapshot.
 	Bytes map[string]int `json:"bytes"`
 	Stats Stats          `json:"stats"`
 }

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: MIT
 
-// Package live shows actors' state to game clients: a handler assigns a field of a plain
-// struct, and every client that may see the field has it moments later. Nothing is marked
-// as changed and no message is written for it: after the actor's turn, its memory is
-// compared with what was shown last, and the fields that differ are pushed.
+// Package live provides state synchronization from actors to game clients. A handler
+// assigns a field of a plain struct, and every client that may see the field receives the
+// new value. After the actor's turn, the package compares the struct with the last state
+// it sent and pushes the fields that differ. The game needs no dirty flags and no update
+// messages. See docs/live.md for the guide.
 //
 //	//troupe:live 1
 //	type PlayerData struct {
-//		Name  string          `live:"all"`   // everybody to whom the player is shown
+//		Name  string          `live:"all"`   // all viewers
 //		Gold  int64           `live:"owner"` // the player's own client
 //		Bag   map[int32]int32 `live:"owner"` // changed entries only
-//		Notes string                         // nobody
+//		Notes string                         // not synchronized
 //	}
 //
 //	func (p *Player) OnActivate(ctx context.Context) error {
@@ -20,23 +21,25 @@
 //		return p.view.Show(p, &p.doc, live.Owner(&p.client))
 //	}
 //
-// A View shows an orm.Doc or, for rooms and other state without a database, a Value.
-// Clients keep a mirror of it: Mirror is the one for Go, and `troupe gen -ts` writes the
-// classes for TypeScript. The number is that of the view for clients.
+// The number after //troupe:live identifies the view to clients. A View synchronizes an
+// orm.Doc, or a Value for state that is not persistent. A Space synchronizes many values
+// by area of interest. Clients keep a copy of the state, called a mirror: Go clients use
+// Mirror and SpaceMirror, and `troupe gen` generates classes for TypeScript (-ts) and C#
+// (-cs).
 //
 // # Tags
 //
-//	all       everybody to whom the value is shown
-//	owner     the client of live.Owner only
-//	each      a map by players' ids: each player sees the own entry only, as cards in hand
-//	team      in a Space, those of the same team
-//	audit     View.Audit hears of changes; alone it shows the field to nobody
-//	step=1/32 a float is sent as a whole number of steps; smaller changes are none
-//	pack=16   an array of 2 to 4 floats, as 16 bits of steps each
-//	-         nobody, not even fields inside
+//	all       visible to all viewers
+//	owner     visible only to the client of live.Owner
+//	each      on a map keyed by player id: each player sees only their own entry
+//	team      in a Space, visible to the same team
+//	audit     View.Audit reports changes; alone, it does not make the field visible
+//	step=1/32 a float is sent as a whole number of steps; smaller changes are not sent
+//	pack=16   an array of 2 to 4 floats, sent as 16 bits of steps each
+//	-         hidden, including nested fields
 //
-// Fields without a tag are for nobody, except in a struct with one, whose fields may only
-// narrow it. The number of a field on the wire is that of its `troupe:"n"` tag or else its
-// place among the exported fields: keep both when you change the struct, and clients of
-// another version go on working. They skip what they do not know.
+// Fields without a tag are hidden. The fields of a tagged struct inherit its tag and may
+// only restrict it. A field's wire number comes from its `troupe:"n"` tag, or else from
+// its position among the exported fields. Keep these numbers when you change the struct,
+// so that clients of other versions keep working. Clients skip unknown fields.
 package live

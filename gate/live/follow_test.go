@@ -184,7 +184,7 @@ func TestOwnViewIsNotReplaced(t *testing.T) {
 			second = new(live.View).Show(p, new(live.Value[sheet]), live.Owner(&p.client))
 		})
 		require.ErrorIs(t, refused, live.ErrSlotTaken)
-		require.ErrorContains(t, second, "has a view with number 1 already")
+		require.ErrorContains(t, second, "already has a view with number 1")
 		settle()
 		w.player(2, func(p *player) { p.doc.Data.Name = "rob" })
 		settle()

@@ -22,20 +22,21 @@ var page embed.FS
 
 const question = "live"
 
-// Handler returns a page that shows for one actor who watches it, what has changed lately, and
-// the bytes of each field. Views note changes while somebody looks. Mount it on the desk, on each
-// node, before Start:
+// Handler returns an admin page that shows an actor's viewers, its recent changes, and the
+// size of each field. Views record changes only while the page is open. Mount it on the
+// admin server of each node, before Start:
 //
 //	desk.Mount("live", live.Handler(node))
 //
-// It shows personal data, and asks for the right admin.Read. Without a desk it refuses everything.
+// The page shows personal data and requires the permission admin.Read. On a node without
+// an admin server it refuses all requests.
 func Handler(node *troupe.Node) http.Handler {
 	desk := admin.Of(node)
 	mux := http.NewServeMux()
 	files, err := fs.Sub(page, "page")
 	if desk == nil || err != nil {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			admin.WriteError(w, fmt.Errorf("%w: the node has no desk: call admin.Join first", admin.ErrDenied))
+			admin.WriteError(w, fmt.Errorf("%w: the node has no admin server: call admin.Join first", admin.ErrDenied))
 		})
 	}
 	desk.Answer(question, func(ctx context.Context, q admin.Question) (any, error) {

@@ -10,11 +10,11 @@ import (
 	"github.com/troupe-go/troupe/gate"
 )
 
-// A Mirror is what a client sees of a T, for bots and tests. Give it all pushes, on one
-// goroutine. The zero value is ready.
+// A Mirror is a client's copy of a synchronized T, for bots and tests. Pass it all pushes,
+// from one goroutine. The zero value is ready to use.
 type Mirror[T any] struct {
-	// State is what is shown now; its zero value while nothing is. Fields for others are
-	// zero. Collections change in place.
+	// State is the current state, or the zero value while there is no view. Fields that
+	// this client may not see are zero. Collections change in place.
 	State T
 	// Slot selects the view that was given gate.Viewer.InSlot. Set it before the first push.
 	Slot uint8
@@ -25,14 +25,14 @@ type Mirror[T any] struct {
 	parts whole
 }
 
-// Shown reports whether there is something to see.
+// Shown reports whether the server currently synchronizes a view to this mirror.
 func (m *Mirror[T]) Shown() bool { return m.shown }
 
-// Take applies a push and reports whether State is another now. Pushes that are not of this
-// view, or late ones of a source that was left, change nothing.
+// Take applies a push and reports whether State changed. It ignores pushes of other views
+// and late pushes from a previous source.
 //
-// An error means that the push does not fit the type; State is half changed. Log in again
-// to be shown everything.
+// An error means that the push does not match the type, and State may be partly updated.
+// Log in again to receive a full snapshot.
 func (m *Mirror[T]) Take(event int32, data []byte) (changed bool, err error) {
 	if event != Event {
 		return false, nil

@@ -12,7 +12,7 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// An Option changes how View.Show shows.
+// An Option configures View.Show.
 type Option func(*options)
 
 type options struct {
@@ -32,25 +32,28 @@ type hook struct {
 	warned  bool
 }
 
-// Owner names the player whose data it is: the client of p sees the fields for the owner,
-// too. p is in the same actor.
+// Owner sets the player who owns the data. The client of p receives the view, including
+// the fields tagged owner. p must belong to the same actor.
 func Owner(p *gate.Presence) Option { return func(o *options) { o.owner = p } }
 
-// On calls fn on a turn of its own after Show and after each change of a field, which
-// pointer points to: &p.doc.Data.Bag, or a struct with several. The field must have a live
-// tag. fn may assign fields; one that changes its own field each time is called 8 times for
-// that, and the log says so.
+// On calls fn in a separate turn after Show and after each change of a field. pointer
+// points to the field, such as &p.doc.Data.Bag, or to a struct with several fields. The
+// field must have a live tag.
+//
+// fn may assign fields. If fn changes its own field on every call, the loop is stopped
+// after 8 calls and an error is logged.
 func On(pointer any, fn func(ctx context.Context)) Option {
 	return func(o *options) { o.hooks = append(o.hooks, hook{field: pointer, fn: fn}) }
 }
 
-// Every is the least time between two pushes of changes: the first one after a pause leaves
-// at the end of its turn, further ones wait and are merged. Defaults to 50 ms. Data that
-// takes long to compare is looked at less often, so that looking takes 1% of the time.
+// Every sets the minimum interval between two pushes of changes. Defaults to 50 ms. The
+// first change after a pause is sent at the end of its turn; later changes wait and are
+// merged. Data that is slow to compare is compared less often, so that diffs take 1% of
+// the time.
 func Every(d time.Duration) Option { return func(o *options) { o.every = d } }
 
-// MaxBytes bounds what one client is shown when it comes; if it is more, the client sees
-// nothing, and the log names the largest field. Defaults to 128 KiB.
+// MaxBytes limits the size of a full snapshot for one client. If the snapshot is larger,
+// the client receives nothing, and the log names the largest field. Defaults to 128 KiB.
 func MaxBytes(n int) Option { return func(o *options) { o.maxBytes = n } }
 
 // resolve checks the options and finds the fields of the hooks.
@@ -68,7 +71,7 @@ func (o *options) resolve(sight *shadow.Sight, subject shadow.Subject) error {
 			h.spots = sight.Spots(offset, field.Type().Elem().Size())
 		}
 		if len(h.spots) == 0 {
-			return fmt.Errorf("%w: On: the %v is no field with a live tag of %v", ErrConfig, field.Type().Elem(), subject.Type)
+			return fmt.Errorf("%w: On: the %v is not a field with a live tag in %v", ErrConfig, field.Type().Elem(), subject.Type)
 		}
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 )
 
-// Event is the number of the pushes of this package. Games use others.
+// Event is the event number of this package's pushes. Games must use other numbers.
 const Event = 127
 
 // What a push says about a view. Each begins with
@@ -131,7 +131,7 @@ func (h *head) append(b []byte) []byte {
 }
 
 // errHead is a push of Event that is not as View and Space write them.
-var errHead = errors.New("live: not a push of a view")
+var errHead = errors.New("live: malformed push header")
 
 // parse reads the front of a push and returns the fields behind it.
 func (h *head) parse(b []byte) (fields []byte, err error) {

@@ -162,8 +162,8 @@ func TestSecrets(t *testing.T) {
 		eyes["id 1 again"] = w.dial(owner) // there is too much to show
 		settle()
 
-		require.Equal(t, 1, strings.Count(w.log.String(), "too much to show"))
-		require.Regexp(t, "too much to show.* limit=5000 largest=Own", w.log.String())
+		require.Equal(t, 1, strings.Count(w.log.String(), "snapshot exceeds MaxBytes"))
+		require.Regexp(t, "snapshot exceeds MaxBytes.* limit=5000 largest=Own", w.log.String())
 		require.NotRegexp(t, "<(all|owner|nobody|id|name)", w.log.String())
 		for who, e := range eyes {
 			got := string(bytes.Join(e.all(), nil))
@@ -232,6 +232,6 @@ func TestRestlessHooks(t *testing.T) {
 			settle()
 		}
 		require.Equal(t, 8, calls)
-		require.Equal(t, 1, strings.Count(w.log.String(), "changes its own field each time"))
+		require.Equal(t, 1, strings.Count(w.log.String(), "keeps changing its own field"))
 	})
 }

@@ -15,25 +15,28 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow/space"
 )
 
-// A Grid divides a square from 0, 0 to Size, Size into cells. A client sees the cell where it
-// is and the ones around; what is outside belongs to the nearest cell.
+// A Grid divides the square from (0, 0) to (Size, Size) into cells. A client's area of
+// interest is its own cell and the cells around it. Positions outside the square belong to
+// the nearest cell.
 type Grid struct {
 	Size float32
-	Cell float32 // width and height of one, Size at most; 65,536 cells at most
+	Cell float32 // width and height of a cell, at most Size; at most 65,536 cells
 	// Sight is how many cells are seen to each side. Defaults to 1, which is nine cells.
 	Sight int
 }
 
-// Teamed is what types with `team` fields have. Team 0 is none.
+// Teamed must be implemented by types with `team` fields. Team 0 means no team.
 type Teamed interface{ LiveTeam() int64 }
 
-// A Space shows many values of one type, each to the clients that are near: the creatures of
-// a zone. The values are plain structs, which the actor goes on changing; Tick compares them.
-// Keep it in the actor's struct and use it on the actor's turn only.
+// A Space synchronizes many values of one type by area of interest: each client receives
+// only nearby values, such as the creatures of a zone. The values are plain structs that
+// the actor changes directly; Tick finds the changes. Keep a Space in the actor's struct
+// and use it only on the actor's turn.
 //
-// Give Watch a new gate.Viewer after each session event for which Change.Renews. The player's
-// actor gets one when its client has missed frames, which are volatile, and when the instance of
-// the space's actor has ended or its node has crashed.
+// Call Watch with a new gate.Viewer after each session event for which Change.Renews is
+// true. The player's actor receives such an event when its client has missed frames, which
+// are volatile, when the instance of the space's actor has ended, and when that actor's
+// node has crashed.
 type Space[T any] struct {
 	_    noCopy
 	area *space.Area[T, troupe.Ref]
@@ -41,9 +44,10 @@ type Space[T any] struct {
 	hook *spaceHook
 }
 
-// Open makes the space ready. at returns where a value is; it is called in each Tick, and in Remove.
+// Open initializes the space. at returns the position of a value; it is called in each
+// Tick and in Remove.
 //
-// Errors: ErrConfig for types that cannot be shown and grids that are none.
+// Open returns ErrConfig for unsupported types and invalid grids.
 func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) error {
 	typ, err := typeOf(reflect.TypeFor[T]())
 	if err != nil {
@@ -56,7 +60,7 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 	if _, ok := any(new(T)).(Teamed); ok {
 		team = func(v *T) int64 { return any(v).(Teamed).LiveTeam() }
 	} else if typ.sight.Shows(shadow.Team) {
-		return fmt.Errorf("%w: %T has fields for teams, but no method LiveTeam", ErrConfig, *new(T))
+		return fmt.Errorf("%w: %T has team fields but no LiveTeam method", ErrConfig, *new(T))
 	}
 	s.area, err = space.New[T, troupe.Ref](typ.sight, grid.Size, grid.Cell, cmp.Or(grid.Sight, 1), at, team)
 	if err != nil {
@@ -74,13 +78,14 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 	return nil
 }
 
-// Add puts a value into the space, to be seen from the next Tick on, and returns its handle:
-// the number by which clients know it, 1 or more. The pointer stays the actor's. It returns 0
-// when a million values are there.
+// Add adds a value, visible from the next Tick, and returns its handle. The handle is 1 or
+// more and identifies the value to clients. The actor keeps using the pointer. Add returns
+// 0 if the space already has a million values.
 func (s *Space[T]) Add(value *T) (handle int32) { return s.area.Add(value) }
 
-// Remove takes a value out. Clients get its present state and its events, then it leaves: with
-// the next Tick, or at once for those who watch from it, which Remove Unwatches.
+// Remove removes a value. Clients receive its final state and its events before it leaves.
+// That happens at the next Tick, or at once for clients that watch from this value; Remove
+// also calls Unwatch for those clients.
 func (s *Space[T]) Remove(handle int32) {
 	for _, player := range s.area.Watchers(handle) {
 		if frame := s.area.Last(s.cast.head.append(nil), player); frame != nil {
@@ -97,13 +102,13 @@ func (s *Space[T]) Get(handle int32) *T { return s.area.Get(handle) }
 // Len returns how many values there are.
 func (s *Space[T]) Len() int { return s.area.Len() }
 
-// Near returns the values that a client at a place would see, in the cells where they were
-// at the last Tick.
+// Near returns the values that a client at a position would see, based on their cells at
+// the last Tick.
 func (s *Space[T]) Near(x, y float32) iter.Seq2[int32, *T] { return s.area.Near(x, y) }
 
-// Watch shows a client what is near a value, wherever that goes: everything with the next
-// Tick, and then what changes. A client watches from one place; an older viewer of the same
-// player is ignored.
+// Watch centers a client's area of interest on a value and follows that value. The client
+// receives a full snapshot at the next Tick, and then changes. A client watches from one
+// value at a time. An older viewer of the same player is ignored.
 func (s *Space[T]) Watch(handle int32, who gate.Viewer) {
 	was, known := s.cast.viewers[who.Player]
 	if who.IsZero() || known && who.Before(was) || was == who && s.cast.from[who.Player] == handle || s.area.Get(handle) == nil {
@@ -120,7 +125,8 @@ func (s *Space[T]) Watch(handle int32, who gate.Viewer) {
 	s.area.Watch(handle, who.Player)
 }
 
-// Unwatch ends Watch: the client sees nothing, unless another space shows it something by now.
+// Unwatch ends Watch. The client's mirror becomes empty, unless another space has replaced
+// this one.
 func (s *Space[T]) Unwatch(player troupe.Ref) {
 	was, known := s.cast.viewers[player]
 	if !known {
@@ -137,19 +143,20 @@ func (s *Space[T]) Unwatch(player troupe.Ref) {
 	}
 }
 
-// Only shows a value to these players only, and to those who watch from it: for stealth and
-// quests. Each of them costs a push of its own per Tick, so it is for exceptions.
+// Only makes a value visible only to the given players and to those who watch from it, for
+// stealth and quests. Each of these players costs a separate push per Tick, so use it
+// sparingly.
 func (s *Space[T]) Only(handle int32, players ...troupe.Ref) { s.area.Only(handle, players...) }
 
-// Everybody ends Only.
+// Everybody undoes Only.
 func (s *Space[T]) Everybody(handle int32) { s.area.Everybody(handle) }
 
-// Emit shows something that happens once, such as a blow, to those who see the value, with
-// the next Tick. event is the game's own number.
+// Emit sends a one-time event, such as a hit, to the clients that see the value, with the
+// next Tick. event is a number that the game defines.
 func (s *Space[T]) Emit(handle, event int32, data []byte) { s.area.Emit(handle, event, data) }
 
-// Tick shows what has changed since the last one. Call it at the end of the zone's own tick,
-// 10 or 20 times a second.
+// Tick sends the changes since the previous Tick. Call it at the end of the zone's own
+// tick, 10 or 20 times per second.
 func (s *Space[T]) Tick() {
 	c := &s.cast
 	c.head.seq++

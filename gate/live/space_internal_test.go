@@ -55,7 +55,7 @@ func TestSpaceRefusals(t *testing.T) {
 	var secret Space[purse]
 	require.ErrorContains(t, secret.Open(nil, grid, func(*purse) (x, y float32) { return 0, 0 }), "Gold: its live tag has no meaning in a space")
 	var teamless Space[spy]
-	require.ErrorContains(t, teamless.Open(nil, grid, func(*spy) (x, y float32) { return 0, 0 }), "no method LiveTeam")
+	require.ErrorContains(t, teamless.Open(nil, grid, func(*spy) (x, y float32) { return 0, 0 }), "no LiveTeam method")
 	var v View
 	require.ErrorContains(t, v.Show(nil, new(Value[spy])), "Aim: its live tag has no meaning in a view")
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow/space"
 )
 
-// A Seen is a value of a Space as a client sees it. It stays the same one for as long as the
-// client sees it.
+// A Seen is a client's copy of one value of a Space. The same Seen is used for as long as
+// the value stays visible.
 type Seen[T any] struct {
 	// Handle is the value's number in its space.
 	Handle int32
-	// State is what is shown of it, changed in place.
+	// State holds the visible fields. It is updated in place.
 	State T
-	// Tag is the client's own.
+	// Tag is free for the client's own use.
 	Tag any
 
 	cell int
@@ -35,13 +35,13 @@ const (
 	newsChanged
 )
 
-// A SpaceMirror is what a client sees of a Space, for bots and tests. Give it all pushes, on
-// one goroutine. The zero value is ready.
+// A SpaceMirror is a client's copy of the visible part of a Space, for bots and tests.
+// Pass it all pushes, from one goroutine. The zero value is ready to use.
 type SpaceMirror[T any] struct {
-	// These are called when a push was applied, if they are set: first for values that came
-	// into sight, then for those that changed, for events, and for what is out of sight.
+	// The callbacks are optional. After a push is applied, they run in this order:
+	// OnEnter, OnChange, OnEvent, OnLeave.
 	OnEnter, OnChange, OnLeave func(*Seen[T])
-	// OnEvent gets what Space.Emit was given. Data is valid during the call.
+	// OnEvent receives the events of Space.Emit. data is valid only during the call.
 	OnEvent func(e *Seen[T], event int32, data []byte)
 	// Slot selects the space that was given gate.Viewer.InSlot. Set it before the first push.
 	Slot uint8
@@ -86,7 +86,7 @@ func (m *SpaceMirror[T]) Get(handle int32) *Seen[T] {
 	return nil
 }
 
-// All returns what the client sees, by handle.
+// All returns the visible values, ordered by handle.
 func (m *SpaceMirror[T]) All() iter.Seq[*Seen[T]] {
 	return func(yield func(*Seen[T]) bool) {
 		for _, e := range m.seen {
@@ -97,11 +97,11 @@ func (m *SpaceMirror[T]) All() iter.Seq[*Seen[T]] {
 	}
 }
 
-// Take applies a push and reports whether it counted: those of other views, and late ones of
-// a space that was left, do not.
+// Take applies a push and reports whether it was used. It ignores pushes of other views
+// and late pushes from a previous space.
 //
-// An error means that the push does not fit the type, and has been applied in part. Log in
-// again to be shown everything.
+// An error means that the push does not match the type and may be partly applied. Log in
+// again to receive a full snapshot.
 func (m *SpaceMirror[T]) Take(event int32, data []byte) (counted bool, err error) {
 	if event != Event {
 		return false, nil

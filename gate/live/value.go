@@ -12,25 +12,26 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// ErrConfig: a view cannot be shown as it was asked for; the text names the field.
+// ErrConfig means that a view or space is configured incorrectly. The error text names the
+// field.
 var ErrConfig = errors.New("live: bad configuration")
 
 // ErrSlotTaken is returned for a viewer whose slot holds the player's own view of the same type.
 var ErrSlotTaken = errors.New("live: the client shows the player's own view of this type; use Viewer.InSlot")
 
-// Numbered is what the types that are shown have: the number by which clients know the
-// view, 1 or more, different for each type that one client sees. `troupe gen` writes the
-// method for types that are marked //troupe:live with a number.
+// Numbered must be implemented by synchronized types. LiveView returns the number that
+// identifies the view to clients: 1 or more, and different for each type that one client
+// sees. `troupe gen` generates the method for types marked //troupe:live with a number.
 type Numbered interface{ LiveView() int32 }
 
-// A Source has data that can be shown: an *orm.Doc that is loaded, or a *Value. It has one
+// A Source holds data to synchronize: a loaded *orm.Doc or a *Value. A Source can have one
 // View.
 type Source interface {
 	Watch(w shadow.Watcher) (shadow.Subject, error)
 }
 
-// A Value is state that is shown, but not stored, kept in an actor as a field. Reading and
-// assigning Data is all there is to do. It must not be copied once it is shown.
+// A Value is state that is synchronized but not persistent. Keep it in a field of an
+// actor, and read and assign Data directly. It must not be copied after View.Show.
 type Value[T any] struct {
 	Data T
 
@@ -47,7 +48,7 @@ func (*noCopy) Unlock() {}
 // Watch implements Source.
 func (v *Value[T]) Watch(shadow.Watcher) (shadow.Subject, error) {
 	if v.shadow != nil {
-		return shadow.Subject{}, fmt.Errorf("%w: the value has a view already", ErrConfig)
+		return shadow.Subject{}, fmt.Errorf("%w: the value already has a view", ErrConfig)
 	}
 	v.shadow = new(T)
 	return shadow.Subject{Type: reflect.TypeFor[T](), Live: unsafe.Pointer(&v.Data), Shadow: unsafe.Pointer(v.shadow)}, nil
@@ -97,7 +98,7 @@ func compile(t reflect.Type) *shown {
 	}
 	n, ok := reflect.New(t).Interface().(Numbered)
 	if !ok || n.LiveView() < 1 {
-		s.err = fmt.Errorf("%w: %v has no number for clients: mark it //troupe:live 1, or another number, and run troupe gen", ErrConfig, t)
+		s.err = fmt.Errorf("%w: %v has no view number: mark it //troupe:live 1, or another number, and run troupe gen", ErrConfig, t)
 		return s
 	}
 	s.number = uint64(n.LiveView())

@@ -14,7 +14,8 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// Actor is who shows something. Every type that embeds troupe.Actor is one.
+// Actor is the actor that holds a View or Space. Every type that embeds troupe.Actor
+// implements it.
 type Actor interface {
 	troupe.Caller
 	Ref() troupe.Ref
@@ -25,13 +26,13 @@ type Actor interface {
 	After(d time.Duration, fn func(ctx context.Context)) troupe.Timer
 }
 
-// A View shows the data of one Source: to the client of the player whose actor has it (see
-// Owner), and to those who were added. Keep it in the actor's struct and use it on the
-// actor's turn only. The zero value is ready for Show.
+// A View synchronizes the data of one Source to the owner's client (see Owner) and to the
+// viewers added with Add. Keep it in the actor's struct and use it only on the actor's
+// turn. The zero value is ready for Show.
 //
-// Clients see what the actor's memory held at the end of a turn, in order. What has to be
-// in the database before anybody sees it belongs into the reply of a handler that called
-// Save.
+// Clients see the actor's in-memory state as of the end of a turn, in order. If a client
+// must see a result only after it is stored, return the result from a handler that has
+// called Save.
 type View struct {
 	actor   Actor
 	typ     *shown
@@ -57,14 +58,14 @@ type View struct {
 	taken  bool // Add has logged ErrSlotTaken
 }
 
-// Show begins to show src. Call it in OnActivate, for a document after Load. Players are
-// shown everything as soon as they have a session.
+// Show starts to synchronize src. Call it in OnActivate, and for a document after Load.
+// Players receive a full snapshot as soon as they have a session.
 //
-// Errors: ErrConfig for types that cannot be shown and for a second view of one type with the
-// same Owner, and the error of src.
+// Show returns ErrConfig for unsupported types and for a second view of one type with the
+// same Owner. It also returns errors from src.
 func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 	if v.actor != nil && v.subject.Live != nil {
-		return fmt.Errorf("%w: the view shows something already", ErrConfig)
+		return fmt.Errorf("%w: Show was already called on this view", ErrConfig)
 	}
 	subject, err := src.Watch(v)
 	if err != nil {
@@ -85,7 +86,7 @@ func (v *View) Show(actor Actor, src Source, opts ...Option) error {
 		return err
 	}
 	if o.owner != nil && !o.owner.Own(int32(typ.number), true) {
-		return fmt.Errorf("%w: %v: the owner has a view with number %d already", ErrConfig, subject.Type, typ.number)
+		return fmt.Errorf("%w: %v: the owner already has a view with number %d", ErrConfig, subject.Type, typ.number)
 	}
 	if v.actor == nil {
 		actor.Attach(v)
@@ -112,13 +113,13 @@ func keyOf(ref troupe.Ref) string {
 	return shadow.PlayerID(ref.ID)
 }
 
-// Add shows everything to a client at the end of this turn, and from then on what changes.
-// A client that was added before is shown everything again if the viewer is newer. When the
-// actor's instance ends or its node crashes, each player's actor gets a change that Renews, to
-// add it again.
+// Add sends a full snapshot to a client at the end of this turn, and changes afterward. A
+// client that was already added receives a new snapshot if the viewer is newer. When the
+// actor's instance ends or its node crashes, each player's actor receives an event for
+// which Change.Renews is true, and should then have its client added again.
 //
-// The view replaces another one of its type in the viewer's slot, except the player's own: Add
-// refuses that viewer and logs an error.
+// The view replaces another view of its type in the viewer's slot. If that slot holds the
+// player's own view, Add refuses the viewer and logs an error.
 func (v *View) Add(who gate.Viewer) {
 	if err := v.TryAdd(who); err != nil && !v.taken {
 		v.taken = true
@@ -144,9 +145,9 @@ func (v *View) TryAdd(who gate.Viewer) error {
 	return nil
 }
 
-// Remove ends what Add began: the client's mirror becomes empty, unless something else of
-// this type is shown to it by now. If the view had replaced another one that still has the
-// client, the player's actor gets a change that Renews.
+// Remove undoes Add. The client's mirror becomes empty, unless another view of this type
+// has replaced this one. If this view had replaced another that still has the client as a
+// viewer, the player's actor receives an event for which Change.Renews is true.
 func (v *View) Remove(player troupe.Ref) {
 	was, known := v.guests.viewers[player]
 	if !known {
@@ -160,8 +161,8 @@ func (v *View) Remove(player troupe.Ref) {
 // Len returns how many clients were added and not removed.
 func (v *View) Len() int { return len(v.guests.viewers) }
 
-// Now shows the present state before the turn ends: a client of a gate on this node then has
-// it before the reply of the handler.
+// Now sends the current state before the turn ends. A client whose gate is on this node
+// then receives the state before the handler's reply.
 func (v *View) Now() {
 	if v.subject.Live != nil {
 		v.run(time.Now())
@@ -205,15 +206,16 @@ func (v *View) TurnEnd() {
 	v.run(now)
 }
 
-// Deactivate implements troupe.Attachment: what has changed last is shown, too.
+// Deactivate implements troupe.Attachment. It sends the final changes.
 func (v *View) Deactivate(context.Context) error {
 	v.Look()
 	return nil
 }
 
-// InstanceEnded implements troupe.Ender: the next instance of the actor does not know who was
-// added to this one. So their actors hear of a change that Renews, and add their clients again.
-// The owner's gate activates the actor again, since the next instance may have other data.
+// InstanceEnded implements troupe.Ender. The actor's next instance does not know this
+// instance's viewers, so their actors receive an event for which Change.Renews is true,
+// and add their clients again. The owner's gate activates the actor again, because the
+// next instance may have different data.
 func (v *View) InstanceEnded() {
 	v.guests.end()
 	if p := v.owner(); p != nil {
@@ -377,7 +379,7 @@ func (v *View) everything(who gate.Viewer, audience shadow.Audience, player stri
 	}
 	if !v.warned { // once, however many come
 		v.warned = true
-		v.log().Error("live: too much to show", "actor", v.actor.Ref(), "type", v.subject.Type.String(),
+		v.log().Error("live: snapshot exceeds MaxBytes, not sent", "actor", v.actor.Ref(), "type", v.subject.Type.String(),
 			"bytes", len(fields), "limit", v.options.maxBytes, "largest", v.largest(audience, player))
 	}
 	return h.with(), false
@@ -428,7 +430,7 @@ func (v *View) changed(h *hook) {
 	h.rounds = 0
 	if !h.warned {
 		h.warned = true
-		v.log().Error("live: a function of On changes its own field each time, and is not called for that any more",
+		v.log().Error("live: On callback keeps changing its own field, loop stopped",
 			"actor", v.actor.Ref(), "field", v.typ.sight.Details()[h.spots[0]].Path)
 	}
 }

@@ -149,11 +149,11 @@ func TestRefusals(t *testing.T) {
 	var nothing live.View
 	actor := new(table)
 	require.ErrorContains(t, nothing.Show(actor, &plain), "troupe:live")
-	require.ErrorContains(t, nothing.Show(actor, &empty), "shows nothing")
+	require.ErrorContains(t, nothing.Show(actor, &empty), "has no synchronized fields")
 	require.ErrorIs(t, nothing.Show(actor, new(live.Value[hands]), live.Every(-1)), live.ErrConfig)
 	other := 0
 	err := nothing.Show(actor, new(live.Value[hands]), live.On(&other, func(context.Context) {}))
-	require.ErrorContains(t, err, "no field with a live tag")
+	require.ErrorContains(t, err, "not a field with a live tag")
 	nothing.Add(gate.Viewer{Session: gate.SessionRef{Gate: "g", ID: 1}})
 	require.Zero(t, nothing.Len())
 }

@@ -76,7 +76,7 @@ func (r *roster) track(who gate.Viewer, change gate.SourceChange) {
 // which there will be another viewer.
 func (r *roster) check(err error) {
 	if err != nil {
-		r.actor.Node().Logger().Debug("live: not shown", "actor", r.actor.Ref(), "error", err)
+		r.actor.Node().Logger().Debug("live: push failed", "actor", r.actor.Ref(), "error", err)
 	}
 }
 

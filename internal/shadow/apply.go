@@ -12,7 +12,7 @@ import (
 )
 
 // ErrWire is what Apply returns for bytes that Diff does not write.
-var ErrWire = errors.New("not the changes of such a value")
+var ErrWire = errors.New("changes do not match the value's type")
 
 // Apply changes the value at x, of the type of s, by what Diff has written. Fields that
 // the type does not have are skipped: the other side may be newer. After an error the
@@ -53,7 +53,7 @@ func (r *reader) fail(format string, args ...any) {
 func (r *reader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.b)
 	if n <= 0 {
-		r.fail("a number is cut off or too long")
+		r.fail("truncated or overlong number")
 		return 0
 	}
 	r.b = r.b[n:]
@@ -75,7 +75,7 @@ func (r *reader) bytes(n uint64) []byte {
 func (r *reader) next(end uint64) (tag uint64, ok bool) {
 	if len(r.b) == 0 {
 		if end != 0 || r.ends {
-			r.fail("a group does not end")
+			r.fail("unterminated group")
 		}
 		return 0, false
 	}
@@ -306,7 +306,7 @@ func insertElems(list reflect.Value, at, n int) {
 func (r *reader) place(n int) int {
 	i := r.uvarint()
 	if i > uint64(n) && !r.ends {
-		r.fail("place %d in a list of %d", i, n)
+		r.fail("index %d in a list of %d", i, n)
 	}
 	return int(min(i, uint64(n)))
 }

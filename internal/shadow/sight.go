@@ -108,7 +108,7 @@ func (s *Sight) WithListEdits() *Sight { return cmp.Or(s.edits, s) }
 
 func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	if t.Kind() != reflect.Struct || t == timeType {
-		return nil, &TypeError{Problem: fmt.Sprintf("only structs are shown, not %s", t)}
+		return nil, &TypeError{Problem: fmt.Sprintf("only structs can be synchronized, not %s", t)}
 	}
 	c := sightCompiler{
 		plans: compiler{prefix: func(string) []byte { return nil }, seen: make(map[reflect.Type]*Plan)},
@@ -119,7 +119,7 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 		return nil, err
 	}
 	if len(c.sight.spots) == 0 {
-		return nil, &TypeError{Problem: fmt.Sprintf("%s shows nothing: tag its fields, as in `live:\"owner\"`", t)}
+		return nil, &TypeError{Problem: fmt.Sprintf("%s has no synchronized fields: tag its fields, as in `live:\"owner\"`", t)}
 	}
 	for _, p := range c.plans.seen {
 		p.finish()
@@ -216,7 +216,7 @@ func (c *sightCompiler) spotValue(t reflect.Type, tag livetag.Tag, path string) 
 	case err != nil:
 		return nil, err
 	case tag.Who == livetag.Each && (v.kind != kindMap || !isPlayerID(t.Key())):
-		return nil, c.plans.fail(path, "each is for maps from player to value: their keys are int64 or strings, as the ids of actors")
+		return nil, c.plans.fail(path, "each is for maps from player id to value: the key type must be int64 or string")
 	case tag.Pack:
 		elem := v.elem
 		if v.kind != kindArray || elem.kind != kindFloat || v.plan.Len < 2 || v.plan.Len > 4 {
@@ -244,7 +244,7 @@ func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 		return v, nil
 	}
 	if c.open[t] {
-		return nil, c.plans.fail(path, fmt.Sprintf("%s contains itself: show what has an end", t))
+		return nil, c.plans.fail(path, fmt.Sprintf("%s contains itself: recursive types cannot be synchronized", t))
 	}
 	c.open[t] = true
 	defer delete(c.open, t)
@@ -284,7 +284,7 @@ func eachNumbered(t reflect.Type, path string, fn func(sf reflect.StructField, n
 		at := path + "." + sf.Name
 		if !sf.IsExported() || tag == "-" {
 			if wantsLive(sf) {
-				return &TypeError{Path: strings.TrimPrefix(at, "."), Problem: "has a live tag, but clients cannot know it: export it, without `troupe:\"-\"`"}
+				return &TypeError{Path: strings.TrimPrefix(at, "."), Problem: "has a live tag, but is hidden from clients: export the field and remove any `troupe:\"-\"` tag"}
 			}
 			continue
 		}

@@ -56,7 +56,7 @@ func TestRefusedTypes(t *testing.T) {
 		typ  any
 		want string
 	}{
-		{struct{ A int }{}, "shows nothing"},
+		{struct{ A int }{}, "has no synchronized fields"},
 		{7, "only structs"},
 		{struct {
 			A any `live:"all"`
@@ -91,11 +91,11 @@ func TestRefusedTypes(t *testing.T) {
 		}{}, "A.B: the tag has a wider audience"},
 		{struct {
 			a int `live:"all"`
-		}{}, "a: has a live tag, but clients cannot know it"},
+		}{}, "a: has a live tag, but is hidden from clients"},
 		{struct {
 			ring2
 			B int `live:"all"`
-		}{}, "ring2: has a live tag, but clients cannot know it"},
+		}{}, "ring2: has a live tag, but is hidden from clients"},
 		{struct {
 			A int `live:"all" troupe:"2"`
 			B int `live:"all"`

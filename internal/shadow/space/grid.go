@@ -25,7 +25,7 @@ type grid struct {
 // newGrid makes a grid over a square from 0, 0 to size, size.
 func newGrid(size, cell float32, sight int) (grid, error) {
 	if !(cell > 0 && size >= cell) || sight < 0 || float64(size/cell) > math.Sqrt(MaxCells) {
-		return grid{}, fmt.Errorf("%w: size %v in cells of %v, seen %d to each side; there are 1 to %d cells", ErrGrid, size, cell, sight, MaxCells)
+		return grid{}, fmt.Errorf("%w: size %v in cells of %v, sight %d; a grid must have 1 to %d cells", ErrGrid, size, cell, sight, MaxCells)
 	}
 	side := int(math.Ceil(float64(size / cell)))
 	return grid{side: side, sight: min(sight, side), size: size, per: 1 / cell}, nil
