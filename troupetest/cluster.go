@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// Package troupetest runs whole clusters inside a test: several nodes in one
-// process on an in-memory network that can be cut, slowed down and healed. In a
-// testing/synctest bubble time is virtual, so that a test that waits for leases
-// to expire takes milliseconds.
+// Package troupetest runs a whole cluster inside a test: several nodes in one process, on
+// an in-memory network that supports partitions and delays. In a testing/synctest bubble
+// time is virtual, so a test that waits for leases to expire takes milliseconds. See
+// docs/testing.md for the guide.
 //
 //	synctest.Test(t, func(t *testing.T) {
 //		c := troupetest.Start(t, troupetest.Config{Nodes: 3, Kinds: func(int) []troupe.Kind {
@@ -36,13 +36,13 @@ import (
 type Config struct {
 	// Nodes is how many nodes start. Defaults to 3.
 	Nodes int
-	// Voters is how many of them, the first, keep the metadata. Defaults to
-	// all, at most 3.
+	// Voters is the number of voters, which store the cluster's metadata. The first nodes
+	// are the voters. Defaults to all nodes, at most 3.
 	Voters int
 	// Seed makes the network's faults repeatable. Defaults to 1; a test that
 	// fails prints it.
 	Seed uint64
-	// TTL is the session lease. Defaults to 3 s.
+	// TTL is the duration of the node lease. Defaults to 3 s.
 	TTL time.Duration
 	// Kinds returns the kinds of a node; each call must make new values.
 	Kinds func(node int) []troupe.Kind
@@ -50,18 +50,18 @@ type Config struct {
 	Roles func(node int) []string
 	// Setup is called before a node starts, to Provide services.
 	Setup func(node int, n *troupe.Node)
-	// Node changes the node's configuration before it is made.
+	// Node modifies a node's configuration before the node is created.
 	Node func(node int, cfg *troupe.Config)
-	// Disk keeps the metadata in files of the test's temporary directory, so
-	// that voters can restart. Without it they cannot. Nobody looks at how full the
-	// disk is, and there is no ballast, unless Node changes that.
+	// Disk stores the metadata in the test's temporary directory. Voters can restart only
+	// with Disk. Free-space monitoring and the ballast file are off unless Node enables
+	// them.
 	Disk bool
 	// Logger defaults to discarding.
 	Logger *slog.Logger
 }
 
-// Cluster is a running cluster. Name, Node, Size and Network may be used by any
-// goroutine; the other methods belong to the test's.
+// Cluster is a running cluster. Any goroutine may call Name, Node, Size and Network. Only
+// the test's goroutine may call the other methods.
 type Cluster struct {
 	t     testing.TB
 	cfg   Config
@@ -130,7 +130,7 @@ func (c *Cluster) startAll() {
 // Name returns the name of a node, which is also its address.
 func (c *Cluster) Name(i int) string { return fmt.Sprintf("n%d", i) }
 
-// Node returns a node, nil while it is down.
+// Node returns a node, or nil while the node is down.
 func (c *Cluster) Node(i int) *troupe.Node {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -153,7 +153,7 @@ func (c *Cluster) Size() int {
 	return len(c.nodes)
 }
 
-// Add starts one more node, which is no voter, and returns its index.
+// Add starts another node, which is not a voter, and returns its index.
 func (c *Cluster) Add() int {
 	c.t.Helper()
 	i := len(c.nodes)
@@ -175,7 +175,7 @@ func (c *Cluster) Add() int {
 	return i
 }
 
-// Network returns the network, for faults beyond those below.
+// Network returns the in-memory network, to inject faults that Cluster has no method for.
 func (c *Cluster) Network() *memory.Network { return c.net }
 
 func (c *Cluster) make(i int) (*troupe.Node, error) {
@@ -213,8 +213,8 @@ func (c *Cluster) make(i int) (*troupe.Node, error) {
 	return n, err
 }
 
-// Isolate cuts a node off from all others, as if its cable was pulled. Its
-// process goes on: it is the zombie that the leases and epochs are for.
+// Isolate partitions a node from all others. The node keeps running, so the test exercises
+// fencing by leases and epochs.
 func (c *Cluster) Isolate(i int) {
 	for j := range c.nodes {
 		if j != i {
@@ -223,15 +223,14 @@ func (c *Cluster) Isolate(i int) {
 	}
 }
 
-// Pause does to a node what SIGSTOP does, as far as that shows: nothing arrives
-// there and nothing leaves it until Resume, when what was on its way arrives, and
-// from when Pause returns no handler begins. Those that run go on. A node that was
-// paused for less than its lease goes on where it was, for more it has lost what
-// it owned. Pause blocks for a tenth of a second.
+// Pause simulates SIGSTOP. The node sends and receives nothing until Resume, when the
+// messages in transit are delivered. No handler starts after Pause returns, but running
+// handlers continue. A node that is paused for less than its lease continues normally.
+// After a longer pause it has lost its actors. Pause blocks for 100 ms.
 func (c *Cluster) Pause(i int) {
 	c.t.Helper()
 	if c.nodes[i] == nil {
-		c.t.Fatalf("troupetest: node %d does not run", i)
+		c.t.Fatalf("troupetest: node %d is not running", i)
 	}
 	c.Isolate(i)
 	// Its clock runs ahead by what it takes for a pause, and stands still until
@@ -251,12 +250,12 @@ func (c *Cluster) Resume(i int) {
 	}
 }
 
-// Heal undoes Isolate and every other cut.
+// Heal undoes Isolate and all other network partitions.
 func (c *Cluster) Heal() { c.net.HealAll() }
 
-// Crash ends a node without a word to the others, as SIGKILL would: it is cut
-// off, its connections break, no handler begins any more and nothing is saved
-// or handed over. Its goroutines end.
+// Crash simulates SIGKILL. The node's connections break, no further handler starts, and
+// nothing is saved or handed over. Other nodes are not notified. The node's goroutines
+// exit.
 func (c *Cluster) Crash(i int) {
 	c.t.Helper()
 	n := c.nodes[i]

@@ -31,9 +31,9 @@ type Drill struct {
 	// Workload runs on its own goroutine until ctx ends. An error fails the test, unless it is that
 	// of ctx.
 	Workload func(ctx context.Context) error
-	// Check returns nil when the game is in a correct state. It is polled before the first operation,
-	// and after each burst of operations. It should not repair anything, as a call does that
-	// activates an actor.
+	// Check returns nil when the game is in a correct state. It is polled before the first
+	// operation and after each burst of operations. It should not repair anything; for
+	// example, it should not make a call that activates an actor.
 	Check func(ctx context.Context) error
 	// Within is the time from the end of an operation until Check has to return nil. Defaults to 5 s.
 	Within time.Duration

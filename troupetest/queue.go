@@ -16,8 +16,8 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Queue carries durable messages in memory, as package mq does on disk: for tests of games, in
-// virtual time too. All nodes of a test join one:
+// Queue is an in-memory replacement for package mq. It delivers durable messages in tests,
+// including tests in virtual time. All nodes of a test join the same Queue:
 //
 //	queue := troupetest.NewQueue(t)
 //	c := troupetest.Start(t, troupetest.Config{Setup: func(i int, n *troupe.Node) {
@@ -25,10 +25,14 @@ import (
 //		queue.Join(n)
 //	}, ...})
 type Queue struct {
-	// Before, if set, is called when letters are about to be stored: an error is returned to
-	// their sender, and they are not stored, as without a majority of servers. After is called
-	// when they are: an error hides that from the sender, like an answer that is lost. Set
-	// them before the first node joins.
+	// Before and After are optional hooks for fault injection. Set them before the first
+	// node joins.
+	//
+	// Before is called before messages are stored. If it returns an error, the messages
+	// are not stored and the sender receives the error, as when the queue has no quorum.
+	//
+	// After is called after the messages are stored. If it returns an error, the sender
+	// receives that error although the messages are stored, as when a response is lost.
 	Before, After func(from troupe.Ref, letters []troupe.Letter) error
 
 	postman *postman.Postman
@@ -47,7 +51,7 @@ type Queue struct {
 	byReceiver map[troupe.Ref][]uint64 // the Seq of each message in stream
 }
 
-// Event is what an actor has told with troupe.PublishDurable.
+// Event is an event that an actor published with troupe.PublishDurable.
 type Event struct {
 	From troupe.Ref
 	Name string
@@ -60,7 +64,7 @@ type lastLetter struct {
 	letter troupe.Letter
 }
 
-// DeadLetter is a durable message that was given up.
+// DeadLetter is a durable message that could not be processed.
 type DeadLetter struct {
 	To     troupe.Ref
 	From   string
@@ -71,7 +75,7 @@ type DeadLetter struct {
 
 const queueEra = 1
 
-// NewQueue returns an empty queue, which ends with the test.
+// NewQueue returns an empty queue, which stops when the test ends.
 func NewQueue(t testing.TB) *Queue {
 	q := &Queue{more: make(chan struct{}, 1), last: make(map[troupe.Ref]lastLetter), byReceiver: make(map[troupe.Ref][]uint64)}
 	log := slog.New(slog.DiscardHandler)
@@ -97,7 +101,7 @@ func (q *Queue) close() {
 	q.done.Wait()
 }
 
-// Join lets the actors of a node send and take in durable messages. Call it before Start.
+// Join lets the actors of a node send and process durable messages. Call it before Start.
 func (q *Queue) Join(n *troupe.Node) {
 	troupe.Provide[troupe.Carrier](n, q)
 	q.mu.Lock()
@@ -105,14 +109,14 @@ func (q *Queue) Join(n *troupe.Node) {
 	q.nodes = append(q.nodes, n)
 }
 
-// Dead returns the messages that were given up, the oldest first.
+// Dead returns the dead letters, oldest first.
 func (q *Queue) Dead() []DeadLetter {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return slices.Clone(q.dead)
 }
 
-// Events returns what was published, in the order in which it came.
+// Events returns the published events, in order of arrival.
 func (q *Queue) Events() []Event {
 	q.mu.Lock()
 	defer q.mu.Unlock()
