@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// Bank moves money between many accounts, each a virtual actor, while panics
-// strike the actors at random, and shows that no money is made or lost.
+// Bank transfers money between accounts, each a virtual actor, while random panics are
+// injected. It shows that no money is created or lost.
 //
 //	go run ./examples/bank -chaos 0.05
 //
-// A transfer touches two accounts, and there is no transaction over two actors.
-// Instead, a coordinator actor makes one idempotent booking after the other,
-// remembers how far it is, and takes the withdrawal back if the deposit is
-// refused (a saga). The program ends with status 1 if the audit fails.
+// A transfer changes two accounts, and there are no transactions across actors. The
+// example uses a saga instead: a coordinator actor makes one idempotent booking at a time,
+// records its progress, and refunds the withdrawal if the deposit is refused. The program
+// exits with status 1 if the audit fails.
 package main
 
 import (
@@ -25,7 +25,7 @@ func main() {
 	o := Options{}
 	flag.IntVar(&o.Accounts, "accounts", 1000, "number of accounts, at least 2")
 	flag.IntVar(&o.Transfers, "transfers", 20_000, "number of transfers")
-	flag.IntVar(&o.Tellers, "tellers", 64, "transfers at the same time")
+	flag.IntVar(&o.Tellers, "tellers", 64, "number of concurrent transfers")
 	flag.Int64Var(&o.Initial, "initial", 1000, "money in each account")
 	flag.Float64Var(&o.Chaos, "chaos", 0.01, "probability of a panic at each step, 0 to 0.5")
 	verbose := flag.Bool("v", false, "log panics and restarts")
@@ -53,6 +53,6 @@ func (s *Summary) print(out io.Writer, o Options) {
 	fmt.Fprintf(out, "transfers:   %d done, %d refused, %d refunded, in %v (%.0f/s)\n",
 		s.Outcomes[Done], s.Outcomes[Refused], s.Outcomes[Refunded],
 		s.Elapsed.Round(time.Millisecond), float64(o.Transfers)/s.Elapsed.Seconds())
-	fmt.Fprintf(out, "trouble:     %d panics, %d calls for %d transfers\n", s.Panics, s.Attempts, o.Transfers)
+	fmt.Fprintf(out, "faults:      %d panics, %d calls for %d transfers\n", s.Panics, s.Attempts, o.Transfers)
 	fmt.Fprintf(out, "activations: %d of %d accounts and %d transfers\n", s.Activations, o.Accounts, o.Transfers)
 }

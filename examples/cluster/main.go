@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 
-// Cluster starts three nodes in one process, on TCP over loopback, calls a
-// counter from each, and then takes its node away: once gracefully, which
-// nobody notices, and once as a crash would, after which the counter is away
-// until the lease has run out.
+// Cluster demonstrates failover. It starts three nodes in one process, connected by TCP on
+// loopback, and calls a counter from each. It then removes the counter's node twice. A
+// graceful shutdown is transparent to callers. After a crash, the counter is unavailable
+// until the node's lease expires.
 //
 //	go run ./examples/cluster
 package main
@@ -25,7 +25,7 @@ import (
 )
 
 func main() {
-	ttl := flag.Duration("ttl", 3*time.Second, "session lease: how long a crashed node keeps its actors, at least 1s")
+	ttl := flag.Duration("ttl", 3*time.Second, "node lease: how long a crashed node keeps its actors, at least 1s")
 	verbose := flag.Bool("v", false, "write the nodes' log to standard error")
 	flag.Parse()
 	log := io.Discard
@@ -67,7 +67,7 @@ func run(ctx context.Context, ttl time.Duration, out, log io.Writer) (err error)
 			return err
 		}
 		home = at
-		fmt.Fprintf(out, "asked %s:  sum %d, the counter lives on %s\n", s.Name, sum, home)
+		fmt.Fprintf(out, "asked %s:  sum %d, the counter is on %s\n", s.Name, sum, home)
 	}
 	return c.takeAway(ctx, home, out)
 }
@@ -95,7 +95,7 @@ func (c *cluster) takeAway(ctx context.Context, home string, out io.Writer) erro
 			return err
 		}
 		home = at
-		fmt.Fprintf(out, "%s %s (took %v): the counter lives on %s, away for at most %v\n",
+		fmt.Fprintf(out, "%s %s (took %v): the counter is on %s, unavailable for at most %v\n",
 			end.how, gone, ended.Round(time.Millisecond), home, time.Since(begin).Round(time.Millisecond))
 		if err := c.restart(ctx, gone); err != nil {
 			return err

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Command inventory shows what a document survives: a release that changes its
-// shape, and a process that is killed in the middle.
+// Command inventory demonstrates persistence. A document survives a schema migration and a
+// process that is killed while it runs.
 //
 //	go run ./examples/inventory
 package main
@@ -103,7 +103,7 @@ func crash(path string, out io.Writer) error {
 		return err
 	}
 	_ = cmd.Wait() // it was killed
-	fmt.Fprintf(out, "killed it right after it said %q\n", line[:len(line)-1])
+	fmt.Fprintf(out, "killed the process right after it printed %q\n", line[:len(line)-1])
 	return nil
 }
 
@@ -121,7 +121,7 @@ func afterwards(ctx context.Context, path string, out io.Writer) error {
 		inv.Gold, inv.Bag["apple"].Count, inv.Bag["rope"].Count, inv.Bag["sword"].Count,
 		inv.Bag["sword"].Enchantments, *inv.Worn)
 	if _, found := inv.Bag["feather"]; !found {
-		fmt.Fprintln(out, "lost: the feather, a change less than FlushEvery old that nobody had waited for")
+		fmt.Fprintln(out, "lost: the feather, a change newer than FlushEvery for which no handler called Save")
 	}
 	_, err = s.player().Buy(ctx, "castle", 1_000_000)
 	fmt.Fprintln(out, "refused:", err)

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 
-// Command mmo is a small multiplayer game on troupe: nodes, gates, an embedded
-// database, bots and a page in the browser, in one process.
+// Command mmo is a small multiplayer game built on troupe. It runs nodes, gateways, an
+// embedded database, bots and a web client in one process.
 //
 //	go run ./examples/mmo
 //
-// Open the address that it prints. Ctrl-C ends it and loses nothing.
+// Open the address that it prints. Ctrl-C shuts it down gracefully.
 package main
 
 import (
@@ -63,23 +63,23 @@ func main() {
 	flag.IntVar(&o.node, "node", 0, "run node `N` of a cluster of processes; 0 runs a whole cluster in this one")
 	flag.StringVar(&o.listen, "listen", "", "address for other nodes, with -node; 127.0.0.1:7400+N by default")
 	flag.StringVar(&o.join, "join", "", "addresses of nodes 1, 2 and 3, with -node: 127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403 by default")
-	flag.StringVar(&o.dataDir, "data", "", "directory of the cluster's log, which a database that stays needs; beside a -db file by default")
-	flag.DurationVar(&o.rollEvery, "roll-every", 0, "restart all nodes in order, one after the other, this often")
-	flag.StringVar(&o.db, "db", "memory:", "database: a file, memory: for one that is removed at the end, postgres://... or mysql://...")
-	flag.StringVar(&o.content, "content", "", "directory with tables that take the place of the built-in ones")
-	flag.StringVar(&o.http, "http", "", "address of the page; 127.0.0.1:8080 by default, of node N 127.0.0.1:8079+N")
+	flag.StringVar(&o.dataDir, "data", "", "directory of the Raft log, required for a persistent database; next to the -db file by default")
+	flag.DurationVar(&o.rollEvery, "roll-every", 0, "perform a rolling restart of all nodes at this interval")
+	flag.StringVar(&o.db, "db", "memory:", "database: a file, memory: for a temporary file, postgres://... or mysql://...")
+	flag.StringVar(&o.content, "content", "", "directory with tables that override the built-in ones")
+	flag.StringVar(&o.http, "http", "", "address of the page; by default 127.0.0.1:8080, or port 8079+N with -node N")
 	flag.IntVar(&o.bots, "bots", 100, "number of bots")
-	flag.BoolVar(&o.crowd, "crowd", false, "keep three quarters of the bots in one town, instead of all over the world")
-	flag.DurationVar(&o.duration, "duration", 0, "end after this time; 0 runs until Ctrl-C")
+	flag.BoolVar(&o.crowd, "crowd", false, "keep 3/4 of the bots in one town instead of spreading them over the world")
+	flag.DurationVar(&o.duration, "duration", 0, "exit after this time; 0 runs until Ctrl-C")
 	flag.DurationVar(&o.warmUp, "warm-up", 0, "measure latencies only after this time")
-	flag.Uint64Var(&o.seed, "seed", 0, "seed of the bots: those of one seed have the same names; 1 by default, of node N it is N")
-	flag.DurationVar(&o.killEvery, "kill-every", 0, "kill a random node of this process this often, and restart it; not with -node")
+	flag.Uint64Var(&o.seed, "seed", 0, "seed that determines the bots' names; by default 1, or N with -node N")
+	flag.DurationVar(&o.killEvery, "kill-every", 0, "kill a random node of this process at this interval, and restart it; not with -node")
 	flag.BoolVar(&o.headless, "headless", false, "print no status line")
 	flag.BoolVar(&o.json, "json", false, "print one line of JSON at the end")
-	flag.BoolVar(&o.verbose, "v", false, "log what happens in the nodes")
+	flag.BoolVar(&o.verbose, "v", false, "print the nodes' logs")
 	flag.StringVar(&o.profile, "cpuprofile", "", "write a CPU profile to this file")
-	flag.StringVar(&o.fixKey, "fix-key", "", "take hot fixes that were signed with this key; needs a program built with -tags hotfix")
-	flag.DurationVar(&o.fullAt, "full-at", 0, "let nobody else in when work waits this long for a processor: at most and by default 10ms, with more than 2,000 bots 2ms")
+	flag.StringVar(&o.fixKey, "fix-key", "", "accept hot fixes signed with this key; needs a program built with -tags hotfix")
+	flag.DurationVar(&o.fullAt, "full-at", 0, "reject logins above this scheduler latency, at most 10ms; by default 10ms, or 2ms with more than 2,000 bots")
 	flag.Parse()
 	if o.seed == 0 {
 		o.seed = uint64(max(o.node, 1)) // bots of one name would log each other out
@@ -148,7 +148,7 @@ func run(ctx context.Context, o options, out, errOut io.Writer) error {
 		return err
 	}
 	if !o.json {
-		fmt.Fprintf(out, "\n  The world is open:  %s\n  Its console:        %s\n  %d nodes, %d bots. Ctrl-C ends it. GM token: %s\n\n",
+		fmt.Fprintf(out, "\n  Game:     %s\n  Console:  %s\n  %d nodes, %d bots. Press Ctrl-C to stop. GM token: %s\n\n",
 			s.URL(), s.ConsoleURL(), o.nodes, o.bots, s.GMToken()) //nolint:staticcheck // scripts for the deprecated routes read it here
 	}
 	fleet := startBots(s, o, log)
@@ -262,7 +262,7 @@ func watch(ctx context.Context, s *server.Server, fleet *bots.Fleet, o options, 
 					up++
 				}
 			}
-			fmt.Fprintf(out, "\r\x1b[K  %3.0fs  nodes %d/%d  bots %d  %d moves/s  %d pushes/s  bought %d  seen after p50 %.0f p99 %.0f ms  %d MiB",
+			fmt.Fprintf(out, "\r\x1b[K  %3.0fs  nodes %d/%d  bots %d  %d moves/s  %d pushes/s  bought %d  move latency p50 %.0f p99 %.0f ms  %d MiB",
 				st.Uptime, up, len(st.Nodes), now.Joined, now.Moves-last.Moves, now.Frames+now.Events-last.Frames-last.Events,
 				now.Acked, seen.P50, seen.P99, st.Memory>>20)
 			last = now

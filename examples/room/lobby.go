@@ -112,7 +112,7 @@ func (l *Lobby) open() {
 func (l *Lobby) wake(ctx context.Context) {
 	late, err := orm.Find[RoomData](ctx, l.db, orm.Where("Due", orm.Lt, time.Now().Add(-2*time.Second)))
 	if err != nil {
-		l.Logger().Warn("look for late rooms", "error", err) // again in a second
+		l.Logger().Warn("lobby: failed to query overdue rooms", "error", err) // again in a second
 	}
 	for _, room := range late.Items {
 		_ = RoomNamed(l, nameOf(room.Key)).SendWake()

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MIT
 
-// Command room is a game for 2 to 4 players: take the board, colour by colour.
+// Command room is a board game for 2 to 4 players, with matchmaking and rooms.
 //
 //	go run ./examples/room
 //
-// Open the address that it prints, in two browsers or alone. What is where:
+// Open the address that it prints, in one or more browsers. The source files:
 //
-//	data.go    what is stored, and what pages see of it
-//	player.go  a player: the methods that pages call
-//	lobby.go   brings players together, and wakes rooms whose node died
-//	room.go    a game and its clock
+//	data.go    the persistent state, and the fields that clients see
+//	player.go  the player actor, with the methods that clients call
+//	lobby.go   matchmaking, and reactivation of rooms whose node crashed
+//	room.go    one game and its turn timer
 //	board.go   the rules
-//	web/       the page
+//	web/       the web client
 package main
 
 import (

@@ -123,7 +123,7 @@ func (r *Room) tick(ctx context.Context) {
 		err = r.doc.Delete(ctx)
 	}
 	if err != nil {
-		r.Logger().Warn("save a room", "room", r.Key(), "error", err) // it is tried again
+		r.Logger().Warn("room: failed to save", "room", r.Key(), "error", err) // it is tried again
 	}
 }
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package bots plays the game over the gate, as clients do, and keeps account of
-// what was acknowledged, so that an audit of the database can find what was
-// lost.
+// Package bots plays the game through the gateway, like real clients. The bots record
+// acknowledged operations, so that an audit of the database can detect lost writes.
 package bots
 
 import (

@@ -27,7 +27,7 @@ const maxVoters = 3
 var roles = []string{"game", "gate", "gm"}
 
 // ErrNodes: the voters of a cluster are in its log.
-var ErrNodes = errors.New("this world belongs to another number of nodes")
+var ErrNodes = errors.New("this world was created with a different number of nodes")
 
 // chooseAddresses gives each node of this process an address for the others: that
 // of the last time, which the cluster's log has, or a new one.

@@ -16,7 +16,7 @@ import (
 const restartAfter = 3 * time.Second
 
 // ErrKill: this node cannot be killed.
-var ErrKill = errors.New("no such node, or too few others are up to go on without it")
+var ErrKill = errors.New("no such node, or too few other nodes are running to continue without it")
 
 // Kill ends a node as a crash would: its connections break, what it had in
 // memory is lost, nobody is told. It is started again after a while.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package server runs the game: the nodes of this process with their gates, the
-// database, and the web page with login and the console.
+// Package server runs the game: the nodes of this process with their gateways, the
+// database, and the HTTP server for the web client, login and the console.
 package server
 
 import (
@@ -149,7 +149,7 @@ func (s *Server) open(ctx context.Context) (err error) {
 }
 
 // ErrDataDir: a cluster's log must stay as long as its database.
-var ErrDataDir = errors.New("a cluster on a database server needs -data, a directory that stays")
+var ErrDataDir = errors.New("a cluster on a database server needs -data, a persistent directory")
 
 func (s *Server) chooseDataDir() (err error) {
 	switch {
