@@ -8,9 +8,9 @@ import { words } from "../kit/text";
 
 const t = words(
   {
-    actor: "Actor", look: "Look", who: "Watched by", owner: "its own client", nobody: "nobody", more: "more", changes: "Last changes",
-    none: "No change since you look.", field: "field", before: "before", after: "after", seen: "seen by", time: "time", size: "Bytes by field", cost: "Cost since it is in memory", looks: "looks", took: "of looking", sent: "sent", clamped: "floats out of range",
-    away: "It is not in memory.", nothing: "It shows nothing: it has no live.View.",
+    actor: "Actor", look: "Inspect", who: "Viewers", owner: "the player's own client", nobody: "none", more: "more", changes: "Recent changes",
+    none: "No changes since this page was opened.", field: "field", before: "before", after: "after", seen: "visibility", time: "time", size: "Snapshot size by field", cost: "Cost since activation", looks: "diffs", took: "total diff time", sent: "sent", clamped: "floats out of range",
+    away: "The actor is not active.", nothing: "The actor has no live.View, so it synchronizes no state.",
   },
   {
     actor: "Actor", look: "查看", who: "观察者", owner: "玩家自己的客户端", nobody: "无", more: "更多", changes: "最近变更",

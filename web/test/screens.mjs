@@ -33,7 +33,7 @@ async function run(url, browser) {
     await call("player/7", "Born", "Ann");
     await page.fill("form input", "player/7");
     await page.keyboard.press("Enter");
-    await page.waitForSelector("text=Last changes");
+    await page.waitForSelector("text=Recent changes");
     const gold = Number(await call("player/7", "Grant", "25", "0", "0"));
     const change = page.locator("tr", { has: page.locator("b", { hasText: "Gold" }) });
     await change.waitFor();
