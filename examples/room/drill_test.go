@@ -65,10 +65,8 @@ func TestDrill(t *testing.T) {
 						return err
 					},
 				}.Run(t, w)
-				require.True(t, slices.ContainsFunc(names, func(name string) bool {
-					me, room := players[name].sees()
-					return me.Games > 0 || room.Moves > 0
-				}), "no move was made")
+				// A turn may be waiting for its timeout, so the last move is awaited.
+				players["ann"].playUntilMove("ann")
 			})
 		})
 	}
@@ -94,6 +92,17 @@ func startDrillWorld(t *testing.T, seed uint64) *world {
 		},
 	})
 	return w
+}
+
+// playUntilMove plays until the page shows one more move.
+func (p *pupil) playUntilMove(name string) {
+	ctx, cancel := context.WithCancel(p.t.Context())
+	var play sync.WaitGroup
+	defer play.Wait()
+	defer cancel()
+	_, before := p.sees()
+	play.Go(func() { p.keepPlaying(ctx, name) })
+	p.await("another move", func(_ PlayerData, room RoomData) bool { return room.Moves > 0 && room.Moves != before.Moves })
 }
 
 // keepPlaying acts on what the page shows, until ctx ends.
