@@ -20,12 +20,35 @@ import (
 // be sending at once.
 const maxConflicts = 5
 
+// The limits of concurrent calls of Carry on a node. With more, requests wait at the server until they
+// time out, and their retries overload it further. A single server syncs each message by itself.
+const (
+	maxSenders      = 256
+	maxSendersAlone = 32
+)
+
+// awaitSender takes a token of s.senders.
+func (s *stream) awaitSender(ctx context.Context) error {
+	s.waiting.Add(1)
+	defer s.waiting.Add(-1)
+	select {
+	case s.senders <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
+	}
+}
+
 // Carry implements troupe.Carrier.
 func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (number uint64, at troupe.Mark, err error) {
 	s, err := q.openForSenders(ctx)
 	if err != nil {
 		return 0, last, err
 	}
+	if err := s.awaitSender(ctx); err != nil {
+		return 0, last, err
+	}
+	defer func() { <-s.senders }()
 	a := appending{q: q, s: s, sender: senderAddress(from), at: last, letters: letters}
 	if last.Era != s.era && last.Era != 0 {
 		a.at.Seq = 0 // what the sender knows is of a stream that is lost

@@ -19,6 +19,9 @@ const (
 	wordLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 	// maxConsumerName is the server's limit, in bytes.
 	maxConsumerName = 255
+	// maxUnacknowledged bounds a consumer's events that are being handled or wait for a retry. With the
+	// server's default, 1,000 failing events would stop all others of their group.
+	maxUnacknowledged = 100_000
 )
 
 // checkWord refuses a name that cannot be part of a subject or of a consumer's name as it is.
@@ -69,7 +72,12 @@ func (s *stream) createConsumer(ctx context.Context, c jetstream.ConsumerConfig,
 	start := info.TimeStamp.Add(-time.Since(since)) // by the server's clock, and rather too early than too late
 	c.DeliverPolicy, c.OptStartTime = jetstream.DeliverByStartTimePolicy, &start
 	c.AckPolicy, c.AckWait = jetstream.AckExplicitPolicy, workTime
+	c.MaxAckPending = maxUnacknowledged
 	created, err := s.events.CreateConsumer(ctx, c)
+	if isRefused(err, codeMaxAckPending) {
+		c.MaxAckPending = 0 // the server's limit
+		created, err = s.events.CreateConsumer(ctx, c)
+	}
 	if errors.Is(err, jetstream.ErrConsumerExists) { // another node was faster
 		return s.events.Consumer(ctx, c.Durable)
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -25,6 +26,8 @@ const (
 	// headerConsumer names the consumer that has not processed an event. When the event is sent again,
 	// other consumer groups skip it.
 	headerConsumer = "Troupe-Consumer"
+	// headerRetryOf is the sequence number of the message that SendAgain repeats, in the same era.
+	headerRetryOf = "Troupe-Retry-Of"
 )
 
 // deadLetter is a letter that is about to be buried.
@@ -83,6 +86,47 @@ func headerText(text string) string {
 		text = strings.ToValidUTF8(text[:maxReason], "") + "..."
 	}
 	return text
+}
+
+// Invalid messages and events are dead-lettered only while the stream is under these shares of its
+// limit. The rest is for messages whose receivers wait until the dead letter is stored.
+const (
+	invalidShare = 0.25
+	eventShare   = 0.5
+)
+
+var errDeadShare = errors.New("their share of the dead letter stream is full")
+
+// deadSize is the size and the limit of the dead letter stream, as of a time and with what was reserved since.
+type deadSize struct {
+	mu           sync.Mutex
+	bytes, limit int64
+	at           time.Time
+}
+
+// reserveDead counts a dead letter with size bytes of data, or fails with errDeadShare.
+func (s *stream) reserveDead(ctx context.Context, size int, share float64) error {
+	d := &s.deadSize
+	d.mu.Lock()
+	stale := time.Since(d.at) > time.Second
+	d.mu.Unlock()
+	var info *jetstream.StreamInfo
+	if stale {
+		var err error
+		if info, err = s.dead.Info(ctx); err != nil {
+			return err
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if info != nil && time.Since(d.at) > time.Second {
+		d.bytes, d.limit, d.at = int64(info.State.Bytes), info.Config.MaxBytes, time.Now()
+	}
+	if float64(d.bytes) > share*float64(d.limit) {
+		return errDeadShare
+	}
+	d.bytes += int64(size + storedBytes)
+	return nil
 }
 
 // errNoDeadLetter wraps the errors of Queue.bury, which has reported them.
@@ -161,7 +205,7 @@ func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]Dead
 	}
 	var list []DeadLetter
 	for len(list) < limit {
-		d, err := s.deadFrom(ctx, from, true)
+		d, _, err := s.deadFrom(ctx, from, true)
 		if errors.Is(err, ErrNoLetter) {
 			return list, nil
 		}
@@ -174,8 +218,8 @@ func (q *Queue) DeadLetters(ctx context.Context, from uint64, limit int) ([]Dead
 	return list, nil
 }
 
-// deadFrom returns the dead letter of a number, or with later the next one.
-func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, error) {
+// deadFrom returns the dead letter of a number, or with later the next one, and its deadLetter.id.
+func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadLetter, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	var options []jetstream.GetMsgOpt
@@ -184,10 +228,10 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	}
 	m, err := s.dead.GetMsg(ctx, max(number, 1), options...)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return DeadLetter{}, ErrNoLetter
+		return DeadLetter{}, "", ErrNoLetter
 	}
 	if err != nil {
-		return DeadLetter{}, fmt.Errorf("%w: %w", ErrNotReady, err)
+		return DeadLetter{}, "", fmt.Errorf("%w: %w", ErrNotReady, err)
 	}
 	d := DeadLetter{
 		Number: m.Sequence, From: m.Header.Get(headerFrom), Reason: m.Header.Get(headerReason), At: m.Time,
@@ -204,7 +248,7 @@ func (s *stream) deadFrom(ctx context.Context, number uint64, later bool) (DeadL
 	if d.Actor = d.To.String(); d.Consumer != "" {
 		d.Actor = "consumer " + d.Consumer
 	}
-	return d, nil
+	return d, m.Header.Get(jetstream.MsgIDHeader), nil
 }
 
 // SendAgain retries a dead letter and deletes it. The retry is a new message whose sender is "dead" and
@@ -217,7 +261,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if err != nil {
 		return err
 	}
-	d, err := s.deadFrom(ctx, number, false)
+	d, id, err := s.deadFrom(ctx, number, false)
 	if err != nil {
 		return err
 	}
@@ -231,6 +275,9 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	}
 	if d.JSON {
 		m.Header.Set(headerType, typeJSON)
+	}
+	if seq, ok := strings.CutPrefix(id, fmt.Sprint(s.era, "-")); ok {
+		m.Header.Set(headerRetryOf, seq)
 	}
 	if d.Consumer != "" {
 		m.Subject = eventSubject(s.name, sender, d.Method)
@@ -251,15 +298,14 @@ func (q *Queue) ThrowAway(ctx context.Context, number uint64) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, q.cfg.requestTimeout)
+	request, cancel := context.WithTimeout(ctx, q.cfg.requestTimeout)
 	defer cancel()
-	err = s.dead.DeleteMsg(ctx, number)
-	var refused *jetstream.APIError
-	switch {
-	case errors.Is(err, jetstream.ErrMsgNotFound), errors.As(err, &refused) && refused.Code == 404:
-		return ErrNoLetter
-	case err != nil:
-		return fmt.Errorf("%w: %w", ErrNotReady, err)
+	if err = s.dead.DeleteMsg(request, number); err == nil {
+		return nil
 	}
-	return nil
+	// The server has no error code of its own for a missing message here.
+	if _, _, missing := s.deadFrom(ctx, number, false); errors.Is(missing, ErrNoLetter) || number == 0 {
+		return ErrNoLetter
+	}
+	return fmt.Errorf("%w: %w", ErrNotReady, err)
 }

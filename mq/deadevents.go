@@ -14,15 +14,11 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// errEventsFull: events leave half of the dead letter stream to messages.
-var errEventsFull = errors.New("the dead letter stream is half full and takes no more events")
-
-// hasRoomForEvents returns nil if events may be dead-lettered.
+// hasRoomForEvents returns nil if an event may be dead-lettered.
 func (q *Queue) hasRoomForEvents(ctx context.Context, s *stream) error {
-	info, err := s.dead.Info(ctx)
-	if err == nil && int64(info.State.Bytes) > info.Config.MaxBytes/2 {
-		err = errEventsFull
-		q.problems.report(faultDead, err)
+	err := s.reserveDead(ctx, 0, eventShare)
+	if errors.Is(err, errDeadShare) {
+		q.problems.report(faultDead, fmt.Errorf("events: %w", err))
 	}
 	return err
 }
@@ -175,7 +171,7 @@ func (g *eventGuard) rescue(ctx context.Context, c *jetstream.ConsumerInfo, olde
 			return err
 		}
 		q.problems.report(faultBehind, fmt.Errorf("events of consumer %s expire soon and become dead letters; %d wait", c.Name, c.NumPending))
-		if err := q.hasRoomForEvents(ctx, s); errors.Is(err, errEventsFull) {
+		if err := q.hasRoomForEvents(ctx, s); errors.Is(err, errDeadShare) {
 			return nil // the next checks report what expires
 		} else if err != nil {
 			return err

@@ -24,6 +24,7 @@ type delivery struct {
 	r       *reading
 	s       *stream
 	worker  *postman.Postman
+	began   time.Time
 	pending pending
 	// dead has the messages that an earlier reader dead-lettered. Constant.
 	dead map[uint64]bool
@@ -65,7 +66,7 @@ func (o *offsets) isPending(l *postman.Letter) bool {
 
 // newDelivery resumes at a reader's saved state. The caller closes the worker.
 func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*delivery, error) {
-	d := &delivery{r: r, s: s, indexed: make(chan struct{})}
+	d := &delivery{r: r, s: s, began: time.Now(), indexed: make(chan struct{})}
 	state, _, err := s.state(r.ctx)
 	if err != nil {
 		return nil, err
@@ -97,7 +98,8 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 			return troupe.DeliverLetters(ctx, q.node, to, letters)
 		},
 		Fetch: d.fetch, Bury: d.bury, Taken: d.taken, Logger: q.log,
-		Tries: q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: q.cfg.GiveUp,
+		Rejected: func(seq uint64) { d.pending.done(troupe.Ref{}, seq) },
+		Tries:    q.cfg.Tries, RetryMin: 100 * time.Millisecond, RetryMax: 5 * time.Minute, GiveUp: q.cfg.GiveUp,
 	}, s.era, d.head.Load(), places)
 	return d, nil
 }
@@ -281,13 +283,30 @@ func (d *delivery) taken(letters []postman.Letter) {
 
 // bury implements postman.Config.
 func (d *delivery) bury(ctx context.Context, l postman.Letter, why string, tries int) error {
-	err := d.r.q.bury(ctx, d.s, deadLetterOf(&l, why, tries))
-	if l.Invalid != "" && noRoom(err) { // it cannot be retried, and a flood must not fill the queue
-		d.r.q.problems.report(faultDropped, fmt.Errorf("no room for the dead letter of an invalid message from %s: %s", l.From, why))
-		err = nil
+	if l.Invalid != "" {
+		return d.reject(ctx, &l)
 	}
+	err := d.r.q.bury(ctx, d.s, deadLetterOf(&l, why, tries))
 	if err == nil {
 		d.pending.done(l.To, l.At.Seq)
 	}
 	return err
+}
+
+// reject dead-letters an invalid message, or drops it if there is no room: it cannot be retried, and a
+// flood must not take the room of other dead letters.
+func (d *delivery) reject(ctx context.Context, l *postman.Letter) error {
+	err := d.s.reserveDead(ctx, len(l.Args), invalidShare)
+	if err == nil {
+		err = d.r.q.bury(ctx, d.s, deadLetterOf(l, l.Invalid, 0))
+	}
+	if errors.Is(err, errDeadShare) || noRoom(err) {
+		d.drop(l)
+		return nil
+	}
+	return err
+}
+
+func (d *delivery) drop(l *postman.Letter) {
+	d.r.q.problems.report(faultDropped, fmt.Errorf("invalid messages arrive faster than they can be kept as dead letters; one from %.200s: %s", l.From, l.Invalid))
 }

@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -85,5 +86,23 @@ func TestSenderAddresses(t *testing.T) {
 		carry(troupe.Name("book", "renamed"), now+4)
 		time.Sleep(time.Second)
 		require.Len(t, w.saved()["b"], 5)
+	})
+}
+
+// TestFloodOfInvalidMessages: they leave room for the dead letters of others, and for their messages.
+func TestFloodOfInvalidMessages(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{MaxBytes: 1 << 20, Keep: time.Minute, Tries: 1}).start()
+		for range 100 {
+			w.publish("game.nonsense", strings.Repeat("x", 5<<10))
+		}
+		w.faults.Store("b", handlerFails)
+		require.NoError(t, w.try("a", entry{To: "b", Padding: make([]byte, 50<<10)}))
+		time.Sleep(2 * time.Minute)
+		require.Zero(t, w.queue.Status(t.Context()).Waiting)
+		require.Zero(t, w.stream().count(t, "game.nonsense"))
+		require.True(t, slices.ContainsFunc(w.dead(), func(d DeadLetter) bool { return d.Actor == "ledger/b" }))
+		require.Contains(t, w.problem(faultDropped).Cause, "invalid messages")
+		require.ErrorIs(t, w.queue.ThrowAway(t.Context(), 1000), ErrNoLetter)
 	})
 }

@@ -34,9 +34,10 @@ func (s *stream) park(ctx context.Context, to troupe.Ref, r *record) (uint64, er
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m := &nats.Msg{Subject: s.parkedSubject(to), Data: r.Data, Header: nats.Header{
-		headerOrigin: {fmt.Sprint(s.era, r.Seq, r.Stored, " ", r.Subject)},
-		headerNumber: {strconv.FormatUint(r.Number, 10)},
-		headerAt:     {strconv.FormatInt(r.At, 10)},
+		headerOrigin:  {fmt.Sprint(s.era, r.Seq, r.Stored, " ", r.Subject)},
+		headerNumber:  {strconv.FormatUint(r.Number, 10)},
+		headerAt:      {strconv.FormatInt(r.At, 10)},
+		headerRetryOf: {strconv.FormatUint(r.RetryOf, 10)},
 	}}
 	if r.JSON {
 		m.Header.Set(headerType, typeJSON)

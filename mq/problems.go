@@ -47,6 +47,7 @@ var (
 	faultFull        = fault{what: "queue full", remedy: raiseLimit + ", or lower mq.Config.Keep"}
 	faultRead        = fault{what: "delivery stopped", remedy: checkServer, after: 20 * time.Second}
 	faultReceivers   = fault{what: "receivers fail", remedy: "fix the handler or the activation; the queue page lists the actors", after: time.Minute}
+	faultEvents      = fault{what: "events fail", remedy: "fix the function of the consumer group", lasts: 6 * time.Minute}
 	faultDead        = fault{what: "dead letter cannot be stored", remedy: "retry or discard dead letters, or " + raiseLimit, lasts: 6 * time.Minute}
 	faultPurge       = fault{what: "processed messages cannot be purged", remedy: checkServer, after: 10 * time.Second}
 	faultHistory     = fault{what: "message history is not kept", remedy: "a database restore will lose messages until this is corrected"}
@@ -71,6 +72,7 @@ const (
 	codeNoCluster        = 10074
 	codeStoreFailed      = 10077
 	codeNoLimits         = 10120
+	codeMaxAckPending    = 10121
 	codeMaxStreamBytes   = 10122
 )
 

@@ -31,6 +31,8 @@ type reading struct {
 	mu       sync.Mutex
 	data     ReaderData // where it began, and then as the delivery worker says
 	delivery *delivery
+	// checkpoint is data.Read at a time when the floor had passed the previous checkpoint.
+	checkpoint moment
 }
 
 func newReading(q *Queue, data ReaderData) *reading {
@@ -48,6 +50,9 @@ func (r *reading) note(data *ReaderData) {
 	defer r.mu.Unlock()
 	if r.delivery != nil {
 		r.data.Floor, r.data.Late = r.delivery.worker.State()
+		if r.data.Floor >= r.checkpoint.done {
+			r.checkpoint = moment{time.Now(), r.data.Read}
+		}
 	}
 	layout := data.Layout // not ours
 	*data = r.data
@@ -70,10 +75,9 @@ func (r *reading) run() {
 	defer sweep.Wait()
 	sweep.Go(r.sweep)
 	sweep.Go(r.tell)
-	for told := false; r.ctx.Err() == nil; {
+	for logged := (time.Time{}); r.ctx.Err() == nil; {
 		s, err := r.q.open(r.ctx)
 		if err == nil {
-			told = false
 			err = r.follow(s)
 			r.q.lost(s)
 			if r.ctx.Err() == nil {
@@ -83,10 +87,10 @@ func (r *reading) run() {
 		if r.ctx.Err() != nil {
 			return
 		}
-		if !told && !errors.Is(err, ErrNotReady) {
+		if time.Since(logged) > time.Minute && !errors.Is(err, ErrNotReady) {
+			logged = time.Now()
 			r.q.log.Warn("mq: reader restarts", "err", err)
 		}
-		told = true
 		sleep(r.ctx, nil, readLater)
 	}
 }
@@ -97,12 +101,30 @@ func (r *reading) sweep() {
 	if !ok {
 		return // nobody has a document
 	}
-	sweeper := postman.Sweeper{Due: db.Due, Logger: r.q.log, Wake: func(ctx context.Context, ref troupe.Ref) error {
-		_, err := troupe.DeliverLetters(ctx, r.q.node, ref, nil)
-		return err
-	}}
+	sweeper := postman.Sweeper{Due: db.Due, Logger: r.q.log, Wake: r.wake}
 	sweeper.Run(r.ctx)
 }
+
+// wake activates an actor that is due. It waits while many senders of this node wait for the server,
+// so that other messages do not queue behind all reminders.
+func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
+	r.mu.Lock()
+	d, saved := r.delivery, r.checkpoint
+	r.mu.Unlock()
+	for d != nil && d.s.waiting.Load() > maxSenders && sleep(ctx, nil, 20*time.Millisecond) {
+	}
+	var letters []troupe.Arrival
+	if d == nil || time.Since(d.began) < redeliveryTime || time.Since(saved.at) > redeliveryTime {
+		// Old messages may still be redelivered. An empty delivery makes a deleted document keep its offset.
+		letters = []troupe.Arrival{{Skip: true}}
+	}
+	_, err := troupe.DeliverLetters(ctx, r.q.node, ref, letters)
+	return err
+}
+
+// redeliveryTime is how far the reader's floor may lag behind when deleted documents are removed. It is
+// well under the minute for which package orm keeps them.
+const redeliveryTime = 20 * time.Second
 
 // applySettings updates the streams from Config. A refusal does not stop delivery.
 func (r *reading) applySettings(ctx context.Context, s *stream) {
@@ -178,7 +200,7 @@ var errShort = errors.New("the stream ends before what was read: its servers hav
 func (r *reading) setDelivery(d *delivery) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.delivery = d
+	r.delivery, r.checkpoint = d, moment{done: r.data.Read}
 }
 
 func (r *reading) state() ReaderData {

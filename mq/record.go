@@ -27,6 +27,8 @@ type record struct {
 	At     int64
 	JSON   bool
 	Data   []byte
+	// RetryOf is the Seq of the message whose dead letter was sent again as this one, or 0.
+	RetryOf uint64
 
 	size   int    // of Data, also if that was not read
 	parked uint64 // the sequence number in the parked stream, if it was read from there
@@ -36,6 +38,7 @@ func recordOf(m *jetstream.RawStreamMsg) *record {
 	r := &record{Seq: m.Sequence, Stored: m.Time.UnixNano(), Subject: m.Subject, JSON: isJSON(m.Header), Data: m.Data, size: sizeOf(m)}
 	r.Number, _ = strconv.ParseUint(m.Header.Get(headerNumber), 10, 64) // programs send neither header
 	r.At, _ = strconv.ParseInt(m.Header.Get(headerAt), 10, 64)
+	r.RetryOf, _ = strconv.ParseUint(m.Header.Get(headerRetryOf), 10, 64)
 	return r
 }
 

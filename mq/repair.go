@@ -5,6 +5,7 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -37,18 +39,21 @@ type repair struct {
 
 	outboxes map[troupe.Ref]*orm.Outbox
 	dead     map[uint64]bool // by sequence number
-	parked   map[uint64]bool
 	// unconfirmed has, by address, the last purged message that its sender's outbox still has.
-	unconfirmed map[string]unconfirmed
-	writes      []func() error
+	unconfirmed map[string]troupe.Letter
+	// examined has the messages whose effect the repair restores or dead-letters. Their retries are duplicates.
+	examined  map[uint64]bool
+	retries   []retry // decided last, when examined is complete
+	writes    []func() error
+	hasParked bool
 
 	pending, external, rolledBack int
 }
 
-// unconfirmed is a message that was stored, although its sender's outbox still has it.
-type unconfirmed struct {
-	troupe.Letter
-	sentAt int64 // of that outbox
+// retry is a message of SendAgain, in the stream with that suffix.
+type retry struct {
+	*record
+	suffix string
 }
 
 // maxRolledBack is how many rolled-back messages are kept as dead letters, for inspection. All those of
@@ -71,7 +76,8 @@ func (r *reading) examine(s *stream) error {
 	}
 	p := &repair{
 		r: r, s: s, db: db, data: data, saved: s.offsetsOf(&data),
-		outboxes: make(map[troupe.Ref]*orm.Outbox), parked: make(map[uint64]bool), unconfirmed: make(map[string]unconfirmed),
+		outboxes: make(map[troupe.Ref]*orm.Outbox), unconfirmed: make(map[string]troupe.Letter),
+		examined: make(map[uint64]bool),
 	}
 	if err := p.run(r.ctx); err != nil {
 		return fmt.Errorf("repair after a database restore: %w", err)
@@ -102,15 +108,21 @@ func (p *repair) run(ctx context.Context) error {
 		return err
 	}
 	err = s.scan(ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: p.data.Read + 1}, state.LastSeq, func(m *jetstream.RawStreamMsg) error {
-		if classOf(m.Subject) == classEvent || classOf(m.Subject) == classInternal && !strings.HasSuffix(m.Subject, sentSuffix) {
-			return nil
+		if classOf(m.Subject) == classLetter {
+			return p.examine(ctx, recordOf(m), "")
 		}
-		return p.examine(ctx, recordOf(m), "")
+		return p.removeRolledBack(ctx, recordOf(m))
 	})
-	if err == nil {
-		err = p.flush()
-	}
 	if err != nil {
+		return err
+	}
+	slices.SortStableFunc(p.retries, func(a, b retry) int { return cmp.Compare(a.Seq, b.Seq) })
+	for _, m := range p.retries {
+		if err := p.remove(ctx, m.record, m.suffix); err != nil {
+			return err
+		}
+	}
+	if err := p.flush(); err != nil {
 		return err
 	}
 	for sender, m := range p.unconfirmed {
@@ -187,40 +199,61 @@ func (p *repair) lateReceivers() string {
 // examine decides about one message, which is in the stream with that suffix.
 func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	s, l := p.s, p.s.letterOf(m)
-	if !p.saved.isPending(&l) || suffix == historySuffix && (p.parked[m.Seq] || p.dead[m.Seq]) {
+	if !p.saved.isPending(&l) {
 		return nil
 	}
-	known := m.Seq <= p.data.Read
-	if !known {
-		box, err := p.outboxOf(ctx, m)
-		if err != nil {
-			return err
-		}
-		known = m.isKnownTo(box)
-	}
-	switch {
-	case known && suffix == historySuffix:
-		if p.pending++; len(p.parked) == 0 {
-			if _, err := s.auxiliary(ctx, parkedSuffix, true); err != nil {
-				return err
-			}
-		}
-		p.parked[m.Seq] = true
-		return p.write(func() error {
-			_, err := s.park(ctx, l.To, m)
-			return err
-		})
-	case known:
-		p.pending++
-		if suffix == parkedSuffix {
-			p.parked[m.Seq] = true
-		}
+	seen := p.examined[m.Seq] || p.dead[m.Seq]
+	if p.examined[m.Seq] = true; seen && suffix == historySuffix {
 		return nil
 	}
-	why, keep := "in doubt: a program sent it after the backup from which the database was restored", !p.dead[m.Seq]
+	known, err := p.isKnown(ctx, m, &l)
 	switch {
-	case classOf(m.Subject) == classInternal: // of an earlier repair
-		keep = false
+	case err != nil:
+		return err
+	case !known && m.RetryOf != 0:
+		p.retries = append(p.retries, retry{m, suffix})
+		return nil
+	case !known:
+		return p.remove(ctx, m, suffix)
+	}
+	if p.pending++; suffix != historySuffix {
+		return nil
+	}
+	if !p.hasParked {
+		if _, err := s.auxiliary(ctx, parkedSuffix, true); err != nil {
+			return err
+		}
+		p.hasParked = true
+	}
+	return p.write(func() error {
+		_, err := s.park(ctx, l.To, m)
+		return err
+	})
+}
+
+// isKnown reports whether the backup knows a message: by the reader's offset, which lags by a second,
+// by its sender's outbox, or by its receiver's offset.
+func (p *repair) isKnown(ctx context.Context, m *record, l *postman.Letter) (bool, error) {
+	if m.Seq <= p.data.Read {
+		return true, nil
+	}
+	box, err := p.outboxOf(ctx, m)
+	if err != nil || m.isKnownTo(box) {
+		return err == nil, err
+	}
+	if m.Number != 0 || l.Invalid != "" {
+		return false, nil
+	}
+	box, err = p.outbox(ctx, l.To)
+	return err == nil && !box.In.Less(l.At), err
+}
+
+// remove takes a message that was sent after the backup out of the queue.
+func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
+	l := p.s.letterOf(m)
+	why := "in doubt: a program sent it after the backup from which the database was restored"
+	keep := !p.dead[m.Seq] && !p.examined[m.RetryOf]
+	switch {
 	case keep && m.Number != 0:
 		why = "in doubt: the documents of its sender do not know it, since the database was restored to an earlier state"
 		p.rolledBack++
@@ -231,12 +264,36 @@ func (p *repair) examine(ctx context.Context, m *record, suffix string) error {
 	p.dead[m.Seq] = true
 	return p.write(func() error {
 		if keep {
-			if err := p.r.q.bury(ctx, s, deadLetterOf(&l, why, 0)); err != nil && (m.Number == 0 || !noRoom(err)) {
-				return err
+			if err := p.s.bury(ctx, deadLetterOf(&l, why, 0)); err != nil {
+				return fmt.Errorf("%w: %w", errNoDeadLetter, err)
 			}
+			p.r.q.cfg.Metrics.GivenUp()
 		}
 		return p.delete(ctx, m, suffix)
 	})
+}
+
+// removeRolledBack deletes an event or a stand-in that its sender does not know. As the sender's last
+// message, it would hide those that the sender is about to repeat.
+func (p *repair) removeRolledBack(ctx context.Context, m *record) error {
+	box, err := p.outboxOf(ctx, m)
+	if err != nil || m.Number == 0 || m.isKnownTo(box) {
+		return err
+	}
+	return p.write(func() error { return p.delete(ctx, m, "") })
+}
+
+// growDead doubles the limit of the dead letter stream: an operator cannot make room by retrying
+// dead letters while delivery waits for the repair. applySettings lowers the limit again when it can.
+func (p *repair) growDead(ctx context.Context) error {
+	info, err := p.s.dead.Info(ctx)
+	if err != nil {
+		return err
+	}
+	c := info.Config
+	c.MaxBytes *= 2
+	_, err = p.s.js.UpdateStream(ctx, c)
+	return err
 }
 
 // delete removes a message from the main or the parked stream.
@@ -265,28 +322,52 @@ func (p *repair) write(request func() error) error {
 func (p *repair) flush() error {
 	writes := p.writes
 	p.writes = nil
-	return eachAtOnce(writes, func(request func() error) error { return request() })
+	run := func(i int) (err error) {
+		if writes[i] != nil {
+			if err = writes[i](); err == nil {
+				writes[i] = nil
+			}
+		}
+		return err
+	}
+	indexes := make([]int, len(writes))
+	for i := range indexes {
+		indexes[i] = i
+	}
+	for {
+		err := eachAtOnce(indexes, run)
+		if !noRoom(err) || !errors.Is(err, errNoDeadLetter) {
+			return err
+		}
+		if err := p.growDead(p.r.ctx); err != nil {
+			return err
+		}
+	}
 }
 
-// outboxOf returns the restored outbox of a message's sender, which is empty if there is none.
+// outboxOf returns the restored outbox of a message's sender, which is empty if that is no actor.
 func (p *repair) outboxOf(ctx context.Context, m *record) (*orm.Outbox, error) {
 	sender, invalid := senderOf(m.Subject)
 	if m.Number == 0 || invalid != nil {
 		return &orm.Outbox{}, nil //nolint:nilerr // the sender is no actor
 	}
-	if box := p.outboxes[sender]; box != nil {
+	sender.Kind, _ = p.s.kindNames(sender.Kind)
+	return p.outbox(ctx, sender)
+}
+
+// outbox returns an actor's restored outbox, which is empty if it has none.
+func (p *repair) outbox(ctx context.Context, of troupe.Ref) (*orm.Outbox, error) {
+	if box := p.outboxes[of]; box != nil {
 		return box, nil
 	}
-	current := sender
-	current.Kind, _ = p.s.kindNames(sender.Kind)
-	box, _, err := p.db.StoredOutbox(ctx, current)
+	box, _, err := p.db.StoredOutbox(ctx, of)
 	if err != nil && !errors.Is(err, orm.ErrKey) {
 		return nil, err
 	}
 	for i := range box.Out {
 		box.Out[i].Args = nil // the map may get many outboxes
 	}
-	p.outboxes[sender] = &box
+	p.outboxes[of] = &box
 	return &box, nil
 }
 
@@ -309,16 +390,16 @@ func (p *repair) noteUnconfirmed(ctx context.Context, m *record) error {
 	box, err := p.outboxOf(ctx, m)
 	if err == nil && slices.ContainsFunc(box.Out, func(l troupe.Letter) bool { return l.Number == m.Number && l.At == m.At }) {
 		parts := strings.SplitN(m.Subject, ".", 4)
-		p.unconfirmed[parts[1]+"."+parts[2]] = unconfirmed{troupe.Letter{Number: m.Number, At: m.At}, box.SentAt}
+		p.unconfirmed[parts[1]+"."+parts[2]] = troupe.Letter{Number: m.Number, At: m.At}
 	}
 	return err
 }
 
 // confirm lets a sender find its last message, which was purged, so that it is not in doubt (M8). A
 // later message that the sender knows serves as well.
-func (p *repair) confirm(ctx context.Context, sender string, m unconfirmed) error {
+func (p *repair) confirm(ctx context.Context, sender string, m troupe.Letter) error {
 	last, _, err := p.s.last(ctx, sender, 0)
-	if err != nil || last.Number >= m.Number && last.At <= m.sentAt {
+	if err != nil || last.Number >= m.Number {
 		return err
 	}
 	_, err = p.s.publish(ctx, &nats.Msg{Subject: p.s.name + "." + sender + sentSuffix, Header: nats.Header{

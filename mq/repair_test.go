@@ -3,7 +3,8 @@
 package mq
 
 import (
-	"errors"
+	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -14,19 +15,102 @@ import (
 	"github.com/troupe-go/troupe/orm/bolt"
 )
 
+// worldWithBackups returns a started world, and a function that makes a backup of its database. The
+// function that this returns restarts the world with that backup.
+func worldWithBackups(t *testing.T, cfg Config) (*world, func() (restore func())) {
+	w, file := newWorld(t, cfg), filepath.Join(t.TempDir(), "world.db")
+	var store *bolt.Store
+	open := func() {
+		var err error
+		store, err = bolt.Open(file, bolt.Options{})
+		require.NoError(t, err)
+		w.store = store
+		w.start().stream()
+	}
+	open()
+	return w, func() func() {
+		var backup bytes.Buffer
+		require.NoError(t, store.Backup(&backup))
+		return func() {
+			w.stop()
+			require.NoError(t, os.WriteFile(file, backup.Bytes(), 0o600))
+			open()
+		}
+	}
+}
+
+// retryAll does what the manual tells an operator to do after a restore.
+func (w *world) retryAll() {
+	time.Sleep(30 * time.Second)
+	for _, d := range w.dead() {
+		require.NoError(w.t, w.queue.SendAgain(w.t.Context(), d.Number))
+	}
+	time.Sleep(30 * time.Second)
+}
+
+// TestRestoreWithLaterEvent: an event from after the backup does not hide the sender's last message.
+func TestRestoreWithLaterEvent(t *testing.T) {
+	for _, age := range []time.Duration{10 * time.Second, 3 * time.Minute} {
+		inVirtualTime(t, func(t *testing.T) {
+			w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
+			w.send("a", "b", "1")
+			time.Sleep(5 * time.Second)
+			w.send("a", "b", "2")
+			time.Sleep(10 * time.Millisecond)
+			restore := backUp()
+			time.Sleep(age)
+			w.emit("tick", "")
+			time.Sleep(10 * time.Second)
+			restore()
+			w.send("a", "b", "3")
+			time.Sleep(30 * time.Second)
+			require.Equal(t, []string{"1", "2", "3"}, w.saved()["b"], age)
+			require.Empty(t, w.dead())
+		})
+	}
+}
+
+// TestRetriesAfterRestores: each order has its effect once if the operator retries all dead letters, also
+// orders that the backup has, and after a second restore of the same backup.
+func TestRetriesAfterRestores(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
+		time.Sleep(5 * time.Second)
+		require.NoError(t, w.as("shop", "1", "b", entry{Text: "before"}))
+		time.Sleep(10 * time.Millisecond)
+		restore := backUp()
+		require.NoError(t, w.as("shop", "2", "b", entry{Text: "after"}))
+		for range 2 {
+			time.Sleep(3 * time.Minute)
+			restore()
+			w.retryAll()
+			require.Equal(t, []string{"before", "after"}, w.saved()["b"])
+		}
+	})
+}
+
+// TestRestoreWithManyOrders: the repair ends although its dead letters exceed the stream's limit.
+func TestRestoreWithManyOrders(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		const orders = 100
+		w, backUp := worldWithBackups(t, Config{Keep: time.Minute, MaxBytes: 1 << 20, KeepDead: century})
+		time.Sleep(5 * time.Second)
+		restore := backUp()
+		for i := range orders {
+			require.NoError(t, w.as("shop", fmt.Sprint(i), "b", entry{Padding: make([]byte, 7<<10)}))
+		}
+		time.Sleep(2 * time.Minute)
+		restore()
+		w.retryAll()
+		require.Len(t, w.saved()["b"], orders)
+	})
+}
+
 // TestOldBackup: the database is restored from a backup that is much older than Keep (M10).
 func TestOldBackup(t *testing.T) {
 	run := func(t *testing.T, cfg Config) *world {
 		cfg.Keep = time.Minute
-		w, file := newWorld(t, cfg), filepath.Join(t.TempDir(), "world.db")
-		open := func() *bolt.Store {
-			store, err := bolt.Open(file, bolt.Options{})
-			require.NoError(t, err)
-			w.store = store
-			w.start()
-			return store
-		}
-		store := open()
+		w, backUp := worldWithBackups(t, cfg)
 		w.faults.Store("parked", cannotActivate)
 		w.faults.Store("late", handlerFails)
 		w.send("a", "parked", "1")
@@ -36,18 +120,14 @@ func TestOldBackup(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		w.send("unconfirmed", "done", "4") // its outbox still has the message when the backup is made
 		time.Sleep(10 * time.Millisecond)
-		backup, err := os.Create(file + ".backup")
-		require.NoError(t, err)
-		require.NoError(t, errors.Join(store.Backup(backup), backup.Close()))
+		restore := backUp()
 
 		w.faults.Clear()
 		require.NoError(t, w.as("shop", "after", "buyer", entry{Text: "5"}))
 		w.send("a", "done", "rolled back")
 		time.Sleep(20 * time.Minute)
 		require.Zero(t, w.stream().count(t, "game.*.*.to.>"))
-		w.stop()
-		require.NoError(t, os.Rename(file+".backup", file))
-		open()
+		restore()
 		w.send("a", "late", "6")
 		time.Sleep(time.Minute)
 		return w

@@ -153,7 +153,11 @@ func (p *purge) run(ctx context.Context) error {
 		case classLetter:
 			r := recordOf(m)
 			l := s.letterOf(r)
-			if _, open := d.pending.find(l.To, r.Seq); open && (!mayPark || l.Invalid != "") {
+			switch _, open := d.pending.find(l.To, r.Seq); {
+			case open && l.Invalid != "":
+				d.pending.done(l.To, r.Seq)
+				d.drop(&l)
+			case open && !mayPark:
 				return errStop
 			}
 			if l.Invalid == "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
@@ -147,14 +148,20 @@ func TestMoreReceiversThanPlaces(t *testing.T) {
 		w.send("a", "b", "payment")
 		time.Sleep(time.Second)
 		require.Equal(t, []string{"payment"}, w.saved()["b"])
-		time.Sleep(80 * time.Second)
+		time.Sleep(15 * time.Second)
+		w.send("a", "chest", "delete") // it will be redelivered, so the chest must keep its offset
+		time.Sleep(63 * time.Second)
 		require.Equal(t, receivers, w.queue.Status(t.Context()).Parked)
+		require.Contains(t, w.saved(), "chest")
 		w.crash()
 		w.faults.Clear()
 		w.start()
 		time.Sleep(10 * time.Second)
 		require.Zero(t, w.queue.Status(t.Context()).Waiting)
+		time.Sleep(3 * time.Minute)
 		saved := w.saved()
+		require.EqualValues(t, 1, w.deletions.Load())
+		require.NotContains(t, saved, "chest")
 		for i := range receivers {
 			require.Equal(t, []string{"gift"}, saved[fmt.Sprint(i)])
 		}
@@ -221,5 +228,33 @@ func TestLimitsFollowConfig(t *testing.T) {
 		info, err := w.stream().letters.Info(t.Context())
 		require.NoError(t, err)
 		require.EqualValues(t, 1<<20, info.Config.MaxBytes)
+	})
+}
+
+// TestSendersAreLimited: while a node has its limit of requests at the server, further senders wait
+// in the node, and so does the sweep for reminders.
+func TestSendersAreLimited(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		const senders = 2 * maxSenders
+		w := newWorld(t, Config{}).start()
+		s := w.stream()
+		for range cap(s.senders) {
+			s.senders <- struct{}{}
+		}
+		for i := range senders {
+			w.send(fmt.Sprint(i), "b", "")
+		}
+		time.Sleep(time.Second)
+		require.EqualValues(t, senders, s.waiting.Load())
+		woken := make(chan error, 1)
+		go func() { woken <- w.queue.reader.wake(t.Context(), troupe.Name("ledger", "c")) }()
+		time.Sleep(time.Second)
+		require.Empty(t, woken)
+		for range cap(s.senders) {
+			<-s.senders
+		}
+		require.NoError(t, <-woken)
+		time.Sleep(time.Second)
+		require.Len(t, w.saved()["b"], senders)
 	})
 }

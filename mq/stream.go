@@ -36,6 +36,11 @@ type stream struct {
 	together bool
 	// timeout bounds one request to the servers.
 	timeout time.Duration
+	// senders has a token for each call of Carry that talks to the server, and waiting counts the others.
+	senders chan struct{}
+	waiting atomic.Int64
+	// deadSize is the dead letter stream's size, see reserveDead.
+	deadSize deadSize
 	// maxData bounds the data of a message, in bytes.
 	maxData int
 	// kindNames is orm.DB.KindNames.
@@ -99,6 +104,10 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, replicas
 		}
 	}
 	s.together = info.Config.AllowAtomicPublish && info.Config.Replicas > 1
+	s.senders = make(chan struct{}, maxSenders)
+	if info.Config.Replicas <= 1 {
+		s.senders = make(chan struct{}, maxSendersAlone)
+	}
 	s.era = eraOf(info)
 	s.begin, _ = strconv.ParseUint(info.Config.Metadata[metaBegin], 10, 64) // 0 if it is missing
 	return s, nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,6 +37,10 @@ func inVirtualTime(t *testing.T, test func(t *testing.T)) {
 		test(t)
 	})
 }
+
+// century is a retention for streams that are updated in virtual time. An update expires messages by the
+// server's process-wide clock, which is real.
+const century = 100 * 365 * 24 * time.Hour
 
 // ledgerData records what a ledger has received.
 type ledgerData struct {
@@ -82,7 +87,7 @@ var ledgerSend = &troupe.Method[entry, nothing]{
 
 var ledgerRecord = &troupe.Method[entry, nothing]{
 	MethodInfo: troupe.MethodInfo{Name: "Record", Number: 2, Durable: true, ArgNames: []string{"to", "text", "padding", "event"}},
-	Invoke: func(_ context.Context, self any, e *entry, _ *nothing) error {
+	Invoke: func(ctx context.Context, self any, e *entry, _ *nothing) error {
 		l := self.(*ledger)
 		switch l.world.faultOf(l.Key()) {
 		case handlerFails:
@@ -90,6 +95,10 @@ var ledgerRecord = &troupe.Method[entry, nothing]{
 		case handlerIsSlow:
 			time.Sleep(1500 * time.Millisecond)
 		default:
+		}
+		if e.Text == "delete" {
+			l.world.deletions.Add(1)
+			return l.doc.Delete(ctx)
 		}
 		l.doc.Data.Got = append(l.doc.Data.Got, e.Text)
 		return nil
@@ -120,6 +129,8 @@ type world struct {
 	setup  func()            // called before each Start
 	faults sync.Map
 	log    logText
+	// deletions counts the messages "delete" that were processed.
+	deletions atomic.Int32
 
 	node  *troupe.Node
 	db    *orm.DB

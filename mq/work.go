@@ -26,6 +26,10 @@ const (
 	workMax  = 5 * time.Minute // between tries of a failing event
 	// fetchTime bounds one request for events, so that a worker leaves a silent server.
 	fetchTime = 4 * time.Second
+	// reportTries is the try at which an event has failed for about a minute.
+	reportTries = 10
+	// jetstreamMaxAckPending is the server's default, which consumers of older versions have.
+	jetstreamMaxAckPending = 1000
 )
 
 // Work joins a consumer group: it calls do for events of that name, from any actor. Each event is
@@ -101,6 +105,13 @@ func (w *worker) consume(s *stream) error {
 	if consumer == nil && err == nil {
 		consumer, err = s.createConsumer(ctx, jetstream.ConsumerConfig{Durable: name, FilterSubject: s.eventFilter(w.event)}, w.since)
 	}
+	if err == nil && consumer.CachedInfo().Config.MaxAckPending == jetstreamMaxAckPending {
+		c := consumer.CachedInfo().Config
+		c.MaxAckPending = maxUnacknowledged
+		if _, err = s.events.UpdateConsumer(ctx, c); isRefused(err, codeMaxAckPending) {
+			err = nil
+		}
+	}
 	for err == nil {
 		select {
 		case w.slots <- struct{}{}:
@@ -167,6 +178,9 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 	if tries >= q.cfg.Tries && q.ctx.Err() == nil && q.hasRoomForEvents(q.ctx, s) == nil && q.buryEvent(q.ctx, s, consumer, m, err.Error()) == nil {
 		q.log.Error("mq: event dead-lettered", "event", w.event, "group", w.group, "from", m.Subject(), "tries", tries, "err", err)
 		return
+	}
+	if tries >= reportTries && q.ctx.Err() == nil {
+		q.problems.report(faultEvents, fmt.Errorf("group %.100s, event %.100s: %w", w.group, w.event, err))
 	}
 	_ = m.NakWithDelay(min(100*time.Millisecond<<min(tries-1, 16), workMax))
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -185,4 +186,27 @@ func TestExpiringEvents(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestManyFailingEvents: they do not stop the other events of their group, and are reported.
+func TestManyFailingEvents(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start()
+		var handled atomic.Bool
+		require.NoError(t, Work(w.queue, "mailer", "tick", func(_ context.Context, e entry) error {
+			if e.Text == "" {
+				return errors.New("no address")
+			}
+			handled.Store(true)
+			return nil
+		}))
+		for range jetstreamMaxAckPending + 1 {
+			w.publish("game.shop.eu.event.tick", "{}")
+		}
+		w.emit("tick", "valid")
+		time.Sleep(time.Second)
+		require.True(t, handled.Load())
+		time.Sleep(time.Minute)
+		require.Contains(t, w.problem(faultEvents).Cause, "no address")
+	})
 }

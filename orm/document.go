@@ -262,8 +262,8 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 // changes of this actor. Data becomes zero, and changing it afterward creates the document again.
 //
 // Delete drops the reminders that the actor has sent to itself. The row of a document with an
-// Outbox stays, otherwise empty, until its messages to others are sent, and for a minute after it
-// has received a durable message, so that a redelivery is recognized.
+// Outbox stays, otherwise empty, until its messages to others are sent, and until the queue can no
+// longer repeat a message that it has received: normally a minute.
 func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded

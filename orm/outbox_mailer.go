@@ -28,17 +28,21 @@ type mailer struct {
 	timer   *time.Timer // for letters that wait for their time; nil: none do
 	saves   int         // calls of unit.save
 	packed  uint64      // number of the last letter that was in a write
-	// keepUntil is the earliest time at which the row of a deleted document may be removed, in
-	// microseconds since 1970: until then, the queue may redeliver a message or deliver a reminder.
+	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
+	// Until then the queue may redeliver a message or deliver a reminder. The queue confirms the removal
+	// by waking the actor without messages. 0: nothing is expected.
 	keepUntil int64
 }
 
-// keepDeleted is how long after a delivery the queue may repeat it, because its reader has crashed
-// before saving its offset.
+// keepDeleted is how long after a delivery a deleted document waits before it is due.
 const keepDeleted = time.Minute
 
 // expectDelivery extends keepUntil.
-func (m *mailer) expectDelivery() { m.keepUntil = time.Now().Add(keepDeleted).UnixMicro() }
+func (m *mailer) expectDelivery() {
+	if m.courier.carrier != nil {
+		m.keepUntil = time.Now().Add(keepDeleted).UnixMicro()
+	}
+}
 
 // parcel is the letters in a write that is on its way.
 type parcel struct {
@@ -61,10 +65,9 @@ func (u *unit) openOutbox(b *binding) error {
 	m.packed = m.box.Sent
 	m.courier.init(u, m.settle, m.box.Last)
 	u.mail = m
-	switch due := int64(m.box.Due); {
-	case m.box.Deleted && len(m.box.Out) == 0 && time.Since(time.UnixMicro(due)) < keepDeleted:
-		m.keepUntil = due // else the queue was down, and may still have to redeliver
-	case m.box.In != troupe.Mark{}:
+	if m.box.Deleted && len(m.box.Out) == 0 {
+		m.keepUntil = int64(m.box.Due)
+	} else if m.box.In != (troupe.Mark{}) {
 		m.expectDelivery()
 	}
 	if len(m.box.Out) > 0 || m.box.Deleted {
@@ -152,9 +155,11 @@ func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
 func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func(*troupe.Arrival) error) (troupe.Taken, error) {
 	m.ring()
 	var taken troupe.Taken
-	if len(letters) == 0 { // somebody has woken the actor for what is due
-		m.unit.flushNow()
-		return taken, nil
+	if len(letters) == 0 { // the queue has woken the actor for what is due
+		if m.box.Deleted && m.keepUntil <= time.Now().UnixMicro() {
+			m.keepUntil = 0
+		}
+		return taken, m.unit.save(ctx) // waiting for it slows down the queue's sweep
 	}
 	m.expectDelivery()
 	for i := range letters {
@@ -274,8 +279,8 @@ func (m *mailer) put(letters []troupe.Letter) {
 			next = l.At
 		}
 	}
-	if m.box.Deleted && len(letters) == 0 && m.keepUntil > now {
-		due, next = m.keepUntil, m.keepUntil
+	if m.box.Deleted && len(letters) == 0 {
+		due = m.keepUntil
 	}
 	m.box.Out, m.box.Due = letters, dueTime(due)
 	m.show()
@@ -359,7 +364,7 @@ func (m *mailer) remove() {
 		m.put(nil)
 		return
 	}
-	if m.keepUntil > time.Now().UnixMicro() {
+	if m.keepUntil != 0 {
 		if int64(m.box.Due) != m.keepUntil {
 			m.put(nil)
 		}

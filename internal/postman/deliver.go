@@ -7,6 +7,7 @@ package postman
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -88,8 +89,8 @@ func (p *Postman) batch(l *line) ([]Letter, time.Duration) {
 
 // deliver hands messages over and returns how long to wait before the next ones.
 func (p *Postman) deliver(l *line, letters []Letter) time.Duration {
-	if head := letters[0]; head.Invalid != "" {
-		return p.bury(l, head, head.Invalid, 0, p.backoff(l.pauses, awayMax))
+	if letters[0].Invalid != "" {
+		return p.reject(l, letters)
 	}
 	arrivals := make([]troupe.Arrival, len(letters))
 	for i := range letters {
@@ -125,6 +126,27 @@ func (p *Postman) deliver(l *line, letters []Letter) time.Duration {
 		return pause
 	}
 	return p.bury(l, letters[done], why, tries, pause)
+}
+
+// reject dead-letters invalid messages. Their order does not matter, so it does that concurrently.
+func (p *Postman) reject(l *line, letters []Letter) time.Duration {
+	errs := make([]error, len(letters))
+	var all sync.WaitGroup
+	for i := range letters {
+		if !letters[i].Skip {
+			all.Go(func() { errs[i] = p.cfg.Bury(p.ctx, letters[i], letters[i].Invalid, 0) })
+		}
+	}
+	all.Wait()
+	if errors.Join(errs...) != nil {
+		return p.backoff(l.pauses, awayMax)
+	}
+	p.cfg.Logger.Warn("troupe: invalid durable messages rejected", "count", len(letters), "from", letters[0].From, "why", letters[0].Invalid)
+	if p.cfg.Rejected != nil {
+		p.cfg.Rejected(letters[len(letters)-1].At.Seq)
+	}
+	p.finish(l, letters, false)
+	return 0
 }
 
 // finish records messages that are done. reached says that the actor has processed them.
@@ -203,13 +225,11 @@ func (p *Postman) bury(l *line, head Letter, why string, tries int, pause time.D
 		}
 		p.cfg.Logger.Warn("troupe: durable message dead-lettered", "to", l.to, "method", head.Method, "from", head.From, "why", why)
 	}
-	if head.Invalid == "" {
-		ctx, cancel := context.WithTimeout(p.ctx, callLimit)
-		defer cancel()
-		skip := troupe.Arrival{At: head.At, From: head.From, Method: head.Method, Skip: true}
-		if _, err := p.cfg.HandOver(ctx, l.to, []troupe.Arrival{skip}); err != nil {
-			p.cfg.Logger.Info("troupe: failed to move the receiver's offset past a dead letter", "to", l.to, "err", err)
-		}
+	ctx, cancel := context.WithTimeout(p.ctx, callLimit)
+	defer cancel()
+	skip := troupe.Arrival{At: head.At, From: head.From, Method: head.Method, Skip: true}
+	if _, err := p.cfg.HandOver(ctx, l.to, []troupe.Arrival{skip}); err != nil {
+		p.cfg.Logger.Info("troupe: failed to move the receiver's offset past a dead letter", "to", l.to, "err", err)
 	}
 	p.finish(l, []Letter{head}, false)
 	return 0

@@ -44,6 +44,8 @@ type Config struct {
 	Bury func(ctx context.Context, l Letter, why string, tries int) error
 	// Taken, if set, is told of letters that an actor has taken in, one at least. It must not block.
 	Taken func(letters []Letter)
+	// Rejected, if set, is called when all invalid messages up to seq are done. It must not block.
+	Rejected func(seq uint64)
 	// Changed, if set, is called when State has changed. It must not block.
 	Changed func()
 	Logger  *slog.Logger

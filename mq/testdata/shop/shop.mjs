@@ -21,8 +21,9 @@ console.log("open");
 for await (const purchase of await purchases.consume()) {
   const { Buyer, Item } = purchase.json();
   const subject = `game.shop.eu1.to.box.${Buyer}.Take`;
+  const event = `${purchase.subject} ${purchase.headers.get("Troupe-At")}`; // the same if the event comes again
   await js.publish(subject, JSON.stringify({ text: `item ${Item}` }), {
-    msgID: `shop ${subject} purchase ${purchase.seq}`, // all programs share one set of ids
+    msgID: `shop ${subject} ${event}`, // all programs share one set of ids
     headers: asJSON,
   });
   purchase.ack();
