@@ -82,7 +82,7 @@ function App(): JSX.Element {
   );
   const body = (): JSX.Element | null => {
     if (!about) return null;
-    if (screen === "actor") return <ActorScreen of={of} about={about} all={all} place={links} />;
+    if (screen === "actor") return <ActorScreen key={of} of={of} about={about} all={all} place={links} />;
     if (screen === "faults") return <FaultsScreen place={links} />;
     if (screen === "calls") return <CallsScreen place={links} />;
     if (screen === "documents") return <DocumentsScreen place={links} />;
