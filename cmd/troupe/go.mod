@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261226092012-49e886fa960b
+require github.com/troupe-go/troupe v0.0.0-20261226112941-bd34ff4289fe
 
 replace github.com/troupe-go/troupe => ../..
