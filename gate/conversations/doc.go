@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: MIT
 
-// Package conversations holds the clients of all languages to the same behaviour. Its tests
-// play the scripts in clients/testdata/conversations with each client, over TCP and
-// WebSocket, twice: against real gates, and against the frames that were recorded with them.
-// What a released client sent is what the gate has to understand for as long as it is used.
+// Package conversations tests that the clients of all languages behave the same. Its tests run
+// the scripts in clients/testdata/conversations with each client, over TCP and WebSocket. Each
+// script runs twice: against real gateways, and against frames that were recorded with them.
+// The gateway must understand the frames of a released client as long as that client is in use.
 //
-// A script has one step a line. A test with -update plays them with the Go client and writes
-// the frames between its lines.
+// A script has one step per line. With -update, the test runs the scripts with the Go client and
+// writes the recorded frames between their lines.
 //
-//	start DEVICE            a client begins
-//	ticket GATE PLAYER      it asks for a login, and gets a token of that player; PLAYER 0: a bad one
-//	answer STATUS TEXT      it asks for a login, and the endpoint answers that
-//	call ID METHOD TEXT     a call of package talk, with what it has to say
+//	start DEVICE            a client starts
+//	ticket GATE PLAYER      the client logs in and gets a token for PLAYER; 0 gives an invalid token
+//	answer STATUS TEXT      the client logs in, and the endpoint responds with STATUS and TEXT
+//	call ID METHOD TEXT     the client calls a method of package talk with the argument TEXT
 //	send METHOD TEXT        the same, one-way
-//	break, close            the client's methods
-//	see EVENT               the client reports it: state, reply, status, doubt, closed or push
+//	break, close            the test calls these methods of the client
+//	see EVENT               the client reports an event: state, reply, status, doubt, closed or push
 //	cut                     the connection breaks
-//	down, up                no connection comes about in between
-//	drain GATE              it sends its clients away and takes no more
+//	down, up                connection attempts fail between these two steps
+//	drain GATE              the gateway redirects its clients and accepts no new ones
 //	other PLAYER            the player logs in on another device
-//	speak N                 the client's next hello says that it speaks version N only
-//	wait MILLISECONDS       only with real gates
+//	speak N                 the client's next hello offers only protocol version N
+//	wait MILLISECONDS       the test waits; only with real gateways
 //	connect GATE            recorded: the client connects
-//	c HEX, g HEX            recorded: a frame of the client, of the gate
+//	c HEX, g HEX            recorded: a frame from the client, or from the gateway
 package conversations
