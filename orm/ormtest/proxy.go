@@ -50,7 +50,7 @@ func NewProxy(t *testing.T, target string) *Proxy {
 // Addr returns the address to connect to instead of the target.
 func (p *Proxy) Addr() string { return p.ln.Addr().String() }
 
-// Down, with true, closes all connections and refuses new ones. With false, it accepts connections
+// Down with true closes all connections and refuses new ones. With false, it accepts connections
 // again.
 func (p *Proxy) Down(down bool) {
 	p.down.Store(down)
