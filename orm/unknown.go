@@ -152,13 +152,11 @@ func (m *merger) pair(list *shadow.Plan, stored, fresh []part) [][]byte {
 		elem = elem.Elem
 	}
 	if elem.Form == shadow.FormStruct {
-		id := max(idField(elem), 0)
-		keys = append(keys, func(elem []byte) string {
-			if members := split(elem); id < len(members) {
-				return string(members[id].value)
-			}
-			return "" // null
-		})
+		path := idPath(elem)
+		if path == nil && len(elem.Fields) > 0 {
+			path = []*shadow.Field{&elem.Fields[0]}
+		}
+		keys = append(keys, func(elem []byte) string { return string(memberAt(elem, path)) })
 	}
 	for _, key := range keys {
 		inPlace(key) // first, so that elements with equal keys are not mixed up
@@ -182,21 +180,53 @@ func (m *merger) known(p *shadow.Plan, stored []byte) []byte {
 
 // replaced reports whether a struct has another ID than it was stored with.
 func (m *merger) replaced(p *shadow.Plan, stored, fresh []byte) bool {
-	id := idField(p)
-	if id < 0 {
+	path := idPath(p)
+	if path == nil {
 		return false
 	}
-	for _, member := range split(stored) {
-		if f := &p.Fields[id]; member.name == f.Name {
-			return string(m.known(f.Plan, member.value)) != string(split(fresh)[id].value)
+	id := memberAt(stored, path)
+	return id != nil && string(m.known(path[len(path)-1].Plan, id)) != string(memberAt(fresh, path))
+}
+
+// idPath returns the fields that lead to the struct's field named ID, or nil. The ID may be
+// that of an embedded struct.
+func idPath(p *shadow.Plan) []*shadow.Field {
+	for i := range p.Fields {
+		if strings.EqualFold(p.Fields[i].Name, "id") {
+			return []*shadow.Field{&p.Fields[i]}
+		}
+	}
+	for i := range p.Fields {
+		if f := &p.Fields[i]; f.Plan.Form == shadow.FormStruct && embedded(p.Type, f) {
+			if rest := idPath(f.Plan); rest != nil {
+				return append([]*shadow.Field{f}, rest...)
+			}
+		}
+	}
+	return nil
+}
+
+// embedded reports whether f is an embedded field of the struct t. A tag may have renamed it.
+func embedded(t reflect.Type, f *shadow.Field) bool {
+	for declared := range t.Fields() {
+		if declared.Anonymous && declared.Offset == f.Offset && declared.Type == f.Plan.Type {
+			return true
 		}
 	}
 	return false
 }
 
-// idField returns the index of the struct's field named ID, or -1.
-func idField(p *shadow.Plan) int {
-	return slices.IndexFunc(p.Fields, func(f shadow.Field) bool { return strings.EqualFold(f.Name, "id") })
+// memberAt returns the member of an encoded struct that path leads to, or nil.
+func memberAt(value []byte, path []*shadow.Field) []byte {
+	for _, f := range path {
+		members := split(value)
+		i := slices.IndexFunc(members, func(member part) bool { return member.name == f.Name })
+		if i < 0 {
+			return nil
+		}
+		value = members[i].value
+	}
+	return value
 }
 
 // innermost returns the plan at the end of a chain of lists, maps and pointers. It returns nil

@@ -129,6 +129,43 @@ func TestUnknownMembersFollowTheirStruct(t *testing.T) {
 	}
 }
 
+func TestEmbeddedIDIdentifiesAnElement(t *testing.T) {
+	type (
+		Entity struct{ Wear, ID int }
+		itemV1 struct {
+			Count int
+			Entity
+		}
+		itemV2 struct {
+			Count int
+			Entity
+			Rune int
+		}
+		bagV1 = chest[itemV1, petV1]
+		bagV2 = chest[itemV2, petV1]
+	)
+	store := ormtest.NewMemory()
+	o, newer, err := loadWallet[bagV2](t, store, orm.Document[bagV2]("bag"), 1)
+	require.NoError(t, err)
+	o.run(func() {
+		newer.Data = bagV2{Worn: itemV2{1, Entity{0, 3}, 13}, Bag: []itemV2{{5, Entity{0, 1}, 11}, {4, Entity{0, 2}, 12}}}
+		err = newer.Save(t.Context())
+	})
+	require.NoError(t, err)
+
+	o, older, err := loadWallet[bagV1](t, store, orm.Document[bagV1]("bag"), 2)
+	require.NoError(t, err)
+	o.run(func() {
+		older.Data = bagV1{Worn: itemV1{1, Entity{0, 4}}, Bag: []itemV1{{4, Entity{1, 1}}, {3, Entity{1, 2}}}}
+		err = older.Save(t.Context())
+	})
+	require.NoError(t, err)
+
+	_, newer, err = loadWallet[bagV2](t, store, orm.Document[bagV2]("bag"), 3)
+	require.NoError(t, err)
+	require.Equal(t, bagV2{Worn: itemV2{1, Entity{0, 4}, 0}, Bag: []itemV2{{4, Entity{1, 1}, 11}, {3, Entity{1, 2}, 12}}}, newer.Data)
+}
+
 func TestRemovedUnknownMembersStayRemoved(t *testing.T) {
 	got, _ := afterRollback(t, func(doc *orm.Doc[saveV1]) {
 		delete(doc.Data.Chest.Homes, 1)
