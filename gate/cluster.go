@@ -223,14 +223,23 @@ func (c *Cluster) found(player troupe.Ref) bool {
 	if g == nil {
 		return false
 	}
-	g.mu.RLock()
-	s := g.players[player]
-	g.mu.RUnlock()
-	if s == nil || !s.online() {
+	s := g.connected(player)
+	if s == nil {
 		return false
 	}
 	g.tell(s, Alive, "")
 	return true
+}
+
+// connected returns the player's session at this gate if its client is connected, or nil.
+func (g *Gate) connected(player troupe.Ref) *session {
+	g.mu.RLock()
+	s := g.players[player]
+	g.mu.RUnlock()
+	if s == nil || !s.online() {
+		return nil
+	}
+	return s
 }
 
 func (c *Cluster) hear(i Info) {

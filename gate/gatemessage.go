@@ -235,11 +235,16 @@ type hasArgs struct {
 	Session uint64 `troupe:"1"`
 	// Probe: the gate finds out whether the client is still there.
 	Probe bool `troupe:"2"`
+	// Player, if set, asks for that player's connected session instead. Older gates ignore it.
+	Player troupe.Ref `troupe:"3"`
 }
 
 type hasReply struct {
 	Has    bool     `troupe:"1"`
 	Client liveness `troupe:"2"`
+	// Session and Device are the response to hasArgs.Player.
+	Session SessionRef `troupe:"3"`
+	Device  string     `troupe:"4"`
 }
 
 // GateCall implements troupe.GateCall.

@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -89,21 +90,52 @@ func gateHas(from troupe.Caller, s SessionRef, probe bool) (reply hasReply, answ
 	if !ok {
 		return hasReply{Has: true}, true
 	}
-	args := hasArgs{Session: s.ID, Probe: probe}
-	if s.Gate == c.node.Name() {
+	return c.queryGate(s.Gate, hasArgs{Session: s.ID, Probe: probe})
+}
+
+// connectedSession queries all gates for a connected session of a player. It waits up to
+// answerTimeout, and ignores gates that do not respond: one crashed node must not block all logins.
+func connectedSession(from troupe.Caller, player troupe.Ref) (session SessionRef, device string) {
+	c, ok := troupe.Service[*Cluster](from)
+	if !ok {
+		return SessionRef{}, ""
+	}
+	members := c.node.Members()
+	replies := make([]hasReply, len(members))
+	var queries sync.WaitGroup
+	for i, m := range members {
+		queries.Go(func() { replies[i], _ = c.queryGate(m.Name, hasArgs{Player: player}) })
+	}
+	queries.Wait()
+	for _, reply := range append(replies, c.has(hasArgs{Player: player})) { // a standalone node has no members
+		if !reply.Session.IsZero() {
+			return reply.Session, reply.Device
+		}
+	}
+	return SessionRef{}, ""
+}
+
+func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers bool) {
+	if gate == c.node.Name() {
 		return c.has(args), true
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
-	to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: s.Gate})
+	to := troupe.HandleOf(c.speaker(), troupe.Ref{Kind: kindHear, Node: gate})
 	reply, err := troupe.Invoke(ctx, to, hasMethod, args)
 	return reply, err == nil
 }
 
-// has answers gateHas for the local gate.
+// has answers queryGate for the local gate.
 func (c *Cluster) has(args hasArgs) (reply hasReply) {
 	g := c.local()
 	if g == nil {
+		return reply
+	}
+	if args.Player != (troupe.Ref{}) {
+		if s := g.connected(args.Player); s != nil {
+			reply.Session, reply.Device = s.ref(), s.who.Device
+		}
 		return reply
 	}
 	_, moved := g.movedTo(args.Session)

@@ -32,6 +32,9 @@ type Presence struct {
 	// A login with the same Device still replaces the first. So does any login if the
 	// first client is silent and does not respond to the gate's probe within 3 s; until
 	// then the second login gets a retryable error.
+	//
+	// An actor that knows no session, for example after a move, queries all nodes at
+	// each login. It waits up to 0.5 s, and ignores nodes that do not respond.
 	RefuseSecond bool
 
 	session  SessionRef
@@ -71,6 +74,11 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 	p.heard = p.heard || same
 	switch e.Change {
 	case Opened:
+		if p.RefuseSecond && p.session.IsZero() {
+			if err := refuseForUnknown(from, e); err != nil {
+				return err
+			}
+		}
 		if !same && !p.session.IsZero() && !p.away(from) {
 			if err := p.refuse(from, e); err != nil {
 				return err
@@ -130,6 +138,21 @@ func (p *Presence) refuse(from troupe.Caller, e SessionEvent) error {
 		return ErrDuplicate
 	}
 	return errSilent
+}
+
+// refuseForUnknown applies RefuseSecond for an actor that knows no session. The actor may have
+// been activated again while the first client stayed connected.
+func refuseForUnknown(from troupe.Caller, e SessionEvent) error {
+	session, device := connectedSession(from, e.Identity.Player)
+	if session.IsZero() || session.ID == e.Session.ID {
+		return nil
+	}
+	first := Presence{RefuseSecond: true, session: session, device: device, online: true}
+	if err := first.refuse(from, e); err != nil {
+		return err
+	}
+	_ = session.replace(from) // its gate may be gone: that ends it, too
+	return nil
 }
 
 // overtaken is how long ago a login may have been issued and still be one that

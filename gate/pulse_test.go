@@ -88,6 +88,42 @@ func TestSecondLoginOfAStrictPlayer(t *testing.T) {
 	}
 }
 
+// TestRefuseSecondAfterReactivation: the second login reaches a new activation before any event
+// of the first session does.
+func TestRefuseSecondAfterReactivation(t *testing.T) {
+	for name, tc := range map[string]struct {
+		firstGate, device string
+		dead, refused     bool
+	}{
+		"at the same gate":    {firstGate: "n0", device: "tablet", refused: true},
+		"at the actor's node": {firstGate: "n1", device: "tablet", refused: true},
+		"at a third node":     {firstGate: "n2", device: "tablet", refused: true},
+		"the same device":     {firstGate: "n2", device: "phone"},
+		"the first is dead":   {firstGate: "n2", device: "tablet", dead: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := startCluster(t)
+				player, muted := w.playerFrom(strict, "n1"), new(atomic.Bool)
+				first, err := w.loginAs(player, tc.firstGate, "phone", 0, muted)
+				require.NoError(t, err)
+				time.Sleep(5 * time.Second)
+				muted.Store(tc.dead)
+				require.NoError(t, w.c.Node(1).Inspect().Passivate(t.Context(), player))
+				_, err = w.loginAs(player, "n0", tc.device, 0, new(atomic.Bool))
+				time.Sleep(time.Second)
+				if tc.refused {
+					require.ErrorContains(t, err, "duplicate")
+					require.NoError(t, first.Err())
+				} else {
+					require.NoError(t, err)
+					require.ErrorContains(t, first.Err(), "replaced")
+				}
+			})
+		})
+	}
+}
+
 // TestLoginServersDisagree: a login replaces an established session although its token is older.
 func TestLoginServersDisagree(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
