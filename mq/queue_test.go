@@ -364,7 +364,8 @@ func TestNonsenseHoldsNobodyUp(t *testing.T) {
 		require.NoError(t, err)
 	}
 	p.write(1, 2, "a")
-	p.want(2, "a")
+	p.want(2, "a") // it does not wait for the dead letters
+	require.True(t, assertSoon(func() bool { return p.queue.Status(t.Context()).Waiting == 0 }))
 	dead, err := p.queue.DeadLetters(t.Context(), 0, 10)
 	require.NoError(t, err)
 	require.Len(t, dead, 1)
