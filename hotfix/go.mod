@@ -2,7 +2,7 @@ module github.com/troupe-go/troupe/hotfix
 
 go 1.26.0
 
-require github.com/troupe-go/troupe v0.0.0-20261226112941-bd34ff4289fe
+require github.com/troupe-go/troupe v0.0.0-20261226120013-8f9b547711bd
 
 require (
 	github.com/armon/go-metrics v0.4.1 // indirect

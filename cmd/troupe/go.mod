@@ -9,6 +9,6 @@ require (
 	golang.org/x/sync v0.22.0 // indirect
 )
 
-require github.com/troupe-go/troupe v0.0.0-20261226112941-bd34ff4289fe
+require github.com/troupe-go/troupe v0.0.0-20261226120013-8f9b547711bd
 
 replace github.com/troupe-go/troupe => ../..

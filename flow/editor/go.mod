@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261226112941-bd34ff4289fe
+	github.com/troupe-go/troupe v0.0.0-20261226120013-8f9b547711bd
 	go.uber.org/goleak v1.3.0
 )
 

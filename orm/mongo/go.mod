@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226112941-bd34ff4289fe
+	github.com/troupe-go/troupe v0.0.0-20261226120013-8f9b547711bd
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 
