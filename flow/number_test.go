@@ -56,7 +56,7 @@ func TestInvalidArgumentFailsBox(t *testing.T) {
 		{"5", `"do": "say", "with": {"item": {"var": "v"}}`, Failed},
 		{"-1", `"if": [{"ask": "ledAway", "not": true, "with": {"beyond": {"var": "v"}}}], "do": "bite"`, Failed},
 		{"9007199254740993", `"do": "wander", "with": {"pace": {"var": "v"}}`, Failed},
-		{strconv.Itoa(math.MaxInt64), `"set": "v", "add": 1`, Failed},
+		{strconv.FormatInt(math.MaxInt64, 10), `"set": "v", "add": 1`, Failed},
 	} {
 		r := begin(t, `{"self": "beast", "vars": {"v": `+x.value+`}, "root": {"id": "r", `+x.box+`}}`)
 		require.Equal(t, x.want, r.Step(&beast{}, at(0)), x)

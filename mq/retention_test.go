@@ -63,6 +63,9 @@ func TestParking(t *testing.T) {
 
 // TestParkedStreamIsReused: a receiver that stays broken does not keep the space of those that recover.
 func TestParkedStreamIsReused(t *testing.T) {
+	if testing.Short() {
+		t.Skip("much traffic over minutes of virtual time")
+	}
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		w.faults.Store("broken", cannotActivate)
@@ -88,6 +91,9 @@ func TestParkedStreamIsReused(t *testing.T) {
 
 // TestFullParkedStream: when even the parked stream is full, the operator is told and nothing is lost.
 func TestFullParkedStream(t *testing.T) {
+	if testing.Short() {
+		t.Skip("much traffic over minutes of virtual time")
+	}
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		w.faults.Store("b", cannotActivate)
@@ -107,6 +113,9 @@ func TestFullParkedStream(t *testing.T) {
 
 // TestFullStreamCausesNoDoubt: messages that wait for room for longer than Keep are not dead-lettered.
 func TestFullStreamCausesNoDoubt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("much traffic over minutes of virtual time")
+	}
 	inVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, Config{Keep: time.Minute, MaxBytes: 1 << 20}).start()
 		for i := range 80 {
