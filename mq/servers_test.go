@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -61,7 +62,8 @@ func TestSyncWarning(t *testing.T) {
 	for _, declared := range []bool{false, true} {
 		w := newWorld(t, Config{Servers: []string{url}, ServersSync: declared})
 		w.cfg.SyncLater = false
-		w.start().stop()
+		w.start().stream() // a server that shuts down while it creates a stream leaks a goroutine
+		w.stop()
 		require.Equal(t, !declared, strings.Contains(w.log.String(), "sync_interval"))
 	}
 }
@@ -98,6 +100,10 @@ func TestReplicas(t *testing.T) {
 	w.cfg.Replicas, w.cfg.MaxBytes = 0, 64<<20
 	w.start()
 	require.True(t, assertSoon(func() bool { return replicas() == 3 }), "%s", &w.log)
+	require.True(t, assertSoon(func() bool {
+		servers, err := w.queue.Servers(t.Context())
+		return err == nil && len(servers) == 3 && !slices.ContainsFunc(servers, func(s Server) bool { return !s.Current })
+	}))
 }
 
 // silentProxy forwards connections to a server. After silence, those that exist carry nothing and stay
