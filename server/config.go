@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/url"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// Off is the address of a listener that is not opened.
+const Off = "off"
+
+// Defaults of Config.
+const (
+	DefaultHTTP        = "127.0.0.1:8080"
+	DefaultStopTimeout = 30 * time.Second
+)
+
+// adminOffset is the distance from the HTTP port to the default admin port.
+const adminOffset = 100
+
+// ErrConfig means that a Config, a flag value or the list of parts is invalid.
+var ErrConfig = errors.New("bad configuration")
+
+// Config describes a server. Kinds and parts hold state, so a Config serves one node, once. Write
+// a function that returns the Config, and call it in main and in tests.
+//
+// The comments name the flag that sets a field; see RegisterFlags.
+type Config struct {
+	// Name is the name of the game and of its cluster. Defaults to "game".
+	Name string
+	// Kinds are the game's actor kinds.
+	Kinds []troupe.Kind
+	// Documents are the game's document types. Parts add their own. A server without any document
+	// type opens no database.
+	Documents []*orm.Type
+	// Parts are the optional parts, in any order.
+	Parts []Part
+
+	// HTTP (-http) is the address for players: the login, the gateway and the routes of
+	// Server.Handle. Defaults to DefaultHTTP. An address that is not loopback needs TLSCert or
+	// PlainText.
+	HTTP string
+	// URL (-url) is the address under which players reach this node's HTTP listener, such as
+	// "https://game-1.example". Defaults to the listener's address, unless that is all interfaces.
+	URL string
+	// TLSCert and TLSKey (-tls-cert, -tls-key) are the PEM files of the certificate for players.
+	// They are read again every minute.
+	TLSCert, TLSKey string
+	// PlainText (-plain-text) allows listeners for players without TLS on any address. Use it
+	// behind a proxy that terminates TLS.
+	PlainText bool
+
+	// AdminHTTP (-admin) is the address for operators: /health, /ready, /admin/ and the routes of
+	// Server.HandleAdmin. It defaults to loopback, with the port of HTTP plus 100.
+	AdminHTTP string
+	// AdminTLS (-admin-tls) serves AdminHTTP with TLSCert.
+	AdminTLS bool
+	// AdminSocket (-admin-socket) is the path of a Unix socket for the CLI. Defaults to none.
+	AdminSocket string
+	// AdminTokens (-admin-tokens) is a file with a line "USER PERMISSION TOKEN" for each operator.
+	// It replaces Admin.Allow; see admin.Token.
+	AdminTokens string
+
+	// DataDir (-data) is the directory for this node's files: the Raft log, the queue and the
+	// embedded store. Defaults to "data", and to "data/NODE" in a cluster.
+	DataDir string
+	// Database (-db) is the file of the embedded store, or a URL whose scheme belongs to a part,
+	// such as "postgres://game@db/game". Defaults to NAME.db in DataDir. A cluster needs a URL.
+	Database string
+
+	// Peers (-peers) are the initial voters of a cluster. Give every node the same list, and never
+	// change it. A server with Peers, Cluster.Join or Cluster.Discover is a cluster member.
+	Peers []troupe.Server
+	// Voters (-voters) are the names of the current voters. Defaults to the names in Peers.
+	Voters []string
+	// Certs (-certs) is the directory with ca.pem, NODE.pem and NODE.key, for mutual TLS between
+	// nodes. The files are read again every minute. Without it, all nodes must be on loopback.
+	Certs string
+	// Cluster holds the other settings of a cluster member. The server sets Name, Voter,
+	// Bootstrap, DataDir and Dev. For a node in Peers, Listen and Advertise default to its entry.
+	Cluster troupe.ClusterConfig
+
+	// Node configures the node. Its Logger is also the default of the database and the parts. If
+	// Node.Cluster is set, it replaces Peers, Voters, Certs and Cluster.
+	Node troupe.Config
+	// DB configures the database. The server adds all document types to DB.Types.
+	DB orm.Config
+	// Admin configures the admin server. On a development server, the server sets Admin.Dev; see
+	// Server.Dev.
+	Admin admin.Config
+	// StopTimeout (-stop-timeout) bounds the draining of clients and the saving of actors in Run.
+	// Defaults to DefaultStopTimeout.
+	StopTimeout time.Duration
+	// Output receives the addresses that Run prints. Defaults to os.Stdout.
+	Output io.Writer
+
+	// Store, if set, is used instead of Database. New takes ownership of it, also when New fails.
+	Store orm.Store
+	// Network opens the listeners of Server.Listen. Defaults to TCP.
+	Network interface {
+		Listen(ctx context.Context, addr string) (net.Listener, error)
+	}
+	// Offline makes the server and its parts open no listeners. Package troupetest sets it.
+	Offline bool
+}
+
+// badConfig returns an ErrConfig.
+func badConfig(format string, args ...any) error {
+	return fmt.Errorf("%w: %w", ErrConfig, fmt.Errorf(format, args...))
+}
+
+// complete fills in the defaults and checks the settings that the server itself uses.
+func (c *Config) complete() error {
+	c.Name = cmp.Or(c.Name, "game")
+	c.HTTP = cmp.Or(c.HTTP, DefaultHTTP)
+	c.AdminHTTP = cmp.Or(c.AdminHTTP, defaultAdmin(c.HTTP))
+	c.StopTimeout = cmp.Or(c.StopTimeout, DefaultStopTimeout)
+	c.Node.Logger = cmp.Or(c.Node.Logger, slog.Default())
+	if c.DataDir == "" {
+		c.DataDir = "data"
+		if c.clustered() {
+			c.DataDir = filepath.Join("data", c.Node.Name)
+		}
+	}
+	switch {
+	case c.StopTimeout < 0:
+		return badConfig("-stop-timeout is negative")
+	case (c.TLSCert == "") != (c.TLSKey == ""):
+		return badConfig("-tls-cert and -tls-key must be set together")
+	case c.AdminTLS && c.TLSCert == "":
+		return badConfig("-admin-tls needs -tls-cert and -tls-key")
+	}
+	if c.URL != "" {
+		if u, err := url.Parse(c.URL); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+			return badConfig("-url %q: want http://HOST or https://HOST", c.URL)
+		}
+	}
+	return c.completeCluster()
+}
+
+// defaultAdmin derives the admin address from the HTTP address, so that a second process on a
+// machine needs one flag less.
+func defaultAdmin(httpAddr string) string {
+	if httpAddr == Off {
+		httpAddr = DefaultHTTP
+	}
+	_, text, _ := net.SplitHostPort(httpAddr) // Listen reports a bad address
+	port, _ := strconv.Atoi(text)
+	if port != 0 && port+adminOffset <= 65535 {
+		return "127.0.0.1:" + strconv.Itoa(port+adminOffset)
+	}
+	return "127.0.0.1:0"
+}
+
+// development reports whether nothing in c suggests that other machines reach the server.
+func (c *Config) development() bool {
+	local := func(addr string) bool { return addr == Off || isLoopback(addr) }
+	return local(c.HTTP) && local(c.AdminHTTP) && c.URL == "" && c.TLSCert == "" && !c.PlainText &&
+		c.AdminTokens == "" && c.Admin.Allow == nil && (c.Node.Cluster == nil || c.Node.Cluster.Credentials == nil)
+}
+
+func isLoopback(addr string) bool {
+	host, _, err := net.SplitHostPort(addr)
+	return err == nil && (host == "localhost" || net.ParseIP(host).IsLoopback())
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+)
+
+// requestGrace is how long HTTP requests may continue at shutdown. Streams never end by themselves.
+const requestGrace = time.Second
+
+// Handle adds a route for players, on Config.HTTP. Patterns are those of http.ServeMux, and a
+// conflict panics as it does there. The routes are served after all parts have started.
+func (s *Server) Handle(pattern string, handler http.Handler) { s.public.mux.Handle(pattern, handler) }
+
+// HandleAdmin adds a route for operators, on Config.AdminHTTP. The route has no authentication.
+// Mount a page on Admin to get permissions and the audit log.
+func (s *Server) HandleAdmin(pattern string, handler http.Handler) {
+	s.private.mux.Handle(pattern, handler)
+}
+
+// Handler returns the routes for players, for tests and for a program with its own HTTP server.
+func (s *Server) Handler() http.Handler { return s.withContext(&s.public.mux) }
+
+// AdminHandler is Handler for the routes of operators.
+func (s *Server) AdminHandler() http.Handler { return s.withContext(&s.private.mux) }
+
+func (s *Server) withContext(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h.ServeHTTP(w, r.WithContext(NewContext(r.Context(), s)))
+	})
+}
+
+// URL returns the address under which players reach the server, without a final slash. It is empty
+// if the server listens on all interfaces or not at all, and has no Config.URL.
+func (s *Server) URL() string {
+	if s.cfg.URL != "" || s.public.listener == nil || isWildcard(s.public.listener.Addr()) {
+		return strings.TrimSuffix(s.cfg.URL, "/")
+	}
+	return s.public.url
+}
+
+// AdminURL returns the address of the listener for operators. It is empty if there is none.
+func (s *Server) AdminURL() string { return s.private.url }
+
+// TLS returns the TLS configuration of listeners for players, or nil without Config.TLSCert.
+func (s *Server) TLS() *tls.Config { return s.tls.Clone() }
+
+// isWildcard reports whether addr means all interfaces, so that clients cannot dial it.
+func isWildcard(addr net.Addr) bool {
+	tcp, ok := addr.(*net.TCPAddr)
+	return ok && tcp.IP.IsUnspecified()
+}
+
+// Listen opens a TCP listener for a part, and closes it at shutdown. flagName is the flag that sets
+// addr, for errors. Listen returns nil and no error if addr is empty or Off, or with Config.Offline.
+func (s *Server) Listen(ctx context.Context, flagName, addr string) (l net.Listener, err error) {
+	if addr == "" || addr == Off || s.cfg.Offline {
+		return nil, nil //nolint:nilnil // documented
+	}
+	if _, _, err := splitAddr(addr); err != nil {
+		return nil, badConfig("-%s %q: %w", flagName, addr, err)
+	}
+	if s.cfg.Network != nil {
+		l, err = s.cfg.Network.Listen(ctx, addr)
+	} else {
+		l, err = new(net.ListenConfig).Listen(ctx, "tcp", addr)
+	}
+	switch {
+	case errors.Is(err, syscall.EADDRINUSE):
+		return nil, fmt.Errorf("%w; stop the program that uses the port, or choose another with -%s", err, flagName)
+	case err != nil:
+		return nil, fmt.Errorf("%w; choose another address with -%s", err, flagName)
+	}
+	s.OnStop(func(context.Context) error {
+		_ = l.Close() // its server has usually closed it
+		return nil
+	})
+	return l, nil
+}
+
+// ListenPublic is Listen for a listener of players. Without TLS and Config.PlainText, it refuses an
+// address that is not loopback. The caller applies TLS.
+func (s *Server) ListenPublic(ctx context.Context, flagName, addr string) (net.Listener, error) {
+	if _, _, err := splitAddr(addr); err == nil && !isLoopback(addr) && s.tls == nil && !s.cfg.PlainText && !s.cfg.Offline {
+		return nil, badConfig("-%s %s is not loopback; set -tls-cert and -tls-key, or -plain-text behind a proxy that terminates TLS", flagName, addr)
+	}
+	return s.Listen(ctx, flagName, addr)
+}
+
+func (s *Server) openSites(ctx context.Context) error {
+	l, err := s.ListenPublic(ctx, "http", s.cfg.HTTP)
+	if err != nil {
+		return err
+	}
+	s.public.open(l, s.tls)
+	if l, err = s.Listen(ctx, "admin", s.cfg.AdminHTTP); err != nil {
+		return err
+	}
+	if s.cfg.AdminTLS {
+		s.private.open(l, s.tls)
+	} else {
+		s.private.open(l, nil)
+	}
+	return nil
+}
+
+func (t *site) open(l net.Listener, secure *tls.Config) {
+	switch {
+	case l == nil:
+	case secure == nil:
+		t.listener, t.url = l, "http://"+l.Addr().String()
+	default:
+		t.listener, t.url = tls.NewListener(l, secure), "https://"+l.Addr().String()
+	}
+}
+
+func (s *Server) addAdminRoutes() {
+	s.HandleAdmin("/admin/", http.StripPrefix("/admin", s.desk))
+	s.HandleAdmin("GET /{$}", http.RedirectHandler("admin/", http.StatusFound))
+	// A node without a quorum is alive: a restart would not help it.
+	s.HandleAdmin("GET /health", s.healthHandler(func(h troupe.Health) bool { return h.Error == "" }))
+	s.HandleAdmin("GET /ready", s.healthHandler(func(h troupe.Health) bool { return h.Ready }))
+}
+
+func (s *Server) healthHandler(ok func(troupe.Health) bool) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		h := s.node.Health()
+		h.Ready = h.Ready && s.ready.Load()
+		if !ok(h) {
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+		admin.WriteJSON(w, h)
+	})
+}
+
+// serveSite registers the shutdown of a site's HTTP server, and returns the function that starts it.
+func (s *Server) serveSite(t *site) (begin func()) {
+	if t.listener == nil {
+		return func() {}
+	}
+	web := &http.Server{
+		Handler:           s.withContext(&t.mux),
+		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
+		ErrorLog: slog.NewLogLogger(s.node.Logger().Handler(), slog.LevelWarn),
+	}
+	var serving sync.WaitGroup
+	s.push(t.url, func(ctx context.Context) (err error) {
+		ctx, cancel := context.WithTimeout(ctx, requestGrace)
+		defer cancel()
+		if web.Shutdown(ctx) != nil {
+			err = web.Close()
+		}
+		serving.Wait()
+		return err
+	})
+	return func() {
+		serving.Go(func() {
+			if err := web.Serve(t.listener); !errors.Is(err, http.ErrServerClosed) {
+				s.Quit(fmt.Errorf("serve %s: %w", t.url, err))
+			}
+		})
+	}
+}

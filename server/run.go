@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"text/tabwriter"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Run starts a server, prints its addresses to cfg.Output, and runs it until ctx ends or Quit is
+// called. It then shuts the server down within cfg.StopTimeout; see Server.Stop. It returns nil
+// after a clean shutdown.
+func Run(ctx context.Context, cfg Config) error {
+	s, err := New(ctx, cfg)
+	if err == nil {
+		err = s.Start(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	out := tabwriter.NewWriter(cmp.Or[io.Writer](cfg.Output, os.Stdout), 0, 0, 2, ' ', 0)
+	for _, a := range s.Addresses() {
+		fmt.Fprintf(out, "%s:\t%s\n", a.Label, a.Value)
+	}
+	if err := out.Flush(); err != nil {
+		s.node.Logger().Warn("server: failed to print the addresses", "err", err)
+	}
+	select {
+	case <-ctx.Done():
+	case <-s.Done():
+	}
+	if errors.Is(s.Err(), errFatal) {
+		s.Abort()
+		return s.Err()
+	}
+	s.node.Logger().Info("server: shutting down", "timeout", s.cfg.StopTimeout)
+	stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.StopTimeout)
+	defer cancel()
+	err = s.Stop(stopping)
+	return errors.Join(s.Err(), err)
+}
+
+// Exit statuses of Main.
+const (
+	exitFailure     = 1
+	exitUsage       = 2
+	exitInterrupted = 130
+)
+
+// Main is the body of a main function. It registers the flags on flag.CommandLine, parses the
+// command line, and calls Run until SIGINT or SIGTERM. It returns after a clean shutdown. Otherwise
+// it prints one line to stderr and exits: with status 2 for a bad flag or Config, 130 for a signal
+// during the startup or the shutdown, and 1 for any other failure.
+//
+// A game's own flags on flag.CommandLine are parsed too, and parts can read their values. To read
+// them earlier, call cfg.RegisterFlags and flag.Parse yourself; Main then does neither.
+func Main(cfg Config) {
+	exit := func(status int, problem string) {
+		line := strings.Join(strings.Fields(strings.ReplaceAll(strings.ReplaceAll(problem, ":\n", ": "), "\n", "; ")), " ")
+		fmt.Fprintf(os.Stderr, "%s: %s\n", cmp.Or(cfg.Name, "game"), line)
+		os.Exit(status)
+	}
+	if !flag.Parsed() {
+		cfg.RegisterFlags(flag.CommandLine)
+		switch err := parseQuietly(flag.CommandLine, os.Args[1:]); {
+		case errors.Is(err, flag.ErrHelp):
+			flag.Usage()
+			return
+		case err != nil:
+			exit(exitUsage, err.Error()+"; -h lists the flags")
+		}
+	}
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	defer signal.Stop(signals)
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() { ended <- Run(ctx, cfg) }()
+	for {
+		select {
+		case <-signals:
+			if ctx.Err() != nil {
+				exit(exitInterrupted, "shutdown interrupted by a second signal: confirmed saves are kept, other recent changes may be lost; to keep them, let the shutdown finish")
+			}
+			cancel()
+		case err := <-ended:
+			switch {
+			case err == nil:
+				return
+			case ctx.Err() != nil && errors.Is(err, context.Canceled):
+				exit(exitInterrupted, "interrupted: "+err.Error())
+			case errors.Is(err, ErrConfig) || errors.Is(err, troupe.ErrBadConfig):
+				exit(exitUsage, err.Error())
+			default:
+				exit(exitFailure, err.Error())
+			}
+		}
+	}
+}
+
+// parseQuietly parses args without printing the usage, which would hide the one line that matters.
+func parseQuietly(fs *flag.FlagSet, args []string) error {
+	output, usage := fs.Output(), fs.Usage
+	defer func() { fs.SetOutput(output); fs.Usage = usage }()
+	fs.Init(fs.Name(), flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	fs.Usage = func() {}
+	if err := fs.Parse(args); err != nil {
+		return err
+	}
+	if fs.NArg() > 0 {
+		return fmt.Errorf("unexpected argument %q", fs.Arg(0))
+	}
+	return nil
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/transport"
+)
+
+const (
+	// reloadEvery is how often certificate files are read again, so that renewal needs no restart.
+	reloadEvery = time.Minute
+	// minTokenBytes is the length below which admin.Token never accepts a token.
+	minTokenBytes = 16
+)
+
+// loadSecrets reads the files of certificates and tokens.
+func (s *Server) loadSecrets() error {
+	c := &s.cfg
+	if c.AdminTokens != "" {
+		holders, err := readTokens(c.AdminTokens)
+		if err != nil {
+			return badConfig("-admin-tokens: %w", err)
+		}
+		c.Admin.Allow = admin.Token(holders...)
+	}
+	if cc := c.Node.Cluster; c.Certs != "" && cc != nil && cc.Credentials != nil {
+		s.keepLoading("certs", cc.Credentials.Reload)
+	}
+	if c.TLSCert == "" {
+		return nil
+	}
+	var current atomic.Pointer[tls.Certificate]
+	load := func() error {
+		cert, err := tls.LoadX509KeyPair(c.TLSCert, c.TLSKey)
+		if err != nil {
+			return err
+		}
+		if cert.Leaf != nil && time.Now().After(cert.Leaf.NotAfter) {
+			return fmt.Errorf("the certificate expired on %s", cert.Leaf.NotAfter.Format(time.DateOnly))
+		}
+		current.Store(&cert)
+		return nil
+	}
+	if err := load(); err != nil {
+		return badConfig("-tls-cert %s: %w; it needs a valid PEM certificate, and -tls-key the key of that certificate", c.TLSCert, err)
+	}
+	s.tls = &tls.Config{
+		MinVersion:     tls.VersionTLS12,
+		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return current.Load(), nil },
+	}
+	s.keepLoading("tls-cert", load)
+	return nil
+}
+
+// loadCredentials reads the files of a node. It also verifies the certificate as other nodes will,
+// because their refusal would show only as a timeout.
+func loadCredentials(dir, node string) (*transport.Credentials, error) {
+	certFile, keyFile, caFile := filepath.Join(dir, node+".pem"), filepath.Join(dir, node+".key"), filepath.Join(dir, "ca.pem")
+	credentials, err := transport.LoadCredentials(certFile, keyFile, caFile)
+	if err != nil {
+		return nil, err
+	}
+	pair, err := tls.LoadX509KeyPair(certFile, keyFile)
+	if err != nil {
+		return nil, err
+	}
+	pool := func(file string) *x509.CertPool {
+		text, e := os.ReadFile(file)
+		err = cmp.Or(err, e)
+		p := x509.NewCertPool()
+		p.AppendCertsFromPEM(text)
+		return p
+	}
+	opts := x509.VerifyOptions{Roots: pool(caFile), Intermediates: pool(certFile), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
+	if err == nil {
+		_, err = pair.Leaf.Verify(opts)
+	}
+	return credentials, err
+}
+
+func (s *Server) keepLoading(flagName string, load func() error) {
+	log := s.cfg.Node.Logger
+	s.Go(func(ctx context.Context) error {
+		tick := time.NewTicker(reloadEvery)
+		defer tick.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-tick.C:
+				if err := load(); err != nil {
+					log.Warn("server: failed to reload a certificate, keeping the old one", "flag", flagName, "err", err)
+				}
+			}
+		}
+	})
+}
+
+// readTokens parses lines of the form "USER PERMISSION TOKEN". Its errors quote nothing from the
+// file, because a token may be in the wrong column.
+func readTokens(file string) ([]admin.Holder, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	var holders []admin.Holder
+	for i, line := range strings.Split(string(text), "\n") {
+		f := strings.Fields(line)
+		if len(f) == 0 || strings.HasPrefix(f[0], "#") {
+			continue
+		}
+		var right admin.Right
+		if len(f) != 3 || right.UnmarshalText([]byte(f[1])) != nil || len(f[2]) < minTokenBytes {
+			return nil, fmt.Errorf("%s:%d: want a user, one of look, read, change and operate, and a token of at least %d characters", file, i+1, minTokenBytes)
+		}
+		holders = append(holders, admin.Holder{User: f[0], Most: right, Token: f[2]})
+	}
+	return holders, nil
+}

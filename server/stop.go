@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+)
+
+const (
+	// drainShare: the cleanups before the node get 1/3 of the time, so that saving keeps the rest.
+	drainShare = 3
+	// cleanupTimeout bounds each cleanup after the node, which may have used up the context of Stop.
+	cleanupTimeout = 5 * time.Second
+)
+
+// cleanup is one step of the shutdown.
+type cleanup struct {
+	owner string // for errors
+	run   func(context.Context) error
+	node  bool // the step that stops the node
+}
+
+// OnStop registers a function that runs at shutdown, or after a failed startup. Call it during a
+// phase of a part; Part describes the order. Functions registered in Part.Start share 1/3 of the
+// time of Stop. Each of the others has 5 s. An error does not keep later functions from running.
+func (s *Server) OnStop(f func(ctx context.Context) error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cleanups = append(s.cleanups, cleanup{owner: cmp.Or(s.owner, "OnStop"), run: f})
+}
+
+func (s *Server) push(owner string, f func(context.Context) error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cleanups = append(s.cleanups, cleanup{owner: owner, run: f})
+}
+
+func (s *Server) pushNode() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cleanups = append(s.cleanups, cleanup{owner: "node", run: s.node.Stop, node: true})
+}
+
+// Go runs f in a goroutine until shutdown. Call it during a phase of a part. Where a function of
+// OnStop would run, the server cancels ctx and waits for f. If f returns an error before that, the
+// server calls Quit with it.
+func (s *Server) Go(f func(ctx context.Context) error) {
+	s.mu.Lock()
+	owner := cmp.Or(s.owner, "background task")
+	s.mu.Unlock()
+	ctx, cancel := context.WithCancel(NewContext(context.Background(), s))
+	ended := make(chan error, 1)
+	go func() {
+		err := f(ctx)
+		if err != nil && ctx.Err() == nil {
+			s.Quit(fmt.Errorf("%s: %w", owner, err))
+			err = nil
+		}
+		ended <- err
+	}()
+	s.push(owner, func(stop context.Context) error {
+		cancel()
+		select {
+		case err := <-ended:
+			if errors.Is(err, context.Canceled) {
+				return nil
+			}
+			return err
+		case <-stop.Done():
+			return fmt.Errorf("a goroutine did not end: %w", stop.Err())
+		}
+	})
+}
+
+// Quit makes Run shut the server down and return err, which may be nil. It does not block. Only
+// the first call counts.
+func (s *Server) Quit(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	select {
+	case <-s.done:
+	default:
+		s.quitErr = err
+		close(s.done)
+	}
+}
+
+// Done is closed by Quit. A program that uses New instead of Run then calls Stop.
+func (s *Server) Done() <-chan struct{} { return s.done }
+
+// Err returns the error that Quit was called with.
+func (s *Server) Err() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.quitErr
+}
+
+// Stop shuts the server down gracefully, in the reverse order of the startup: /ready reports 503,
+// clients move to other nodes, actors are handed over or saved, and the parts and the database
+// close. Give ctx a deadline. It limits everything up to the end of the node; each later step has
+// 5 s. The error names each part that has failed. Further calls wait for the first one, and return
+// its result. An actor must call Quit instead.
+func (s *Server) Stop(ctx context.Context) error {
+	s.stopOnce.Do(func() { s.stopErr = s.unwind(ctx) })
+	return s.stopErr
+}
+
+// Abort ends the server as a crash would: no client is moved, and nothing is saved or handed over.
+// It still releases the goroutines, files and ports of the parts. See troupe.Node.Abort.
+func (s *Server) Abort() {
+	s.node.Abort()
+	ended, cancel := context.WithCancel(context.Background())
+	cancel()
+	if s.db != nil {
+		_ = s.db.Close(ended) // it reports the writes that it abandons, which is the purpose
+	}
+	_ = s.Stop(ended) // likewise
+}
+
+func (s *Server) unwind(ctx context.Context) error {
+	s.ready.Store(false)
+	s.mu.Lock()
+	steps := s.cleanups
+	s.cleanups, s.started = nil, true
+	s.mu.Unlock()
+	slices.Reverse(steps)
+	node := slices.IndexFunc(steps, func(c cleanup) bool { return c.node })
+
+	var errs []error
+	if node < 0 && s.node != nil { // it has not started, or its Start has failed
+		errs = append(errs, s.node.Stop(ctx))
+	}
+	draining := ctx
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		draining, cancel = context.WithTimeout(ctx, time.Until(deadline)/drainShare)
+		defer cancel()
+	}
+	for i, step := range steps {
+		var err error
+		switch {
+		case i < node:
+			err = step.run(draining)
+		case i == node:
+			err = step.run(ctx)
+		default:
+			own, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
+			err = step.run(own)
+			cancel()
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("shutdown of %s: %w", step.owner, err))
+		}
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/bolt"
+)
+
+// driver opens the databases of some URL schemes.
+type driver struct {
+	schemes []string
+	open    func(ctx context.Context, url string) (orm.Store, error)
+}
+
+// StorePart returns a part that opens Config.Database if that is a URL with the scheme name or one
+// of aliases. The packages of the stores use it; see postgres.Part.
+func StorePart(name string, open func(ctx context.Context, url string) (orm.Store, error), aliases ...string) Part {
+	return Part{Name: name, store: &driver{schemes: append([]string{name}, aliases...), open: open}}
+}
+
+// databaseForms lists the values of -db that a program with these parts accepts.
+func databaseForms(parts []Part) string {
+	var urls []string
+	for _, p := range parts {
+		if p.store != nil {
+			urls = append(urls, ", "+p.Name+"://...")
+		}
+	}
+	slices.Sort(urls)
+	return "a file" + strings.Join(urls, "")
+}
+
+// notFile matches URLs and connection strings, also mistyped ones, which must not become the name
+// of a new, empty database. A Windows drive has one letter.
+var notFile = regexp.MustCompile(`^[^/\\]{2,}:|^[^/\\]*[=@]`)
+
+// describe returns a database URL without the parts that may hold a password.
+func describe(url string) string {
+	scheme, rest, _ := strings.Cut(url, "://")
+	if query := strings.Index(rest, "?"); query >= 0 && query < strings.LastIndex(rest, "@") {
+		return scheme + "://..." // the user information or the query has a reserved character
+	}
+	rest, _, _ = strings.Cut(rest[strings.LastIndex(rest, "@")+1:], "?")
+	return scheme + "://" + rest
+}
+
+// openStore returns the store of Config.Database, and its name for messages.
+func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, err error) {
+	c := &s.cfg
+	if c.Store != nil {
+		store, c.Store = c.Store, nil
+		return store, "of Config.Store", nil
+	}
+	scheme, _, isURL := strings.Cut(c.Database, "://")
+	for _, p := range s.parts {
+		if isURL && p.store != nil && slices.Contains(p.store.schemes, scheme) {
+			if store, err = p.store.open(ctx, c.Database); err != nil {
+				return nil, "", fmt.Errorf("database %s: %w; check -db", describe(c.Database), err)
+			}
+			return store, describe(c.Database), nil
+		}
+	}
+	const addPart = "for another database, add its part to Config.Parts, such as postgres.Part"
+	switch {
+	case isURL:
+		return nil, "", badConfig("-db: unknown scheme %q; this program opens %s; %s", scheme, databaseForms(s.parts), addPart)
+	case notFile.MatchString(c.Database):
+		return nil, "", badConfig("-db is neither a file name nor a URL; this program opens %s", databaseForms(s.parts))
+	case c.Node.Cluster != nil:
+		return nil, "", badConfig("the nodes of a cluster cannot share a database file; set -db to a URL (this program opens %s; %s)", databaseForms(s.parts), addPart)
+	}
+	if name = c.Database; name == "" {
+		name = filepath.Join(c.DataDir, c.Name+".db")
+		if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
+			return nil, "", fmt.Errorf("%w; set -data to a writable directory", err)
+		}
+	}
+	if store, err = bolt.Open(name, bolt.Options{}); err != nil {
+		return nil, "", fmt.Errorf("database: %w; check -db and -data, and that no other server uses the file", err)
+	}
+	return store, name, nil
+}
+
+// openDB opens the database, if the game or a part has a document type.
+func (s *Server) openDB(ctx context.Context) error {
+	cfg := s.cfg.DB
+	cfg.Types = slices.Concat(cfg.Types, s.cfg.Documents)
+	for _, p := range s.parts {
+		cfg.Types = append(cfg.Types, p.Documents...)
+	}
+	if cfg.Types = orm.Distinct(cfg.Types); len(cfg.Types) == 0 {
+		return nil
+	}
+	if cfg.Logger == nil {
+		cfg.Logger = s.cfg.Node.Logger
+	}
+	store, name, err := s.openStore(ctx)
+	if err != nil {
+		return err
+	}
+	if s.db, err = orm.Open(ctx, store, cfg); err != nil {
+		remedy := ""
+		if strings.Contains(name, "://") && !errors.Is(err, orm.ErrConfig) {
+			remedy = "; check that the database is running and that -db is correct"
+		}
+		return errors.Join(fmt.Errorf("database %s: %w%s", name, err, remedy), store.Close())
+	}
+	s.database = name
+	s.push("database", s.db.Close)
+	return nil
+}
