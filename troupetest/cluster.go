@@ -28,6 +28,8 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
@@ -44,6 +46,14 @@ type Config struct {
 	Seed uint64
 	// TTL is the duration of the node lease. Defaults to 3 s.
 	TTL time.Duration
+	// Server returns the game's assembly for a node; each call must make new values. The node
+	// then starts and stops with its database and parts, as in production. The test replaces the
+	// node's name, logger, cluster settings, data directory and store, and the servers of package
+	// mq. No port is opened. Kinds, Setup and Node are optional, and apply in addition.
+	Server func(node int) server.Config
+	// Store is the database that the nodes of Server share, such as an ormtest.Memory. It is not
+	// closed. Defaults to the embedded store in a temporary file.
+	Store orm.Store
 	// Kinds returns the kinds of a node; each call must make new values.
 	Kinds func(node int) []troupe.Kind
 	// Roles returns the roles of a node. Defaults to none.
@@ -60,8 +70,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Cluster is a running cluster. Any goroutine may call Name, Node, Size and Network. Only
-// the test's goroutine may call the other methods.
+// Cluster is a running cluster. Any goroutine may call Name, Node, Server, Queue, Size and
+// Network. Only the test's goroutine may call the other methods.
 type Cluster struct {
 	t     testing.TB
 	cfg   Config
@@ -69,6 +79,9 @@ type Cluster struct {
 	dirs  []string
 	begin time.Time
 	ahead []*atomic.Int64 // per node: its clock shows at least this, see Pause
+
+	dataDir string // with Config.Server
+	queue   *Queue // with Config.Server
 
 	mu    sync.RWMutex // guards nodes; the test's goroutine alone writes
 	nodes []*troupe.Node
@@ -97,12 +110,15 @@ func Start(t testing.TB, cfg Config) *Cluster {
 	for range cfg.Nodes {
 		c.ahead = append(c.ahead, new(atomic.Int64))
 	}
-	t.Cleanup(c.close)
+	if cfg.Server != nil {
+		c.openServices()
+	}
 	if cfg.Disk {
 		for i := range c.dirs {
 			c.dirs[i] = t.TempDir()
 		}
 	}
+	t.Cleanup(c.close)
 	c.startAll()
 	return c
 }
@@ -117,12 +133,14 @@ func (c *Cluster) startAll() {
 			c.t.Fatalf("troupetest: node %d: %v", i, err)
 		}
 		c.set(i, n)
-		go func() { errs <- n.Start(context.Background()) }()
+		go func() { errs <- processOf(n).Start(context.Background()) }()
 	}
+	var failed error
 	for range c.nodes {
-		if err := <-errs; err != nil {
-			c.t.Fatalf("troupetest: start (seed %d): %v", c.cfg.Seed, err)
-		}
+		failed = errors.Join(failed, <-errs)
+	}
+	if failed != nil {
+		c.t.Fatalf("troupetest: start (seed %d): %v", c.cfg.Seed, failed)
 	}
 	c.WaitMembers(len(c.nodes))
 }
@@ -166,7 +184,7 @@ func (c *Cluster) Add() int {
 	c.ahead = append(c.ahead, new(atomic.Int64))
 	n, err := c.make(i)
 	if err == nil {
-		err = n.Start(context.Background())
+		err = processOf(n).Start(context.Background())
 	}
 	if err != nil {
 		c.t.Fatalf("troupetest: add node %d (seed %d): %v", i, c.cfg.Seed, err)
@@ -197,6 +215,9 @@ func (c *Cluster) make(i int) (*troupe.Node, error) {
 		cc.Roles = c.cfg.Roles(i)
 	}
 	cfg := troupe.Config{Name: c.Name(i), Logger: c.cfg.Logger, Cluster: cc}
+	if c.cfg.Server != nil {
+		return c.makeServer(i, cfg)
+	}
 	if c.cfg.Node != nil {
 		c.cfg.Node(i, &cfg)
 	}
@@ -264,7 +285,7 @@ func (c *Cluster) Crash(i int) {
 	}
 	c.Isolate(i)
 	c.net.Kill(c.Name(i))
-	n.Abort()
+	processOf(n).Abort()
 	c.set(i, nil)
 }
 
@@ -278,7 +299,7 @@ func (c *Cluster) Restart(i int) {
 	c.Resume(i)
 	n, err := c.make(i)
 	if err == nil {
-		err = n.Start(context.Background())
+		err = processOf(n).Start(context.Background())
 	}
 	if err != nil {
 		c.t.Fatalf("troupetest: restart node %d (seed %d): %v", i, c.cfg.Seed, err)
@@ -291,7 +312,7 @@ func (c *Cluster) Stop(i int) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
-	if err := c.nodes[i].Stop(ctx); err != nil {
+	if err := processOf(c.nodes[i]).Stop(ctx); err != nil {
 		c.t.Errorf("troupetest: stop node %d (seed %d): %v", i, c.cfg.Seed, err)
 	}
 	c.set(i, nil)
@@ -313,7 +334,7 @@ func (c *Cluster) RestartAll() {
 		}
 		stops.Go(func() {
 			// The last nodes have no majority to report their leave to.
-			if err := n.Stop(ctx); err != nil && !errors.Is(err, troupe.ErrNoQuorum) {
+			if err := processOf(n).Stop(ctx); err != nil && !errors.Is(err, troupe.ErrNoQuorum) {
 				c.t.Errorf("troupetest: stop node %d (seed %d): %v", i, c.cfg.Seed, err)
 			}
 		})
@@ -357,7 +378,7 @@ func (c *Cluster) close() {
 	defer cancel()
 	for i := len(c.nodes) - 1; i >= 0; i-- {
 		if c.nodes[i] != nil {
-			_ = c.nodes[i].Stop(ctx)
+			_ = processOf(c.nodes[i]).Stop(ctx)
 		}
 	}
 }
