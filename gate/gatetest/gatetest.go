@@ -33,10 +33,12 @@ import (
 // Login and Gate. As in troupetest, only the test's goroutine may call the other methods.
 type Cluster struct {
 	*troupetest.Cluster
-	t    testing.TB
-	keys *gate.Keys
+	t testing.TB
+	// servers reports that the gates belong to servers, which drain and stop them.
+	servers bool
 
 	mu    sync.Mutex
+	keys  *gate.Keys
 	gates map[string]*door // by the names of the nodes that run
 }
 
@@ -49,9 +51,18 @@ type door struct {
 // Start starts a cluster and its gates, which stop when the test ends. Each change
 // function can modify a gate's configuration before the gate is created, for example to
 // add routes.
+//
+// With cfg.Server, the gates are those of the servers' gate.Part, and change must be empty.
 func Start(t testing.TB, cfg troupetest.Config, change ...func(node int, g *gate.Config)) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, keys: gate.NewKeys(), gates: make(map[string]*door)}
+	if cfg.Server != nil {
+		if len(change) > 0 {
+			t.Fatal("gatetest: with Config.Server, configure the gates in gate.Part")
+		}
+		c.startServers(cfg)
+		return c
+	}
 	setup := cfg.Setup
 	cfg.Setup = func(i int, n *troupe.Node) {
 		logger := cfg.Logger
@@ -134,6 +145,7 @@ func (c *Cluster) Login(who gate.Claims) func(context.Context) (client.Ticket, e
 				infos = append(infos, d.gate.Info())
 			}
 		}
+		keys := c.keys
 		c.mu.Unlock()
 		best, ok := gate.LeastLoaded(infos, "")
 		if !ok {
@@ -141,7 +153,7 @@ func (c *Cluster) Login(who gate.Claims) func(context.Context) (client.Ticket, e
 		}
 		who := who
 		who.Purpose, who.Issued, who.Expires = gate.PurposeLogin, time.Now().UnixMilli(), time.Now().Add(time.Minute)
-		return client.Ticket{Addr: best.Name, Token: c.keys.Sign(who)}, nil
+		return client.Ticket{Addr: best.Name, Token: keys.Sign(who)}, nil
 	}
 }
 
@@ -197,6 +209,10 @@ func (c *Cluster) Crash(i int) {
 // actors are handed over.
 func (c *Cluster) Stop(i int) {
 	c.t.Helper()
+	if c.servers {
+		c.Cluster.Stop(i)
+		return
+	}
 	if g := c.Gate(i); g != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
@@ -213,7 +229,9 @@ func (c *Cluster) RestartAll() {
 	c.t.Helper()
 	var stops sync.WaitGroup
 	for i := range c.Size() {
-		stops.Go(func() { c.shut(i) })
+		if !c.servers {
+			stops.Go(func() { c.shut(i) })
+		}
 	}
 	stops.Wait()
 	c.Cluster.RestartAll()

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MIT
+
+package gatetest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+// startServers starts the cluster, with parts that track the gate of each server.
+func (c *Cluster) startServers(cfg troupetest.Config) {
+	c.t.Helper()
+	c.servers = true
+	assemble := cfg.Server
+	cfg.Server = func(node int) server.Config {
+		sc := assemble(node)
+		sc.Parts = append(slices.Clone(sc.Parts),
+			server.Part{Name: "gatetest", Needs: []string{"gate"}, Start: c.track},
+			// Shutdown is in reverse, so the gate stays reachable until it has drained.
+			server.Part{Name: "gatetest cleanup", Before: []string{"gate"}, Start: c.untrackAtStop})
+		return sc
+	}
+	c.Cluster = troupetest.Start(c.t, cfg)
+}
+
+func (c *Cluster) track(_ context.Context, s *server.Server) error {
+	g, ok := server.Shared[*gate.Gate](s)
+	if !ok {
+		return errors.New(`the part "gate" has shared no gate`)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.keys, _ = server.Shared[*gate.Keys](s)
+	c.gates[s.Node().Name()] = &door{gate: g, conns: make(map[net.Conn]bool)}
+	return nil
+}
+
+func (c *Cluster) untrackAtStop(_ context.Context, s *server.Server) error {
+	s.OnStop(func(context.Context) error {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.gates, s.Node().Name())
+		return nil
+	})
+	return nil
+}
+
+// PostLogin returns a client.Config.Login function that posts body to /login of a running server,
+// so that the test includes the game's Authenticate function. It needs troupetest.Config.Server.
+func (c *Cluster) PostLogin(body string) func(context.Context) (client.Ticket, error) {
+	return func(ctx context.Context) (client.Ticket, error) {
+		for i := range c.Size() {
+			s := c.Server(i)
+			if s == nil || c.Gate(i) == nil {
+				continue
+			}
+			r := httptest.NewRequestWithContext(ctx, http.MethodPost, "/login", strings.NewReader(body))
+			r.Header.Set("Content-Type", "application/json")
+			w := httptest.NewRecorder()
+			s.Handler().ServeHTTP(w, r)
+			response := w.Result()
+			defer response.Body.Close()
+			if err := client.CheckLogin(response); err != nil {
+				return client.Ticket{}, err
+			}
+			var reply gate.LoginReply
+			err := json.NewDecoder(response.Body).Decode(&reply)
+			return client.Ticket{Addr: reply.Gate.Name, Token: reply.Token}, err
+		}
+		return client.Ticket{}, errors.New("gatetest: no server is running")
+	}
+}

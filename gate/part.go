@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: MIT
+
+package gate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+)
+
+// PartConfig configures Part.
+type PartConfig struct {
+	// Authenticate checks a request to POST /login; see LoginConfig.Authenticate. It reaches actors
+	// through server.FromContext(ctx).Node(). If it is nil, there is no login endpoint, and another
+	// program issues the tokens.
+	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
+	// AnyGate (-any-gate) makes tokens valid at every gate, for gates behind one shared address.
+	AnyGate bool
+	// TCP (-gate-tcp) is the address of a listener for TCP clients. Defaults to none.
+	TCP string
+	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients, which applies the
+	// limits per IP address. By default they connect to /gate on the server's HTTP listener, which
+	// leaves those limits to a proxy.
+	WebSocket string
+	// DrainTimeout bounds the wait for clients to move to other gates at shutdown. Defaults to 5 s.
+	DrainTimeout time.Duration
+	// Gate holds the other settings. The server supplies the defaults of TLS, PlainText, Logger,
+	// Metrics, TCPAddr (-gate-tcp-addr) and WebSocketURL (-gate-ws-url). On a development server,
+	// Origins defaults to the pages of the local machine.
+	//
+	// Without Keys, the nodes of a cluster share a random key, which is stored in the database.
+	Gate Config
+}
+
+// Part returns the server part "gate": the client gateway and its login endpoint. At shutdown it
+// moves the clients to other gates before the node stops. A node without a listener for players
+// has no gate, but its actors can push to clients.
+//
+// The part shares its *Cluster, and from the phase Start its *Gate and *Keys; see server.Shared.
+// Without PartConfig.Gate.Keys, it uses *Keys that a part before it has shared.
+func Part(cfg PartConfig) server.Part {
+	p := &part{cfg: cfg}
+	result := server.Part{Name: "gate", Flags: p.flags, Setup: p.setup, Start: p.start}
+	if cfg.Gate.Keys == nil {
+		result.Kinds = []troupe.Kind{troupe.Singleton[keyKeeper](kindKeys, troupe.Callers("gate"))}
+		result.Documents = []*orm.Type{orm.Document[keyData](kindKeys)}
+	}
+	return result
+}
+
+type part struct {
+	cfg     PartConfig
+	cluster *Cluster
+	tcp, ws net.Listener // nil: none
+}
+
+func (p *part) flags(fs *flag.FlagSet) {
+	c := &p.cfg
+	fs.StringVar(&c.TCP, "gate-tcp", c.TCP, "`address` to listen on for TCP clients")
+	fs.StringVar(&c.WebSocket, "gate-ws", c.WebSocket, "`address` to listen on for WebSocket clients (default: /gate on -http)")
+	fs.StringVar(&c.Gate.TCPAddr, "gate-tcp-addr", c.Gate.TCPAddr, "`address` under which clients reach -gate-tcp")
+	fs.StringVar(&c.Gate.WebSocketURL, "gate-ws-url", c.Gate.WebSocketURL, "`URL` under which clients reach the WebSocket listener")
+	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
+}
+
+func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
+	if p.cluster, err = Join(s.Node()); err != nil {
+		return err
+	}
+	s.Share(p.cluster)
+	if p.tcp, err = s.ListenPublic(ctx, "gate-tcp", p.cfg.TCP); err != nil {
+		return err
+	}
+	p.ws, err = s.ListenPublic(ctx, "gate-ws", p.cfg.WebSocket)
+	return err
+}
+
+func (p *part) start(ctx context.Context, s *server.Server) error {
+	if s.Config().HTTP == server.Off && p.tcp == nil && p.ws == nil && !s.Config().Offline {
+		return nil
+	}
+	cfg, err := p.gateConfig(ctx, s)
+	if err != nil {
+		return err
+	}
+	g, err := p.cluster.NewGate(cfg)
+	if err != nil {
+		return err
+	}
+	s.Share(g)
+	s.Share(cfg.Keys)
+	serve := func(l net.Listener, serve func(net.Listener) error, label string) {
+		if l != nil {
+			s.Announce(label, l.Addr().String())
+			s.Go(func(context.Context) error {
+				if err := serve(l); !g.stopped.Load() {
+					return err
+				}
+				return nil
+			})
+		}
+	}
+	serve(p.tcp, g.ServeTCP, "Gateway (TCP)")
+	serve(p.ws, g.ServeWebSocket, "Gateway (WebSocket)")
+	s.OnStop(func(ctx context.Context) error { return p.stop(ctx, g) })
+	if err := p.cluster.Listen(); err != nil { // now, because clients may come before the first announcement
+		return err
+	}
+	if p.ws == nil {
+		s.Handle("GET /gate", g.WebSocketHandler())
+	}
+	if p.cfg.Authenticate == nil {
+		return nil
+	}
+	login, err := LoginHandler(LoginConfig{
+		Authenticate: p.cfg.Authenticate, AnyGate: p.cfg.AnyGate,
+		Gates: p.cluster.Gates, Keys: cfg.Keys, Origins: cfg.Origins, Logger: cfg.Logger,
+	})
+	if err == nil {
+		s.Handle("POST /login", login)
+		s.Handle("OPTIONS /login", login)
+	}
+	return err
+}
+
+func (p *part) stop(ctx context.Context, g *Gate) error {
+	limit := cmp.Or(p.cfg.DrainTimeout, 5*time.Second)
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
+	}
+	if limit > 0 && ctx.Err() == nil {
+		moving, cancel := context.WithTimeout(ctx, limit)
+		_ = g.Drain(moving) // Stop tells the remaining clients to retry later
+		cancel()
+	}
+	return g.Stop(ctx)
+}
+
+// gateConfig completes PartConfig.Gate from the server.
+func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, err error) {
+	cfg = p.cfg.Gate
+	cfg.TLS = cmp.Or(cfg.TLS, s.TLS())
+	cfg.PlainText = cfg.PlainText || s.Config().PlainText
+	cfg.Logger = cmp.Or(cfg.Logger, s.Config().Node.Logger)
+	if cfg.Metrics == nil {
+		cfg.Metrics, _ = server.Shared[Metrics](s)
+	}
+	if cfg.Origins == nil && s.Dev() {
+		cfg.Origins = []string{"127.0.0.1:*", "localhost:*"}
+	}
+	if s.Config().Offline {
+		cfg.TCPAddr, cfg.WebSocketURL = s.Node().Name(), "" // package gatetest dials nodes by name
+	} else if err := p.setAddresses(&cfg, s); err != nil {
+		return cfg, err
+	}
+	if cfg.Keys == nil {
+		cfg.Keys, err = serverKeys(ctx, s)
+	}
+	return cfg, err
+}
+
+// setAddresses sets the addresses that clients are sent to. A standalone node may leave them
+// unknown, because its clients have no other gate to choose.
+func (p *part) setAddresses(cfg *Config, s *server.Server) error {
+	if p.tcp != nil {
+		cfg.TCPAddr = cmp.Or(cfg.TCPAddr, publicAddr(p.tcp, s.Config().URL))
+	}
+	switch {
+	case cfg.WebSocketURL != "":
+		if !strings.HasPrefix(cfg.WebSocketURL, "ws://") && !strings.HasPrefix(cfg.WebSocketURL, "wss://") {
+			return fmt.Errorf("%w: -gate-ws-url %q: want ws://HOST/PATH or wss://HOST/PATH", server.ErrConfig, cfg.WebSocketURL)
+		}
+	case p.ws != nil:
+		if addr := publicAddr(p.ws, s.Config().URL); addr != "" && cfg.TLS != nil {
+			cfg.WebSocketURL = "wss://" + addr + "/"
+		} else if addr != "" {
+			cfg.WebSocketURL = "ws://" + addr + "/"
+		}
+	case s.URL() != "":
+		cfg.WebSocketURL = "ws" + strings.TrimPrefix(s.URL(), "http") + "/gate"
+	}
+	if s.Config().Node.Cluster != nil && cfg.TCPAddr == "" && cfg.WebSocketURL == "" {
+		return fmt.Errorf("%w: %w", server.ErrConfig, errNoAddress)
+	}
+	return nil
+}
+
+var errNoAddress = errors.New("the gateway listens on all interfaces, so other nodes cannot send clients to it; set -url")
+
+// publicAddr returns the port of l at the host of the server's URL, or else the address of l. It
+// is empty for a listener on all interfaces without a URL.
+func publicAddr(l net.Listener, serverURL string) string {
+	host, port, err := net.SplitHostPort(l.Addr().String())
+	if u, bad := url.Parse(serverURL); bad == nil && u.Host != "" {
+		host = u.Hostname()
+	}
+	if err != nil || net.ParseIP(host).IsUnspecified() {
+		return ""
+	}
+	return net.JoinHostPort(host, port)
+}
