@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: MIT
+
+package prom
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"github.com/troupe-go/troupe/server"
+)
+
+var errMetricsSet = errors.New("Config.Node.Metrics or Config.DB.Metrics is already set; remove it, or this part")
+
+// Part returns the server part "metrics", which serves /metrics on the admin address. It exports
+// the node, the database, the parts "gate" and "queue", the Go runtime, the process, and the
+// game's own collectors. The part shares its *prometheus.Registry; see server.Shared.
+func Part(o Options, own ...prometheus.Collector) server.Part {
+	registry := prometheus.NewRegistry()
+	register := func(all ...prometheus.Collector) (err error) {
+		for _, c := range all {
+			err = errors.Join(err, registry.Register(c))
+		}
+		return err
+	}
+	return server.Part{
+		Name: "metrics",
+		Configure: func(_ context.Context, s *server.Server) error {
+			cfg := s.Config()
+			if cfg.Node.Metrics != nil || cfg.DB.Metrics != nil {
+				return errMetricsSet
+			}
+			node, documents := New(o), NewDocuments(o)
+			cfg.Node.Metrics, cfg.DB.Metrics = node, documents
+			all := []prometheus.Collector{
+				node, documents, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+			}
+			for name, metrics := range map[string]prometheus.Collector{"gate": NewGate(o), "queue": NewQueue(o)} {
+				if slices.ContainsFunc(cfg.Parts, func(p server.Part) bool { return p.Name == name }) {
+					s.Share(metrics)
+					all = append(all, metrics)
+				}
+			}
+			s.Share(registry)
+			return register(append(all, own...)...)
+		},
+		Setup: func(_ context.Context, s *server.Server) error {
+			s.HandleAdmin("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+			if s.AdminURL() != "" {
+				s.Announce("Metrics", s.AdminURL()+"/metrics")
+			}
+			all := []prometheus.Collector{Active(s.Node()), Health(s.Node())}
+			if s.DB() != nil {
+				all = append(all, Unsaved(s.DB(), o))
+			}
+			return register(all...)
+		},
+	}
+}
