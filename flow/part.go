@@ -35,22 +35,15 @@ func Part(cfg Config) server.Part {
 const partName = "charts"
 
 // Part returns the server part "charts" for charts that are already open. It provides c to the
-// node's actors (troupe.Service) and calls Join. It shares c and its Versions;
-// see server.Shared.
+// node's actors (troupe.Service) and calls Join. It also shares c; see server.Shared.
+// Applied returns the versions.
 func (c *Charts) Part() server.Part {
 	return server.Part{Name: partName, Documents: rollout.Documents(), Setup: c.setUp}
 }
 
 func (c *Charts) setUp(_ context.Context, s *server.Server) error {
 	troupe.Provide(s.Node(), c)
-	set, err := c.Join(s.Node())
-	if err != nil {
-		return err
-	}
 	s.Share(c)
-	s.Share(Versions{set})
-	return nil
+	_, err := c.Join(s.Node())
+	return err
 }
-
-// Versions is the result of Charts.Join, as the part "charts" shares it.
-type Versions struct{ *rollout.Set }

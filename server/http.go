@@ -53,6 +53,10 @@ func (s *Server) URL() string {
 	return s.public.url
 }
 
+// ListenURL returns the address of the listener for players, to print it. It is empty if there is
+// none.
+func (s *Server) ListenURL() string { return s.public.url }
+
 // AdminURL returns the address of the listener for operators. It is empty if there is none.
 func (s *Server) AdminURL() string { return s.private.url }
 
