@@ -15,13 +15,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
-	"github.com/troupe-go/troupe/gate/gatetest"
-	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -33,7 +29,7 @@ func TestDrill(t *testing.T) {
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := startDrillWorld(t, seed)
+				w := startWorld(t, troupetest.Config{Seed: seed, Disk: true})
 				players := map[string]*pupil{}
 				names := []string{"ann", "bob", "cid", "dee", "eve"} // one more than a room seats
 				for _, name := range names {
@@ -70,28 +66,6 @@ func TestDrill(t *testing.T) {
 			})
 		})
 	}
-}
-
-// startDrillWorld starts three nodes that can restart. Each start opens the database again.
-func startDrillWorld(t *testing.T, seed uint64) *world {
-	w := &world{t: t, store: ormtest.NewMemory()}
-	var dbs []*orm.DB
-	t.Cleanup(func() {
-		for _, db := range dbs {
-			require.NoError(t, db.Close(context.Background()))
-		}
-	})
-	w.Cluster = gatetest.Start(t, troupetest.Config{
-		Seed: seed, Disk: true,
-		Kinds: func(int) []troupe.Kind { return kinds() },
-		Setup: func(_ int, n *troupe.Node) {
-			db, err := orm.Open(t.Context(), w.store, orm.Config{Types: documents()})
-			require.NoError(t, err)
-			dbs = append(dbs, db)
-			troupe.Provide(n, db)
-		},
-	})
-	return w
 }
 
 // playUntilMove plays until the page shows one more move.

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -19,8 +18,8 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -31,21 +30,16 @@ type world struct {
 	store *ormtest.Memory
 }
 
+// startWorld runs the assembly of main on each node.
+func startWorld(t *testing.T, cfg troupetest.Config) *world {
+	store := ormtest.NewMemory()
+	cfg.Store, cfg.Server = store, func(int) server.Config { return assembly("the master's secret") }
+	return &world{t: t, store: store, Cluster: gatetest.Start(t, cfg)}
+}
+
 func run5(t *testing.T, fn func(t *testing.T, w *world)) {
 	synctest.Test(t, func(t *testing.T) {
-		store := ormtest.NewMemory()
-		dbs := make([]*orm.DB, 5)
-		for i := range dbs {
-			db, err := orm.Open(t.Context(), store, orm.Config{Types: documents()})
-			require.NoError(t, err)
-			t.Cleanup(func() { _ = db.Close(context.Background()) }) // a node that crashed has left something
-			dbs[i] = db
-		}
-		w := &world{t: t, store: store, Cluster: gatetest.Start(t, troupetest.Config{
-			Nodes: len(dbs), Voters: len(dbs),
-			Kinds: func(int) []troupe.Kind { return kinds() },
-			Setup: func(i int, n *troupe.Node) { troupe.Provide(n, dbs[i]) },
-		})}
+		w := startWorld(t, troupetest.Config{Nodes: 5, Voters: 5})
 		fn(t, w)
 	})
 }

@@ -21,95 +21,37 @@ import (
 	"crypto/subtle"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
-	"flag"
-	"fmt"
-	"io"
-	"log"
-	"net"
 	"net/http"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"syscall"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/room/web"
 	"github.com/troupe-go/troupe/gate"
-	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/orm/bolt"
+	"github.com/troupe-go/troupe/server"
 )
 
-func main() {
-	addr := flag.String("http", "127.0.0.1:8090", "address of the page; :8090 lets phones in your network play, without encryption")
-	file := flag.String("db", filepath.Join(os.TempDir(), "troupe-room.db"), "`file` that keeps players and games")
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx, *addr, *file, os.Stdout); err != nil {
-		log.Fatal(err)
-	}
-}
+func main() { server.Main(assembly(rand.Text())) }
 
-// run serves until ctx ends.
-func run(ctx context.Context, addr, file string, out io.Writer) (err error) {
-	store, err := bolt.Open(file, bolt.Options{})
-	if err != nil {
-		return err
-	}
-	db, err := orm.Open(ctx, store, orm.Config{Types: documents()})
-	if err != nil {
-		return errors.Join(err, store.Close())
-	}
-	patient := context.WithoutCancel(ctx)
-	defer func() { err = errors.Join(err, db.Close(patient)) }()
-
-	node, err := troupe.New(troupe.Config{Name: "room"})
-	if err != nil {
-		return err
-	}
-	troupe.Provide(node, db)
-	if err := node.Register(kinds()...); err != nil {
-		return err
-	}
-	cluster, err := gate.Join(node)
-	if err != nil {
-		return err
-	}
-	keys, origins := gate.NewKeys(), []string{"127.0.0.1:*", "localhost:*"} // the page may come from another port
-	g, err := cluster.NewGate(gate.Config{Keys: keys, Origins: origins})
-	if err != nil {
-		return err
-	}
-	master := rand.Text()
-	login, err := gate.LoginHandler(gate.LoginConfig{Keys: keys, Origins: origins, Gates: cluster.Gates, Authenticate: authenticate(master)})
-	if err != nil {
-		return err
-	}
-	if err := node.Start(ctx); err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, g.Stop(patient), node.Stop(patient)) }()
-
-	mux := http.NewServeMux()
-	mux.Handle("/login", login)
-	mux.Handle("/gate", g.WebSocketHandler())
-	mux.Handle("/", web.Page())
-	listener, err := net.Listen("tcp", addr)
-	if err != nil {
-		return err
-	}
-	server := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
-	defer server.Close()
-	failed := make(chan error, 1)
-	go func() { failed <- server.Serve(listener) }()
-	fmt.Fprintf(out, "Play:         http://%v\nGame master:  http://%[1]v/#master=%s\nKept in:      %s\n", listener.Addr(), master, file)
-	select {
-	case err := <-failed:
-		return err
-	case <-ctx.Done():
-		return nil
+// assembly returns the server, for main and for the tests. master is the secret of game masters.
+func assembly(master string) server.Config {
+	return server.Config{
+		Name: "room", Kinds: kinds(), Documents: documents(),
+		Node: troupe.Config{Name: "room"},
+		HTTP: "127.0.0.1:8090", Database: filepath.Join(os.TempDir(), "troupe-room.db"),
+		PlainText: true, // with -http :8090, phones in your network can play without a certificate
+		Parts: []server.Part{
+			gate.Part(gate.PartConfig{
+				Authenticate: authenticate(master),
+				Gate:         gate.Config{Origins: []string{"127.0.0.1:*", "localhost:*"}}, // the page may come from another port
+			}),
+			{Name: "page", Setup: func(_ context.Context, s *server.Server) error {
+				s.Handle("/", web.Page())
+				s.Announce("Play", s.ListenURL())
+				s.Announce("Game master", s.ListenURL()+"/#master="+master)
+				return nil
+			}},
+		},
 	}
 }
 

@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 // start runs the program and returns its address.
 func start(t *testing.T, addr, file string) (*exec.Cmd, string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-http", addr, "-db", file)
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-http", addr, "-admin", "off", "-db", file)
 	cmd.Env, cmd.Stderr = append(os.Environ(), childEnv+"=1"), os.Stderr
 	out, err := cmd.StdoutPipe()
 	require.NoError(t, err)

@@ -24,7 +24,7 @@ let game, master;
 
 /** serve starts the game and returns its address. */
 function serve(address) {
-  game = spawn(program, ["-http", address, "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
+  game = spawn(program, ["-http", address, "-admin", "off", "-db", join(dir, "room.db")], { stdio: ["ignore", "pipe", "inherit"] });
   return new Promise((resolve, reject) => {
     let text = "";
     game.stdout.on("data", (chunk) => {
