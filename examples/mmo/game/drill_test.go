@@ -8,7 +8,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -18,10 +17,12 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/gatetest"
-	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -84,9 +85,6 @@ type version struct {
 
 const commonChart = "monster/common"
 
-// tableSet gives the rollout of the tables a service type of its own.
-type tableSet struct{ *rollout.Set }
-
 // probedZone is a zone that records its creatures when it is asked for its status.
 type probedZone struct{ Zone }
 
@@ -108,45 +106,29 @@ func service[T any](from troupe.Caller) T {
 }
 
 func startDrillWorld(t *testing.T, seed uint64) *drillWorld {
-	w, store := &drillWorld{t: t}, ormtest.NewMemory()
-	var dbs []*orm.DB
-	t.Cleanup(func() {
-		for _, db := range dbs {
-			require.NoError(t, db.Close(context.Background()))
-		}
+	w := &drillWorld{t: t}
+	w.Cluster = gatetest.Start(t, troupetest.Config{
+		Seed: seed, Disk: true, Store: ormtest.NewMemory(), Server: w.assembly,
+		Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, w) },
 	})
-	queue := troupetest.NewQueue(t)
-	w.Cluster = gatetest.Start(t, troupetest.Config{Seed: seed, Disk: true, Setup: func(i int, n *troupe.Node) {
-		db, err := orm.Open(t.Context(), store, orm.Config{Types: slices.Concat(Documents(), rollout.Documents())})
-		require.NoError(t, err)
-		dbs = append(dbs, db)
-		troupe.Provide(n, db)
-		queue.Join(n)
-		w.setup(i, n)
-	}})
 	w.versions = []version{w.version(0)}
 	return w
 }
 
-func (w *drillWorld) setup(i int, n *troupe.Node) {
+func (w *drillWorld) assembly(node int) server.Config {
 	tables, err := content.Open("")
 	require.NoError(w.t, err)
 	charts, err := Charts(tables)
 	require.NoError(w.t, err)
-	ids, err := n.NewIDSource(w.t.Context(), "characters", troupe.SnowflakeConfig{Worker: int64(i)})
-	require.NoError(w.t, err)
-	troupe.Provide(n, tables)
-	troupe.Provide(n, charts)
-	troupe.Provide(n, ids)
-	troupe.Provide(n, w)
-	kinds := Kinds()
-	kinds[1] = troupe.Virtual[probedZone](KindZone, troupe.IdleAfter(-1))
-	require.NoError(w.t, n.Register(kinds...))
-	_, err = charts.Join(n)
-	require.NoError(w.t, err)
-	set, err := JoinTables(n, n.Name(), tables, charts)
-	require.NoError(w.t, err)
-	troupe.Provide(n, tableSet{set})
+	cfg := Assembly(tables, charts, fmt.Sprint(node), node)
+	cfg.Kinds[1] = troupe.Virtual[probedZone](KindZone, troupe.IdleAfter(-1))
+	cfg.Parts = append(cfg.Parts, gate.Part(gate.PartConfig{}), mq.Part(mq.Config{}))
+	return cfg
+}
+
+func (w *drillWorld) tables(node int) *rollout.Set {
+	set, _ := server.Shared[*rollout.Set](w.Server(node))
+	return set
 }
 
 func (w *drillWorld) version(node int) version {
@@ -166,7 +148,7 @@ func (w *drillWorld) apply(ctx context.Context, node int) error {
 	charts, file := service[*flow.Charts](n).Files(), commonChart+".json"
 	charts[file] = bytes.Replace(charts[file], []byte(`"beyond": 220`), fmt.Appendf(nil, `"beyond": %d`, 220+w.applies), 1)
 	err = errors.Join(
-		service[tableSet](n).Apply(ctx, tables, "drill", rollout.AtOnce()),
+		w.tables(node).Apply(ctx, tables, "drill", rollout.AtOnce()),
 		flow.Applied(n).Apply(ctx, charts, "drill", rollout.AtOnce()),
 	)
 	next := version{price, w.version(node).chart}
@@ -180,7 +162,7 @@ func (w *drillWorld) apply(ctx context.Context, node int) error {
 func (w *drillWorld) undo(ctx context.Context, node int) error {
 	w.versions = w.versions[:len(w.versions)-1]
 	n := w.Node(node)
-	return errors.Join(service[tableSet](n).Undo(ctx, "drill"), flow.Applied(n).Undo(ctx, "drill"))
+	return errors.Join(w.tables(node).Undo(ctx, "drill"), flow.Applied(n).Undo(ctx, "drill"))
 }
 
 func (w *drillWorld) checkVersions() error {

@@ -13,46 +13,31 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/flow/editor"
 	"github.com/troupe-go/troupe/gate/live"
-	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/server"
 )
 
-// openDesk gives a node its console, with the screens of what else runs there. It is called
-// before the node starts.
-//
-// Dev lets whoever sits at this machine do everything. A game that others can reach has an Allow
-// instead, and a Label that nobody takes for another cluster's.
-func (i *Instance) openDesk(s *Server, index int) error {
-	desk, err := admin.Join(i.Node, admin.Config{Label: "example", Dev: true})
-	if err != nil {
-		return err
+// consoleParts returns the console of the node with that index, and its further pages.
+func (s *Server) consoleParts(index int) []server.Part {
+	return []server.Part{
+		console.Part(console.Config{
+			Find: func(ctx context.Context, text string) ([]console.Found, error) {
+				id, err := game.FindName(ctx, server.FromContext(ctx).Node(), text)
+				if errors.Is(err, game.ErrNobody) {
+					return nil, nil
+				}
+				return []console.Found{{Ref: troupe.ID(game.KindPlayer, id), Name: text}}, err
+			},
+			Drain: func() error { return s.restartInBackground(index) }, // the process has other nodes
+		}),
+		editor.Part(),
+		{Name: "pages", Needs: []string{"tables"}, Setup: func(_ context.Context, node *server.Server) error {
+			tables, _ := server.Shared[*rollout.Set](node)
+			node.Admin().Mount("tables", s.tablesPage(node.Admin(), tables))
+			node.Admin().Mount("live", live.Handler(node.Node()))
+			return nil
+		}},
 	}
-	desk.Mount("", console.Handler(desk, console.Config{
-		Name:    "mmo",
-		Players: func() int { return s.sessions(i.Name) },
-		Find: func(ctx context.Context, text string) ([]console.Found, error) {
-			id, err := game.FindName(ctx, i.Node, text)
-			if errors.Is(err, game.ErrNobody) {
-				return nil, nil
-			}
-			return []console.Found{{Ref: troupe.ID(game.KindPlayer, id), Name: text}}, err
-		},
-		Drain: func() error { return s.restartInBackground(index) }, // the process has other nodes
-	}))
-	desk.Mount("charts", editor.Handler(i.Node, s.charts))
-	desk.Mount("live", live.Handler(i.Node))
-	desk.Mount("queue", mq.Handler(i.queue))
-	desk.Mount("tables", s.tablesPage(desk, i))
-	return i.openFixes(desk, s.cfg.FixKey)
-}
-
-// sessions returns how many players are at the gate of a node, 0 while it is down.
-func (s *Server) sessions(node string) int {
-	for _, i := range s.Instances() {
-		if i.Name == node {
-			return i.Gate.Sessions()
-		}
-	}
-	return 0
 }
 
 // serveDesk passes a request on to the desk of a node that is up: each shows the whole cluster.

@@ -5,26 +5,30 @@
 package server
 
 import (
+	"context"
 	"crypto/ed25519"
 
-	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/hotfix"
+	"github.com/troupe-go/troupe/server"
 )
 
-// openFixes lets a node take hot fixes that were signed with the key whose public half is given.
+// fixParts lets a node take hot fixes that were signed with the key whose public half is given.
 // Programs for that are larger and take longer to build, so this one has a tag.
-func (i *Instance) openFixes(desk *admin.Desk, key string) error {
+func fixParts(key string) ([]server.Part, error) {
 	if key == "" {
-		return nil
+		return nil, nil
 	}
 	public, err := hotfix.ParseKey(key)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	fixes, err := hotfix.Join(i.Node, hotfix.Config{Keys: []ed25519.PublicKey{public}})
-	if err != nil {
-		return err
+	part := hotfix.Part(hotfix.Config{Keys: []ed25519.PublicKey{public}})
+	// A development server would only log this, and the example hides its logs.
+	part.Start = func(_ context.Context, s *server.Server) error {
+		if _, ok := server.Shared[*hotfix.Fixes](s); !ok {
+			return hotfix.ErrUnsupported
+		}
+		return nil
 	}
-	desk.Mount("fixes", fixes.Handler())
-	return nil
+	return []server.Part{part}, nil
 }

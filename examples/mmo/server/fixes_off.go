@@ -7,15 +7,15 @@ package server
 import (
 	"errors"
 
-	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/server"
 )
 
 // errNoFixes: see fixes.go.
 var errNoFixes = errors.New("-fix-key needs a program that was built with -tags hotfix")
 
-func (i *Instance) openFixes(_ *admin.Desk, key string) error {
+func fixParts(key string) ([]server.Part, error) {
 	if key != "" {
-		return errNoFixes
+		return nil, errNoFixes
 	}
-	return nil
+	return nil, nil
 }

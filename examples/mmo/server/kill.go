@@ -48,29 +48,12 @@ func (s *Server) Kill(name string, away time.Duration) error {
 	killed := time.Now()
 	go func() {
 		defer s.background.Done()
-		victim.bury()
+		victim.server.Abort()
 		s.watchTakeover(killed)
 		s.pause(away - time.Since(killed))
 		s.restart(index)
 	}()
 	return nil
-}
-
-// bury ends the goroutines of a node whose plug is pulled.
-func (i *Instance) bury() {
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
-	if i.Gate != nil {
-		_ = i.Gate.Stop(ended) // nobody hears it
-		for range i.serving {
-			<-i.served
-		}
-	}
-	_ = i.db.Close(ended)  // gives up what was not written
-	_ = i.Node.Stop(ended) // cannot reach anybody
-	closing, cancel := context.WithTimeout(context.Background(), closeTime)
-	defer cancel()
-	_ = i.queue.Stop(closing) // its files are as a crash leaves them, too
 }
 
 // watchTakeover waits until every zone answers again and notes how long it took.

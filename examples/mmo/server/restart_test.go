@@ -84,7 +84,7 @@ func TestRollBringsBackEveryNode(t *testing.T) {
 	s, err := Start(t.Context(), Config{HTTP: "127.0.0.1:0"})
 	require.NoError(t, err)
 	defer stop(t, s)
-	require.NoError(t, s.Instances()[0].db.Close(t.Context()))
+	require.NoError(t, s.Instances()[0].server.DB().Close(t.Context()))
 	require.ErrorIs(t, s.Roll(), orm.ErrClosed)
 	require.Len(t, s.Instances(), 1)
 }

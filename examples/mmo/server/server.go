@@ -98,7 +98,7 @@ var ErrDown = errors.New("no node is up; try again")
 
 // Start starts everything, or nothing and says why.
 func Start(ctx context.Context, cfg Config) (*Server, error) {
-	s := &Server{cfg: cfg, log: cfg.Logger, keys: gate.NewKeys(), begun: time.Now(), gmToken: rand.Text()}
+	s := &Server{cfg: cfg, log: cfg.Logger, begun: time.Now(), gmToken: rand.Text()}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
@@ -106,6 +106,8 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	s.cfg.Nodes = max(s.cfg.Nodes, 1)
 	if s.cfg.Node > 0 {
 		s.cfg.Nodes = 1
+	} else {
+		s.keys = gate.NewKeys()
 	}
 	if s.cfg.CallTimeout == 0 {
 		s.cfg.CallTimeout = 2 * time.Second

@@ -35,7 +35,7 @@ func (s *Server) checkedTables() (map[string][]byte, error) {
 }
 
 // tablesPage shows the game's tables, and applies those of this process's files to all nodes.
-func (s *Server) tablesPage(desk *admin.Desk, i *Instance) http.Handler {
+func (s *Server) tablesPage(desk *admin.Desk, tables *rollout.Set) http.Handler {
 	mux := http.NewServeMux()
 	files, _ := fs.Sub(screen, "screen") // the folder is there, or this does not compile
 	mux.Handle("GET /", http.FileServerFS(files))
@@ -50,7 +50,7 @@ func (s *Server) tablesPage(desk *admin.Desk, i *Instance) http.Handler {
 		err = desk.Do(r, admin.Act{Right: admin.Operate, Do: "reload the tables", Why: body.Why}, func(ctx context.Context) (string, error) {
 			files, err := s.checkedTables()
 			if err == nil {
-				err = errors.Join(i.tables.Apply(ctx, files, body.Why, rollout.AtOnce()), s.charts.Reload())
+				err = errors.Join(tables.Apply(ctx, files, body.Why, rollout.AtOnce()), s.charts.Reload())
 			}
 			return "version " + rollout.ID(files), err
 		})
