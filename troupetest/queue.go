@@ -155,7 +155,7 @@ func (q *Queue) store(from troupe.Ref, last troupe.Mark, letters []troupe.Letter
 		there = lastLetter{troupe.Mark{Era: queueEra, Seq: uint64(len(q.stream)) + 1}, l}
 		to, _ := q.namesLocked(l.To)
 		q.stream = append(q.stream, postman.Letter{To: to, Stored: time.Now(), Arrival: troupe.Arrival{
-			At: there.at, From: from.String(), Method: l.Method, Args: l.Args, Self: to == sender,
+			At: there.at, From: from.String(), Method: l.Method, Args: l.Args, Self: to == sender, Trace: l.Trace,
 		}})
 		if _, err := orm.Key(to); err != nil { // an older version has accepted it
 			to = troupe.Ref{}
@@ -263,7 +263,7 @@ func (q *Queue) due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, 
 	var refs []troupe.Ref
 	for _, n := range nodes {
 		db, ok := troupe.Service[*orm.DB](n)
-		if !ok || n.Inspect().Context().Err() != nil { // as in package mq, a node that has ended does not sweep
+		if !ok || n.Health().State == "new" || n.Inspect().Context().Err() != nil { // as in package mq, only a running node sweeps
 			continue
 		}
 		found, err := db.Due(ctx, t, limit)
