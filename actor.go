@@ -204,6 +204,7 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 		return ErrStopped
 	}
 	c.extra().pending++
+	span := c.turnSpan()
 	go n.offTurn.run(func() {
 		var v T
 		err := errWorkExited
@@ -212,12 +213,12 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 				c.extra().pending--
 				c.whenOpen(func(c *cell) {
 					if c.isInstance(base) {
-						done(v, err)
+						c.continueSpan(span, func() { done(v, err) })
 					}
 				})
 			})
 		}()
-		v, err = protect(n, c.ref(), work)
+		v, err = protect(span.in(n.offTurn.ctx), n, c.ref(), work)
 	})
 	return nil
 }
@@ -272,14 +273,14 @@ func (o *offTurnWork) close(ctx context.Context) error {
 }
 
 // protect runs work and turns a panic into an error.
-func protect[T any](n *Node, ref Ref, work func(ctx context.Context) (T, error)) (v T, err error) {
+func protect[T any](ctx context.Context, n *Node, ref Ref, work func(ctx context.Context) (T, error)) (v T, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			n.log.Error("troupe: panic in off-turn work", "actor", ref, "panic", fmt.Sprint(r), "stack", stack())
 			err = fmt.Errorf("%w: off-turn work: %v", ErrPanic, r)
 		}
 	}()
-	return work(n.offTurn.ctx)
+	return work(ctx)
 }
 
 // waitGroup waits for wg until ctx ends, and reports whether it was done.

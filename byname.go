@@ -146,9 +146,23 @@ func (n *Node) callEncoded(ctx context.Context, here bool, ref Ref, number int32
 //
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) SendEncoded(ref Ref, number int32, args []byte, access Access) error {
+	return n.sendEncoded(nil, ref, number, args, access)
+}
+
+// SendEncodedWith is SendEncoded for a message that carries the trace context of ctx.
+//
+// Used by package gate and other entry points; game logic does not need it.
+func (n *Node) SendEncodedWith(ctx context.Context, ref Ref, number int32, args []byte, access Access) error {
+	return n.sendEncoded(n.traceIn(ctx), ref, number, args, access)
+}
+
+func (n *Node) sendEncoded(trace *TraceContext, ref Ref, number int32, args []byte, access Access) error {
 	h, e, err := n.prepareEncoded(ref, number, args, access)
 	if err != nil {
 		return &CallError{To: ref, Method: fmt.Sprint(number), Err: err}
+	}
+	if trace != nil {
+		e.meta = &meta{trace: trace, queued: n.now()}
 	}
 	return h.sendSlow(e)
 }

@@ -292,7 +292,7 @@ func (t *callTable) finish(c *call) {
 	if c.link.Load() != nil {
 		c.link.Store(nil)
 	}
-	if m := &c.meta; m.chain != nil || m.trace != nil || m.deadline != 0 || m.tries != 0 {
+	if m := &c.meta; m.chain != nil || m.trace != nil || m.queued != 0 || m.deadline != 0 || m.tries != 0 {
 		*m = meta{}
 	}
 	s := &t.shards[c.index%callShards]

@@ -44,6 +44,9 @@ type Config struct {
 	// Metrics receives counters and samples; see Metrics. Defaults to none,
 	// which costs nothing.
 	Metrics Metrics
+	// Tracer records spans for distributed tracing; see package observe/otel. Defaults to none,
+	// which costs nothing.
+	Tracer Tracer
 	// DeadLetter, if set, is called for every message that no handler processed, with the
 	// reason. It runs on the goroutine that dropped the message, may be called concurrently,
 	// and must not block.

@@ -9,14 +9,13 @@ import (
 	"unsafe"
 )
 
-// turnContext is the context of a handler whose message has a deadline, a
-// caller or a trace. It costs one small allocation; a runtime timer is only
+// turnContext is the context of a handler whose message has a deadline or a
+// caller. It costs one small allocation; a runtime timer is only
 // made when somebody asks for Done.
 type turnContext struct {
 	cell     *cell
 	chain    *chainLink    // who waits for this turn
 	deadline atomic.Int64  // node time; 0: stamped on first use
-	trace    *TraceContext // nil: none
 	ended    atomic.Uint32 // turnIsOver, or turnIsAsked: inner is made
 	inner    atomic.Pointer[innerContext]
 }
@@ -43,7 +42,7 @@ func (t *runner) newTurnContext(c *cell, m *meta) *turnContext {
 	}
 	tc := &t.slab[0]
 	t.slab = t.slab[1:]
-	tc.cell, tc.chain, tc.trace = c, m.chain, m.trace
+	tc.cell, tc.chain = c, m.chain
 	if m.deadline != 0 {
 		tc.deadline.Store(m.deadline)
 	}
@@ -146,6 +145,9 @@ func (c *cellContext) Value(key any) any {
 // isTurnContext reports whether a wait under ctx needs no look at ctx.Done,
 // because the deadline is known and the node ends all calls when it stops.
 func isTurnContext(ctx context.Context) bool {
+	if c, ok := ctx.(*spanContext); ok {
+		ctx = c.Context
+	}
 	switch ctx.(type) {
 	case *turnContext, *cellContext:
 		return true
@@ -175,6 +177,10 @@ func (n *Node) inherit(ctx context.Context) callFrom {
 		return t.inherit()
 	case *cellContext:
 		return callFrom{cell: (*cell)(t)}
+	case *spanContext:
+		from := n.inherit(t.Context)
+		from.trace = &t.span.trace
+		return from
 	}
 	if t := typeOf(ctx); t == background || t == todo {
 		return callFrom{}
@@ -186,9 +192,7 @@ func (n *Node) inherit(ctx context.Context) callFrom {
 	case *cellContext:
 		from.cell = (*cell)(t)
 	}
-	if trace, ok := ctx.Value(traceKey{}).(*TraceContext); ok {
-		from.trace = trace
-	}
+	from.trace = n.traceIn(ctx)
 	if d, ok := ctx.Deadline(); ok {
 		from.deadline = max(int64(d.Sub(n.begin)), 1)
 	}
@@ -196,33 +200,5 @@ func (n *Node) inherit(ctx context.Context) callFrom {
 }
 
 func (t *turnContext) inherit() callFrom {
-	return callFrom{deadline: t.deadline.Load(), cell: t.cell, chain: t.chain, trace: t.trace}
-}
-
-type traceKey struct{}
-
-// WithTrace returns a context whose calls carry the trace context tc to their
-// targets, through every hop.
-func WithTrace(ctx context.Context, tc TraceContext) context.Context {
-	return context.WithValue(ctx, traceKey{}, &tc)
-}
-
-// TraceOf returns the trace context of a handler's context, or of one made by
-// WithTrace.
-func TraceOf(ctx context.Context) (TraceContext, bool) {
-	if tc, ok := ctx.Value(traceKey{}).(*TraceContext); ok && tc != nil {
-		return *tc, true
-	}
-	if t, ok := ctx.Value(turnKey{}).(*turnContext); ok && t.trace != nil {
-		return *t.trace, true
-	}
-	return TraceContext{}, false
-}
-
-// TraceContext is a W3C trace context: it travels with calls and sends from
-// handlers whose own message carried one, and is found again with TraceOf.
-type TraceContext struct {
-	TraceID [16]byte
-	SpanID  [8]byte
-	Flags   byte
+	return callFrom{deadline: t.deadline.Load(), cell: t.cell, chain: t.chain}
 }

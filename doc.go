@@ -49,7 +49,8 @@
 //   - Publish/subscribe: [Subscribe], [Publish].
 //   - Backpressure: [MailboxLimit], [OnFull], [ErrBusy].
 //   - Distributed locks and unique IDs: [Node.AcquireLease], [Node.NewIDSource].
-//   - Monitoring: [Metrics], [DeadLetter], [Node.HealthHandler], [WithTrace].
+//   - Monitoring: [Metrics], [DeadLetter], [Node.HealthHandler].
+//   - Distributed tracing: [Tracer], [WithTrace], [TraceOf].
 //   - Graceful shutdown: [Node.Stop].
 //
 // # Rules for handlers
@@ -96,7 +97,7 @@
 //     [Arrival], [Taken], [Mark], [DeliverLetters], [Hopeless].
 //   - Package gate and other entry points: [Node.CallEncoded], [Node.CallEncodedHere],
 //     [Node.SendEncoded], [Node.SendEncodedHere], [Node.MethodByNumber], [Node.WhileDraining],
-//     [EncodeError], [DecodeError], [GateCall].
+//     [Node.SendEncodedWith], [StartSpan], [EncodeError], [DecodeError], [GateCall].
 //   - Packages that attach state to actors, such as orm and flow: [Attachment], [Starter],
 //     [Ender], [Saver], [Housekeep], [Actor.Attach], [Actor.Fenced], [Actor.Undisturbed].
 //
@@ -110,6 +111,7 @@
 //   - console: the web console for operators.
 //   - hotfix: replacing functions in a running server.
 //   - observe/prom: Prometheus metrics.
+//   - observe/otel: OpenTelemetry traces.
 //   - troupetest: clusters inside a test, in virtual time.
 //
 // # Manual

@@ -66,6 +66,8 @@ type Letter struct {
 	Args []byte
 	// At is the time at which the message was sent or is due, in microseconds since 1970.
 	At int64
+	// Trace is the result of TraceContext.Traceparent. It is empty unless the sender was traced.
+	Trace string
 }
 
 // Carrier is a message broker. It moves durable messages from the documents of their senders to
@@ -102,6 +104,8 @@ type Arrival struct {
 	Skip bool `troupe:"6"`
 	// Self reports that the receiver sent the message to itself, as a reminder.
 	Self bool `troupe:"7"`
+	// Trace is Letter.Trace.
+	Trace string `troupe:"8"`
 }
 
 // Taken is the result of delivering a batch of arrivals.
@@ -151,7 +155,7 @@ func PostDurable[A, R any](h Handle, m *Method[A, R], at time.Time, args A) erro
 			at = time.Now()
 		}
 		l.At = at.UnixMicro()
-		err = box.Post(l)
+		err = h.node.postTraced(box, l, h.trace())
 	}
 	if err != nil {
 		return &CallError{To: h.ref, Method: m.Name, Err: err}
@@ -170,7 +174,8 @@ func PublishDurable(from ActorHolder, name string, event any) error {
 	if len(name) > MaxEventName {
 		return fmt.Errorf("publish %.40q: %w: the name has %d bytes, the limit is %d", name, ErrBadArguments, len(name), MaxEventName)
 	}
-	box := postboxOf(from.actorBase().cell)
+	c := from.actorBase().cell
+	box := postboxOf(c)
 	if box == nil {
 		return fmt.Errorf("publish %s: %w", name, ErrNoOutbox)
 	}
@@ -181,7 +186,8 @@ func PublishDurable(from ActorHolder, name string, event any) error {
 	if err != nil {
 		return fmt.Errorf("publish %s: %w: %w", name, ErrEncoding, err)
 	}
-	if err := box.Post(Letter{Method: name, Args: data, At: time.Now().UnixMicro()}); err != nil {
+	l := Letter{Method: name, Args: data, At: time.Now().UnixMicro()}
+	if err := c.kind.node.postTraced(box, l, c.turnSpan().context()); err != nil {
 		return fmt.Errorf("publish %s: %w", name, err)
 	}
 	return nil
@@ -292,7 +298,7 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 		*reply = c.refuseDurable(args.Letters)
 		return nil
 	}
-	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error { return c.kind.open(ctx, self, a) })
+	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error { return c.openTraced(ctx, self, a) })
 	*reply = taken
 	return err
 }

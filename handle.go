@@ -64,8 +64,8 @@ func HandleOf(from Caller, ref Ref) Handle {
 // Used by generated code; applications rarely need it.
 func (h Handle) Ref() Ref { return h.ref }
 
-// With returns a handle whose one-way sends carry the trace context of ctx. A send that waits
-// for mailbox capacity (see Wait) gives up when ctx ends.
+// With returns a handle whose one-way sends carry the trace context of ctx, instead of that of the
+// sender's turn. A send that waits for mailbox capacity (see Wait) gives up when ctx ends.
 //
 // Used by generated code; applications rarely need it.
 func (h Handle) With(ctx context.Context) Handle {
@@ -91,7 +91,7 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 
 // post sends e, a message for m, which it takes over.
 func (h *Handle) post(m *typeless, e *envelope) error {
-	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() &&
+	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
 		switch r := h.to.queue.PushOrAcquire(e); r {
 		case mpsc.Pushed:
@@ -114,7 +114,7 @@ func (h *Handle) post(m *typeless, e *envelope) error {
 
 // goesOut reports whether a one-way message may be encoded at once for another node.
 func (h *Handle) goesOut() bool {
-	if h.kind == nil || !h.kind.clustered || h.ctx != nil {
+	if h.kind == nil || !h.kind.clustered || h.ctx != nil || h.from.turnSpan() != nil {
 		return false
 	}
 	if h.to == nil { // the handle is older than the cell
@@ -153,10 +153,8 @@ func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (r
 func (h *Handle) sendSlow(e envelope) error {
 	err := h.admit()
 	if err == nil {
-		if h.ctx != nil {
-			if from := h.node.inherit(h.ctx); from.trace != nil {
-				e.meta = &meta{trace: from.trace}
-			}
+		if trace := h.trace(); trace != nil {
+			e.meta = &meta{trace: trace, queued: h.node.now()}
 		}
 		err = h.route(h.ctx, &e)
 	}
@@ -257,6 +255,7 @@ type waiting struct {
 	came    bool                 // call.ch has been received from
 	err     error                // it was not sent, or has failed on this goroutine
 	slots   [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
+	span    *span                // of a traced call to another node
 }
 
 // leave releases the limiter slots that the call holds.
@@ -341,9 +340,9 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		from.cell = h.from
 		if t := h.from.turn; t != nil && t.meta != nil {
 			from.chain = t.meta.chain
-			if from.trace == nil {
-				from.trace = t.meta.trace
-			}
+		}
+		if from.trace == nil {
+			from.trace = h.from.turnSpan().context()
 		}
 	}
 	var chain *chainLink
@@ -383,7 +382,9 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	cl := n.calls.begin(shardHint(from.cell), from.deadline)
 	cl.meta.chain = chain
 	cl.meta.deadline = from.deadline
-	cl.meta.trace = from.trace
+	if from.trace != nil {
+		cl.meta.trace, cl.meta.queued = h.traceCall(c, e.m, from.trace, w), n.now()
+	}
 	if from.cell != nil {
 		cl.meta.from, cl.meta.fromEpoch = chain.ref, chain.epoch
 	}
@@ -450,6 +451,12 @@ func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 
 // answered returns the result of a call by m, for which it may have to wait.
 func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, error) {
+	if s := w.span; s != nil {
+		w.span = nil
+		r, err := h.answered(ctx, m, w)
+		s.finish(err)
+		return r, err
+	}
 	if w.err != nil || w.call == nil {
 		w.leave()
 		return w.inline, w.err

@@ -577,6 +577,8 @@ type meta struct {
 	path string
 	// trace is the W3C trace context, nil when there is none.
 	trace *TraceContext
+	// queued is the node time at which a traced message was sent or has arrived.
+	queued int64
 	// tries counts the deliveries that ended in a panic.
 	tries int
 }

@@ -58,6 +58,7 @@ type Node struct {
 	lastEpoch atomic.Uint64
 	state     atomic.Uint32
 	draining  atomic.Bool // nothing new from outside
+	traced    atomic.Bool // a turn has had a span, so sends look for the span of their sender
 	stopping  atomic.Bool // nothing new at all
 	aborted   atomic.Bool // nothing is saved any more
 	base      context.Context

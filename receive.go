@@ -282,6 +282,9 @@ func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *met
 		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), way: msg.Way, path: msg.Path,
 		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch,
 	}
+	if head.trace != nil {
+		head.queued = cl.node.now()
+	}
 	if msg.From.Kind != 0 {
 		head.from, head.fromSession = cl.refOf(msg.From), cl.sessionOf(from.Peer().NodeID, msg)
 	}

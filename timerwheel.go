@@ -61,6 +61,9 @@ func WithCoalesce(c Coalesce) TimerOption {
 // docs/queue.md). Alternatively, save the due time in the actor's state, set the timer again in
 // OnActivate, and let a Singleton with Every send a message to the actors that are due.
 func (a *Actor) After(d time.Duration, fn func(ctx context.Context)) Timer {
+	if s := a.cell.turnSpan(); s != nil {
+		fn = a.cell.tracedTimer(s, fn)
+	}
 	t := a.addTimer(fn, d, 0, CoalesceSkip)
 	if t.driver != nil {
 		t.owner = a
@@ -339,16 +342,22 @@ func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
 	finished := false
 	defer func() {
 		if finished {
+			t.endSpan(nil)
 			return
 		}
 		p := newPanicError(c, "timer", recover())
+		t.endSpan(p)
 		t.exited = p
 		if p.recovered {
 			t.exited = nil
 			c.fail(p)
 		}
 	}()
-	fn((*cellContext)(c))
+	ctx := context.Context((*cellContext)(c))
+	if n := c.kind.node; n.cfg.Tracer != nil {
+		ctx = t.enter(ctx, n.sampleSpan(&SpanInfo{Kind: SpanTimer, To: c.ref()}))
+	}
+	fn(ctx)
 	finished = true
 	return true
 }

@@ -89,15 +89,21 @@ func PublishCounted[M any](from Caller, topic string, message M) (reached int, e
 	if err := n.admit(takenWhileDraining(from, c)); err != nil {
 		return 0, fmt.Errorf("publish %q: %w", topic, err)
 	}
-	here, err := publishLocal(n, topic, message)
+	var trace *TraceContext
+	if parent := c.turnSpan(); parent != nil {
+		s := n.beginSpan(&SpanInfo{Kind: SpanPublish, From: c.ref(), Method: topic, OneWay: true, Parent: parent.trace})
+		defer func() { s.finish(err) }()
+		trace = s.context()
+	}
+	here, err := publishLocal(n, topic, message, trace)
 	if n.cluster == nil || err != nil {
 		return here, err
 	}
-	there, err := n.cluster.topics.publish(topic, reflect.ValueOf(&message).Elem())
+	there, err := n.cluster.topics.publish(topic, reflect.ValueOf(&message).Elem(), trace)
 	return here + there, err
 }
 
-func publishLocal[M any](n *Node, topic string, message M) (reached int, err error) {
+func publishLocal[M any](n *Node, topic string, message M, trace *TraceContext) (reached int, err error) {
 	subs, typ := n.topics.subscribers(topic)
 	if len(subs) == 0 {
 		return 0, nil
@@ -105,13 +111,22 @@ func publishLocal[M any](n *Node, topic string, message M) (reached int, err err
 	if typ != reflect.TypeFor[M]() {
 		return 0, fmt.Errorf("publish %q: %w: subscribers take %v, got %T", topic, ErrBadArguments, typ, message)
 	}
+	traced := tracedMeta(trace)
 	for _, s := range subs {
 		m := s.typed.(*Method[topicArgs[M], struct{}])
-		e := envelope{m: &m.core}
+		e := envelope{m: &m.core, meta: traced}
 		*(*topicArgs[M])(argsOutside(m, &e)) = topicArgs[M]{message}
 		s.cell.offer(e)
 	}
 	return len(subs), nil
+}
+
+// tracedMeta returns the meta of a published message: nil unless it has a trace context.
+func tracedMeta(trace *TraceContext) *meta {
+	if trace == nil {
+		return nil
+	}
+	return &meta{trace: trace}
 }
 
 // topicArgs is the argument struct of a subscriber's method.
@@ -139,8 +154,9 @@ func (s *subscription) cancel() {
 }
 
 // deliverAny delivers a message from another node; v has the topic's type.
-func (s *subscription) deliverAny(v reflect.Value) {
+func (s *subscription) deliverAny(v reflect.Value, m *meta) {
 	if e, err := s.method.setArgs([]any{v.Interface()}); err == nil {
+		e.meta = m
 		s.cell.offer(e)
 	}
 }
@@ -456,7 +472,7 @@ func (t *clusterTopics) targets(topic string) []uint64 {
 }
 
 // publish sends message to the other nodes with subscribers, and returns to how many.
-func (t *clusterTopics) publish(topic string, message reflect.Value) (reached int, err error) {
+func (t *clusterTopics) publish(topic string, message reflect.Value, trace *TraceContext) (reached int, err error) {
 	targets := t.targets(topic)
 	if len(targets) == 0 {
 		return 0, nil
@@ -466,7 +482,7 @@ func (t *clusterTopics) publish(topic string, message reflect.Value) (reached in
 		return 0, fmt.Errorf("publish %q: %w: %w", topic, ErrEncoding, err)
 	}
 	b := append([]byte{frame.TypePublish}, binary.AppendUvarint(nil, uint64(len(topic)))...)
-	b = codec.Append(append(b, topic...), message)
+	b = codec.Append(frame.AppendTopicTrace(append(b, topic...), (*frame.Trace)(trace)), message)
 	if len(b) > t.cl.node.cfg.MaxMessageBytes {
 		return 0, fmt.Errorf("publish %q: %w: %d bytes", topic, ErrTooLarge, len(b))
 	}
@@ -508,8 +524,9 @@ func (t *clusterTopics) onPublish(roles []string, b []byte) error {
 	if err := codec.Parse(r.Rest, v); err != nil {
 		return fmt.Errorf("topic %q: %w", topic, err)
 	}
+	traced := tracedMeta((*TraceContext)(frame.TopicTrace(r.Rest)))
 	for _, s := range subs {
-		s.deliverAny(v)
+		s.deliverAny(v, traced)
 	}
 	return nil
 }

@@ -168,6 +168,8 @@ type runner struct {
 	// at is the message whose handler runs, ctx its context if it has one of its own.
 	at  *envelope
 	ctx *turnContext
+	// span is that of the running turn, nil if the turn is not traced.
+	span *span
 	// kept is a copy of the message for a kind with Retries.
 	kept envelope
 	// exited is set when the handler did not return.
@@ -505,9 +507,12 @@ func (c *cell) serve(t *runner, e *envelope) {
 		return
 	}
 	ctx, room := context.Context((*cellContext)(c)), &t.scratch
-	if m.call != nil || m.remote != nil || m.trace != nil {
+	if m.call != nil || m.remote != nil {
 		t.ctx = t.newTurnContext(c, m)
 		ctx = t.ctx
+	}
+	if m.trace != nil {
+		ctx = c.traceTurn(ctx, t, e.m.Info(), m, t.ctx == nil)
 	}
 	if m.call != nil {
 		room = &m.call.room
@@ -517,6 +522,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 	t.meta, t.at = m, e
 	reply, err := e.m.invoke(ctx, c.actor, e, room)
 	t.meta, t.at, e.meta = nil, nil, nil
+	t.endSpan(err)
 	t.endContext()
 	if m.call != nil || m.remote != nil || reply != nil {
 		answer(e.m, m, reply, err)
@@ -546,6 +552,7 @@ func (c *cell) guard(t *runner) {
 	}
 	t.exited = newPanicError(c, e.m.Info().Name, recover())
 	t.at = nil
+	t.endSpan(t.exited)
 	t.endContext()
 	if e != &t.env {
 		t.env, *e = *e, envelope{}
@@ -606,7 +613,11 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 			t.exited = newPanicError(c, t.env.m.Info().Name, recover())
 			err = t.exited
 		}
+		t.endSpan(err)
 	}()
+	if t.meta.trace != nil {
+		ctx = c.traceTurn(ctx, t, t.env.m.Info(), t.meta, false)
+	}
 	t.at = &t.env
 	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, room)
 	t.at = nil

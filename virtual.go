@@ -91,6 +91,7 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 		if m := parent.turn.meta; m != nil {
 			t.meta.chain.next = m.chain
 		}
+		t.meta.trace = parent.turnSpan().context()
 	}
 	var cause error
 	if !c.activateSpawned(&cause) {
@@ -166,10 +167,12 @@ func (c *cell) create() {
 }
 
 func (c *cell) runActivate() (err error) {
+	t := c.turn
 	defer func() {
 		if v := recover(); v != nil {
 			err = newPanicError(c, "OnActivate", v)
 		}
+		t.endSpan(err)
 	}()
 	defer c.endTurn(c.beginTurn())
 	if c.init != nil {
@@ -181,6 +184,9 @@ func (c *cell) runActivate() (err error) {
 	}
 	ctx, cancel := c.hookContext()
 	defer cancel()
+	if m := t.meta; m != nil && m.trace != nil {
+		ctx = t.enter(ctx, c.kind.node.beginSpan(&SpanInfo{Kind: SpanActivate, To: c.ref(), Parent: *m.trace}))
+	}
 	if err := a.OnActivate(ctx); err != nil {
 		return err
 	}

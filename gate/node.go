@@ -93,6 +93,15 @@ func (b *nodeBackend) hasSession(kind string) bool {
 	return has
 }
 
+// spanError returns the error of package troupe that a *StatusError stands for, for the Tracer.
+func spanError(err error) error {
+	var status *StatusError
+	if errors.As(err, &status) && status.Code < 1000 {
+		return troupe.DecodeError(troupe.Code(status.Code), status.User, status.Text)
+	}
+	return err
+}
+
 // innerCall is what a troupe.CallError puts before its cause, also in a text from another
 // node.
 var innerCall = regexp.MustCompile(`call [^\s/]+/.+?\.\w+: `)

@@ -278,7 +278,18 @@ func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, inf
 			return target, info, nil, denied(err)
 		}
 	}
-	switch oneWay := r.Flags&frame.FlagOneWay != 0; {
+	oneWay, traced := r.Flags&frame.FlagOneWay != 0, false
+	if node != nil {
+		spanned, end := troupe.StartSpan(ctx, node.node, troupe.SpanInfo{
+			Kind: troupe.SpanRequest, From: s.who.Player, To: target, Method: info.Name, OneWay: oneWay,
+		})
+		if ctx, traced = spanned, spanned != ctx; traced {
+			defer func() { end(spanError(err)) }()
+		}
+	}
+	switch {
+	case oneWay && traced:
+		err = clientError(node.node.SendEncodedWith(ctx, target, info.Number, r.Args, troupe.AccessClient))
 	case oneWay && node != nil && here != nil && here.spare:
 		here.turn, err = node.sendHere(target, info.Number, r.Args)
 	case oneWay:

@@ -58,9 +58,9 @@ func (o *outside) Post(l troupe.Letter) error {
 	ctx, cancel := context.WithTimeout(o.ctx, 2*o.q.cfg.requestTimeout)
 	defer cancel()
 	id := digest(fmt.Sprintf("%q %q %v %s %x", o.role, o.id, l.To, l.Method, l.Args))
-	_, err = s.js.PublishMsg(ctx, &nats.Msg{
-		Subject: letterSubject(s.name, label(o.role)+".@"+label(o.id), l.To, l.Method), Data: l.Args,
-	}, jetstream.WithMsgID(id))
+	m := &nats.Msg{Subject: letterSubject(s.name, label(o.role)+".@"+label(o.id), l.To, l.Method), Data: l.Args, Header: nats.Header{}}
+	setTrace(m.Header, l.Trace)
+	_, err = s.js.PublishMsg(ctx, m, jetstream.WithMsgID(id))
 	if err != nil {
 		return o.q.sendFailed(o.ctx, s, err)
 	}

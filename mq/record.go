@@ -29,6 +29,8 @@ type record struct {
 	Data   []byte
 	// RetryOf is the Seq of the message whose dead letter was sent again as this one, or 0.
 	RetryOf uint64
+	// Trace is troupe.Letter.Trace.
+	Trace string
 
 	size   int    // of Data, also if that was not read
 	parked uint64 // the sequence number in the parked stream, if it was read from there
@@ -39,6 +41,7 @@ func recordOf(m *jetstream.RawStreamMsg) *record {
 	r.Number, _ = strconv.ParseUint(m.Header.Get(headerNumber), 10, 64) // programs send neither header
 	r.At, _ = strconv.ParseInt(m.Header.Get(headerAt), 10, 64)
 	r.RetryOf, _ = strconv.ParseUint(m.Header.Get(headerRetryOf), 10, 64)
+	r.Trace = traceOf(m.Header).Traceparent()
 	return r
 }
 
@@ -80,7 +83,7 @@ func (s *stream) letterOf(r *record) postman.Letter {
 		err = s.checkMessage(to, method, max(r.size, len(r.Data)))
 	}
 	l := postman.Letter{Stored: time.Unix(0, r.Stored), Arrival: troupe.Arrival{
-		At: troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON,
+		At: troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON, Trace: r.Trace,
 	}}
 	if err != nil {
 		l.Invalid = err.Error()

@@ -176,6 +176,7 @@ func (s *stream) message(sender string, l *troupe.Letter) *nats.Msg {
 		headerNumber: {strconv.FormatUint(l.Number, 10)},
 		headerAt:     {strconv.FormatInt(l.At, 10)},
 	}}
+	setTrace(m.Header, l.Trace)
 	if l.To.IsZero() {
 		m.Subject = eventSubject(s.name, sender, l.Method)
 		m.Header[headerType] = []string{typeJSON}

@@ -100,7 +100,8 @@ var ledgerRecord = &troupe.Method[entry, nothing]{
 			l.world.deletions.Add(1)
 			return l.doc.Delete(ctx)
 		}
-		l.doc.Data.Got = append(l.doc.Data.Got, e.Text)
+		trace, _ := troupe.TraceOf(ctx)
+		l.doc.Data.Got = append(l.doc.Data.Got, e.Text+trace.Traceparent())
 		return nil
 	},
 }

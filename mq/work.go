@@ -164,7 +164,9 @@ func (w *worker) handle(s *stream, consumer string, m jetstream.Msg) {
 	var err error
 	if isFor(m, consumer) {
 		ctx, cancel := context.WithTimeout(q.ctx, workTime)
+		ctx, end := troupe.StartSpan(ctx, q.node, troupe.SpanInfo{Kind: troupe.SpanProcess, Method: w.event, Parent: traceOf(m.Headers())})
 		err = w.do(ctx, m.Data())
+		end(err)
 		cancel()
 	}
 	if err == nil {

@@ -103,7 +103,9 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err := db.awaitEarlier(ctx, owner, ownerKey, typ, key); err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
-	b, err := db.load(ctx, typ, owner, key, unsafe.Pointer(&d.Data))
+	spanned, end := startSpan(ctx, owner, "load", typ)
+	b, err := db.load(spanned, typ, owner, key, unsafe.Pointer(&d.Data))
+	end(err)
 	if err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
@@ -255,7 +257,21 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
 	}
-	return d.unit.save(ctx)
+	return d.save(ctx, "save")
+}
+
+// save saves all documents of the owner, in a span that includes the wait for the group commit.
+func (d *Doc[T]) save(ctx context.Context, operation string) error {
+	ctx, end := startSpan(ctx, d.unit.owner, operation, d.doc.typ)
+	err := d.unit.save(ctx)
+	end(err)
+	return err
+}
+
+// startSpan starts the span of a database operation if ctx is traced.
+func startSpan(ctx context.Context, owner Owner, operation string, typ *Type) (context.Context, func(error)) {
+	from, _ := owner.(troupe.Caller)
+	return troupe.StartSpan(ctx, from, troupe.SpanInfo{Kind: troupe.SpanStore, To: owner.Ref(), Method: operation, Collection: typ.name})
 }
 
 // Delete removes the document. Like Save, it makes the removal durable together with the other
@@ -274,7 +290,7 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	if m := d.unit.mail; m != nil && m.doc == d.doc {
 		m.delete()
 	}
-	return d.unit.save(ctx)
+	return d.save(ctx, "delete")
 }
 
 // Release saves all documents of this actor, like Save, and then unloads this document. Data

@@ -87,13 +87,6 @@ type Ref struct {
 	Name string
 }
 
-// Trace is a W3C trace context.
-type Trace struct {
-	TraceID [16]byte
-	SpanID  [8]byte
-	Flags   byte
-}
-
 // knownFlags are the flags that this build knows. A new flag, status or frame is
 // only sent to members whose Version is the one that it came with.
 const knownFlags = flagName | flagCall | flagFrom | flagChain | flagTrace | flagFromName | flagSession
@@ -146,9 +139,7 @@ func (m *Message) AppendHead(b []byte) []byte {
 		}
 	}
 	if m.Trace != nil {
-		b = append(b, m.Trace.TraceID[:]...)
-		b = append(b, m.Trace.SpanID[:]...)
-		b = append(b, m.Trace.Flags)
+		b = m.Trace.append(b)
 	}
 	return b
 }
@@ -236,7 +227,7 @@ func ParseMessage(b []byte, m *Message) error {
 	}
 	if flags&flagTrace != 0 {
 		if t := r.Take(25); t != nil {
-			m.Trace = &Trace{TraceID: [16]byte(t[:16]), SpanID: [8]byte(t[16:24]), Flags: t[24]}
+			m.Trace = parseTrace(t)
 		}
 	}
 	m.Args = r.Rest
