@@ -6,7 +6,7 @@ SHELL       := bash
 MAKEFLAGS   += --no-print-directory
 
 # The modules that users install. Tests start in this order, so the slowest come first.
-LIBRARY    := . ./mq ./gate ./orm/postgres ./orm/mysql ./cmd/troupe ./console ./orm/sqlite ./flow/editor ./hotfix ./observe/prom ./orm/mongo
+LIBRARY    := . ./mq ./gate ./orm/postgres ./orm/mysql ./cmd/troupe ./console ./orm/sqlite ./flow/editor ./hotfix ./observe/prom ./observe/otel ./orm/mongo
 # The modules of go.work, which one go command can load together, and all the others.
 WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \
@@ -82,15 +82,20 @@ bin/troupe:
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
 # are a whole database or framework, and our own code is a few files.
 LIGHT := ./bench/peers/% ./orm/mongo/ferrettest
+# The OpenTelemetry Collector takes two minutes to compile, so only the full suite lints its test.
+SLOW  := ./observe/otel/collectortest
+# With -trimpath, all checkouts share the cached output of cgo, whose line directives name the
+# checkout that built it first. A flag with this checkout's path gives the package its own entry.
+OWN_CGO := -gcflags=github.com/troupe-go/troupe/hotfix/live=-trimpath=$(CURDIR)
 # Fewer garbage collections make the linter about 25 % faster.
-LINT  := GOGC=400 GOMEMLIMIT=6GiB $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
+LINT  := GOFLAGS="$$(go env GOFLAGS) $(OWN_CGO)" GOGC=400 GOMEMLIMIT=6GiB $(GOLANGCI) run --config $(CURDIR)/.golangci.yml
 .PHONY: lint
 lint: $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint all Go, TypeScript, JavaScript, shell scripts and workflows
 	@$(ACTIONLINT)
 	@shellcheck --external-sources .ci/run .ci/setup
 	@npm --prefix web run --silent lint
 	@$(LINT) $(call packages,$(WORKSPACE))
-	@$(call each,$(filter-out $(LIGHT),$(SEPARATE)),$(LINT) ./...)
+	@$(call each,$(filter-out $(LIGHT) $(SLOW),$(SEPARATE)),$(LINT) ./...)
 	@$(call each,$(filter $(LIGHT),$(SEPARATE)),$(LINT) --disable staticcheck --disable unparam ./...)
 
 .PHONY: web
@@ -104,7 +109,11 @@ race-core: ## short tests of the root package, orm, gate and mq under the race d
 # The full suite: the landing check and the targets below.
 
 .PHONY: ci
-ci: node-modules static api vet test-all model drill web test-386 bench-once proof fuzz race ## the full suite
+ci: node-modules static lint-slow api vet test-all model drill web test-386 bench-once proof fuzz race ## the full suite
+
+.PHONY: lint-slow
+lint-slow: $(GOLANGCI) ## lint the modules that take minutes to compile
+	@$(call each,$(SLOW),$(LINT) --disable staticcheck --disable unparam ./...)
 
 # The root module is tested outside the workspace, with the versions that its users get.
 .PHONY: test-all
