@@ -159,6 +159,26 @@ func (m lateMemory) Install(_ context.Context, fences []orm.Install) ([]orm.Outc
 	return out, nil
 }
 
+// SwapToken implements orm.TokenSwapper. OnLoad is called before it.
+func (m *Memory) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
+	if m.OnLoad != nil {
+		if err := m.OnLoad(ctx, key); err != nil {
+			return orm.Token{}, err
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	rows, err := m.table(t)
+	r := rows[key]
+	if r == nil {
+		return orm.Token{}, err
+	}
+	if r.row.Token == was {
+		r.row.Token = next
+	}
+	return r.row.Token, nil
+}
+
 // Save implements orm.Store.
 func (m *Memory) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
 	if m.Before != nil {

@@ -13,7 +13,10 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-var _ orm.FenceLater = (*Store)(nil)
+var (
+	_ orm.FenceLater   = (*Store)(nil)
+	_ orm.TokenSwapper = (*Store)(nil)
+)
 
 // Read implements orm.FenceLater.
 func (s *Store) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
@@ -45,7 +48,42 @@ func (s *Store) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcom
 	return out, nil
 }
 
+// SwapToken implements orm.TokenSwapper. Unlike Install, it always waits for the disk.
+func (s *Store) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
+	st := s.statements(t)
+	for {
+		swapped, err := s.setTokens(ctx, st, []*orm.Install{{Table: t, Key: key, Was: was, Token: next}}, true)
+		if err != nil {
+			return orm.Token{}, fail(st, err)
+		}
+		if swapped {
+			return next, nil
+		}
+		now, err := tokensOf(ctx, s.loads, st, []string{key})
+		if token, ok := now[key]; err != nil || !ok || token != was && token != next {
+			return token, fail(st, err)
+		}
+	}
+}
+
+// installTable returns the keys of the fences that the rows do not carry afterward.
 func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.Install) (lost map[string]bool, err error) {
+	if all, err := s.setTokens(ctx, st, part, false); all || err != nil {
+		return nil, err
+	}
+	keys := make([]string, len(part))
+	for i, f := range part {
+		keys[i] = f.Key
+	}
+	now, err := tokensOf(ctx, s.loads, st, keys)
+	if err != nil {
+		return nil, err
+	}
+	return sqldoc.NotInstalled(part, now), nil
+}
+
+// setTokens runs the conditional update, and reports whether it has matched all rows.
+func (s *Store) setTokens(ctx context.Context, st *statements, part []*orm.Install, durable bool) (all bool, err error) {
 	keys := make([]string, len(part))
 	var tokens [6][]int64 // generation, epoch, seq; those of before
 	for i, f := range part {
@@ -57,7 +95,7 @@ func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.In
 		}
 	}
 	install := st.install
-	if slices.Contains(tokens[0], 0) {
+	if durable || slices.Contains(tokens[0], 0) {
 		install += " RETURNING 1" + durably
 	}
 	var affected int64
@@ -66,12 +104,5 @@ func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.In
 		affected = tag.RowsAffected()
 		return err
 	})
-	if err != nil || affected == int64(len(part)) {
-		return nil, err
-	}
-	now, err := tokensOf(ctx, s.loads, st, keys)
-	if err != nil {
-		return nil, err
-	}
-	return sqldoc.NotInstalled(part, now), nil
+	return affected == int64(len(part)), err
 }

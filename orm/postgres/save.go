@@ -5,6 +5,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -79,7 +80,7 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	for len(plan.Tables) > 0 {
 		var fenced []*orm.Write
 		err := s.repeat(s.saves, func() (err error) {
-			if len(plan.Tables) == 1 && plan.Single() {
+			if len(plan.Tables) == 1 && plan.Single() && orm.LockLimit(ctx) == 0 {
 				fenced, err = s.saveAlone(ctx, plan.Tables[0])
 			} else {
 				fenced, err = s.saveTogether(ctx, plan.Tables)
@@ -126,6 +127,9 @@ func (s *Store) saveAlone(ctx context.Context, part sqldoc.TableWrites) ([]*orm.
 // binaryFormat says that all parameters are in binary format.
 var binaryFormat = []int16{pgx.BinaryFormatCode}
 
+// limitLocks applies orm.LockLimit, in milliseconds, until the transaction ends.
+const limitLocks = "SELECT set_config('idle_in_transaction_session_timeout', $1, true), set_config('lock_timeout', $1, true)"
+
 // saveTogether writes in one transaction, which it rolls back when anything is
 // fenced. BEGIN and the updates travel in one round trip.
 func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (fenced []*orm.Write, err error) {
@@ -136,6 +140,9 @@ func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (f
 	defer conn.Release() // closes the connection if the transaction is still open
 	batch := &pgconn.Batch{}
 	batch.ExecParams("BEGIN", nil, nil, nil, nil)
+	if limit := orm.LockLimit(ctx); limit > 0 {
+		batch.ExecParams(limitLocks, [][]byte{strconv.AppendInt(nil, limit.Milliseconds(), 10)}, nil, nil, nil)
+	}
 	for _, part := range parts {
 		if err := s.queue(ctx, conn.Conn(), batch, part); err != nil {
 			return nil, err
@@ -146,8 +153,9 @@ func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (f
 		// Release closes a connection that is inside a failed transaction.
 		return nil, err
 	}
+	results = results[len(results)-len(parts):]
 	for i, part := range parts {
-		if results[i+1].CommandTag.RowsAffected() == int64(len(part.Writes)) {
+		if results[i].CommandTag.RowsAffected() == int64(len(part.Writes)) {
 			continue
 		}
 		behind, err := unapplied(ctx, conn, s.statements(part.Table), part.Writes)

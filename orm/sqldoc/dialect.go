@@ -22,6 +22,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 	"unsafe"
 
 	"github.com/troupe-go/troupe/orm"
@@ -81,6 +82,9 @@ type Dialect struct {
 	// earlier write whose outcome is unknown. Touch forces that wait. It is nil if the database has
 	// no replicas.
 	Touch func(ctx context.Context, tx *sql.Tx, s *Statements, key string) error
+	// LimitLocks returns the statement that applies orm.LockLimit to a connection, and the statement
+	// that removes it again. It is nil for in-process databases.
+	LimitLocks func(limit time.Duration) (set, reset string)
 
 	// Classify wraps a driver error in orm.ErrSchema or orm.ErrRefused where these apply. Retry
 	// reports whether the whole transaction was rolled back and may be repeated immediately, as

@@ -5,10 +5,12 @@ package sqldoc
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/orm"
@@ -327,9 +329,40 @@ const maxRetries = 3
 
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if limit := orm.LockLimit(ctx); limit > 0 && s.d.LimitLocks != nil {
+		return s.saveLimited(ctx, groups, limit)
+	}
+	return s.save(ctx, s.saves, groups)
+}
+
+// saveLimited is Save on a connection that has a limit on row locks meanwhile.
+func (s *Store) saveLimited(ctx context.Context, groups []orm.Group, limit time.Duration) ([]orm.Outcome, error) {
+	conn, err := s.saves.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close() // it goes back to the pool
+	set, reset := s.d.LimitLocks(limit)
+	defer func() {
+		if _, err := conn.ExecContext(ctx, reset); err != nil {
+			_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // makes the pool discard it
+		}
+	}()
+	if _, err := conn.ExecContext(ctx, set); err != nil {
+		return nil, err
+	}
+	return s.save(ctx, conn, groups)
+}
+
+// beginner is *sql.DB or *sql.Conn.
+type beginner interface {
+	BeginTx(ctx context.Context, opts *sql.TxOptions) (*sql.Tx, error)
+}
+
+func (s *Store) save(ctx context.Context, db beginner, groups []orm.Group) ([]orm.Outcome, error) {
 	plan := PlanSave(groups)
 	for attempt := 0; ; {
-		fenced, err := s.try(ctx, plan)
+		fenced, err := s.try(ctx, db, plan)
 		switch {
 		case err != nil && attempt < maxRetries && s.d.Retry(err):
 			attempt++
@@ -345,11 +378,11 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 
 // try runs the transaction. When it finds fenced writes, it changes nothing and
 // returns them.
-func (s *Store) try(ctx context.Context, plan *SavePlan) (fenced []*orm.Write, err error) {
+func (s *Store) try(ctx context.Context, db beginner, plan *SavePlan) (fenced []*orm.Write, err error) {
 	if len(plan.Tables) == 0 {
 		return nil, nil
 	}
-	tx, err := s.saves.BeginTx(ctx, nil)
+	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return nil, err
 	}
