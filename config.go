@@ -54,6 +54,10 @@ type Config struct {
 	// CallTimeout bounds calls whose context has no deadline. Defaults to
 	// DefaultCallTimeout, 5 s.
 	CallTimeout time.Duration
+	// DeadlockTimeout limits a transaction that an actor begins if the transaction has to acquire
+	// another actor out of order. It includes the commit. After it, the transaction is rolled back
+	// with ErrConflict. Defaults to DefaultDeadlockTimeout, 250 ms.
+	DeadlockTimeout time.Duration
 	// Late is the scheduler latency above which the node is overloaded. Scheduler latency is
 	// the time that a runnable goroutine waits for a CPU. An overloaded node puts external
 	// calls (those that do not come from an actor) into an admission queue, admits the newest
@@ -105,6 +109,7 @@ func (c Config) withDefaults() (Config, error) {
 		def   time.Duration
 	}{
 		{"CallTimeout", &c.CallTimeout, DefaultCallTimeout},
+		{"DeadlockTimeout", &c.DeadlockTimeout, DefaultDeadlockTimeout},
 		{"HookTimeout", &c.HookTimeout, DefaultHookTimeout},
 		{"WheelTick", &c.WheelTick, DefaultWheelTick},
 	} {

@@ -170,6 +170,7 @@ var sentinels = func() map[Code]error {
 		ErrUnreachable, ErrTooLarge, ErrNoHost, ErrAccess, ErrBackpressure,
 		ErrDuplicateKind, ErrStarted, ErrBadConfig, ErrBadHandler, ErrEncoding,
 		ErrLeaseLost, ErrLeaseHeld, ErrVersion, ErrNoOutbox, ErrOutboxFull, ErrBusy,
+		ErrConflict, ErrInStep, ErrNotCommitted,
 	} {
 		m[codeOf(err)] = err
 	}
@@ -234,7 +235,7 @@ func (e *CallError) Unwrap() error {
 // ErrCallCycle: that is a mistake of all calls in the cycle, and repeating mends none.
 var notDone = []error{
 	ErrMailboxFull, ErrStopped, ErrActorStopped, ErrActivation, ErrBadArguments, ErrUnknownKind, ErrUnknownMethod,
-	ErrNoActor, ErrAccess, ErrNotOwner, ErrNoHost, ErrBackpressure, ErrBusy,
+	ErrNoActor, ErrAccess, ErrNotOwner, ErrNoHost, ErrBackpressure, ErrBusy, ErrNotCommitted,
 }
 
 // handlerError is what a handler returned, with errors of its own calls in it. It is and has

@@ -347,6 +347,9 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	}
 	var chain *chainLink
 	if from.cell != nil {
+		if from.cell.inStep() {
+			return h.failed(*e, ErrInStep)
+		}
 		chain = &chainLink{ref: from.cell.ref(), cell: from.cell, epoch: from.cell.epoch.Load(), next: from.chain, depth: from.chain.length() + 1}
 		if chain.depth > maxCallDepth {
 			return h.failed(*e, chain.tooDeep(h.ref))

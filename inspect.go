@@ -566,6 +566,8 @@ func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratc
 	note := Message{At: now, Method: m.Info().Name, Error: "panic"}
 	if m.erased == takeMethod.untyped() {
 		note.Args = lettersOf(self.(ActorHolder).actorBase().cell.kind, e)
+	} else if m.erased == txMethod.untyped() {
+		note.Args = stepsOf(e)
 	} else {
 		note.Args = argumentsOf(m.erased, e, argumentRoom)
 	}

@@ -123,6 +123,7 @@ type kindConfig struct {
 	retries     int
 	placement   Placement
 	balanced    bool
+	stepsLast   bool
 }
 
 func option(name string, apply func(*kindConfig) error) Option { return Option{name, apply} }
@@ -259,6 +260,7 @@ type kind struct {
 	plain        bool // messages need nothing but their handler, see cell.serveSome
 	inRow        bool // in a cluster: nothing but that and their node's claim, see cell.serveOwned
 	measured     bool // StateBytes is implemented and needed
+	hasSteps     bool // some of its handlers are steps of transactions
 	nextPick     atomic.Uint64
 	foreignCount atomic.Int64
 	foreign      sync.Map    // Ref of an actor on another node -> *cell
@@ -302,6 +304,9 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 		}
 	}
 	kd.byNumber[takeMethod.Number] = takeMethod.untyped()
+	if err := kd.registerSteps(); err != nil {
+		return nil, err
+	}
 	kd.numberByName()
 	kd.registry.init()
 	return kd, nil

@@ -58,6 +58,8 @@ type MethodInfo struct {
 	Secret []string
 	// Durable reports that the handler also accepts durable messages; see PostDurable.
 	Durable bool
+	// Step reports that the handler can be a step of a transaction; see Atomically.
+	Step bool
 }
 
 // Method describes one handler with its types: A is a struct with one field

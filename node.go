@@ -50,6 +50,8 @@ type Node struct {
 	ids      idPools
 	unsaved  unsaved // while it stops
 
+	transactions transactionTable
+
 	// hooksUntil is the node time until which the last hooks of a node that stops may
 	// save, if that is later than HookTimeout allows.
 	hooksUntil atomic.Int64

@@ -132,6 +132,9 @@ func (s *saverWatch) freeze() {
 	s.cl.frozen.Store(true)
 	for _, k := range s.cl.node.sortedKinds() {
 		if k.clustered {
+			if s.cl.node.transactions.anyInDoubt(k) { // it cannot run freeze
+				k.unsaved.Store(true)
+			}
 			s.eachOwned(k, (*cell).freeze)
 		}
 	}
@@ -189,6 +192,7 @@ func (s *saverWatch) giveUp() {
 			continue
 		}
 		s.moveAway(k, hosts)
+		cl.node.transactions.abandon(k)
 	}
 }
 

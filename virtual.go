@@ -705,6 +705,8 @@ type lifeExt struct {
 	restarts    restartState
 	// housekeeping: there was no message and no ordinary timer since a turn of Housekeep.
 	housekeeping bool
+	// inStep: a step of a transaction is running. Any goroutine may read it.
+	inStep atomic.Bool
 }
 
 // useExt is owned by the kind's lru, under its lock.

@@ -32,6 +32,9 @@ type DB struct {
 	loads    loadNumbers
 	later    FenceLater // the store, if it is one and Config allows it
 	fences   fencer
+	swapper  TokenSwapper // nil: the store does not support transactions
+	txQueue  txQueue
+	txTables tableCache
 
 	ctx    context.Context // ends when Close gives up waiting
 	cancel context.CancelFunc
@@ -76,6 +79,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	if err := store.Migrate(ctx, tables); err != nil {
 		return nil, fmt.Errorf("orm: create tables: %w", err)
 	}
+	db.swapper, _ = Swapper(store)
 	db.queue.init(cfg)
 	db.fences.init()
 	db.stats.metrics = cfg.Metrics

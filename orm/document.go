@@ -100,6 +100,9 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err != nil {
 		return err
 	}
+	if err := db.checkLoadInStep(owner, ownerKey); err != nil {
+		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
+	}
 	if err := db.awaitEarlier(ctx, owner, ownerKey, typ, key); err != nil {
 		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
 	}
@@ -126,6 +129,9 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	}
 	if b.stale {
 		u.list(time.Now()) // upgraded: write it in its new form
+	}
+	if u.tx != nil {
+		return u.tx.capture(b)
 	}
 	return nil
 }
@@ -283,6 +289,9 @@ func startSpan(ctx context.Context, owner Owner, operation string, typ *Type) (c
 func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
+	}
+	if d.unit.tx != nil {
+		return fmt.Errorf("delete %s: %w", d.doc.key, troupe.ErrInStep)
 	}
 	var zero T
 	d.Data = zero

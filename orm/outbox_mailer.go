@@ -312,6 +312,9 @@ func (m *mailer) alarm(next int64) {
 
 // tidy takes out what is stored. That leaves with the next save.
 func (m *mailer) tidy() {
+	if m.unit.tx != nil {
+		return // a rollback could not undo it
+	}
 	number, at := m.courier.progress()
 	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
 	if slices.ContainsFunc(m.box.Out, stored) {

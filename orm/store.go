@@ -167,8 +167,8 @@ type Write struct {
 	Index  []any
 }
 
-// Group is a set of writes of one owner that belong together. It names each
-// row at most once.
+// Group is a set of writes that belong together: those of one owner, or of one transaction. It
+// names each row at most once.
 type Group []Write
 
 // Outcome is the result of saving a group.

@@ -12,6 +12,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
@@ -41,6 +42,8 @@ type unit struct {
 	failed error
 	// mail sends and takes in durable messages, nil if no document has an Outbox.
 	mail *mailer
+	// tx is the transaction in which the owner takes part, or nil.
+	tx *participant
 
 	// told is when somebody was told last that the documents cannot be saved. Any
 	// goroutine.
@@ -211,16 +214,7 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	for i, b := range all {
 		b.token.Seq++
 		j.group[i].Token = b.token
-		if b.watcher != nil {
-			b.watcher.Look()
-		}
-		b.typ.compare.Copy(b.shadow, b.live)
-		if b.stored != nil {
-			b.stored = j.group[i].Data
-		}
-		b.exists = j.group[i].Data != nil
-		b.remove = b.remove && !b.exists
-		b.stale = false
+		b.markSent(j.group[i].Data)
 	}
 	if u.mail != nil {
 		u.mail.pack(j)
@@ -233,6 +227,20 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 		}
 	}
 	return j, nil
+}
+
+// markSent makes the present state, whose encoding is data, the basis for detecting changes.
+func (b *binding) markSent(data []byte) {
+	if b.watcher != nil {
+		b.watcher.Look()
+	}
+	b.typ.compare.Copy(b.shadow, b.live)
+	if b.stored != nil {
+		b.stored = data
+	}
+	b.exists = data != nil
+	b.remove = b.remove && !b.exists
+	b.stale = false
 }
 
 // unproven returns the other documents, whose loads the database may have
@@ -311,6 +319,9 @@ func (u *unit) flushNow() {
 
 // save makes every document of the owner durable. It blocks on the database.
 func (u *unit) save(ctx context.Context) error {
+	if u.tx != nil {
+		return fmt.Errorf("save %s: %w", u.key, troupe.ErrInStep)
+	}
 	if u.mail != nil {
 		u.mail.saves++
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"sync"
 	"testing"
@@ -45,7 +46,8 @@ func (c *faultClerk) Add(ctx context.Context) (int64, error) {
 
 // RunFaults runs actors against a server behind a Proxy that injects network faults. It checks that
 // no acknowledged save is lost, that counters never decrease and, if the store has AtomicGroups,
-// that documents saved together stay consistent. target is the server's "host:port". open must
+// that documents saved together stay consistent. If the store supports transactions, it also checks
+// that transfers between actors are atomic and that their results are true. target is the server's "host:port". open must
 // return a store that connects to addr, with the same tables every time.
 func RunFaults(t *testing.T, target string, open func(t *testing.T, addr string) orm.Store) {
 	proxy := NewProxy(t, target)
@@ -88,6 +90,9 @@ func newFaults(t *testing.T, name string) *faults {
 // startFaults starts a node with clerks over store.
 func startFaults(t *testing.T, store orm.Store) *faults {
 	f := newFaults(t, "f_"+randomName())
+	if _, ok := orm.Swapper(store); ok {
+		f.bank = newBank(t)
+	}
 	f.start(store)
 	return f
 }
@@ -95,9 +100,13 @@ func startFaults(t *testing.T, store orm.Store) *faults {
 // start starts the node.
 func (f *faults) start(store orm.Store) {
 	t := f.t
+	types, kinds := f.types(), []troupe.Kind{troupe.Virtual[faultClerk]("clerk")}
+	if f.bank != nil {
+		types, kinds = append(types, f.bank.typ), append(kinds, f.bank.kind)
+	}
 	var err error
 	f.db, err = orm.Open(t.Context(), store, orm.Config{
-		Types: f.types(), FlushEvery: 20 * time.Millisecond, SaveTimeout: time.Second,
+		Types: types, FlushEvery: 20 * time.Millisecond, SaveTimeout: time.Second,
 		RetryMin: time.Millisecond, RetryMax: 20 * time.Millisecond, Logger: quiet(),
 	})
 	if err != nil {
@@ -107,7 +116,7 @@ func (f *faults) start(store orm.Store) {
 		t.Fatal(err)
 	}
 	troupe.Provide(f.node, f.db)
-	if err := errors.Join(f.node.Register(troupe.Virtual[faultClerk]("clerk")), f.node.Start(t.Context())); err != nil {
+	if err := errors.Join(f.node.Register(kinds...), f.node.Start(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -135,6 +144,7 @@ type faults struct {
 	node  *troupe.Node
 	db    *orm.DB
 	types func() []*orm.Type
+	bank  *bank // nil: no transactions
 
 	mu       sync.Mutex
 	acked    map[int64]int64
@@ -165,6 +175,9 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 				f.add(id)
 			}
 		}()
+	}
+	if f.bank != nil {
+		wg.Go(func() { f.bank.run(ctx, f.node, math.MaxInt) })
 	}
 	tick := time.NewTicker(every)
 	defer tick.Stop()
@@ -226,6 +239,9 @@ func (f *faults) add(id int64) {
 // check reads what is there when all is over.
 func (f *faults) check(store orm.Store) {
 	together := store.Capabilities().AtomicGroups
+	if f.bank != nil {
+		f.bank.check(store)
+	}
 	db, err := orm.Open(f.t.Context(), store, orm.Config{Types: f.types()})
 	if err != nil {
 		f.t.Fatal(err)

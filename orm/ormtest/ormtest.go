@@ -58,6 +58,7 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"SwapToken", testSwapToken},
 		{"GroupOfTwoOwners", testGroupOfTwoOwners},
 		{"SwapRace", testSwapRace},
+		{"Transactions", testTransactions},
 		{"Batch", testBatch},
 		{"Refused", testRefused},
 		{"Bytes", testBytes},

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: MIT
+
+// Package txn is the interface between the transaction protocol in package troupe and the documents
+// in package orm.
+package txn
+
+import "context"
+
+// Provider is an attachment of an actor whose state can take part in a transaction.
+type Provider interface {
+	// Participant returns a new Participant, or nil if the attachment holds no state.
+	Participant() Participant
+}
+
+// Participant is the persistent state of one actor during one transaction. Its methods run on the
+// actor's turn. After a successful Begin, call either End or Abandon, once.
+type Participant interface {
+	// Begin waits until no write of the actor is in flight, and takes a before-image.
+	Begin(ctx context.Context) error
+	// Prepare returns the encoded writes of the actor. It shows nothing to anybody.
+	Prepare(ctx context.Context) ([]byte, error)
+	// Commit sends the writes of all participants to the database. After an error the outcome is
+	// unknown, unless sent is false.
+	Commit(ctx context.Context, prepared [][]byte) (sent bool, err error)
+	// Resolve determines the outcome of a prepared transaction from the database, and makes it
+	// final. It retries until ctx ends. After an error, the caller must call Abandon.
+	Resolve(ctx context.Context) (committed bool, err error)
+	// End publishes the state as saved, or restores the before-image.
+	End(committed bool)
+	// Abandon ends the activation, because it cannot learn the outcome.
+	Abandon(cause error)
+}

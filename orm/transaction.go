@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: MIT
+
+// The documents of one actor during a transaction. Package troupe runs the protocol and defines the
+// invariants X1 to X5.
+
+package orm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// participant implements txn.Participant. It belongs to the owner's turn.
+type participant struct {
+	unit   *unit
+	before []beforeImage
+	outbox Outbox
+	// writes are the prepared writes. The first is the anchor: its token tells the outcome.
+	writes []preparedWrite
+}
+
+type beforeImage struct {
+	doc           *binding
+	image         *shadow.Image
+	stale, remove bool
+}
+
+type preparedWrite struct {
+	doc  *binding
+	data []byte
+}
+
+// Participant implements txn.Provider.
+func (u *unit) Participant() txn.Participant {
+	if len(u.docs) == 0 {
+		return nil
+	}
+	return &participant{unit: u}
+}
+
+// Begin implements txn.Participant.
+func (p *participant) Begin(ctx context.Context) error {
+	u := p.unit
+	if err := u.db.admitTransaction(ctx); err != nil {
+		return err
+	}
+	if !u.settled() {
+		u.db.queue.hurry(u.sent)
+	}
+	// O5. If the database has refused that write, its documents are stale and go with the commit.
+	if err := u.await(ctx); err != nil && u.sent != nil {
+		return err
+	}
+	if err := p.awaitFences(ctx); err != nil {
+		return err
+	}
+	if u.mail != nil {
+		u.mail.tidy()
+	}
+	for _, b := range u.docs {
+		if err := p.capture(b); err != nil {
+			return err
+		}
+	}
+	u.tx = p
+	return nil
+}
+
+// admitTransaction refuses a transaction that cannot commit, or would probably have to be resolved.
+func (db *DB) admitTransaction(ctx context.Context) error {
+	if db.swapper == nil {
+		return fmt.Errorf("%w: %w", troupe.ErrBadConfig, noTransactions{db.store})
+	}
+	if since := db.CannotSaveSince(); !since.IsZero() {
+		return fmt.Errorf("%w: no write was confirmed for %v", ErrBacklog, time.Since(since).Round(time.Second))
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if deadline, ok := ctx.Deadline(); ok {
+		if left, needed := time.Until(deadline), db.txQueue.latency(); left < needed {
+			return fmt.Errorf("%w: %v left, but commits take %v", troupe.ErrTimeout, left, needed)
+		}
+	}
+	return nil
+}
+
+// noTransactions is an ErrConfig for a store without transactions.
+type noTransactions struct{ store Store }
+
+func (e noTransactions) Error() string {
+	reason := "it does not implement orm.TokenSwapper"
+	if !e.store.Capabilities().AtomicGroups {
+		reason = "it cannot write several documents atomically; use bolt, SQLite, PostgreSQL or MySQL"
+	}
+	return fmt.Sprintf("the store %T does not support transactions: %s", e.store, reason)
+}
+
+func (noTransactions) Unwrap() error { return ErrConfig }
+
+// awaitFences waits until the rows of all documents carry the owner's tokens (O1).
+func (p *participant) awaitFences(ctx context.Context) error {
+	if err := p.unit.awaitOwnFences(ctx); err != nil {
+		return err
+	}
+	if p.unit.ended.Load() {
+		return ErrFenced
+	}
+	return nil
+}
+
+// capture takes the before-image of a document.
+func (p *participant) capture(b *binding) error {
+	image := b.typ.plan.Capture(b.live)
+	if image == nil {
+		_, err := b.typ.encode(b.live) // it names the field
+		return errors.Join(ErrValue, err)
+	}
+	p.before = append(p.before, beforeImage{b, image, b.stale, b.remove})
+	if m := p.unit.mail; m != nil && m.doc == b {
+		p.outbox = m.box
+	}
+	return nil
+}
+
+// checkLoadInStep refuses a load that could not join the transaction of a running step.
+func (db *DB) checkLoadInStep(owner Owner, ownerKey string) error {
+	if caller, ok := owner.(troupe.Caller); !ok || !troupe.InStep(caller) {
+		return nil
+	}
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	if u := db.units[ownerKey]; u == nil || u.owner != owner || u.tx == nil {
+		return fmt.Errorf("%w: a load from a second database", troupe.ErrInStep)
+	}
+	return nil
+}
+
+// Prepare implements txn.Participant. It does not touch shadows, watchers or the outbox relay (X3).
+func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
+	u := p.unit
+	if err := p.awaitFences(ctx); err != nil { // of documents that a step has loaded
+		return nil, err
+	}
+	if u.mail != nil {
+		u.mail.show()
+	}
+	var encoded []byte
+	for i, b := range u.docs {
+		// The first document is always written: a step that only reads must be fenced too.
+		if i > 0 && !b.changed() && (b.proven || !u.db.volatile) {
+			continue
+		}
+		w, err := u.db.prepare(b)
+		if err != nil {
+			return nil, err
+		}
+		u.checkSize(b, len(w.Data))
+		b.token.Seq++ // never used again, whatever the outcome (O2)
+		w.Token = b.token
+		encoded = appendWrite(encoded, &w)
+		p.writes = append(p.writes, preparedWrite{b, w.Data})
+	}
+	return encoded, nil
+}
+
+// Commit implements txn.Participant.
+func (p *participant) Commit(ctx context.Context, prepared [][]byte) (sent bool, err error) {
+	group, err := p.unit.db.parseGroup(prepared)
+	if err != nil {
+		return false, err
+	}
+	return p.unit.db.commitTransaction(ctx, group)
+}
+
+// maxResolvePause limits the pause between attempts to resolve, because the actor is blocked.
+const maxResolvePause = time.Second
+
+// Resolve implements txn.Participant. It moves the anchor's row to a new load under the same fence:
+// from the prepared token to one that means "committed", or from an earlier token to one that means
+// "not committed". After that the group is either in the database or can never be applied. Only
+// reading the token would not exclude a write that arrives late.
+func (p *participant) Resolve(ctx context.Context) (committed bool, err error) {
+	db, anchor := p.unit.db, p.writes[0].doc
+	prepared := anchor.token
+	no := laterToken(prepared, FirstToken(prepared.Fence(), db.loads.next(anchor.key)))
+	yes := no
+	yes.Seq++
+	for was, next := prepared, yes; ; {
+		now, err := p.swap(ctx, anchor, was, next)
+		switch {
+		case err != nil:
+			return false, err
+		case now == next:
+			anchor.token = now
+			return now == yes, nil
+		case now == prepared, now == yes: // an earlier attempt may arrive late
+			was, next = prepared, yes
+		case now == no, prepared.CanWrite(now):
+			was, next = now, no
+		default:
+			return false, fmt.Errorf("%w: %s has token %v", ErrFenced, anchor.key, now)
+		}
+	}
+}
+
+// swap repeats SwapToken until the database answers.
+func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (Token, error) {
+	db := p.unit.db
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(db.ctx, cancel)()
+	endOutage := func() {}
+	defer func() { endOutage() }()
+	for pause, down := db.cfg.RetryMin, false; ctx.Err() == nil; pause = min(2*pause, db.cfg.RetryMax, maxResolvePause) {
+		attempt, stop := context.WithTimeout(ctx, db.cfg.SaveTimeout)
+		now, err := db.swapper.SwapToken(attempt, b.typ.table, b.key, was, next)
+		stop()
+		if err == nil || permanent(err) || ctx.Err() != nil {
+			return now, err
+		}
+		db.stats.add(CountRetries, 1)
+		if pause == db.cfg.RetryMin {
+			db.log.Error("orm: cannot resolve a transaction, retrying", "owner", p.unit.key, "err", err)
+		} else if db.takesOthers() { // one locked row is not an outage
+			endOutage()
+			down = false
+		} else if !down {
+			endOutage, down = db.trouble.begin(), true
+		}
+		sleepUntil(ctx.Done(), pause)
+	}
+	return Token{}, ctx.Err()
+}
+
+// End implements txn.Participant.
+func (p *participant) End(committed bool) {
+	u := p.unit
+	u.tx = nil
+	if !committed {
+		p.rollBack()
+		return
+	}
+	if m := u.mail; m != nil {
+		m.saves++ // a durable message that is being handled has had its effect
+		m.packed = m.box.Sent
+		m.courier.add(m.numbered())
+	}
+	for _, w := range p.writes {
+		w.doc.stale, w.doc.proven = true, true // stale until markSent, in case a watcher panics (O4)
+	}
+	for _, w := range p.writes {
+		w.doc.markSent(w.data)
+	}
+}
+
+// rollBack restores the state of Begin. Changes from before Begin stay dirty (X5).
+func (p *participant) rollBack() {
+	for _, was := range p.before {
+		was.image.Restore()
+		was.doc.remove = was.remove
+		if was.doc.watcher == nil { // a watcher sets stale when it moves the shadow
+			was.doc.stale = was.stale
+		}
+	}
+	if m := p.unit.mail; m != nil {
+		m.box = p.outbox
+		m.put(m.box.Out)
+	}
+}
+
+// Abandon implements txn.Participant.
+func (p *participant) Abandon(cause error) {
+	u := p.unit
+	p.End(false)
+	if u.ended.Swap(true) {
+		return
+	}
+	u.db.log.Warn("orm: stopping an activation that cannot resolve its transaction", "owner", u.key, "err", cause)
+	if !errors.Is(cause, ErrFenced) && u.changed() {
+		u.db.lost.add(u, cause)
+	}
+	u.owner.Fenced()
+}

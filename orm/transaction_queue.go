@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MIT
+
+// Group commit of transactions.
+
+package orm
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+)
+
+// txQueue holds the groups of transactions until a writer takes a batch of them. Writers run only
+// while there are groups.
+//
+// Transactions cannot use the commitQueue, which repeats a write and ends the owner of a fenced one
+// (O3). After a lost reply, Fenced may mean that the group was committed and that a participant has
+// written again since.
+type txQueue struct {
+	mu      sync.Mutex
+	jobs    []*txJob
+	writers int
+	// took is the moving average of the duration of a commit, as of measured.
+	took     time.Duration
+	measured time.Time
+}
+
+// txJob is the group of one transaction. err is written before done is closed.
+type txJob struct {
+	group Group
+	bytes int
+	done  chan struct{}
+	err   error
+}
+
+var errGroupFenced = fmt.Errorf("%w: a participant has moved or timed out, or the participants use different databases", ErrFenced)
+
+// commitTransaction writes a group. After an error the outcome is unknown, unless sent is false.
+func (db *DB) commitTransaction(ctx context.Context, group Group) (sent bool, err error) {
+	if err := ctx.Err(); err != nil {
+		return false, err
+	}
+	j := &txJob{group: group, done: make(chan struct{})}
+	for i := range group {
+		j.bytes += len(group[i].Data) + writeOverheadBytes
+	}
+	if !db.pushTransaction(j) {
+		return false, ErrClosed
+	}
+	select {
+	case <-j.done:
+		return true, j.err
+	case <-ctx.Done():
+		return !db.txQueue.remove(j), ctx.Err()
+	}
+}
+
+// pushTransaction queues j. It reports false after Close.
+func (db *DB) pushTransaction(j *txJob) bool {
+	q := &db.txQueue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.writers < db.cfg.Writers {
+		if !db.goUnlessClosed(db.runTransactionWriter) {
+			return false
+		}
+		q.writers++
+	}
+	q.jobs = append(q.jobs, j)
+	return true
+}
+
+// remove reports whether j was still waiting.
+func (q *txQueue) remove(j *txJob) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	i := slices.Index(q.jobs, j)
+	if i >= 0 {
+		q.jobs = slices.Delete(q.jobs, i, i+1)
+	}
+	return i >= 0
+}
+
+// take returns the next batch. If there is none, the calling writer must end.
+//
+// Two groups can contain the same row, if the row's owner has resolved the first as not committed
+// and has begun the second. Store.Save does not allow them in one batch.
+func (q *txQueue) take(maxDocs, maxBytes int) (batch []*txJob) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	rows, bytes := make(map[rowKey]bool), 0
+	taken := func(w Write) bool { return rows[rowKey{w.Table.Name, w.Key}] }
+	for _, j := range q.jobs {
+		if len(batch) > 0 && (len(rows)+len(j.group) > maxDocs || bytes+j.bytes > maxBytes || slices.ContainsFunc(j.group, taken)) {
+			break
+		}
+		for _, w := range j.group {
+			rows[rowKey{w.Table.Name, w.Key}] = true
+		}
+		batch, bytes = append(batch, j), bytes+j.bytes
+	}
+	q.jobs = slices.Delete(q.jobs, 0, len(batch))
+	if len(batch) == 0 {
+		q.writers--
+	}
+	return batch
+}
+
+func (db *DB) runTransactionWriter() {
+	for {
+		batch := db.txQueue.take(db.cfg.MaxBatchDocs, db.cfg.MaxBatchBytes)
+		if len(batch) == 0 {
+			return
+		}
+		db.saveTransactions(batch)
+	}
+}
+
+// saveTransactions writes a batch and finishes its jobs. It splits a batch that the database has
+// refused, so that only the transaction at fault fails.
+func (db *DB) saveTransactions(batch []*txJob) {
+	outcomes, err := db.tryTransactions(batch)
+	if half := len(batch) / 2; half > 0 && permanent(err) {
+		db.saveTransactions(batch[:half])
+		db.saveTransactions(batch[half:])
+		return
+	}
+	if permanent(err) {
+		db.stats.add(CountRefused, 1)
+	}
+	for i, j := range batch {
+		if j.err = err; err == nil && outcomes[i] != Saved {
+			db.stats.add(CountFenced, 1)
+			j.err = errGroupFenced
+		}
+		close(j.done)
+	}
+}
+
+// tryTransactions writes a batch once. A failure is not reported as an outage: the participants
+// resolve, and report one if that fails too.
+func (db *DB) tryTransactions(batch []*txJob) ([]Outcome, error) {
+	groups := make([]Group, len(batch))
+	for i, j := range batch {
+		groups[i] = j.group
+	}
+	ctx, cancel := context.WithTimeout(WithLockLimit(db.ctx, transactionLockLimit), db.cfg.SaveTimeout)
+	defer cancel()
+	start := time.Now()
+	outcomes, err := db.store.Save(ctx, groups)
+	if err != nil {
+		return nil, err
+	}
+	if len(outcomes) != len(groups) {
+		return nil, fmt.Errorf("orm: store returned %d outcomes for %d groups", len(outcomes), len(groups))
+	}
+	db.trouble.answered()
+	docs, bytes, took := 0, 0, time.Since(start)
+	for i, j := range batch {
+		if outcomes[i] == Saved {
+			docs, bytes = docs+len(j.group), bytes+j.bytes
+		}
+	}
+	db.stats.saved(docs, bytes, took)
+	db.txQueue.observe(took)
+	return outcomes, nil
+}
+
+// latencyExpiry is how long the average duration of commits is valid. Without an expiry, a high
+// average could refuse all the transactions that would lower it.
+const latencyExpiry = time.Second
+
+func (q *txQueue) observe(took time.Duration) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.took += (took - q.took) / 8
+	q.measured = time.Now()
+}
+
+// latency returns the average duration of recent commits, or 0.
+func (q *txQueue) latency() time.Duration {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if time.Since(q.measured) > latencyExpiry {
+		return 0
+	}
+	return q.took
+}

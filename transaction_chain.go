@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: MIT
+
+// The protocol of transactions: what each participant does on its turn.
+
+package troupe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// txRequest is the call from one participant to the next.
+type txRequest struct {
+	Steps    []Step   // that have not run; the first is for the receiver
+	Prepared [][]byte // the writes of each earlier participant
+}
+
+// txResult is the final outcome of a transaction (X2). An unknown outcome is an error instead.
+type txResult struct {
+	Committed bool
+	// Actor and Method name the step at which the transaction failed.
+	Actor  Ref
+	Method string
+	Cause  error
+}
+
+// refuse returns the outcome of a transaction that has failed at s.
+func (s Step) refuse(cause error) txResult {
+	return txResult{Actor: s.to, Method: s.method, Cause: soundError(cause)}
+}
+
+// error returns the result of Atomically.
+func (r txResult) error() error {
+	if r.Committed {
+		return nil
+	}
+	return &CallError{To: r.Actor, Method: r.Method, Err: &notCommittedError{r.Cause}}
+}
+
+type notCommittedError struct{ cause error }
+
+func (e *notCommittedError) Error() string { return ErrNotCommitted.Error() + ": " + e.cause.Error() }
+
+// Unwrap returns the cause first, because only the first sentinel of an error crosses nodes.
+func (e *notCommittedError) Unwrap() []error { return []error{e.cause, ErrNotCommitted} }
+
+// txMethod is a handler that every kind has. Its number precedes that of takeMethod.
+var txMethod = &Method[txRequest, txResult]{
+	MethodInfo: MethodInfo{Name: "transaction", Number: 1<<16 - 2},
+	Invoke: func(ctx context.Context, self any, request *txRequest, result *txResult) (err error) {
+		*result, err = txServer(self.(ActorHolder).actorBase().cell).serveSteps(ctx, *request)
+		return err
+	},
+	AppendArgs: appendTxRequest, ParseArgs: parseTxRequest,
+	AppendReply: appendTxResult, ParseReply: parseTxResult,
+}
+
+// txServer is a *cell. The interface avoids an initialization cycle of txMethod.
+type txServer interface {
+	serveSteps(ctx context.Context, request txRequest) (txResult, error)
+}
+
+// serveSteps handles the call of the previous participant.
+func (c *cell) serveSteps(ctx context.Context, request txRequest) (txResult, error) {
+	// A node must not reach a kind through another participant if it may not call that kind itself.
+	if m := c.turn.meta; m != nil {
+		if from, ok := m.remote.(*remoteReply); ok {
+			peer := from.link.Peer()
+			for _, s := range request.Steps {
+				if k := c.kind.node.kindOf(s.to.Kind); k != nil && !k.trusts(peer.Granted) {
+					return s.refuse(fmt.Errorf("%w: from node %q with roles %q", ErrAccess, peer.NodeID, peer.Granted)), nil
+				}
+			}
+		}
+	}
+	return c.participate(ctx, request, 0, true)
+}
+
+// splitSteps separates the steps of the first actor from the others.
+func splitSteps(steps []Step) (first, rest []Step) {
+	n := 1
+	for n < len(steps) && steps[n].to == steps[0].to {
+		n++
+	}
+	return steps[:n], steps[n:]
+}
+
+// participate runs the first steps of the request, which are those of c, and then the rest of the
+// transaction. It returns only when c knows the outcome (X3). After an error, c does not know it and
+// its activation ends. limit is as in forwardSteps. called is false if c has begun the transaction.
+func (c *cell) participate(ctx context.Context, request txRequest, limit time.Duration, called bool) (txResult, error) {
+	n := c.kind.node
+	own, rest := splitSteps(request.Steps)
+	for _, s := range own {
+		if err := c.kind.checkStep(s.method); err != nil {
+			return s.refuse(err), nil
+		}
+	}
+	p, err := c.participant()
+	if err == nil {
+		err = p.Begin(ctx)
+	}
+	if err != nil {
+		return own[0].refuse(err), nil
+	}
+	result, doubt := txResult{}, error(nil)
+	defer func() { // also after a panic
+		if doubt != nil {
+			p.Abandon(doubt)
+		} else {
+			p.End(result.Committed)
+		}
+	}()
+	for _, s := range own {
+		if err := c.runStep(ctx, s, called); err != nil {
+			return s.refuse(err), nil
+		}
+	}
+	writes, err := p.Prepare(ctx)
+	request = txRequest{Steps: rest, Prepared: append(slices.Clip(request.Prepared), writes)}
+	if err == nil {
+		err = n.checkTransactionSize(request)
+	}
+	if err != nil {
+		return own[0].refuse(err), nil
+	}
+	doubt = ErrPanic // from here on, a rollback needs a final outcome (X2)
+	var known bool
+	if len(rest) > 0 {
+		result, err = forwardSteps(ctx, c.actor.actorBase(), request, limit)
+		known = err == nil
+	} else {
+		sent, err := p.Commit(ctx, request.Prepared)
+		result, known = own[0].refuse(err), err == nil || !sent
+		result.Committed = err == nil
+	}
+	if known {
+		doubt = nil
+	} else {
+		result.Committed, doubt = c.resolve(p)
+	}
+	if doubt != nil {
+		// Only text is passed on: the cause must not look like a refusal of this call.
+		return txResult{}, fmt.Errorf("%w: outcome of the transaction is unknown to %v: %s", ErrFenced, c.ref(), doubt.Error())
+	}
+	return result, nil
+}
+
+// checkStep refuses a method that is not a step.
+func (k *kind) checkStep(method string) error {
+	m, ok := k.byName[method]
+	switch {
+	case !ok:
+		return k.unknownMethod(method) // this node may be older than the caller's
+	case !m.Info().Step:
+		return fmt.Errorf("%w: %s.%s is not a step: mark it //troupe:step", ErrAccess, k.name, method)
+	}
+	return nil
+}
+
+// participant returns the documents of the actor.
+func (c *cell) participant() (found txn.Participant, err error) {
+	for _, a := range c.extra().attachments {
+		provider, ok := a.(txn.Provider)
+		if !ok {
+			continue
+		}
+		if p := provider.Participant(); p != nil && found != nil {
+			return nil, fmt.Errorf("%w: %v has documents in two databases, a transaction needs them in one", ErrBadConfig, c.ref())
+		} else if p != nil {
+			found = p
+		}
+	}
+	if found == nil {
+		return nil, fmt.Errorf("%w: %v has no document, a transaction needs one: load an orm.Doc in OnActivate", ErrBadConfig, c.ref())
+	}
+	return found, nil
+}
+
+// runStep calls the handler of a step. With catch, a panic becomes an error, so that the other
+// participants need not resolve, and the supervisor gets it after the turn.
+func (c *cell) runStep(ctx context.Context, s Step, catch bool) (err error) {
+	m := c.kind.byName[s.method]
+	e, err := m.decodeArgs(slices.Clone(s.args)) // the handler may keep or change what refers to them
+	if err != nil {
+		return err
+	}
+	x := c.extra()
+	x.inStep.Store(true)
+	defer func() {
+		x.inStep.Store(false)
+		if !catch {
+			return
+		}
+		if v := recover(); v != nil {
+			p := newPanicError(c, s.method, v)
+			c.pushSystem(func(c *cell) { c.fail(p) })
+			err = p
+		}
+	}()
+	reply, err := m.invoke(ctx, c.actor, &e, nil)
+	m.putReply(reply)
+	return err
+}
+
+// checkTransactionSize applies the limit of messages on every node, so that the result does not
+// depend on where the participants are.
+func (n *Node) checkTransactionSize(request txRequest) error {
+	size := 0
+	for _, s := range request.Steps {
+		size += len(s.to.Kind) + len(s.to.Name) + len(s.method) + len(s.args)
+	}
+	for _, writes := range request.Prepared {
+		size += len(writes)
+	}
+	if size > n.cfg.MaxMessageBytes {
+		return fmt.Errorf("%w: the arguments and documents of the transaction have %d bytes, Config.MaxMessageBytes is %d",
+			ErrTooLarge, size, n.cfg.MaxMessageBytes)
+	}
+	return nil
+}
+
+// forwardSteps calls the next participant. A limit above 0 shortens the deadline. An error means an
+// unknown outcome; the result then has the cause to report if the transaction is not committed.
+func forwardSteps(ctx context.Context, from Caller, request txRequest, limit time.Duration) (txResult, error) {
+	bounded := ctx
+	if limit > 0 {
+		var cancel context.CancelFunc
+		bounded, cancel = context.WithTimeout(ctx, limit)
+		defer cancel()
+	}
+	next := request.Steps[0]
+	result, err := Invoke(bounded, HandleOf(from, next.to), txMethod, request)
+	if failed, ok := err.(*CallError); ok { //nolint:errorlint // the error of this call, not of an inner one
+		result = next.refuse(failed.Err)
+		if err = nil; !failed.SafeToRetry() {
+			err = &CallError{To: next.to, Method: next.method, Sent: true, Err: failed.Err}
+		}
+	}
+	if limit > 0 && ctx.Err() == nil && errors.Is(result.Cause, context.DeadlineExceeded) {
+		result.Cause = fmt.Errorf("%w: no commit within Config.DeadlockTimeout, %v", ErrConflict, limit)
+	}
+	return result, err
+}
+
+// resolve asks the database for the outcome. The deadline of the transaction does not apply (X3).
+func (c *cell) resolve(p txn.Participant) (committed bool, err error) {
+	n := c.kind.node
+	ctx, cancel := context.WithCancel(n.base)
+	defer cancel()
+	n.transactions.beginDoubt(c, cancel)
+	defer func() { n.transactions.endDoubt(c, err == nil) }()
+	if committed, err = p.Resolve(ctx); err != nil && n.base.Err() != nil {
+		// Stop reports it. The claim ends with the node lease, so the next activation fences at once.
+		n.unsaved.add(c, errors.New("the outcome of a transaction is unknown"))
+	}
+	return committed, err
+}
