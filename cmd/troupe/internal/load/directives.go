@@ -21,6 +21,7 @@ type directives struct {
 	level   int32
 	ignore  bool
 	durable bool
+	step    bool
 	secret  []string // parameters
 	message bool
 	view    int32  // number of a view, 0: none
@@ -60,6 +61,10 @@ func (d *directives) apply(name string, args []string) (err error) {
 	case "durable":
 		if d.durable = true; len(args) > 0 {
 			return fmt.Errorf("//troupe:durable takes no arguments")
+		}
+	case "step":
+		if d.step = true; len(args) > 0 {
+			return fmt.Errorf("//troupe:step takes no arguments")
 		}
 	case "secret":
 		if d.secret = append(d.secret, args...); len(args) == 0 {

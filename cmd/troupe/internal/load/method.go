@@ -13,7 +13,7 @@ import (
 // method describes a handler, or returns nil and reports why fn is none.
 func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	pos := s.position(fn.Pos())
-	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "durable", "secret", "ignore")
+	d, err := parseDirectives(s.comment(fn), "client", "level", "system", "max", "durable", "step", "secret", "ignore")
 	if err != nil {
 		s.errs.add(pos, "%s.%s: %v", k.Type, fn.Name(), err)
 		return nil
@@ -32,6 +32,11 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 			s.errs.add(pos, "%s.%s: //troupe:durable: %s", k.Type, fn.Name(), why)
 		}
 	}
+	if d.step {
+		if why := notStep(k, fn, d.access); why != "" {
+			s.errs.add(pos, "%s.%s: //troupe:step: %s", k.Type, fn.Name(), why)
+		}
+	}
 	for _, name := range d.secret {
 		if !hasParameter(sig, name) {
 			s.errs.add(pos, "%s.%s: //troupe:secret %s: there is no such parameter", k.Type, fn.Name(), name)
@@ -40,7 +45,7 @@ func (s *scanner) method(k *model.Kind, fn *types.Func) *model.Method {
 	lower := model.Lower(k.Type) + fn.Name()
 	m := &model.Method{
 		Name: fn.Name(), Access: d.access, MaxBytes: d.max, Level: d.level, Variadic: sig.Variadic(), Durable: d.durable,
-		Secret: d.secret, Doc: d.doc, Pos: pos,
+		Step: d.step, Secret: d.secret, Doc: d.doc, Pos: pos,
 	}
 	where := k.Type + "." + fn.Name()
 	m.Args = s.tuple(lower+"Args", where, sig.Params(), 1, sig.Params().Len(), "A", pos)
@@ -83,6 +88,19 @@ func notDurable(k *model.Kind, fn *types.Func) string {
 		if other, _, _ := types.LookupFieldOrMethod(fn.Signature().Recv().Type(), true, fn.Pkg(), prefix+fn.Name()); other != nil {
 			return fmt.Sprintf("the generated reference has a method %s%s; rename one", prefix, fn.Name())
 		}
+	}
+	return ""
+}
+
+// notStep says why a handler cannot be a step of a transaction.
+func notStep(k *model.Kind, fn *types.Func, access model.Access) string {
+	switch {
+	case fn.Signature().Results().Len() > 1:
+		return "a step returns only an error; read the result with a call after the transaction"
+	case access != model.Server:
+		return fmt.Sprintf("a step cannot be //troupe:%s; mark the handler that calls troupe.Atomically instead", access)
+	case k.Form == model.Pool:
+		return "the members of a pool are interchangeable, so they cannot take part in transactions"
 	}
 	return ""
 }

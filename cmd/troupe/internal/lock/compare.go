@@ -65,6 +65,9 @@ func (c *comparer) kind(name string, old, now *Kind) {
 		if was.Durable && !is.Durable {
 			c.add("method %s is no longer //troupe:durable%s", where, was.stored())
 		}
+		if was.Step && !is.Step {
+			c.add("method %s is no longer //troupe:step: transactions of nodes with old code get ErrAccess", where)
+		}
 		before := len(c.found)
 		if is.Number != was.Number {
 			c.add("method %s was renumbered from %d to %d", where, was.Number, is.Number)

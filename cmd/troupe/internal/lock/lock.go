@@ -47,9 +47,11 @@ type Method struct {
 	Number int32  `json:"number"`
 	Access string `json:"access"`
 	// Durable: messages with these arguments are stored.
-	Durable bool     `json:"durable,omitempty"`
-	Args    *Message `json:"args"`
-	Reply   *Message `json:"reply"`
+	Durable bool `json:"durable,omitempty"`
+	// Step: transactions call the method by its name.
+	Step  bool     `json:"step,omitempty"`
+	Args  *Message `json:"args"`
+	Reply *Message `json:"reply"`
 }
 
 // Message is the fields of a message by number.
@@ -191,7 +193,7 @@ func Of(p *model.Package, old *File) *File {
 				was = new(Method)
 			}
 			kind.Methods[m.Name] = &Method{
-				Number: m.Number, Access: string(m.Access), Durable: m.Durable,
+				Number: m.Number, Access: string(m.Access), Durable: m.Durable, Step: m.Step,
 				Args: messageOf(m.Args, was.Args), Reply: messageOf(m.Reply, was.Reply),
 			}
 		}

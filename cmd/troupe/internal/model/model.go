@@ -63,6 +63,7 @@ type Method struct {
 	Level    int32 // the least rank of a client, 0 for any
 	Variadic bool
 	Durable  bool     // it takes durable messages
+	Step     bool     // it can be a step of a transaction
 	Secret   []string // parameters that are never shown
 	Args     *Message // a field per parameter, without the context
 	Reply    *Message // a field per result, without the error
