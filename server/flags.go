@@ -53,7 +53,11 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 	text(&c.AdminSocket, "admin-socket", "`path` of a Unix socket for the troupe command")
 	text(&c.AdminTokens, "admin-tokens", "`file` with a line USER PERMISSION TOKEN for each operator")
 	text(&c.DataDir, "data", "`directory` for this node's files (default: data, or data/NAME in a cluster)")
-	text(&c.Database, "db", "`database`: "+databaseForms(c.Parts)+" (default: a file in -data)")
+	database := cmp.Or(c.Database, "a file in -data")
+	if notFile.MatchString(database) {
+		database = "set by the program" // it may have a password
+	}
+	fs.Func("db", "`database`: "+databaseForms(c.Parts)+" (default: "+database+")", func(v string) error { c.Database = v; return nil })
 	fs.DurationVar(&c.StopTimeout, "stop-timeout", cmp.Or(c.StopTimeout, DefaultStopTimeout), "time to drain clients and save actors at shutdown")
 
 	text(&c.Node.Name, "name", "`name` of this node, unique in its cluster")

@@ -199,7 +199,7 @@ func withRemedy(err error, c *Config) error {
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("%w; stop the program that uses the port, or change -listen or -peers", err)
 	case c.Certs != "" && (errors.Is(err, transport.ErrIdentity) || errors.Is(err, transport.ErrWrongCluster) || errors.Is(err, transport.ErrRoleForbidden)):
-		return fmt.Errorf("%w; -certs needs a certificate for this cluster, -name and -roles, with the role voter for a voter", err)
+		return fmt.Errorf("%w; -certs needs the CA of the other nodes, and a certificate for this cluster, -name and -roles (and the role voter on a voter)", err)
 	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, troupe.ErrNoQuorum):
 		return fmt.Errorf("%w; start a majority of the voters, and check -peers and -certs on all of them", err)
 	}

@@ -292,3 +292,20 @@ func TestInTroupetest(t *testing.T) {
 		require.EqualValues(t, 2, add(t, c.Node(0), 0))
 	})
 }
+
+// TestDatabaseDownAtShutdown: Run reports the loss, within its timeouts.
+func TestDatabaseDownAtShutdown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := game("", server.Part{Name: "play", Start: func(_ context.Context, s *server.Server) error {
+			add(t, s.Node(), 1)
+			s.Quit(nil)
+			return nil
+		}})
+		store := ormtest.NewMemory()
+		store.Before = func(context.Context, []orm.Group) error { return io.ErrUnexpectedEOF }
+		cfg.Offline, cfg.Store = true, store
+		begun := time.Now()
+		require.ErrorContains(t, server.Run(t.Context(), cfg), "1 actor")
+		require.Less(t, time.Since(begun), server.DefaultStopTimeout+6*time.Second)
+	})
+}

@@ -16,6 +16,9 @@ import (
 	"github.com/troupe-go/troupe/orm/bolt"
 )
 
+// checkDatabase is the remedy for errors of a database server.
+const checkDatabase = "; check that the database is running and that -db is correct"
+
 // driver opens the databases of some URL schemes.
 type driver struct {
 	schemes []string
@@ -65,7 +68,7 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 	for _, p := range s.parts {
 		if isURL && p.store != nil && slices.Contains(p.store.schemes, scheme) {
 			if store, err = p.store.open(ctx, c.Database); err != nil {
-				return nil, "", fmt.Errorf("database %s: %w; check -db", describe(c.Database), err)
+				return nil, "", fmt.Errorf("database %s: %w%s", describe(c.Database), err, checkDatabase)
 			}
 			return store, describe(c.Database), nil
 		}
@@ -111,7 +114,7 @@ func (s *Server) openDB(ctx context.Context) error {
 	if s.db, err = orm.Open(ctx, store, cfg); err != nil {
 		remedy := ""
 		if strings.Contains(name, "://") && !errors.Is(err, orm.ErrConfig) {
-			remedy = "; check that the database is running and that -db is correct"
+			remedy = checkDatabase
 		}
 		return errors.Join(fmt.Errorf("database %s: %w%s", name, err, remedy), store.Close())
 	}

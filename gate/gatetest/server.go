@@ -26,7 +26,7 @@ func (c *Cluster) startServers(cfg troupetest.Config) {
 	cfg.Server = func(node int) server.Config {
 		sc := assemble(node)
 		sc.Parts = append(slices.Clone(sc.Parts),
-			server.Part{Name: "gatetest", Needs: []string{"gate"}, Start: c.track},
+			server.Part{Name: "gatetest", After: []string{"gate"}, Start: c.track},
 			// Shutdown is in reverse, so the gate stays reachable until it has drained.
 			server.Part{Name: "gatetest cleanup", Before: []string{"gate"}, Start: c.untrackAtStop})
 		return sc
@@ -37,7 +37,7 @@ func (c *Cluster) startServers(cfg troupetest.Config) {
 func (c *Cluster) track(_ context.Context, s *server.Server) error {
 	g, ok := server.Shared[*gate.Gate](s)
 	if !ok {
-		return errors.New(`the part "gate" has shared no gate`)
+		return nil // a node without clients
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

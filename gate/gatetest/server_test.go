@@ -100,3 +100,21 @@ func TestServerDrill(t *testing.T) {
 		}}.Run(t, c)
 	})
 }
+
+// TestServerRoles: a gateway-only node gets the token key, and a node without the part has no gate.
+func TestServerRoles(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := gatetest.Start(t, troupetest.Config{Nodes: 3, Voters: 1, Server: func(node int) server.Config {
+			cfg := assembly(node)
+			cfg.Cluster.Roles = []string{[]string{"game", "gate", "batch"}[node]}
+			if node == 2 {
+				cfg.Parts, cfg.Kinds = nil, nil
+			}
+			return cfg
+		}})
+		require.Nil(t, c.Gate(2))
+		session := c.Dial(ann, client.Config{Login: c.Login(gate.Claims{Player: ann, Gate: "n1"})})
+		_, err := bots.NewPlayerClient(session).Add(t.Context(), 1)
+		require.NoError(t, err)
+	})
+}

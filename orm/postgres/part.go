@@ -6,13 +6,13 @@ import (
 	"context"
 
 	"github.com/troupe-go/troupe/orm"
-	"github.com/troupe-go/troupe/server"
+	assembly "github.com/troupe-go/troupe/server"
 )
 
 // Part returns the server part "postgres". The server uses it if its database (-db) is a URL such
 // as "postgres://user:password@host:5432/database".
-func Part(opts Options) server.Part {
-	return server.StorePart("postgres", func(ctx context.Context, url string) (orm.Store, error) {
+func Part(opts Options) assembly.Part {
+	return assembly.StorePart("postgres", func(ctx context.Context, url string) (orm.Store, error) {
 		return Open(ctx, url, opts)
 	}, "postgresql")
 }

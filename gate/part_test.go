@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MIT
+
+package gate_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"io"
+	"log/slog"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/server"
+)
+
+type partPlayer struct{ troupe.Actor }
+
+func partConfig(t *testing.T, args string) server.Config {
+	cfg := server.Config{
+		HTTP: "127.0.0.1:0", DataDir: t.TempDir(), Output: io.Discard,
+		Node:  troupe.Config{Logger: slog.New(slog.DiscardHandler)},
+		Kinds: []troupe.Kind{troupe.Virtual[partPlayer]("player")},
+		Parts: []server.Part{
+			server.Route("GET /", http.NotFoundHandler()), // must not conflict with the gate's routes
+			gate.Part(gate.PartConfig{Authenticate: func(context.Context, *http.Request) (gate.Identity, error) {
+				return gate.Identity{Player: troupe.ID("player", 1)}, nil
+			}}),
+		},
+	}
+	fs := flag.NewFlagSet("", flag.ContinueOnError)
+	cfg.RegisterFlags(fs)
+	require.NoError(t, fs.Parse(strings.Fields(args)))
+	return cfg
+}
+
+// partLogin starts a server, and returns the response of its login endpoint.
+func partLogin(t *testing.T, args string) (reply gate.LoginReply) {
+	s, err := server.New(t.Context(), partConfig(t, args))
+	require.NoError(t, err)
+	require.NoError(t, s.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, s.Stop(context.Background())) })
+	web := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	response, err := web.Post(s.ListenURL()+"/login", "application/json", nil)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	require.NoError(t, json.NewDecoder(response.Body).Decode(&reply))
+	return reply
+}
+
+func TestPartListeners(t *testing.T) {
+	connect := func(addr, token string) {
+		c, err := client.Dial(t.Context(), client.Config{Login: func(context.Context) (client.Ticket, error) {
+			return client.Ticket{Addr: addr, Token: token}, nil
+		}})
+		require.NoError(t, err)
+		require.NoError(t, c.Close())
+	}
+	reply := partLogin(t, "")
+	connect(reply.Gate.WebSocket, reply.Token)
+	reply = partLogin(t, "-gate-ws 127.0.0.1:0")
+	connect(reply.Gate.WebSocket, reply.Token)
+	reply = partLogin(t, "-gate-tcp 127.0.0.1:0")
+	connect(reply.Gate.TCP, reply.Token)
+
+	reply = partLogin(t, "-url https://game.example/eu/ -gate-tcp 127.0.0.1:0")
+	require.Equal(t, "wss://game.example/eu/gate", reply.Gate.WebSocket)
+	require.Regexp(t, `^game\.example:\d+$`, reply.Gate.TCP)
+}
+
+func TestPartBadFlags(t *testing.T) {
+	for args, want := range map[string]string{
+		"-gate-tcp :0":                 "-gate-tcp :0 is not loopback",
+		"-gate-ws 9000":                "want HOST:PORT",
+		"-gate-ws-url https://example": "want ws://",
+	} {
+		err := server.Run(t.Context(), partConfig(t, args))
+		require.ErrorIs(t, err, server.ErrConfig)
+		require.ErrorContains(t, err, `part "gate"`)
+		require.ErrorContains(t, err, want)
+	}
+}

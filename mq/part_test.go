@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: MIT
+
+package mq_test
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+func TestPart(t *testing.T) {
+	dir := t.TempDir()
+	s, err := server.New(t.Context(), server.Config{Offline: true, DataDir: dir, Parts: []server.Part{mq.Part(mq.Config{})}})
+	require.NoError(t, err)
+	require.NoError(t, s.Start(t.Context()))
+	defer func() { require.NoError(t, s.Stop(t.Context())) }()
+	queue, _ := server.Shared[*mq.Queue](s)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	require.NoError(t, queue.Wait(ctx))
+	require.DirExists(t, filepath.Join(dir, "queue"))
+
+	r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/admin/queue/overview", nil), httptest.NewRecorder()
+	r.RemoteAddr = "127.0.0.1:1"
+	s.AdminHandler().ServeHTTP(w, r)
+	require.Contains(t, w.Body.String(), `"ready":true`)
+}
+
+// TestPartInTroupetest: only a server that names the part has a queue, as in production.
+func TestPartInTroupetest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := troupetest.Start(t, troupetest.Config{Nodes: 2, Server: func(node int) (cfg server.Config) {
+			if node == 0 {
+				cfg.Parts = []server.Part{mq.Part(mq.Config{})}
+			}
+			return cfg
+		}})
+		carrier, _ := troupe.Service[troupe.Carrier](c.Node(0))
+		require.Same(t, c.Queue(), carrier)
+		_, ok := troupe.Service[troupe.Carrier](c.Node(1))
+		require.False(t, ok)
+	})
+}

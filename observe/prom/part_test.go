@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: MIT
+
+package prom_test
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/observe/prom"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+)
+
+func TestPart(t *testing.T) {
+	own := prometheus.NewCounter(prometheus.CounterOpts{Name: "game_logins_total", Help: "Logins."})
+	s, err := server.New(t.Context(), server.Config{
+		Offline: true, DataDir: t.TempDir(), Documents: []*orm.Type{orm.Document[struct{ N int }]("n")},
+		Parts: []server.Part{prom.Part(prom.Options{}, own), {Name: "gate", Setup: func(_ context.Context, s *server.Server) error {
+			metrics, _ := server.Shared[interface{ Sessions(n int) }](s)
+			metrics.Sessions(7)
+			return nil
+		}}},
+	})
+	require.NoError(t, err)
+	require.NoError(t, s.Start(t.Context()))
+	w := httptest.NewRecorder()
+	s.AdminHandler().ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/metrics", nil))
+	require.NoError(t, s.Stop(t.Context()))
+	for _, want := range []string{`troupe_ready{node="node"} 1`, "troupe_gate_sessions 7", "troupe_orm_oldest_unsaved_seconds", "game_logins_total", "go_goroutines"} {
+		require.Contains(t, w.Body.String(), want)
+	}
+	require.NotContains(t, w.Body.String(), "troupe_queue")
+}
