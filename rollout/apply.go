@@ -15,7 +15,7 @@ import (
 )
 
 // Option is an option of [Set.Apply]. [First], [AtOnce], and [Share] or [Only] exclude each other.
-// [By] is also an option of [Set.Undo].
+// [By] and [BasedOn] are also options of [Set.Undo].
 type Option func(*request) error
 
 // First makes the named node the canary. By default, Apply chooses the first node.
@@ -43,7 +43,7 @@ func Only(refs ...troupe.Ref) Option {
 // AtOnce gives a version to all nodes and actors at once, without a canary.
 func AtOnce() Option { return func(q *request) error { q.Once = true; return nil } }
 
-// BasedOn makes Apply fail with [ErrStale] unless the active version and the canary version are
+// BasedOn makes Apply or Undo fail with [ErrStale] unless the active and the canary version are
 // still those of status. It keeps two operators from overwriting each other's changes.
 func BasedOn(status Status) Option {
 	return func(q *request) error { q.Based, q.Active, q.Trying = true, status.Active, status.Trying; return nil }
@@ -128,6 +128,23 @@ func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
 	}
 	q.Undo = true
 	return s.change(ctx, q)
+}
+
+// UndoTarget returns the ID of the version that is active after an Undo, or "" if no version is
+// active then. If Undo has nothing to do, the error is [ErrNothing].
+func (s *Set) UndoTarget(ctx context.Context) (string, error) {
+	ctx, cancel := withLimit(ctx)
+	defer cancel()
+	if err := s.update(ctx); err != nil {
+		return "", fmt.Errorf("rollout: %s: %w", s.name, err)
+	}
+	switch o := s.plan.Load().order; {
+	case o.Next.ID != "":
+		return o.Base.ID, nil
+	case len(o.Before) > 0:
+		return o.Before[len(o.Before)-1].ID, nil
+	}
+	return "", ErrNothing
 }
 
 // withLimit bounds what waits for other nodes: large files take their time.

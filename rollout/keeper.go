@@ -260,6 +260,9 @@ var errMissing = errors.New("the files of the version were lost during the uploa
 // Change applies or undoes.
 func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 	err := k.commit(ctx, func(r record) (record, error) {
+		if q.Undo && q.Based && (r.Base.ID != q.Active || r.Next.ID != q.Trying) {
+			return r, ErrStale
+		}
 		if q.Undo {
 			return r.undo(q.By, q.Why, time.Now())
 		}

@@ -424,3 +424,26 @@ func TestKills(t *testing.T) {
 		require.Equal(t, "a a a a", w.active(), "two were enough")
 	})
 }
+
+func TestUndoTargetAndStaleUndo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := start(t, nil, nil), t.Context()
+		target := func() string {
+			id, err := w.set(2).UndoTarget(ctx)
+			require.NoError(t, err)
+			return id
+		}
+		_, err := w.set(2).UndoTarget(ctx)
+		require.ErrorIs(t, err, rollout.ErrNothing)
+		require.NoError(t, w.set(0).Apply(ctx, rules("a"), "", rollout.AtOnce()))
+		require.Empty(t, target())
+		seen, err := w.set(2).Status(ctx)
+		require.NoError(t, err)
+		require.NoError(t, w.set(0).Apply(ctx, rules("b"), "", rollout.AtOnce()))
+		require.Equal(t, rollout.ID(rules("a")), target())
+		require.ErrorIs(t, w.set(2).Undo(ctx, "meant for a", rollout.BasedOn(seen)), rollout.ErrStale)
+		require.Equal(t, "b b b", w.active())
+		require.NoError(t, w.set(0).Apply(ctx, rules("c"), "", rollout.Share(0.5)))
+		require.Equal(t, rollout.ID(rules("b")), target())
+	})
+}
