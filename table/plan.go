@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: MIT
+
+package table
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/table/report"
+)
+
+// ErrRemovesKeys means that a plan was not applied because it removes keys and is not confirmed.
+var ErrRemovesKeys = errors.New("table: removing keys needs a confirmation")
+
+// Plan is a checked change of a cluster's tables that is not applied yet.
+type Plan struct {
+	// Report has the differences from the active version, or for an undo from the newest version.
+	Report *report.Report
+	// ConfirmRemoval allows Apply to remove keys, which players' saved data may still hold.
+	ConfirmRemoval bool
+
+	set    *rollout.Set
+	status rollout.Status    // when the plan was made
+	files  map[string][]byte // nil for an undo
+}
+
+// Plan checks a new version on this node, and changes nothing. The version consists of files and of
+// the other tables of the newest version, which is the canary if there is one. A file replaces its
+// whole table. If the table has several files, it replaces only the one with the same name. Without
+// files, the plan is to give the canary to other actors.
+//
+// For invalid files, the error is a [report.Errors].
+func (s *Set[T]) Plan(ctx context.Context, files map[string][]byte) (*Plan, error) {
+	return s.plan(ctx, files, false)
+}
+
+// PlanAll is like [Set.Plan], but files are the complete version.
+func (s *Set[T]) PlanAll(ctx context.Context, files map[string][]byte) (*Plan, error) {
+	return s.plan(ctx, files, true)
+}
+
+func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete bool) (*Plan, error) {
+	p, active, canary, err := s.beginPlan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if s.convert != nil {
+		if files, err = s.convert(files); err != nil {
+			return nil, err
+		}
+	}
+	var base map[string][]byte
+	switch newest := cmp.Or(p.status.Trying, p.status.Active); {
+	case complete:
+	case newest == "":
+		base = s.builtIn.files
+	default:
+		if base, err = s.rollout.Files(ctx, newest); err != nil {
+			return nil, fmt.Errorf("table: %w", err)
+		}
+	}
+	base = maps.Clone(base)
+	maps.DeleteFunc(base, func(name string, _ []byte) bool { // the tables of an earlier build
+		return s.builtIn.schema.table(tablefile.TableOf(name)) == nil
+	})
+	p.files = tablefile.Merge(base, files)
+	if size := sizeOf(p.files); size > rollout.MaxBytes {
+		return nil, report.Errors{*problemf("the tables have %d bytes as CSV, but a cluster accepts at most %d MiB", "表格的 CSV 共 %d 字节，超过集群的 %d MiB 上限", size, rollout.MaxBytes>>20)}
+	}
+	v, err := s.load(p.files)
+	if err != nil {
+		return nil, err
+	}
+	p.Report = v.compare(active, canary)
+	return p, nil
+}
+
+func sizeOf(files map[string][]byte) (size int) {
+	for _, data := range files {
+		size += len(data)
+	}
+	return size
+}
+
+// PlanUndo plans the removal of the canary, or else the return to the previous version. The error is
+// rollout.ErrNothing if there is none, and wraps a [report.Errors] if this build cannot load it.
+func (s *Set[T]) PlanUndo(ctx context.Context) (*Plan, error) {
+	p, active, canary, err := s.beginPlan(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if p.status.Trying != "" {
+		p.Report = active.compare(cmp.Or(canary, active), nil)
+		return p, nil
+	}
+	id, err := s.rollout.UndoTarget(ctx)
+	if err != nil {
+		return nil, err
+	}
+	previous, err := s.byID(ctx, id)
+	if err != nil {
+		return nil, fmt.Errorf("table: load the previous version %s: %w", id, err)
+	}
+	p.Report = previous.compare(active, nil)
+	return p, nil
+}
+
+// beginPlan returns an empty plan and the versions that actors have. canary may be nil.
+func (s *Set[T]) beginPlan(ctx context.Context) (p *Plan, active, canary *version[T], err error) {
+	if s.rollout == nil {
+		return nil, nil, nil, errNotJoined
+	}
+	p = &Plan{set: s.rollout}
+	if p.status, err = s.rollout.Status(ctx); err != nil {
+		return nil, nil, nil, fmt.Errorf("table: %w", err)
+	}
+	// After a deployment, applied versions may be invalid. It must be possible to replace them.
+	invalid := func(err error) bool { return errors.As(err, new(report.Errors)) }
+	if active, err = s.byID(ctx, p.status.Active); invalid(err) {
+		active, err = s.versionFor(nil), nil
+	}
+	if err == nil && p.status.Trying != "" {
+		if canary, err = s.byID(ctx, p.status.Trying); invalid(err) {
+			err = nil
+		}
+	}
+	if err != nil {
+		return nil, nil, nil, fmt.Errorf("table: %w", err)
+	}
+	return p, active, canary, nil
+}
+
+var errNotJoined = fmt.Errorf("%w: the tables have not joined a node", rollout.ErrConfig)
+
+func (s *Set[T]) byID(ctx context.Context, id string) (*version[T], error) {
+	if id == "" {
+		return s.builtIn, nil
+	}
+	v, err := s.rollout.Version(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return s.loaded(v), nil
+}
+
+// Apply carries out the plan with the options of rollout.Set.Apply, or of Undo for an undo. Every
+// reachable node checks the version first.
+//
+// After [ErrRemovesKeys], rollout.ErrRefused and rollout.ErrStale, nothing has changed on any node.
+// ErrStale means that another version was applied since the plan was made.
+func (p *Plan) Apply(ctx context.Context, why string, options ...rollout.Option) error {
+	if p.Report.Removed() > 0 && !p.ConfirmRemoval {
+		return fmt.Errorf("%w: %s", ErrRemovesKeys, removedKeys(p.Report))
+	}
+	options = append(slices.Clone(options), rollout.BasedOn(p.status))
+	if p.files == nil {
+		return p.set.Undo(ctx, why, options...)
+	}
+	return p.set.Apply(ctx, p.files, why, options...)
+}
+
+// removedKeys returns a text such as "Items 7, 9; Zones 3".
+func removedKeys(r *report.Report) string {
+	const listed = 10
+	var tables []string
+	for _, t := range r.Tables {
+		var keys []string
+		for _, c := range t.Changes[:min(t.Removed, listed)] {
+			keys = append(keys, fmt.Sprintf("%.60s", c.Key))
+		}
+		if t.Removed > listed {
+			keys = append(keys, fmt.Sprintf("and %d more", t.Removed-listed))
+		}
+		if len(keys) > 0 {
+			tables = append(tables, t.Name+" "+strings.Join(keys, ", "))
+		}
+	}
+	return strings.Join(tables, "; ")
+}

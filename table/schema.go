@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: MIT
+
+package table
+
+import (
+	"encoding"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/tablefile"
+)
+
+// ErrSchema means that the Go types or their tags do not describe tables.
+var ErrSchema = errors.New("table: invalid schema")
+
+// schema describes the struct that has a game's tables.
+type schema struct {
+	tables   []*tableType
+	location *time.Location // nil: times need an offset
+}
+
+// tableType describes one field of type Of.
+type tableType struct {
+	goName, name string // name is that of the sheet
+	index        int
+	row          *field
+	key, label   *field // label may be nil
+	// ownsKey is set for the first table with a named key type. Fields of that type refer to it.
+	ownsKey bool
+}
+
+func (t *tableType) in(tables reflect.Value) store {
+	s, _ := reflect.TypeAssert[store](tables.Field(t.index).Addr())
+	return s
+}
+
+// kind selects the parser of a value.
+type kind uint8
+
+const (
+	kindText kind = iota
+	kindBool
+	kindInt
+	kindUint
+	kindFloat
+	kindDuration
+	kindTime
+	kindCustom // has UnmarshalText
+	kindStruct // one column per field
+)
+
+// field describes a field of a row, at any depth.
+type field struct {
+	goName, name string // name is that of the column
+	index        []int
+	kind         kind
+	elem         reflect.Type // the field's type, or that of its elements
+	list         bool         // a slice or an array
+	fields       []*field     // of kindStruct
+
+	key, label, optional, client, asString bool
+
+	min, max reflect.Value // invalid: no bound
+	refName  string
+	ref      *tableType
+}
+
+func schemaOf[T any]() (*schema, error) {
+	t := reflect.TypeFor[T]()
+	if t.Kind() != reflect.Struct {
+		return nil, fmt.Errorf("%w: %s is not a struct", ErrSchema, t)
+	}
+	s := new(schema)
+	if l, ok := any(new(T)).(interface{ Location() *time.Location }); ok {
+		s.location = l.Location()
+	}
+	for f := range t.Fields() {
+		if err := s.addTable(f); err != nil {
+			return nil, fmt.Errorf("%w: %s.%s: %w", ErrSchema, t.Name(), f.Name, err)
+		}
+	}
+	if len(s.tables) == 0 {
+		return nil, fmt.Errorf("%w: %s has no field of type table.Of", ErrSchema, t)
+	}
+	for _, table := range s.tables {
+		if err := s.link(table, table.row); err != nil {
+			return nil, fmt.Errorf("%w: %s.%s: %w", ErrSchema, t.Name(), table.goName, err)
+		}
+	}
+	return s, nil
+}
+
+func (s *schema) addTable(f reflect.StructField) error {
+	tag := f.Tag.Get("table")
+	empty, ok := reflect.TypeAssert[store](reflect.New(f.Type))
+	switch {
+	case tag == "-":
+		return nil
+	case f.Type.Implements(reflect.TypeFor[store]()):
+		return errors.New("a table must not be a pointer")
+	case !ok:
+		return nil // for values that Check derives
+	case !f.IsExported():
+		return errors.New("a table must be exported")
+	}
+	t := &tableType{goName: f.Name, name: f.Name, index: f.Index[0]}
+	if tag != "" {
+		if t.name, ok = strings.CutPrefix(tag, "name="); !ok || t.name == "" || strings.ContainsAny(t.name, ".,") {
+			return fmt.Errorf("invalid tag %q: a table has only the option name, without dots", tag)
+		}
+	}
+	if s.table(t.name) != nil {
+		return fmt.Errorf("another table has the name %s", t.name)
+	}
+	key, row := empty.types()
+	if row.Kind() != reflect.Struct {
+		return fmt.Errorf("the row type %s is not a struct", row)
+	}
+	t.row = &field{kind: kindStruct, elem: row}
+	if err := s.addFields(t.row, row, nil, nil); err != nil {
+		return err
+	}
+	for _, c := range t.row.fields {
+		if c.key && t.key != nil {
+			return fmt.Errorf("both %s and %s have the option key", t.key.goName, c.goName)
+		}
+		if c.key {
+			t.key = c
+		}
+		if c.label || t.label == nil && c.goName == "Name" && c.kind != kindStruct {
+			t.label = c
+		}
+	}
+	zero := reflect.Zero(key)
+	switch {
+	case t.key == nil || t.key.list || t.key.elem != key:
+		return fmt.Errorf("%s needs a field of type %s with the tag `table:\"key\"`", row, key)
+	case !zero.CanInt() && !zero.CanUint() && key.Kind() != reflect.String || t.key.kind == kindDuration:
+		return fmt.Errorf("the key type %s is not an integer or a string", key)
+	case t.key.optional:
+		return errors.New("the key cannot be optional")
+	}
+	t.key.client = t.row.client
+	t.ownsKey = key.PkgPath() != "" && s.owner(key) == nil
+	s.tables = append(s.tables, t)
+	return nil
+}
+
+// addFields adds the fields of struct t to parent. path leads to t if it is embedded. outer has
+// the enclosing structs.
+func (s *schema) addFields(parent *field, t reflect.Type, path []int, outer []reflect.Type) error {
+	if slices.Contains(outer, t) {
+		return fmt.Errorf("%s contains itself", t)
+	}
+	outer = append(slices.Clone(outer), t)
+	inherited := parent.client
+	for sf := range t.Fields() {
+		tag, index := sf.Tag.Get("table"), append(slices.Clone(path), sf.Index[0])
+		switch {
+		case sf.Anonymous && tag == "" && kindOf(sf.Type) == kindStruct && sf.Type.Kind() == reflect.Struct:
+			if err := s.addFields(parent, sf.Type, index, outer); err != nil {
+				return err
+			}
+			continue
+		case tag == "-" || tag == "" && !sf.IsExported():
+			continue
+		}
+		f, err := s.newField(sf, inherited, outer)
+		if err != nil {
+			return fmt.Errorf("field %s: %w", sf.Name, err)
+		}
+		if parent.child(f.name) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
+			return fmt.Errorf("two fields have the name %s", f.name)
+		}
+		f.index = index
+		parent.fields = append(parent.fields, f)
+	}
+	if path == nil { // not earlier, or later fields would inherit the option from their siblings
+		parent.client = slices.ContainsFunc(parent.fields, func(c *field) bool { return c.client })
+	}
+	return nil
+}
+
+func (s *schema) newField(sf reflect.StructField, client bool, outer []reflect.Type) (*field, error) {
+	if !sf.IsExported() {
+		return nil, errors.New("a field with a tag must be exported")
+	}
+	f := &field{goName: sf.Name, name: sf.Name, elem: sf.Type, client: client}
+	if k := sf.Type.Kind(); kindOf(sf.Type) != kindCustom && (k == reflect.Slice || k == reflect.Array) {
+		f.list, f.elem = true, sf.Type.Elem()
+	}
+	f.kind = kindOf(f.elem)
+	if f.kind == kindStruct && (f.elem.Kind() != reflect.Struct || sf.Type.Kind() == reflect.Array) {
+		return nil, fmt.Errorf("a cell cannot hold %s; give the type an UnmarshalText method, or the field the tag `table:\"-\"`", sf.Type)
+	}
+	for option := range strings.SplitSeq(sf.Tag.Get("table"), ",") {
+		if err := s.setOption(f, strings.TrimSpace(option)); err != nil {
+			return nil, fmt.Errorf("option %q: %w", option, err)
+		}
+	}
+	switch {
+	case f.min.IsValid() && f.max.IsValid() && compare(f.min, f.max) > 0:
+		return nil, errors.New("min is greater than max")
+	case f.kind != kindStruct:
+		if f.client && clientType(f) == "" {
+			return nil, fmt.Errorf("%s needs a MarshalText method to go to clients", f.elem)
+		}
+		return f, nil
+	}
+	if err := s.addFields(f, f.elem, nil, outer); err != nil {
+		return nil, err
+	}
+	if len(f.fields) == 0 || slices.ContainsFunc(f.fields, func(c *field) bool { return c.key }) {
+		return nil, fmt.Errorf("%s must have exported fields and no key", f.elem)
+	}
+	return f, nil
+}
+
+func (s *schema) setOption(f *field, option string) error {
+	flags := map[string]*bool{"key": &f.key, "label": &f.label, "optional": &f.optional, "client": &f.client, "string": &f.asString}
+	name, value, _ := strings.Cut(option, "=")
+	switch {
+	case option == "":
+	case option == "label" && f.kind == kindStruct, option == "string" && f.kind != kindInt && f.kind != kindUint:
+		return fmt.Errorf("it does not apply to %s", f.elem)
+	case flags[option] != nil:
+		*flags[option] = true
+	case name == "name" && fold(value) != "" && !strings.ContainsAny(value, ".[]#"):
+		f.name = value
+	case name == "ref" && value != "":
+		f.refName = value
+	case name == "min" || name == "max":
+		if f.kind < kindInt || f.kind > kindTime {
+			return errors.New("it applies to numbers, durations and times")
+		}
+		bound := reflect.New(f.elem).Elem()
+		n := notation{separator: ',', point: true, location: s.location}
+		if p := n.parse(f, bound, value, false); p != nil {
+			return errors.New(p.Text)
+		}
+		if name == "min" {
+			f.min = bound
+		} else {
+			f.max = bound
+		}
+	default:
+		return errors.New("want key, optional, client, string, label, min=, max=, ref= or name=")
+	}
+	return nil
+}
+
+// kindOf returns kindStruct for all types that are not the value of one cell.
+func kindOf(t reflect.Type) kind {
+	switch zero := reflect.Zero(t); {
+	case t == reflect.TypeFor[time.Time]():
+		return kindTime
+	case t == reflect.TypeFor[time.Duration]():
+		return kindDuration
+	case reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
+		return kindCustom
+	case t.Kind() == reflect.String:
+		return kindText
+	case t.Kind() == reflect.Bool:
+		return kindBool
+	case zero.CanInt():
+		return kindInt
+	case zero.CanUint():
+		return kindUint
+	case zero.CanFloat():
+		return kindFloat
+	}
+	return kindStruct
+}
+
+// link resolves the references of the fields below f.
+func (s *schema) link(t *tableType, f *field) error {
+	for _, c := range f.fields {
+		switch {
+		case c.refName == "-":
+		case c.refName != "":
+			if c.ref = s.table(c.refName); c.ref == nil || c.ref.key.elem.Kind() != c.elem.Kind() {
+				return fmt.Errorf("field %s: there is no table %s with keys of kind %s", c.goName, c.refName, c.elem.Kind())
+			}
+		case c != t.key || !t.ownsKey:
+			c.ref = s.owner(c.elem)
+		}
+		if err := s.link(t, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *schema) owner(key reflect.Type) *tableType {
+	for _, t := range s.tables {
+		if t.ownsKey && t.key.elem == key {
+			return t
+		}
+	}
+	return nil
+}
+
+func (s *schema) table(name string) *tableType {
+	name = fold(name)
+	for _, t := range s.tables {
+		if fold(t.name) == name {
+			return t
+		}
+	}
+	return nil
+}
+
+func (f *field) child(name string) *field {
+	name = fold(name)
+	for _, c := range f.fields {
+		if fold(c.name) == name {
+			return c
+		}
+	}
+	return nil
+}
+
+func fold(name string) string { return tablefile.Fold(name) }
