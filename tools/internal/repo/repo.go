@@ -20,7 +20,7 @@ const RootPath = "github.com/troupe-go/troupe"
 // checked for API changes.
 var public = []string{
 	".", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq",
-	"observe/otel", "observe/prom", "orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite",
+	"observe/otel", "observe/prom", "orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite", "table/xlsx",
 }
 
 // Public returns the directories of the public modules that exist below root, in order.
