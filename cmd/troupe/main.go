@@ -68,6 +68,13 @@
 //
 // builds a hot fix, which replaces functions in a running program. "troupe fix -h" lists the
 // commands that sign, apply and roll back a fix. See docs/hotfix.md.
+//
+// # Game tables
+//
+//	troupe tables export design -out content/tables -type ./content.Tables
+//
+// checks workbooks and converts them to CSV. "troupe tables -h" lists the commands that compare,
+// apply and roll back tables. See docs/tables.md.
 package main
 
 import (
@@ -83,10 +90,12 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/fix"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/tables"
 )
 
 const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
        troupe fix COMMAND             build, sign, apply or roll back a hot fix
+       troupe tables COMMAND          check, export, compare or apply game tables
        troupe COMMAND [arguments]     administer a running cluster
 
 Commands for a running cluster:
@@ -108,6 +117,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	if len(args) > 0 && args[0] == "fix" {
 		return fix.Run(ctx, args[1:], stdout, stderr)
+	}
+	if len(args) > 0 && args[0] == "tables" {
+		return tables.Run(ctx, args[1:], stdout, stderr)
 	}
 	if len(args) == 0 || args[0] != "gen" {
 		fmt.Fprintf(stderr, usage, remote.Summaries())

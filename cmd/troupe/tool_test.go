@@ -24,6 +24,8 @@ tool github.com/troupe-go/troupe/cmd/troupe
 replace github.com/troupe-go/troupe => ROOT
 
 replace github.com/troupe-go/troupe/cmd/troupe => ROOT/cmd/troupe
+
+replace github.com/troupe-go/troupe/table/xlsx => ROOT/table/xlsx
 `
 
 const toolSource = `package game

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: MIT
+
+package tables
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/typed"
+	"github.com/troupe-go/troupe/table/report"
+)
+
+// request and response are request and review of table/page.go.
+type request struct {
+	Files          map[string][]byte
+	Complete, Undo bool
+	Base           string
+	Remove         bool
+	Only           []string
+	Share          *float64
+	Why            string
+}
+
+type response struct {
+	report.Report
+	Base string
+}
+
+// send returns the problems of invalid tables as its error.
+func send(ctx context.Context, o *options, action string, q *request) (*response, error) {
+	r := new(response)
+	if err := remote.Ask(ctx, o.to, "/"+url.PathEscape(o.name)+"/"+action, q, r); err != nil {
+		return r, err
+	}
+	if len(r.Problems) > 0 {
+		return r, r.Problems
+	}
+	return r, nil
+}
+
+func apply(ctx context.Context, o *options, out io.Writer) (err error) {
+	q, audience := new(request), []string(nil)
+	if o.only != "" {
+		q.Only, audience = strings.Split(strings.ReplaceAll(o.only, "，", ","), ","), append(audience, o.only)
+	}
+	if o.share != "" {
+		text, percent := strings.CutSuffix(typed.Narrow(typed.Trim(o.share)), "%")
+		share, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
+		if share /= 100; err != nil || !percent || !(share > 0 && share <= 1) {
+			return usageError(fmt.Sprintf("-share %s: want a percentage above 0 and up to 100, such as 10%%", o.share))
+		}
+		q.Share, audience = &share, append(audience, o.share+" of the actors")
+	}
+	if audience == nil {
+		audience = []string{"all actors"}
+	}
+	if len(o.paths) > 0 {
+		if q.Files, q.Complete, err = readPaths(o.paths); err != nil {
+			return err
+		}
+	}
+	return change(ctx, o, q, out, "is applied to "+strings.Join(audience, " and "))
+}
+
+func undo(ctx context.Context, o *options, out io.Writer) error {
+	if len(o.paths) > 0 {
+		return usageError(fmt.Sprintf("unexpected argument %q; put a reason with spaces in quotes", o.paths[0]))
+	}
+	return change(ctx, o, &request{Undo: true}, out, "is active again")
+}
+
+// change prints the differences, and then applies exactly those.
+func change(ctx context.Context, o *options, q *request, out io.Writer, outcome string) error {
+	r, err := send(ctx, o, "check", q)
+	if err != nil {
+		return err
+	}
+	if err := printChanges(out, &r.Report, o.json); err != nil {
+		return err
+	}
+	if n := r.Removed(); n > 0 && !o.removeKeys {
+		return fmt.Errorf("nothing has changed: players may still own the removed keys (%d); confirm with -remove-keys", n)
+	}
+	q.Base, q.Remove, q.Why = r.Base, o.removeKeys, o.why
+	if r, err = send(ctx, o, "apply", q); err != nil {
+		return err
+	}
+	if !o.json {
+		printf(out, "version %s %s", r.Version, outcome)
+	}
+	return nil
+}
