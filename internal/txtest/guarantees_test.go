@@ -44,7 +44,7 @@ func TestX2TimeoutAfterCommit(t *testing.T) {
 		w.arrive(<-held, orm.Saved)
 		require.NoError(t, result())
 		w.requireGold(-10, 4, 6)
-		require.EqualValues(t, 1, w.Node(0).Transactions().Resolved)
+		require.EqualValues(t, 1, w.Node(2).Transactions().Resolved)
 	})
 }
 
