@@ -15,11 +15,9 @@ func FuzzDecoders(f *testing.F) {
 		wiretest.New(f, accountWithdraw.AppendReply, accountWithdraw.ParseReply),
 		wiretest.New(f, accountDeposit.AppendArgs, accountDeposit.ParseArgs),
 		wiretest.New(f, accountDeposit.AppendReply, accountDeposit.ParseReply),
-		wiretest.New(f, accountRefund.AppendArgs, accountRefund.ParseArgs),
-		wiretest.New(f, accountRefund.AppendReply, accountRefund.ParseReply),
+		wiretest.New(f, accountPay.AppendArgs, accountPay.ParseArgs),
+		wiretest.New(f, accountPay.AppendReply, accountPay.ParseReply),
 		wiretest.New(f, accountBalance.AppendArgs, accountBalance.ParseArgs),
 		wiretest.New(f, accountBalance.AppendReply, accountBalance.ParseReply),
-		wiretest.New(f, transferRun.AppendArgs, transferRun.ParseArgs),
-		wiretest.New(f, transferRun.AppendReply, transferRun.ParseReply),
 	)
 }

@@ -5,10 +5,8 @@
 //
 //	go run ./examples/bank -chaos 0.05
 //
-// A transfer changes two accounts, and there are no transactions across actors. The
-// example uses a saga instead: a coordinator actor makes one idempotent booking at a time,
-// records its progress, and refunds the withdrawal if the deposit is refused. The program
-// exits with status 1 if the audit fails.
+// A transfer is a transaction across two accounts (docs/transactions.md). The accounts are
+// stored in a temporary file. The program exits with status 1 if the audit fails.
 package main
 
 import (
@@ -39,7 +37,7 @@ func main() {
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	summary, err := run(ctx, o)
+	summary, err := runInTempDir(ctx, o)
 	stop()
 	summary.print(os.Stdout, o)
 	if err != nil {
@@ -49,10 +47,20 @@ func main() {
 	fmt.Println("audit:       money is conserved")
 }
 
+func runInTempDir(ctx context.Context, o Options) (Summary, error) {
+	dir, err := os.MkdirTemp("", "bank")
+	if err != nil {
+		return Summary{}, err
+	}
+	defer os.RemoveAll(dir)
+	cfg := assembly(o)
+	cfg.DataDir = dir
+	return run(ctx, cfg, o)
+}
+
 func (s *Summary) print(out io.Writer, o Options) {
-	fmt.Fprintf(out, "transfers:   %d done, %d refused, %d refunded, in %v (%.0f/s)\n",
-		s.Outcomes[Done], s.Outcomes[Refused], s.Outcomes[Refunded],
-		s.Elapsed.Round(time.Millisecond), float64(o.Transfers)/s.Elapsed.Seconds())
-	fmt.Fprintf(out, "faults:      %d panics, %d calls for %d transfers\n", s.Panics, s.Attempts, o.Transfers)
-	fmt.Fprintf(out, "activations: %d of %d accounts and %d transfers\n", s.Activations, o.Accounts, o.Transfers)
+	fmt.Fprintf(out, "transfers:   %d paid, %d refused, in %v (%.0f/s)\n",
+		s.Paid, s.Refused, s.Elapsed.Round(time.Millisecond), float64(s.Paid+s.Refused)/max(s.Elapsed, 1).Seconds())
+	fmt.Fprintf(out, "faults:      %d panics; retries: %d after a conflict, %d after another error\n", s.Panics, s.Conflicts, s.Errors)
+	fmt.Fprintf(out, "activations: %d of %d accounts\n", s.Activations, o.Accounts)
 }

@@ -34,46 +34,56 @@ func (r AccountRef) With(ctx context.Context) AccountRef {
 	return AccountRef{r.Handle.With(ctx)}
 }
 
+// Pay calls the handler Account.Pay and waits for its reply.
+//
+// Pay makes a transfer from this account, and reports whether it was paid or refused. The answer is
+// durable. After an error, call Pay again with the same transfer.
+func (r AccountRef) Pay(ctx context.Context, t Transfer) (bool, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &accountPay, accountPayArgs{T: t})
+	return reply.Paid, err
+}
+
+// SendPay sends a one-way message to Account.Pay without waiting.
+func (r AccountRef) SendPay(t Transfer) error {
+	return troupe.Post(r.Handle, &accountPay, accountPayArgs{T: t})
+}
+
 // Withdraw calls the handler Account.Withdraw and waits for its reply.
 //
-// Withdraw takes amount away for a transfer. It fails with ErrPoor. It may be
-// called again for the same transfer.
-func (r AccountRef) Withdraw(ctx context.Context, transfer int64, amount int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &accountWithdraw, accountWithdrawArgs{Transfer: transfer, Amount: amount})
+// Withdraw takes the money and writes the receipt. Both are undone if the deposit fails.
+func (r AccountRef) Withdraw(ctx context.Context, t Transfer) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &accountWithdraw, accountWithdrawArgs{T: t})
 	return err
 }
 
 // SendWithdraw sends a one-way message to Account.Withdraw without waiting.
-func (r AccountRef) SendWithdraw(transfer int64, amount int64) error {
-	return troupe.Post(r.Handle, &accountWithdraw, accountWithdrawArgs{Transfer: transfer, Amount: amount})
+func (r AccountRef) SendWithdraw(t Transfer) error {
+	return troupe.Post(r.Handle, &accountWithdraw, accountWithdrawArgs{T: t})
+}
+
+// StepWithdraw returns a call of Account.Withdraw as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r AccountRef) StepWithdraw(t Transfer) troupe.Step {
+	return troupe.StepOf(r.Handle, &accountWithdraw, accountWithdrawArgs{T: t})
 }
 
 // Deposit calls the handler Account.Deposit and waits for its reply.
 //
-// Deposit adds amount for a transfer. It fails with ErrFrozen. It may be called
-// again for the same transfer.
-func (r AccountRef) Deposit(ctx context.Context, transfer int64, amount int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &accountDeposit, accountDepositArgs{Transfer: transfer, Amount: amount})
+// Deposit adds the money.
+func (r AccountRef) Deposit(ctx context.Context, amount int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &accountDeposit, accountDepositArgs{Amount: amount})
 	return err
 }
 
 // SendDeposit sends a one-way message to Account.Deposit without waiting.
-func (r AccountRef) SendDeposit(transfer int64, amount int64) error {
-	return troupe.Post(r.Handle, &accountDeposit, accountDepositArgs{Transfer: transfer, Amount: amount})
+func (r AccountRef) SendDeposit(amount int64) error {
+	return troupe.Post(r.Handle, &accountDeposit, accountDepositArgs{Amount: amount})
 }
 
-// Refund calls the handler Account.Refund and waits for its reply.
-//
-// Refund takes back the withdrawal of a transfer. It may be called again, and
-// is never refused: a compensation that can fail is none.
-func (r AccountRef) Refund(ctx context.Context, transfer int64, amount int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &accountRefund, accountRefundArgs{Transfer: transfer, Amount: amount})
-	return err
-}
-
-// SendRefund sends a one-way message to Account.Refund without waiting.
-func (r AccountRef) SendRefund(transfer int64, amount int64) error {
-	return troupe.Post(r.Handle, &accountRefund, accountRefundArgs{Transfer: transfer, Amount: amount})
+// StepDeposit returns a call of Account.Deposit as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r AccountRef) StepDeposit(amount int64) troupe.Step {
+	return troupe.StepOf(r.Handle, &accountDeposit, accountDepositArgs{Amount: amount})
 }
 
 // Balance calls the handler Account.Balance and waits for its reply.
@@ -92,9 +102,9 @@ func (r AccountRef) SendBalance() error {
 // accountHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type accountHandlers interface {
-	Withdraw(ctx context.Context, transfer int64, amount int64) error
-	Deposit(ctx context.Context, transfer int64, amount int64) error
-	Refund(ctx context.Context, transfer int64, amount int64) error
+	Pay(ctx context.Context, t Transfer) (bool, error)
+	Withdraw(ctx context.Context, t Transfer) error
+	Deposit(ctx context.Context, amount int64) error
 	Balance(ctx context.Context) (int64, error)
 }
 
@@ -102,14 +112,40 @@ type accountHandlers interface {
 var _ accountHandlers = (*Account)(nil)
 
 // accountMethods lists the handlers in order of their numbers.
-var accountMethods = []troupe.AnyMethod{&accountWithdraw, &accountDeposit, &accountRefund, &accountBalance}
+var accountMethods = []troupe.AnyMethod{&accountPay, &accountWithdraw, &accountDeposit, &accountBalance}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Account) TroupeMethods() []troupe.AnyMethod { return accountMethods }
 
+type accountPayArgs struct {
+	T Transfer `troupe:"1"`
+}
+
+type accountPayReply struct {
+	Paid bool `troupe:"1"`
+}
+
+var accountPay = troupe.Method[accountPayArgs, accountPayReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Pay",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"t"},
+	},
+	Invoke:      accountInvokePay,
+	AppendArgs:  accountPayAppendArgs,
+	ParseArgs:   accountPayParseArgs,
+	AppendReply: accountPayAppendReply,
+	ParseReply:  accountPayParseReply,
+}
+
+func accountInvokePay(ctx context.Context, self any, args *accountPayArgs, reply *accountPayReply) (err error) {
+	reply.Paid, err = self.(accountHandlers).Pay(ctx, args.T)
+	return err
+}
+
 type accountWithdrawArgs struct {
-	Transfer int64 `troupe:"1"`
-	Amount   int64 `troupe:"2"`
+	T Transfer `troupe:"1"`
 }
 
 type accountWithdrawReply struct {
@@ -118,9 +154,10 @@ type accountWithdrawReply struct {
 var accountWithdraw = troupe.Method[accountWithdrawArgs, accountWithdrawReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Withdraw",
-		Number:   1,
+		Number:   2,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"transfer", "amount"},
+		ArgNames: []string{"t"},
+		Step:     true,
 	},
 	Invoke:      accountInvokeWithdraw,
 	AppendArgs:  accountWithdrawAppendArgs,
@@ -130,13 +167,12 @@ var accountWithdraw = troupe.Method[accountWithdrawArgs, accountWithdrawReply]{
 }
 
 func accountInvokeWithdraw(ctx context.Context, self any, args *accountWithdrawArgs, _ *accountWithdrawReply) (err error) {
-	err = self.(accountHandlers).Withdraw(ctx, args.Transfer, args.Amount)
+	err = self.(accountHandlers).Withdraw(ctx, args.T)
 	return err
 }
 
 type accountDepositArgs struct {
-	Transfer int64 `troupe:"1"`
-	Amount   int64 `troupe:"2"`
+	Amount int64 `troupe:"1"`
 }
 
 type accountDepositReply struct {
@@ -145,9 +181,10 @@ type accountDepositReply struct {
 var accountDeposit = troupe.Method[accountDepositArgs, accountDepositReply]{
 	MethodInfo: troupe.MethodInfo{
 		Name:     "Deposit",
-		Number:   2,
+		Number:   3,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"transfer", "amount"},
+		ArgNames: []string{"amount"},
+		Step:     true,
 	},
 	Invoke:      accountInvokeDeposit,
 	AppendArgs:  accountDepositAppendArgs,
@@ -157,34 +194,7 @@ var accountDeposit = troupe.Method[accountDepositArgs, accountDepositReply]{
 }
 
 func accountInvokeDeposit(ctx context.Context, self any, args *accountDepositArgs, _ *accountDepositReply) (err error) {
-	err = self.(accountHandlers).Deposit(ctx, args.Transfer, args.Amount)
-	return err
-}
-
-type accountRefundArgs struct {
-	Transfer int64 `troupe:"1"`
-	Amount   int64 `troupe:"2"`
-}
-
-type accountRefundReply struct {
-}
-
-var accountRefund = troupe.Method[accountRefundArgs, accountRefundReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Refund",
-		Number:   3,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"transfer", "amount"},
-	},
-	Invoke:      accountInvokeRefund,
-	AppendArgs:  accountRefundAppendArgs,
-	ParseArgs:   accountRefundParseArgs,
-	AppendReply: accountRefundAppendReply,
-	ParseReply:  accountRefundParseReply,
-}
-
-func accountInvokeRefund(ctx context.Context, self any, args *accountRefundArgs, _ *accountRefundReply) (err error) {
-	err = self.(accountHandlers).Refund(ctx, args.Transfer, args.Amount)
+	err = self.(accountHandlers).Deposit(ctx, args.Amount)
 	return err
 }
 
@@ -213,96 +223,76 @@ func accountInvokeBalance(ctx context.Context, self any, _ *accountBalanceArgs, 
 	return err
 }
 
-// TransferRef is a typed reference to one actor of kind "transfer".
-type TransferRef struct {
-	troupe.Handle
+func accountPayAppendArgs(b []byte, m *accountPayArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendTransfer(b, &m.T, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
 }
 
-// TransferAt returns a typed reference to the actor that ref identifies.
-func TransferAt(from troupe.Caller, ref troupe.Ref) TransferRef {
-	return TransferRef{troupe.HandleOf(from, ref)}
+func accountPayParseArgs(b []byte, m *accountPayArgs) error {
+	*m = accountPayArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // T
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTransfer(content, &m.T, 2); err != nil {
+					return wire.InField("accountPayArgs.T", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("accountPayArgs 1:T", tag, i)
+		}
+	}
+	return nil
 }
 
-// TransferOf returns a reference to the transfer with the given id.
-func TransferOf(from troupe.Caller, id int64) TransferRef {
-	return TransferRef{troupe.HandleOf(from, troupe.ID("transfer", id))}
+func accountPayAppendReply(b []byte, m *accountPayReply) []byte {
+	if m.Paid {
+		b = append(b, 0x8, 1)
+	}
+	return b
 }
 
-// TransferNamed returns a reference to the transfer with the given name.
-func TransferNamed(from troupe.Caller, name string) TransferRef {
-	return TransferRef{troupe.HandleOf(from, troupe.Name("transfer", name))}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r TransferRef) With(ctx context.Context) TransferRef {
-	return TransferRef{r.Handle.With(ctx)}
-}
-
-// Run calls the handler Transfer.Run and waits for its reply.
-//
-// Run carries the transfer out and returns its final state. Call it with the
-// same arguments until it answers. While it waits for an account, only this
-// transfer waits.
-func (r TransferRef) Run(ctx context.Context, from int64, to int64, amount int64) (State, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &transferRun, transferRunArgs{From: from, To: to, Amount: amount})
-	return reply.R0, err
-}
-
-// SendRun sends a one-way message to Transfer.Run without waiting.
-func (r TransferRef) SendRun(from int64, to int64, amount int64) error {
-	return troupe.Post(r.Handle, &transferRun, transferRunArgs{From: from, To: to, Amount: amount})
-}
-
-// transferHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type transferHandlers interface {
-	Run(ctx context.Context, from int64, to int64, amount int64) (State, error)
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ transferHandlers = (*Transfer)(nil)
-
-// transferMethods lists the handlers in order of their numbers.
-var transferMethods = []troupe.AnyMethod{&transferRun}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Transfer) TroupeMethods() []troupe.AnyMethod { return transferMethods }
-
-type transferRunArgs struct {
-	From   int64 `troupe:"1"`
-	To     int64 `troupe:"2"`
-	Amount int64 `troupe:"3"`
-}
-
-type transferRunReply struct {
-	R0 State `troupe:"1"`
-}
-
-var transferRun = troupe.Method[transferRunArgs, transferRunReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Run",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"from", "to", "amount"},
-	},
-	Invoke:      transferInvokeRun,
-	AppendArgs:  transferRunAppendArgs,
-	ParseArgs:   transferRunParseArgs,
-	AppendReply: transferRunAppendReply,
-	ParseReply:  transferRunParseReply,
-}
-
-func transferInvokeRun(ctx context.Context, self any, args *transferRunArgs, reply *transferRunReply) (err error) {
-	reply.R0, err = self.(transferHandlers).Run(ctx, args.From, args.To, args.Amount)
-	return err
+func accountPayParseReply(b []byte, m *accountPayReply) error {
+	*m = accountPayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Paid
+			m.Paid = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("accountPayReply 1:Paid", tag, i)
+		}
+	}
+	return nil
 }
 
 func accountWithdrawAppendArgs(b []byte, m *accountWithdrawArgs) []byte {
-	if m.Transfer != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Transfer))
-	}
-	if m.Amount != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendTransfer(b, &m.T, 2)
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -313,18 +303,21 @@ func accountWithdrawParseArgs(b []byte, m *accountWithdrawArgs) error {
 		return wire.ErrTooLarge
 	}
 	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
+		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // Transfer
-			m.Transfer = int64(v)
-		case 0x10: // Amount
-			m.Amount = int64(v)
+		case 0xa: // T
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTransfer(content, &m.T, 2); err != nil {
+					return wire.InField("accountWithdrawArgs.T", err)
+				}
+			}
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("accountWithdrawArgs 1:Transfer 2:Amount", tag, i)
+			return wire.Refused("accountWithdrawArgs 1:T", tag, i)
 		}
 	}
 	return nil
@@ -354,11 +347,8 @@ func accountWithdrawParseReply(b []byte, m *accountWithdrawReply) error {
 }
 
 func accountDepositAppendArgs(b []byte, m *accountDepositArgs) []byte {
-	if m.Transfer != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Transfer))
-	}
 	if m.Amount != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
+		b = wire.PutVarint(b, 0x8, uint64(m.Amount))
 	}
 	return b
 }
@@ -372,15 +362,13 @@ func accountDepositParseArgs(b []byte, m *accountDepositArgs) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // Transfer
-			m.Transfer = int64(v)
-		case 0x10: // Amount
+		case 0x8: // Amount
 			m.Amount = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 2)
+			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("accountDepositArgs 1:Transfer 2:Amount", tag, i)
+			return wire.Refused("accountDepositArgs 1:Amount", tag, i)
 		}
 	}
 	return nil
@@ -404,62 +392,6 @@ func accountDepositParseReply(b []byte, m *accountDepositReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("accountDepositReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountRefundAppendArgs(b []byte, m *accountRefundArgs) []byte {
-	if m.Transfer != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Transfer))
-	}
-	if m.Amount != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Amount))
-	}
-	return b
-}
-
-func accountRefundParseArgs(b []byte, m *accountRefundArgs) error {
-	*m = accountRefundArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Transfer
-			m.Transfer = int64(v)
-		case 0x10: // Amount
-			m.Amount = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("accountRefundArgs 1:Transfer 2:Amount", tag, i)
-		}
-	}
-	return nil
-}
-
-func accountRefundAppendReply(b []byte, _ *accountRefundReply) []byte {
-	return b
-}
-
-func accountRefundParseReply(b []byte, m *accountRefundReply) error {
-	*m = accountRefundReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("accountRefundReply", tag, i)
 		}
 	}
 	return nil
@@ -516,70 +448,51 @@ func accountBalanceParseReply(b []byte, m *accountBalanceReply) error {
 	return nil
 }
 
-func transferRunAppendArgs(b []byte, m *transferRunArgs) []byte {
+func troupeAppendTransfer(b []byte, m *Transfer, _ int) []byte {
+	if m.Teller != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Teller))
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Number))
+	}
 	if m.From != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.From))
+		b = wire.PutVarint(b, 0x18, uint64(m.From))
 	}
 	if m.To != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.To))
+		b = wire.PutVarint(b, 0x20, uint64(m.To))
 	}
 	if m.Amount != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Amount))
+		b = wire.PutVarint(b, 0x28, uint64(m.Amount))
 	}
 	return b
 }
 
-func transferRunParseArgs(b []byte, m *transferRunArgs) error {
-	*m = transferRunArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
+func troupeParseTransfer(b []byte, m *Transfer, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
 	}
 	for i := 0; i < len(b); {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // From
-			m.From = int64(v)
-		case 0x10: // To
-			m.To = int64(v)
-		case 0x18: // Amount
-			m.Amount = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("transferRunArgs 1:From 2:To 3:Amount", tag, i)
-		}
-	}
-	return nil
-}
-
-func transferRunAppendReply(b []byte, m *transferRunReply) []byte {
-	if m.R0 != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.R0))
-	}
-	return b
-}
-
-func transferRunParseReply(b []byte, m *transferRunReply) error {
-	*m = transferRunReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // R0
-			m.R0 = State(v)
-			if uint64(m.R0) != v {
+		case 0x8: // Teller
+			m.Teller = int32(v)
+			if uint64(m.Teller) != v {
 				i = wire.BadRange
 			}
+		case 0x10: // Number
+			m.Number = int64(v)
+		case 0x18: // From
+			m.From = int64(v)
+		case 0x20: // To
+			m.To = int64(v)
+		case 0x28: // Amount
+			m.Amount = int64(v)
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
+			i = wire.SkipAt(b, i, tag, 5)
 		}
 		if i < 0 {
-			return wire.Refused("transferRunReply 1:R0", tag, i)
+			return wire.Refused("Transfer 1:Teller 2:Number 3:From 4:To 5:Amount", tag, i)
 		}
 	}
 	return nil
