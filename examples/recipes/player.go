@@ -31,7 +31,6 @@ func Kinds() []troupe.Kind {
 		troupe.Singleton[Matchmaker]("matchmaker"),
 		troupe.Virtual[Match]("match"),
 		troupe.Virtual[Inbox]("inbox"),
-		troupe.Virtual[Trade]("trade"),
 	}
 }
 
@@ -42,7 +41,6 @@ func Documents() []*orm.Type {
 		orm.Document[MatchmakerData]("matchmaker"),
 		orm.Document[MatchData]("game_match"),
 		orm.Document[InboxData]("inbox"),
-		orm.Document[TradeData]("trade"),
 	}
 }
 
@@ -55,6 +53,7 @@ type PlayerData struct {
 	Searching bool             // matchmaking
 	Match     int64            // matchmaking
 	Trades    int64            // trading
+	Offer     Offer            // trading
 	Outbox    orm.Outbox       // needed to send and receive durable messages
 }
 

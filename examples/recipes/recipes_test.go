@@ -199,47 +199,39 @@ func TestMail(t *testing.T) {
 }
 
 func TestTrade(t *testing.T) {
-	offer := Offer{Seller: 1, Buyer: 2, Goods: sword, Price: gold(40)}
+	offer := Offer{Seller: 1, Buyer: 2, Number: 1, Goods: sword, Price: gold(40)}
 	cheaper := offer
 	cheaper.Price = gold(1)
-	accept := func(w *world, name string, o Offer) {
-		require.NoError(w.t, w.player(2).AcceptTrade(w.t.Context(), name, o))
-	}
-	cancel := func(w *world, name string, player int64) {
-		require.NoError(w.t, w.player(player).CancelTrade(w.t.Context(), name))
-		settle()
-	}
+	accept := func(w *world, o Offer) error { return w.player(2).AcceptTrade(w.t.Context(), o) }
 	for _, c := range []struct {
 		name string
-		do   func(w *world, name string)
+		do   func(w *world) error
+		want error
 		sold bool
 	}{
-		{"accepted", func(w *world, name string) { accept(w, name, offer) }, true},
-		{"accepted twice", func(w *world, name string) { accept(w, name, offer); accept(w, name, offer) }, true},
-		{"canceled after payment", func(w *world, name string) { accept(w, name, offer); settle(); cancel(w, name, 1) }, true},
-		{"canceled by another player", func(w *world, name string) { cancel(w, name, 3); accept(w, name, offer) }, true},
-		{"canceled before payment", func(w *world, name string) { cancel(w, name, 1); accept(w, name, offer) }, false},
-		{"other terms", func(w *world, name string) { accept(w, name, cheaper) }, false},
-		{"unknown trade", func(w *world, _ string) { accept(w, "none", offer) }, false},
-		{"timed out", func(*world, string) {}, false},
+		{"accepted", func(w *world) error { return accept(w, offer) }, nil, true},
+		{"accepted twice", func(w *world) error { _ = accept(w, offer); return accept(w, offer) }, ErrNotFound, true},
+		{"canceled", func(w *world) error { _ = w.player(1).CancelTrade(w.t.Context()); return accept(w, offer) }, ErrNotFound, false},
+		{"other terms", func(w *world) error { return accept(w, cheaper) }, ErrNotFound, false},
+		{"another buyer", func(w *world) error { return w.player(3).AcceptTrade(w.t.Context(), offer) }, ErrInvalid, false},
+		{"the seller lacks the goods", func(w *world) error {
+			more, err := w.player(1).OfferTrade(w.t.Context(), 2, Goods{"sword", 2}, gold(40))
+			require.NoError(w.t, err)
+			return accept(w, more)
+		}, ErrNotEnough, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run(t, func(t *testing.T, w *world) {
 				ctx := t.Context()
 				require.NoError(t, w.player(1).Grant(ctx, sword))
 				require.NoError(t, w.player(2).Grant(ctx, gold(100)))
-				name, err := w.player(1).OfferTrade(ctx, 2, sword, gold(40))
+				got, err := w.player(1).OfferTrade(ctx, 2, sword, gold(40))
 				require.NoError(t, err)
+				require.Equal(t, offer, got)
 				settle()
-				w.owns(1, 0, 0)
-				terms, err := TradeNamed(w.node, name).Terms(ctx)
-				require.NoError(t, err)
-				require.Equal(t, offer, terms)
-				require.ErrorIs(t, w.player(3).AcceptTrade(ctx, name, offer), ErrInvalid)
 
-				c.do(w, name)
+				require.ErrorIs(t, c.do(w), c.want)
 				w.outage(time.Second)
-				time.Sleep(tradeLifetime)
 				if c.sold {
 					w.owns(1, 40, 0)
 					w.owns(2, 60, 1)

@@ -818,8 +818,8 @@ func (r PlayerRef) SendStatus() error {
 
 // OfferTrade calls the handler Player.OfferTrade and waits for its reply.
 //
-// OfferTrade puts the goods into escrow and returns the name of the trade.
-func (r PlayerRef) OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (string, error) {
+// OfferTrade replaces the player's open offer, and returns the new one.
+func (r PlayerRef) OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerOfferTrade, playerOfferTradeArgs{Buyer: buyer, Goods: goods, Price: price})
 	return reply.R0, err
 }
@@ -829,30 +829,68 @@ func (r PlayerRef) SendOfferTrade(buyer int64, goods Goods, price Goods) error {
 	return troupe.Post(r.Handle, &playerOfferTrade, playerOfferTradeArgs{Buyer: buyer, Goods: goods, Price: price})
 }
 
-// AcceptTrade calls the handler Player.AcceptTrade and waits for its reply.
-//
-// AcceptTrade pays the price of the offer that the player has seen.
-func (r PlayerRef) AcceptTrade(ctx context.Context, name string, seen Offer) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAcceptTrade, playerAcceptTradeArgs{Name: name, Seen: seen})
-	return err
-}
-
-// SendAcceptTrade sends a one-way message to Player.AcceptTrade without waiting.
-func (r PlayerRef) SendAcceptTrade(name string, seen Offer) error {
-	return troupe.Post(r.Handle, &playerAcceptTrade, playerAcceptTradeArgs{Name: name, Seen: seen})
-}
-
 // CancelTrade calls the handler Player.CancelTrade and waits for its reply.
 //
-// CancelTrade asks for the goods back. A payment may still come first.
-func (r PlayerRef) CancelTrade(ctx context.Context, name string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCancelTrade, playerCancelTradeArgs{Name: name})
+// CancelTrade withdraws the open offer, unless the buyer has accepted it first.
+func (r PlayerRef) CancelTrade(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCancelTrade, playerCancelTradeArgs{})
 	return err
 }
 
 // SendCancelTrade sends a one-way message to Player.CancelTrade without waiting.
-func (r PlayerRef) SendCancelTrade(name string) error {
-	return troupe.Post(r.Handle, &playerCancelTrade, playerCancelTradeArgs{Name: name})
+func (r PlayerRef) SendCancelTrade() error {
+	return troupe.Post(r.Handle, &playerCancelTrade, playerCancelTradeArgs{})
+}
+
+// AcceptTrade calls the handler Player.AcceptTrade and waits for its reply.
+//
+// AcceptTrade buys on the terms that the player has seen.
+func (r PlayerRef) AcceptTrade(ctx context.Context, seen Offer) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerAcceptTrade, playerAcceptTradeArgs{Seen: seen})
+	return err
+}
+
+// SendAcceptTrade sends a one-way message to Player.AcceptTrade without waiting.
+func (r PlayerRef) SendAcceptTrade(seen Offer) error {
+	return troupe.Post(r.Handle, &playerAcceptTrade, playerAcceptTradeArgs{Seen: seen})
+}
+
+// CloseOffer calls the handler Player.CloseOffer and waits for its reply.
+//
+// CloseOffer ends the open offer if it has these terms. An offer can therefore be accepted only once.
+func (r PlayerRef) CloseOffer(ctx context.Context, o Offer) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCloseOffer, playerCloseOfferArgs{O: o})
+	return err
+}
+
+// SendCloseOffer sends a one-way message to Player.CloseOffer without waiting.
+func (r PlayerRef) SendCloseOffer(o Offer) error {
+	return troupe.Post(r.Handle, &playerCloseOffer, playerCloseOfferArgs{O: o})
+}
+
+// StepCloseOffer returns a call of Player.CloseOffer as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepCloseOffer(o Offer) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerCloseOffer, playerCloseOfferArgs{O: o})
+}
+
+// Swap calls the handler Player.Swap and waits for its reply.
+//
+// Swap is one side of a trade.
+func (r PlayerRef) Swap(ctx context.Context, give Goods, get Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSwap, playerSwapArgs{Give: give, Get: get})
+	return err
+}
+
+// SendSwap sends a one-way message to Player.Swap without waiting.
+func (r PlayerRef) SendSwap(give Goods, get Goods) error {
+	return troupe.Post(r.Handle, &playerSwap, playerSwapArgs{Give: give, Get: get})
+}
+
+// StepSwap returns a call of Player.Swap as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepSwap(give Goods, get Goods) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerSwap, playerSwapArgs{Give: give, Get: get})
 }
 
 // PlayerLater schedules durable messages for a future time.
@@ -880,16 +918,18 @@ type playerHandlers interface {
 	SearchEnded(ctx context.Context, match int64) error
 	Grant(ctx context.Context, g Goods) error
 	Status(ctx context.Context) (Status, error)
-	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (string, error)
-	AcceptTrade(ctx context.Context, name string, seen Offer) error
-	CancelTrade(ctx context.Context, name string) error
+	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error)
+	CancelTrade(ctx context.Context) error
+	AcceptTrade(ctx context.Context, seen Offer) error
+	CloseOffer(ctx context.Context, o Offer) error
+	Swap(ctx context.Context, give Goods, get Goods) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerAddScore, &playerRank, &playerWriteMail, &playerClaimMail, &playerSearch, &playerCancelSearch, &playerSearchEnded, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerAddScore, &playerRank, &playerWriteMail, &playerClaimMail, &playerSearch, &playerCancelSearch, &playerSearchEnded, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1158,7 +1198,7 @@ type playerOfferTradeArgs struct {
 }
 
 type playerOfferTradeReply struct {
-	R0 string `troupe:"1"`
+	R0 Offer `troupe:"1"`
 }
 
 var playerOfferTrade = troupe.Method[playerOfferTradeArgs, playerOfferTradeReply]{
@@ -1180,9 +1220,32 @@ func playerInvokeOfferTrade(ctx context.Context, self any, args *playerOfferTrad
 	return err
 }
 
+type playerCancelTradeArgs struct {
+}
+
+type playerCancelTradeReply struct {
+}
+
+var playerCancelTrade = troupe.Method[playerCancelTradeArgs, playerCancelTradeReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "CancelTrade",
+		Number: 13,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeCancelTrade,
+	AppendArgs:  playerCancelTradeAppendArgs,
+	ParseArgs:   playerCancelTradeParseArgs,
+	AppendReply: playerCancelTradeAppendReply,
+	ParseReply:  playerCancelTradeParseReply,
+}
+
+func playerInvokeCancelTrade(ctx context.Context, self any, _ *playerCancelTradeArgs, _ *playerCancelTradeReply) (err error) {
+	err = self.(playerHandlers).CancelTrade(ctx)
+	return err
+}
+
 type playerAcceptTradeArgs struct {
-	Name string `troupe:"1"`
-	Seen Offer  `troupe:"2"`
+	Seen Offer `troupe:"1"`
 }
 
 type playerAcceptTradeReply struct {
@@ -1193,7 +1256,7 @@ var playerAcceptTrade = troupe.Method[playerAcceptTradeArgs, playerAcceptTradeRe
 		Name:     "AcceptTrade",
 		Number:   12,
 		Access:   troupe.AccessClient,
-		ArgNames: []string{"name", "seen"},
+		ArgNames: []string{"seen"},
 	},
 	Invoke:      playerInvokeAcceptTrade,
 	AppendArgs:  playerAcceptTradeAppendArgs,
@@ -1203,300 +1266,62 @@ var playerAcceptTrade = troupe.Method[playerAcceptTradeArgs, playerAcceptTradeRe
 }
 
 func playerInvokeAcceptTrade(ctx context.Context, self any, args *playerAcceptTradeArgs, _ *playerAcceptTradeReply) (err error) {
-	err = self.(playerHandlers).AcceptTrade(ctx, args.Name, args.Seen)
+	err = self.(playerHandlers).AcceptTrade(ctx, args.Seen)
 	return err
 }
 
-type playerCancelTradeArgs struct {
-	Name string `troupe:"1"`
-}
-
-type playerCancelTradeReply struct {
-}
-
-var playerCancelTrade = troupe.Method[playerCancelTradeArgs, playerCancelTradeReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "CancelTrade",
-		Number:   13,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"name"},
-	},
-	Invoke:      playerInvokeCancelTrade,
-	AppendArgs:  playerCancelTradeAppendArgs,
-	ParseArgs:   playerCancelTradeParseArgs,
-	AppendReply: playerCancelTradeAppendReply,
-	ParseReply:  playerCancelTradeParseReply,
-}
-
-func playerInvokeCancelTrade(ctx context.Context, self any, args *playerCancelTradeArgs, _ *playerCancelTradeReply) (err error) {
-	err = self.(playerHandlers).CancelTrade(ctx, args.Name)
-	return err
-}
-
-// TradeRef is a typed reference to one actor of kind "trade".
-type TradeRef struct {
-	troupe.Handle
-}
-
-// TradeAt returns a typed reference to the actor that ref identifies.
-func TradeAt(from troupe.Caller, ref troupe.Ref) TradeRef {
-	return TradeRef{troupe.HandleOf(from, ref)}
-}
-
-// TradeOf returns a reference to the trade with the given id.
-func TradeOf(from troupe.Caller, id int64) TradeRef {
-	return TradeRef{troupe.HandleOf(from, troupe.ID("trade", id))}
-}
-
-// TradeNamed returns a reference to the trade with the given name.
-func TradeNamed(from troupe.Caller, name string) TradeRef {
-	return TradeRef{troupe.HandleOf(from, troupe.Name("trade", name))}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r TradeRef) With(ctx context.Context) TradeRef {
-	return TradeRef{r.Handle.With(ctx)}
-}
-
-// Terms calls the handler Trade.Terms and waits for its reply.
-//
-// Terms returns the offer while it is open.
-func (r TradeRef) Terms(ctx context.Context) (Offer, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &tradeTerms, tradeTermsArgs{})
-	return reply.R0, err
-}
-
-// SendTerms sends a one-way message to Trade.Terms without waiting.
-func (r TradeRef) SendTerms() error {
-	return troupe.Post(r.Handle, &tradeTerms, tradeTermsArgs{})
-}
-
-// Open calls the handler Trade.Open and waits for its reply.
-//
-// Open receives the seller's goods and sets the timeout.
-func (r TradeRef) Open(ctx context.Context, o Offer) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tradeOpen, tradeOpenArgs{O: o})
-	return err
-}
-
-// SendOpen sends a one-way message to Trade.Open without waiting.
-func (r TradeRef) SendOpen(o Offer) error {
-	return troupe.Post(r.Handle, &tradeOpen, tradeOpenArgs{O: o})
-}
-
-// DurableOpen sends a durable message to Trade.Open. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r TradeRef) DurableOpen(o Offer) error {
-	return troupe.PostDurable(r.Handle, &tradeOpen, time.Time{}, tradeOpenArgs{O: o})
-}
-
-// DurableOpen is like TradeRef.DurableOpen, but sends at the scheduled time.
-func (r TradeLater) DurableOpen(o Offer) error {
-	return troupe.PostDurable(r.handle, &tradeOpen, r.at, tradeOpenArgs{O: o})
-}
-
-// WithdrawOpen cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r TradeRef) WithdrawOpen(o Offer) int {
-	return troupe.WithdrawDurable(r.Handle, &tradeOpen, tradeOpenArgs{O: o})
-}
-
-// Settle calls the handler Trade.Settle and waits for its reply.
-//
-// Settle receives the buyer's payment. It completes the trade or refunds the payment.
-func (r TradeRef) Settle(ctx context.Context, o Offer) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tradeSettle, tradeSettleArgs{O: o})
-	return err
-}
-
-// SendSettle sends a one-way message to Trade.Settle without waiting.
-func (r TradeRef) SendSettle(o Offer) error {
-	return troupe.Post(r.Handle, &tradeSettle, tradeSettleArgs{O: o})
-}
-
-// DurableSettle sends a durable message to Trade.Settle. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r TradeRef) DurableSettle(o Offer) error {
-	return troupe.PostDurable(r.Handle, &tradeSettle, time.Time{}, tradeSettleArgs{O: o})
-}
-
-// DurableSettle is like TradeRef.DurableSettle, but sends at the scheduled time.
-func (r TradeLater) DurableSettle(o Offer) error {
-	return troupe.PostDurable(r.handle, &tradeSettle, r.at, tradeSettleArgs{O: o})
-}
-
-// WithdrawSettle cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r TradeRef) WithdrawSettle(o Offer) int {
-	return troupe.WithdrawDurable(r.Handle, &tradeSettle, tradeSettleArgs{O: o})
-}
-
-// Cancel calls the handler Trade.Cancel and waits for its reply.
-//
-// Cancel returns the goods to the seller if the trade is still open.
-func (r TradeRef) Cancel(ctx context.Context, seller int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &tradeCancel, tradeCancelArgs{Seller: seller})
-	return err
-}
-
-// SendCancel sends a one-way message to Trade.Cancel without waiting.
-func (r TradeRef) SendCancel(seller int64) error {
-	return troupe.Post(r.Handle, &tradeCancel, tradeCancelArgs{Seller: seller})
-}
-
-// DurableCancel sends a durable message to Trade.Cancel. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r TradeRef) DurableCancel(seller int64) error {
-	return troupe.PostDurable(r.Handle, &tradeCancel, time.Time{}, tradeCancelArgs{Seller: seller})
-}
-
-// DurableCancel is like TradeRef.DurableCancel, but sends at the scheduled time.
-func (r TradeLater) DurableCancel(seller int64) error {
-	return troupe.PostDurable(r.handle, &tradeCancel, r.at, tradeCancelArgs{Seller: seller})
-}
-
-// WithdrawCancel cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r TradeRef) WithdrawCancel(seller int64) int {
-	return troupe.WithdrawDurable(r.Handle, &tradeCancel, tradeCancelArgs{Seller: seller})
-}
-
-// TradeLater schedules durable messages for a future time.
-type TradeLater struct {
-	handle troupe.Handle
-	at     time.Time
-}
-
-// At returns a reference that schedules durable messages for the given time. They are stored
-// in the sender's document and survive crashes. A message to the sender itself is a reminder.
-func (r TradeRef) At(at time.Time) TradeLater {
-	return TradeLater{r.Handle, at}
-}
-
-// tradeHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type tradeHandlers interface {
-	Terms(ctx context.Context) (Offer, error)
-	Open(ctx context.Context, o Offer) error
-	Settle(ctx context.Context, o Offer) error
-	Cancel(ctx context.Context, seller int64) error
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ tradeHandlers = (*Trade)(nil)
-
-// tradeMethods lists the handlers in order of their numbers.
-var tradeMethods = []troupe.AnyMethod{&tradeTerms, &tradeOpen, &tradeSettle, &tradeCancel}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Trade) TroupeMethods() []troupe.AnyMethod { return tradeMethods }
-
-type tradeTermsArgs struct {
-}
-
-type tradeTermsReply struct {
-	R0 Offer `troupe:"1"`
-}
-
-var tradeTerms = troupe.Method[tradeTermsArgs, tradeTermsReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Terms",
-		Number: 1,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      tradeInvokeTerms,
-	AppendArgs:  tradeTermsAppendArgs,
-	ParseArgs:   tradeTermsParseArgs,
-	AppendReply: tradeTermsAppendReply,
-	ParseReply:  tradeTermsParseReply,
-}
-
-func tradeInvokeTerms(ctx context.Context, self any, _ *tradeTermsArgs, reply *tradeTermsReply) (err error) {
-	reply.R0, err = self.(tradeHandlers).Terms(ctx)
-	return err
-}
-
-type tradeOpenArgs struct {
+type playerCloseOfferArgs struct {
 	O Offer `troupe:"1"`
 }
 
-type tradeOpenReply struct {
+type playerCloseOfferReply struct {
 }
 
-var tradeOpen = troupe.Method[tradeOpenArgs, tradeOpenReply]{
+var playerCloseOffer = troupe.Method[playerCloseOfferArgs, playerCloseOfferReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Open",
-		Number:   2,
+		Name:     "CloseOffer",
+		Number:   14,
 		Access:   troupe.AccessServer,
 		ArgNames: []string{"o"},
-		Durable:  true,
+		Step:     true,
 	},
-	Invoke:      tradeInvokeOpen,
-	AppendArgs:  tradeOpenAppendArgs,
-	ParseArgs:   tradeOpenParseArgs,
-	AppendReply: tradeOpenAppendReply,
-	ParseReply:  tradeOpenParseReply,
+	Invoke:      playerInvokeCloseOffer,
+	AppendArgs:  playerCloseOfferAppendArgs,
+	ParseArgs:   playerCloseOfferParseArgs,
+	AppendReply: playerCloseOfferAppendReply,
+	ParseReply:  playerCloseOfferParseReply,
 }
 
-func tradeInvokeOpen(ctx context.Context, self any, args *tradeOpenArgs, _ *tradeOpenReply) (err error) {
-	err = self.(tradeHandlers).Open(ctx, args.O)
+func playerInvokeCloseOffer(ctx context.Context, self any, args *playerCloseOfferArgs, _ *playerCloseOfferReply) (err error) {
+	err = self.(playerHandlers).CloseOffer(ctx, args.O)
 	return err
 }
 
-type tradeSettleArgs struct {
-	O Offer `troupe:"1"`
+type playerSwapArgs struct {
+	Give Goods `troupe:"1"`
+	Get  Goods `troupe:"2"`
 }
 
-type tradeSettleReply struct {
+type playerSwapReply struct {
 }
 
-var tradeSettle = troupe.Method[tradeSettleArgs, tradeSettleReply]{
+var playerSwap = troupe.Method[playerSwapArgs, playerSwapReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Settle",
-		Number:   3,
+		Name:     "Swap",
+		Number:   15,
 		Access:   troupe.AccessServer,
-		ArgNames: []string{"o"},
-		Durable:  true,
+		ArgNames: []string{"give", "get"},
+		Step:     true,
 	},
-	Invoke:      tradeInvokeSettle,
-	AppendArgs:  tradeSettleAppendArgs,
-	ParseArgs:   tradeSettleParseArgs,
-	AppendReply: tradeSettleAppendReply,
-	ParseReply:  tradeSettleParseReply,
+	Invoke:      playerInvokeSwap,
+	AppendArgs:  playerSwapAppendArgs,
+	ParseArgs:   playerSwapParseArgs,
+	AppendReply: playerSwapAppendReply,
+	ParseReply:  playerSwapParseReply,
 }
 
-func tradeInvokeSettle(ctx context.Context, self any, args *tradeSettleArgs, _ *tradeSettleReply) (err error) {
-	err = self.(tradeHandlers).Settle(ctx, args.O)
-	return err
-}
-
-type tradeCancelArgs struct {
-	Seller int64 `troupe:"1"`
-}
-
-type tradeCancelReply struct {
-}
-
-var tradeCancel = troupe.Method[tradeCancelArgs, tradeCancelReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Cancel",
-		Number:   4,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"seller"},
-		Durable:  true,
-	},
-	Invoke:      tradeInvokeCancel,
-	AppendArgs:  tradeCancelAppendArgs,
-	ParseArgs:   tradeCancelParseArgs,
-	AppendReply: tradeCancelAppendReply,
-	ParseReply:  tradeCancelParseReply,
-}
-
-func tradeInvokeCancel(ctx context.Context, self any, args *tradeCancelArgs, _ *tradeCancelReply) (err error) {
-	err = self.(tradeHandlers).Cancel(ctx, args.Seller)
+func playerInvokeSwap(ctx context.Context, self any, args *playerSwapArgs, _ *playerSwapReply) (err error) {
+	err = self.(playerHandlers).Swap(ctx, args.Give, args.Get)
 	return err
 }
 
@@ -2572,8 +2397,11 @@ func playerOfferTradeParseArgs(b []byte, m *playerOfferTradeArgs) error {
 }
 
 func playerOfferTradeAppendReply(b []byte, m *playerOfferTradeReply) []byte {
-	if m.R0 != "" {
-		b = wire.PutString(b, 0xa, m.R0)
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendOffer(b, &m.R0, 2)
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
@@ -2588,7 +2416,12 @@ func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
 		i = next
 		switch tag {
 		case 0xa: // R0
-			m.R0, i = wire.StringAt(b, i)
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseOffer(content, &m.R0, 2); err != nil {
+					return wire.InField("playerOfferTradeReply.R0", err)
+				}
+			}
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
@@ -2599,74 +2432,7 @@ func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
 	return nil
 }
 
-func playerAcceptTradeAppendArgs(b []byte, m *playerAcceptTradeArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
-	}
-	{
-		start := len(b) + 1
-		b = append(b, 0x12, 0)
-		b = troupeAppendOffer(b, &m.Seen, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerAcceptTradeParseArgs(b []byte, m *playerAcceptTradeArgs) error {
-	*m = playerAcceptTradeArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
-		case 0x12: // Seen
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseOffer(content, &m.Seen, 2); err != nil {
-					return wire.InField("playerAcceptTradeArgs.Seen", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("playerAcceptTradeArgs 1:Name 2:Seen", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAcceptTradeAppendReply(b []byte, _ *playerAcceptTradeReply) []byte {
-	return b
-}
-
-func playerAcceptTradeParseReply(b []byte, m *playerAcceptTradeReply) error {
-	*m = playerAcceptTradeReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAcceptTradeReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelTradeAppendArgs(b []byte, m *playerCancelTradeArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
-	}
+func playerCancelTradeAppendArgs(b []byte, _ *playerCancelTradeArgs) []byte {
 	return b
 }
 
@@ -2679,13 +2445,11 @@ func playerCancelTradeParseArgs(b []byte, m *playerCancelTradeArgs) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
+			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerCancelTradeArgs 1:Name", tag, i)
+			return wire.Refused("playerCancelTradeArgs", tag, i)
 		}
 	}
 	return nil
@@ -2714,12 +2478,48 @@ func playerCancelTradeParseReply(b []byte, m *playerCancelTradeReply) error {
 	return nil
 }
 
-func tradeTermsAppendArgs(b []byte, _ *tradeTermsArgs) []byte {
+func playerAcceptTradeAppendArgs(b []byte, m *playerAcceptTradeArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendOffer(b, &m.Seen, 2)
+		b = wire.PutClose(b, start)
+	}
 	return b
 }
 
-func tradeTermsParseArgs(b []byte, m *tradeTermsArgs) error {
-	*m = tradeTermsArgs{}
+func playerAcceptTradeParseArgs(b []byte, m *playerAcceptTradeArgs) error {
+	*m = playerAcceptTradeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Seen
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseOffer(content, &m.Seen, 2); err != nil {
+					return wire.InField("playerAcceptTradeArgs.Seen", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerAcceptTradeArgs 1:Seen", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerAcceptTradeAppendReply(b []byte, _ *playerAcceptTradeReply) []byte {
+	return b
+}
+
+func playerAcceptTradeParseReply(b []byte, m *playerAcceptTradeReply) error {
+	*m = playerAcceptTradeReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2731,49 +2531,13 @@ func tradeTermsParseArgs(b []byte, m *tradeTermsArgs) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("tradeTermsArgs", tag, i)
+			return wire.Refused("playerAcceptTradeReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func tradeTermsAppendReply(b []byte, m *tradeTermsReply) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendOffer(b, &m.R0, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func tradeTermsParseReply(b []byte, m *tradeTermsReply) error {
-	*m = tradeTermsReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // R0
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseOffer(content, &m.R0, 2); err != nil {
-					return wire.InField("tradeTermsReply.R0", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tradeTermsReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func tradeOpenAppendArgs(b []byte, m *tradeOpenArgs) []byte {
+func playerCloseOfferAppendArgs(b []byte, m *playerCloseOfferArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
@@ -2783,8 +2547,8 @@ func tradeOpenAppendArgs(b []byte, m *tradeOpenArgs) []byte {
 	return b
 }
 
-func tradeOpenParseArgs(b []byte, m *tradeOpenArgs) error {
-	*m = tradeOpenArgs{}
+func playerCloseOfferParseArgs(b []byte, m *playerCloseOfferArgs) error {
+	*m = playerCloseOfferArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2796,25 +2560,25 @@ func tradeOpenParseArgs(b []byte, m *tradeOpenArgs) error {
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
 				if err := troupeParseOffer(content, &m.O, 2); err != nil {
-					return wire.InField("tradeOpenArgs.O", err)
+					return wire.InField("playerCloseOfferArgs.O", err)
 				}
 			}
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("tradeOpenArgs 1:O", tag, i)
+			return wire.Refused("playerCloseOfferArgs 1:O", tag, i)
 		}
 	}
 	return nil
 }
 
-func tradeOpenAppendReply(b []byte, _ *tradeOpenReply) []byte {
+func playerCloseOfferAppendReply(b []byte, _ *playerCloseOfferReply) []byte {
 	return b
 }
 
-func tradeOpenParseReply(b []byte, m *tradeOpenReply) error {
-	*m = tradeOpenReply{}
+func playerCloseOfferParseReply(b []byte, m *playerCloseOfferReply) error {
+	*m = playerCloseOfferReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2826,24 +2590,30 @@ func tradeOpenParseReply(b []byte, m *tradeOpenReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("tradeOpenReply", tag, i)
+			return wire.Refused("playerCloseOfferReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func tradeSettleAppendArgs(b []byte, m *tradeSettleArgs) []byte {
+func playerSwapAppendArgs(b []byte, m *playerSwapArgs) []byte {
 	{
 		start := len(b) + 1
 		b = append(b, 0xa, 0)
-		b = troupeAppendOffer(b, &m.O, 2)
+		b = troupeAppendGoods(b, &m.Give, 2)
+		b = wire.PutClose(b, start)
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.Get, 2)
 		b = wire.PutClose(b, start)
 	}
 	return b
 }
 
-func tradeSettleParseArgs(b []byte, m *tradeSettleArgs) error {
-	*m = tradeSettleArgs{}
+func playerSwapParseArgs(b []byte, m *playerSwapArgs) error {
+	*m = playerSwapArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2851,29 +2621,36 @@ func tradeSettleParseArgs(b []byte, m *tradeSettleArgs) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // O
+		case 0xa: // Give
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParseOffer(content, &m.O, 2); err != nil {
-					return wire.InField("tradeSettleArgs.O", err)
+				if err := troupeParseGoods(content, &m.Give, 2); err != nil {
+					return wire.InField("playerSwapArgs.Give", err)
+				}
+			}
+		case 0x12: // Get
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.Get, 2); err != nil {
+					return wire.InField("playerSwapArgs.Get", err)
 				}
 			}
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
+			i = wire.SkipAt(b, i, tag, 2)
 		}
 		if i < 0 {
-			return wire.Refused("tradeSettleArgs 1:O", tag, i)
+			return wire.Refused("playerSwapArgs 1:Give 2:Get", tag, i)
 		}
 	}
 	return nil
 }
 
-func tradeSettleAppendReply(b []byte, _ *tradeSettleReply) []byte {
+func playerSwapAppendReply(b []byte, _ *playerSwapReply) []byte {
 	return b
 }
 
-func tradeSettleParseReply(b []byte, m *tradeSettleReply) error {
-	*m = tradeSettleReply{}
+func playerSwapParseReply(b []byte, m *playerSwapReply) error {
+	*m = playerSwapReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2885,58 +2662,7 @@ func tradeSettleParseReply(b []byte, m *tradeSettleReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("tradeSettleReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func tradeCancelAppendArgs(b []byte, m *tradeCancelArgs) []byte {
-	if m.Seller != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Seller))
-	}
-	return b
-}
-
-func tradeCancelParseArgs(b []byte, m *tradeCancelArgs) error {
-	*m = tradeCancelArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Seller
-			m.Seller = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("tradeCancelArgs 1:Seller", tag, i)
-		}
-	}
-	return nil
-}
-
-func tradeCancelAppendReply(b []byte, _ *tradeCancelReply) []byte {
-	return b
-}
-
-func tradeCancelParseReply(b []byte, m *tradeCancelReply) error {
-	*m = tradeCancelReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("tradeCancelReply", tag, i)
+			return wire.Refused("playerSwapReply", tag, i)
 		}
 	}
 	return nil
@@ -3062,15 +2788,8 @@ func troupeAppendOffer(b []byte, m *Offer, depth int) []byte {
 	if m.Buyer != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Buyer))
 	}
-	{
-		if depth >= wire.MaxDepth {
-			b = wire.AppendRefused(b, 3)
-		} else {
-			start := len(b) + 1
-			b = append(b, 0x1a, 0)
-			b = troupeAppendGoods(b, &m.Goods, depth+1)
-			b = wire.PutClose(b, start)
-		}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
 	}
 	{
 		if depth >= wire.MaxDepth {
@@ -3078,6 +2797,16 @@ func troupeAppendOffer(b []byte, m *Offer, depth int) []byte {
 		} else {
 			start := len(b) + 1
 			b = append(b, 0x22, 0)
+			b = troupeAppendGoods(b, &m.Goods, depth+1)
+			b = wire.PutClose(b, start)
+		}
+	}
+	{
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 5)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x2a, 0)
 			b = troupeAppendGoods(b, &m.Price, depth+1)
 			b = wire.PutClose(b, start)
 		}
@@ -3097,14 +2826,16 @@ func troupeParseOffer(b []byte, m *Offer, depth int) error {
 			m.Seller = int64(v)
 		case 0x10: // Buyer
 			m.Buyer = int64(v)
-		case 0x1a: // Goods
+		case 0x18: // Number
+			m.Number = int64(v)
+		case 0x22: // Goods
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
 				if err := troupeParseGoods(content, &m.Goods, depth+1); err != nil {
 					return wire.InField("Offer.Goods", err)
 				}
 			}
-		case 0x22: // Price
+		case 0x2a: // Price
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
 				if err := troupeParseGoods(content, &m.Price, depth+1); err != nil {
@@ -3112,10 +2843,10 @@ func troupeParseOffer(b []byte, m *Offer, depth int) error {
 				}
 			}
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 5)
 		}
 		if i < 0 {
-			return wire.Refused("Offer 1:Seller 2:Buyer 3:Goods 4:Price", tag, i)
+			return wire.Refused("Offer 1:Seller 2:Buyer 3:Number 4:Goods 5:Price", tag, i)
 		}
 	}
 	return nil
