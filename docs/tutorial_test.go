@@ -51,13 +51,14 @@ func TestTutorial(t *testing.T) {
 			case commands == "go run .\n":
 				s.follow(t)
 			case strings.Contains(commands, "go run ./examples/room"):
-				game := strings.Replace(commands, "/room", "/room -http "+freeAddress(t)+" -db "+filepath.Join(t.TempDir(), "room.db"), 1)
+				game := strings.Replace(commands, "/room", "/room -admin off -http "+freeAddress(t)+" -db "+filepath.Join(t.TempDir(), "room.db"), 1)
 				require.Contains(t, s.beside(game, `for i in {1..600}; do sleep 0.2; grep -q Play: beside.log && break; done
 					node -e 'fetch(process.argv[1]).then((r) => r.text()).then(console.log)' "$(sed -n 's/^Play: *//p' beside.log)"`), "<title>")
-			case strings.Contains(commands, "kill"): // processes on fixed ports, for half a minute
-				replace(t, filepath.Join(s.dir, "counter_test.go"), "start(ctx)", "start(ctx, troupe.Config{})") // as the text says
+			case strings.Contains(commands, "kill"): // one voter on a free port, instead of three on fixed ports
 				build, _, _ := strings.Cut(commands, "\n")
 				s.run(build + "\ngo test .")
+				peers := "./counter -peers n1=" + freeAddress(t) + " -name n1"
+				require.Contains(t, s.beside(peers, `for i in {1..600}; do sleep 0.2; grep -q "apples 2" beside.log && break; done; cat beside.log`), "apples 2, counted on n1")
 			default:
 				s.run(commands)
 			}
@@ -70,9 +71,7 @@ func TestTutorial(t *testing.T) {
 
 // follow starts the program of the page, clicks, and waits until the page has moved.
 func (s *shell) follow(t *testing.T) {
-	const printed = "127.0.0.1:8080"
 	address := freeAddress(t)
-	replace(t, filepath.Join(s.dir, "main.go"), printed, address)
 	s.write("reader.mjs", `// A browser for one page: it has elements, and an address.
 const shown = {}, ask = fetch;
 globalThis.document = { querySelector: (name) => shown[name] ??= {} };
@@ -85,7 +84,7 @@ for (let i = 0; i < 100 && !(shown["#seconds"].textContent > 2 && shown["#clicks
 console.log(shown["#clicks"].textContent, "clicks,", shown["#seconds"].textContent, "seconds");
 process.exit();
 `)
-	require.Equal(t, "1 clicks, 3 seconds\n", s.beside("go run .", `for i in {1..600}; do sleep 0.2; (: </dev/tcp/`+strings.Replace(address, ":", "/", 1)+`) 2>/dev/null && break; done
+	require.Equal(t, "1 clicks, 3 seconds\n", s.beside("go run . -admin off -http "+address, `for i in {1..600}; do sleep 0.2; (: </dev/tcp/`+strings.Replace(address, ":", "/", 1)+`) 2>/dev/null && break; done
 		node --experimental-websocket --no-warnings reader.mjs`))
 }
 
@@ -102,14 +101,6 @@ func freeAddress(t *testing.T) string {
 	require.NoError(t, err)
 	defer l.Close()
 	return l.Addr().String()
-}
-
-func replace(t *testing.T, file, old, with string) {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.Contains(t, string(text), old)
-	require.NoError(t, os.WriteFile(file, []byte(strings.ReplaceAll(string(text), old, with)), 0o644))
 }
 
 func stderr(err error) string {
