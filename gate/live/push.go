@@ -34,6 +34,10 @@ const (
 	sayPart       = 3 // some bytes of a push
 )
 
+// timedSource is set in the source of a space whose seq is the milliseconds since Open.
+// Older servers count ticks, and their sources are smaller.
+const timedSource = 1 << 21
+
 // maxPart is the most that one part has of a push, and a push that is not in parts.
 const maxPart = 16 << 10
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"iter"
 	"reflect"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -74,6 +75,7 @@ func (s *Space[T]) Open(actor Actor, grid Grid, at func(*T) (x, y float32)) erro
 	}
 	s.cast.end() // of an earlier Open
 	s.cast = cast{roster: newRoster(actor, typ), typ: typ, from: make(map[troupe.Ref]int32)}
+	s.cast.source |= timedSource
 	s.cast.head = head{view: typ.number, source: s.cast.source}
 	return nil
 }
@@ -156,10 +158,11 @@ func (s *Space[T]) Everybody(handle int32) { s.area.Everybody(handle) }
 func (s *Space[T]) Emit(handle, event int32, data []byte) { s.area.Emit(handle, event, data) }
 
 // Tick sends the changes since the previous Tick. Call it at the end of the zone's own
-// tick, 10 or 20 times per second.
+// tick, 10 or 20 times per second. Each frame carries the time of its Tick, by which
+// clients interpolate.
 func (s *Space[T]) Tick() {
 	c := &s.cast
-	c.head.seq++
+	c.head.seq = max(c.head.seq+1, uint64(time.Since(c.since).Milliseconds()))
 	c.front = c.head.append(c.front[:0])
 	s.area.SetSight(c.typ.encoder(c.legacy == 0))
 	s.area.Tick(c.front, c)

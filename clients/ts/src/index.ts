@@ -9,5 +9,7 @@ export { View, Views } from "./views.js";
 export type { Shown } from "./views.js";
 export { Space } from "./spaces.js";
 export type { Seen } from "./spaces.js";
+export { Smooth } from "./smooth.js";
+export type { SmoothOptions } from "./smooth.js";
 export type { Member, Shape } from "./changes.js";
 export type { Trace } from "./trace.js";

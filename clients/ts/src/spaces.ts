@@ -14,6 +14,9 @@ export interface Seen<T> {
 
 const NEAR = 1 << 16;
 
+/** The sequence numbers of sources from this number on are milliseconds. */
+const TIMED = 1 << 21;
+
 const ONE = 1, ENTERED = 2, LEFT = 3; // record types; 0 is a change of several fields
 
 /** Entry is a Seen with what the space has to remember of it. */
@@ -48,13 +51,14 @@ class Listeners<A extends unknown[]> {
 /**
  * Space is this client's mirror of an area of interest: many values of one type, such as nearby
  * creatures. `troupe gen -ts` generates a class for each type. Keep it for the lifetime of the
- * page. Listeners run after a whole push is applied, in this order: onEnter, onChange, onEvent,
- * onLeave.
+ * page. Listeners run after a whole push is applied, in this order: onFrame, onEnter, onChange,
+ * onEvent, onLeave.
  */
 export class Space<T extends object> implements Shown {
   slot = 0;
   private readonly entries = new Map<number, Entry<T>>();
   private readonly near: (Entry<T> | undefined)[] = []; // the same by handle, but for large ones
+  private readonly framing = new Listeners<[number | undefined, number]>();
   private readonly entering = new Listeners<[Seen<T>]>();
   private readonly changing = new Listeners<[Seen<T>, number]>();
   private readonly leaving = new Listeners<[Seen<T>]>();
@@ -97,7 +101,7 @@ export class Space<T extends object> implements Shown {
   get own(): Seen<T> | undefined { return this.entries.get(this.me); }
 
   /**
-   * onEnter calls listener for each value that is visible now or becomes visible later. All four
+   * onEnter calls listener for each value that is visible now or becomes visible later. All
    * on methods return a function that removes the listener.
    */
   onEnter(listener: (e: Seen<T>) => void): () => void {
@@ -117,6 +121,12 @@ export class Space<T extends object> implements Shown {
    * valid only during the call.
    */
   onEvent(listener: (e: Seen<T>, event: number, data: Uint8Array) => void): () => void { return this.happening.add(listener); }
+
+  /**
+   * onFrame passes the time of each frame: milliseconds since the server opened the space that
+   * source identifies. The time is undefined if the server is too old to send it.
+   */
+  onFrame(listener: (time: number | undefined, source: number) => void): () => void { return this.framing.add(listener); }
 
   take(what: number, changes: Changes, session = 0): void {
     const source = changes.number(), seq = changes.number();
@@ -139,6 +149,7 @@ export class Space<T extends object> implements Shown {
       this.source = -1; // what comes next builds on this
       throw err;
     } finally {
+      this.framing.call(source >= TIMED ? seq : undefined, source);
       this.tell();
     }
   }
