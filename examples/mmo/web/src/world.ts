@@ -4,7 +4,7 @@
 // view. The canvas reads it at each frame; panels re-render when it changes.
 
 import { Client, StatusError, Views, type PushEvent, type State } from "@troupe/client";
-import { CreatureField, CreatureSpace, PlayerClient, PlayerDataView, type Letter, type Self, type Standing, type Ware } from "./game";
+import { CreatureSpace, PlayerClient, PlayerDataView, type Letter, type Self, type Standing, type Ware } from "./game";
 import { SCALE, SIZE, View, Kind, type Entity } from "./view";
 
 const enum Event { Zone = 3, Chat = 4, Mail = 5, Place = 6, Notice = 7 }
@@ -29,7 +29,6 @@ const AHEAD = 40; // units: a zone lets a newcomer go a little further at once
 type Link = "offline" | "online" | "lost";
 
 export class World {
-  readonly view = new View();
   client: Client | undefined;
   player: PlayerClient | undefined;
   link: Link = "offline";
@@ -39,6 +38,7 @@ export class World {
   self: Self | undefined;
   readonly sheet = new PlayerDataView();
   readonly near = new CreatureSpace();
+  readonly view = new View(this.near);
   private readonly views = new Views(this.sheet, this.near);
   zone: Zone | undefined;
   gate = "";
@@ -68,9 +68,6 @@ export class World {
 
   constructor() {
     this.sheet.subscribe(() => this.changed());
-    this.near.onEnter((e) => this.view.enter(e, performance.now()));
-    this.near.onChange((e, fields) => { if (fields & CreatureField.pos) this.view.move(e, performance.now()); });
-    this.near.onLeave((e) => this.view.leave(e));
     this.near.onEvent((e, _, data) => { // a blow is all that happens
       const d = new DataView(data.buffer, data.byteOffset), from = d.getUint32(0);
       this.view.hit(from, e.handle, d.getUint32(4), performance.now());
