@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"strings"
 	"sync"
 
 	"github.com/troupe-go/troupe"
@@ -141,11 +142,15 @@ func clientError(err error) error {
 		cause = call.Err
 	}
 	code, user, _ := troupe.EncodeError(cause)
+	if refusal := troupe.Coder(nil); errors.Is(cause, troupe.ErrNotCommitted) && errors.As(cause, &refusal) { // the error of a step
+		code, user = troupe.CodeUser, refusal.ErrorCode()
+	}
 	switch {
 	case errors.Is(cause, troupe.ErrBusy):
 		return errBusy
 	case code == troupe.CodeUser && user != 0:
-		return &StatusError{Code: uint32(code), User: user, Text: innerCall.ReplaceAllString(text, "")}
+		text = strings.TrimPrefix(innerCall.ReplaceAllString(text, ""), troupe.ErrNotCommitted.Error()+": ")
+		return &StatusError{Code: uint32(code), User: user, Text: text}
 	case inner:
 		return errors.New(err.Error()) // without what it wraps
 	case code == troupe.CodeUser:
