@@ -87,6 +87,9 @@ func Atomically(ctx context.Context, from Caller, steps ...Step) error {
 	if n == nil {
 		return steps[0].refuse(errNoSender).error()
 	}
+	ctx, end := StartSpan(ctx, from, SpanInfo{Kind: SpanTransaction})
+	err := ErrPanic // unless the caller's own step returns
+	defer func() { end(err) }()
 	result, err := n.transact(ctx, from, steps)
 	if err == nil {
 		err = result.error()

@@ -100,11 +100,15 @@ func recordOutcome(span trace.Span, kind troupe.SpanKind, err error) {
 		span.SetAttributes(outcome.String("done"))
 		return
 	}
-	code, user, _ := troupe.EncodeError(err)
-	if code == troupe.CodeUser && user != 0 { // the game has refused, as it may
-		span.SetAttributes(outcome.String("done"), attribute.String("rpc.response.status_code", strconv.Itoa(int(user))))
+	if refusal := troupe.Coder(nil); errors.As(err, &refusal) && refusal.ErrorCode() != 0 { // the game's own error is no fault
+		result := "done"
+		if kind == troupe.SpanTransaction {
+			result = "not done"
+		}
+		span.SetAttributes(outcome.String(result), attribute.String("rpc.response.status_code", strconv.Itoa(int(refusal.ErrorCode()))))
 		return
 	}
+	code, _, _ := troupe.EncodeError(err)
 	cause := "_OTHER"
 	if sentinel := errors.Unwrap(troupe.DecodeError(code, 0, "")); sentinel != nil {
 		cause = strings.TrimPrefix(sentinel.Error(), "troupe: ")
@@ -116,9 +120,11 @@ func recordOutcome(span trace.Span, kind troupe.SpanKind, err error) {
 // outcomeOf tells what a span that waits for other work knows after an error.
 func outcomeOf(kind troupe.SpanKind, err error) string {
 	var call *troupe.CallError
-	waits := kind == troupe.SpanRequest || kind == troupe.SpanCall || kind == troupe.SpanStore || kind == troupe.SpanTransaction
+	waits := kind == troupe.SpanRequest || kind == troupe.SpanCall || kind == troupe.SpanStore
 	switch {
-	case kind == troupe.SpanCall && errors.As(err, &call) && call.SafeToRetry():
+	case kind == troupe.SpanTransaction && !errors.Is(err, troupe.ErrNotCommitted):
+		return "unknown"
+	case kind == troupe.SpanTransaction, kind == troupe.SpanCall && errors.As(err, &call) && call.SafeToRetry():
 		return "not done"
 	case waits && (errors.Is(err, troupe.ErrTimeout) || errors.Is(err, troupe.ErrCanceled) || errors.Is(err, troupe.ErrUnreachable)):
 		return "unknown"

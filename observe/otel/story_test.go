@@ -15,6 +15,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/observe/otel"
 	"github.com/troupe-go/troupe/observe/otel/internal/story"
 )
@@ -142,6 +143,31 @@ func TestWorkWithoutWaiting(t *testing.T) {
     ~ timer player (internal) n0
       bank/Note (consumer) n2
 `, r.tree(30*time.Second))
+	})
+}
+
+func TestTransaction(t *testing.T) {
+	record(t, otel.Options{Ratio: 1}, func(t *testing.T, r *recording) {
+		player := r.Client(1)
+		require.NoError(t, player.Trade(t.Context(), false))
+		r.spans(time.Second) // with the activations
+		for refuse, outcome := range map[bool]string{false: "", true: " not done:"} {
+			if err := player.Trade(t.Context(), refuse); refuse {
+				var status *client.StatusError
+				require.ErrorAs(t, err, &status)
+				require.Equal(t, "13 the guild has debts", fmt.Sprint(status.User, " ", status.Text), "the client gets the step's error")
+			} else {
+				require.NoError(t, err)
+			}
+			require.Equal(t, `player/Trade (server) n0
+  player/Trade (internal) n0
+    transaction (internal) n0`+outcome+`
+      bank/transaction (client) n0
+        bank/transaction (server) n2
+          guild/transaction (client) n2
+            guild/transaction (server) n1
+`, r.tree(time.Second))
+		}
 	})
 }
 

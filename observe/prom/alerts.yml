@@ -85,6 +85,12 @@ groups:
         annotations:
           summary: "An actor on {{ $labels.instance }} cannot be saved."
           description: See "A document cannot be saved" in docs/documents.md.
+      - alert: TroupeTransactionInDoubt
+        expr: troupe_transactions_in_doubt_seconds > 30
+        labels: {severity: critical}
+        annotations:
+          summary: "An actor on {{ $labels.node }} is blocked until the database tells the outcome of a transaction."
+          description: Check the database. See docs/transactions.md.
       - alert: TroupeDurableMessagesStuck
         expr: max by (job) (troupe_queue_oldest_seconds) > 300
         for: 5m

@@ -58,7 +58,7 @@ func exportedLabels(t *testing.T) map[string][]string {
 	gate.Pushed(1, 1)
 	gate.Refused("full")
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(actors, gate, prom.Active(node), prom.Health(node), prom.NewDocuments(o), prom.Unsaved(db, o), prom.NewQueue(o))
+	registry.MustRegister(actors, gate, prom.Active(node), prom.Health(node), prom.Transactions(node), prom.NewDocuments(o), prom.Unsaved(db, o), prom.NewQueue(o))
 	families, err := registry.Gather()
 	require.NoError(t, err)
 

@@ -52,7 +52,7 @@ func Part(o Options, own ...prometheus.Collector) server.Part {
 			if s.AdminURL() != "" {
 				s.Announce("Metrics", s.AdminURL()+"/metrics")
 			}
-			all := []prometheus.Collector{Active(s.Node()), Health(s.Node())}
+			all := []prometheus.Collector{Active(s.Node()), Health(s.Node()), Transactions(s.Node())}
 			if s.DB() != nil {
 				all = append(all, Unsaved(s.DB(), o))
 			}

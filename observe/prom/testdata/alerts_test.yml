@@ -38,6 +38,7 @@ tests:
       - {series: 'troupe_mailbox_age_seconds_bucket{job="g",le="+Inf"}', values: 0+100x20}
       - {series: 'troupe_orm_oldest_unsaved_seconds{job="g"}', values: 0+60x20}
       - {series: 'troupe_orm_refused_total{job="g"}', values: 0+1x20}
+      - {series: 'troupe_transactions_in_doubt_seconds{job="g"}', values: 0+60x20}
       - {series: 'troupe_queue_oldest_seconds{job="g"}', values: 0+60x20}
       - {series: 'troupe_queue_dead{job="g"}', values: 1+0x20}
       - {series: 'troupe_gate_requests_total{job="g",code="0"}', values: 0+100x20}
@@ -45,4 +46,4 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 20m
-        exp_samples: [{labels: '{}', value: 15}]
+        exp_samples: [{labels: '{}', value: 16}]

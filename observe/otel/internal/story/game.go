@@ -70,6 +70,13 @@ func (p *Player) Chat(context.Context) error {
 	return GuildOf(p, 7).SendChat(p.ID())
 }
 
+// Trade runs a transaction of a guild and a bank.
+//
+//troupe:client
+func (p *Player) Trade(ctx context.Context, refuse bool) error {
+	return troupe.Atomically(ctx, p, BankOf(p, 1).StepLend(), GuildOf(p, 7).StepBorrow(refuse))
+}
+
 // Idle does nothing.
 //
 //troupe:client
@@ -121,6 +128,17 @@ func (g *Guild) Expire(context.Context) error {
 	return GuildOf(g, g.ID()).At(time.Now().Add(5 * time.Second)).DurableExpire()
 }
 
+// Borrow is the guild's side of a transaction.
+//
+//troupe:step
+func (g *Guild) Borrow(_ context.Context, refuse bool) error {
+	if refuse {
+		return &troupe.UserError{Code: 13, Text: "the guild has debts"}
+	}
+	g.doc.Data.Entries++
+	return nil
+}
+
 // Chat answers a player.
 func (g *Guild) Chat(_ context.Context, player int64) error { return PlayerOf(g, player).SendChat() }
 
@@ -139,6 +157,14 @@ func (b *Bank) OnActivate(ctx context.Context) error { return b.doc.Load(ctx, b)
 func (b *Bank) Pay(ctx context.Context) error {
 	b.doc.Data.Entries++
 	return b.doc.Save(ctx)
+}
+
+// Lend is the bank's side of a transaction.
+//
+//troupe:step
+func (b *Bank) Lend(context.Context) error {
+	b.doc.Data.Entries++
+	return nil
 }
 
 // Count is the target of calls.

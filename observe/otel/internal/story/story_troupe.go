@@ -67,6 +67,25 @@ func (r BankRef) WithdrawPay() int {
 	return troupe.WithdrawDurable(r.Handle, &bankPay, bankPayArgs{})
 }
 
+// Lend calls the handler Bank.Lend and waits for its reply.
+//
+// Lend is the bank's side of a transaction.
+func (r BankRef) Lend(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &bankLend, bankLendArgs{})
+	return err
+}
+
+// SendLend sends a one-way message to Bank.Lend without waiting.
+func (r BankRef) SendLend() error {
+	return troupe.Post(r.Handle, &bankLend, bankLendArgs{})
+}
+
+// StepLend returns a call of Bank.Lend as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r BankRef) StepLend() troupe.Step {
+	return troupe.StepOf(r.Handle, &bankLend, bankLendArgs{})
+}
+
 // Count calls the handler Bank.Count and waits for its reply.
 //
 // Count is the target of calls.
@@ -109,6 +128,7 @@ func (r BankRef) At(at time.Time) BankLater {
 // an initialization cycle between the method variables and the handlers that use them.
 type bankHandlers interface {
 	Pay(ctx context.Context) error
+	Lend(ctx context.Context) error
 	Count(ctx context.Context) error
 	Note(ctx context.Context) error
 }
@@ -117,7 +137,7 @@ type bankHandlers interface {
 var _ bankHandlers = (*Bank)(nil)
 
 // bankMethods lists the handlers in order of their numbers.
-var bankMethods = []troupe.AnyMethod{&bankPay, &bankCount, &bankNote}
+var bankMethods = []troupe.AnyMethod{&bankPay, &bankCount, &bankNote, &bankLend}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Bank) TroupeMethods() []troupe.AnyMethod { return bankMethods }
@@ -144,6 +164,31 @@ var bankPay = troupe.Method[bankPayArgs, bankPayReply]{
 
 func bankInvokePay(ctx context.Context, self any, _ *bankPayArgs, _ *bankPayReply) (err error) {
 	err = self.(bankHandlers).Pay(ctx)
+	return err
+}
+
+type bankLendArgs struct {
+}
+
+type bankLendReply struct {
+}
+
+var bankLend = troupe.Method[bankLendArgs, bankLendReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Lend",
+		Number: 4,
+		Access: troupe.AccessServer,
+		Step:   true,
+	},
+	Invoke:      bankInvokeLend,
+	AppendArgs:  bankLendAppendArgs,
+	ParseArgs:   bankLendParseArgs,
+	AppendReply: bankLendAppendReply,
+	ParseReply:  bankLendParseReply,
+}
+
+func bankInvokeLend(ctx context.Context, self any, _ *bankLendArgs, _ *bankLendReply) (err error) {
+	err = self.(bankHandlers).Lend(ctx)
 	return err
 }
 
@@ -277,6 +322,25 @@ func (r GuildRef) WithdrawExpire() int {
 	return troupe.WithdrawDurable(r.Handle, &guildExpire, guildExpireArgs{})
 }
 
+// Borrow calls the handler Guild.Borrow and waits for its reply.
+//
+// Borrow is the guild's side of a transaction.
+func (r GuildRef) Borrow(ctx context.Context, refuse bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &guildBorrow, guildBorrowArgs{Refuse: refuse})
+	return err
+}
+
+// SendBorrow sends a one-way message to Guild.Borrow without waiting.
+func (r GuildRef) SendBorrow(refuse bool) error {
+	return troupe.Post(r.Handle, &guildBorrow, guildBorrowArgs{Refuse: refuse})
+}
+
+// StepBorrow returns a call of Guild.Borrow as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r GuildRef) StepBorrow(refuse bool) troupe.Step {
+	return troupe.StepOf(r.Handle, &guildBorrow, guildBorrowArgs{Refuse: refuse})
+}
+
 // Chat calls the handler Guild.Chat and waits for its reply.
 //
 // Chat answers a player.
@@ -308,6 +372,7 @@ type guildHandlers interface {
 	Join(ctx context.Context, ending int32) error
 	Hear(ctx context.Context) error
 	Expire(ctx context.Context) error
+	Borrow(ctx context.Context, refuse bool) error
 	Chat(ctx context.Context, player int64) error
 }
 
@@ -315,7 +380,7 @@ type guildHandlers interface {
 var _ guildHandlers = (*Guild)(nil)
 
 // guildMethods lists the handlers in order of their numbers.
-var guildMethods = []troupe.AnyMethod{&guildJoin, &guildHear, &guildExpire, &guildChat}
+var guildMethods = []troupe.AnyMethod{&guildJoin, &guildHear, &guildExpire, &guildChat, &guildBorrow}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Guild) TroupeMethods() []troupe.AnyMethod { return guildMethods }
@@ -392,6 +457,33 @@ var guildExpire = troupe.Method[guildExpireArgs, guildExpireReply]{
 
 func guildInvokeExpire(ctx context.Context, self any, _ *guildExpireArgs, _ *guildExpireReply) (err error) {
 	err = self.(guildHandlers).Expire(ctx)
+	return err
+}
+
+type guildBorrowArgs struct {
+	Refuse bool `troupe:"1"`
+}
+
+type guildBorrowReply struct {
+}
+
+var guildBorrow = troupe.Method[guildBorrowArgs, guildBorrowReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Borrow",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"refuse"},
+		Step:     true,
+	},
+	Invoke:      guildInvokeBorrow,
+	AppendArgs:  guildBorrowAppendArgs,
+	ParseArgs:   guildBorrowParseArgs,
+	AppendReply: guildBorrowAppendReply,
+	ParseReply:  guildBorrowParseReply,
+}
+
+func guildInvokeBorrow(ctx context.Context, self any, args *guildBorrowArgs, _ *guildBorrowReply) (err error) {
+	err = self.(guildHandlers).Borrow(ctx, args.Refuse)
 	return err
 }
 
@@ -498,6 +590,19 @@ func (r PlayerRef) SendChat() error {
 	return troupe.Post(r.Handle, &playerChat, playerChatArgs{})
 }
 
+// Trade calls the handler Player.Trade and waits for its reply.
+//
+// Trade runs a transaction of a guild and a bank.
+func (r PlayerRef) Trade(ctx context.Context, refuse bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerTrade, playerTradeArgs{Refuse: refuse})
+	return err
+}
+
+// SendTrade sends a one-way message to Player.Trade without waiting.
+func (r PlayerRef) SendTrade(refuse bool) error {
+	return troupe.Post(r.Handle, &playerTrade, playerTradeArgs{Refuse: refuse})
+}
+
 // Idle calls the handler Player.Idle and waits for its reply.
 //
 // Idle does nothing.
@@ -518,6 +623,7 @@ type playerHandlers interface {
 	Buy(ctx context.Context, ending int32) error
 	Shout(ctx context.Context) error
 	Chat(ctx context.Context) error
+	Trade(ctx context.Context, refuse bool) error
 	Idle(ctx context.Context) error
 }
 
@@ -525,7 +631,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerBuy, &playerShout, &playerChat, &playerIdle}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerBuy, &playerShout, &playerChat, &playerIdle, &playerTrade}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -630,6 +736,32 @@ func playerInvokeChat(ctx context.Context, self any, _ *playerChatArgs, _ *playe
 	return err
 }
 
+type playerTradeArgs struct {
+	Refuse bool `troupe:"1"`
+}
+
+type playerTradeReply struct {
+}
+
+var playerTrade = troupe.Method[playerTradeArgs, playerTradeReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Trade",
+		Number:   6,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"refuse"},
+	},
+	Invoke:      playerInvokeTrade,
+	AppendArgs:  playerTradeAppendArgs,
+	ParseArgs:   playerTradeParseArgs,
+	AppendReply: playerTradeAppendReply,
+	ParseReply:  playerTradeParseReply,
+}
+
+func playerInvokeTrade(ctx context.Context, self any, args *playerTradeArgs, _ *playerTradeReply) (err error) {
+	err = self.(playerHandlers).Trade(ctx, args.Refuse)
+	return err
+}
+
 type playerIdleArgs struct {
 }
 
@@ -695,6 +827,52 @@ func bankPayParseReply(b []byte, m *bankPayReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("bankPayReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func bankLendAppendArgs(b []byte, _ *bankLendArgs) []byte {
+	return b
+}
+
+func bankLendParseArgs(b []byte, m *bankLendArgs) error {
+	*m = bankLendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("bankLendArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func bankLendAppendReply(b []byte, _ *bankLendReply) []byte {
+	return b
+}
+
+func bankLendParseReply(b []byte, m *bankLendReply) error {
+	*m = bankLendReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("bankLendReply", tag, i)
 		}
 	}
 	return nil
@@ -933,6 +1111,57 @@ func guildExpireParseReply(b []byte, m *guildExpireReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("guildExpireReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func guildBorrowAppendArgs(b []byte, m *guildBorrowArgs) []byte {
+	if m.Refuse {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func guildBorrowParseArgs(b []byte, m *guildBorrowArgs) error {
+	*m = guildBorrowArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Refuse
+			m.Refuse = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("guildBorrowArgs 1:Refuse", tag, i)
+		}
+	}
+	return nil
+}
+
+func guildBorrowAppendReply(b []byte, _ *guildBorrowReply) []byte {
+	return b
+}
+
+func guildBorrowParseReply(b []byte, m *guildBorrowReply) error {
+	*m = guildBorrowReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("guildBorrowReply", tag, i)
 		}
 	}
 	return nil
@@ -1189,6 +1418,57 @@ func playerChatParseReply(b []byte, m *playerChatReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerChatReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTradeAppendArgs(b []byte, m *playerTradeArgs) []byte {
+	if m.Refuse {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func playerTradeParseArgs(b []byte, m *playerTradeArgs) error {
+	*m = playerTradeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Refuse
+			m.Refuse = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerTradeArgs 1:Refuse", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTradeAppendReply(b []byte, _ *playerTradeReply) []byte {
+	return b
+}
+
+func playerTradeParseReply(b []byte, m *playerTradeReply) error {
+	*m = playerTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerTradeReply", tag, i)
 		}
 	}
 	return nil

@@ -64,6 +64,19 @@ func (r PlayerClient) SendChat() error {
 	return r.session.SendRoute(r.route, 4, playerChatAppendArgs(nil, &playerChatArgs{}))
 }
 
+// Trade calls the handler Player.Trade and waits for its reply.
+//
+// Trade runs a transaction of a guild and a bank.
+func (r PlayerClient) Trade(ctx context.Context, refuse bool) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 6, playerTradeAppendArgs, playerTradeParseReply, playerTradeArgs{Refuse: refuse})
+	return err
+}
+
+// SendTrade sends a one-way message to Player.Trade without waiting.
+func (r PlayerClient) SendTrade(refuse bool) error {
+	return r.session.SendRoute(r.route, 6, playerTradeAppendArgs(nil, &playerTradeArgs{Refuse: refuse}))
+}
+
 // Idle calls the handler Player.Idle and waits for its reply.
 //
 // Idle does nothing.
@@ -94,6 +107,13 @@ type playerChatArgs struct {
 }
 
 type playerChatReply struct {
+}
+
+type playerTradeArgs struct {
+	Refuse bool `troupe:"1"`
+}
+
+type playerTradeReply struct {
 }
 
 type playerIdleArgs struct {
@@ -169,6 +189,32 @@ func playerChatParseReply(b []byte, m *playerChatReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerChatReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTradeAppendArgs(b []byte, m *playerTradeArgs) []byte {
+	if m.Refuse {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func playerTradeParseReply(b []byte, m *playerTradeReply) error {
+	*m = playerTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerTradeReply", tag, i)
 		}
 	}
 	return nil
