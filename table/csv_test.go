@@ -50,6 +50,8 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"no final line end":    strings.TrimSpace(clean),
 		"semicolons":           "ID;Name;Price;Weight\n1;铁剑;1.200;0,5\n2;a, b;7;1,234\n",
 		"semicolons, points":   "ID;Name;Price;Weight\n1;铁剑;1200;0.5\n2;a, b;7;1.234\n",
+		"export, saved again":  "#troupe:source;a.xlsx;T;\nID;Name;Price;Weight\n1;铁剑;1.200;0,5\n2;a, b;7;1,234\n",
+		"export, with commas":  "#troupe:source,a.xlsx,T,\n" + with("0.5", `"0,5"`, "1.234", `"1,234"`),
 		"sep line":             "sep=|\nID|Name|Price|Weight\n1|铁剑|1200|0.5\n2|a, b|7|1.234\n",
 		"tabs":                 "ID\tName\tPrice\tWeight\n1\t铁剑\t1,200\t0.5\n2\ta, b\t7\t1.234\n",
 		"title":                "Price list; \"May\"\n\nName,Anna\n编号,名称,价格,重量\n" + clean,

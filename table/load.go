@@ -171,6 +171,7 @@ func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
 	names, misnamed := map[*tableType][]string{}, map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		var p *report.Problem
+		skipped := false
 		switch t := l.schema.table(tablefile.TableOf(name)); {
 		case tablefile.Ignored(name), t == nil && tablefile.Ext(name) == ".txt":
 			continue
@@ -181,6 +182,10 @@ func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
 		case t == nil:
 			near := nearest(tablefile.TableOf(name), known)
 			misnamed[near] = true
+			if skipped = near == "" && l.schema.isOtherSheet(files[name]); skipped {
+				p = problemf("the sheet is not a table of the game and was skipped", "该工作表不是游戏的配置表，已跳过")
+				break
+			}
 			p = unknownName(problemf("the game has no table %.60q", "游戏中没有名为 %.60q 的表", tablefile.TableOf(name)), near)
 		default:
 			names[t] = append(names[t], name)
@@ -190,7 +195,11 @@ func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
 		if s := tablefile.SourceOf(files[name]); s != nil {
 			p.File, p.Sheet = s.Book, s.Sheet
 		}
-		l.fail(*p)
+		if skipped {
+			l.notes = append(l.notes, *p)
+		} else {
+			l.fail(*p)
+		}
 	}
 	for _, t := range l.schema.tables {
 		if len(names[t]) > 0 {
@@ -203,6 +212,24 @@ func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
 		}
 	}
 	return names
+}
+
+// isOtherSheet reports whether a file is an exported sheet without the key column of any table,
+// such as the instructions of a workbook.
+func (s *schema) isOtherSheet(data []byte) bool {
+	if tablefile.SourceOf(data) == nil {
+		return false
+	}
+	r := tablefile.NewReader(string(data), ',')
+	for i := 0; i < headerWithin && r.Next(); i++ {
+		for _, cell := range r.Cells {
+			name := fold(cell)
+			if slices.ContainsFunc(s.tables, func(t *tableType) bool { return fold(t.key.name) == name }) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func (l *loader) loadTable(t *tableType, names []string, files map[string][]byte) tableState {
@@ -245,7 +272,7 @@ func (l *loader) refer(r reference) {
 			l.pending = append(l.pending, r)
 			return
 		}
-		p := problemf("%s has no row %.60s", "%s 中没有 %.60s 这一行", target.name, format(key))
+		p := problemf("%s has no row %.60s; add the row or correct this cell", "%s 中没有 %.60s 这一行；请添加该行或修改此单元格", target.name, format(key))
 		if o, ok := l.leftOut[rowKey{target, formatPlain(key)}]; ok {
 			p = problemf("row %.60s of %s is left out by the # at %s; remove the # or this reference", "%.60s（%s）已在 %s 被 # 排除；请去掉 # 或删除此引用", format(key), target.name, o.keyPlace())
 		}

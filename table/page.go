@@ -66,7 +66,7 @@ func (s *Set[T]) Handler() http.Handler {
 
 type page[T any] struct {
 	set  *Set[T]
-	busy chan struct{} // one upload is processed at a time, which bounds the memory
+	busy chan struct{} // one version is loaded at a time, to save memory
 }
 
 func (p *page[T]) endpoint(serve func(*admin.Desk, *http.Request) (any, error)) http.HandlerFunc {

@@ -51,25 +51,20 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 	if err != nil {
 		return nil, err
 	}
+	if len(files) == 0 && p.status.Trying == "" {
+		return nil, fmt.Errorf("%w: there are no files, and no canary to extend", rollout.ErrConfig)
+	}
 	if s.convert != nil {
 		if files, err = s.convert(files); err != nil {
 			return nil, err
 		}
 	}
 	var base map[string][]byte
-	switch newest := cmp.Or(p.status.Trying, p.status.Active); {
-	case complete:
-	case newest == "":
-		base = s.builtIn.files
-	default:
-		if base, err = s.rollout.Files(ctx, newest); err != nil {
-			return nil, fmt.Errorf("table: %w", err)
+	if !complete {
+		if base, err = s.baseFiles(ctx, cmp.Or(p.status.Trying, p.status.Active)); err != nil {
+			return nil, err
 		}
 	}
-	base = maps.Clone(base)
-	maps.DeleteFunc(base, func(name string, _ []byte) bool { // the tables of an earlier build
-		return s.builtIn.schema.table(tablefile.TableOf(name)) == nil
-	})
 	p.files = tablefile.Merge(base, files)
 	if size := sizeOf(p.files); size > rollout.MaxBytes {
 		return nil, report.Errors{*problemf("the tables have %d bytes as CSV, but a cluster accepts at most %d MiB", "表格的 CSV 共 %d 字节，超过集群的 %d MiB 上限", size, rollout.MaxBytes>>20)}
@@ -80,6 +75,32 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 	}
 	p.Report = v.compare(active, canary)
 	return p, nil
+}
+
+// baseFiles returns the files of a version. If the version is from an earlier build, they lack the
+// tables that the game no longer has, and include the built-in files of its new tables.
+func (s *Set[T]) baseFiles(ctx context.Context, id string) (map[string][]byte, error) {
+	if id == "" {
+		return s.builtIn.files, nil
+	}
+	files, err := s.rollout.Files(ctx, id)
+	if err != nil {
+		return nil, fmt.Errorf("table: %w", err)
+	}
+	tableOf := func(name string) *tableType { return s.builtIn.schema.table(tablefile.TableOf(name)) }
+	present := map[*tableType]bool{}
+	for name := range files {
+		present[tableOf(name)] = true
+	}
+	for name, data := range s.builtIn.files {
+		if t := tableOf(name); t != nil && !present[t] {
+			files[name] = data
+		}
+	}
+	if _, err := s.byID(ctx, id); err != nil { // a valid version must keep its ID
+		maps.DeleteFunc(files, func(name string, _ []byte) bool { return tableOf(name) == nil })
+	}
+	return files, nil
 }
 
 func sizeOf(files map[string][]byte) (size int) {

@@ -93,7 +93,13 @@ func (s *Set[T]) Join(node *troupe.Node) error {
 	if s.rollout != nil {
 		return fmt.Errorf("%w: the tables have already joined node %s; open them once per node", rollout.ErrConfig, s.node.Name())
 	}
-	prepare := rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) { return s.load(files) })
+	prepare := rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) {
+		v, err := s.load(files)
+		if err != nil { // after a deployment, the node then uses older tables
+			node.Logger().Warn("table: version is invalid on this node", "set", s.name, "version", rollout.ID(files), "err", err)
+		}
+		return v, err
+	})
 	set, err := rollout.Join(node, s.name, append(s.hooks, prepare)...)
 	if err != nil {
 		return err

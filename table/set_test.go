@@ -113,6 +113,7 @@ func TestCanaryReleaseAndUndo(t *testing.T) {
 
 		require.NoError(t, apply(t, c.set(1), nil, rollout.AtOnce()))
 		c.requirePrice(2, 99)
+		require.ErrorContains(t, apply(t, c.set(1), nil, rollout.AtOnce()), "no canary to extend")
 		require.NoError(t, apply(t, c.set(2), map[string][]byte{"Shop.csv": []byte("Item\n3\n7\n9")}, rollout.AtOnce()))
 		c.requirePrice(2, 99)
 
@@ -168,12 +169,13 @@ func TestVersionSurvivesTheCluster(t *testing.T) {
 		c := startCluster(t, store)
 		require.NoError(t, apply(t, c.set(0), itemsWith("120", "130"), rollout.AtOnce()))
 
-		// A later build has another required column, so it falls back to its own files.
+		// A later build has other tables and another required column, so it falls back to its own files.
 		type later struct {
 			Items table.Of[ItemID, struct {
 				Item
 				Level int
 			}]
+			Zones table.Of[int, valueRow[string]]
 		}
 		same, err := server.New(t.Context(), server.Config{Offline: true, Store: keepOpen{store}, Parts: []server.Part{table.Part[Tables](game())}, Node: quiet()})
 		require.NoError(t, err)
@@ -184,13 +186,18 @@ func TestVersionSurvivesTheCluster(t *testing.T) {
 
 		next, err := server.New(t.Context(), server.Config{
 			Offline: true, Store: keepOpen{store}, Node: quiet(),
-			Parts: []server.Part{table.Part[later](fsOf("Items.csv", "ID,Name,Price,Level\n7,Sword,1,5"))},
+			Parts: []server.Part{table.Part[later](fsOf("Items.csv", "ID,Name,Price,Level\n7,Sword,1,5", "Zones.csv", "ID,V\n1,a"))},
 		})
 		require.NoError(t, err)
 		defer next.Abort()
 		upgraded, _ := server.Shared[*table.Set[later]](next)
 		row, _ := upgraded.Active().Items.Get(7)
 		require.Equal(t, 5, row.Level)
+
+		require.NoError(t, next.Start(t.Context()))
+		plan, err := upgraded.Plan(t.Context(), map[string][]byte{"Items.csv": []byte("ID,Name,Price,Level\n7,Sword,1,6")})
+		require.NoError(t, err, "an invalid version can be replaced")
+		require.Equal(t, 1, plan.Report.Tables[0].Changed)
 	})
 }
 

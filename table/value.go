@@ -26,7 +26,7 @@ func problemf(english, chinese string, args ...any) *report.Problem {
 // 0,5 and 31/01/2026, decide the meaning of the others, such as 1,234 and 01/02/2026.
 type notation struct {
 	separator byte
-	exported  bool // the file comes from a workbook, so cells without an escape are canonical
+	exported  bool // the file comes from a workbook, so its text cells are escaped
 	location  *time.Location
 
 	point, comma         bool // the decimal marks that occur
@@ -37,7 +37,7 @@ type notation struct {
 func (n *notation) observe(f *field, cell string) {
 	text, escaped := tablefile.Unescape(cell)
 	switch {
-	case n.exported && !escaped:
+	case n.isCanonical(f, text, escaped):
 	case f.kind == kindTime:
 		for item := range strings.SplitSeq(text, "|") {
 			n.observeDate(item)
@@ -45,6 +45,12 @@ func (n *notation) observe(f *field, cell string) {
 	case f.kind >= kindInt && f.kind <= kindFloat && !f.list:
 		n.observeNumber(text)
 	}
+}
+
+// isCanonical reports whether a number was a number in its workbook. A spreadsheet program that
+// saves the exported file again may write it in another locale.
+func (n *notation) isCanonical(f *field, text string, escaped bool) bool {
+	return n.exported && !escaped && n.separator == ',' && f.kind != kindTime && !f.list && !strings.Contains(text, ",")
 }
 
 // read sets dst, which has the type of f, to a cell that is not blank.
@@ -58,8 +64,8 @@ func (n *notation) read(f *field, dst reflect.Value, cell string) *report.Proble
 			return p
 		}
 	}
-	if n.exported && !escaped {
-		n = &notation{separator: ',', point: true, location: n.location}
+	if n.isCanonical(f, text, escaped) {
+		n = &notation{separator: ',', point: true}
 	}
 	if !f.list {
 		return n.readOne(f, dst, text, false)

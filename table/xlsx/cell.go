@@ -27,6 +27,7 @@ const (
 	cellBool
 	cellError
 	cellUncalculated
+	cellZeroResult // see book.zeroIsStale
 )
 
 // numberKind returns the kind of a numeric cell with this style attribute.
@@ -109,6 +110,11 @@ func (b *book) formatCell(kind cellKind, raw string) string {
 		return tablefile.Escape(strings.ToValidUTF8(raw, "\ufffd"))
 	case cellUncalculated:
 		return tablefile.Uncalculated
+	case cellZeroResult:
+		if b.zeroIsStale {
+			return tablefile.Uncalculated
+		}
+		return "0"
 	case cellError:
 		if tablefile.IsError(raw) {
 			return raw

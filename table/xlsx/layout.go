@@ -153,9 +153,14 @@ func (b *book) countCells(n int) error {
 func (s *scanner) kind() (cellKind, error) {
 	value := string(bytes.TrimSpace(s.value))
 	emptyText := s.hasValue && (s.cellType == "str" || s.cellType == "inlineStr")
+	if s.hasFormula && value != "" && value != "0" {
+		s.book.zeroIsStale = false
+	}
 	switch {
-	case s.hasFormula && (value == "" && !emptyText || value == "0" && s.cellType != "s" && s.book.zeroIsStale):
+	case s.hasFormula && value == "" && !emptyText:
 		return cellUncalculated, nil
+	case s.hasFormula && value == "0" && s.cellType != "s" && s.cellType != "b" && s.book.zeroIsStale:
+		return cellZeroResult, nil
 	case len(s.value) == 0:
 		return cellEmpty, nil
 	}

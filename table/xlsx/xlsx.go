@@ -109,8 +109,8 @@ type book struct {
 	file     *excelize.File
 	kinds    map[int]cellKind // of numbers, by style
 	date1904 bool
-	// zeroIsStale is set if the writing program asks for a recalculation. Such programs save 0 as
-	// the result of every formula.
+	// zeroIsStale is set if the writing program asks for a recalculation, and no formula so far has
+	// another result than 0. Some libraries save 0 as the result of every formula.
 	zeroIsStale bool
 }
 

@@ -134,6 +134,14 @@ var mistakes = []mistake{
 		problems: []string{`Item: the game has no table "Item"; did you mean Items?`},
 	},
 	{name: "empty is not zero", build: func(w *workbook) { w.row("C3", nil) }, problems: []string{"Items!C3 (Price): the cell is empty"}},
+	{name: "instructions", build: func(w *workbook) {
+		w.NewSheet("Read me")
+		w.ok(w.SetCellValue("Read me", "A1", "Ask before you change a price."))
+	}, note: "the sheet is not a table of the game and was skipped"},
+	{name: "unknown table", build: func(w *workbook) {
+		w.NewSheet("Weapons")
+		w.ok(w.SetCellValue("Weapons", "A1", "ID"))
+	}, problems: []string{`Weapons: the game has no table "Weapons"; if it is a note`}},
 	{name: "other sheets", build: func(w *workbook) {
 		w.NewSheet("#Scratch")
 		w.NewSheet("Sheet3")
@@ -268,6 +276,10 @@ func TestOtherWriters(t *testing.T) {
 	w.ok(w.SetCellFormula("Items", "C2", "1+1"))
 	_, _, err = load(files{"items.xlsx": w.bytes()})
 	requireProblems(t, err, "items.xlsx, Items!C2 (Price): the formula has no saved result")
+
+	rows, _, err = load(files{"items.xlsx": repeated(t, w.bytes(), sheetPart, "</sheetData>", start+`<c><f>1+1</f><v>2</v></c></row>`, 1)})
+	require.NoError(t, err, "another result shows that the workbook was calculated")
+	require.Zero(t, rows[0].Price)
 }
 
 func TestBrokenFiles(t *testing.T) {
