@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -66,8 +67,8 @@ type cluster struct {
 	t *testing.T
 }
 
-func startCluster(t *testing.T, store *ormtest.Memory) cluster {
-	return cluster{t: t, Cluster: troupetest.Start(t, troupetest.Config{Store: store, Server: func(node int) server.Config {
+func startCluster(t *testing.T) cluster {
+	return cluster{t: t, Cluster: troupetest.Start(t, troupetest.Config{Store: ormtest.NewMemory(), Server: func(node int) server.Config {
 		validate := table.Validate(func(tables *Tables) error {
 			if sword, _ := tables.Items.Get(7); node == 2 && sword.Price == 666 {
 				return tables.Items.Errorf(7, "Price", "not on this node")
@@ -101,7 +102,7 @@ func (c cluster) requirePrice(p player, want int64) {
 
 func TestCanaryReleaseAndUndo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startCluster(t, ormtest.NewMemory())
+		c := startCluster(t)
 		require.NoError(t, apply(t, c.set(0), itemsWith("120", "99"), rollout.Only(player(1).Ref())))
 		c.requirePrice(1, 99)
 		c.requirePrice(2, 120)
@@ -133,7 +134,7 @@ func TestCanaryReleaseAndUndo(t *testing.T) {
 
 func TestRefusedVersionChangesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startCluster(t, ormtest.NewMemory())
+		c := startCluster(t)
 		stale, err := c.set(1).Plan(t.Context(), itemsWith("120", "1"))
 		require.NoError(t, err)
 		require.NoError(t, apply(t, c.set(0), itemsWith("120,rare\n", "130,rare\n8,Axe,1\n"), rollout.AtOnce()))
@@ -163,13 +164,28 @@ func TestRefusedVersionChangesNothing(t *testing.T) {
 	})
 }
 
-func TestVersionSurvivesTheCluster(t *testing.T) {
+// serve starts a standalone server on a store, and returns its tables and a function that stops it.
+func serve[T any](t *testing.T, store *ormtest.Memory, files fs.FS) (*table.Set[T], func()) {
+	s, err := server.New(t.Context(), server.Config{Offline: true, Store: keepOpen{store}, Node: quiet(), Parts: []server.Part{table.Part[T](files)}})
+	require.NoError(t, err)
+	require.NoError(t, s.Start(t.Context()))
+	set, _ := server.Shared[*table.Set[T]](s)
+	return set, func() { require.NoError(t, s.Stop(t.Context())) }
+}
+
+func TestRestartAndNewBuild(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := ormtest.NewMemory()
-		c := startCluster(t, store)
-		require.NoError(t, apply(t, c.set(0), itemsWith("120", "130"), rollout.AtOnce()))
+		set, stop := serve[Tables](t, store, game())
+		require.NoError(t, apply(t, set, itemsWith("120", "130"), rollout.AtOnce()))
+		stop()
 
-		// A later build has other tables and another required column, so it falls back to its own files.
+		set, stop = serve[Tables](t, store, game())
+		sword, _ := set.Active().Items.Get(7)
+		require.EqualValues(t, 130, sword.Price)
+		stop()
+
+		// This build has other tables and another required column, so it uses its own files.
 		type later struct {
 			Items table.Of[ItemID, struct {
 				Item
@@ -177,27 +193,15 @@ func TestVersionSurvivesTheCluster(t *testing.T) {
 			}]
 			Zones table.Of[int, valueRow[string]]
 		}
-		same, err := server.New(t.Context(), server.Config{Offline: true, Store: keepOpen{store}, Parts: []server.Part{table.Part[Tables](game())}, Node: quiet()})
-		require.NoError(t, err)
-		set, _ := server.Shared[*table.Set[Tables]](same)
-		sword, _ := set.Active().Items.Get(7)
-		require.EqualValues(t, 130, sword.Price, "before the node starts")
-		same.Abort()
-
-		next, err := server.New(t.Context(), server.Config{
-			Offline: true, Store: keepOpen{store}, Node: quiet(),
-			Parts: []server.Part{table.Part[later](fsOf("Items.csv", "ID,Name,Price,Level\n7,Sword,1,5", "Zones.csv", "ID,V\n1,a"))},
-		})
-		require.NoError(t, err)
-		defer next.Abort()
-		upgraded, _ := server.Shared[*table.Set[later]](next)
+		upgraded, stop := serve[later](t, store, fsOf("Items.csv", "ID,Name,Price,Level\n7,Sword,1,5", "Zones.csv", "ID,V\n1,a"))
+		defer stop()
 		row, _ := upgraded.Active().Items.Get(7)
 		require.Equal(t, 5, row.Level)
-
-		require.NoError(t, next.Start(t.Context()))
 		plan, err := upgraded.Plan(t.Context(), map[string][]byte{"Items.csv": []byte("ID,Name,Price,Level\n7,Sword,1,6")})
 		require.NoError(t, err, "an invalid version can be replaced")
-		require.Equal(t, 1, plan.Report.Tables[0].Changed)
+		require.NoError(t, plan.Apply(t.Context(), "test", rollout.AtOnce()))
+		row, _ = upgraded.Active().Items.Get(7)
+		require.Equal(t, 6, row.Level)
 	})
 }
 
@@ -209,7 +213,7 @@ func quiet() troupe.Config { return troupe.Config{Logger: slog.New(slog.DiscardH
 
 func TestAdminAPI(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startCluster(t, ormtest.NewMemory())
+		c := startCluster(t)
 		type body = map[string]any
 		post := func(user, action string, q body, status int, want string) {
 			t.Helper()

@@ -36,7 +36,7 @@ func (l *loader) openSheet(t *tableType, name string, data []byte) *sheet {
 	}
 	s.start, s.headerRow = findHeader(t, text)
 	r := s.start
-	for r.Next() && r.Row < s.headerRow { //nolint:revive // the condition moves the reader
+	for r.Next() && r.Row < s.headerRow { // moves to the header
 	}
 	if r.Source != nil {
 		s.file, s.sheet = r.Source.Book, r.Source.Sheet
