@@ -90,7 +90,7 @@
 // A first reading can skip them:
 //
 //   - Generated code: [Handle], [HandleOf], [Invoke], [Post], [Broadcast], [PostDurable],
-//     [WithdrawDurable], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
+//     [WithdrawDurable], [StepOf], [Method], [MethodInfo], [AnyMethod], [Dispatcher].
 //   - The console and other operations tools: [Node.Inspect], [Inspector], [Lookout],
 //     [ActorInfo], [Argument], [Busy], [Depth], [Document], [Fault], [Message], [Running], [Text].
 //   - Durable messages in packages mq and orm: [Postbox], [WithPostbox], [Carrier], [Letter],
@@ -117,6 +117,7 @@
 // # Manual
 //
 // The [manual] starts with a [tutorial]. [Actors] and [Code generation] cover this package.
+// docs/transactions.md covers [Atomically], which changes several actors together.
 // [Guarantees and compatibility] defines what a program can rely on (P1 to P7), and the
 // [glossary] maps the terms to those of Orleans and Akka. examples/hello and examples/bank in
 // the repository are complete programs.
