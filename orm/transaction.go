@@ -75,7 +75,7 @@ func (p *participant) Begin(ctx context.Context) error {
 // admitTransaction refuses a transaction that cannot commit, or would probably have to be resolved.
 func (db *DB) admitTransaction(ctx context.Context) error {
 	if db.swapper == nil {
-		return fmt.Errorf("%w: %w", troupe.ErrBadConfig, noTransactions{db.store})
+		return fmt.Errorf("%w: %w", troupe.ErrBadConfig, noTransactionsError{db.store})
 	}
 	if since := db.CannotSaveSince(); !since.IsZero() {
 		return fmt.Errorf("%w: no write was confirmed for %v", ErrBacklog, time.Since(since).Round(time.Second))
@@ -91,10 +91,10 @@ func (db *DB) admitTransaction(ctx context.Context) error {
 	return nil
 }
 
-// noTransactions is an ErrConfig for a store without transactions.
-type noTransactions struct{ store Store }
+// noTransactionsError is an ErrConfig for a store without transactions.
+type noTransactionsError struct{ store Store }
 
-func (e noTransactions) Error() string {
+func (e noTransactionsError) Error() string {
 	reason := "it does not implement orm.TokenSwapper"
 	if !e.store.Capabilities().AtomicGroups {
 		reason = "it cannot write several documents atomically; use bolt, SQLite, PostgreSQL or MySQL"
@@ -102,7 +102,7 @@ func (e noTransactions) Error() string {
 	return fmt.Sprintf("the store %T does not support transactions: %s", e.store, reason)
 }
 
-func (noTransactions) Unwrap() error { return ErrConfig }
+func (noTransactionsError) Unwrap() error { return ErrConfig }
 
 // awaitFences waits until the rows of all documents carry the owner's tokens (O1).
 func (p *participant) awaitFences(ctx context.Context) error {
