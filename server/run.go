@@ -69,7 +69,7 @@ func Main(cfg Config) {
 	exit := func(status int, problem string) {
 		line := strings.Join(strings.Fields(strings.ReplaceAll(strings.ReplaceAll(problem, ":\n", ": "), "\n", "; ")), " ")
 		fmt.Fprintf(os.Stderr, "%s: %s\n", cmp.Or(cfg.Name, "game"), line)
-		os.Exit(status)
+		os.Exit(status) //nolint:forbidigo // Main is the one function that owns its process
 	}
 	if !flag.Parsed() {
 		cfg.RegisterFlags(flag.CommandLine)
