@@ -19,8 +19,8 @@ require (
 )
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226120013-8f9b547711bd
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226120013-8f9b547711bd
+	github.com/troupe-go/troupe v0.0.0-20261226134557-f8f0f831c8df
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226134557-f8f0f831c8df
 )
 
 replace github.com/troupe-go/troupe => ../..
