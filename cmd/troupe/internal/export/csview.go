@@ -16,6 +16,8 @@ var (
 	csViews string
 	//go:embed spaces.cs
 	csSpaces string
+	//go:embed smooth.cs
+	csSmooth string
 )
 
 // csViewRuntime returns what the classes of views are made of.
@@ -24,7 +26,7 @@ func csViewRuntime(views []*model.View) string {
 	case len(views) == 0:
 		return ""
 	case slices.ContainsFunc(views, func(v *model.View) bool { return v.Space }):
-		return "\n" + csViews + "\n" + csSpaces
+		return "\n" + csViews + "\n" + csSpaces + "\n" + csSmooth
 	}
 	return "\n" + csViews
 }

@@ -32,6 +32,7 @@ namespace Troupe
     public abstract class SpaceView<T> : View where T : ShownStruct, new()
     {
         private const int One = 1, Entered = 2, Left = 3; // what a record says; 0: several fields changed
+        private const ulong Timed = 1 << 21; // the sequence numbers of sources from this number on are milliseconds
 
         private struct Happened
         {
@@ -44,6 +45,7 @@ namespace Troupe
         private readonly Listeners<Action<Seen<T>>> entering = new Listeners<Action<Seen<T>>>(), leaving = new Listeners<Action<Seen<T>>>();
         private readonly Listeners<Action<Seen<T>, int>> changing = new Listeners<Action<Seen<T>, int>>();
         private readonly Listeners<Action<Seen<T>, int, byte[]>> happening = new Listeners<Action<Seen<T>, int, byte[]>>();
+        private readonly Listeners<Action<long?, long>> framing = new Listeners<Action<long?, long>>();
         private readonly List<Seen<T>> touched = new List<Seen<T>>(), dropped = new List<Seen<T>>();
         private readonly List<Happened> events = new List<Happened>();
         private readonly List<KeyValuePair<int, ulong>> left = new List<KeyValuePair<int, ulong>>(); // handles and cells
@@ -82,6 +84,24 @@ namespace Troupe
         /// <summary>Calls listener for each event that the server emits, with the game's event number and data. Dispose of the result to unsubscribe.</summary>
         public IDisposable OnEvent(Action<Seen<T>, int, byte[]> listener) { return happening.Add(listener); }
 
+        /// <summary>
+        /// Calls listener before the other listeners, with the time of each frame and the number of the server's space. The time
+        /// is in milliseconds since that space was opened, or null if the server is too old to send it.
+        /// </summary>
+        public IDisposable OnFrame(Action<long?, long> listener) { return framing.Add(listener); }
+
+        private void TellFrame()
+        {
+            foreach (var one in framing.All)
+            {
+                try
+                {
+                    if (one.Call != null) one.Call(Source >= Timed ? (long?)Sequence : null, (long)Source);
+                }
+                catch (Exception mistake) { Note(mistake); }
+            }
+        }
+
         internal override void Take(int what, Changes changes)
         {
             bool other;
@@ -106,7 +126,11 @@ namespace Troupe
                 IsShown = false; // what comes next builds on this
                 throw;
             }
-            finally { Tell(); }
+            finally
+            {
+                TellFrame();
+                Tell();
+            }
             Complain();
         }
 

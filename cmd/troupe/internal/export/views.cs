@@ -656,6 +656,10 @@ namespace Troupe
             return true;
         }
 
+        internal ulong Source { get { return source; } }
+
+        internal ulong Sequence { get { return seq; } }
+
         internal abstract void Take(int what, Changes changes);
 
         /// <summary>Keeps an exception of the game's code until all others were called.</summary>
