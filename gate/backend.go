@@ -25,14 +25,19 @@ type Identity struct {
 	// session that has a newer token and was opened less than 2 s ago. If Issued is 0, the
 	// login that arrives last wins.
 	Issued int64
-	// ListEdits is true for a client of protocol version 2, which applies removals from
+	// ListEdits is true for a client of protocol version 2 or 4, which applies removals from
 	// synchronized lists and insertions into them. The gate sets it from the hello.
 	ListEdits bool
 }
 
-// version returns the protocol version of the session.
-func (i *Identity) version() uint64 {
-	if i.ListEdits {
+// version returns the protocol version of one of the session's connections.
+func (i *Identity) version(mobile bool) uint64 {
+	switch {
+	case i.ListEdits && mobile:
+		return frame.VersionNewest
+	case mobile:
+		return frame.VersionMobile
+	case i.ListEdits:
 		return frame.VersionListEdits
 	}
 	return frame.Version

@@ -226,7 +226,7 @@ func dialClient(t testing.TB, addr string, player troupe.Ref, change func(*clien
 		Login: func(context.Context) (client.Ticket, error) {
 			return client.Ticket{Addr: addr, Token: loginToken(player)}, nil
 		},
-		BackoffMin: time.Millisecond,
+		BackoffMin: time.Millisecond, SilenceTimeout: patience,
 	}
 	if change != nil {
 		change(&cfg)

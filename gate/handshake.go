@@ -65,9 +65,10 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	if err != nil {
 		return protocolError(err.Error())
 	}
-	if hello.MinVersion > frame.VersionListEdits || hello.MaxVersion < frame.Version {
-		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionListEdits)}}
+	if hello.MinVersion > frame.VersionNewest || hello.MaxVersion < frame.Version {
+		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionNewest)}}
 	}
+	l.mobile = hello.MaxVersion >= frame.VersionMobile
 	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Login)
 	defer cancel()
 	if hello.Resume {
@@ -106,7 +107,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	if err != nil {
 		return loginError(err)
 	}
-	who.Device, who.ListEdits = hello.Device, hello.MaxVersion >= frame.VersionListEdits
+	who.Device, who.ListEdits = hello.Device, frame.HasListEdits(hello.MaxVersion)
 	s := newSession(g, newSessionID(), who)
 	if err := g.admit(s); err != nil {
 		return loginError(err)

@@ -250,7 +250,7 @@ func (l *link) ping(body []byte) error {
 		s.mu.Unlock()
 		return err
 	}
-	pong := (&frame.Pong{Stamp: p.Stamp, LastRequest: s.lastRequest}).Append(make([]byte, 0, 32))
+	pong := l.pongLocked(p.Stamp)
 	if l.writing || len(s.out.queue) > 0 {
 		s.mu.Unlock()
 		return l.pong(pong)

@@ -77,13 +77,18 @@ type link struct {
 	// writeDeadline is the write deadline in force. Owned by the writer.
 	writeDeadline time.Time
 
-	s *session // set once by session.attach
+	s      *session // set once by session.attach
+	mobile bool     // the client speaks frame.VersionMobile
+
+	// delayed is set when the client's frames wait for the rate limit or arrive in pieces.
+	delayed atomic.Bool
 
 	// absences is odd while the reader is away. It changes under s.mu.
 	absences atomic.Uint32
 
 	// Guarded by s.mu.
 	writing bool         // a writer runs, or may not run any more
+	full    bool         // the reader waits for room in the inbox
 	closing bool         // the goodbye is on its way
 	final   []byte       // the goodbye
 	why     frame.Reason // of the goodbye; constant once closing is set
@@ -188,6 +193,7 @@ func (l *link) setDeadline(partial bool) {
 		_ = l.conn.SetReadDeadline(time.Time{})
 		return
 	case partial && l.completes:
+		l.delayed.Store(true)
 		return // the frame's time runs from its first byte
 	}
 	now := time.Now()

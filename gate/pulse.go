@@ -35,6 +35,24 @@ func (p *pulse) tick() bool {
 	return p.silent%keepAliveTicks == 0
 }
 
+// pongLocked returns a Pong frame for this connection.
+func (l *link) pongLocked(stamp uint64) []byte {
+	pong := frame.Pong{Stamp: stamp, LastRequest: l.s.lastRequest}
+	if l.mobile {
+		pong.Millis = uint64(l.g.clock().UnixMilli())
+	}
+	return pong.Append(make([]byte, 0, 32))
+}
+
+// reassureLocked sends an unsolicited pong if the client's pings may be waiting behind its
+// requests. The client would otherwise take the silence for a dead connection.
+func (s *session) reassureLocked() {
+	if l := s.link; l != nil && l.mobile && (l.delayed.Swap(false) || l.full) && len(s.out.queue) == 0 {
+		s.out.enqueue(entry{raw: true, body: l.pongLocked(0)})
+		s.wakeLocked()
+	}
+}
+
 // liveness is what a gate knows about the client of a session.
 type liveness int32
 

@@ -88,6 +88,7 @@ func (l *link) throttle() error {
 	if l.g.cfg.OnFlood == FloodClose {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonFlood, RetryMillis: 1000}}
 	}
+	l.delayed.Store(true)
 	return l.g.pause(pause)
 }
 
@@ -122,7 +123,9 @@ func (l *link) request(r frame.Request) error {
 	lim := &s.g.cfg.Limits
 	for s.link == l && (over(len(s.inbox)+1, lim.InboxRequests) || len(s.inbox) > 0 && over(s.inboxBytes+len(r.Args), lim.InboxBytes)) {
 		s.g.readers.cover()
+		l.full = true
 		s.moved.Wait()
+		l.full = false
 	}
 	if s.link != l || s.state != sessionOpen {
 		return errDetached

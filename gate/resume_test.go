@@ -311,15 +311,3 @@ func TestSessionLostOnItsWay(t *testing.T) {
 	}
 	gates["b"].stopped.Store(false) // Stop has not run
 }
-
-// TestVersionIsNegotiated: a session has the newest protocol version that both sides speak, and
-// the player's actor learns of it.
-func TestVersionIsNegotiated(t *testing.T) {
-	for offered, want := range map[uint64]uint64{1: 1, 2: 2, 9: 2} {
-		b := newFakeBackend()
-		c := dialRaw(t, listenTCP(t, newTestGate(t, b, nil)))
-		w := c.hello(frame.Hello{MinVersion: 1, MaxVersion: offered, Token: loginToken(player7)})
-		require.Equal(t, want, w.Version)
-		require.Equal(t, want == 2, b.last(t, Opened).Identity.ListEdits)
-	}
-}

@@ -131,7 +131,7 @@ func (s *session) attachLocked(l *link, resumed bool) {
 	s.moved.Broadcast()
 	s.issued++
 	welcome := frame.Welcome{
-		Version: s.who.version(), Resumed: resumed, Session: s.id,
+		Version: s.who.version(l.mobile), Resumed: resumed, Session: s.id,
 		Token:           s.resumeTokenLocked(),
 		LastRequest:     s.lastRequest,
 		HeartbeatMillis: uint64(s.g.cfg.Timeouts.Heartbeat.Milliseconds()),
@@ -266,6 +266,7 @@ func (s *session) upkeep(now time.Time) {
 	if s.link != nil && s.pulse.tick() {
 		idle, _ = s.link.conn.(*wsConn)
 	}
+	s.reassureLocked()
 	renew := s.state == sessionOpen && s.link != nil && s.sources.renew(now)
 	keepsUp := !s.missed && !s.skipped && s.behind.bytes == 0 && s.g.cfg.Limits.backlogWith(&s.out, 0) == 0
 	s.mu.Unlock()

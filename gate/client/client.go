@@ -72,6 +72,11 @@ type Config struct {
 	// handshakes. The gate's response to a login or resume may take 1.5 times as long.
 	// Defaults to 10 s.
 	ConnectTimeout time.Duration
+	// SilenceTimeout is the silence after which a client that expects data resumes on a new
+	// connection. The client pings after half of it. The other half is at least four round trips,
+	// and doubles with each such resume, up to three heartbeats. Defaults to 2 s; negative turns
+	// the check off.
+	SilenceTimeout time.Duration
 	// BackoffMin and BackoffMax bound the pause between attempts to connect.
 	// Default to 50 ms and 5 s.
 	BackoffMin, BackoffMax time.Duration
@@ -168,6 +173,8 @@ type Client struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	done   chan struct{}
+	begun  time.Time
+	hurry  chan struct{} // skips the pause before the next attempt
 
 	mu    sync.Mutex
 	conn  stream // nil while disconnected
@@ -185,8 +192,16 @@ type Client struct {
 	ended    error
 	trouble  error // why the last connection ended, or did not come about
 
+	watch     *watch // of conn while ready; only the client's goroutine changes it
+	abort     func() // ends the present attempt to connect
+	silences  int    // recent connections that were given up as dead
+	pinged    time.Duration
+	roundTrip time.Duration
+	readings  []reading
+
 	// Owned by the client's goroutine.
 	ticket    Ticket
+	silent    stream // was given up, and stays open until the next attempt has a result
 	addr      string
 	token     string // resume token
 	heartbeat time.Duration
@@ -216,6 +231,7 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 	}
 	setDefaults(&cfg)
 	c := &Client{cfg: cfg, done: make(chan struct{}), next: 1, welcomed: make(chan struct{}), heartbeat: 15 * time.Second, maxFrame: 64 << 10}
+	c.begun, c.hurry = time.Now(), make(chan struct{}, 1)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	go c.run()
 	select {
@@ -251,6 +267,9 @@ func setDefaults(cfg *Config) {
 	}
 	if cfg.ConnectTimeout <= 0 {
 		cfg.ConnectTimeout = 10 * time.Second
+	}
+	if cfg.SilenceTimeout == 0 {
+		cfg.SilenceTimeout = 2 * time.Second
 	}
 	if cfg.BackoffMin == 0 {
 		cfg.BackoffMin = 50 * time.Millisecond
@@ -352,6 +371,7 @@ func (c *Client) submit(r frame.Request, done chan result) error {
 	if c.ready {
 		c.ackingLocked()
 		c.writeLocked(p.raw)
+		c.watch.expectLocked()
 		if len(c.pending)%128 == 0 {
 			c.pingLocked() // the pong says what the gate has accepted
 		}
@@ -376,10 +396,13 @@ func (c *Client) writeLocked(raw []byte) {
 	}
 }
 
-func (c *Client) pingLocked() {
-	p := frame.Ping{Stamp: uint64(time.Now().UnixMilli()), Ack: c.lastSeq}
+func (c *Client) pingLocked() { c.writeLocked(c.appendPingLocked(nil)) }
+
+func (c *Client) appendPingLocked(b []byte) []byte {
+	c.pinged = c.now()
+	p := frame.Ping{Stamp: 1 + uint64(c.pinged.Milliseconds()), Ack: c.lastSeq}
 	c.ackingLocked()
-	c.writeLocked(p.Append(nil))
+	return p.Append(b)
 }
 
 // Break drops the connection to simulate a network failure. The client reconnects.

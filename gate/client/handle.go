@@ -32,6 +32,9 @@ func (c *Client) handle(payload []byte) error {
 		if fresh, err := c.sequence(p.Seq, len(payload)); !fresh {
 			return err
 		}
+		if p.Seq == 0 {
+			c.watch.streams()
+		}
 		if c.cfg.OnPush != nil {
 			if !c.cfg.ReuseData {
 				p.Data = append([]byte(nil), p.Data...)
@@ -64,9 +67,7 @@ func (c *Client) handle(payload []byte) error {
 		if err != nil {
 			return err
 		}
-		c.mu.Lock()
-		c.acceptedLocked(p.LastRequest)
-		c.mu.Unlock()
+		c.pong(p)
 		return nil
 	case frame.KindGoodbye:
 		return parseGoodbye(body)

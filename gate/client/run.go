@@ -20,6 +20,7 @@ const lasting = 5 * time.Second
 // run connects again and again until the client is closed or thrown out.
 func (c *Client) run() {
 	defer close(c.done)
+	defer c.closeSilent()
 	for {
 		c.since = time.Time{}
 		err := c.session()
@@ -46,6 +47,10 @@ func (c *Client) run() {
 
 // judge decides what to do after a connection ended with err.
 func (c *Client) judge(err error) (pause time.Duration, final bool) {
+	if errors.Is(err, errNetworkChanged) {
+		c.attempts = 0
+		return 0, false
+	}
 	backoff := c.backoff()
 	var bye *goodbye
 	if errors.Is(err, ErrRefused) {
@@ -113,10 +118,12 @@ func fail(pending []*request, err error) {
 func (c *Client) lose(err error) {
 	c.mu.Lock()
 	was := c.ready
-	if c.conn != nil {
+	if errors.Is(err, errSilence) || errors.Is(err, errNetworkChanged) {
+		c.silent = c.conn // if it is alive after all, the player does not appear offline
+	} else if c.conn != nil {
 		_ = c.conn.Close()
 	}
-	c.conn, c.ready = nil, false
+	c.conn, c.ready, c.abort = nil, false, nil
 	c.mu.Unlock()
 	if was {
 		c.report(Event{State: Disconnected, Err: err})
@@ -161,6 +168,9 @@ func (c *Client) sleep(d time.Duration) bool {
 	select {
 	case <-t.C:
 		return true
+	case <-c.hurry:
+		c.attempts = 0
+		return true
 	case <-c.ctx.Done():
 		return false
 	}
@@ -168,11 +178,17 @@ func (c *Client) sleep(d time.Duration) bool {
 
 // session runs one connection to its end.
 func (c *Client) session() error {
-	conn, err := c.connect()
+	attempt, abort := context.WithCancel(c.ctx)
+	defer abort()
+	c.mu.Lock()
+	c.abort = abort
+	c.mu.Unlock()
+	defer c.closeSilent()
+	conn, err := c.connect(attempt)
 	if err != nil {
 		return err
 	}
-	stop := context.AfterFunc(c.ctx, func() { _ = conn.Close() })
+	stop := context.AfterFunc(attempt, func() { _ = conn.Close() })
 	defer stop()
 	r := frame.Reader{Src: conn, MaxBytes: c.cfg.MaxFrameBytes, MinBytes: c.cfg.ReadBytes}
 	_ = conn.SetReadDeadline(time.Now().Add(c.cfg.ConnectTimeout).Add(c.cfg.ConnectTimeout / 2))
@@ -183,45 +199,52 @@ func (c *Client) session() error {
 	if err := c.welcome(payload); err != nil {
 		return err
 	}
-	beat := c.beat()
-	defer beat.Stop()
-	var until time.Time
+	c.closeSilent()
+	err = c.read(conn, &r)
+	if cause := c.watch.stop(); cause != nil && !errors.As(err, new(*goodbye)) {
+		return cause
+	}
+	return err
+}
+
+// read handles the frames after the welcome.
+func (c *Client) read(conn stream, r *frame.Reader) error {
+	w, until := c.watch, time.Duration(0)
 	r.BeforeRead = func(bool) { // three heartbeats, or an eighth less
-		if now := time.Now(); until.Sub(now) < 3*c.heartbeat-3*c.heartbeat/8 {
-			until = now.Add(3 * c.heartbeat)
-			_ = conn.SetReadDeadline(until)
+		now := c.now()
+		w.waiting.Store(int64(now))
+		if until-now < 3*c.heartbeat-3*c.heartbeat/8 {
+			until = now + 3*c.heartbeat
+			_ = conn.SetReadDeadline(c.begun.Add(until))
+			if w.stopped.Load() {
+				_ = conn.SetReadDeadline(time.Now())
+			}
 		}
 	}
-	for {
+	for !w.stopped.Load() {
 		payload, err := r.Next()
 		if err != nil {
 			return err
 		}
+		w.waiting.Store(notWaiting)
 		if err := c.handle(payload); err != nil {
 			return err
 		}
 	}
+	return nil
 }
 
-// beat pings every heartbeat until it is stopped.
-func (c *Client) beat() *time.Timer {
-	var t *time.Timer
-	t = time.AfterFunc(time.Hour, func() {
-		c.mu.Lock()
-		if c.ready {
-			c.pingLocked()
-			t.Reset(c.heartbeat)
-		}
-		c.mu.Unlock()
-	})
-	t.Reset(c.heartbeat)
-	return t
+func (c *Client) closeSilent() {
+	if c.silent != nil {
+		_ = c.silent.Close()
+		c.silent = nil
+	}
 }
 
 // connect opens a connection and says hello.
-func (c *Client) connect() (stream, error) {
+func (c *Client) connect(attempt context.Context) (stream, error) {
 	if c.ticket.Token == "" {
-		ctx, cancel := context.WithTimeout(c.ctx, c.cfg.ConnectTimeout)
+		ctx, cancel := context.WithTimeout(attempt, c.cfg.ConnectTimeout)
 		ticket, err := c.cfg.Login(ctx)
 		cancel()
 		if err != nil {
@@ -229,14 +252,14 @@ func (c *Client) connect() (stream, error) {
 		}
 		c.ticket, c.addr = ticket, ticket.Addr
 	}
-	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.ConnectTimeout)
+	ctx, cancel := context.WithTimeout(attempt, c.cfg.ConnectTimeout)
 	defer cancel()
 	conn, err := c.open(ctx, c.addr)
 	if err != nil {
 		c.ticket = Ticket{}
 		return nil, err
 	}
-	hello := frame.Hello{MinVersion: frame.Version, MaxVersion: frame.VersionListEdits, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token}
+	hello := frame.Hello{MinVersion: frame.Version, MaxVersion: frame.VersionNewest, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token}
 	c.mu.Lock()
 	if c.token != "" {
 		hello.Resume, hello.Token, hello.LastSeq = true, c.token, c.lastSeq
@@ -269,6 +292,7 @@ func (c *Client) welcome(payload []byte) error {
 	}
 	c.mu.Lock()
 	c.ready = true
+	c.startWatchLocked(c.conn)
 	if w.MaxFrameBytes > 0 {
 		c.maxFrame = int(w.MaxFrameBytes)
 	}
@@ -279,7 +303,10 @@ func (c *Client) welcome(payload []byte) error {
 		c.stats.Resumes++
 	}
 	c.acceptedLocked(w.LastRequest)
-	c.resendLocked(w.LastRequest)
+	c.resendLocked(w.LastRequest, w.Version)
+	if len(c.pending) > 0 {
+		c.watch.expectLocked()
+	}
 	c.mu.Unlock()
 	select {
 	case <-c.welcomed:
@@ -293,10 +320,12 @@ func (c *Client) welcome(payload []byte) error {
 // resendLocked sends everything that the gate has not accepted, after an
 // acknowledgement that also retires the older resume token. A write is at most
 // one frame over resendBytes, which stays under the gate's cap on messages.
-func (c *Client) resendLocked(last uint64) {
+func (c *Client) resendLocked(last, version uint64) {
 	c.ackingLocked()
-	ack := frame.Ack{Seq: c.lastSeq}
-	out := ack.Append(nil)
+	out := (&frame.Ack{Seq: c.lastSeq}).Append(nil)
+	if version >= frame.VersionMobile { // for the gate's time
+		out = c.appendPingLocked(out)
+	}
 	for _, p := range c.pending {
 		if p.seq <= last {
 			continue

@@ -22,7 +22,7 @@ type build struct {
 	err error
 }
 
-var built, firstBuilt build // of C#, and of the first TypeScript client
+var built, firstBuilt, secondBuilt build // of C#, and of the released TypeScript clients
 
 // make lets fill write into the directory, once.
 func (b *build) make(t *testing.T, fill func(dir string) error) string {
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	code := m.Run()
-	for _, b := range []*build{&built, &firstBuilt} {
+	for _, b := range []*build{&built, &firstBuilt, &secondBuilt} {
 		if b.dir != "" {
 			_ = os.RemoveAll(b.dir)
 		}
@@ -90,19 +90,16 @@ func nodePlayer(dist string) func(*testing.T) *player {
 	return program("node", "--experimental-websocket", "--no-warnings", "../../clients/ts/test/player.mjs", dist)
 }
 
-// first is the commit that counts as the first release.
-const first = "4f85915"
-
-// firstTypeScript returns clients/ts as it was in the first release: a client that is in an
+// releasedTypeScript returns clients/ts as it was in a released commit: a client that is in an
 // app store, or in the cache of a browser.
-func firstTypeScript(t *testing.T) []speaks {
+func releasedTypeScript(t *testing.T, b *build, commit string) []speaks {
 	t.Helper()
 	if typescript(t) == "" || !has(t, "git", "", "") {
 		return nil
 	}
-	dir := firstBuilt.make(t, func(dir string) error {
+	dir := b.make(t, func(dir string) error {
 		for _, cmd := range []*exec.Cmd{
-			exec.Command("git", "-C", "../..", "archive", "-o", filepath.Join(dir, "client.tar"), first+":clients/ts"),
+			exec.Command("git", "-C", "../..", "archive", "-o", filepath.Join(dir, "client.tar"), commit+":clients/ts"),
 			exec.Command("tar", "-C", dir, "-xf", filepath.Join(dir, "client.tar")),
 			exec.Command("node", "../../clients/ts/node_modules/typescript/bin/tsc", "-p", dir),
 		} {
@@ -112,7 +109,7 @@ func firstTypeScript(t *testing.T) []speaks {
 		}
 		return nil
 	})
-	return []speaks{{"first-typescript", nodePlayer("file://" + filepath.ToSlash(dir) + "/dist/"), true}}
+	return []speaks{{"typescript-" + commit, nodePlayer("file://" + filepath.ToSlash(dir) + "/dist/"), true}}
 }
 
 // typescript returns the address of the folder with the build of clients/ts, or "".

@@ -113,6 +113,7 @@ func (p *goSession) start(device string, callTimeout time.Duration, gates []stri
 	}
 	cfg := client.Config{
 		Device: device, Name: "player", CallTimeout: callTimeout, BackoffMin: 5 * time.Millisecond, BackoffMax: 50 * time.Millisecond,
+		SilenceTimeout: -1, // scripts may take any time
 		Login: func(ctx context.Context) (client.Ticket, error) {
 			p.say("login")
 			select {

@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -27,6 +28,9 @@ type world struct {
 	t     *testing.T
 	ports []*port
 	tape  *tape
+	// recording limits the gates to version 2, whose frames do not depend on clocks.
+	recording bool
+
 	speak atomic.Uint32 // the version in the next hello, if not 0
 }
 
@@ -164,11 +168,16 @@ type tapped struct {
 	net.Conn
 	w       *world
 	in, out []byte // of a frame that is not complete
+	greeted bool
 }
 
 func (c *tapped) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	c.in = c.frames("c", append(c.in, b[:n]...))
+	if c.w.recording && !c.greeted && n > 6 {
+		b[6] = frame.VersionListEdits
+	}
+	c.greeted = true
 	if v := byte(c.w.speak.Load()); v != 0 && n > 6 {
 		c.w.speak.Store(0)
 		b[5], b[6] = v, v
@@ -198,8 +207,7 @@ type speaks struct {
 	web  bool
 }
 
-// TestWithGates plays each script with each client and real gates, also with the client of
-// the first release.
+// TestWithGates plays each script with each client and real gates, also with the released clients.
 func TestWithGates(t *testing.T) {
 	t.Parallel()
 	for _, s := range scripts(t) {
@@ -207,8 +215,9 @@ func TestWithGates(t *testing.T) {
 			t.Parallel()
 			all := clients(t)
 			if !s.has("answer") { // which it does not read
-				all = append(all, firstTypeScript(t)...)
+				all = append(all, releasedTypeScript(t, &firstBuilt, "4f85915")...)
 			}
+			all = append(all, releasedTypeScript(t, &secondBuilt, "b20e2b3")...)
 			for _, c := range all {
 				if c.web && s.has("speak") {
 					continue // the tape does not know the frames of a WebSocket

@@ -26,7 +26,9 @@ func TestRecorded(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			if *update {
-				s = newWorld(t, s.resume()).run(s, goPlayer(t), false)
+				w := newWorld(t, s.resume())
+				w.recording = true
+				s = w.run(s, goPlayer(t), false)
 				s.write(t)
 			}
 			for _, c := range clients(t) {

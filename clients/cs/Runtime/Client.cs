@@ -16,7 +16,7 @@ namespace Troupe
     /// frame: callbacks and the continuations of awaited calls run there. The methods may be called from any
     /// thread.
     /// </summary>
-    public sealed class Client : IDisposable
+    public sealed partial class Client : IDisposable
     {
         /// <summary>How many sequenced frames, and how many bytes of them, may wait for an acknowledgement.</summary>
         private const int AckEvery = 32, AckBytes = 32 << 10;
@@ -192,10 +192,11 @@ namespace Troupe
         private void Step(long now)
         {
             var slept = Slept(now);
-            if (broken != null) Drop(default, broken);
+            if (networkChanged) ChangeNetwork(now);
+            else if (broken != null) Drop(default, broken);
             else if (transport != null) Receive(transport, now);
             else if (now >= retryAt) Connect(now);
-            if (transport != null) Watch(transport, now, slept);
+            if (transport != null) Watch(now, slept);
             requests.Expire(now);
         }
 
@@ -279,6 +280,7 @@ namespace Troupe
                     if (more == 0) break;
                     heard = now;
                     asked = false;
+                    silence.Heard(now);
                     while (inbox.Next(out var start, out var size))
                     {
                         Handle(new FrameReader(inbox.Buffer, start + 1, size - 1), (FrameKind)inbox.Buffer[start], size, now);
@@ -297,49 +299,27 @@ namespace Troupe
             }
         }
 
-        /// <summary>Pings, and gives a connection up that is silent.</summary>
-        private void Watch(ITransport of, long now, bool slept)
-        {
-            if (!ready)
-            {
-                if (Overdue(options.ConnectTimeout, now)) Drop(default, "no welcome");
-                return;
-            }
-            if (!asked) awakeBy = long.MaxValue;
-            if (now > awakeBy || asked && now - heard > 3 * heartbeat)
-            {
-                Drop(default, "silence");
-                return;
-            }
-            if (!slept && now - pinged < heartbeat) return;
-            // After a sleep the connection has mostly ended, and nobody could tell this end of it.
-            if (slept) awakeBy = now + Awake;
-            Ping(now);
-        }
-
-        /// <summary>Gives the connection up and decides what next.</summary>
-        private void Drop(Goodbye bye, string why)
+        /// <summary>Gives the connection up and decides what next. With keep it stays open for now.</summary>
+        private void Drop(Goodbye bye, string why, bool keep = false)
         {
             var was = ready;
-            Disconnect();
+            Disconnect(keep);
             if (was && clock() - welcomed > Lasting) attempts = 0;
             if (bye.Reason != Reason.None) why = bye.Why;
             if (was) Tell(why);
             Again(bye, why);
         }
 
-        private void Disconnect()
+        private void Disconnect(bool keep = false)
         {
             var old = transport;
             transport = null;
             ready = asked = false;
             awakeBy = long.MaxValue;
             broken = null;
-            try
-            {
-                old?.Close();
-            }
-            catch (Exception e) { Note(e); }
+            CloseSilent();
+            silent = old;
+            if (!keep) CloseSilent();
         }
 
         /// <summary>Reports what keeps the client from its gate.</summary>
@@ -417,6 +397,7 @@ namespace Troupe
                 case FrameKind.Push:
                     var pushed = frame.Number();
                     var number = (int)frame.Wide();
+                    silence.Streaming |= pushed == 0;
                     if (Fresh(pushed, size) && options.OnPush != null) Deliver(new Push(number, frame.Rest(), pushed == 0));
                     return;
                 case FrameKind.Reply:
@@ -429,9 +410,7 @@ namespace Troupe
                     if (Fresh(at, size)) Report(new ClientEvent(ClientState.Lossy, "", lost));
                     return;
                 case FrameKind.Pong:
-                    RoundTrip = TimeSpan.FromMilliseconds(Math.Max(0, now - frame.Number()));
-                    requests.Accepted(frame.Number());
-                    frame.Done();
+                    Pong(frame, now);
                     return;
                 case FrameKind.Welcome:
                     Welcome(frame, now);
@@ -445,7 +424,7 @@ namespace Troupe
 
         private void Welcome(FrameReader frame, long now)
         {
-            frame.Number(); // version
+            mobile = frame.Number() >= 3;
             var resumed = frame.Flag();
             frame.Wide(); // session
             token = frame.Text(2048);
@@ -464,7 +443,10 @@ namespace Troupe
             Acking();
             writer.Ack(lastSeq); // retires the older token
             Write();
+            if (mobile) Ping(now); // for the gate's time
             requests.Resend(last, transport!);
+            CloseSilent();
+            silence.Start(now);
             Report(new ClientEvent(resumed ? ClientState.Resumed : ClientState.Connected, gate));
         }
 
@@ -508,7 +490,7 @@ namespace Troupe
             pinged = now;
             asked = true;
             Acking();
-            writer.Ping(Math.Max(0, now), lastSeq);
+            writer.Ping(Math.Max(1, now), lastSeq);
             Write();
         }
 

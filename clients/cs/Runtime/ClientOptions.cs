@@ -42,6 +42,13 @@ namespace Troupe
         /// <summary>How long a connection may take until the gate's welcome, including all handshakes. Negative: no limit.</summary>
         public TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
+        /// <summary>
+        /// The silence after which a client that expects data resumes on a new connection. The client pings after half of
+        /// it. The other half is at least four round trips, and doubles with each such resume, up to three heartbeats.
+        /// Negative turns the check off.
+        /// </summary>
+        public TimeSpan SilenceTimeout = TimeSpan.FromSeconds(2);
+
         /// <summary>Bounds of the pause between attempts to connect.</summary>
         public TimeSpan BackoffMin = TimeSpan.FromMilliseconds(100), BackoffMax = TimeSpan.FromSeconds(5);
 

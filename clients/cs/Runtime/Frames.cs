@@ -64,7 +64,7 @@ namespace Troupe
         {
             Begin(FrameKind.Hello);
             Number(Version);
-            Number(listEdits ? 2UL : 1UL);
+            Number(listEdits ? 4UL : 3UL);
             Number(resume ? 1UL : 0UL);
             Text(token);
             Text(device);

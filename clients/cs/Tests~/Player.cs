@@ -77,6 +77,7 @@ namespace Troupe.Tests
                 Name = "player",
                 ListEdits = Views.ListEdits,
                 CallTimeout = TimeSpan.FromMilliseconds(int.Parse(words[2])),
+                SilenceTimeout = TimeSpan.FromSeconds(-1), // scripts may take any time
                 BackoffMin = TimeSpan.FromMilliseconds(5),
                 BackoffMax = TimeSpan.FromMilliseconds(50),
                 Connect = url => Transport.Open(hosts.First(host => url.Contains(host.Key)).Value),

@@ -63,6 +63,7 @@ namespace Troupe.Tests
             {
                 options.Login = () => Task.FromResult(new Ticket(scheme + "://" + listener.LocalEndpoint, "t"));
                 options.Connect = Transport.Open;
+                options.SilenceTimeout = TimeSpan.FromSeconds(-1); // only the heartbeat
             });
             try
             {

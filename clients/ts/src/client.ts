@@ -2,9 +2,10 @@
 
 import {
   decode, encodeAck, encodeGoodbye, encodeHello, encodePing, encodeRequest,
-  Reason, reasonName, Splitter, SUBPROTOCOL,
+  Reason, reasonName, Splitter, SUBPROTOCOL, VERSION_MOBILE,
   type Goodbye, type Incoming, type Reply, type Route, type Welcome,
 } from "./frame.js";
+import { ServerClock, Silence, type Link } from "./link.js";
 import { pauseAfter, RefusedError, ticketOf, type Answer, type Ticket } from "./login.js";
 
 export type State =
@@ -50,6 +51,12 @@ export interface Options {
   loginTimeout?: number;
   /** Milliseconds from opening a connection to the gate's welcome, including all handshakes. Defaults to 15,000. */
   connectTimeout?: number;
+  /**
+   * Milliseconds of silence after which a client that expects data resumes on a new connection. The
+   * client pings after half of them. The other half is at least four round trips, and doubles with
+   * each such resume, up to three heartbeats. Defaults to 2,000; 0 turns the check off.
+   */
+  silenceTimeout?: number;
   /** Bounds of the pause between attempts, in milliseconds. Default to 100 and 5,000. */
   backoffMin?: number;
   backoffMax?: number;
@@ -110,7 +117,7 @@ export function mistake(err: unknown): void {
  * device back. Not every engine has such a clock of its own.
  */
 function steady(): () => number {
-  let last = Date.now(), passed = 0;
+  let last = Date.now(), passed = 1; // a ping with stamp 0 would look unsolicited
   return () => {
     const now = Date.now();
     passed += Math.max(0, now - last);
@@ -133,6 +140,7 @@ function bytesOf(data: unknown): Uint8Array {
  */
 export class Client {
   private socket: WebSocket | undefined;
+  private silent: WebSocket | undefined; // was given up, and stays open until the next attempt has a result
   private ready = false;
   private ended = false;
   private next = 1;
@@ -161,11 +169,35 @@ export class Client {
   private retry: ReturnType<typeof setTimeout> | undefined;
   private readonly device: string;
   private readonly now = steady();
+  private readonly clock = new ServerClock();
+  private readonly silence: Silence;
   /** The last round trip in milliseconds, from a ping. */
   roundTrip = 0;
 
   constructor(private readonly options: Options) {
     this.device = options.device ?? "web-" + Math.random().toString(36).slice(2, 14);
+    this.silence = new Silence(options.silenceTimeout ?? 2_000, {
+      now: this.now, unanswered: () => this.pending.length > 0, roundTrip: () => this.roundTrip, ping: () => this.ping(),
+      dead: () => { if (this.socket) this.drop(this.socket, undefined, "silence", true); },
+    });
+    void this.connect();
+  }
+
+  /** link returns the present link statistics. */
+  get link(): Link { return { roundTrip: this.roundTrip, loss: 0, lane: "none" }; }
+
+  /**
+   * serverNow returns the gate's Unix time in milliseconds, accurate to half a round trip. It is
+   * undefined during the first round trip after the login, and with a gate that does not send its time.
+   */
+  serverNow(): number | undefined { return this.clock.at(this.now()); }
+
+  /** networkChanged reconnects at once and resumes the session. Call it when the system reports another network. */
+  networkChanged(): void {
+    this.attempts = 0;
+    if (this.socket) this.drop(this.socket, undefined, "network changed", this.ready);
+    if (this.ended || this.retry === undefined) return; // a login is under way
+    clearTimeout(this.retry);
     void this.connect();
   }
 
@@ -231,6 +263,7 @@ export class Client {
     if (this.ready) {
       this.acking();
       this.write(raw);
+      this.silence.expect();
       if (this.pending.length % 128 === 0) this.ping();
     }
   }
@@ -250,6 +283,7 @@ export class Client {
   }
 
   private async connect() {
+    this.retry = undefined;
     if (this.ended) return;
     try {
       if (!this.ticket) {
@@ -287,6 +321,7 @@ export class Client {
     socket.onmessage = (e: MessageEvent) => {
       if (this.socket !== socket) return;
       this.heard = this.now();
+      this.silence.heard(this.heard);
       try {
         for (const payload of splitter.push(bytesOf(e.data))) {
           if (this.socket !== socket) return; // a callback has closed the client
@@ -312,8 +347,11 @@ export class Client {
     socket.onerror = () => { if (socket.readyState === 3) this.drop(socket, bye, "connection lost"); };
   }
 
-  /** drop gives one connection up and decides what next, once per connection. */
-  private drop(socket: WebSocket, bye: Goodbye | undefined, why: string) {
+  /**
+   * drop gives one connection up and decides what next, once per connection. With keep it stays open
+   * for now: if it is alive after all, the player does not appear offline.
+   */
+  private drop(socket: WebSocket, bye: Goodbye | undefined, why: string, keep = false) {
     if (this.socket !== socket) return;
     this.socket = undefined;
     const was = this.ready;
@@ -321,11 +359,19 @@ export class Client {
     clearInterval(this.beat);
     clearTimeout(this.awake);
     clearTimeout(this.watchdog);
-    socket.close();
+    this.silence.stop();
+    this.closeSilent();
+    if (keep) this.silent = socket;
+    else socket.close();
     if (was && this.now() - this.since > LASTING) this.attempts = 0;
     if (bye) why = bye.text || reasonName(bye.reason);
     if (was) this.tell(why);
     this.again(bye, why);
+  }
+
+  private closeSilent() {
+    this.silent?.close();
+    this.silent = undefined;
   }
 
   /** tell reports what keeps the client from its gate. */
@@ -377,6 +423,7 @@ export class Client {
     switch (m.kind) {
       case "welcome": return this.welcome(m.welcome);
       case "push":
+        if (m.push.seq === 0) this.silence.expect(true);
         if (this.fresh(m.push.seq, size)) {
           guard(this.options.onPush, {
             event: m.push.event, data: m.push.data, volatile: m.push.seq === 0, session: this.sessions,
@@ -387,8 +434,10 @@ export class Client {
       case "reply": if (this.fresh(m.reply.seq, size)) this.reply(m.reply); return;
       case "lost": if (this.fresh(m.seq, size)) this.report({ state: "lossy", lost: m.count }); return;
       case "pong":
-        this.roundTrip = Math.max(0, this.now() - m.stamp);
         this.accepted(m.lastRequest);
+        if (m.stamp === 0) return; // the gate only shows that it is alive
+        this.roundTrip = Math.max(0, this.now() - m.stamp);
+        if (m.millis) this.clock.read(m.millis, this.roundTrip, this.now());
     }
   }
 
@@ -405,7 +454,11 @@ export class Client {
     this.accepted(w.lastRequest);
     this.acking();
     this.write(encodeAck(this.lastSeq)); // retires the older token
+    if (w.version >= VERSION_MOBILE) this.ping(); // for the gate's time
     for (const p of this.pending) if (p.seq > w.lastRequest) this.write(p.raw);
+    this.closeSilent();
+    this.silence.start(3 * this.heartbeat);
+    if (this.pending.length > 0) this.silence.expect();
     clearInterval(this.beat);
     this.beat = setInterval(() => this.tick(), this.heartbeat);
     this.report({ state: w.resumed ? "resumed" : "connected", gate: w.gate });
@@ -487,6 +540,8 @@ export class Client {
     const socket = this.socket;
     this.socket = undefined;
     socket?.close();
+    this.closeSilent();
+    this.silence.stop();
     this.fail(new Error(`client ended: ${why}`));
     this.report({ state: "ended", why });
   }

@@ -2,6 +2,7 @@
 
 export { Client, InDoubtError, StatusError } from "./client.js";
 export type { Options, PushEvent, State } from "./client.js";
+export type { Link } from "./link.js";
 export { RefusedError } from "./login.js";
 export type { Answer, Ticket } from "./login.js";
 export type { Route } from "./frame.js";

@@ -33,7 +33,7 @@ export function fakes() {
     constructor(url) {
       this.url = url;
       sockets.push(this);
-      queueMicrotask(() => { this.readyState = 1; this.onopen?.(); });
+      queueMicrotask(() => { if (this.readyState === 3) return; this.readyState = 1; this.onopen?.(); });
     }
     send(raw) { this.sent.push(raw); }
     close() {

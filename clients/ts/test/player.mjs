@@ -27,7 +27,7 @@ function start(device, callTimeout, ...gates) {
   hosts = gates.map((g) => g.split("="));
   client = new Client({
     login: () => new Promise((resolve) => { answer = resolve; say("login"); }),
-    device, client: "player", WebSocket: Mapped, backoffMin: 5, backoffMax: 50, callTimeout: Number(callTimeout),
+    device, client: "player", WebSocket: Mapped, backoffMin: 5, backoffMax: 50, silenceTimeout: 0, callTimeout: Number(callTimeout),
     onPush: (p) => say("push", p.event, hex(p.data)),
     onState: (s) => say("state", s.state, s.gate ?? s.lost ?? (s.state === "ended" ? s.why : "")),
   });

@@ -174,6 +174,11 @@ func ParsePong(body []byte) (p Pong, err error) {
 	d := decoder{b: body}
 	p.Stamp = d.uvarint(math.MaxUint64)
 	p.LastRequest = d.uvarint(math.MaxUint64)
+	if len(d.b) > 0 {
+		if p.Millis = d.uvarint(math.MaxInt64); p.Millis == 0 {
+			d.fail()
+		}
+	}
 	return p, d.done()
 }
 

@@ -123,7 +123,11 @@ func (p *Ping) Append(b []byte) []byte {
 func (p *Pong) Append(b []byte) []byte {
 	start := len(b)
 	b = binary.AppendUvarint(Begin(b, KindPong), p.Stamp)
-	return End(binary.AppendUvarint(b, p.LastRequest), start)
+	b = binary.AppendUvarint(b, p.LastRequest)
+	if p.Millis != 0 {
+		b = binary.AppendUvarint(b, p.Millis)
+	}
+	return End(b, start)
 }
 
 // Append appends g as a whole frame.

@@ -17,7 +17,17 @@ const (
 	// VersionListEdits has the same frames. The pushes of package live may remove list
 	// elements and insert them.
 	VersionListEdits = 2
+	// VersionMobile adds the gate's time in Pong, unsolicited pongs and lanes to Version, for
+	// clients that cannot apply list edits.
+	VersionMobile = 3
+	// VersionNewest has the additions of both VersionListEdits and VersionMobile.
+	VersionNewest = 4
 )
+
+// HasListEdits reports whether a client with that newest version applies list edits.
+func HasListEdits(version uint64) bool {
+	return version == VersionListEdits || version >= VersionNewest
+}
 
 // HeaderBytes is the size of the length prefix.
 const HeaderBytes = 4
@@ -149,7 +159,8 @@ type Ping struct{ Stamp, Ack uint64 }
 
 // Pong answers a Ping and tells the last request number the gate has accepted,
 // so that the client can forget one-way requests.
-type Pong struct{ Stamp, LastRequest uint64 }
+// Millis is the gate's Unix time from VersionMobile on, and absent if zero.
+type Pong struct{ Stamp, LastRequest, Millis uint64 }
 
 // Goodbye is the last frame of a connection, in either direction.
 type Goodbye struct {

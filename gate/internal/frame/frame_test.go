@@ -28,6 +28,7 @@ func samples() [][]byte {
 		(&Ack{Seq: 1 << 40}).Append(nil),
 		(&Ping{Stamp: 5, Ack: 6}).Append(nil),
 		(&Pong{Stamp: 5, LastRequest: 7}).Append(nil),
+		(&Pong{Stamp: 5, LastRequest: 7, Millis: 1 << 41}).Append(nil),
 		(&Goodbye{Reason: ReasonMove, Text: "go", Addr: "host:1", RetryMillis: 5}).Append(nil),
 	}
 }

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+
+#nullable enable
+using System;
+
+namespace Troupe
+{
+    // The health of the connection: pings, the gate's time and changes of the network.
+    public sealed partial class Client
+    {
+        private readonly Silence silence = new Silence();
+        private readonly ServerClock serverClock = new ServerClock();
+
+        // A connection that was given up stays open until the next attempt has a result. If it is alive after all, the
+        // player does not appear offline.
+        private ITransport? silent;
+        private bool mobile; // the gate speaks version 3 or later
+        private bool networkChanged;
+
+        /// <summary>The present link statistics.</summary>
+        public Link Link
+        {
+            get
+            {
+                lock (sync) return new Link(RoundTrip, 0, LaneState.None);
+            }
+        }
+
+        /// <summary>
+        /// Returns the gate's Unix time in milliseconds, accurate to half a round trip. It is null during the first round
+        /// trip after the login, and with a gate that does not send its time.
+        /// </summary>
+        public long? ServerNow()
+        {
+            lock (sync) return serverClock.At(clock());
+        }
+
+        /// <summary>Makes the next Update reconnect and resume the session. Call it when the system reports another network.</summary>
+        public void NetworkChanged()
+        {
+            lock (sync) networkChanged = true;
+        }
+
+        private void ChangeNetwork(long now)
+        {
+            networkChanged = false;
+            attempts = 0;
+            if (transport != null) Drop(default, "network changed", ready);
+            if (!ended) Connect(retryAt = now);
+        }
+
+        /// <summary>Pings, and gives a connection up that is silent.</summary>
+        private void Watch(long now, bool slept)
+        {
+            if (!ready)
+            {
+                if (Overdue(options.ConnectTimeout, now)) Drop(default, "no welcome");
+                return;
+            }
+            if (!asked) awakeBy = long.MaxValue;
+            if (now > awakeBy || asked && now - heard > 3 * heartbeat)
+            {
+                Drop(default, "silence");
+                return;
+            }
+            var timeout = (long)options.SilenceTimeout.TotalMilliseconds;
+            var verdict = silence.Check(now, requests.Count > 0, timeout, (long)RoundTrip.TotalMilliseconds, 3 * heartbeat);
+            if (verdict == Silence.Verdict.Dead)
+            {
+                Drop(default, "silence", true);
+                return;
+            }
+            if (!slept && verdict == Silence.Verdict.Fine && now - pinged < heartbeat) return;
+            // After a sleep the connection has mostly ended, and nobody could tell this end of it.
+            if (slept) awakeBy = now + Awake;
+            Ping(now);
+        }
+
+        private void Pong(FrameReader frame, long now)
+        {
+            var stamp = frame.Number();
+            requests.Accepted(frame.Number());
+            var millis = mobile ? frame.Number() : 0;
+            frame.Done();
+            if (stamp == 0) return; // the gate only shows that it is alive
+            var roundTrip = Math.Max(0, now - stamp);
+            RoundTrip = TimeSpan.FromMilliseconds(roundTrip);
+            if (millis != 0) serverClock.Read(millis, roundTrip, now);
+        }
+
+        private void CloseSilent()
+        {
+            var old = silent;
+            silent = null;
+            try
+            {
+                old?.Close();
+            }
+            catch (Exception e) { Note(e); }
+        }
+    }
+}

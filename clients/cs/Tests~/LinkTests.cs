@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: MIT
+
+using System.Linq;
+
+namespace Troupe.Tests
+{
+    /// <summary>Dead connections, changes of the network, and the gate's time.</summary>
+    internal static class LinkTests
+    {
+        internal static byte[] Welcome(int version) => FakeGate.Frame(FrameKind.Welcome, version, 0, 5, "resume-token", 0, 15000, 65536, "g");
+
+        private static FakeGate Connected(int version = 1)
+        {
+            var gate = new FakeGate();
+            gate.Hear(Welcome(version));
+            return gate;
+        }
+
+        private static void Play(FakeGate gate, int milliseconds)
+        {
+            for (var i = 0; i < milliseconds; i += 10) gate.Pass(10);
+        }
+
+        /// <summary>Answers the last ping, whose body is its stamp and one byte of acknowledgment.</summary>
+        private static void Pong(FakeGate gate, params object[] time)
+        {
+            var ping = gate.Last.Sent.Last(frame => frame[4] == (byte)FrameKind.Ping);
+            gate.Hear(FakeGate.Frame(FrameKind.Pong, new object[] { ping[5..^1], 0 }.Concat(time).ToArray()));
+        }
+
+        public static void ADeadConnectionIsReplacedAfterTwoSecondsAndThenEverMoreSlowly()
+        {
+            var gate = Connected();
+            gate.Client.Send(1, new byte[0]);
+            foreach (var silence in new[] { 2000, 3000, 5000 })
+            {
+                var old = gate.Last;
+                Play(gate, silence - 50);
+                Check.True(gate.Client.Connected, "it still waits");
+                Play(gate, 100);
+                Check.True(gate.Last != old && !old.Closed, "the old connection stays until the welcome");
+                gate.Hear(FakeGate.Welcome(true));
+                Check.True(old.Closed, "the old connection is closed");
+            }
+        }
+
+        public static void ASlowHandlerCausesNoResume()
+        {
+            var gate = Connected();
+            gate.Client.Call(1, new byte[0]);
+            for (var i = 0; i < 8; i++)
+            {
+                Play(gate, 1050);
+                Pong(gate);
+            }
+            Check.Equal(1, gate.Connections.Count);
+        }
+
+        public static void ASpaceThatFallsSilentCostsOnePing()
+        {
+            var gate = Connected();
+            Play(gate, 3000);
+            gate.Hear(FakeGate.Push(0));
+            Play(gate, 1050);
+            Pong(gate);
+            Play(gate, 5000);
+            Check.Equal("Hello Ack Ping", gate.Last.Kinds);
+            gate.Hear(FakeGate.Push(0));
+            Play(gate, 2100);
+            Check.Equal(2, gate.Connections.Count);
+        }
+
+        public static void NetworkChangedResumesAtOnce()
+        {
+            var gate = Connected();
+            gate.Client.NetworkChanged();
+            gate.Pass(0);
+            Check.Equal(2, gate.Connections.Count);
+            Check.Equal((byte)1, gate.Last.Sent[0][7], "the hello resumes");
+        }
+
+        public static void ServerNowFollowsTheFastestPong()
+        {
+            Check.Equal(null, Connected().Client.ServerNow());
+            var gate = Connected(4);
+            Play(gate, 80);
+            Pong(gate, 1000000);
+            Check.Equal(1000040, gate.Client.ServerNow());
+            gate.Client.Send(1, new byte[0]);
+            Play(gate, 1410);
+            Pong(gate, 1001090); // delayed on its way back
+            gate.Hear(FakeGate.Frame(FrameKind.Pong, 0, 0, 5)); // unsolicited
+            Check.Equal(1001450, gate.Client.ServerNow());
+            Check.Equal(400.0, gate.Client.Link.RoundTrip.TotalMilliseconds);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: MIT
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Client } from "../dist/index.js";
+import { fakes, frame, PING, push } from "./fakes.mjs";
+
+const welcome = (version, resumed = 0) => frame(16, version, resumed, 5, "resume-token", 0, 15000, 65536, "g");
+
+/** connected returns a client in virtual time that a gate of that version has welcomed. */
+async function connected(t, version = 1) {
+  t.mock.timers.enable({ apis: ["setTimeout", "setInterval", "Date"] });
+  const { sockets, Fake } = fakes();
+  const client = new Client({ login: async () => ({ url: "ws://g", token: "t" }), WebSocket: Fake, backoffMin: 10, backoffMax: 10 });
+  const pass = async (ms) => {
+    for (let i = 0; i < ms; i += 10) {
+      t.mock.timers.tick(10);
+      await new Promise(setImmediate);
+    }
+  };
+  await pass(10);
+  sockets[0].hear(welcome(version));
+  t.after(() => client.close());
+  return { client, sockets, pass };
+}
+
+const pings = (socket) => socket.sent.filter((raw) => raw[4] === PING);
+
+/** pong answers the last ping, whose body is its stamp and one byte of acknowledgment. */
+const pong = (socket, ...time) => socket.hear(frame(5, pings(socket).at(-1).slice(5, -1), 0, ...time));
+
+test("a dead connection is replaced after 2 s, and then ever more slowly", async (t) => {
+  const { client, sockets, pass } = await connected(t);
+  client.send(1, new Uint8Array());
+  for (const [n, silence] of [[1, 2000], [2, 3000], [3, 5000]]) {
+    await pass(silence - 50);
+    assert.equal(sockets.length, n);
+    await pass(100);
+    assert.equal(sockets.length, n + 1);
+    assert.equal(sockets[n - 1].readyState, 1, "the old connection stays until the welcome");
+    sockets[n].hear(welcome(1, 1));
+    assert.equal(sockets[n - 1].readyState, 3);
+  }
+});
+
+test("a slow handler causes no resume", async (t) => {
+  const { client, sockets, pass } = await connected(t);
+  client.call(1, new Uint8Array()).catch(() => {});
+  for (let i = 0; i < 8; i++) {
+    await pass(1050);
+    pong(sockets[0]);
+  }
+  assert.equal(sockets.length, 1);
+});
+
+test("a space that falls silent costs one ping, and an idle client none", async (t) => {
+  const { sockets, pass } = await connected(t);
+  await pass(3000);
+  assert.equal(pings(sockets[0]).length, 0);
+  sockets[0].hear(push(0, 1));
+  await pass(1050);
+  pong(sockets[0]);
+  await pass(5000);
+  assert.deepEqual([sockets.length, pings(sockets[0]).length], [1, 1]);
+  sockets[0].hear(push(0, 1));
+  await pass(2100);
+  assert.equal(sockets.length, 2);
+});
+
+test("networkChanged resumes at once, also during an attempt", async (t) => {
+  const { client, sockets, pass } = await connected(t);
+  client.networkChanged();
+  assert.equal(sockets.length, 2);
+  client.networkChanged();
+  await pass(100);
+  assert.deepEqual(sockets.map((s) => s.readyState), [3, 3, 1]);
+  assert.equal(sockets[2].sent[0][7], 1, "the hello resumes");
+  client.close();
+  client.networkChanged();
+  assert.equal(sockets.length, 3);
+});
+
+test("serverNow follows the fastest pong", async (t) => {
+  const { client, sockets, pass } = await connected(t, 4);
+  assert.equal(client.serverNow(), undefined);
+  await pass(80);
+  pong(sockets[0], 1_000_000);
+  assert.equal(client.serverNow(), 1_000_040);
+  client.send(1, new Uint8Array());
+  await pass(1400);
+  pong(sockets[0], 1_001_080); // delayed on its way back
+  assert.equal(client.serverNow(), 1_001_440);
+  sockets[0].hear(frame(5, 0, 0, 5)); // unsolicited
+  assert.deepEqual([client.link, client.serverNow()], [{ roundTrip: 400, loss: 0, lane: "none" }, 1_001_440]);
+});
