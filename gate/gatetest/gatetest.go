@@ -9,7 +9,7 @@
 //
 // "troupe gen -go" generates PlayerClient. In a testing/synctest bubble everything runs in
 // virtual time, so a test of a node crash with client reconnects and actor failover takes
-// milliseconds.
+// milliseconds. Cluster.Link adds latency, packet loss and cuts.
 package gatetest
 
 import (
@@ -36,6 +36,7 @@ type Cluster struct {
 	t testing.TB
 	// servers reports that the gates belong to servers, which drain and stop them.
 	servers bool
+	links   links
 
 	mu    sync.Mutex
 	keys  *gate.Keys
@@ -56,6 +57,12 @@ type door struct {
 func Start(t testing.TB, cfg troupetest.Config, change ...func(node int, g *gate.Config)) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, keys: gate.NewKeys(), gates: make(map[string]*door)}
+	var cancel context.CancelFunc
+	c.links.ctx, cancel = context.WithCancel(context.Background())
+	t.Cleanup(func() {
+		cancel()
+		c.links.Wait()
+	})
 	if cfg.Server != nil {
 		if len(change) > 0 {
 			t.Fatal("gatetest: with Config.Server, configure the gates in gate.Part")
@@ -119,10 +126,15 @@ func (c *Cluster) Gate(node int) *gate.Gate {
 // session opens within 30 s.
 func (c *Cluster) Dial(player troupe.Ref, cfg client.Config) *client.Client {
 	c.t.Helper()
+	cfg.Dial = c.connect
+	return c.dial(player, cfg)
+}
+
+func (c *Cluster) dial(player troupe.Ref, cfg client.Config) *client.Client {
+	c.t.Helper()
 	if cfg.Login == nil {
 		cfg.Login = c.Login(gate.Claims{Player: player})
 	}
-	cfg.Dial = c.connect
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	session, err := client.Dial(ctx, cfg)

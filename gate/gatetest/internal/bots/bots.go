@@ -5,6 +5,7 @@ package bots
 
 import (
 	"context"
+	"time"
 
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/wire"
@@ -38,6 +39,19 @@ func (r PlayerClient) SendAdd(n int64) error {
 	return r.session.SendRoute(r.route, 2, playerAddAppendArgs(nil, &playerAddArgs{N: n}))
 }
 
+// Echo calls the handler Player.Echo and waits for its reply.
+//
+// Echo returns data after a pause.
+func (r PlayerClient) Echo(ctx context.Context, data []byte, pause time.Duration) ([]byte, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 4, playerEchoAppendArgs, playerEchoParseReply, playerEchoArgs{Data: data, Pause: pause})
+	return reply.R0, err
+}
+
+// SendEcho sends a one-way message to Player.Echo without waiting.
+func (r PlayerClient) SendEcho(data []byte, pause time.Duration) error {
+	return r.session.SendRoute(r.route, 4, playerEchoAppendArgs(nil, &playerEchoArgs{Data: data, Pause: pause}))
+}
+
 // Forget calls the handler Player.Forget and waits for its reply.
 //
 // Forget makes the total zero. It is for game masters.
@@ -57,6 +71,15 @@ type playerAddArgs struct {
 
 type playerAddReply struct {
 	Total int64 `troupe:"1"`
+}
+
+type playerEchoArgs struct {
+	Data  []byte        `troupe:"1"`
+	Pause time.Duration `troupe:"2"`
+}
+
+type playerEchoReply struct {
+	R0 []byte `troupe:"1"`
 }
 
 type playerForgetArgs struct {
@@ -94,6 +117,37 @@ func playerAddParseReply(b []byte, m *playerAddReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAddReply 1:Total", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEchoAppendArgs(b []byte, m *playerEchoArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	if m.Pause != 0 {
+		b = wire.AppendDuration(append(b, 0x12), m.Pause)
+	}
+	return b
+}
+
+func playerEchoParseReply(b []byte, m *playerEchoReply) error {
+	*m = playerEchoReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			m.R0, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEchoReply 1:R0", tag, i)
 		}
 	}
 	return nil

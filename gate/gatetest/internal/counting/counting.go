@@ -5,6 +5,7 @@ package counting
 
 import (
 	"context"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -40,6 +41,14 @@ func (p *Player) Add(_ context.Context, n int64) (total int64, err error) {
 	p.total += n
 	sum := Sum{Total: p.total, Node: p.Node().Name()}
 	return p.total, p.client.Push(p, EventSum, sum.AppendWire(nil))
+}
+
+// Echo returns data after a pause.
+//
+//troupe:client
+func (p *Player) Echo(_ context.Context, data []byte, pause time.Duration) ([]byte, error) {
+	time.Sleep(pause)
+	return data, nil
 }
 
 // Forget makes the total zero. It is for game masters.

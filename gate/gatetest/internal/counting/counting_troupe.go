@@ -4,6 +4,7 @@ package counting
 
 import (
 	"context"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
@@ -61,6 +62,19 @@ func (r PlayerRef) SendAdd(n int64) error {
 	return troupe.Post(r.Handle, &playerAdd, playerAddArgs{N: n})
 }
 
+// Echo calls the handler Player.Echo and waits for its reply.
+//
+// Echo returns data after a pause.
+func (r PlayerRef) Echo(ctx context.Context, data []byte, pause time.Duration) ([]byte, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerEcho, playerEchoArgs{Data: data, Pause: pause})
+	return reply.R0, err
+}
+
+// SendEcho sends a one-way message to Player.Echo without waiting.
+func (r PlayerRef) SendEcho(data []byte, pause time.Duration) error {
+	return troupe.Post(r.Handle, &playerEcho, playerEchoArgs{Data: data, Pause: pause})
+}
+
 // Forget calls the handler Player.Forget and waits for its reply.
 //
 // Forget makes the total zero. It is for game masters.
@@ -79,6 +93,7 @@ func (r PlayerRef) SendForget() error {
 type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Add(ctx context.Context, n int64) (int64, error)
+	Echo(ctx context.Context, data []byte, pause time.Duration) ([]byte, error)
 	Forget(ctx context.Context) error
 }
 
@@ -86,7 +101,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerAdd, &playerForget}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerAdd, &playerForget, &playerEcho}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -141,6 +156,34 @@ var playerAdd = troupe.Method[playerAddArgs, playerAddReply]{
 
 func playerInvokeAdd(ctx context.Context, self any, args *playerAddArgs, reply *playerAddReply) (err error) {
 	reply.Total, err = self.(playerHandlers).Add(ctx, args.N)
+	return err
+}
+
+type playerEchoArgs struct {
+	Data  []byte        `troupe:"1"`
+	Pause time.Duration `troupe:"2"`
+}
+
+type playerEchoReply struct {
+	R0 []byte `troupe:"1"`
+}
+
+var playerEcho = troupe.Method[playerEchoArgs, playerEchoReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Echo",
+		Number:   4,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"data", "pause"},
+	},
+	Invoke:      playerInvokeEcho,
+	AppendArgs:  playerEchoAppendArgs,
+	ParseArgs:   playerEchoParseArgs,
+	AppendReply: playerEchoAppendReply,
+	ParseReply:  playerEchoParseReply,
+}
+
+func playerInvokeEcho(ctx context.Context, self any, args *playerEchoArgs, reply *playerEchoReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Echo(ctx, args.Data, args.Pause)
 	return err
 }
 
@@ -279,6 +322,74 @@ func playerAddParseReply(b []byte, m *playerAddReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAddReply 1:Total", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEchoAppendArgs(b []byte, m *playerEchoArgs) []byte {
+	if len(m.Data) > 0 {
+		b = wire.PutBytes(b, 0xa, m.Data)
+	}
+	if m.Pause != 0 {
+		b = wire.AppendDuration(append(b, 0x12), m.Pause)
+	}
+	return b
+}
+
+func playerEchoParseArgs(b []byte, m *playerEchoArgs) error {
+	*m = playerEchoArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Data
+			m.Data, i = wire.CloneAt(b, i)
+		case 0x12: // Pause
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				v, err := wire.Duration(content, m.Pause)
+				if err != nil {
+					return wire.InField("playerEchoArgs.Pause", err)
+				}
+				m.Pause = v
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerEchoArgs 1:Data 2:Pause", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEchoAppendReply(b []byte, m *playerEchoReply) []byte {
+	if len(m.R0) > 0 {
+		b = wire.PutBytes(b, 0xa, m.R0)
+	}
+	return b
+}
+
+func playerEchoParseReply(b []byte, m *playerEchoReply) error {
+	*m = playerEchoReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			m.R0, i = wire.CloneAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerEchoReply 1:R0", tag, i)
 		}
 	}
 	return nil
