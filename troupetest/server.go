@@ -89,8 +89,14 @@ func processOf(n *troupe.Node) process {
 
 // shareStore returns a view of store that a node's database can close without closing the store.
 func shareStore(store orm.Store) orm.Store {
+	if both, ok := store.(laterSwapper); ok {
+		return sharedLaterSwapStore{both}
+	}
 	if later, ok := store.(orm.FenceLater); ok {
 		return sharedLaterStore{later}
+	}
+	if swapper, ok := store.(orm.TokenSwapper); ok {
+		return sharedSwapStore{swapper}
 	}
 	return sharedStore{store}
 }
@@ -102,3 +108,16 @@ func (sharedStore) Close() error { return nil }
 type sharedLaterStore struct{ orm.FenceLater }
 
 func (sharedLaterStore) Close() error { return nil }
+
+type sharedSwapStore struct{ orm.TokenSwapper }
+
+func (sharedSwapStore) Close() error { return nil }
+
+type laterSwapper interface {
+	orm.FenceLater
+	orm.TokenSwapper
+}
+
+type sharedLaterSwapStore struct{ laterSwapper }
+
+func (sharedLaterSwapStore) Close() error { return nil }

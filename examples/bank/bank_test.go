@@ -77,7 +77,7 @@ func startCluster(t *testing.T, o Options, seed uint64, store orm.Store) (*troup
 
 func TestAuditNoticesCreatedMoney(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, tellers := startCluster(t, Options{Accounts: 2, Initial: 10}, 1, slowStore().Late())
+		c, tellers := startCluster(t, Options{Accounts: 2, Initial: 10}, 1, slowStore())
 		require.NoError(t, tellers.Audit(t.Context()))
 		require.NoError(t, troupe.Atomically(t.Context(), c.Node(0), AccountOf(c.Node(0), 1).StepDeposit(1)))
 		require.ErrorContains(t, tellers.Audit(t.Context()), "account 1 holds 11")

@@ -162,9 +162,10 @@ func (v *View) Remove(player troupe.Ref) {
 func (v *View) Len() int { return len(v.guests.viewers) }
 
 // Now sends the current state before the turn ends. A client whose gate is on this node
-// then receives the state before the handler's reply.
+// then receives the state before the handler's reply. In a step of a transaction, Now does
+// nothing, because the state is not committed.
 func (v *View) Now() {
-	if v.subject.Live != nil {
+	if v.subject.Live != nil && !troupe.InStep(v.actor) {
 		v.run(time.Now())
 	}
 }
