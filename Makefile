@@ -136,7 +136,7 @@ model: ## the mailbox against its reference model; simulations with connections 
 .PHONY: drill
 drill: ## the operations drill of the examples, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/room ./examples/mmo/game -seeds $(SEEDS)
+		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game -seeds $(SEEDS)
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (5s)
