@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/lane"
 )
 
 // Config configures a gate. The zero value of each field selects its default. -1 turns a
@@ -55,6 +56,9 @@ type Config struct {
 	// PlainText allows listeners without TLS on any address. Use it in a trusted network,
 	// behind a proxy that terminates TLS.
 	PlainText bool
+	// Lane offers clients a UDP side channel that hides packet loss. Stop closes it. Like a
+	// listener, it needs TLS or PlainText unless it is on loopback. Defaults to none.
+	Lane *lane.Listener
 	// Origins lists the web pages that may open WebSockets, in addition to pages of the
 	// gate's own host. Each entry is a path.Match pattern for a host, such as
 	// "game.example", or for an origin, such as "https://*.game.example". Pages without a
@@ -284,6 +288,9 @@ func (c *Config) validate() error {
 		if name == "" || len(name) > 32 || route.Kind == "" || route.Authorize == nil {
 			return fmt.Errorf("%w: Routes[%q] needs a name, Kind and Authorize", ErrConfig, name)
 		}
+	}
+	if err := c.validateLane(); err != nil {
+		return err
 	}
 	if c.Keys == nil {
 		c.Keys = NewKeys()

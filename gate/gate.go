@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/lane"
 )
 
 // A Gate is a client gateway: it serves sessions between clients and the cluster. Create
@@ -131,6 +132,9 @@ func (g *Gate) Stop(ctx context.Context) error {
 		g.cancel()
 		g.writers.end()
 		g.readers.end()
+		if g.cfg.Lane != nil {
+			_ = g.cfg.Lane.Close()
+		}
 	}
 	return g.awaitGoroutines(ctx)
 }
@@ -201,6 +205,7 @@ func (g *Gate) runUpkeep() {
 	g.announce()
 	tick := time.NewTicker(infoInterval)
 	defer tick.Stop()
+	var lanes lane.Stats
 	for {
 		select {
 		case <-g.ctx.Done():
@@ -209,6 +214,7 @@ func (g *Gate) runUpkeep() {
 			for _, s := range g.snapshot() {
 				s.upkeep(now)
 			}
+			lanes = g.reportLanes(lanes)
 			g.forgetMoved(now)
 			g.checkAlone()
 			if g.cfg.line != nil {

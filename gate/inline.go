@@ -148,10 +148,10 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	if r.Flags&frame.FlagOneWay == 0 {
 		s.doing.request = r.Seq
 	}
-	turn, number := s.doing.turn, l.leaveLocked()
+	turn, number, pooled := s.doing.turn, l.leaveLocked(), l.watched != nil
 	s.mu.Unlock()
 	// Not on a session's own goroutine, whose stack would keep the size that the handler needs.
-	here := errand{spare: l.watched != nil && !l.g.readers.coverTurn()}
+	here := errand{spare: pooled && !l.g.readers.coverTurn()}
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in a handler: this goroutine ends
@@ -251,7 +251,7 @@ func (l *link) ping(body []byte) error {
 		return err
 	}
 	pong := l.pongLocked(p.Stamp)
-	if l.writing || len(s.out.queue) > 0 {
+	if l.writing || len(s.out.queue) > 0 || l.lane != nil {
 		s.mu.Unlock()
 		return l.pong(pong)
 	}
@@ -260,6 +260,9 @@ func (l *link) ping(body []byte) error {
 	sent := l.conn.TryWrite(pong)
 	s.mu.Lock()
 	l.writing = false
+	if sent {
+		l.written += uint32(len(pong))
+	}
 	if l.final != nil || s.link == l && len(s.out.queue) > 0 { // it came meanwhile
 		l.writing = true
 		l.g.writers.add(l)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/lane"
 )
 
 // manyFrames in a row come from a client that has more to say than others can wait for.
@@ -87,6 +88,8 @@ type link struct {
 	absences atomic.Uint32
 
 	// Guarded by s.mu.
+	lane    *lane.Conn   // may be nil; only the reader sets it
+	written uint32       // bytes taken for writing, modulo 2^32
 	writing bool         // a writer runs, or may not run any more
 	full    bool         // the reader waits for room in the inbox
 	closing bool         // the goodbye is on its way
@@ -156,6 +159,10 @@ func (l *link) stop(err error) {
 	reason := l.farewell(err)
 	l.s.detach(l, reason)
 	_ = l.conn.Close()
+	if l.lane != nil {
+		l.lane.Close()
+		l.lane.Wait()
+	}
 	l.g.untrack(l.conn)
 	l.g.metrics.Disconnected(l.conn.Name(), reason)
 }
@@ -243,7 +250,7 @@ func (l *link) discard() {
 	_ = l.conn.SetReadDeadline(time.Now().Add(l.g.cfg.Timeouts.Linger))
 	var scratch [256]byte
 	for budget := 64 << 10; budget > 0; {
-		n, err := l.conn.Read(scratch[:])
+		n, err := l.reader.Src.Read(scratch[:])
 		if err != nil {
 			return
 		}
@@ -278,11 +285,14 @@ func (l *link) sayGoodbyeLocked(out *outbox, bye frame.Goodbye) {
 // which may have grown.
 func (l *link) write(buf []byte) []byte {
 	for {
-		batch, last := l.nextBatch(buf[:0])
+		batch, copies, last := l.nextBatch(buf[:0])
 		if len(batch) == 0 {
 			return buf
 		}
 		buf = batch
+		if copies != nil {
+			copies.Copy(batch)
+		}
 		l.setWriteDeadline(len(batch))
 		_, err := l.conn.Write(batch)
 		if err == nil && last {
@@ -315,21 +325,21 @@ func (l *link) setWriteDeadline(n int) {
 }
 
 // nextBatch takes what is to be written; when that is nothing, the writer ends.
-func (l *link) nextBatch(buf []byte) (batch []byte, last bool) {
+func (l *link) nextBatch(buf []byte) (batch []byte, copies *lane.Conn, last bool) {
 	s := l.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
 	case l.final != nil:
-		batch, l.final = append(buf, l.final...), nil
-		return batch, true
+		batch, l.final, last = append(buf, l.final...), nil, true
 	case s.link == l:
 		batch = s.out.pop(buf, writeBatchBytes)
 	}
 	if len(batch) == 0 {
 		l.writing = false
 	}
-	return batch, false
+	l.written += uint32(len(batch))
+	return batch, l.lane, last
 }
 
 // goodbyeError makes the reader part with a goodbye.

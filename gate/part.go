@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -33,6 +35,12 @@ type PartConfig struct {
 	// limits per IP address. By default they connect to /gate on the server's HTTP listener, which
 	// leaves those limits to a proxy.
 	WebSocket string
+	// UDP (-gate-udp) is the address of a UDP socket for lanes, which hide packet loss; see package
+	// lane. Defaults to none.
+	UDP string
+	// Lane configures the lanes. Its Addr (-gate-udp-addr) defaults to the port of UDP at the host of
+	// the server's URL.
+	Lane lane.Config
 	// DrainTimeout bounds the wait for clients to move to other gates at shutdown. Defaults to 5 s.
 	DrainTimeout time.Duration
 	// Gate holds the other settings. The server supplies the defaults of TLS, PlainText, Logger,
@@ -69,6 +77,8 @@ func (p *part) flags(fs *flag.FlagSet) {
 	c := &p.cfg
 	fs.StringVar(&c.TCP, "gate-tcp", c.TCP, "`address` to listen on for TCP clients")
 	fs.StringVar(&c.WebSocket, "gate-ws", c.WebSocket, "`address` to listen on for WebSocket clients (default: /gate on -http)")
+	fs.StringVar(&c.UDP, "gate-udp", c.UDP, "UDP `address` to listen on for lanes, which hide packet loss")
+	fs.StringVar(&c.Lane.Addr, "gate-udp-addr", c.Lane.Addr, "`address` under which clients reach -gate-udp")
 	fs.StringVar(&c.Gate.TCPAddr, "gate-tcp-addr", c.Gate.TCPAddr, "`address` under which clients reach -gate-tcp")
 	fs.StringVar(&c.Gate.WebSocketURL, "gate-ws-url", c.Gate.WebSocketURL, "`URL` under which clients reach the WebSocket listener")
 	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
@@ -92,6 +102,9 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	}
 	cfg, err := p.gateConfig(ctx, s)
 	if err != nil {
+		return err
+	}
+	if cfg.Lane, err = p.listenLane(s, cfg.Logger); err != nil {
 		return err
 	}
 	g, err := p.cluster.NewGate(cfg)
@@ -132,6 +145,29 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 		s.Handle("OPTIONS /login", login)
 	}
 	return err
+}
+
+// listenLane returns the listener for Config.Lane, or nil.
+func (p *part) listenLane(s *server.Server, log *slog.Logger) (*lane.Listener, error) {
+	shared, _ := server.Shared[*lane.Listener](s) // by package gatetest
+	if given := cmp.Or(p.cfg.Gate.Lane, shared); given != nil || p.cfg.UDP == "" || s.Config().Offline {
+		return given, nil
+	}
+	cfg := p.cfg.Lane
+	host, _, _ := net.SplitHostPort(p.cfg.UDP)
+	if u, err := url.Parse(s.Config().URL); err == nil && u.Host != "" {
+		host = u.Hostname()
+	}
+	cfg.Addr, cfg.Logger = cmp.Or(cfg.Addr, net.JoinHostPort(host, "0")), cmp.Or(cfg.Logger, log)
+	udp, err := lane.Listen(p.cfg.UDP, cfg)
+	if errors.Is(err, lane.ErrConfig) {
+		return nil, fmt.Errorf("%w: -gate-udp needs -url or -gate-udp-addr: %w", server.ErrConfig, err)
+	} else if err != nil {
+		return nil, fmt.Errorf("-gate-udp: %w", err)
+	}
+	s.OnStop(func(context.Context) error { return udp.Close() })
+	s.Announce("Gateway (UDP lanes)", udp.LocalAddr().String())
+	return udp, nil
 }
 
 func (p *part) stop(ctx context.Context, g *Gate) error {

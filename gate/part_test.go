@@ -11,11 +11,13 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -75,13 +77,24 @@ func TestPartListeners(t *testing.T) {
 
 func TestPartBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
-		"-gate-tcp :0":                 "-gate-tcp :0 is not loopback",
-		"-gate-ws 9000":                "want HOST:PORT",
-		"-gate-ws-url https://example": "want ws://",
+		"-gate-tcp :0":                              "-gate-tcp :0 is not loopback",
+		"-gate-ws 9000":                             "want HOST:PORT",
+		"-gate-ws-url https://example":              "want ws://",
+		"-gate-udp 127.0.0.1:0 -gate-udp-addr gate": "-gate-udp needs",
 	} {
 		err := server.Run(t.Context(), partConfig(t, args))
 		require.ErrorIs(t, err, server.ErrConfig)
 		require.ErrorContains(t, err, `part "gate"`)
 		require.ErrorContains(t, err, want)
 	}
+}
+
+func TestPartLane(t *testing.T) {
+	reply := partLogin(t, "-gate-udp 127.0.0.1:0")
+	c, err := client.Dial(t.Context(), client.Config{Lane: lane.Dial, Login: func(context.Context) (client.Ticket, error) {
+		return client.Ticket{Addr: reply.Gate.WebSocket, Token: reply.Token}, nil
+	}})
+	require.NoError(t, err)
+	defer c.Close()
+	require.Eventually(t, func() bool { return c.Send(1, nil) == nil && c.Link().Lane != lane.None }, 30*time.Second, 50*time.Millisecond)
 }

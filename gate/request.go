@@ -35,6 +35,10 @@ func (l *link) handle(payload []byte) error {
 			return err
 		}
 		return l.ack(a.Seq)
+	case frame.KindWantLane:
+		if l.mobile && len(body) == 0 {
+			return l.offerLane()
+		}
 	case frame.KindGoodbye:
 		if _, err := frame.ParseGoodbye(body); err != nil {
 			return err

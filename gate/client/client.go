@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/lane"
 )
 
 // Ticket is the gate address and token that the login endpoint returns.
@@ -89,6 +90,9 @@ type Config struct {
 	TLS *tls.Config
 	// Dial opens a stream to a TCP address. Defaults to net.Dialer.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
+	// Lane opens the UDP socket of a lane, which hides packet loss. With lane.Dial, the client takes
+	// a lane if the gate offers one. Defaults to no lane.
+	Lane func(ctx context.Context, addr string) (net.Conn, error)
 }
 
 // State is the connection state of a client.
@@ -192,9 +196,11 @@ type Client struct {
 	ended    error
 	trouble  error // why the last connection ended, or did not come about
 
-	watch     *watch // of conn while ready; only the client's goroutine changes it
-	abort     func() // ends the present attempt to connect
-	silences  int    // recent connections that were given up as dead
+	lane      *lane.Conn // of conn; may be nil
+	written   uint32     // bytes, to conn
+	watch     *watch     // of conn while ready; only the client's goroutine changes it
+	abort     func()     // ends the present attempt to connect
+	silences  int        // recent connections that were given up as dead
 	pinged    time.Duration
 	roundTrip time.Duration
 	readings  []reading
@@ -390,6 +396,9 @@ func (c *Client) writeLocked(raw []byte) {
 	if now := time.Now(); c.writeUntil.Sub(now) < writeTimeout-time.Second {
 		c.writeUntil = now.Add(writeTimeout)
 		_ = c.conn.SetWriteDeadline(c.writeUntil)
+	}
+	if c.written += uint32(len(raw)); c.lane != nil {
+		c.lane.Copy(raw)
 	}
 	if _, err := c.conn.Write(raw); err != nil {
 		_ = c.conn.Close()

@@ -18,7 +18,7 @@ const (
 var errGap = errors.New("client: gap in the sequence numbers")
 
 // handle acts on one frame after the welcome.
-func (c *Client) handle(payload []byte) error {
+func (c *Client) handle(payload []byte, from *frame.Reader) error {
 	kind, body, err := frame.Split(payload)
 	if err != nil {
 		return err
@@ -69,6 +69,8 @@ func (c *Client) handle(payload []byte) error {
 		}
 		c.pong(p)
 		return nil
+	case frame.KindLane:
+		return c.joinLane(body, from)
 	case frame.KindGoodbye:
 		return parseGoodbye(body)
 	}

@@ -10,19 +10,31 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/lane"
 )
 
 // Link describes the quality of a client's connection.
 type Link struct {
 	// RoundTrip is that of the last ping, or 0 before the first one.
 	RoundTrip time.Duration
+	// Loss is the share of the gate's recent datagrams that did not arrive. It is 0 without a lane.
+	Loss float64
+	Lane lane.State
 }
 
 // Link returns the present link statistics.
 func (c *Client) Link() Link {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return Link{RoundTrip: c.roundTrip}
+	status := c.laneStatusLocked()
+	return Link{RoundTrip: c.roundTrip, Loss: status.Loss, Lane: status.State}
+}
+
+func (c *Client) laneStatusLocked() lane.Status {
+	if c.lane == nil {
+		return lane.Status{}
+	}
+	return c.lane.Status()
 }
 
 // ServerNow returns the gate's time, accurate to half a round trip. It reports false during the
@@ -164,6 +176,9 @@ func (w *watch) check() {
 func (w *watch) checkSilenceLocked(now time.Duration) time.Duration {
 	c, half := w.c, w.c.cfg.SilenceTimeout/2
 	heard := time.Duration(w.waiting.Load())
+	if c.laneStatusLocked().Stalled > 3*half { // only the lane still works
+		w.giveUpLocked(errSilence)
+	}
 	if heard == probing {
 		limit := w.probed + min(max(half, 4*c.roundTrip)<<min(c.silences, 8), 3*w.heartbeat)
 		if now >= limit {

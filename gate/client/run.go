@@ -200,6 +200,7 @@ func (c *Client) session() error {
 		return err
 	}
 	c.closeSilent()
+	defer c.leaveLane(conn)
 	err = c.read(conn, &r)
 	if cause := c.watch.stop(); cause != nil && !errors.As(err, new(*goodbye)) {
 		return cause
@@ -227,7 +228,7 @@ func (c *Client) read(conn stream, r *frame.Reader) error {
 			return err
 		}
 		w.waiting.Store(notWaiting)
-		if err := c.handle(payload); err != nil {
+		if err := c.handle(payload, r); err != nil {
 			return err
 		}
 	}
@@ -264,7 +265,7 @@ func (c *Client) connect(attempt context.Context) (stream, error) {
 	if c.token != "" {
 		hello.Resume, hello.Token, hello.LastSeq = true, c.token, c.lastSeq
 	}
-	c.conn, c.writeUntil = conn, time.Time{}
+	c.conn, c.writeUntil, c.written = conn, time.Time{}, 0
 	c.writeLocked(hello.Append(nil))
 	c.mu.Unlock()
 	return conn, nil
@@ -323,8 +324,10 @@ func (c *Client) welcome(payload []byte) error {
 func (c *Client) resendLocked(last, version uint64) {
 	c.ackingLocked()
 	out := (&frame.Ack{Seq: c.lastSeq}).Append(nil)
-	if version >= frame.VersionMobile { // for the gate's time
-		out = c.appendPingLocked(out)
+	if version >= frame.VersionMobile {
+		if out = c.appendPingLocked(out); c.cfg.Lane != nil { // the ping asks for the gate's time
+			out = frame.AppendWantLane(out)
+		}
 	}
 	for _, p := range c.pending {
 		if p.seq <= last {

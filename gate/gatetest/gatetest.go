@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"sync"
 	"testing"
 	"time"
@@ -37,6 +38,7 @@ type Cluster struct {
 	// servers reports that the gates belong to servers, which drain and stop them.
 	servers bool
 	links   links
+	sockets sockets
 
 	mu    sync.Mutex
 	keys  *gate.Keys
@@ -57,6 +59,7 @@ type door struct {
 func Start(t testing.TB, cfg troupetest.Config, change ...func(node int, g *gate.Config)) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, keys: gate.NewKeys(), gates: make(map[string]*door)}
+	c.sockets.gates, c.sockets.clients = make(map[string]*socket), make(map[netip.AddrPort]*socket)
 	var cancel context.CancelFunc
 	c.links.ctx, cancel = context.WithCancel(context.Background())
 	t.Cleanup(func() {
@@ -101,9 +104,14 @@ func (c *Cluster) open(n *troupe.Node, cfg gate.Config) error {
 	if err != nil {
 		return err
 	}
+	if cfg.Lane == nil {
+		if cfg.Lane, err = c.sockets.listen(n.Name()); err != nil {
+			return err
+		}
+	}
 	g, err := joined.NewGate(cfg)
 	if err != nil {
-		return err
+		return errors.Join(err, cfg.Lane.Close())
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -28,6 +28,10 @@ type LinkConfig struct {
 	BurstLength time.Duration
 	// BytesPerSecond limits the bandwidth, including packet headers. Defaults to no limit.
 	BytesPerSecond int
+	// Lane makes the clients ask for a lane; see package lane. Every gate of a Cluster offers one.
+	Lane bool
+	// BlockUDP drops all datagrams, as some firewalls do.
+	BlockUDP bool
 	// Seed selects the lost packets.
 	Seed uint64
 }
@@ -39,11 +43,12 @@ type Link struct {
 	c     *Cluster
 	begun time.Time
 
-	mu     sync.Mutex
-	cfg    LinkConfig
-	random *rand.Rand
-	free   [2]time.Time // when each direction has sent its queue
-	path   int          // counts the cuts
+	mu           sync.Mutex
+	cfg          LinkConfig
+	random       *rand.Rand
+	free         [2]time.Time // when each direction has sent its queue
+	lastDatagram [2]time.Time // when it arrives
+	path         int          // counts the cuts
 }
 
 // The directions of a link.
@@ -85,6 +90,9 @@ func (l *Link) Cut() {
 func (l *Link) Dial(player troupe.Ref, cfg client.Config) *client.Client {
 	l.c.t.Helper()
 	cfg.Dial = l.connect
+	if _, link := l.present(); link.Lane {
+		cfg.Lane = l.dialLane
+	}
 	return l.c.dial(player, cfg)
 }
 

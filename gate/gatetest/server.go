@@ -28,7 +28,7 @@ func (c *Cluster) startServers(cfg troupetest.Config) {
 		sc.Parts = append(slices.Clone(sc.Parts),
 			server.Part{Name: "gatetest", After: []string{"gate"}, Start: c.track},
 			// Shutdown is in reverse, so the gate stays reachable until it has drained.
-			server.Part{Name: "gatetest cleanup", Before: []string{"gate"}, Start: c.untrackAtStop})
+			server.Part{Name: "gatetest cleanup", Before: []string{"gate"}, Start: c.prepare})
 		return sc
 	}
 	c.Cluster = troupetest.Start(c.t, cfg)
@@ -46,12 +46,18 @@ func (c *Cluster) track(_ context.Context, s *server.Server) error {
 	return nil
 }
 
-func (c *Cluster) untrackAtStop(_ context.Context, s *server.Server) error {
+// prepare runs before the gate starts: it supplies the lanes, and untracks the gate at shutdown.
+func (c *Cluster) prepare(_ context.Context, s *server.Server) error {
+	udp, err := c.sockets.listen(s.Node().Name())
+	if err != nil {
+		return err
+	}
+	s.Share(udp)
 	s.OnStop(func(context.Context) error {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		delete(c.gates, s.Node().Name())
-		return nil
+		return udp.Close()
 	})
 	return nil
 }

@@ -182,6 +182,16 @@ func ParsePong(body []byte) (p Pong, err error) {
 	return p, d.done()
 }
 
+// ParseLane reads the body of a Lane.
+func ParseLane(body []byte) (l Lane, err error) {
+	d := decoder{b: body}
+	if l.Addr = d.string(MaxAddrBytes); len(d.b) != len(l.ID)+len(l.Secret) {
+		return Lane{}, ErrMalformed
+	}
+	copy(l.Secret[:], d.b[copy(l.ID[:], d.b):])
+	return l, nil
+}
+
 // ParseGoodbye reads the body of a Goodbye.
 func ParseGoodbye(body []byte) (g Goodbye, err error) {
 	d := decoder{b: body}

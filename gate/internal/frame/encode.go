@@ -130,6 +130,16 @@ func (p *Pong) Append(b []byte) []byte {
 	return End(b, start)
 }
 
+// AppendWantLane appends a whole WantLane frame.
+func AppendWantLane(b []byte) []byte { return End(Begin(b, KindWantLane), len(b)) }
+
+// Append appends l as a whole frame.
+func (l *Lane) Append(b []byte) []byte {
+	start := len(b)
+	b = appendString(Begin(b, KindLane), l.Addr)
+	return End(append(append(b, l.ID[:]...), l.Secret[:]...), start)
+}
+
 // Append appends g as a whole frame.
 func (g *Goodbye) Append(b []byte) []byte {
 	start := len(b)

@@ -56,10 +56,13 @@ const (
 	KindPong    Kind = 5
 	KindGoodbye Kind = 6
 
+	KindWantLane Kind = 7 // from VersionMobile on, like KindLane
+
 	KindWelcome Kind = 16
 	KindReply   Kind = 17
 	KindPush    Kind = 18
 	KindLost    Kind = 19
+	KindLane    Kind = 20
 )
 
 // The ways in which bytes are not a frame.
@@ -161,6 +164,13 @@ type Ping struct{ Stamp, Ack uint64 }
 // so that the client can forget one-way requests.
 // Millis is the gate's Unix time from VersionMobile on, and absent if zero.
 type Pong struct{ Stamp, LastRequest, Millis uint64 }
+
+// Lane answers WantLane, which has no fields, with the offer of a lane.
+type Lane struct {
+	Addr   string
+	ID     [8]byte
+	Secret [32]byte
+}
 
 // Goodbye is the last frame of a connection, in either direction.
 type Goodbye struct {

@@ -29,6 +29,7 @@ func samples() [][]byte {
 		(&Ping{Stamp: 5, Ack: 6}).Append(nil),
 		(&Pong{Stamp: 5, LastRequest: 7}).Append(nil),
 		(&Pong{Stamp: 5, LastRequest: 7, Millis: 1 << 41}).Append(nil),
+		(&Lane{Addr: "host:1", ID: [8]byte{1}, Secret: [32]byte{31: 2}}).Append(nil),
 		(&Goodbye{Reason: ReasonMove, Text: "go", Addr: "host:1", RetryMillis: 5}).Append(nil),
 	}
 }
@@ -54,6 +55,9 @@ func recode(payload []byte) ([]byte, error) {
 		return m.Append(nil), err
 	case KindPush:
 		m, err := ParsePush(body)
+		return m.Append(nil), err
+	case KindLane:
+		m, err := ParseLane(body)
 		return m.Append(nil), err
 	case KindLost:
 		m, err := ParseLost(body)

@@ -38,6 +38,8 @@ type Reader struct {
 	BeforeRead func(partial bool)
 	// Spare, if set, has the buffers of readers that Rest.
 	Spare *sync.Pool
+	// Total counts the bytes read from Src, modulo 2^32.
+	Total uint32
 
 	buf        []byte
 	start, end int  // unread bytes are buf[start:end]
@@ -59,6 +61,7 @@ func (r *Reader) Next() ([]byte, error) {
 		}
 		n, err := r.Src.Read(r.buf[r.end:])
 		r.end += n
+		r.Total += uint32(n)
 		r.filled = r.end == len(r.buf)
 		if n > 0 {
 			continue
