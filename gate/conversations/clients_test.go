@@ -154,7 +154,7 @@ func TestCSharp(t *testing.T) {
 		pushes = append(pushes, step.Push)
 	}
 	cmd := exec.CommandContext(t.Context(), "dotnet", dll, "test")
-	cmd.Env = append(os.Environ(), "TROUPE_SPACE="+strings.Join(pushes, " "))
+	cmd.Env = append(os.Environ(), "TROUPE_SPACE="+strings.Join(pushes, " "), "TROUPE_LANE=../../clients/testdata/lane.txt")
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s", out)
 	if err != nil {

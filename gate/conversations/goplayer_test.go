@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/lane"
 )
 
 // goPlayer plays with gate/client.
@@ -113,6 +114,7 @@ func (p *goSession) start(device string, callTimeout time.Duration, gates []stri
 	}
 	cfg := client.Config{
 		Device: device, Name: "player", CallTimeout: callTimeout, BackoffMin: 5 * time.Millisecond, BackoffMax: 50 * time.Millisecond,
+		Lane:           lane.Dial,
 		SilenceTimeout: -1, // scripts may take any time
 		Login: func(ctx context.Context) (client.Ticket, error) {
 			p.say("login")

@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/internal/frame"
+	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -28,14 +29,14 @@ type world struct {
 	t     *testing.T
 	ports []*port
 	tape  *tape
-	// recording limits the gates to version 2, whose frames do not depend on clocks.
-	recording bool
+	// newest limits the version that the gates speak over TCP, if not 0.
+	newest byte
 
 	speak atomic.Uint32 // the version in the next hello, if not 0
 }
 
 // newWorld starts the gates. resume is how long they wait for a client that is away.
-func newWorld(t *testing.T, resume time.Duration) *world {
+func newWorld(t *testing.T, resume time.Duration, change ...func(int, *gate.Config)) *world {
 	t.Helper()
 	w := &world{t: t, tape: new(tape)}
 	kinds := func(int) []troupe.Kind { return []troupe.Kind{troupe.Virtual[talk.Player]("player")} }
@@ -45,6 +46,13 @@ func newWorld(t *testing.T, resume time.Duration) *world {
 		cfg.TCPAddr, cfg.WebSocketURL = url(name, false), url(name, true)
 		cfg.Timeouts.Resume = resume
 		cfg.Timeouts.Linger = 10 * time.Second // also the deadline for writing a goodbye
+		udp, err := lane.Listen("127.0.0.1:0", lane.Config{Addr: "127.0.0.1:0"})
+		require.NoError(t, err)
+		t.Cleanup(func() { require.NoError(t, udp.Close()) })
+		cfg.Lane = udp
+		for _, f := range change {
+			f(i, cfg)
+		}
 	})
 	for i := range 2 {
 		g := w.Gate(i)
@@ -174,8 +182,8 @@ type tapped struct {
 func (c *tapped) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	c.in = c.frames("c", append(c.in, b[:n]...))
-	if c.w.recording && !c.greeted && n > 6 {
-		b[6] = frame.VersionListEdits
+	if c.w.newest != 0 && !c.greeted && n > 6 {
+		b[6] = c.w.newest
 	}
 	c.greeted = true
 	if v := byte(c.w.speak.Load()); v != 0 && n > 6 {
@@ -228,5 +236,23 @@ func TestWithGates(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+// TestWithVersion1Gates: today's clients use nothing that the released gates lack.
+func TestWithVersion1Gates(t *testing.T) {
+	t.Parallel()
+	for _, s := range scripts(t) {
+		for _, c := range clients(t) {
+			if c.web {
+				continue
+			}
+			t.Run(s.name+"/"+c.name, func(t *testing.T) {
+				t.Parallel()
+				w := newWorld(t, s.resume())
+				w.newest = frame.Version
+				w.run(s, c.play(t), false)
+			})
+		}
 	}
 }

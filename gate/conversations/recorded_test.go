@@ -14,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 var update = flag.Bool("update", false, "record the conversations anew")
@@ -27,7 +28,7 @@ func TestRecorded(t *testing.T) {
 			t.Parallel()
 			if *update {
 				w := newWorld(t, s.resume())
-				w.recording = true
+				w.newest = frame.VersionListEdits // the frames of later versions depend on clocks
 				s = w.run(s, goPlayer(t), false)
 				s.write(t)
 			}

@@ -5,7 +5,7 @@ using System;
 
 namespace Troupe
 {
-    // The health of the connection: pings, the gate's time and changes of the network.
+    // The health of the connection: pings, the gate's time, the lane and changes of the network.
     public sealed partial class Client
     {
         private readonly Silence silence = new Silence();
@@ -17,12 +17,18 @@ namespace Troupe
         private bool mobile; // the gate speaks version 3 or later
         private bool networkChanged;
 
+        /// <summary>
+        /// Whether the client uses a UDP lane if the gate offers one. A lane hides packet loss, and needs up to three times
+        /// the data while there is loss. Change it at any time, for example on metered networks. WebGL has no lanes.
+        /// </summary>
+        public bool UseLane { get; set; } = !Transport.OnlyWebSocket;
+
         /// <summary>The present link statistics.</summary>
         public Link Link
         {
             get
             {
-                lock (sync) return new Link(RoundTrip, 0, LaneState.None);
+                lock (sync) return new Link(RoundTrip, transport?.Loss ?? 0, transport?.State ?? LaneState.None);
             }
         }
 
@@ -65,10 +71,16 @@ namespace Troupe
             }
             var timeout = (long)options.SilenceTimeout.TotalMilliseconds;
             var verdict = silence.Check(now, requests.Count > 0, timeout, (long)RoundTrip.TotalMilliseconds, 3 * heartbeat);
-            if (verdict == Silence.Verdict.Dead)
+            if (verdict == Silence.Verdict.Dead || timeout > 0 && transport!.Stalled > timeout * 3 / 2)
             {
                 Drop(default, "silence", true);
                 return;
+            }
+            if (mobile && UseLane && !transport!.Asked)
+            {
+                transport.Asked = true;
+                writer.WantLane();
+                Write();
             }
             if (!slept && verdict == Silence.Verdict.Fine && now - pinged < heartbeat) return;
             // After a sleep the connection has mostly ended, and nobody could tell this end of it.

@@ -43,7 +43,7 @@ namespace Troupe
         private Task<Ticket>? login; // under way
         private Ticket? ticket;
         private string url = "", token = ""; // of the gate; to resume
-        private ITransport? transport; // null while there is no connection, nor one on its way
+        private LaneTransport? transport; // null while there is no connection, nor one on its way
         private string? broken; // why the connection ends at the next update
         private bool greeted, ready, ended, updating;
         private bool asked; // nothing was heard since the last ping
@@ -246,7 +246,7 @@ namespace Troupe
             if (ended) return;
             try
             {
-                transport = options.Connect(url);
+                transport = new LaneTransport(options.Connect(url), clock);
             }
             catch (Exception e)
             {
@@ -262,7 +262,7 @@ namespace Troupe
         /// <summary>Reports whether the login or the connection that is under way has taken too long.</summary>
         private bool Overdue(TimeSpan limit, long now) => limit >= TimeSpan.Zero && now - begun > limit.TotalMilliseconds;
 
-        private void Receive(ITransport from, long now)
+        private void Receive(LaneTransport from, long now)
         {
             try
             {
@@ -273,6 +273,7 @@ namespace Troupe
                     writer.Hello(resume, resume ? token : ticket?.Token ?? "", device, options.Name, resume ? lastSeq : 0, options.ListEdits);
                     Write();
                 }
+                from.Update(UseLane);
                 var more = 0;
                 for (var read = 0; read < PerUpdate; read += more)
                 {
@@ -411,6 +412,9 @@ namespace Troupe
                     return;
                 case FrameKind.Pong:
                     Pong(frame, now);
+                    return;
+                case FrameKind.Lane:
+                    transport!.Offered(frame);
                     return;
                 case FrameKind.Welcome:
                     Welcome(frame, now);

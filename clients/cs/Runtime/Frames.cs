@@ -10,7 +10,8 @@ namespace Troupe
 
     internal enum FrameKind : byte
     {
-        Hello = 1, Request = 2, Ack = 3, Ping = 4, Pong = 5, Goodbye = 6, Welcome = 16, Reply = 17, Push = 18, Lost = 19,
+        Hello = 1, Request = 2, Ack = 3, Ping = 4, Pong = 5, Goodbye = 6, WantLane = 7,
+        Welcome = 16, Reply = 17, Push = 18, Lost = 19, Lane = 20,
     }
 
     /// <summary>Why a connection was ended.</summary>
@@ -107,6 +108,12 @@ namespace Troupe
             Begin(FrameKind.Ping);
             Number((ulong)stamp);
             Number((ulong)ack);
+            End();
+        }
+
+        internal void WantLane()
+        {
+            Begin(FrameKind.WantLane);
             End();
         }
 
