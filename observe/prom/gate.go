@@ -29,6 +29,8 @@ type Gate struct {
 	seconds                        *prometheus.HistogramVec
 	pushes, pushBytes, pushDropped *prometheus.CounterVec
 	refused                        *prometheus.CounterVec
+	lanes                          *prometheus.GaugeVec
+	laneDatagrams, laneBytes       *prometheus.CounterVec
 }
 
 // gateSubsystem is the second part of the names of a gate's metrics.
@@ -67,6 +69,11 @@ func NewGate(o Options) *Gate {
 		pushBytes:   counter("push_bytes_total", "Bytes of accepted pushes.", "event"),
 		pushDropped: counter("pushes_dropped_total", "Pushes not accepted.", "event", "reason"),
 		refused:     counter("refused_total", "Connections, logins, resumes and requests refused.", "reason"),
+		lanes: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Namespace: o.Namespace, Subsystem: gateSubsystem, Name: "lanes", Help: "UDP lanes at this gate.", ConstLabels: o.ConstLabels,
+		}, []string{"state"}),
+		laneDatagrams: counter("lane_datagrams_total", "Datagrams of lanes: sent, received, lost on the way here, or rejected.", "result"),
+		laneBytes:     counter("lane_bytes_total", "Bytes sent by lane, and bytes of clients that arrived by lane first.", "result"),
 	}
 }
 
@@ -104,6 +111,19 @@ func (g *Gate) Dropped(event int32, reason string) {
 // Refused implements gate.Metrics.
 func (g *Gate) Refused(reason string) { g.refused.WithLabelValues(reason).Inc() }
 
+// Lanes implements gate.LaneMetrics.
+func (g *Gate) Lanes(state string, n int) { g.lanes.WithLabelValues(state).Set(float64(n)) }
+
+// LaneDatagrams implements gate.LaneMetrics.
+func (g *Gate) LaneDatagrams(result string, n uint64) {
+	g.laneDatagrams.WithLabelValues(result).Add(float64(n))
+}
+
+// LaneBytes implements gate.LaneMetrics.
+func (g *Gate) LaneBytes(result string, n uint64) {
+	g.laneBytes.WithLabelValues(result).Add(float64(n))
+}
+
 // Describe implements prometheus.Collector.
 func (g *Gate) Describe(ch chan<- *prometheus.Desc) {
 	for _, c := range g.collectors() {
@@ -121,6 +141,6 @@ func (g *Gate) Collect(ch chan<- prometheus.Metric) {
 func (g *Gate) collectors() []prometheus.Collector {
 	return []prometheus.Collector{
 		g.connections, g.disconnects, g.sessions, g.requests, g.bytesIn, g.bytesOut, g.seconds,
-		g.pushes, g.pushBytes, g.pushDropped, g.refused,
+		g.pushes, g.pushBytes, g.pushDropped, g.refused, g.lanes, g.laneDatagrams, g.laneBytes,
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/troupe-go/troupe/observe/prom"
 )
 
-// gateMetrics is gate.Metrics, which this module does not depend on.
+// gateMetrics is gate.Metrics and gate.LaneMetrics, which this module does not depend on.
 type gateMetrics interface {
 	Connected(transport string)
 	Disconnected(transport, reason string)
@@ -23,6 +23,9 @@ type gateMetrics interface {
 	Pushed(event int32, bytes int)
 	Dropped(event int32, reason string)
 	Refused(reason string)
+	Lanes(state string, n int)
+	LaneDatagrams(result string, n uint64)
+	LaneBytes(result string, n uint64)
 }
 
 func TestGateIsCounted(t *testing.T) {
@@ -62,4 +65,28 @@ troupe_gate_sessions 1
 	n, err := testutil.GatherAndCount(registry)
 	require.NoError(t, err)
 	require.Equal(t, 2*1+1+3+2*3+1+1+1+1, n)
+}
+
+func TestLanesAreCounted(t *testing.T) {
+	g := prom.NewGate(prom.Options{})
+	for range 2 {
+		g.Lanes("on", 3)
+		g.LaneDatagrams("lost", 4)
+		g.LaneBytes("first", 5)
+	}
+	const want = `
+# HELP troupe_gate_lanes UDP lanes at this gate.
+# TYPE troupe_gate_lanes gauge
+troupe_gate_lanes{state="on"} 3
+# HELP troupe_gate_lane_datagrams_total Datagrams of lanes: sent, received, lost on the way here, or rejected.
+# TYPE troupe_gate_lane_datagrams_total counter
+troupe_gate_lane_datagrams_total{result="lost"} 8
+# HELP troupe_gate_lane_bytes_total Bytes sent by lane, and bytes of clients that arrived by lane first.
+# TYPE troupe_gate_lane_bytes_total counter
+troupe_gate_lane_bytes_total{result="first"} 10
+`
+	err := testutil.CollectAndCompare(g, strings.NewReader(want), "troupe_gate_lanes", "troupe_gate_lane_datagrams_total", "troupe_gate_lane_bytes_total")
+	if err != nil {
+		t.Error(err)
+	}
 }
