@@ -18,6 +18,8 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -32,7 +34,10 @@ func TestDrill(t *testing.T) {
 				w := startWorld(t, troupetest.Config{Seed: seed, Disk: true})
 				players := map[string]*pupil{}
 				names := []string{"ann", "bob", "cid", "dee", "eve"} // one more than a room seats
-				for _, name := range names {
+				for i, name := range names {
+					if i == 3 { // the last two play on a lossy network, with lanes
+						w.link = w.Link(gatetest.LinkConfig{RoundTrip: 80 * time.Millisecond, Loss: 0.05, Lane: true, Seed: seed})
+					}
 					players[name] = w.dial(name)
 				}
 				troupetest.Drill{
@@ -61,6 +66,9 @@ func TestDrill(t *testing.T) {
 						return err
 					},
 				}.Run(t, w)
+				if players["dee"].session.Link().Lane == lane.None && players["eve"].session.Link().Lane == lane.None {
+					t.Error("no lane works after the drill")
+				}
 				// A turn may be waiting for its timeout, so the last move is awaited.
 				players["ann"].playUntilMove("ann")
 			})

@@ -28,6 +28,7 @@ type world struct {
 	*gatetest.Cluster
 	t     *testing.T
 	store *ormtest.Memory
+	link  *gatetest.Link // of the next players; nil: a direct pipe
 }
 
 // startWorld runs the assembly of main on each node.
@@ -60,7 +61,11 @@ type pupil struct {
 
 func (w *world) dial(name string) *pupil {
 	p := &pupil{t: w.t}
-	p.session = w.Dial(troupe.Name("player", name), client.Config{OnPush: p.push, BackoffMax: time.Second})
+	dial := w.Dial
+	if w.link != nil {
+		dial = w.link.Dial
+	}
+	p.session = dial(troupe.Name("player", name), client.Config{OnPush: p.push, BackoffMax: time.Second})
 	p.PlayerClient = bots.NewPlayerClient(p.session)
 	return p
 }
