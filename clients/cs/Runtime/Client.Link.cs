@@ -24,11 +24,11 @@ namespace Troupe
         public bool UseLane { get; set; } = !Transport.OnlyWebSocket;
 
         /// <summary>The present link statistics.</summary>
-        public Link Link
+        public LinkStats Link
         {
             get
             {
-                lock (sync) return new Link(RoundTrip, transport?.Loss ?? 0, transport?.State ?? LaneState.None);
+                lock (sync) return new LinkStats(RoundTrip, transport?.Loss ?? 0, transport?.State ?? LaneState.None);
             }
         }
 

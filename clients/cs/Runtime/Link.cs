@@ -23,7 +23,7 @@ namespace Troupe
     }
 
     /// <summary>The quality of a client's connection.</summary>
-    public readonly struct Link
+    public readonly struct LinkStats
     {
         /// <summary>The round trip of the last ping, or zero before the first one.</summary>
         public readonly TimeSpan RoundTrip;
@@ -33,7 +33,7 @@ namespace Troupe
 
         public readonly LaneState Lane;
 
-        public Link(TimeSpan roundTrip, double loss, LaneState lane)
+        public LinkStats(TimeSpan roundTrip, double loss, LaneState lane)
         {
             RoundTrip = roundTrip;
             Loss = loss;
