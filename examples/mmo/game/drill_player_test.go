@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/gameclient"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
 )
 
@@ -43,7 +44,11 @@ func (w *drillWorld) enter(name string, zone int64) *drillPlayer {
 	require.NoError(w.t, err)
 	require.NoError(w.t, PlayerOf(n, id).Born(ctx, name))
 	p := &drillPlayer{w: w, name: name, ref: troupe.ID(KindPlayer, id)}
-	p.PlayerClient = gameclient.NewPlayerClient(w.Dial(p.ref, client.Config{
+	dial := w.Dial
+	if zone == 2 { // these players have a lossy network, and lanes
+		dial = w.Link(gatetest.LinkConfig{RoundTrip: 80 * time.Millisecond, Loss: 0.05, Lane: true, Seed: uint64(id)}).Dial
+	}
+	p.PlayerClient = gameclient.NewPlayerClient(dial(p.ref, client.Config{
 		OnPush: p.push, BackoffMax: time.Second,
 		OnState: func(e client.Event) {
 			if e.State == client.Connected {
