@@ -47,7 +47,7 @@ const (
 // rules look at a whole picture. None depends on another, or on the time of day but by At.
 var rules = []func(c *Cluster) []Finding{
 	silentNodes, goneNodes, quorum, leases, failedStores, disks, certificates, stuckActors, slowActors, lateNodes, busyNodes,
-	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems,
+	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems, doubts,
 }
 
 // Findings applies all rules to a snapshot and returns the problems, most severe first.

@@ -114,6 +114,14 @@ func TestRules(t *testing.T) {
 		}},
 		{"cpu", "CPU usage on n3", func(c *Cluster) { c.Nodes[2].CPU = 0.97 }},
 		{"database", "n1 has been unable to save for 4 min", func(c *Cluster) { c.Nodes[0].Saving.Since = evening.Add(-4 * time.Minute) }},
+		{"doubt", "player/7 has been in doubt about a transaction for 12 s", func(c *Cluster) {
+			c.Nodes[0].InDoubt = summarizeDoubts([]troupe.InDoubt{
+				{Actor: troupe.ID("player", 7), Since: evening.Add(-12 * time.Second)},
+				{Actor: troupe.ID("player", 8), Since: evening.Add(-3 * time.Second)},
+			}, evening)
+			c.Nodes[1].InDoubt = summarizeDoubts([]troupe.InDoubt{{Actor: troupe.ID("player", 9), Since: evening.Add(-time.Second)}}, evening)
+			c.Nodes[2].InDoubt = summarizeDoubts(nil, evening)
+		}},
 		{"refused", "cannot be saved", func(c *Cluster) { c.Nodes[0].Saving.Refused = 1 }},
 		{"unsaved", "unsaved for 4 min", func(c *Cluster) { c.Nodes[0].Saving.Oldest = 4 * time.Minute }},
 		{"database", "is slow", func(c *Cluster) { c.Nodes[0].Saving.Slow = 3 * time.Second }},

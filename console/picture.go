@@ -56,6 +56,8 @@ type Node struct {
 	Saving     *Saving `json:"saving,omitempty"` // nil: no *orm.DB on the node
 	// Queue lists the persistent problems with durable messages that the node detects.
 	Queue []QueueProblem `json:"queue,omitempty"`
+	// InDoubt summarizes the actors that do not know the outcome of their transaction, or is nil.
+	InDoubt *InDoubt `json:"inDoubt,omitempty"`
 	// Way is the round-trip time between this node and the node that serves the page: the median
 	// of the last 5 queries.
 	Way time.Duration `json:"way"` // in nanoseconds
@@ -65,6 +67,14 @@ type Node struct {
 
 // QueueProblem is mq.Problem: the effect of a fault, its cause and its remedy.
 type QueueProblem = postman.Problem
+
+// InDoubt summarizes troupe.TransactionStats.InDoubt.
+type InDoubt struct {
+	Actors int `json:"actors"`
+	// Oldest is the actor that has waited longest, and For is its wait.
+	Oldest string        `json:"oldest"`
+	For    time.Duration `json:"for"` // in nanoseconds
+}
 
 // Kind has the statistics of one actor kind on one node. Turns and Counts cover the last
 // 5 minutes. Counts omits counters that are zero.

@@ -299,6 +299,7 @@ func (w *watcher) picture(history bool) Node {
 	if queue, ok := troupe.Service[postman.Reporter](w.node); ok {
 		n.Queue = queue.Problems()
 	}
+	n.InDoubt = summarizeDoubts(w.node.Transactions().InDoubt, now)
 	if w.cfg.Players != nil {
 		n.Players = w.cfg.Players()
 	}

@@ -10,6 +10,13 @@ import { t } from "./words";
 
 const HEIGHT = 84, AXIS = 48, STEP = 15;
 
+/** The dash patterns that tell the nodes of a small cluster apart. */
+const DASHES = [[], [7, 3], [2, 3], [9, 3, 2, 3]];
+
+const Line = ({ dash = [], bad = false }: { dash?: number[]; bad?: boolean }): JSX.Element => (
+  <svg width="26" height="6" aria-hidden="true"><path d="M0 3H26" stroke={bad ? "var(--bad)" : "var(--quiet)"} stroke-width="2" stroke-dasharray={dash.join(" ")} /></svg>
+);
+
 /** Times that all nodes share, and the values of each node at them. */
 export function align(nodes: Node[], of: (p: Point) => number): uPlot.AlignedData {
   const slots = new Set<number>();
@@ -37,6 +44,7 @@ interface Props { title: string; nodes: Node[]; of: (p: Point) => number; limit:
 export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Element {
   const box = useRef<HTMLDivElement>(null), plot = useRef<uPlot>(), [at, setAt] = useState<number | null>(null);
   const data = align(nodes, of), worst = standsOut(data, limit);
+  const named = nodes.length <= DASHES.length, dash = (n: number): number[] => (named ? DASHES[n] ?? [] : []);
   const shape = `${theme} ${worst} ${nodes.map((n) => n.name).join(" ")}`;
   useEffect(() => {
     const element = box.current;
@@ -45,12 +53,12 @@ export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Elem
     const made = new uPlot({
       width: element.clientWidth, height: HEIGHT, legend: { show: false }, padding: [6, 1, 6, 0],
       cursor: { sync: { key: "hour" }, y: false, points: { size: 5 }, drag: { x: false } },
-      scales: { x: { time: true }, y: { range: (_, __, high) => [0, Math.max(high ?? 0, 1e-3) * 1.08] } },
+      scales: { x: { time: true }, y: { range: (_, __, high) => [0, Math.max(high ?? 0, 1) * 1.08] } }, // smaller ticks would all round to 0
       axes: [
         { show: false },
         { size: AXIS, stroke: css("--dim"), font: "11px system-ui", ticks: { show: false }, gap: 6, space: 28, grid: { stroke: css("--line"), width: 1 }, values: (_, v) => v.map((x) => (x ? show(x) : "0")) },
       ],
-      series: [{}, ...nodes.map((_, i) => ({ stroke: css(i === worst ? "--bad" : "--quiet"), width: i === worst ? 2 : 1.25, points: { show: false } }))],
+      series: [{}, ...nodes.map((_, i) => ({ stroke: css(i === worst ? "--bad" : "--quiet"), width: i === worst ? 2 : 1.25, dash: dash(i).map((d) => d * devicePixelRatio), points: { show: false } }))],
       hooks: { setCursor: [(u) => setAt(u.cursor.idx ?? null)] },
     }, data, element);
     plot.current = made;
@@ -69,8 +77,12 @@ export function Chart({ title, nodes, of, limit, show, theme }: Props): JSX.Elem
     <div class="chart">
       <h3>{title}<span>{at === null ? t("now") : clock((data[0][i] ?? 0) * 1000)}</span>
         {worst >= 0 && <b class="bad">{nodes[worst]?.name} {show(values[worst] ?? 0)}</b>}
-        {others.length > 0 && <em>{others.length > 1 ? `${show(Math.min(...others))} – ${show(Math.max(...others))}` : show(others[0] ?? 0)}</em>}</h3>
+        {!named && <em>{show(Math.min(...others))} – {show(Math.max(...others))}</em>}</h3>
       <div ref={box} style={{ height: `${HEIGHT}px` }} />
+      <ul class="legend">
+        {nodes.map((node, n) => (named || n === worst) && <li key={node.name}><Line dash={dash(n)} bad={n === worst} />{node.name} {show(values[n] ?? 0)}</li>)}
+        {!named && <li><Line />{t("lineEach")}</li>}
+      </ul>
     </div>
   );
 }
