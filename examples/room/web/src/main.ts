@@ -106,6 +106,7 @@ function drawColours(playing: boolean, myTurn: boolean): void {
     button.disabled = !myTurn || !free;
     button.classList.toggle("taken", !free);
     button.textContent = won ? `+${won}` : "";
+    button.ariaLabel = `${button.title} ${button.textContent}`;
   });
 }
 

@@ -91,6 +91,8 @@ async function run(browser) {
     const here = await fields(ann), there = await fields(bob);
     assert.ok(here[0] > 1 && here[1] > 1, String(here));
     assert.ok(Math.abs(here[0] - there[0]) < 40);
+    const shapes = await ann.$$eval("#colours button", (all) => all.map((b) => getComputedStyle(b, "::before").clipPath));
+    assert.equal(new Set(shapes).size, shapes.length, "each colour has its own shape");
     await shot(ann, "game");
     await shot(bob, "game-phone");
   });
