@@ -11,6 +11,8 @@ LIBRARY    := . ./mq ./gate ./orm/postgres ./orm/mysql ./cmd/troupe ./console ./
 WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \
 	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*'))))
+# The packages of the game that `troupe new` writes. Patterns with ... skip their folder.
+STARTER    := ./cmd/troupe/internal/scaffold/_game ./cmd/troupe/internal/scaffold/_game/bots
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 
@@ -45,7 +47,7 @@ help: ## list the targets
 
 .PHONY: test
 test: ## short tests of the library's modules
-	@$(SHORT) $(TESTFLAGS) $$(go list $(call packages,$(LIBRARY)) | grep -Ev '/internal/(coresim|model|sim)$$')
+	@$(SHORT) $(TESTFLAGS) $$(go list $(call packages,$(LIBRARY)) | grep -Ev '/internal/(coresim|model|sim)$$') $(STARTER)
 	@$(call skipped,TROUPE_TEST_POSTGRES,the PostgreSQL store tests in orm/postgres)
 	@$(call skipped,TROUPE_TEST_MYSQL,the MySQL store tests in orm/mysql)
 	@echo "NOT RUN: the MongoDB store tests; make test-all runs them, on TROUPE_TEST_MONGO or an embedded FerretDB"
@@ -94,7 +96,7 @@ lint: $(GOLANGCI) $(ACTIONLINT) web/node_modules ## lint all Go, TypeScript, Jav
 	@$(ACTIONLINT)
 	@shellcheck --external-sources .ci/run .ci/setup
 	@npm --prefix web run --silent lint
-	@$(LINT) $(call packages,$(WORKSPACE))
+	@$(LINT) $(call packages,$(WORKSPACE)) $(STARTER)
 	@$(call each,$(filter-out $(LIGHT) $(SLOW),$(SEPARATE)),$(LINT) ./...)
 	@$(call each,$(filter $(LIGHT),$(SEPARATE)),$(LINT) --disable staticcheck --disable unparam ./...)
 
@@ -119,7 +121,7 @@ lint-slow: $(GOLANGCI) ## lint the modules that take minutes to compile
 .PHONY: test-all
 test-all: ## all tests of all modules, including the long ones
 	@GOWORK=off $(TEST) $(TESTFLAGS) ./...
-	@$(TEST) $(TESTFLAGS) $(call packages,$(filter-out .,$(WORKSPACE)))
+	@$(TEST) $(TESTFLAGS) $(call packages,$(filter-out .,$(WORKSPACE))) $(STARTER)
 	@$(call each,$(SEPARATE),$(TEST) $(TESTFLAGS) ./...)
 
 # The modules left out have no goroutines of their own, or dependencies that take minutes to
@@ -197,6 +199,11 @@ bench: ## comparison with channels and other libraries, as a table
 .PHONY: fmt
 fmt: $(GOLANGCI) ## format the Go code; lint checks the format
 	@$(call each,$(WORKSPACE) $(SEPARATE),$(GOLANGCI) fmt --config $(CURDIR)/.golangci.yml ./...)
+
+.PHONY: starter
+starter: bin/troupe web/node_modules ## update the generated files of the game that `troupe new` writes
+	@cd $(firstword $(STARTER)) && $(CURDIR)/bin/troupe $$(sed -n 's|^//go:generate go tool troupe ||p' main.go)
+	@npm --prefix web run --silent build
 
 .PHONY: work
 work: ## write go.work from the modules that exist

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Builds the pages of pages.json into the Go packages that embed them.
+// Builds the pages of pages.json into the Go packages that embed them, and the scripts of the game
+// that `troupe new` writes.
 //
 //	node build.mjs            writes what has changed
 //	node build.mjs --check    fails if anything would change, or a page is too large
@@ -9,6 +10,7 @@ import { build } from "esbuild";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
+import { starterFiles, starterPage } from "./starter.mjs";
 
 const most = 60 << 10; // bytes of a whole page, compressed
 const check = process.argv.includes("--check");
@@ -37,6 +39,19 @@ const html = (page) => `<!doctype html>
 </html>
 `;
 
+async function write(dir, files) {
+  await mkdir(dir, { recursive: true });
+  for (const [file, want] of Object.entries(files)) {
+    const path = `${dir}/${file}`;
+    const got = existsSync(path) ? await readFile(path, "utf8") : "";
+    if (got === want) continue;
+    if (check) {
+      console.error(`${path} is not what the sources say: npm run build`);
+      failed = true;
+    } else await writeFile(path, want);
+  }
+}
+
 for (const [name, page] of Object.entries(pages)) {
   const files = { "index.html": html(page) };
   if (existsSync(`${name}/main.tsx`)) {
@@ -58,15 +73,7 @@ for (const [name, page] of Object.entries(pages)) {
     console.error(`${name}: more than ${most >> 10} KiB`);
     failed = true;
   }
-  await mkdir(page.to, { recursive: true });
-  for (const [file, want] of Object.entries(files)) {
-    const path = `${page.to}/${file}`;
-    const got = existsSync(path) ? await readFile(path, "utf8") : "";
-    if (got === want) continue;
-    if (check) {
-      console.error(`${path} is not what the sources say: npm run build`);
-      failed = true;
-    } else await writeFile(path, want);
-  }
+  await write(page.to, files);
 }
+await write(starterPage, await starterFiles());
 process.exitCode = failed ? 1 : 0;

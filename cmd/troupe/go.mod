@@ -12,7 +12,6 @@ require (
 	github.com/xuri/excelize/v2 v2.11.1 // indirect
 	github.com/xuri/nfp v0.0.2-0.20250530014748-2ddeb826f9a9 // indirect
 	golang.org/x/crypto v0.58.0 // indirect
-	golang.org/x/mod v0.41.0 // indirect
 	golang.org/x/net v0.62.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/text v0.43.0 // indirect
@@ -21,6 +20,7 @@ require (
 require (
 	github.com/troupe-go/troupe v0.0.0-20261226134557-f8f0f831c8df
 	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226134557-f8f0f831c8df
+	golang.org/x/mod v0.41.0
 )
 
 replace github.com/troupe-go/troupe => ../..

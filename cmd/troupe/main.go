@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// Troupe is the command-line tool of the troupe actor library. It generates code, administers a
-// running cluster, and builds and applies hot fixes. "troupe COMMAND -h" prints the flags of a
-// command. The exit code is 0 for success, 1 for a failure and 2 for incorrect usage.
+// Troupe is the command-line tool of the troupe actor library. It creates a game, generates code,
+// administers a running cluster, and builds and applies hot fixes. "troupe COMMAND -h" prints the flags
+// of a command. The exit code is 0 for success, 1 for a failure and 2 for incorrect usage.
+//
+// # A new game
+//
+//	troupe new mygame
+//
+// writes a small working game into a new or empty folder. See docs/codegen.md.
 //
 // # Code generation
 //
@@ -90,10 +96,12 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/fix"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/tables"
 )
 
 const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
+       troupe new FOLDER              write a small working game
        troupe fix COMMAND             build, sign, apply or roll back a hot fix
        troupe tables COMMAND          check, export, compare or apply game tables
        troupe COMMAND [arguments]     administer a running cluster
@@ -114,6 +122,9 @@ func main() {
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if len(args) > 0 && slices.Contains(remote.Names(), args[0]) {
 		return remote.Run(ctx, args, stdout, stderr)
+	}
+	if len(args) > 0 && args[0] == "new" {
+		return scaffold.Run(ctx, args[1:], stdout, stderr)
 	}
 	if len(args) > 0 && args[0] == "fix" {
 		return fix.Run(ctx, args[1:], stdout, stderr)

@@ -17,6 +17,7 @@ func TestExitCodes(t *testing.T) {
 	}{
 		{"", 2, "usage: troupe gen"},
 		{"run", 2, "usage: troupe gen"},
+		{"new", 2, "usage: troupe new"},
 		{"gen -h", 0, "usage: troupe gen [flags] [packages]"},
 		{"gen -unknown", 2, "-unknown"},
 		{"gen -check .", 1, "no type of these packages"},

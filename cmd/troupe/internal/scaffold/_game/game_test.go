@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"errors"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold/_game/bots"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+// TestHire plays on a cluster with real clients. Time is virtual, so sleeping takes no real time.
+func TestHire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cluster := gatetest.Start(t, troupetest.Config{
+			Server: func(int) server.Config { return assembly() },
+			Disk:   true, // for RestartAll
+		})
+		ann := connect(t, cluster, "the-secret-of-player-ann")
+		bob := connect(t, cluster, "the-secret-of-player-bob")
+
+		var refused *client.StatusError
+		if err := ann.Hire(t.Context()); !errors.As(err, &refused) || refused.User != ErrNotEnoughGold.Code {
+			t.Fatalf("hiring without gold: got %v, want %v", err, ErrNotEnoughGold)
+		}
+		for range 10 {
+			if err := ann.Dig(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := ann.Hire(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		time.Sleep(time.Minute)
+		if got := ann.sees(); got.Miners != 1 || got.Gold < 59 || got.Gold > 61 {
+			t.Errorf("after a minute: ann sees %+v, want 1 miner and about 60 gold", got)
+		}
+		if got, want := bob.sees(), (PlayerData{Price: 10}); got != want {
+			t.Errorf("bob sees %+v, want %+v", got, want)
+		}
+
+		cluster.RestartAll() // the clients reconnect, and the players are loaded from the database
+		time.Sleep(time.Minute)
+		if got := ann.sees(); got.Miners != 1 || got.Gold < 70 {
+			t.Errorf("after a restart: ann sees %+v, want 1 miner and more gold", got)
+		}
+	})
+}
+
+// bot is a client that mirrors its player's state, as the page does.
+type bot struct {
+	bots.PlayerClient
+	mu     sync.Mutex
+	mirror live.Mirror[PlayerData]
+}
+
+// connect logs in through the game's /login endpoint.
+func connect(t *testing.T, cluster *gatetest.Cluster, secret string) *bot {
+	t.Helper()
+	b := &bot{}
+	b.PlayerClient = bots.NewPlayerClient(cluster.Dial(troupe.Ref{}, client.Config{
+		Login: cluster.PostLogin(`{"secret": "` + secret + `"}`),
+		OnPush: func(push client.Push) {
+			b.mu.Lock()
+			defer b.mu.Unlock()
+			if _, err := b.mirror.Take(push.Event, push.Data); err != nil {
+				t.Error(err)
+			}
+		},
+	}))
+	return b
+}
+
+// sees returns the state that the client has received.
+func (b *bot) sees() PlayerData {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.mirror.State
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MIT
+
+import { Client, Views } from "@troupe/client";
+import { PlayerClient, PlayerDataView } from "./game.js";
+
+const $ = (id) => document.getElementById(id);
+
+// The secret identifies this browser's player; see login.go.
+localStorage.secret ??= crypto.getRandomValues(new Uint32Array(6)).join("-");
+
+const data = new PlayerDataView(); // mirrors PlayerData of the server
+const views = new Views(data);
+let online = false;
+
+const player = new PlayerClient(new Client({
+  login: () => fetch("/login", { method: "POST", body: JSON.stringify({ secret: localStorage.secret }) }),
+  onPush: (push) => views.take(push),
+  onState: ({ state, why }) => {
+    online = state !== "disconnected" && state !== "ended";
+    $("status").textContent = online ? "" : state === "ended" ? `Session ended (${why}). Reload to play here.` : "Reconnecting…";
+    draw();
+  },
+}));
+
+function draw() {
+  const { gold, miners, price } = data.state;
+  $("gold").textContent = gold.toLocaleString();
+  $("miners").textContent = miners;
+  $("price").textContent = data.shown ? price : "…";
+  $("dig").disabled = !online;
+  $("hire").disabled = !online || !data.shown || gold < price;
+}
+data.subscribe(draw);
+
+/** Shows the error of a call, or clears the previous one. */
+function report(call) {
+  call.then(() => "", (err) => err.message).then((text) => { if (online) $("status").textContent = text; });
+}
+$("dig").onclick = () => report(player.dig());
+$("hire").onclick = () => report(player.hire());

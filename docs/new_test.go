@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: MIT
+
+//go:build !race
+
+package docs
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// newGameCommands returns the commands of "Creating a game": with a clone, and without one.
+func newGameCommands(t *testing.T) (inClone, installed string) {
+	t.Helper()
+	text, err := os.ReadFile("codegen.md")
+	require.NoError(t, err)
+	blocks := shellBlock.FindAllStringSubmatch(section(t, string(text), "Creating a game"), -1)
+	require.Len(t, blocks, 2)
+	return blocks[0][1], blocks[1][1]
+}
+
+// requireVersion checks that the game requires the clone's head of every troupe module.
+func (s *shell) requireVersion(clone string) {
+	s.t.Helper()
+	head := strings.TrimSpace(s.run("git -C " + clone + " rev-parse --short=12 HEAD"))
+	for _, module := range []string{"", "/gate", "/console", "/cmd/troupe"} {
+		require.Contains(s.t, s.run("go list -m github.com/troupe-go/troupe"+module), head)
+	}
+}
+
+// TestNewFromClone creates a game without any git or Go settings, and follows the game's README.
+func TestNewFromClone(t *testing.T) {
+	s := newShell(t)
+	clone := s.dir
+	commands, _ := newGameCommands(t)
+	s.run(commands)
+	s.requireVersion(clone)
+	require.Empty(t, s.run(`git init --quiet && git add --all
+		go mod tidy && go generate && gofmt -l . && git diff`), "the template is up to date")
+
+	readme, err := os.ReadFile(filepath.Join(s.dir, "README.md"))
+	require.NoError(t, err)
+	s.write("handler.txt", goBlock.FindStringSubmatch(string(readme))[1])
+	s.run("cat handler.txt >>player.go && go generate")
+	address := freeAddress(t)
+	require.Contains(t, s.beside("go run . -admin off -http "+address, `for i in {1..600}; do sleep 0.2; grep -q HTTP: beside.log && break; done
+		node -e 'fetch("http://`+address+`/game.js").then((r) => r.text()).then(console.log)'`), "fire(")
+}
+
+// TestNewFromPackage installs the command from the folder of `make package`. The game has an
+// awkward name and is inside a workspace.
+func TestNewFromPackage(t *testing.T) {
+	s := newShell(t)
+	clone := s.dir
+	_, export, ok := strings.Cut(s.run("make package"), "\texport ")
+	require.True(t, ok)
+	s.env = append(s.env, strings.Fields(s.run("echo "+export))...)
+	s.env = append(s.env, "GOPATH="+t.TempDir(), "GOBIN=")
+	s.run("cd .. && go work init")
+	_, commands := newGameCommands(t)
+	printed := s.run(strings.Replace(commands, "mygame", `"Ann's Game"`, 1))
+	cd, _, ok := strings.Cut(printed[strings.Index(printed, "\t")+1:], "\n\tgo run .\n")
+	require.True(t, ok, printed)
+	s.run(cd + "\ngo test ./...")
+	s.requireVersion(clone)
+}
