@@ -121,7 +121,7 @@ func (g game) create(ctx context.Context, version string, progress io.Writer) (e
 		return err
 	}
 	fmt.Fprintf(progress, "Getting troupe %s and its dependencies...\n", from.version)
-	if _, err := output(ctx, stage, append(from.env, "GOWORK=off"), "go", "mod", "tidy"); ctx.Err() != nil {
+	if err := from.download(ctx, stage); ctx.Err() != nil {
 		return errors.New("interrupted; nothing was written")
 	} else if err != nil {
 		return fmt.Errorf("%w\n\nNothing was written. Go must be able to download troupe %s: check the network and GOPROXY, "+

@@ -26,6 +26,17 @@ type source struct {
 	env     []string // makes the go command download that version from a local clone
 }
 
+// download completes go.mod and go.sum in dir, and fills the module cache.
+func (s source) download(ctx context.Context, dir string) error {
+	env := append([]string{"GOWORK=off"}, s.env...)
+	if _, err := output(ctx, dir, env, "go", "mod", "tidy"); err != nil {
+		return err
+	}
+	// Editors and go list also need the versions' metadata, which tidy does not cache.
+	_, err := output(ctx, dir, env, "go", "list", "-m", rootModule+"...")
+	return err
+}
+
 // findSource returns the requested version, or else the version of this program. A program from
 // "go run" or from a build without VCS information has no version, and uses the head of its clone.
 func findSource(ctx context.Context, requested string) (source, error) {
