@@ -59,6 +59,19 @@ func HandleOf(from Caller, ref Ref) Handle {
 	return h
 }
 
+// HandleNamed is HandleOf for a string key. An empty name refers to the actor with the integer
+// key 0, as in Name. That is usually a mistake, so the node logs a warning once per kind.
+//
+// Used by generated code; applications rarely need it.
+func HandleNamed(from Caller, kind, name string) Handle {
+	h := HandleOf(from, Name(kind, name))
+	if name == "" && h.kind != nil && !h.kind.emptyNameLogged.Swap(true) {
+		h.node.log.Warn("troupe: empty actor name refers to the actor with ID 0", "actor", h.ref,
+			"remedy", "Key is empty for an actor with an integer key; refer to it by its Ref, as in PlayerAt(p, p.Ref())")
+	}
+	return h
+}
+
 // Ref returns the Ref of the handle's actor.
 //
 // Used by generated code; applications rarely need it.

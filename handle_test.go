@@ -32,6 +32,18 @@ func TestNilCallersAndZeroActors(t *testing.T) {
 	require.ErrorIs(t, err, ErrNoActor)
 }
 
+func TestEmptyNameWarnsOnce(t *testing.T) {
+	n := startNode(t, Config{}, Virtual[counter]("counter"))
+	require.Equal(t, Name("counter", "a"), HandleNamed(n, "counter", "a").Ref())
+	require.Equal(t, ID("unknown", 0), HandleNamed(n, "unknown", "").Ref())
+	require.Empty(t, n.Inspect().Faults())
+	require.Equal(t, ID("counter", 0), HandleNamed(n, "counter", "").Ref())
+	first := n.Inspect().Faults()
+	require.Len(t, first, 1)
+	HandleNamed(n, "counter", "")
+	require.Equal(t, first, n.Inspect().Faults())
+}
+
 // doer runs what it is sent, through a dispatcher.
 type doer struct{ Actor }
 

@@ -253,6 +253,8 @@ type kind struct {
 	counts   [numCounters]atomic.Int64
 	// noOutboxLogged limits the error of refuseDurable to one per kind.
 	noOutboxLogged atomic.Bool
+	// emptyNameLogged limits the warning of HandleNamed to one per kind.
+	emptyNameLogged atomic.Bool
 	// direct kinds need no check before a push: no ring, no byte bound that
 	// the message could exceed.
 	direct       bool

@@ -27,7 +27,7 @@ func payerOf(from troupe.Caller, id int64) payerRef {
 
 // payerNamed returns a reference to the payer with the given name.
 func payerNamed(from troupe.Caller, name string) payerRef {
-	return payerRef{troupe.HandleOf(from, troupe.Name("payer", name))}
+	return payerRef{troupe.HandleNamed(from, "payer", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -238,7 +238,7 @@ func purseOf(from troupe.Caller, id int64) purseRef {
 
 // purseNamed returns a reference to the purse with the given name.
 func purseNamed(from troupe.Caller, name string) purseRef {
-	return purseRef{troupe.HandleOf(from, troupe.Name("purse", name))}
+	return purseRef{troupe.HandleNamed(from, "purse", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

@@ -175,7 +175,7 @@ func entityOf(from troupe.Caller, id int64) entityRef {
 
 // entityNamed returns a reference to the entity with the given name.
 func entityNamed(from troupe.Caller, name string) entityRef {
-	return entityRef{troupe.HandleOf(from, troupe.Name("entity", name))}
+	return entityRef{troupe.HandleNamed(from, "entity", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -294,7 +294,7 @@ func guestOf(from troupe.Caller, id int64) guestRef {
 
 // guestNamed returns a reference to the guest with the given name.
 func guestNamed(from troupe.Caller, name string) guestRef {
-	return guestRef{troupe.HandleOf(from, troupe.Name("guest", name))}
+	return guestRef{troupe.HandleNamed(from, "guest", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -414,7 +414,7 @@ func shelfOf(from troupe.Caller, id int64) shelfRef {
 
 // shelfNamed returns a reference to the shelf with the given name.
 func shelfNamed(from troupe.Caller, name string) shelfRef {
-	return shelfRef{troupe.HandleOf(from, troupe.Name("shelf", name))}
+	return shelfRef{troupe.HandleNamed(from, "shelf", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

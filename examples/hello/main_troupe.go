@@ -27,7 +27,7 @@ func GreeterOf(from troupe.Caller, id int64) GreeterRef {
 
 // GreeterNamed returns a reference to the greeter with the given name.
 func GreeterNamed(from troupe.Caller, name string) GreeterRef {
-	return GreeterRef{troupe.HandleOf(from, troupe.Name("greeter", name))}
+	return GreeterRef{troupe.HandleNamed(from, "greeter", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

@@ -28,7 +28,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -232,7 +232,7 @@ func VeteranOf(from troupe.Caller, id int64) VeteranRef {
 
 // VeteranNamed returns a reference to the veteran with the given name.
 func VeteranNamed(from troupe.Caller, name string) VeteranRef {
-	return VeteranRef{troupe.HandleOf(from, troupe.Name("veteran", name))}
+	return VeteranRef{troupe.HandleNamed(from, "veteran", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

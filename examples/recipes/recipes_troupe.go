@@ -28,7 +28,7 @@ func InboxOf(from troupe.Caller, id int64) InboxRef {
 
 // InboxNamed returns a reference to the inbox with the given name.
 func InboxNamed(from troupe.Caller, name string) InboxRef {
-	return InboxRef{troupe.HandleOf(from, troupe.Name("inbox", name))}
+	return InboxRef{troupe.HandleNamed(from, "inbox", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -349,7 +349,7 @@ func MatchOf(from troupe.Caller, id int64) MatchRef {
 
 // MatchNamed returns a reference to the match with the given name.
 func MatchNamed(from troupe.Caller, name string) MatchRef {
-	return MatchRef{troupe.HandleOf(from, troupe.Name("match", name))}
+	return MatchRef{troupe.HandleNamed(from, "match", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -624,7 +624,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

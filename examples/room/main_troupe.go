@@ -141,7 +141,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -582,7 +582,7 @@ func RoomOf(from troupe.Caller, id int64) RoomRef {
 
 // RoomNamed returns a reference to the room with the given name.
 func RoomNamed(from troupe.Caller, name string) RoomRef {
-	return RoomRef{troupe.HandleOf(from, troupe.Name("room", name))}
+	return RoomRef{troupe.HandleNamed(from, "room", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

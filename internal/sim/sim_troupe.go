@@ -174,7 +174,7 @@ func entityOf(from troupe.Caller, id int64) entityRef {
 
 // entityNamed returns a reference to the entity with the given name.
 func entityNamed(from troupe.Caller, name string) entityRef {
-	return entityRef{troupe.HandleOf(from, troupe.Name("entity", name))}
+	return entityRef{troupe.HandleNamed(from, "entity", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -374,7 +374,7 @@ func witnessOf(from troupe.Caller, id int64) witnessRef {
 
 // witnessNamed returns a reference to the witness with the given name.
 func witnessNamed(from troupe.Caller, name string) witnessRef {
-	return witnessRef{troupe.HandleOf(from, troupe.Name("witness", name))}
+	return witnessRef{troupe.HandleNamed(from, "witness", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

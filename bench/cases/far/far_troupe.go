@@ -26,7 +26,7 @@ func CounterOf(from troupe.Caller, id int64) CounterRef {
 
 // CounterNamed returns a reference to the counter with the given name.
 func CounterNamed(from troupe.Caller, name string) CounterRef {
-	return CounterRef{troupe.HandleOf(from, troupe.Name("counter", name))}
+	return CounterRef{troupe.HandleNamed(from, "counter", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

@@ -27,7 +27,7 @@ func KeeperOf(from troupe.Caller, id int64) KeeperRef {
 
 // KeeperNamed returns a reference to the keeper with the given name.
 func KeeperNamed(from troupe.Caller, name string) KeeperRef {
-	return KeeperRef{troupe.HandleOf(from, troupe.Name("keeper", name))}
+	return KeeperRef{troupe.HandleNamed(from, "keeper", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

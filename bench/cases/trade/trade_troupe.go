@@ -27,7 +27,7 @@ func ClerkOf(from troupe.Caller, id int64) ClerkRef {
 
 // ClerkNamed returns a reference to the clerk with the given name.
 func ClerkNamed(from troupe.Caller, name string) ClerkRef {
-	return ClerkRef{troupe.HandleOf(from, troupe.Name("clerk", name))}
+	return ClerkRef{troupe.HandleNamed(from, "clerk", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

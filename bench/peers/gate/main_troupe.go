@@ -27,7 +27,7 @@ func characterOf(from troupe.Caller, id int64) characterRef {
 
 // characterNamed returns a reference to the character with the given name.
 func characterNamed(from troupe.Caller, name string) characterRef {
-	return characterRef{troupe.HandleOf(from, troupe.Name("character", name))}
+	return characterRef{troupe.HandleNamed(from, "character", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -187,7 +187,7 @@ func roomOf(from troupe.Caller, id int64) roomRef {
 
 // roomNamed returns a reference to the room with the given name.
 func roomNamed(from troupe.Caller, name string) roomRef {
-	return roomRef{troupe.HandleOf(from, troupe.Name("room", name))}
+	return roomRef{troupe.HandleNamed(from, "room", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

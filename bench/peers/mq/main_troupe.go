@@ -27,7 +27,7 @@ func brokenOf(from troupe.Caller, id int64) brokenRef {
 
 // brokenNamed returns a reference to the broken with the given name.
 func brokenNamed(from troupe.Caller, name string) brokenRef {
-	return brokenRef{troupe.HandleOf(from, troupe.Name("broken", name))}
+	return brokenRef{troupe.HandleNamed(from, "broken", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -135,7 +135,7 @@ func receiverOf(from troupe.Caller, id int64) receiverRef {
 
 // receiverNamed returns a reference to the receiver with the given name.
 func receiverNamed(from troupe.Caller, name string) receiverRef {
-	return receiverRef{troupe.HandleOf(from, troupe.Name("receiver", name))}
+	return receiverRef{troupe.HandleNamed(from, "receiver", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -245,7 +245,7 @@ func senderOf(from troupe.Caller, id int64) senderRef {
 
 // senderNamed returns a reference to the sender with the given name.
 func senderNamed(from troupe.Caller, name string) senderRef {
-	return senderRef{troupe.HandleOf(from, troupe.Name("sender", name))}
+	return senderRef{troupe.HandleNamed(from, "sender", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

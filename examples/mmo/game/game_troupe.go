@@ -273,7 +273,7 @@ func GuildOf(from troupe.Caller, id int64) GuildRef {
 
 // GuildNamed returns a reference to the guild with the given name.
 func GuildNamed(from troupe.Caller, name string) GuildRef {
-	return GuildRef{troupe.HandleOf(from, troupe.Name("guild", name))}
+	return GuildRef{troupe.HandleNamed(from, "guild", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -434,7 +434,7 @@ func MailboxOf(from troupe.Caller, id int64) MailboxRef {
 
 // MailboxNamed returns a reference to the mailbox with the given name.
 func MailboxNamed(from troupe.Caller, name string) MailboxRef {
-	return MailboxRef{troupe.HandleOf(from, troupe.Name("mailbox", name))}
+	return MailboxRef{troupe.HandleNamed(from, "mailbox", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -817,7 +817,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -2464,7 +2464,7 @@ func ZoneOf(from troupe.Caller, id int64) ZoneRef {
 
 // ZoneNamed returns a reference to the zone with the given name.
 func ZoneNamed(from troupe.Caller, name string) ZoneRef {
-	return ZoneRef{troupe.HandleOf(from, troupe.Name("zone", name))}
+	return ZoneRef{troupe.HandleNamed(from, "zone", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

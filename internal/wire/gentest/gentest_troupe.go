@@ -31,7 +31,7 @@ func GameOf(from troupe.Caller, id int64) GameRef {
 
 // GameNamed returns a reference to the game with the given name.
 func GameNamed(from troupe.Caller, name string) GameRef {
-	return GameRef{troupe.HandleOf(from, troupe.Name("game", name))}
+	return GameRef{troupe.HandleNamed(from, "game", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

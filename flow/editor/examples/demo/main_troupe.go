@@ -26,7 +26,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -103,7 +103,7 @@ func WoodOf(from troupe.Caller, id int64) WoodRef {
 
 // WoodNamed returns a reference to the wood with the given name.
 func WoodNamed(from troupe.Caller, name string) WoodRef {
-	return WoodRef{troupe.HandleOf(from, troupe.Name("wood", name))}
+	return WoodRef{troupe.HandleNamed(from, "wood", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

@@ -28,7 +28,7 @@ func BankOf(from troupe.Caller, id int64) BankRef {
 
 // BankNamed returns a reference to the bank with the given name.
 func BankNamed(from troupe.Caller, name string) BankRef {
-	return BankRef{troupe.HandleOf(from, troupe.Name("bank", name))}
+	return BankRef{troupe.HandleNamed(from, "bank", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -257,7 +257,7 @@ func GuildOf(from troupe.Caller, id int64) GuildRef {
 
 // GuildNamed returns a reference to the guild with the given name.
 func GuildNamed(from troupe.Caller, name string) GuildRef {
-	return GuildRef{troupe.HandleOf(from, troupe.Name("guild", name))}
+	return GuildRef{troupe.HandleNamed(from, "guild", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
@@ -530,7 +530,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

@@ -27,7 +27,7 @@ func PlayerOf(from troupe.Caller, id int64) PlayerRef {
 
 // PlayerNamed returns a reference to the player with the given name.
 func PlayerNamed(from troupe.Caller, name string) PlayerRef {
-	return PlayerRef{troupe.HandleOf(from, troupe.Name("player", name))}
+	return PlayerRef{troupe.HandleNamed(from, "player", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.

@@ -26,7 +26,7 @@ func BankOf(from troupe.Caller, id int64) BankRef {
 
 // BankNamed returns a reference to the bank with the given name.
 func BankNamed(from troupe.Caller, name string) BankRef {
-	return BankRef{troupe.HandleOf(from, troupe.Name("bank", name))}
+	return BankRef{troupe.HandleNamed(from, "bank", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
