@@ -127,6 +127,7 @@ func TestReadme(t *testing.T) {
 
 	modules := section(t, string(text), "Modules")
 	s.run(shellBlock.FindStringSubmatch(modules)[1])
+	s.run("go tool troupe gen")
 	for _, name := range moduleName.FindAllStringSubmatch(modules, -1) {
 		s.run(`mkdir "$(mktemp -d)/user" && cd "$_" && go mod init example.com/user
 			go get github.com/troupe-go/troupe/` + name[1] + ` && go list -deps github.com/troupe-go/troupe/` + name[1])
