@@ -6,14 +6,14 @@ require (
 	github.com/go-sql-driver/mysql v1.10.1
 	github.com/jackc/pgx/v5 v5.12.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/console v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/flow/editor v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/gate v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/hotfix v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/mq v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261226134557-f8f0f831c8df
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261226134557-f8f0f831c8df
+	github.com/troupe-go/troupe v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/console v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/flow/editor v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/gate v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/hotfix v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/mq v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261226141143-e29cfb2a005d
 	go.uber.org/goleak v1.3.0
 )
 

@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226134557-f8f0f831c8df
+	github.com/troupe-go/troupe v0.0.0-20261226141143-e29cfb2a005d
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
 

@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/jackc/pgx/v5 v5.12.0
-	github.com/troupe-go/troupe v0.0.0-20261226134557-f8f0f831c8df
+	github.com/troupe-go/troupe v0.0.0-20261226141143-e29cfb2a005d
 	go.uber.org/goleak v1.3.0
 )
 
