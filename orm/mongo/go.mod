@@ -3,6 +3,7 @@ module github.com/troupe-go/troupe/orm/mongo
 go 1.26.0
 
 require (
+	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20261226141143-e29cfb2a005d
 	go.mongodb.org/mongo-driver/v2 v2.9.3
 )
@@ -27,6 +28,7 @@ require (
 	github.com/xdg-go/stringprep v1.0.4 // indirect
 	github.com/youmark/pkcs8 v0.0.0-20240726163527-a2c0da244d78 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
+	go.yaml.in/yaml/v3 v3.0.5 // indirect
 	golang.org/x/crypto v0.53.0 // indirect
 	golang.org/x/sync v0.21.0 // indirect
 	golang.org/x/sys v0.49.0 // indirect

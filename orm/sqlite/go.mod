@@ -3,6 +3,7 @@ module github.com/troupe-go/troupe/orm/sqlite
 go 1.26.0
 
 require (
+	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20261226141143-e29cfb2a005d
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
@@ -27,6 +28,7 @@ require (
 	github.com/ncruces/go-strftime v1.0.0 // indirect
 	github.com/remyoudompheng/bigfft v0.0.0-20230129092748-24d4a6f8daec // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
+	go.yaml.in/yaml/v3 v3.0.5 // indirect
 	golang.org/x/sys v0.49.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 	modernc.org/libc v1.77.1 // indirect
