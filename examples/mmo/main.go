@@ -66,7 +66,7 @@ func main() {
 	flag.StringVar(&o.dataDir, "data", "", "directory of the Raft log, required for a persistent database; next to the -db file by default")
 	flag.DurationVar(&o.rollEvery, "roll-every", 0, "perform a rolling restart of all nodes at this interval")
 	flag.StringVar(&o.db, "db", "memory:", "database: a file, memory: for a temporary file, postgres://... or mysql://...")
-	flag.StringVar(&o.content, "content", "", "directory with tables that override the built-in ones")
+	flag.StringVar(&o.content, "content", "", "directory with tables (CSV or JSON) and charts that override the built-in ones")
 	flag.StringVar(&o.http, "http", "", "address of the page; by default 127.0.0.1:8080, or port 8079+N with -node N")
 	flag.IntVar(&o.bots, "bots", 100, "number of bots")
 	flag.BoolVar(&o.crowd, "crowd", false, "keep 3/4 of the bots in one town instead of spreading them over the world")

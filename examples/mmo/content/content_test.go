@@ -30,3 +30,15 @@ func TestReloadKeepsOldTablesWhenFilesAreBad(t *testing.T) {
 	require.Equal(t, "Loaf of Bread", c.Tables().Shop[0].Name)
 	require.Len(t, before.Shop, 5, "tables that are in use do not change")
 }
+
+func TestCSVOverrides(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "tables"), 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "tables", "shop.csv"), []byte("Item;#Note\r\n6;pelt\r\n"), 0o600))
+	c, err := Open(dir)
+	require.NoError(t, err)
+	require.Equal(t, []Item{c.Tables().Items[6]}, c.Tables().Shop)
+
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "shop.json"), []byte("[1]"), 0o600))
+	require.ErrorContains(t, c.Reload(), "shop.json and shop.csv are the same table")
+}

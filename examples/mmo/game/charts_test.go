@@ -104,6 +104,6 @@ func TestMonsterNeedsItsChart(t *testing.T) {
 		require.NoError(t, err)
 		built.Use(tables)
 		_, err = Charts(built)
-		require.ErrorContains(t, err, "monsters.json, line 2: monster 1: flow: no such chart")
+		require.ErrorContains(t, err, "monsters.json.csv, Monsters!D2 (chart): flow: no such chart")
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -118,16 +119,14 @@ func startDrillWorld(t *testing.T, seed uint64) *drillWorld {
 func (w *drillWorld) assembly(node int) server.Config {
 	tables, err := content.Open("")
 	require.NoError(w.t, err)
-	charts, err := Charts(tables)
-	require.NoError(w.t, err)
-	cfg := Assembly(tables, charts, fmt.Sprint(node), node)
+	cfg := Assembly(tables, LazyCharts(tables), fmt.Sprint(node), node)
 	cfg.Kinds[1] = troupe.Virtual[probedZone](KindZone, troupe.IdleAfter(-1))
 	cfg.Parts = append(cfg.Parts, gate.Part(gate.PartConfig{}), mq.Part(mq.Config{}))
 	return cfg
 }
 
-func (w *drillWorld) tables(node int) *rollout.Set {
-	set, _ := server.Shared[*rollout.Set](w.Server(node))
+func (w *drillWorld) tables(node int) *table.Set[content.Sheets] {
+	set, _ := server.Shared[*table.Set[content.Sheets]](w.Server(node))
 	return set
 }
 
@@ -140,15 +139,19 @@ func (w *drillWorld) version(node int) version {
 func (w *drillWorld) apply(ctx context.Context, node int) error {
 	w.applies++
 	n, price := w.Node(node), int64(12+w.applies)
-	tables, err := service[*content.Content](n).Files()
+	built, err := service[*content.Content](n).CSV()
 	if err != nil {
 		return err
 	}
-	tables["items.json"] = bytes.Replace(tables["items.json"], []byte(`"price": 12,`), fmt.Appendf(nil, `"price": %d,`, price), 1)
+	items := bytes.Replace(built["Items.csv"], []byte("potion,12,"), fmt.Appendf(nil, "potion,%d,", price), 1)
+	plan, err := w.tables(node).Plan(ctx, map[string][]byte{"Items.csv": items})
+	if err != nil {
+		return err
+	}
 	charts, file := service[*flow.Charts](n).Files(), commonChart+".json"
 	charts[file] = bytes.Replace(charts[file], []byte(`"beyond": 220`), fmt.Appendf(nil, `"beyond": %d`, 220+w.applies), 1)
 	err = errors.Join(
-		w.tables(node).Apply(ctx, tables, "drill", rollout.AtOnce()),
+		plan.Apply(ctx, "drill", rollout.AtOnce()),
 		flow.Applied(n).Apply(ctx, charts, "drill", rollout.AtOnce()),
 	)
 	next := version{price, w.version(node).chart}
@@ -162,7 +165,11 @@ func (w *drillWorld) apply(ctx context.Context, node int) error {
 func (w *drillWorld) undo(ctx context.Context, node int) error {
 	w.versions = w.versions[:len(w.versions)-1]
 	n := w.Node(node)
-	return errors.Join(w.tables(node).Undo(ctx, "drill"), flow.Applied(n).Undo(ctx, "drill"))
+	plan, err := w.tables(node).PlanUndo(ctx)
+	if err != nil {
+		return err
+	}
+	return errors.Join(plan.Apply(ctx, "drill"), flow.Applied(n).Undo(ctx, "drill"))
 }
 
 func (w *drillWorld) checkVersions() error {

@@ -9,6 +9,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/table"
 )
 
 // The kinds' names.
@@ -47,10 +48,12 @@ func Documents() []*orm.Type {
 }
 
 // services fetches what the node provides. Nil pointers are not asked for.
-func services(a troupe.Caller, c **content.Content, ids **troupe.IDSource) error {
+func services(a actor, c *actorTables, ids **troupe.IDSource) error {
 	ok := true
 	if c != nil {
-		*c, ok = troupe.Service[*content.Content](a)
+		c.actor = a
+		c.set, _ = troupe.Service[*table.Set[content.Sheets]](a)
+		c.content, ok = troupe.Service[*content.Content](a)
 	}
 	if ids != nil && ok {
 		*ids, ok = troupe.Service[*troupe.IDSource](a)

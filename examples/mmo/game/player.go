@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/live"
@@ -51,7 +50,7 @@ type Player struct {
 	quests   flow.Runs[Player]
 	client   gate.Presence
 	view     live.View
-	content  *content.Content
+	content  actorTables
 	ids      *troupe.IDSource
 	x, y     float32     // where the client says it is; the document follows
 	joined   bool        // the client has asked to be in the world

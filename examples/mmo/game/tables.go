@@ -3,27 +3,29 @@
 package game
 
 import (
-	"context"
-	"errors"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
-	"github.com/troupe-go/troupe/flow"
-	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/table"
 )
 
-// JoinTables makes a node use the tables that were applied in its cluster, once there are any.
-// Nodes that share c and charts must pass the same group.
-func JoinTables(node *troupe.Node, group string, c *content.Content, charts *flow.Charts) (*rollout.Set, error) {
-	return rollout.Join(node, "tables", rollout.Group(group),
-		rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) { return content.Parse(files) }),
-		rollout.Switch(func(_ context.Context, v *rollout.Version) error {
-			if v == nil {
-				return errors.Join(c.Reload(), charts.Reload())
-			}
-			if t, ok := v.Value.(*content.Tables); ok {
-				c.Use(t)
-			}
-			return charts.Reload() // their choices are rows of the tables
-		}))
+type actor interface {
+	troupe.Caller
+	table.Actor
+}
+
+// actorTables selects the version of the tables for one actor.
+type actorTables struct {
+	actor   table.Actor
+	content *content.Content
+	set     *table.Set[content.Sheets] // nil on a node without content.Part
+}
+
+// Tables returns the actor's version, which may be a canary.
+func (t *actorTables) Tables() *content.Tables {
+	if t.set != nil {
+		if v := t.set.Rollout().For(t.actor.Ref()); v != nil {
+			return t.set.Of(v).Tables()
+		}
+	}
+	return t.content.Tables()
 }

@@ -22,7 +22,7 @@ import (
 // players that it does not know with Unknown, and they enter again.
 type Zone struct {
 	troupe.Actor
-	content *content.Content
+	content actorTables
 	charts  *flow.Charts
 	table   content.Zone
 	rand    *rand.Rand

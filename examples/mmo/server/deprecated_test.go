@@ -46,7 +46,7 @@ func TestDeprecatedGMRoutes(t *testing.T) {
 	expect(token, "/api/gm", strings.Replace(grant, `"player":`, `"playr":`, 1), http.StatusBadRequest, "playr")
 	expect(token, "/api/gm", `{"kind":"rollout","key":"tables","method":"Change","args":[{"Undo":true}]}`, http.StatusBadRequest, "internal kind")
 
-	items, err := os.ReadFile("../content/tables/items.json")
+	items, err := os.ReadFile("../content/testdata/json/items.json")
 	require.NoError(t, err)
 	write := func(text string) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "items.json"), []byte(text), 0o600))

@@ -10,11 +10,12 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/console"
+	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/flow/editor"
 	"github.com/troupe-go/troupe/gate/live"
-	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/table"
 )
 
 // consoleParts returns the console of the node with that index, and its further pages.
@@ -31,9 +32,9 @@ func (s *Server) consoleParts(index int) []server.Part {
 			Drain: func() error { return s.restartInBackground(index) }, // the process has other nodes
 		}),
 		editor.Part(),
-		{Name: "pages", Needs: []string{"tables"}, Setup: func(_ context.Context, node *server.Server) error {
-			tables, _ := server.Shared[*rollout.Set](node)
-			node.Admin().Mount("tables", s.tablesPage(node.Admin(), tables))
+		{Name: "pages", Needs: []string{content.SetName}, Setup: func(_ context.Context, node *server.Server) error {
+			tables, _ := server.Shared[*table.Set[content.Sheets]](node)
+			node.Admin().Mount("tables", s.folderPage(node.Admin(), tables))
 			node.Admin().Mount("live", live.Handler(node.Node()))
 			return nil
 		}},

@@ -15,6 +15,8 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/table"
+	"github.com/troupe-go/troupe/table/xlsx"
 )
 
 // Instance is one node with its gate and its share of the database.
@@ -58,7 +60,7 @@ func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 // assembly returns the configuration of a node. The nodes of this process share one HTTP server,
 // and each has a plug through which Kill cuts its network and its database.
 func (s *Server) assembly(ctx context.Context, i *Instance, index int) (server.Config, error) {
-	cfg := game.Assembly(s.content, s.charts, s.dataDir, index)
+	cfg := game.Assembly(s.content, s.charts, s.dataDir, index, table.Workbooks(xlsx.Convert))
 	fixes, err := fixParts(s.cfg.FixKey)
 	if err != nil {
 		return cfg, err

@@ -50,7 +50,7 @@ type Config struct {
 	// Database is a file, or "memory:" for one that is removed at the end,
 	// which is the default.
 	Database string
-	// ContentDir overrides embedded tables. Defaults to none.
+	// ContentDir overrides embedded tables and charts; see content.Open. Defaults to none.
 	ContentDir string
 	// HTTP is the page's address. Defaults to 127.0.0.1:8080.
 	HTTP string
@@ -69,7 +69,7 @@ type Server struct {
 	cfg      Config
 	log      *slog.Logger
 	content  *content.Content
-	charts   *flow.Charts
+	charts   func() (*flow.Charts, error)
 	keys     *gate.Keys
 	database *database
 	begun    time.Time
@@ -131,9 +131,7 @@ func (s *Server) open(ctx context.Context) (err error) {
 	if s.content, err = content.Open(s.cfg.ContentDir); err != nil {
 		return err
 	}
-	if s.charts, err = game.Charts(s.content); err != nil {
-		return err
-	}
+	s.charts = game.LazyCharts(s.content)
 	if s.database, err = openDatabase(s.cfg.Database); err != nil {
 		return err
 	}

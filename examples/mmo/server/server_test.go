@@ -172,7 +172,7 @@ func TestConsole(t *testing.T) {
 	require.NotContains(t, string(names.Documents[0].Data), "Secret")
 
 	var screen struct{ En string }
-	for _, page := range []string{"live", "queue", "tables"} {
+	for _, page := range []string{"live", "queue", "tables", "sheets"} {
 		require.Equal(t, http.StatusOK, ask("GET", page+"/screen.json", "", &screen))
 		require.NotEmpty(t, screen.En, page)
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/examples/mmo/content"
-	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/rollout"
+	"github.com/troupe-go/troupe/table"
 )
 
 // screen is a page of the game's own in the console, without a build step.
@@ -20,25 +20,33 @@ import (
 //go:embed screen
 var screen embed.FS
 
-// checkedTables returns the files of the tables, if their monsters have charts. Prepare does not
-// check that: a node that starts later must take the same tables, whatever has become of the charts.
-func (s *Server) checkedTables() (map[string][]byte, error) {
-	files, err := s.content.Files()
+// reload applies the tables of the content directory to all nodes, and reads its charts again.
+func (s *Server) reload(ctx context.Context, tables *table.Set[content.Sheets], why string) (outcome string, err error) {
+	files, err := s.content.CSV()
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	t, err := content.Parse(files)
+	charts, err := s.charts()
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	return files, game.CheckTables(t, s.charts)
+	plan, err := tables.PlanAll(ctx, files)
+	if err != nil {
+		return "", err
+	}
+	plan.ConfirmRemoval = true // the route has no second step
+	return "version " + plan.Report.Version, errors.Join(plan.Apply(ctx, why, rollout.AtOnce()), charts.Reload())
 }
 
-// tablesPage shows the game's tables, and applies those of this process's files to all nodes.
-func (s *Server) tablesPage(desk *admin.Desk, tables *rollout.Set) http.Handler {
+// folderPage shows the shop, and applies the content directory. It has the path /admin/tables/, at
+// which the troupe tables commands expect their API, so it serves that too.
+func (s *Server) folderPage(desk *admin.Desk, tables *table.Set[content.Sheets]) http.Handler {
 	mux := http.NewServeMux()
 	files, _ := fs.Sub(screen, "screen") // the folder is there, or this does not compile
 	mux.Handle("GET /", http.FileServerFS(files))
+	api := tables.Handler()
+	mux.Handle("POST /", api)
+	mux.Handle("GET /status.json", api)
 	mux.HandleFunc("GET /tables", func(w http.ResponseWriter, _ *http.Request) { admin.WriteJSON(w, s.Tables()) })
 	mux.HandleFunc("POST /reload", func(w http.ResponseWriter, r *http.Request) {
 		var body struct{ Why string }
@@ -48,11 +56,7 @@ func (s *Server) tablesPage(desk *admin.Desk, tables *rollout.Set) http.Handler 
 			return
 		}
 		err = desk.Do(r, admin.Act{Right: admin.Operate, Do: "reload the tables", Why: body.Why}, func(ctx context.Context) (string, error) {
-			files, err := s.checkedTables()
-			if err == nil {
-				err = errors.Join(tables.Apply(ctx, files, body.Why, rollout.AtOnce()), s.charts.Reload())
-			}
-			return "version " + rollout.ID(files), err
+			return s.reload(ctx, tables, body.Why)
 		})
 		if err != nil {
 			admin.WriteError(w, err)

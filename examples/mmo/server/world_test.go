@@ -183,7 +183,7 @@ func TestContentIsReloadedWhileRunning(t *testing.T) {
 	write := func(text string) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "items.json"), []byte(text), 0o600))
 	}
-	items, err := os.ReadFile("../content/tables/items.json")
+	items, err := os.ReadFile("../content/testdata/json/items.json")
 	require.NoError(t, err)
 	h := enter(t, s, "Ann")
 	buy := func(number int64) int64 {

@@ -15,9 +15,9 @@ import (
 
 const shopTable = "[\n  1,\n  2\n]\n"
 
-// items returns the built-in table with another name for its first row.
+// items returns the JSON table of an earlier release, with another name for its first row.
 func items(t *testing.T) string {
-	b, err := embedded.ReadFile("tables/items.json")
+	b, err := os.ReadFile("testdata/json/items.json")
 	require.NoError(t, err)
 	return strings.Replace(string(b), "Healing Potion", "Trank für Helden", 1)
 }
@@ -65,24 +65,25 @@ func TestTablesThatAreRefused(t *testing.T) {
 	}
 	for _, test := range []struct{ name, text, want string }{
 		{"items.json", replace("ü", "\xfc"), "line 2: a letter cannot be read; save the file as UTF-8"},
-		{"items.json", replace(`"id": 3`, `"id": 2`), "line 4: there is another row with id 2"},
-		{"items.json", replace(`"heal"`, `"heal "`), `line 2: json: unknown field "heal "`},
+		{"items.json", replace(`"id": 3`, `"id": 2`), "Items!A4"},
+		{"items.json", replace(`"heal"`, `"hael"`), "hael"},
 		{"items.json", replace(`"heal"`, `"price": 1, "heal"`), `line 2: two columns "price"`},
 		{"items.json", replace("[", "Items\n["), "line 1: want a list"},
-		{"items.json", replace("{", "{},\n{"), "line 2: the id is 0"},
-		{"items.json", replace(`"heal": 40`, `"heal": null`), "line 2: heal is null, want a value"},
-		{"items.json", replace(`"heal": 40`, `"heal": 40.5`), "line 2: heal is 40.5, want a whole number"},
-		{"items.json", replace("Iron Sword", " "), "line 4: item 3 has no name"},
+		{"items.json", replace("{", "{},\n{"), "line 2: the row has no id"},
+		{"items.json", replace(`"heal": 40`, `"heal": 40.5`), "Items!E2 (heal)"},
+		{"items.json", replace("Iron Sword", ""), "Items!B4 (name)"},
 		{"items.json", strings.Repeat(" ", maxBytes+1), "at most 8388608"},
-		{"zones.json", `[{"id": 1, "name": "a", "town": [640.640]}]`, "line 1: town is [640.640], want 2 numbers"},
-		{"zones.json", `[{"id": 1, "name": "a", "town": [1, 2, 3]}]`, "want 2 numbers"},
-		{"zones.json", `[{"id": 1, "name": "a", "spawns": [{"x": 1, "x": 2}]}]`, `two columns "x"`},
-		{"zones.json", "[\n" + `{"id": 1, "name": "a", "east": 9}]`, "line 2: zone 1 borders on zone 9"},
+		{"items.json", strings.Repeat("[", 1000), "nested too deeply"},
+		{"items.json", "[", "the list does not end"},
+		{"zones.json", `[{"id": 1, "name": "a", "town": [640.640]}]`, "Zones!C2 (town)"},
+		{"zones.json", `[{"id": 1, "name": "a", "spawns": [{"x": 1, "x": 2}]}]`, `two columns "spawns[1].x"`},
+		{"zones.json", `[{"id": 1, "name": "a", "east": 9}]`, "Zones has no row 9"},
 		{"items.json", clean + "[]", "there is more behind the list"},
-		{"shop.json", strings.Replace(shopTable, "2", "1", 1), "line 3: item 1 does not exist, or is there twice"},
-		{"item.json", clean, "item.json is not read: the tables are items.json"},
+		{"shop.json", strings.Replace(shopTable, "2", "1", 1), "Shop!A3"},
+		{"item.json", clean, "item.json is not read"},
 		{"items.json.txt", clean, "items.json.txt is not read"},
-		{"items.csv", "id;name", "items.csv is not read"},
+		{"Item.csv", "ID,Name", "the game has no table"},
+		{"Shop.csv", "Item\n99", "Items has no row 99"},
 	} {
 		_, err := openWith(t, test.name, test.text)
 		require.ErrorIs(t, err, ErrContent, test.want)
@@ -91,4 +92,35 @@ func TestTablesThatAreRefused(t *testing.T) {
 	}
 	_, err := Open(filepath.Join(t.TempDir(), "missing"))
 	require.ErrorIs(t, err, os.ErrNotExist)
+}
+
+// TestJSONEqualsCSV: the JSON files of an earlier release, and the result of Files, have the rows of
+// the embedded CSV.
+func TestJSONEqualsCSV(t *testing.T) {
+	rows := func(t *Tables) []any { return []any{t.Items, t.Monsters, t.Zones, t.Shop, t.ZoneIDs} }
+	built, err := Open("")
+	require.NoError(t, err)
+	old, err := Open("testdata/json")
+	require.NoError(t, err)
+	require.Equal(t, rows(built.Tables()), rows(old.Tables()))
+	require.Equal(t, []Drop{{6, 0.4}, {2, 0.2}}, old.Tables().Monsters[2].Drops)
+
+	files, err := built.Files()
+	require.NoError(t, err)
+	parsed, err := Parse(files)
+	require.NoError(t, err)
+	require.Equal(t, rows(built.Tables()), rows(parsed))
+}
+
+func TestJSONValuesAreNotMisread(t *testing.T) {
+	tables, err := openWith(t, "zones.json", `[{"id": 1, "name": "=A1; \"x\", 007", "town": [1.234, 5.678], "east": 0, "west": null,
+		"spawns": [{"monster": 1, "x": 1.234, "y": 1e3}]}, {"id": 2, "name": "#2", "spawns": []}]`)
+	require.NoError(t, err)
+	require.Equal(t, map[int64]Zone{
+		1: {ID: 1, Name: `=A1; "x", 007`, Town: [2]float32{1.234, 5.678}, Spawns: []Spawn{{Monster: 1, X: 1.234, Y: 1000}}},
+		2: {ID: 2, Name: "#2"},
+	}, tables.Zones)
+	tables, err = openWith(t, "shop.json", "[]")
+	require.NoError(t, err)
+	require.Empty(t, tables.Shop)
 }
