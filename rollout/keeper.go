@@ -134,7 +134,8 @@ func (k *keeper) OnActivate(ctx context.Context) error {
 			k.leaves(ctx, m.Name)
 		}
 	}
-	return troupe.Publish(k, topic, changed{k.Key()}) // so that all report
+	k.announce() // so that all report
+	return nil
 }
 
 // unwatch ends with the keeper.
@@ -330,7 +331,8 @@ func (k *keeper) Remind(_ context.Context, o order) error {
 			d.Before = append(d.Before, v)
 		}
 	}
-	return troupe.Publish(k, topic, changed{k.Key()})
+	k.announce()
+	return nil
 }
 
 // Tell returns what is known of the set.
@@ -383,7 +385,15 @@ func (k *keeper) commit(ctx context.Context, change func(record) (record, error)
 			}
 		}
 	}
-	return troupe.Publish(k, topic, changed{k.Key()})
+	k.announce()
+	return nil
+}
+
+// announce notifies the nodes of a change. A node that misses it polls within lookEvery.
+func (k *keeper) announce() {
+	if err := troupe.Publish(k, topic, changed{k.Key()}); err != nil {
+		k.Logger().Warn("rollout: failed to notify all nodes of a change", "err", err)
+	}
 }
 
 // tick brings a version to more nodes.

@@ -447,3 +447,20 @@ func TestUndoTargetAndStaleUndo(t *testing.T) {
 		require.Equal(t, rollout.ID(rules("b")), target())
 	})
 }
+
+func TestApplyRightAfterACrash(t *testing.T) {
+	for _, delay := range []time.Duration{0, time.Second, 3 * time.Second} {
+		for crashed := range 3 {
+			synctest.Test(t, func(t *testing.T) {
+				w := start(t, nil, nil)
+				set := w.set((crashed + 1) % 3)
+				require.NoError(t, set.Apply(t.Context(), rules("a"), "", rollout.AtOnce()))
+				w.Crash(crashed)
+				time.Sleep(delay)
+				err := set.Apply(t.Context(), rules("b"), "", rollout.AtOnce())
+				time.Sleep(time.Minute)
+				require.Equal(t, err == nil, w.active() == "b b", "the result of Apply must match the nodes: %v", err)
+			})
+		}
+	}
+}
