@@ -153,7 +153,7 @@ func TestValues(t *testing.T) {
 		{when(",", "01/03/2026", "12/24/2026"), "=2026-01-03"},
 		{when(",", "01/03/2026", "12/24/2026", "24/12/2026"), "is ambiguous"},
 		{when(",", "2026-02-30"), "not a time"},
-		{when(",", "1/3/26"), "not a time"},
+		{when(",", "1/3/26"), "year of two digits"},
 		{when(",", "46082.208333333336"), "not a time"},
 		{when(",", "2026-03-29 02:30"), "the clocks change"},
 		{when(",", "2026-10-25 02:30"), "the clocks change"},
@@ -217,4 +217,42 @@ func FuzzValue(f *testing.F) {
 			require.Equal(t, fmt.Sprint("=", whole, "."), got)
 		}
 	})
+}
+
+func TestShortTextInGBKOrUTF8(t *testing.T) {
+	for text, want := range map[string]string{
+		"\xd2\xa9\xcb\xae": "药水", "\xc4\xbe": "木", // also valid UTF-8
+		"é": "é", "да": "да", "αβ": "αβ", "ľad": "ľad", "5°": "5°",
+	} {
+		tables, err := table.Load[one[product]](fsOf("T.csv", "ID,Name,Price,Weight\n1,"+text+",1,1\n"))
+		require.NoError(t, err)
+		require.Equal(t, want, rowsOf(&tables.T)[0].Name)
+	}
+}
+
+func TestRepeatedHeader(t *testing.T) {
+	type text struct {
+		ID   string `table:"key"`
+		Text string
+	}
+	_, err := table.Load[struct{ T table.Of[string, text] }](fsOf("T.csv", "ID,Text\nID,b\nID,Text\n"))
+	require.EqualError(t, err, "T.csv, T!A3 (ID): this row repeats the column names; remove it, or start it with #")
+}
+
+type share struct {
+	ID    int `table:"key"`
+	Parts int
+	From  time.Time `table:"optional"`
+	size  int
+}
+
+func (s *share) Check() error {
+	s.size = 100 / s.Parts
+	return nil
+}
+
+func TestPanicInCheckAndShortYear(t *testing.T) {
+	_, err := table.Load[one[share]](fsOf("T.csv", "ID,Parts,From\n1,0\n2,1,01/31/26 06:30 PM\n"))
+	require.ErrorContains(t, err, "T!A2: the game's code panicked: runtime error: integer divide by zero")
+	require.ErrorContains(t, err, `T!C3 (From): "01/31/26 06:30 PM" has a year of two digits`)
 }

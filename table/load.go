@@ -78,13 +78,23 @@ func load[T any](s *schema, files map[string][]byte) (*version[T], error) {
 	l := &loader{schema: s, tables: v.value(), state: map[*tableType]tableState{}, leftOut: map[rowKey]origin{}}
 	l.load(files)
 	if c, ok := any(v.tables).(checker); ok && len(l.problems) == 0 {
-		l.problems = problemsOf(c.Check())
+		l.problems = problemsOf(recovered(c.Check))
 	}
 	if len(l.problems) > 0 {
 		return nil, l.problems
 	}
 	v.notes = l.notes
 	return v, nil
+}
+
+// recovered calls the game's code, and returns its panic as an error: a cell can cause one.
+func recovered(f func() error) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("the game's code panicked: %v", v)
+		}
+	}()
+	return f()
 }
 
 // problemsOf converts an error, which may join several, to at most report.MaxProblems problems.

@@ -29,6 +29,7 @@ type Plan struct {
 	set    *rollout.Set
 	status rollout.Status    // when the plan was made
 	files  map[string][]byte // nil for an undo
+	notes  []report.Problem  // about the versions in effect
 }
 
 // Plan checks a new version on this node, and changes nothing. The version consists of files and of
@@ -73,8 +74,12 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 	if err != nil {
 		return nil, err
 	}
-	p.Report = v.compare(active, canary)
-	return p, nil
+	return p.with(v.compare(active, canary)), nil
+}
+
+func (p *Plan) with(r *report.Report) *Plan {
+	p.Report, r.Notes = r, slices.Concat(p.notes, r.Notes)
+	return p
 }
 
 // baseFiles returns the files of a version. If the version is from an earlier build, they lack the
@@ -118,8 +123,7 @@ func (s *Set[T]) PlanUndo(ctx context.Context) (*Plan, error) {
 		return nil, err
 	}
 	if p.status.Trying != "" {
-		p.Report = active.compare(cmp.Or(canary, active), nil)
-		return p, nil
+		return p.with(active.compare(cmp.Or(canary, active), nil)), nil
 	}
 	id, err := s.rollout.UndoTarget(ctx)
 	if err != nil {
@@ -129,8 +133,7 @@ func (s *Set[T]) PlanUndo(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("table: load the previous version %s: %w", id, err)
 	}
-	p.Report = previous.compare(active, nil)
-	return p, nil
+	return p.with(previous.compare(active, nil)), nil
 }
 
 // beginPlan returns an empty plan and the versions that actors have. canary may be nil.
@@ -143,12 +146,19 @@ func (s *Set[T]) beginPlan(ctx context.Context) (p *Plan, active, canary *versio
 		return nil, nil, nil, fmt.Errorf("table: %w", err)
 	}
 	// After a deployment, applied versions may be invalid. It must be possible to replace them.
-	invalid := func(err error) bool { return errors.As(err, new(report.Errors)) }
-	if active, err = s.byID(ctx, p.status.Active); invalid(err) {
+	invalid := func(id string, err error) bool {
+		if !errors.As(err, new(report.Errors)) {
+			return false
+		}
+		p.notes = append(p.notes, *problemf("node %s cannot load version %s, so changes and removed keys may be missing from this report; review the change on a node that has the version",
+			"节点 %s 无法加载版本 %s，因此本报告可能遗漏部分修改和被删除的主键；请在已加载该版本的节点上查看", s.node.Name(), id))
+		return true
+	}
+	if active, err = s.byID(ctx, p.status.Active); invalid(p.status.Active, err) {
 		active, err = s.versionFor(nil), nil
 	}
 	if err == nil && p.status.Trying != "" {
-		if canary, err = s.byID(ctx, p.status.Trying); invalid(err) {
+		if canary, err = s.byID(ctx, p.status.Trying); invalid(p.status.Trying, err) {
 			err = nil
 		}
 	}

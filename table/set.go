@@ -115,7 +115,7 @@ func (s *Set[T]) load(files map[string][]byte) (*version[T], error) {
 		return nil, err
 	}
 	if validate, ok := s.validate.(func(*T) error); ok {
-		if problems := problemsOf(validate(v.tables)); len(problems) > 0 {
+		if problems := problemsOf(recovered(func() error { return validate(v.tables) })); len(problems) > 0 {
 			return nil, problems
 		}
 	}

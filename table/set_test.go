@@ -68,7 +68,7 @@ type cluster struct {
 }
 
 func startCluster(t *testing.T) cluster {
-	return cluster{t: t, Cluster: troupetest.Start(t, troupetest.Config{Store: ormtest.NewMemory(), Server: func(node int) server.Config {
+	return cluster{t: t, Cluster: troupetest.Start(t, troupetest.Config{Disk: true, Store: ormtest.NewMemory(), Server: func(node int) server.Config {
 		validate := table.Validate(func(tables *Tables) error {
 			if sword, _ := tables.Items.Get(7); node == 2 && sword.Price == 666 {
 				return tables.Items.Errorf(7, "Price", "not on this node")
@@ -262,4 +262,16 @@ func TestMisuse(t *testing.T) {
 	require.Equal(t, 3, set.For(player(1)).Items.Len())
 	_, err = set.Plan(t.Context(), nil)
 	require.ErrorIs(t, err, rollout.ErrConfig)
+}
+
+func TestPlanOnANodeThatCannotLoadTheActiveVersion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startCluster(t)
+		c.Stop(2)
+		require.NoError(t, apply(t, c.set(0), itemsWith("120", "666"), rollout.AtOnce()))
+		c.Restart(2)
+		plan, err := c.set(2).PlanUndo(t.Context())
+		require.NoError(t, err)
+		require.Contains(t, plan.Report.Notes[0].Text, "cannot load version")
+	})
 }

@@ -4,6 +4,7 @@ package table
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
@@ -22,6 +23,7 @@ type sheet struct {
 	columns     []*field // by column; nil for notes and unknown columns
 	firstColumn int      // the first one with a field
 	incomplete  bool     // a required column is missing
+	grouped     []string // see tablefile.Source
 	notation    notation
 	rows        int // the result of scan
 }
@@ -39,7 +41,7 @@ func (l *loader) openSheet(t *tableType, name string, data []byte) *sheet {
 	for r.Next() && r.Row < s.headerRow { // moves to the header
 	}
 	if r.Source != nil {
-		s.file, s.sheet = r.Source.Book, r.Source.Sheet
+		s.file, s.sheet, s.grouped = r.Source.Book, r.Source.Sheet, strings.Fields(r.Source.Grouped)
 	}
 	switch {
 	case r.Problem != nil:
@@ -125,6 +127,8 @@ func (s *sheet) read(rows store) {
 			s.leaveOut(&r)
 		case r.Row <= s.headerRow: // scan has reserved no room for it
 			s.fail(problemf("the row numbers of the exported file are out of order; export it again", "导出文件中的行号顺序错误；请重新导出"), 0, r.Row)
+		case s.repeatsHeader(&r):
+			s.fail(problemf("this row repeats the column names; remove it, or start it with #", "这一行与列名重复；请删除，或在行首加 #"), s.keyColumn, r.Row)
 		default:
 			s.readRow(&r, rows)
 		}
@@ -135,6 +139,21 @@ func (s *sheet) read(rows store) {
 	if notes > 0 {
 		s.note(problemf("rows that start with # were skipped: %d", "已跳过以 # 开头的 %d 行", notes))
 	}
+}
+
+// repeatsHeader reports whether the current row is a copy of the header, as in concatenated files.
+func (s *sheet) repeatsHeader(r *tablefile.Reader) bool {
+	return slices.EqualFunc(r.Cells, s.header, func(cell, name string) bool { return tablefile.Trim(cell) == name })
+}
+
+// checkGrouped refuses a list that a spreadsheet may have stored as one number: it takes the input
+// 100,200 for 100200, and gives the cell a format with thousands separators.
+func (s *sheet) checkGrouped(column int, cell string) *report.Problem {
+	if len(cell) <= 3 || firstMark(strings.TrimPrefix(cell, "-")) >= 0 || !slices.Contains(s.grouped, tablefile.ColumnName(column)) {
+		return nil
+	}
+	return problemf("%.60s has a format with thousands separators, so it may be one value or several; format the column as text, and separate the values of a list by |",
+		"%.60s 的格式带有千位分隔符，可能是一个值，也可能是多个；请将该列设为文本格式，列表的值用 | 分隔", cell)
 }
 
 // checkTitle refuses a valid row above the header, which results from sorting the whole sheet.
@@ -193,7 +212,7 @@ func (s *sheet) readRow(r *tablefile.Reader, rows store) {
 	rows.add(key, origin{s.source, r.Row})
 	s.readStruct(r, s.root, row)
 	if c, ok := reflect.TypeAssert[checker](row.Addr()); ok && len(s.loader.problems) == before && !s.incomplete {
-		for _, p := range problemsOf(c.Check()) {
+		for _, p := range problemsOf(recovered(c.Check)) {
 			p = s.place(p, s.keyColumn, r.Row)
 			p.Column = ""
 			s.loader.fail(p)
@@ -232,7 +251,11 @@ func (s *sheet) readStruct(r *tablefile.Reader, parent *binding, dst reflect.Val
 		case blank:
 			s.fail(problemf("the cell is empty; fill it in, or a programmer marks the field optional", "单元格为空；请填写，或由程序员将该字段标为 optional"), b.column, r.Row)
 		default:
-			if p := s.notation.read(f, value, r.Cells[b.column]); p != nil {
+			p := s.notation.read(f, value, r.Cells[b.column])
+			if p == nil && f.list {
+				p = s.checkGrouped(b.column, r.Cells[b.column])
+			}
+			if p != nil {
 				s.fail(p, b.column, r.Row)
 			} else if f.ref != nil {
 				s.loader.refer(reference{f, value, origin{s.source, r.Row}, b.column})

@@ -23,6 +23,7 @@ var (
 	yearLast       = regexp.MustCompile(`^(\d\d?)[-/.] ?(\d\d?)[-/.] ?(\d{4})(.*)$`)
 	dayMonthName   = regexp.MustCompile(`^(\d\d?)\.?[- ]([A-Za-z]{3,9})\.?,?[- ](\d{4})(.*)$`)
 	monthNameFirst = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d\d?),? (\d{4})(.*)$`)
+	shortYear      = regexp.MustCompile(`^\d\d?[-/.](\d\d?|[A-Za-z]{3})[-/.]\d\d( |$)`)
 	timeOfDay      = regexp.MustCompile(`^(?:T|,? +)(\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)? ?(AM|PM)? ?(Z|UTC|[+-](?:0\d|1[0-4])(?::?[0-5]\d)?)?$`)
 )
 
@@ -101,6 +102,9 @@ func (n *notation) parseTime(dst reflect.Value, text string) *report.Problem {
 		return problemf("%.60q is ambiguous: the day or the month may come first; write the year first, as in 2026-01-31", "%.60q 有歧义：无法确定日和月的顺序；请按 2026-01-31 的格式书写", text)
 	}
 	wall, zone, ok := wallClock(d)
+	if !ok && shortYear.MatchString(text) {
+		return problemf("%.60q has a year of two digits, which may come first or last; write all four digits, as in 2026-01-31", "%.60q 的年份只有两位，无法确定年月日的顺序；请按 2026-01-31 的格式书写", text)
+	}
 	if !ok {
 		return problemf("%.60q is not a time; write 2026-01-31 or 2026-01-31 18:30, or format the cell as a date", "%.60q 不是时间；请写成 2026-01-31 或 2026-01-31 18:30，或将单元格设为日期格式", text)
 	}

@@ -153,7 +153,7 @@ func (n *notation) parse(f *field, dst reflect.Value, text string, several bool)
 		dst.SetString(strings.Clone(text)) // or the row would keep the whole file in memory
 	case kindCustom:
 		u, _ := reflect.TypeAssert[encoding.TextUnmarshaler](dst.Addr())
-		if err := u.UnmarshalText([]byte(text)); err != nil {
+		if err := recovered(func() error { return u.UnmarshalText([]byte(text)) }); err != nil {
 			return problemf("%.60q is not a valid %s: %.300s", "%.60q 不是有效的 %s：%.300s", text, f.elem.Name(), err.Error())
 		}
 	case kindBool:

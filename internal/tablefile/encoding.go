@@ -35,6 +35,9 @@ func Decode(data []byte) (text, guessed string, problem *report.Problem) {
 		return strings.TrimLeft(text, byteOrderMark), "", problem
 	}
 	if utf8.Valid(data) {
+		if isUTF8ByChance(data) {
+			return decodeGBK(data), "GBK", nil
+		}
 		return strings.TrimLeft(string(data), byteOrderMark), "", nil
 	}
 	first, damaged := damagedUTF8(data)
@@ -50,6 +53,30 @@ func Decode(data []byte) (text, guessed string, problem *report.Problem) {
 	}
 	return "", "", Problemf(`line %d is not UTF-8, and the encoding of the file is ambiguous; save it as "CSV UTF-8"`,
 		"第 %d 行不是 UTF-8，且无法确定文件的编码；请另存为“CSV UTF-8”", line)
+}
+
+// isUTF8ByChance reports whether valid UTF-8 is a few Chinese words in GBK. Those decode to rare
+// letters outside any word: 药水 has the bytes of U+04A9 U+02EE.
+func isUTF8ByChance(data []byte) bool {
+	rare := false
+	for i := 0; i < len(data); i++ {
+		if data[i] < utf8.RuneSelf {
+			continue
+		}
+		r, size := utf8.DecodeRune(data[i:])
+		if size != 2 || data[i+1] < 0xa1 || isLetter(data, i-1) || isLetter(data, i+2) {
+			return false
+		}
+		latin1, greek, cyrillic, hebrewOrArabic := r <= 0xff, r >= 0x391 && r <= 0x3c9, r >= 0x400 && r <= 0x45f, r >= 0x5d0
+		rare = rare || !latin1 && !greek && !cyrillic && !hebrewOrArabic
+		i++
+	}
+	return rare && isGBK(data)
+}
+
+// isLetter reports whether data has an ASCII letter at index i.
+func isLetter(data []byte, i int) bool {
+	return i >= 0 && i < len(data) && data[i]|0x20 >= 'a' && data[i]|0x20 <= 'z'
 }
 
 // utf16Order returns the byte order of UTF-16 text, or nil for other text. Without a byte order
@@ -167,12 +194,11 @@ const western = "€_‚_„…___‰_‹Œ____‘’“”•–—_™_›œ__
 // of ASCII letters.
 func isWestern(data []byte) bool {
 	symbols := []rune(western)
-	isLetter := func(i int) bool { return i >= 0 && i < len(data) && data[i]|0x20 >= 'a' && data[i]|0x20 <= 'z' }
 	for i := 0; i < len(data); i++ {
 		start, letters := i, 0
 		for ; i < len(data) && data[i] >= utf8.RuneSelf; i++ {
 			switch b := data[i]; {
-			case b < 0xc0 && symbols[b-0x80] == '_', b == '£' && isLetter(i+1), b == '¿' && isLetter(i-1):
+			case b < 0xc0 && symbols[b-0x80] == '_', b == '£' && isLetter(data, i+1), b == '¿' && isLetter(data, i-1):
 				return false
 			case b|0x20 == 'ð', b|0x20 == 'ý', b|0x20 == 'þ': // Turkish has other letters here
 				return false
@@ -180,7 +206,7 @@ func isWestern(data []byte) bool {
 				letters++
 			}
 		}
-		run, inWord := data[start:i], isLetter(start-1) || isLetter(i)
+		run, inWord := data[start:i], isLetter(data, start-1) || isLetter(data, i)
 		if len(run) > 3 || letters > 2 || len(run) > 1 && !inWord && !bytes.Contains(run, []byte{0xa0}) {
 			return false
 		}

@@ -74,6 +74,9 @@ func (r *Reader) directive() bool {
 		book, _ := Unescape(r.Cell(1))
 		sheet, _ := Unescape(r.Cell(2))
 		r.Source = &Source{Book: strings.Clone(book), Sheet: strings.Clone(sheet), Hidden: hidden}
+		if columns, ok := strings.CutPrefix(r.Cells[len(r.Cells)-1], groupedPrefix); ok && len(r.Cells) > 3 {
+			r.Source.Grouped = strings.Clone(columns)
+		}
 		r.Row--
 	case rowDirective:
 		if row, err := strconv.Atoi(r.Cell(1)); err == nil && row > 0 && row <= MaxRows {

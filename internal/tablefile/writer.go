@@ -13,9 +13,10 @@ import (
 // formula, a number or a date is escaped with a leading apostrophe. Two directives keep the
 // positions of the workbook.
 const (
-	sourceDirective = "#troupe:source" // the first line: book, sheet and hidden rows
+	sourceDirective = "#troupe:source" // the first line: the fields of Source
 	rowDirective    = "#troupe:row"    // after blank rows: the number of the next row
 	hiddenPrefix    = "hidden="
+	groupedPrefix   = "grouped="
 )
 
 // Values that stand for cells without a usable value. They are errors in data, but not in notes.
@@ -28,7 +29,12 @@ const (
 type Source struct {
 	Book, Sheet string
 	Hidden      int // the number of hidden or filtered rows that have values
+	// Grouped lists the columns that have a number in the format #,##0, such as "C H".
+	Grouped string
 }
+
+// ColumnName returns the letters of a column that is counted from 0.
+func ColumnName(column int) string { return strings.TrimSuffix(CellName(column, 1), "1") }
 
 // SourceOf returns the origin of a file that a Writer has written, or nil for any other file.
 func SourceOf(data []byte) *Source {
@@ -51,6 +57,9 @@ func NewWriter(s Source) *Writer {
 	cells := []string{sourceDirective, Escape(s.Book), Escape(s.Sheet)}
 	if s.Hidden > 0 {
 		cells = append(cells, hiddenPrefix+strconv.Itoa(s.Hidden))
+	}
+	if s.Grouped != "" {
+		cells = append(cells, groupedPrefix+s.Grouped)
 	}
 	w.line(cells)
 	return w

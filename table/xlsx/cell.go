@@ -21,6 +21,7 @@ const (
 	cellEmpty cellKind = iota
 	cellText
 	cellNumber
+	cellGrouped // a number in the format that the input 1,000 gets
 	cellDate    // days since the workbook's epoch
 	cellClock   // a time of day or a duration, in days
 	cellISODate // as strict workbooks store dates
@@ -45,6 +46,8 @@ func (b *book) numberKind(style string) (cellKind, error) {
 		b.kinds[id] = cellNumber
 	case err != nil:
 		return 0, err
+	case s.CustomNumFmt == nil && s.NumFmt == 3, s.CustomNumFmt != nil && *s.CustomNumFmt == "#,##0":
+		b.kinds[id] = cellGrouped
 	case s.CustomNumFmt != nil:
 		b.kinds[id] = customKind(*s.CustomNumFmt)
 	default:
@@ -130,7 +133,7 @@ func (b *book) formatCell(kind cellKind, raw string) string {
 	switch {
 	case err != nil || math.IsNaN(x) || math.IsInf(x, 0):
 		return tablefile.Escape(raw)
-	case kind == cellNumber || x < 0 || x > lastDay:
+	case kind == cellNumber || kind == cellGrouped || x < 0 || x > lastDay:
 		return formatNumber(x)
 	case kind == cellClock || x < 1 && !b.date1904:
 		return formatClock(x)

@@ -194,7 +194,19 @@ func (b *book) convertSheet(s sheetPart) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := tablefile.NewWriter(tablefile.Source{Book: b.name, Sheet: s.name, Hidden: layout.hidden})
+	grouped := map[int]bool{}
+	for _, row := range layout.rows {
+		for column, kind := range row.kinds {
+			if kind == cellGrouped {
+				grouped[column] = true
+			}
+		}
+	}
+	var columns []string
+	for _, column := range slices.Sorted(maps.Keys(grouped)) {
+		columns = append(columns, tablefile.ColumnName(column))
+	}
+	w := tablefile.NewWriter(tablefile.Source{Book: b.name, Sheet: s.name, Hidden: layout.hidden, Grouped: strings.Join(columns, " ")})
 	number, empty := 0, true
 	for _, row := range layout.rows {
 		var raw []string

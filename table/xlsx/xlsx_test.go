@@ -13,12 +13,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/simplifiedchinese"
 
+	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/table/xlsx"
 )
 
@@ -352,4 +354,23 @@ func FuzzSheet(f *testing.F) {
 			require.NotContains(t, err.Error(), "runtime error")
 		}
 	})
+}
+
+func TestListThatBecameOneNumber(t *testing.T) {
+	type row struct {
+		ID   int `table:"key"`
+		Tags []int
+	}
+	for _, format := range []any{3, "#,##0"} {
+		w := &workbook{t: t, File: excelize.NewFile()}
+		w.ok(w.SetSheetName("Sheet1", "Items"))
+		w.row("A1", "ID", "Tags")
+		w.formatted("A2", 1000, format)
+		w.formatted("B2", 100200, format)
+		converted, err := xlsx.Convert(files{"items.xlsx": w.bytes()})
+		require.NoError(t, err)
+		_, err = table.Load[struct{ Items table.Of[int, row] }](fstest.MapFS{"Items.csv": {Data: converted["Items.csv"]}})
+		require.ErrorContains(t, err, "Items!B2 (Tags): 100200 has a format with thousands separators")
+		require.NotContains(t, err.Error(), "A2")
+	}
 }
