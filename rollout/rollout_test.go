@@ -449,7 +449,11 @@ func TestUndoTargetAndStaleUndo(t *testing.T) {
 }
 
 func TestApplyRightAfterACrash(t *testing.T) {
-	for _, delay := range []time.Duration{0, time.Second, 3 * time.Second} {
+	delays := []time.Duration{0, time.Second, 3 * time.Second}
+	if testing.Short() {
+		delays = delays[:1]
+	}
+	for _, delay := range delays {
 		for crashed := range 3 {
 			synctest.Test(t, func(t *testing.T) {
 				w := start(t, nil, nil)
