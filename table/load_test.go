@@ -238,6 +238,12 @@ func schemaError[T any]() error {
 	return err
 }
 
+type uncheckedRow struct {
+	ID int `table:"key"`
+}
+
+func (uncheckedRow) Check() bool { return false }
+
 func TestInvalidSchemas(t *testing.T) {
 	type key struct {
 		ID int `table:"key"`
@@ -251,6 +257,7 @@ func TestInvalidSchemas(t *testing.T) {
 		"has no field of type":  schemaError[Item](),
 		"must not be a pointer": schemaError[struct{ T *table.Of[int, key] }](),
 		"needs a field of type": schemaError[one[Item]](),
+		"Check() error":         schemaError[one[uncheckedRow]](),
 		"contains itself":       schemaError[one[tree]](),
 		"a cell cannot hold map": schemaError[one[struct {
 			key

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe"
@@ -152,7 +153,7 @@ func (p *page[T]) apply(desk *admin.Desk, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	options, audience, err := q.audience()
+	options, audience, err := q.audience(p.set.node)
 	if err != nil {
 		return nil, err
 	}
@@ -178,13 +179,16 @@ func (p *page[T]) apply(desk *admin.Desk, r *http.Request) (any, error) {
 }
 
 // audience returns the options that select the actors, and their description for the audit log.
-func (q *request) audience() (options []rollout.Option, text string, err error) {
+func (q *request) audience(node *troupe.Node) (options []rollout.Option, text string, err error) {
 	var parts []string
 	if q.Only != nil {
 		refs := make([]troupe.Ref, len(q.Only))
 		for i, name := range q.Only {
 			if refs[i], err = admin.ParseRef(name); err != nil {
 				return nil, "", err
+			}
+			if !slices.ContainsFunc(node.Kinds(), func(k troupe.KindInfo) bool { return k.Name == refs[i].Kind }) {
+				return nil, "", fmt.Errorf("%w: %.80q names no registered kind of actor", rollout.ErrConfig, name)
 			}
 		}
 		options, parts = append(options, rollout.Only(refs...)), append(parts, fmt.Sprintf("%.1000s", strings.Join(q.Only, ", ")))

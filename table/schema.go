@@ -74,6 +74,9 @@ func schemaOf[T any]() (*schema, error) {
 	if t.Kind() != reflect.Struct {
 		return nil, fmt.Errorf("%w: %s is not a struct", ErrSchema, t)
 	}
+	if err := checkHooks(t); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrSchema, err)
+	}
 	s := new(schema)
 	if l, ok := any(new(T)).(interface{ Location() *time.Location }); ok {
 		s.location = l.Location()
@@ -92,6 +95,15 @@ func schemaOf[T any]() (*schema, error) {
 		}
 	}
 	return s, nil
+}
+
+// checkHooks refuses a method Check that would never be called.
+func checkHooks(t reflect.Type) error {
+	pointer := reflect.PointerTo(t)
+	if _, has := pointer.MethodByName("Check"); has && !pointer.Implements(reflect.TypeFor[checker]()) {
+		return fmt.Errorf("the method Check of %s must have the signature Check() error", t)
+	}
+	return nil
 }
 
 func (s *schema) addTable(f reflect.StructField) error {
@@ -119,6 +131,9 @@ func (s *schema) addTable(f reflect.StructField) error {
 	key, row := empty.types()
 	if row.Kind() != reflect.Struct {
 		return fmt.Errorf("the row type %s is not a struct", row)
+	}
+	if err := checkHooks(row); err != nil {
+		return err
 	}
 	t.row = &field{kind: kindStruct, elem: row}
 	if err := s.addFields(t.row, row, nil, nil); err != nil {

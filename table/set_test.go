@@ -26,6 +26,8 @@ import (
 	"github.com/troupe-go/troupe/troupetest"
 )
 
+type playerActor struct{ troupe.Actor }
+
 type player int64
 
 func (p player) Ref() troupe.Ref { return troupe.ID("player", int64(p)) }
@@ -76,6 +78,7 @@ func startCluster(t *testing.T) cluster {
 			return nil
 		})
 		return server.Config{
+			Kinds: []troupe.Kind{troupe.Virtual[playerActor]("player")},
 			Parts: []server.Part{table.Part[Tables](game(), validate)},
 			Admin: admin.Config{Allow: admin.Token(
 				admin.Holder{User: "viewer", Token: "viewer-0123456789", Most: admin.Look},
@@ -235,6 +238,7 @@ func TestAdminAPI(t *testing.T) {
 		post("operator", "apply", body{"files": files, "base": "old/", "why": "test"}, http.StatusUnprocessableEntity, "meanwhile")
 		post("operator", "apply", body{"files": files, "base": "/", "why": "test", "only": []string{}}, http.StatusUnprocessableEntity, "Only has 0")
 		post("operator", "apply", body{"files": files, "base": "/", "why": "test", "share": 0}, http.StatusUnprocessableEntity, "Share")
+		post("operator", "apply", body{"files": files, "base": "/", "why": "test", "only": []string{"plyer/1"}}, http.StatusUnprocessableEntity, "no registered kind")
 		c.requirePrice(1, 120)
 		post("operator", "apply", body{"files": files, "base": "/", "why": "test", "only": []string{" player/1"}}, http.StatusOK, "")
 		c.requirePrice(1, 99)
