@@ -301,10 +301,15 @@ func finish(s *server.Server, fleet *bots.Fleet, begin time.Time, o options, out
 	} else {
 		fmt.Fprintf(out, "\n\n  Stopped in %v. %d purchases were acknowledged, %d of them lost, %d doubled.\n",
 			took.Round(time.Millisecond), sum.Acked, sum.Lost, sum.Doubled)
+		fmt.Fprintf(out, "  %d trades, %d lost. Gold: %d, expected %d. Items: %d, expected %d. Conserved: %t.\n",
+			sum.Trades, sum.TradesLost, sum.Gold, sum.GoldWant, sum.Items, sum.ItemsWant, sum.Conserved())
 		fmt.Fprintf(out, "  Longest time that a client went without a state update: %.0f ms.\n", sum.MaxUpdateGap)
 	}
 	if err == nil && sum.Lost+sum.Doubled+sum.DuplicateIDs > 0 {
 		err = errors.New("purchases were lost or doubled")
+	}
+	if err == nil && (sum.TradesLost > 0 || !sum.Conserved() && o.node == 0) { // other processes may write during the audit
+		err = fmt.Errorf("trades were lost, or gold and items are not conserved: %+v", sum.Balance)
 	}
 	return err
 }

@@ -49,6 +49,11 @@ type bot struct {
 	zone game.ZoneEvent
 	x, y float32
 
+	sheet      live.Mirror[game.PlayerData]
+	trades     int64 // the most completed trades that sheet has shown
+	trade      int64 // the ID of the open trade
+	tradeBegan int   // the step at which the bot first saw that trade
+
 	goalX, goalY float32
 	reach        float32 // from the middle of a town
 	seq          int32
@@ -327,6 +332,8 @@ func (b *bot) alive(now time.Time) {
 
 func (b *bot) onEvent(p client.Push) {
 	switch p.Event {
+	case live.Event:
+		b.onSheet(p)
 	case game.EventZone:
 		var e game.ZoneEvent
 		if json.Unmarshal(p.Data, &e) == nil {

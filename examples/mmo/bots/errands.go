@@ -25,12 +25,16 @@ func (b *bot) errand(n int) func(context.Context) {
 		return b.buy
 	case n%b.fleet.cfg.every(600, maxLines) == 77:
 		return b.chat
+	case n%b.fleet.cfg.every(150, maxTrades) == 41:
+		return b.invite
 	case n%900 == 123:
 		return b.post
 	case n%900 == 723:
 		return b.collect
 	case n%1500 == 400:
 		return b.look
+	case n%5 == 2:
+		return b.bargain(n)
 	}
 	return nil
 }

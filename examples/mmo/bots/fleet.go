@@ -75,12 +75,13 @@ const (
 	smallFleet  = 200
 )
 
-// A bot buys every 3 s and says something every minute. In a large fleet each
+// A bot buys every 3 s, opens a trade every 15 s and says something every minute. In a large fleet each
 // does it more seldom, so that all together do not exceed these, per second:
 // nobody reads more lines, and every line goes to a whole zone.
 const (
-	maxBuys  = 200
-	maxLines = 4
+	maxBuys   = 200
+	maxLines  = 4
+	maxTrades = 10
 )
 
 // every returns after how many steps a bot does what it would do after steps,
@@ -96,7 +97,7 @@ func Run(cfg Config) *Fleet {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	f := &Fleet{cfg: cfg, cancel: cancel, ending: make(chan struct{}), errors: map[string]int64{}, latencies: map[string]*histogram{}}
-	for _, name := range []string{"join", "buy", "sell", "say", "write", "inbox", "claim", "rank"} {
+	for _, name := range []string{"join", "buy", "sell", "say", "write", "inbox", "claim", "rank", "trade"} {
 		f.latencies[name] = &histogram{}
 	}
 	if cfg.PerSecond == 0 {

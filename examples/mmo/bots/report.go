@@ -13,6 +13,7 @@ import (
 
 // Report is the account of a fleet.
 type Report struct {
+	Balance
 	Players         int64              `json:"players"`
 	MovesPerSecond  float64            `json:"moves_per_second"`
 	PushesPerSecond float64            `json:"pushes_per_second"`
@@ -72,10 +73,11 @@ func (f *Fleet) Report(seconds float64, players int64) Report {
 func round(v float64) float64 { return float64(int64(v*10)) / 10 }
 
 // Audit compares the acknowledged purchases with the characters in the
-// database, which each calls for every character.
+// database, which each calls for every character. It also fills in the Balance.
 func (f *Fleet) Audit(r *Report, each func(func(name string, d *game.PlayerData)) error) error {
 	found := map[string]*game.PlayerData{}
 	err := each(func(key string, d *game.PlayerData) {
+		r.add(d)
 		copied := *d
 		if other := found[d.Name]; other != nil && d.Name != "" { // a name without a character is one whose birth was interrupted
 			r.TwoCharacters++
@@ -108,6 +110,7 @@ func (b *bot) audit(r *Report, d *game.PlayerData) {
 		r.Missing = append(r.Missing, fmt.Sprintf("%s: no character", b.name))
 		return
 	}
+	r.TradesLost += max(b.trades-d.Trades, 0)
 	times := map[int64]int{}
 	for _, p := range d.Purchases {
 		times[p.Number]++

@@ -24,6 +24,8 @@
 //   - G4: Attachments enter the recipient's bag in the same save that marks the mail as
 //     claimed. Only then does the mailbox delete the mail.
 //   - G5: A name reservation is confirmed after the shard has saved it.
+//   - G6: A trade changes both players in one transaction. All other changes of gold and
+//     items are also recorded in the Ledger, so an audit can show that trades conserve them.
 package game
 
 //go:generate go run github.com/troupe-go/troupe/cmd/troupe gen -ts ../web/src/game.ts -go ../gameclient/game.go

@@ -30,6 +30,7 @@ type drillPlayer struct {
 	ref    troupe.Ref
 	idle   bool // sends nothing, so no request of its own repairs its mirrors
 	bought int
+	with   string      // the player whom it invites to trades
 	rejoin atomic.Bool // the session is new
 
 	mu    sync.Mutex
@@ -87,6 +88,8 @@ func (p *drillPlayer) play(ctx context.Context) {
 			}
 		case step%8 == 3:
 			_, err = p.Sell(ctx, 2, 1)
+		case step%2 == 0 && step%8 != 0:
+			err = p.trade(ctx)
 		case step%16 == 5:
 			err = p.Say(ctx, ChannelZone, "", "hello")
 		default:
@@ -97,6 +100,28 @@ func (p *drillPlayer) play(ctx context.Context) {
 		}
 		time.Sleep(300 * time.Millisecond)
 	}
+}
+
+// trade sends the next request of a trade.
+func (p *drillPlayer) trade(ctx context.Context) error {
+	p.mu.Lock()
+	t, bread := p.sheet.State.Trade, p.sheet.State.Bag[2]
+	p.mu.Unlock()
+	switch {
+	case t.ID == 0:
+		return p.OpenTrade(ctx, p.with)
+	case t.Give.Gold == 0:
+		offer := gameclient.Goods{Gold: 1 + p.ref.ID%7}
+		if bread > 1 {
+			offer.Items = []gameclient.Stack{{Item: 2, Count: 1}}
+		}
+		return p.OfferTrade(ctx, t.ID, offer)
+	}
+	err := p.ConfirmTrade(ctx, t.ID, t.Revision)
+	if status := new(client.StatusError); errors.As(err, &status) && status.User == ErrGoodsGone.Code {
+		return p.CancelTrade(ctx, t.ID)
+	}
+	return err
 }
 
 // walk goes back and forth from the position that the mirror shows.

@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/server"
@@ -31,7 +32,7 @@ var seeds = flag.Uint64("seeds", 1, "number of seeds for TestDrill")
 
 // TestDrill: four players in two zones walk, trade and chat during the operations drill. After each
 // operation, every mirror has the state of the server, and every node runs the tables and charts
-// that were applied last. No player gets an internal error.
+// that were applied last. Trades conserve gold and items. No player gets an internal error.
 func TestDrill(t *testing.T) {
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -39,6 +40,7 @@ func TestDrill(t *testing.T) {
 				w := startDrillWorld(t, seed)
 				players := []*drillPlayer{w.enter("Ann", 1), w.enter("Bob", 1), w.enter("Cid", 2), w.enter("Dee", 2)}
 				players[1].idle, players[3].idle = true, true
+				players[0].with, players[2].with = "Cid", "Ann"
 				actors := []troupe.Ref{troupe.ID(KindZone, 1), troupe.ID(KindZone, 2), players[0].ref, players[1].ref}
 				troupetest.Drill{
 					Seed: seed, Rounds: 2,
@@ -55,7 +57,7 @@ func TestDrill(t *testing.T) {
 					Apply:  w.apply,
 					Undo:   w.undo,
 					Check: func(ctx context.Context) error {
-						err := w.checkVersions()
+						err := errors.Join(w.checkVersions(), w.checkLedgers(ctx))
 						for _, p := range players {
 							err = errors.Join(err, p.check(ctx))
 						}
@@ -63,6 +65,7 @@ func TestDrill(t *testing.T) {
 					},
 				}.Run(t, w)
 				require.Positive(t, players[0].bought)
+				require.Positive(t, w.trades)
 			})
 		})
 	}
@@ -76,6 +79,7 @@ type drillWorld struct {
 	zones    sync.Map  // zone id -> player id -> handle -> Creature; see probedZone
 	versions []version // the built-in one, then those that were applied and not undone
 	applies  int
+	trades   int64 // in the database at the last check
 }
 
 // version identifies the tables and charts of a node by values that each apply changes.
@@ -178,6 +182,30 @@ func (w *drillWorld) checkVersions() error {
 		if got := w.version(i); got != want {
 			return fmt.Errorf("%s runs %+v, want %+v", w.Name(i), got, want)
 		}
+	}
+	return nil
+}
+
+// checkLedgers compares the stored belongings of all players with their ledgers.
+func (w *drillWorld) checkLedgers(ctx context.Context) error {
+	page, err := orm.Find[PlayerData](ctx, w.Server(0).DB())
+	if err != nil {
+		return err
+	}
+	var gold, sides int64
+	items := map[int32]int32{}
+	for _, found := range page.Items {
+		d := found.Data
+		gold, sides = gold+d.Gold-d.Ledger.Gold, sides+d.Trades
+		for item, n := range d.Bag {
+			addItems(items, item, n)
+		}
+		for item, n := range d.Ledger.Items {
+			addItems(items, item, -n)
+		}
+	}
+	if w.trades = sides / 2; gold != 0 || len(items) > 0 || sides%2 != 0 {
+		return fmt.Errorf("%d sides of trades have created %d gold and the items %v", sides, gold, items)
 	}
 	return nil
 }

@@ -50,7 +50,7 @@ func (z *heardZone) Enter(ctx context.Context, v Visitor) error {
 
 // store is a database that can be down.
 type store struct {
-	orm.Store
+	orm.TokenSwapper
 	down *atomic.Bool
 }
 
@@ -58,7 +58,7 @@ func (s *store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	if s.down.Load() {
 		return nil, errors.New("the database is down")
 	}
-	return s.Store.Save(ctx, groups)
+	return s.TokenSwapper.Save(ctx, groups)
 }
 
 func newWorld(t *testing.T) *world { return newSmallWorld(t, 0) }

@@ -903,6 +903,86 @@ func (r PlayerRef) SendSkipTasks() error {
 	return troupe.Post(r.Handle, &playerSkipTasks, playerSkipTasksArgs{})
 }
 
+// Buy calls the handler Player.Buy and waits for its reply.
+//
+// Buy buys from the shop. It is durable before the reply (G1). number is the
+// client's own for this purchase: the same number again returns the receipt of
+// the first time (G2), so a client may repeat a purchase that is in doubt.
+func (r PlayerRef) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
+	return reply.R0, err
+}
+
+// SendBuy sends a one-way message to Player.Buy without waiting.
+func (r PlayerRef) SendBuy(item int32, count int32, number int64) error {
+	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
+}
+
+// Sell calls the handler Player.Sell and waits for its reply.
+//
+// Sell sells things at half their price and returns the gold.
+func (r PlayerRef) Sell(ctx context.Context, item int32, count int32) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
+	return reply.R0, err
+}
+
+// SendSell sends a one-way message to Player.Sell without waiting.
+func (r PlayerRef) SendSell(item int32, count int32) error {
+	return troupe.Post(r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
+}
+
+// Use calls the handler Player.Use and waits for its reply.
+//
+// Use eats or drinks one.
+func (r PlayerRef) Use(ctx context.Context, item int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerUse, playerUseArgs{Item: item})
+	return err
+}
+
+// SendUse sends a one-way message to Player.Use without waiting.
+func (r PlayerRef) SendUse(item int32) error {
+	return troupe.Post(r.Handle, &playerUse, playerUseArgs{Item: item})
+}
+
+// Wares calls the handler Player.Wares and waits for its reply.
+//
+// Wares lists the items of the game.
+func (r PlayerRef) Wares(ctx context.Context) ([]Ware, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerWares, playerWaresArgs{})
+	return reply.R0, err
+}
+
+// SendWares sends a one-way message to Player.Wares without waiting.
+func (r PlayerRef) SendWares() error {
+	return troupe.Post(r.Handle, &playerWares, playerWaresArgs{})
+}
+
+// Grant calls the handler Player.Grant and waits for its reply.
+//
+// Grant is a GM's gift, or fine. It is durable.
+func (r PlayerRef) Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
+	return reply.R0, err
+}
+
+// SendGrant sends a one-way message to Player.Grant without waiting.
+func (r PlayerRef) SendGrant(gold int64, item int32, count int32) error {
+	return troupe.Post(r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
+}
+
+// Teleport calls the handler Player.Teleport and waits for its reply.
+//
+// Teleport is a GM's way to move somebody.
+func (r PlayerRef) Teleport(ctx context.Context, zone int64, x float32, y float32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
+	return err
+}
+
+// SendTeleport sends a one-way message to Player.Teleport without waiting.
+func (r PlayerRef) SendTeleport(zone int64, x float32, y float32) error {
+	return troupe.Post(r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
+}
+
 // Say calls the handler Player.Say and waits for its reply.
 //
 // Say speaks on a channel. to is a name, for whispers only.
@@ -1092,84 +1172,128 @@ func (r PlayerRef) SendClaim(letter int64) error {
 	return troupe.Post(r.Handle, &playerClaim, playerClaimArgs{Letter: letter})
 }
 
-// Buy calls the handler Player.Buy and waits for its reply.
+// OpenTrade calls the handler Player.OpenTrade and waits for its reply.
 //
-// Buy buys from the shop. It is durable before the reply (G1). number is the
-// client's own for this purchase: the same number again returns the receipt of
-// the first time (G2), so a client may repeat a purchase that is in doubt.
-func (r PlayerRef) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
-	return reply.R0, err
-}
-
-// SendBuy sends a one-way message to Player.Buy without waiting.
-func (r PlayerRef) SendBuy(item int32, count int32, number int64) error {
-	return troupe.Post(r.Handle, &playerBuy, playerBuyArgs{Item: item, Count: count, Number: number})
-}
-
-// Sell calls the handler Player.Sell and waits for its reply.
-//
-// Sell sells things at half their price and returns the gold.
-func (r PlayerRef) Sell(ctx context.Context, item int32, count int32) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
-	return reply.R0, err
-}
-
-// SendSell sends a one-way message to Player.Sell without waiting.
-func (r PlayerRef) SendSell(item int32, count int32) error {
-	return troupe.Post(r.Handle, &playerSell, playerSellArgs{Item: item, Count: count})
-}
-
-// Use calls the handler Player.Use and waits for its reply.
-//
-// Use eats or drinks one.
-func (r PlayerRef) Use(ctx context.Context, item int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerUse, playerUseArgs{Item: item})
+// OpenTrade opens a trade window for this player and for another player who is online.
+func (r PlayerRef) OpenTrade(ctx context.Context, name string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerOpenTrade, playerOpenTradeArgs{Name: name})
 	return err
 }
 
-// SendUse sends a one-way message to Player.Use without waiting.
-func (r PlayerRef) SendUse(item int32) error {
-	return troupe.Post(r.Handle, &playerUse, playerUseArgs{Item: item})
+// SendOpenTrade sends a one-way message to Player.OpenTrade without waiting.
+func (r PlayerRef) SendOpenTrade(name string) error {
+	return troupe.Post(r.Handle, &playerOpenTrade, playerOpenTradeArgs{Name: name})
 }
 
-// Wares calls the handler Player.Wares and waits for its reply.
+// OfferTrade calls the handler Player.OfferTrade and waits for its reply.
 //
-// Wares lists the items of the game.
-func (r PlayerRef) Wares(ctx context.Context) ([]Ware, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerWares, playerWaresArgs{})
-	return reply.R0, err
-}
-
-// SendWares sends a one-way message to Player.Wares without waiting.
-func (r PlayerRef) SendWares() error {
-	return troupe.Post(r.Handle, &playerWares, playerWaresArgs{})
-}
-
-// Grant calls the handler Player.Grant and waits for its reply.
-//
-// Grant is a GM's gift, or fine. It is durable.
-func (r PlayerRef) Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
-	return reply.R0, err
-}
-
-// SendGrant sends a one-way message to Player.Grant without waiting.
-func (r PlayerRef) SendGrant(gold int64, item int32, count int32) error {
-	return troupe.Post(r.Handle, &playerGrant, playerGrantArgs{Gold: gold, Item: item, Count: count})
-}
-
-// Teleport calls the handler Player.Teleport and waits for its reply.
-//
-// Teleport is a GM's way to move somebody.
-func (r PlayerRef) Teleport(ctx context.Context, zone int64, x float32, y float32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
+// OfferTrade replaces the player's offer, which withdraws the confirmations of both players.
+func (r PlayerRef) OfferTrade(ctx context.Context, trade int64, offer Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerOfferTrade, playerOfferTradeArgs{Trade: trade, Offer: offer})
 	return err
 }
 
-// SendTeleport sends a one-way message to Player.Teleport without waiting.
-func (r PlayerRef) SendTeleport(zone int64, x float32, y float32) error {
-	return troupe.Post(r.Handle, &playerTeleport, playerTeleportArgs{Zone: zone, X: x, Y: y})
+// SendOfferTrade sends a one-way message to Player.OfferTrade without waiting.
+func (r PlayerRef) SendOfferTrade(trade int64, offer Goods) error {
+	return troupe.Post(r.Handle, &playerOfferTrade, playerOfferTradeArgs{Trade: trade, Offer: offer})
+}
+
+// ConfirmTrade calls the handler Player.ConfirmTrade and waits for its reply.
+//
+// ConfirmTrade accepts the revision that the player has seen. The second confirmation exchanges
+// the goods. A client may repeat the call after an unknown outcome.
+func (r PlayerRef) ConfirmTrade(ctx context.Context, trade int64, revision int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerConfirmTrade, playerConfirmTradeArgs{Trade: trade, Revision: revision})
+	return err
+}
+
+// SendConfirmTrade sends a one-way message to Player.ConfirmTrade without waiting.
+func (r PlayerRef) SendConfirmTrade(trade int64, revision int32) error {
+	return troupe.Post(r.Handle, &playerConfirmTrade, playerConfirmTradeArgs{Trade: trade, Revision: revision})
+}
+
+// CancelTrade calls the handler Player.CancelTrade and waits for its reply.
+//
+// CancelTrade closes the trade, unless it has completed. It works while the partner is unreachable.
+func (r PlayerRef) CancelTrade(ctx context.Context, trade int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCancelTrade, playerCancelTradeArgs{Trade: trade})
+	return err
+}
+
+// SendCancelTrade sends a one-way message to Player.CancelTrade without waiting.
+func (r PlayerRef) SendCancelTrade(trade int64) error {
+	return troupe.Post(r.Handle, &playerCancelTrade, playerCancelTradeArgs{Trade: trade})
+}
+
+// TradeClosed calls the handler Player.TradeClosed and waits for its reply.
+//
+// TradeClosed tells a player that the partner has closed the trade.
+func (r PlayerRef) TradeClosed(ctx context.Context, trade int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerTradeClosed, playerTradeClosedArgs{Trade: trade})
+	return err
+}
+
+// SendTradeClosed sends a one-way message to Player.TradeClosed without waiting.
+func (r PlayerRef) SendTradeClosed(trade int64) error {
+	return troupe.Post(r.Handle, &playerTradeClosed, playerTradeClosedArgs{Trade: trade})
+}
+
+// BeginTrade calls the handler Player.BeginTrade and waits for its reply.
+//
+// BeginTrade opens one player's window.
+func (r PlayerRef) BeginTrade(ctx context.Context, trade int64, partner int64, name string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerBeginTrade, playerBeginTradeArgs{Trade: trade, Partner: partner, Name: name})
+	return err
+}
+
+// SendBeginTrade sends a one-way message to Player.BeginTrade without waiting.
+func (r PlayerRef) SendBeginTrade(trade int64, partner int64, name string) error {
+	return troupe.Post(r.Handle, &playerBeginTrade, playerBeginTradeArgs{Trade: trade, Partner: partner, Name: name})
+}
+
+// StepBeginTrade returns a call of Player.BeginTrade as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepBeginTrade(trade int64, partner int64, name string) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerBeginTrade, playerBeginTradeArgs{Trade: trade, Partner: partner, Name: name})
+}
+
+// SetOffer calls the handler Player.SetOffer and waits for its reply.
+//
+// SetOffer stores the offer of the player by in one window.
+func (r PlayerRef) SetOffer(ctx context.Context, trade int64, by int64, offer Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSetOffer, playerSetOfferArgs{Trade: trade, By: by, Offer: offer})
+	return err
+}
+
+// SendSetOffer sends a one-way message to Player.SetOffer without waiting.
+func (r PlayerRef) SendSetOffer(trade int64, by int64, offer Goods) error {
+	return troupe.Post(r.Handle, &playerSetOffer, playerSetOfferArgs{Trade: trade, By: by, Offer: offer})
+}
+
+// StepSetOffer returns a call of Player.SetOffer as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepSetOffer(trade int64, by int64, offer Goods) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerSetOffer, playerSetOfferArgs{Trade: trade, By: by, Offer: offer})
+}
+
+// Agree calls the handler Player.Agree and waits for its reply.
+//
+// Agree stores the confirmation of the player by in one window. After both confirmations, it
+// performs this player's side of the exchange.
+func (r PlayerRef) Agree(ctx context.Context, trade int64, by int64, revision int32) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerAgree, playerAgreeArgs{Trade: trade, By: by, Revision: revision})
+	return err
+}
+
+// SendAgree sends a one-way message to Player.Agree without waiting.
+func (r PlayerRef) SendAgree(trade int64, by int64, revision int32) error {
+	return troupe.Post(r.Handle, &playerAgree, playerAgreeArgs{Trade: trade, By: by, Revision: revision})
+}
+
+// StepAgree returns a call of Player.Agree as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepAgree(trade int64, by int64, revision int32) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerAgree, playerAgreeArgs{Trade: trade, By: by, Revision: revision})
 }
 
 // Move calls the handler Player.Move and waits for its reply.
@@ -1312,6 +1436,12 @@ type playerHandlers interface {
 	Sheet(ctx context.Context) (Self, error)
 	Slew(ctx context.Context, monster int32) error
 	SkipTasks(ctx context.Context) error
+	Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error)
+	Sell(ctx context.Context, item int32, count int32) (int64, error)
+	Use(ctx context.Context, item int32) error
+	Wares(ctx context.Context) ([]Ware, error)
+	Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error)
+	Teleport(ctx context.Context, zone int64, x float32, y float32) error
 	Say(ctx context.Context, channel string, to string, text string) error
 	Hear(ctx context.Context, line ChatEvent, from int64) error
 	Unheard(ctx context.Context, name string) error
@@ -1325,12 +1455,14 @@ type playerHandlers interface {
 	Notified(ctx context.Context, from string, subject string) error
 	Inbox(ctx context.Context) ([]Letter, error)
 	Claim(ctx context.Context, letter int64) error
-	Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error)
-	Sell(ctx context.Context, item int32, count int32) (int64, error)
-	Use(ctx context.Context, item int32) error
-	Wares(ctx context.Context) ([]Ware, error)
-	Grant(ctx context.Context, gold int64, item int32, count int32) (int64, error)
-	Teleport(ctx context.Context, zone int64, x float32, y float32) error
+	OpenTrade(ctx context.Context, name string) error
+	OfferTrade(ctx context.Context, trade int64, offer Goods) error
+	ConfirmTrade(ctx context.Context, trade int64, revision int32) error
+	CancelTrade(ctx context.Context, trade int64) error
+	TradeClosed(ctx context.Context, trade int64) error
+	BeginTrade(ctx context.Context, trade int64, partner int64, name string) error
+	SetOffer(ctx context.Context, trade int64, by int64, offer Goods) error
+	Agree(ctx context.Context, trade int64, by int64, revision int32) error
 	Move(ctx context.Context, x int32, y int32, seq int32) error
 	Cross(ctx context.Context, from int64, to int64, x float32, y float32) error
 	Unknown(ctx context.Context, zone int64) error
@@ -1346,7 +1478,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew, &playerReturned, &playerSkipTasks}
+var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1500,6 +1632,172 @@ var playerSkipTasks = troupe.Method[playerSkipTasksArgs, playerSkipTasksReply]{
 
 func playerInvokeSkipTasks(ctx context.Context, self any, _ *playerSkipTasksArgs, _ *playerSkipTasksReply) (err error) {
 	err = self.(playerHandlers).SkipTasks(ctx)
+	return err
+}
+
+type playerBuyArgs struct {
+	Item   int32 `troupe:"1"`
+	Count  int32 `troupe:"2"`
+	Number int64 `troupe:"3"`
+}
+
+type playerBuyReply struct {
+	R0 Receipt `troupe:"1"`
+}
+
+var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Buy",
+		Number:   17,
+		Access:   troupe.AccessClient,
+		MaxBytes: 64,
+		ArgNames: []string{"item", "count", "number"},
+	},
+	Invoke:      playerInvokeBuy,
+	AppendArgs:  playerBuyAppendArgs,
+	ParseArgs:   playerBuyParseArgs,
+	AppendReply: playerBuyAppendReply,
+	ParseReply:  playerBuyParseReply,
+}
+
+func playerInvokeBuy(ctx context.Context, self any, args *playerBuyArgs, reply *playerBuyReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Buy(ctx, args.Item, args.Count, args.Number)
+	return err
+}
+
+type playerSellArgs struct {
+	Item  int32 `troupe:"1"`
+	Count int32 `troupe:"2"`
+}
+
+type playerSellReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var playerSell = troupe.Method[playerSellArgs, playerSellReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Sell",
+		Number:   18,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"item", "count"},
+	},
+	Invoke:      playerInvokeSell,
+	AppendArgs:  playerSellAppendArgs,
+	ParseArgs:   playerSellParseArgs,
+	AppendReply: playerSellAppendReply,
+	ParseReply:  playerSellParseReply,
+}
+
+func playerInvokeSell(ctx context.Context, self any, args *playerSellArgs, reply *playerSellReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Sell(ctx, args.Item, args.Count)
+	return err
+}
+
+type playerUseArgs struct {
+	Item int32 `troupe:"1"`
+}
+
+type playerUseReply struct {
+}
+
+var playerUse = troupe.Method[playerUseArgs, playerUseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Use",
+		Number:   19,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"item"},
+	},
+	Invoke:      playerInvokeUse,
+	AppendArgs:  playerUseAppendArgs,
+	ParseArgs:   playerUseParseArgs,
+	AppendReply: playerUseAppendReply,
+	ParseReply:  playerUseParseReply,
+}
+
+func playerInvokeUse(ctx context.Context, self any, args *playerUseArgs, _ *playerUseReply) (err error) {
+	err = self.(playerHandlers).Use(ctx, args.Item)
+	return err
+}
+
+type playerWaresArgs struct {
+}
+
+type playerWaresReply struct {
+	R0 []Ware `troupe:"1"`
+}
+
+var playerWares = troupe.Method[playerWaresArgs, playerWaresReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Wares",
+		Number: 20,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeWares,
+	AppendArgs:  playerWaresAppendArgs,
+	ParseArgs:   playerWaresParseArgs,
+	AppendReply: playerWaresAppendReply,
+	ParseReply:  playerWaresParseReply,
+}
+
+func playerInvokeWares(ctx context.Context, self any, _ *playerWaresArgs, reply *playerWaresReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Wares(ctx)
+	return err
+}
+
+type playerGrantArgs struct {
+	Gold  int64 `troupe:"1"`
+	Item  int32 `troupe:"2"`
+	Count int32 `troupe:"3"`
+}
+
+type playerGrantReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Grant",
+		Number:   21,
+		Access:   troupe.AccessSystem,
+		ArgNames: []string{"gold", "item", "count"},
+	},
+	Invoke:      playerInvokeGrant,
+	AppendArgs:  playerGrantAppendArgs,
+	ParseArgs:   playerGrantParseArgs,
+	AppendReply: playerGrantAppendReply,
+	ParseReply:  playerGrantParseReply,
+}
+
+func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, reply *playerGrantReply) (err error) {
+	reply.R0, err = self.(playerHandlers).Grant(ctx, args.Gold, args.Item, args.Count)
+	return err
+}
+
+type playerTeleportArgs struct {
+	Zone int64   `troupe:"1"`
+	X    float32 `troupe:"2"`
+	Y    float32 `troupe:"3"`
+}
+
+type playerTeleportReply struct {
+}
+
+var playerTeleport = troupe.Method[playerTeleportArgs, playerTeleportReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Teleport",
+		Number:   22,
+		Access:   troupe.AccessSystem,
+		ArgNames: []string{"zone", "x", "y"},
+	},
+	Invoke:      playerInvokeTeleport,
+	AppendArgs:  playerTeleportAppendArgs,
+	ParseArgs:   playerTeleportParseArgs,
+	AppendReply: playerTeleportAppendReply,
+	ParseReply:  playerTeleportParseReply,
+}
+
+func playerInvokeTeleport(ctx context.Context, self any, args *playerTeleportArgs, _ *playerTeleportReply) (err error) {
+	err = self.(playerHandlers).Teleport(ctx, args.Zone, args.X, args.Y)
 	return err
 }
 
@@ -1848,169 +2146,226 @@ func playerInvokeClaim(ctx context.Context, self any, args *playerClaimArgs, _ *
 	return err
 }
 
-type playerBuyArgs struct {
-	Item   int32 `troupe:"1"`
-	Count  int32 `troupe:"2"`
-	Number int64 `troupe:"3"`
+type playerOpenTradeArgs struct {
+	Name string `troupe:"1"`
 }
 
-type playerBuyReply struct {
-	R0 Receipt `troupe:"1"`
+type playerOpenTradeReply struct {
 }
 
-var playerBuy = troupe.Method[playerBuyArgs, playerBuyReply]{
+var playerOpenTrade = troupe.Method[playerOpenTradeArgs, playerOpenTradeReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Buy",
-		Number:   17,
+		Name:     "OpenTrade",
+		Number:   36,
 		Access:   troupe.AccessClient,
 		MaxBytes: 64,
-		ArgNames: []string{"item", "count", "number"},
+		ArgNames: []string{"name"},
 	},
-	Invoke:      playerInvokeBuy,
-	AppendArgs:  playerBuyAppendArgs,
-	ParseArgs:   playerBuyParseArgs,
-	AppendReply: playerBuyAppendReply,
-	ParseReply:  playerBuyParseReply,
+	Invoke:      playerInvokeOpenTrade,
+	AppendArgs:  playerOpenTradeAppendArgs,
+	ParseArgs:   playerOpenTradeParseArgs,
+	AppendReply: playerOpenTradeAppendReply,
+	ParseReply:  playerOpenTradeParseReply,
 }
 
-func playerInvokeBuy(ctx context.Context, self any, args *playerBuyArgs, reply *playerBuyReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Buy(ctx, args.Item, args.Count, args.Number)
+func playerInvokeOpenTrade(ctx context.Context, self any, args *playerOpenTradeArgs, _ *playerOpenTradeReply) (err error) {
+	err = self.(playerHandlers).OpenTrade(ctx, args.Name)
 	return err
 }
 
-type playerSellArgs struct {
-	Item  int32 `troupe:"1"`
-	Count int32 `troupe:"2"`
+type playerOfferTradeArgs struct {
+	Trade int64 `troupe:"1"`
+	Offer Goods `troupe:"2"`
 }
 
-type playerSellReply struct {
-	R0 int64 `troupe:"1"`
+type playerOfferTradeReply struct {
 }
 
-var playerSell = troupe.Method[playerSellArgs, playerSellReply]{
+var playerOfferTrade = troupe.Method[playerOfferTradeArgs, playerOfferTradeReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Sell",
-		Number:   18,
+		Name:     "OfferTrade",
+		Number:   37,
 		Access:   troupe.AccessClient,
-		ArgNames: []string{"item", "count"},
+		MaxBytes: 256,
+		ArgNames: []string{"trade", "offer"},
 	},
-	Invoke:      playerInvokeSell,
-	AppendArgs:  playerSellAppendArgs,
-	ParseArgs:   playerSellParseArgs,
-	AppendReply: playerSellAppendReply,
-	ParseReply:  playerSellParseReply,
+	Invoke:      playerInvokeOfferTrade,
+	AppendArgs:  playerOfferTradeAppendArgs,
+	ParseArgs:   playerOfferTradeParseArgs,
+	AppendReply: playerOfferTradeAppendReply,
+	ParseReply:  playerOfferTradeParseReply,
 }
 
-func playerInvokeSell(ctx context.Context, self any, args *playerSellArgs, reply *playerSellReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Sell(ctx, args.Item, args.Count)
+func playerInvokeOfferTrade(ctx context.Context, self any, args *playerOfferTradeArgs, _ *playerOfferTradeReply) (err error) {
+	err = self.(playerHandlers).OfferTrade(ctx, args.Trade, args.Offer)
 	return err
 }
 
-type playerUseArgs struct {
-	Item int32 `troupe:"1"`
+type playerConfirmTradeArgs struct {
+	Trade    int64 `troupe:"1"`
+	Revision int32 `troupe:"2"`
 }
 
-type playerUseReply struct {
+type playerConfirmTradeReply struct {
 }
 
-var playerUse = troupe.Method[playerUseArgs, playerUseReply]{
+var playerConfirmTrade = troupe.Method[playerConfirmTradeArgs, playerConfirmTradeReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Use",
-		Number:   19,
+		Name:     "ConfirmTrade",
+		Number:   38,
 		Access:   troupe.AccessClient,
-		ArgNames: []string{"item"},
+		MaxBytes: 64,
+		ArgNames: []string{"trade", "revision"},
 	},
-	Invoke:      playerInvokeUse,
-	AppendArgs:  playerUseAppendArgs,
-	ParseArgs:   playerUseParseArgs,
-	AppendReply: playerUseAppendReply,
-	ParseReply:  playerUseParseReply,
+	Invoke:      playerInvokeConfirmTrade,
+	AppendArgs:  playerConfirmTradeAppendArgs,
+	ParseArgs:   playerConfirmTradeParseArgs,
+	AppendReply: playerConfirmTradeAppendReply,
+	ParseReply:  playerConfirmTradeParseReply,
 }
 
-func playerInvokeUse(ctx context.Context, self any, args *playerUseArgs, _ *playerUseReply) (err error) {
-	err = self.(playerHandlers).Use(ctx, args.Item)
+func playerInvokeConfirmTrade(ctx context.Context, self any, args *playerConfirmTradeArgs, _ *playerConfirmTradeReply) (err error) {
+	err = self.(playerHandlers).ConfirmTrade(ctx, args.Trade, args.Revision)
 	return err
 }
 
-type playerWaresArgs struct {
+type playerCancelTradeArgs struct {
+	Trade int64 `troupe:"1"`
 }
 
-type playerWaresReply struct {
-	R0 []Ware `troupe:"1"`
+type playerCancelTradeReply struct {
 }
 
-var playerWares = troupe.Method[playerWaresArgs, playerWaresReply]{
+var playerCancelTrade = troupe.Method[playerCancelTradeArgs, playerCancelTradeReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Wares",
-		Number: 20,
-		Access: troupe.AccessClient,
+		Name:     "CancelTrade",
+		Number:   39,
+		Access:   troupe.AccessClient,
+		MaxBytes: 64,
+		ArgNames: []string{"trade"},
 	},
-	Invoke:      playerInvokeWares,
-	AppendArgs:  playerWaresAppendArgs,
-	ParseArgs:   playerWaresParseArgs,
-	AppendReply: playerWaresAppendReply,
-	ParseReply:  playerWaresParseReply,
+	Invoke:      playerInvokeCancelTrade,
+	AppendArgs:  playerCancelTradeAppendArgs,
+	ParseArgs:   playerCancelTradeParseArgs,
+	AppendReply: playerCancelTradeAppendReply,
+	ParseReply:  playerCancelTradeParseReply,
 }
 
-func playerInvokeWares(ctx context.Context, self any, _ *playerWaresArgs, reply *playerWaresReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Wares(ctx)
+func playerInvokeCancelTrade(ctx context.Context, self any, args *playerCancelTradeArgs, _ *playerCancelTradeReply) (err error) {
+	err = self.(playerHandlers).CancelTrade(ctx, args.Trade)
 	return err
 }
 
-type playerGrantArgs struct {
-	Gold  int64 `troupe:"1"`
-	Item  int32 `troupe:"2"`
-	Count int32 `troupe:"3"`
+type playerTradeClosedArgs struct {
+	Trade int64 `troupe:"1"`
 }
 
-type playerGrantReply struct {
-	R0 int64 `troupe:"1"`
+type playerTradeClosedReply struct {
 }
 
-var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
+var playerTradeClosed = troupe.Method[playerTradeClosedArgs, playerTradeClosedReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Grant",
-		Number:   21,
-		Access:   troupe.AccessSystem,
-		ArgNames: []string{"gold", "item", "count"},
+		Name:     "TradeClosed",
+		Number:   40,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"trade"},
 	},
-	Invoke:      playerInvokeGrant,
-	AppendArgs:  playerGrantAppendArgs,
-	ParseArgs:   playerGrantParseArgs,
-	AppendReply: playerGrantAppendReply,
-	ParseReply:  playerGrantParseReply,
+	Invoke:      playerInvokeTradeClosed,
+	AppendArgs:  playerTradeClosedAppendArgs,
+	ParseArgs:   playerTradeClosedParseArgs,
+	AppendReply: playerTradeClosedAppendReply,
+	ParseReply:  playerTradeClosedParseReply,
 }
 
-func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, reply *playerGrantReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Grant(ctx, args.Gold, args.Item, args.Count)
+func playerInvokeTradeClosed(ctx context.Context, self any, args *playerTradeClosedArgs, _ *playerTradeClosedReply) (err error) {
+	err = self.(playerHandlers).TradeClosed(ctx, args.Trade)
 	return err
 }
 
-type playerTeleportArgs struct {
-	Zone int64   `troupe:"1"`
-	X    float32 `troupe:"2"`
-	Y    float32 `troupe:"3"`
+type playerBeginTradeArgs struct {
+	Trade   int64  `troupe:"1"`
+	Partner int64  `troupe:"2"`
+	Name    string `troupe:"3"`
 }
 
-type playerTeleportReply struct {
+type playerBeginTradeReply struct {
 }
 
-var playerTeleport = troupe.Method[playerTeleportArgs, playerTeleportReply]{
+var playerBeginTrade = troupe.Method[playerBeginTradeArgs, playerBeginTradeReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Teleport",
-		Number:   22,
-		Access:   troupe.AccessSystem,
-		ArgNames: []string{"zone", "x", "y"},
+		Name:     "BeginTrade",
+		Number:   41,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"trade", "partner", "name"},
+		Step:     true,
 	},
-	Invoke:      playerInvokeTeleport,
-	AppendArgs:  playerTeleportAppendArgs,
-	ParseArgs:   playerTeleportParseArgs,
-	AppendReply: playerTeleportAppendReply,
-	ParseReply:  playerTeleportParseReply,
+	Invoke:      playerInvokeBeginTrade,
+	AppendArgs:  playerBeginTradeAppendArgs,
+	ParseArgs:   playerBeginTradeParseArgs,
+	AppendReply: playerBeginTradeAppendReply,
+	ParseReply:  playerBeginTradeParseReply,
 }
 
-func playerInvokeTeleport(ctx context.Context, self any, args *playerTeleportArgs, _ *playerTeleportReply) (err error) {
-	err = self.(playerHandlers).Teleport(ctx, args.Zone, args.X, args.Y)
+func playerInvokeBeginTrade(ctx context.Context, self any, args *playerBeginTradeArgs, _ *playerBeginTradeReply) (err error) {
+	err = self.(playerHandlers).BeginTrade(ctx, args.Trade, args.Partner, args.Name)
+	return err
+}
+
+type playerSetOfferArgs struct {
+	Trade int64 `troupe:"1"`
+	By    int64 `troupe:"2"`
+	Offer Goods `troupe:"3"`
+}
+
+type playerSetOfferReply struct {
+}
+
+var playerSetOffer = troupe.Method[playerSetOfferArgs, playerSetOfferReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "SetOffer",
+		Number:   42,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"trade", "by", "offer"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeSetOffer,
+	AppendArgs:  playerSetOfferAppendArgs,
+	ParseArgs:   playerSetOfferParseArgs,
+	AppendReply: playerSetOfferAppendReply,
+	ParseReply:  playerSetOfferParseReply,
+}
+
+func playerInvokeSetOffer(ctx context.Context, self any, args *playerSetOfferArgs, _ *playerSetOfferReply) (err error) {
+	err = self.(playerHandlers).SetOffer(ctx, args.Trade, args.By, args.Offer)
+	return err
+}
+
+type playerAgreeArgs struct {
+	Trade    int64 `troupe:"1"`
+	By       int64 `troupe:"2"`
+	Revision int32 `troupe:"3"`
+}
+
+type playerAgreeReply struct {
+}
+
+var playerAgree = troupe.Method[playerAgreeArgs, playerAgreeReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Agree",
+		Number:   43,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"trade", "by", "revision"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeAgree,
+	AppendArgs:  playerAgreeAppendArgs,
+	ParseArgs:   playerAgreeParseArgs,
+	AppendReply: playerAgreeAppendReply,
+	ParseReply:  playerAgreeParseReply,
+}
+
+func playerInvokeAgree(ctx context.Context, self any, args *playerAgreeArgs, _ *playerAgreeReply) (err error) {
+	err = self.(playerHandlers).Agree(ctx, args.Trade, args.By, args.Revision)
 	return err
 }
 
@@ -3911,6 +4266,404 @@ func playerSkipTasksParseReply(b []byte, m *playerSkipTasksReply) error {
 	return nil
 }
 
+func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+	}
+	return b
+}
+
+func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
+	*m = playerBuyArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Item
+			m.Item = int32(v)
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Count
+			m.Count = int32(v)
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
+		case 0x18: // Number
+			m.Number = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyArgs 1:Item 2:Count 3:Number", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerBuyAppendReply(b []byte, m *playerBuyReply) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendReceipt(b, &m.R0, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerBuyParseReply(b []byte, m *playerBuyReply) error {
+	*m = playerBuyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
+					return wire.InField("playerBuyReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	return b
+}
+
+func playerSellParseArgs(b []byte, m *playerSellArgs) error {
+	*m = playerSellArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Item
+			m.Item = int32(v)
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
+		case 0x10: // Count
+			m.Count = int32(v)
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerSellArgs 1:Item 2:Count", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSellAppendReply(b []byte, m *playerSellReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func playerSellParseReply(b []byte, m *playerSellReply) error {
+	*m = playerSellReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSellReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	return b
+}
+
+func playerUseParseArgs(b []byte, m *playerUseArgs) error {
+	*m = playerUseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Item
+			m.Item = int32(v)
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseArgs 1:Item", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerUseAppendReply(b []byte, _ *playerUseReply) []byte {
+	return b
+}
+
+func playerUseParseReply(b []byte, m *playerUseReply) error {
+	*m = playerUseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerWaresAppendArgs(b []byte, _ *playerWaresArgs) []byte {
+	return b
+}
+
+func playerWaresParseArgs(b []byte, m *playerWaresArgs) error {
+	*m = playerWaresArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerWaresArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerWaresAppendReply(b []byte, m *playerWaresReply) []byte {
+	for i := range m.R0 {
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendWare(b, &m.R0[i], 2)
+		b = wire.Close(b, start)
+	}
+	return b
+}
+
+func playerWaresParseReply(b []byte, m *playerWaresReply) error {
+	*m = playerWaresReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Ware, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseWare(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerWaresReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWaresReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Item))
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Count))
+	}
+	return b
+}
+
+func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
+	*m = playerGrantArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		case 0x10: // Item
+			m.Item = int32(v)
+			if uint64(m.Item) != v {
+				i = wire.BadRange
+			}
+		case 0x18: // Count
+			m.Count = int32(v)
+			if uint64(m.Count) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerGrantArgs 1:Gold 2:Item 3:Count", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerGrantAppendReply(b []byte, m *playerGrantReply) []byte {
+	if m.R0 != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.R0))
+	}
+	return b
+}
+
+func playerGrantParseReply(b []byte, m *playerGrantReply) error {
+	*m = playerGrantReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerGrantReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTeleportAppendArgs(b []byte, m *playerTeleportArgs) []byte {
+	if m.Zone != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
+	}
+	if v := math.Float32bits(m.X); v != 0 {
+		b = wire.PutFixed32(b, 0x15, v)
+	}
+	if v := math.Float32bits(m.Y); v != 0 {
+		b = wire.PutFixed32(b, 0x1d, v)
+	}
+	return b
+}
+
+func playerTeleportParseArgs(b []byte, m *playerTeleportArgs) error {
+	*m = playerTeleportArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Zone
+			m.Zone = int64(v)
+		case 0x15: // X
+			m.X, i = wire.Float32At(b, i)
+		case 0x1d: // Y
+			m.Y, i = wire.Float32At(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerTeleportArgs 1:Zone 2:X 3:Y", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTeleportAppendReply(b []byte, _ *playerTeleportReply) []byte {
+	return b
+}
+
+func playerTeleportParseReply(b []byte, m *playerTeleportReply) error {
+	*m = playerTeleportReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerTeleportReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerSayAppendArgs(b []byte, m *playerSayArgs) []byte {
 	if m.Channel != "" {
 		b = wire.PutString(b, 0xa, m.Channel)
@@ -4662,62 +5415,15 @@ func playerClaimParseReply(b []byte, m *playerClaimReply) error {
 	return nil
 }
 
-func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Count))
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+func playerOpenTradeAppendArgs(b []byte, m *playerOpenTradeArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
 
-func playerBuyParseArgs(b []byte, m *playerBuyArgs) error {
-	*m = playerBuyArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Item
-			m.Item = int32(v)
-			if uint64(m.Item) != v {
-				i = wire.BadRange
-			}
-		case 0x10: // Count
-			m.Count = int32(v)
-			if uint64(m.Count) != v {
-				i = wire.BadRange
-			}
-		case 0x18: // Number
-			m.Number = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyArgs 1:Item 2:Count 3:Number", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerBuyAppendReply(b []byte, m *playerBuyReply) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendReceipt(b, &m.R0, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func playerBuyParseReply(b []byte, m *playerBuyReply) error {
-	*m = playerBuyReply{}
+func playerOpenTradeParseArgs(b []byte, m *playerOpenTradeArgs) error {
+	*m = playerOpenTradeArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4725,35 +5431,56 @@ func playerBuyParseReply(b []byte, m *playerBuyReply) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // R0
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
-					return wire.InField("playerBuyReply.R0", err)
-				}
-			}
+		case 0xa: // Name
+			m.Name, i = wire.StringAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerBuyReply 1:R0", tag, i)
+			return wire.Refused("playerOpenTradeArgs 1:Name", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+func playerOpenTradeAppendReply(b []byte, _ *playerOpenTradeReply) []byte {
+	return b
+}
+
+func playerOpenTradeParseReply(b []byte, m *playerOpenTradeReply) error {
+	*m = playerOpenTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
 	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerOpenTradeReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerOfferTradeAppendArgs(b []byte, m *playerOfferTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.Offer, 2)
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
 
-func playerSellParseArgs(b []byte, m *playerSellArgs) error {
-	*m = playerSellArgs{}
+func playerOfferTradeParseArgs(b []byte, m *playerOfferTradeArgs) error {
+	*m = playerOfferTradeArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4761,91 +5488,90 @@ func playerSellParseArgs(b []byte, m *playerSellArgs) error {
 		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0x8: // Item
-			m.Item = int32(v)
-			if uint64(m.Item) != v {
-				i = wire.BadRange
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		case 0x12: // Offer
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.Offer, 2); err != nil {
+					return wire.InField("playerOfferTradeArgs.Offer", err)
+				}
 			}
-		case 0x10: // Count
-			m.Count = int32(v)
-			if uint64(m.Count) != v {
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerOfferTradeArgs 1:Trade 2:Offer", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerOfferTradeAppendReply(b []byte, _ *playerOfferTradeReply) []byte {
+	return b
+}
+
+func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
+	*m = playerOfferTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerOfferTradeReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerConfirmTradeAppendArgs(b []byte, m *playerConfirmTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	if m.Revision != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Revision))
+	}
+	return b
+}
+
+func playerConfirmTradeParseArgs(b []byte, m *playerConfirmTradeArgs) error {
+	*m = playerConfirmTradeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		case 0x10: // Revision
+			m.Revision = int32(v)
+			if uint64(m.Revision) != v {
 				i = wire.BadRange
 			}
 		default:
 			i = wire.SkipAt(b, i, tag, 2)
 		}
 		if i < 0 {
-			return wire.Refused("playerSellArgs 1:Item 2:Count", tag, i)
+			return wire.Refused("playerConfirmTradeArgs 1:Trade 2:Revision", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerSellAppendReply(b []byte, m *playerSellReply) []byte {
-	if m.R0 != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.R0))
-	}
+func playerConfirmTradeAppendReply(b []byte, _ *playerConfirmTradeReply) []byte {
 	return b
 }
 
-func playerSellParseReply(b []byte, m *playerSellReply) error {
-	*m = playerSellReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // R0
-			m.R0 = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSellReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	return b
-}
-
-func playerUseParseArgs(b []byte, m *playerUseArgs) error {
-	*m = playerUseArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Item
-			m.Item = int32(v)
-			if uint64(m.Item) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerUseArgs 1:Item", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerUseAppendReply(b []byte, _ *playerUseReply) []byte {
-	return b
-}
-
-func playerUseParseReply(b []byte, m *playerUseReply) error {
-	*m = playerUseReply{}
+func playerConfirmTradeParseReply(b []byte, m *playerConfirmTradeReply) error {
+	*m = playerConfirmTradeReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4857,18 +5583,46 @@ func playerUseParseReply(b []byte, m *playerUseReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerUseReply", tag, i)
+			return wire.Refused("playerConfirmTradeReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerWaresAppendArgs(b []byte, _ *playerWaresArgs) []byte {
+func playerCancelTradeAppendArgs(b []byte, m *playerCancelTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
 	return b
 }
 
-func playerWaresParseArgs(b []byte, m *playerWaresArgs) error {
-	*m = playerWaresArgs{}
+func playerCancelTradeParseArgs(b []byte, m *playerCancelTradeArgs) error {
+	*m = playerCancelTradeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCancelTradeArgs 1:Trade", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCancelTradeAppendReply(b []byte, _ *playerCancelTradeReply) []byte {
+	return b
+}
+
+func playerCancelTradeParseReply(b []byte, m *playerCancelTradeReply) error {
+	*m = playerCancelTradeReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -4880,169 +5634,176 @@ func playerWaresParseArgs(b []byte, m *playerWaresArgs) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerWaresArgs", tag, i)
+			return wire.Refused("playerCancelTradeReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerWaresAppendReply(b []byte, m *playerWaresReply) []byte {
-	for i := range m.R0 {
+func playerTradeClosedAppendArgs(b []byte, m *playerTradeClosedArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	return b
+}
+
+func playerTradeClosedParseArgs(b []byte, m *playerTradeClosedArgs) error {
+	*m = playerTradeClosedArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerTradeClosedArgs 1:Trade", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerTradeClosedAppendReply(b []byte, _ *playerTradeClosedReply) []byte {
+	return b
+}
+
+func playerTradeClosedParseReply(b []byte, m *playerTradeClosedReply) error {
+	*m = playerTradeClosedReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerTradeClosedReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerBeginTradeAppendArgs(b []byte, m *playerBeginTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	if m.Partner != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Partner))
+	}
+	if m.Name != "" {
+		b = wire.PutString(b, 0x1a, m.Name)
+	}
+	return b
+}
+
+func playerBeginTradeParseArgs(b []byte, m *playerBeginTradeArgs) error {
+	*m = playerBeginTradeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		case 0x10: // Partner
+			m.Partner = int64(v)
+		case 0x1a: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerBeginTradeArgs 1:Trade 2:Partner 3:Name", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerBeginTradeAppendReply(b []byte, _ *playerBeginTradeReply) []byte {
+	return b
+}
+
+func playerBeginTradeParseReply(b []byte, m *playerBeginTradeReply) error {
+	*m = playerBeginTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerBeginTradeReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetOfferAppendArgs(b []byte, m *playerSetOfferArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	if m.By != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.By))
+	}
+	{
 		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendWare(b, &m.R0[i], 2)
-		b = wire.Close(b, start)
+		b = append(b, 0x1a, 0)
+		b = troupeAppendGoods(b, &m.Offer, 2)
+		b = wire.PutClose(b, start)
 	}
 	return b
 }
 
-func playerWaresParseReply(b []byte, m *playerWaresReply) error {
-	*m = playerWaresReply{}
+func playerSetOfferParseArgs(b []byte, m *playerSetOfferArgs) error {
+	*m = playerSetOfferArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
 	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
+		tag, v, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // R0
-			n := len(m.R0)
-			if n == cap(m.R0) {
-				m.R0 = append(m.R0, make([]Ware, wire.CountAt(b, i, tag))...)
-			}
-			m.R0 = m.R0[:n+1]
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		case 0x10: // By
+			m.By = int64(v)
+		case 0x1a: // Offer
 			content, next := wire.BytesAt(b, i)
 			if i = next; i >= 0 {
-				if err := troupeParseWare(content, &m.R0[n], 2); err != nil {
-					return wire.InField("playerWaresReply.R0", err)
+				if err := troupeParseGoods(content, &m.Offer, 2); err != nil {
+					return wire.InField("playerSetOfferArgs.Offer", err)
 				}
 			}
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerWaresReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
-	if m.Gold != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
-	}
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Item))
-	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Count))
-	}
-	return b
-}
-
-func playerGrantParseArgs(b []byte, m *playerGrantArgs) error {
-	*m = playerGrantArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Gold
-			m.Gold = int64(v)
-		case 0x10: // Item
-			m.Item = int32(v)
-			if uint64(m.Item) != v {
-				i = wire.BadRange
-			}
-		case 0x18: // Count
-			m.Count = int32(v)
-			if uint64(m.Count) != v {
-				i = wire.BadRange
-			}
-		default:
 			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("playerGrantArgs 1:Gold 2:Item 3:Count", tag, i)
+			return wire.Refused("playerSetOfferArgs 1:Trade 2:By 3:Offer", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerGrantAppendReply(b []byte, m *playerGrantReply) []byte {
-	if m.R0 != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.R0))
-	}
+func playerSetOfferAppendReply(b []byte, _ *playerSetOfferReply) []byte {
 	return b
 }
 
-func playerGrantParseReply(b []byte, m *playerGrantReply) error {
-	*m = playerGrantReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // R0
-			m.R0 = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerGrantReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTeleportAppendArgs(b []byte, m *playerTeleportArgs) []byte {
-	if m.Zone != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Zone))
-	}
-	if v := math.Float32bits(m.X); v != 0 {
-		b = wire.PutFixed32(b, 0x15, v)
-	}
-	if v := math.Float32bits(m.Y); v != 0 {
-		b = wire.PutFixed32(b, 0x1d, v)
-	}
-	return b
-}
-
-func playerTeleportParseArgs(b []byte, m *playerTeleportArgs) error {
-	*m = playerTeleportArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Zone
-			m.Zone = int64(v)
-		case 0x15: // X
-			m.X, i = wire.Float32At(b, i)
-		case 0x1d: // Y
-			m.Y, i = wire.Float32At(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 3)
-		}
-		if i < 0 {
-			return wire.Refused("playerTeleportArgs 1:Zone 2:X 3:Y", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerTeleportAppendReply(b []byte, _ *playerTeleportReply) []byte {
-	return b
-}
-
-func playerTeleportParseReply(b []byte, m *playerTeleportReply) error {
-	*m = playerTeleportReply{}
+func playerSetOfferParseReply(b []byte, m *playerSetOfferReply) error {
+	*m = playerSetOfferReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -5054,7 +5815,71 @@ func playerTeleportParseReply(b []byte, m *playerTeleportReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerTeleportReply", tag, i)
+			return wire.Refused("playerSetOfferReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerAgreeAppendArgs(b []byte, m *playerAgreeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	if m.By != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.By))
+	}
+	if m.Revision != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Revision))
+	}
+	return b
+}
+
+func playerAgreeParseArgs(b []byte, m *playerAgreeArgs) error {
+	*m = playerAgreeArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Trade
+			m.Trade = int64(v)
+		case 0x10: // By
+			m.By = int64(v)
+		case 0x18: // Revision
+			m.Revision = int32(v)
+			if uint64(m.Revision) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("playerAgreeArgs 1:Trade 2:By 3:Revision", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerAgreeAppendReply(b []byte, _ *playerAgreeReply) []byte {
+	return b
+}
+
+func playerAgreeParseReply(b []byte, m *playerAgreeReply) error {
+	*m = playerAgreeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerAgreeReply", tag, i)
 		}
 	}
 	return nil
@@ -6323,6 +7148,55 @@ func troupeParseChatEvent(b []byte, m *ChatEvent, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("ChatEvent 1:Channel 2:From 3:Text 4:At", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendGoods(b []byte, m *Goods, depth int) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	for i := range m.Items {
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 2)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x12, 0)
+			b = troupeAppendStack(b, &m.Items[i], depth+1)
+			b = wire.Close(b, start)
+		}
+	}
+	return b
+}
+
+func troupeParseGoods(b []byte, m *Goods, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		case 0x12: // Items
+			n := len(m.Items)
+			if n == cap(m.Items) {
+				m.Items = append(m.Items, make([]Stack, wire.CountAt(b, i, tag))...)
+			}
+			m.Items = m.Items[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStack(content, &m.Items[n], depth+1); err != nil {
+					return wire.InField("Goods.Items", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Goods 1:Gold 2:Items", tag, i)
 		}
 	}
 	return nil

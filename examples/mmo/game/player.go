@@ -41,6 +41,11 @@ type PlayerData struct {
 	MaxHP  int32      `live:"owner" orm:"-"`
 	Mail   orm.Outbox // letters on their way (G3)
 	Tasks  []Task     `live:"owner"` // what its quests have put on the screen
+
+	Trade     Trade `live:"owner"`
+	Trades    int64 `live:"owner"` // the number of completed trades
+	LastTrade int64 // the ID of the last completed trade
+	Ledger    Ledger
 }
 
 // Player is a character. Clients talk to their own only.
@@ -92,6 +97,7 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	if d.Bag == nil {
 		d.Bag = make(map[int32]int32)
 	}
+	d.openLedger()
 	if _, err := p.Every(touchEvery, p.touch, troupe.StartAfter(p.spread(touchEvery))); err != nil {
 		return err
 	}
@@ -159,11 +165,11 @@ func (p *Player) Born(ctx context.Context, name string) error {
 	}
 	t := p.content.Tables()
 	home := t.Zones[t.ZoneIDs[0]]
-	d.Name, d.Gold, d.HP, d.Created = name, startGold, startHP, time.Now().UTC()
+	d.Name, d.HP, d.Created = name, startHP, time.Now().UTC()
 	d.Look = int32(mixed(p.ID()) % looks)
 	x, y := home.Square()
 	d.Zone, d.X, d.Y = home.ID, x+float32(p.ID()%97)-48, y+float32(p.ID()%29)-14
-	d.Bag[2] = 3
+	d.book(startGold, 2, 3)
 	p.x, p.y = d.X, d.Y
 	if err := p.quests.Begin(firstSteps); err != nil {
 		p.Logger().Warn("no quest", "error", err)
@@ -195,6 +201,7 @@ func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
 
 func (p *Player) leaveWorld() {
 	p.joined = false
+	p.closeTrade()
 	p.doc.Data.Session = gate.SessionRef{}
 	p.keepPlace()
 	_ = ZoneOf(p, p.doc.Data.Zone).SendLeave(p.ID()) // a zone that is gone has forgotten us

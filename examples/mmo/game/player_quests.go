@@ -63,9 +63,10 @@ func (p *Player) notice(text string) { p.push(EventNotice, NoticeEvent{Text: tex
 //troupe:chart 奖励
 //troupe:param gold =0 0..100000
 func (p *Player) pay(gold int64, item ItemID) {
-	p.doc.Data.Gold += gold
+	d := &p.doc.Data
+	d.book(gold, 0, 0)
 	if item != 0 {
-		p.doc.Data.Bag[int32(item)] = min(p.doc.Data.Bag[int32(item)]+1, maxStack)
+		d.book(0, int32(item), d.fitting(int32(item), 1))
 	}
 }
 

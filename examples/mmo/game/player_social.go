@@ -215,10 +215,7 @@ func (p *Player) Write(ctx context.Context, to, subject, text string, gold int64
 	if err != nil {
 		return err
 	}
-	d.Gold -= gold
-	if count > 0 {
-		p.take(item, count)
-	}
+	d.book(-gold, item, -count)
 	return p.doc.Save(ctx) // what the letter carries has left with it, or neither
 }
 
@@ -238,11 +235,7 @@ func (p *Player) sendKept() error {
 //
 //troupe:durable
 func (p *Player) Returned(_ context.Context, l Letter) error {
-	d := &p.doc.Data
-	d.Gold += l.Gold
-	if l.Count > 0 {
-		d.Bag[l.Item] += l.Count
-	}
+	p.doc.Data.book(l.Gold, l.Item, l.Count)
 	p.push(EventNotice, NoticeEvent{Text: "A mailbox is full; your letter \"" + l.Subject + "\" came back."})
 	return nil
 }
@@ -270,10 +263,7 @@ func (p *Player) Claim(ctx context.Context, letter int64) error {
 		if err != nil {
 			return err
 		}
-		d.Gold += l.Gold
-		if l.Count > 0 {
-			d.Bag[l.Item] += l.Count
-		}
+		d.book(l.Gold, l.Item, l.Count)
 		d.Claimed = append(d.Claimed, letter)
 	}
 	if err := p.doc.Save(ctx); err != nil {

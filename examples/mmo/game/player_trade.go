@@ -4,163 +4,204 @@ package game
 
 import (
 	"context"
-	"sort"
-	"time"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe"
 )
 
-// Buy buys from the shop. It is durable before the reply (G1). number is the
-// client's own for this purchase: the same number again returns the receipt of
-// the first time (G2), so a client may repeat a purchase that is in doubt.
+// maxOffer is the number of different items in one offer.
+const maxOffer = 8
+
+// Goods are one player's offer.
+type Goods struct {
+	Gold  int64
+	Items []Stack
+}
+
+// Trade is a player's trade window. Both players have a copy, and each change is a transaction
+// over both copies. The goods stay in the bags until the trade completes (G6).
+type Trade struct {
+	ID          int64 // 0 if no trade is open
+	Partner     int64
+	PartnerName string
+	Revision    int32 // counts the changes of both offers
+	Give, Get   Goods
+
+	Confirmed, PartnerConfirmed bool // of this revision
+}
+
+// OpenTrade opens a trade window for this player and for another player who is online.
 //
 //troupe:client
 //troupe:max 64
-func (p *Player) Buy(ctx context.Context, item, count int32, number int64) (Receipt, error) {
-	d := &p.doc.Data
-	for _, r := range d.Purchases {
-		if r.Number == number {
-			return r, p.doc.Save(ctx) // the first time may have failed after its change
-		}
-	}
-	receipt, err := p.buy(item, count, number)
+func (p *Player) OpenTrade(ctx context.Context, name string) error {
+	partner, err := p.lookUp(ctx, name)
 	if err != nil {
-		return Receipt{}, err
+		return err
 	}
-	p.quests.Tell(Did{Buy})
-	if err := p.doc.Save(ctx); err != nil {
-		return Receipt{}, err
+	if partner == p.ID() {
+		return ErrPartner
 	}
-	return receipt, nil
+	id, err := p.ids.Next()
+	if err != nil {
+		return err
+	}
+	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepBeginTrade(id, partner, strings.TrimSpace(name)), PlayerOf(p, partner).StepBeginTrade(id, p.ID(), p.doc.Data.Name))
 }
 
-// buy changes the document.
-func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
-	d := &p.doc.Data
-	t := p.content.Tables()
-	for _, ware := range t.Shop {
-		if ware.ID != item {
-			continue
-		}
-		cost := ware.Price * int64(count)
-		switch {
-		case count < 1 || count > 99:
-			return Receipt{}, ErrCount
-		case d.Gold < cost:
-			return Receipt{}, ErrPoor
-		case d.Bag[item]+count > maxStack:
-			return Receipt{}, ErrFull
-		}
-		d.Gold -= cost
-		d.Bag[item] += count
-		d.Bought++
-		r := Receipt{Number: number, Item: item, Count: count, Price: cost, Gold: d.Gold, At: time.Now().UTC()}
-		if len(d.Purchases) >= keepPurchases {
-			d.Purchases = append(d.Purchases[:0:0], d.Purchases[len(d.Purchases)-keepPurchases+1:]...)
-		}
-		d.Purchases = append(d.Purchases, r)
-		return r, nil
-	}
-	return Receipt{}, ErrNoItem
-}
-
-// Sell sells things at half their price and returns the gold.
+// OfferTrade replaces the player's offer, which withdraws the confirmations of both players.
 //
 //troupe:client
-func (p *Player) Sell(ctx context.Context, item, count int32) (int64, error) {
+//troupe:max 256
+func (p *Player) OfferTrade(ctx context.Context, trade int64, offer Goods) error {
 	d := &p.doc.Data
-	it, ok := p.content.Tables().Items[item]
+	if trade == 0 || d.Trade.ID != trade {
+		return ErrNoTrade
+	}
+	if err := d.canGive(offer); err != nil {
+		return err
+	}
+	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepSetOffer(trade, p.ID(), offer), PlayerOf(p, d.Trade.Partner).StepSetOffer(trade, p.ID(), offer))
+}
+
+// ConfirmTrade accepts the revision that the player has seen. The second confirmation exchanges
+// the goods. A client may repeat the call after an unknown outcome.
+//
+//troupe:client
+//troupe:max 64
+func (p *Player) ConfirmTrade(ctx context.Context, trade int64, revision int32) error {
+	d := &p.doc.Data
 	switch {
-	case !ok:
-		return 0, ErrNoItem
-	case count < 1:
-		return 0, ErrCount
-	case d.Bag[item] < count:
-		return 0, ErrNoItem
+	case trade != 0 && d.LastTrade == trade:
+		return nil
+	case trade == 0 || d.Trade.ID != trade:
+		return ErrNoTrade
 	}
-	p.take(item, count)
-	d.Gold += it.Price / 2 * int64(count)
-	if err := p.doc.Save(ctx); err != nil {
-		return 0, err
-	}
-	return d.Gold, nil
+	return p.commitTrade(ctx, PlayerOf(p, p.ID()).StepAgree(trade, p.ID(), revision), PlayerOf(p, d.Trade.Partner).StepAgree(trade, p.ID(), revision))
 }
 
-// Use eats or drinks one.
+// CancelTrade closes the trade, unless it has completed. It works while the partner is unreachable.
 //
 //troupe:client
-func (p *Player) Use(_ context.Context, item int32) error {
+//troupe:max 64
+func (p *Player) CancelTrade(ctx context.Context, trade int64) error {
+	if p.doc.Data.Trade.ID == trade {
+		p.closeTrade()
+	}
+	return p.doc.Save(ctx)
+}
+
+// TradeClosed tells a player that the partner has closed the trade.
+func (p *Player) TradeClosed(_ context.Context, trade int64) error {
+	if d := &p.doc.Data; d.Trade.ID == trade {
+		p.push(EventNotice, NoticeEvent{Text: d.Trade.PartnerName + " cancelled the trade."})
+		d.Trade = Trade{}
+	}
+	return nil
+}
+
+func (p *Player) closeTrade() {
+	if t := p.doc.Data.Trade; t.ID != 0 {
+		p.doc.Data.Trade = Trade{}
+		_ = PlayerOf(p, t.Partner).SendTradeClosed(t.ID) // if it is lost, the partner's next transaction finds the trade closed
+	}
+}
+
+func (p *Player) commitTrade(ctx context.Context, own, partner troupe.Step) error {
+	err := troupe.Atomically(ctx, p, own, partner)
+	switch {
+	case errors.Is(err, troupe.ErrConflict): // the partner is waiting for this handler, so the client retries
+		return ErrTradeConflict
+	case errors.Is(err, ErrNoTrade):
+		p.doc.Data.Trade = Trade{}
+	}
+	return err
+}
+
+// BeginTrade opens one player's window.
+//
+//troupe:step
+func (p *Player) BeginTrade(_ context.Context, trade, partner int64, name string) error {
 	d := &p.doc.Data
-	it, ok := p.content.Tables().Items[item]
-	if !ok || it.Heal == 0 || d.Bag[item] < 1 {
-		return ErrNoItem
+	if !p.joined || d.Trade.ID != 0 {
+		return ErrPartner
 	}
-	p.take(item, 1)
-	d.HP = min(d.HP+it.Heal, p.maxHP())
-	return ZoneOf(p, d.Zone).SendHeal(p.ID(), it.Heal)
+	d.Trade = Trade{ID: trade, Partner: partner, PartnerName: name}
+	return nil
 }
 
-// Wares lists the items of the game.
+// SetOffer stores the offer of the player by in one window.
 //
-//troupe:client
-func (p *Player) Wares(context.Context) ([]Ware, error) {
-	t := p.content.Tables()
-	var wares []Ware
-	sold := map[int32]bool{}
-	for _, it := range t.Shop {
-		sold[it.ID] = true
+//troupe:step
+func (p *Player) SetOffer(_ context.Context, trade, by int64, offer Goods) error {
+	t := &p.doc.Data.Trade
+	if t.ID != trade {
+		return ErrNoTrade
 	}
-	for _, it := range t.Items {
-		wares = append(wares, Ware{
-			Item: it.ID, Name: it.Name, Icon: it.Icon, Price: it.Price,
-			Heal: it.Heal, Attack: it.Attack, Defense: it.Defense, Sold: sold[it.ID],
-		})
+	if offer.Items = slices.Clone(offer.Items); by == p.ID() {
+		t.Give = offer
+	} else {
+		t.Get = offer
 	}
-	sort.Slice(wares, func(i, j int) bool { return wares[i].Item < wares[j].Item })
-	return wares, nil
+	t.Revision++
+	t.Confirmed, t.PartnerConfirmed = false, false
+	return nil
 }
 
-// take removes things that are there from the bag.
-func (p *Player) take(item, count int32) {
-	bag := p.doc.Data.Bag
-	if bag[item] -= count; bag[item] <= 0 {
-		delete(bag, item)
-	}
-}
-
-func (p *Player) bag() []Stack {
-	stacks := make([]Stack, 0, len(p.doc.Data.Bag))
-	for item, count := range p.doc.Data.Bag {
-		stacks = append(stacks, Stack{Item: item, Count: count})
-	}
-	sort.Slice(stacks, func(i, j int) bool { return stacks[i].Item < stacks[j].Item })
-	return stacks
-}
-
-// Grant is a GM's gift, or fine. It is durable.
+// Agree stores the confirmation of the player by in one window. After both confirmations, it
+// performs this player's side of the exchange.
 //
-//troupe:system
-func (p *Player) Grant(ctx context.Context, gold int64, item, count int32) (int64, error) {
+//troupe:step
+func (p *Player) Agree(_ context.Context, trade, by int64, revision int32) error {
 	d := &p.doc.Data
-	if d.Name == "" {
-		return 0, ErrNobody
+	t := &d.Trade
+	switch {
+	case t.ID != trade:
+		return ErrNoTrade
+	case t.Revision != revision:
+		return ErrOfferChanged
+	case by == p.ID():
+		t.Confirmed = true
+	default:
+		t.PartnerConfirmed = true
 	}
-	d.Gold = max(d.Gold+gold, 0)
-	if _, ok := p.content.Tables().Items[item]; ok && count > 0 {
-		d.Bag[item] = min(d.Bag[item]+count, maxStack)
+	if !t.Confirmed || !t.PartnerConfirmed {
+		return nil
 	}
-	if err := p.doc.Save(ctx); err != nil {
-		return 0, err
+	if d.canGive(t.Give) != nil {
+		return ErrGoodsGone
 	}
-	p.got("a gift")
-	return d.Gold, nil
+	d.Gold += t.Get.Gold - t.Give.Gold
+	for _, s := range t.Give.Items {
+		addItems(d.Bag, s.Item, -s.Count)
+	}
+	for _, s := range t.Get.Items {
+		if addItems(d.Bag, s.Item, s.Count); d.Bag[s.Item] > maxStack {
+			return ErrFull
+		}
+	}
+	d.Trades++
+	d.LastTrade, d.Trade = trade, Trade{}
+	return nil
 }
 
-// Teleport is a GM's way to move somebody.
-//
-//troupe:system
-func (p *Player) Teleport(_ context.Context, zone int64, x, y float32) error {
-	if _, ok := p.content.Tables().Zones[zone]; !ok {
-		return ErrNotThere
+// canGive returns an error unless the offer is well-formed and the character owns it.
+func (d *PlayerData) canGive(offer Goods) error {
+	switch {
+	case offer.Gold < 0 || len(offer.Items) > maxOffer:
+		return ErrCount
+	case offer.Gold > d.Gold:
+		return ErrPoor
 	}
-	p.travel(zone, x, y)
+	for i, s := range offer.Items {
+		switch {
+		case s.Count < 1 || slices.ContainsFunc(offer.Items[:i], func(o Stack) bool { return o.Item == s.Item }):
+			return ErrCount
+		case s.Count > d.Bag[s.Item]:
+			return ErrNoItem
+		}
+	}
 	return nil
 }

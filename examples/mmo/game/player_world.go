@@ -158,10 +158,10 @@ func (p *Player) Attack(_ context.Context, handle int32) error {
 func (p *Player) Reward(_ context.Context, gold, xp int64, item, count int32) error {
 	d := &p.doc.Data
 	before, _ := levelOf(d.XP)
-	d.Gold += max(gold, 0)
+	d.book(max(gold, 0), 0, 0)
 	d.XP += max(xp, 0)
 	if it, ok := p.content.Tables().Items[item]; ok && count > 0 {
-		d.Bag[item] = min(d.Bag[item]+count, maxStack)
+		d.book(0, item, d.fitting(item, count))
 		p.got(it.Name)
 	}
 	if after, _ := levelOf(d.XP); after != before {

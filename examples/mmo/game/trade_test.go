@@ -3,140 +3,73 @@
 package game
 
 import (
-	"fmt"
-	"sync"
+	"encoding/json"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-func TestAcknowledgedPurchaseSurvivesACrash(t *testing.T) {
-	w := newWorld(t)
-	id := w.hero("Ann")
-	receipt, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 2, 77)
-	require.NoError(t, err)
-	require.Equal(t, int64(startGold-24), receipt.Gold)
-
-	w.crash()
-	w.start()
-	self := w.sheet(id)
-	require.Equal(t, receipt.Gold, self.Gold)
-	require.Equal(t, int32(2), count(self.Bag, 1))
+// trading returns two players with an open trade, and its ID.
+func (w *world) trading() (ann, bob PlayerRef, trade int64) {
+	ann, bob = PlayerOf(w.node, w.hero("Ann")), PlayerOf(w.node, w.hero("Bob"))
+	for _, p := range []PlayerRef{ann, bob} {
+		require.ErrorIs(w.t, ann.OpenTrade(w.t.Context(), "bob"), ErrPartner, "a player is offline")
+		_, err := p.Join(w.t.Context())
+		require.NoError(w.t, err)
+	}
+	require.ErrorIs(w.t, ann.OpenTrade(w.t.Context(), "ann"), ErrPartner)
+	require.NoError(w.t, ann.OpenTrade(w.t.Context(), "bob"))
+	require.ErrorIs(w.t, bob.OpenTrade(w.t.Context(), "ann"), ErrPartner)
+	info, err := w.node.Inspect().Actor(w.t.Context(), ann.Ref())
+	require.NoError(w.t, err)
+	var data struct{ Trade struct{ ID json.Number } }
+	require.NoError(w.t, json.Unmarshal(info.Documents[0].Data, &data))
+	trade, err = data.Trade.ID.Int64()
+	require.NoError(w.t, err)
+	return ann, bob, trade
 }
 
-func TestSameNumberBuysOnce(t *testing.T) {
-	w := newWorld(t)
-	id := w.hero("Ann")
-	first, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5)
-	require.NoError(t, err)
-	again, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5)
-	require.NoError(t, err)
-	require.Equal(t, first, again)
-
+func TestTradeNeedsBothConfirmationsOfOneRevision(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	ann, bob, trade := w.trading()
+	require.NoError(t, ann.OfferTrade(ctx, trade, Goods{Gold: 30}))
+	require.NoError(t, bob.OfferTrade(ctx, trade, Goods{Items: []Stack{{2, 3}}}))
+	require.NoError(t, bob.ConfirmTrade(ctx, trade, 2))
+	require.NoError(t, ann.OfferTrade(ctx, trade, Goods{Gold: 10}))
+	require.ErrorIs(t, bob.ConfirmTrade(ctx, trade, 2), ErrOfferChanged)
+	require.NoError(t, ann.ConfirmTrade(ctx, trade, 3))
+	require.EqualValues(t, startGold, w.sheet(ann.Ref().ID).Gold)
+	for range 2 {
+		require.NoError(t, bob.ConfirmTrade(ctx, trade, 3))
+	}
 	w.crash()
 	w.start()
-	after, err := PlayerOf(w.node, id).Buy(t.Context(), 1, 1, 5)
-	require.NoError(t, err)
-	require.Equal(t, first, after)
-	require.Equal(t, int32(1), count(w.sheet(id).Bag, 1))
+	a, b := w.sheet(ann.Ref().ID), w.sheet(bob.Ref().ID)
+	require.Equal(t, []int64{startGold - 10, startGold + 10}, []int64{a.Gold, b.Gold})
+	require.Equal(t, []Stack{{2, 6}}, a.Bag)
+	require.Empty(t, b.Bag)
 }
 
-func TestShopRefuses(t *testing.T) {
-	w := newWorld(t)
-	player := PlayerOf(w.node, w.hero("Ann"))
-	for name, c := range map[string]struct {
-		item, count int32
-		want        error
+func TestTradeRefuses(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	ann, bob, trade := w.trading()
+	for _, c := range []struct {
+		offer Goods
+		want  error
 	}{
-		"unknown item":      {99, 1, ErrNoItem},
-		"not for sale":      {6, 1, ErrNoItem},
-		"none":              {1, 0, ErrCount},
-		"less than none":    {1, -5, ErrCount},
-		"too many":          {1, 1 << 30, ErrCount},
-		"more than we have": {5, 3, ErrPoor},
+		{Goods{Gold: -1}, ErrCount},
+		{Goods{Gold: startGold + 1}, ErrPoor},
+		{Goods{Items: []Stack{{2, -1}}}, ErrCount},
+		{Goods{Items: []Stack{{2, 2}, {2, 2}}}, ErrCount},
+		{Goods{Items: []Stack{{2, 4}}}, ErrNoItem},
 	} {
-		t.Run(name, func(t *testing.T) {
-			_, err := player.Buy(t.Context(), c.item, c.count, 1)
-			require.ErrorIs(t, err, c.want)
-		})
+		require.ErrorIs(t, ann.OfferTrade(ctx, trade, c.offer), c.want)
 	}
-	self, err := player.Sheet(t.Context())
-	require.NoError(t, err)
-	require.Equal(t, int64(startGold), self.Gold)
-}
-
-// TestSoldSwordStrikesNoMore: the zone hears of all gear, however it comes and goes.
-func TestSoldSwordStrikesNoMore(t *testing.T) {
-	const sword = 3
-	w := newWorld(t)
-	p := w.placed("Ann", 1, 600, 600)
-	attack := func(want int32) {
-		t.Helper()
-		require.Eventually(t, func() bool { return w.attack.Load() == want }, patience, poll, "attack %d", want)
-	}
-	attack(9)
-	_, err := p.Buy(t.Context(), sword, 1, 1)
-	require.NoError(t, err)
-	attack(15)
-	_, err = p.Sell(t.Context(), sword, 1)
-	require.NoError(t, err)
-	attack(9)
-	_, err = p.Grant(t.Context(), 0, sword, 1)
-	require.NoError(t, err)
-	attack(15)
-}
-
-func TestNamesAreUnique(t *testing.T) {
-	w := newWorld(t)
-	const rivals = 8
-	var wg sync.WaitGroup
-	ids := make([]int64, rivals)
-	errs := make([]error, rivals)
-	for i := range rivals {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
-			name := []string{"Robin", "ROBIN", "robin", " Robin "}[i%4]
-			ids[i], errs[i] = ReserveName(t.Context(), w.node, name, string(rune('a'+i)))
-		}()
-	}
-	wg.Wait()
-	winners := 0
-	for i := range rivals {
-		if errs[i] == nil {
-			winners++
-			require.NotZero(t, ids[i])
-		} else {
-			require.ErrorIs(t, errs[i], ErrSecret)
-		}
-	}
-	require.Equal(t, 1, winners)
-
-	w.crash()
-	w.start()
-	_, err := ReserveName(t.Context(), w.node, "robin", "somebody new")
-	require.ErrorIs(t, err, ErrSecret, "the reservation is durable")
-	for _, bad := range []string{"", "ab", "seventeen-letters", "a b c", "naïve", "<b>x</b>"} {
-		_, err := ReserveName(t.Context(), w.node, bad, "s")
-		require.ErrorIs(t, err, ErrName, "%q", bad)
-	}
-}
-
-// TestFullShardKeepsItsNames: a name too many is refused, and those that are there
-// can still log in.
-func TestFullShardKeepsItsNames(t *testing.T) {
-	w := newSmallWorld(t, 1000)
-	names := 0
-	for ; ; names++ {
-		_, err := ReserveName(t.Context(), w.node, fmt.Sprintf("hero-%d", names), "secret")
-		if err != nil {
-			require.ErrorIs(t, err, ErrFull)
-			break
-		}
-	}
-	require.Greater(t, names, 10)
-	for i := range names {
-		_, err := ReserveName(t.Context(), w.node, fmt.Sprintf("hero-%d", i), "secret")
-		require.NoError(t, err)
-	}
+	require.NoError(t, bob.OfferTrade(ctx, trade, Goods{Items: []Stack{{2, 3}}}))
+	require.NoError(t, bob.ConfirmTrade(ctx, trade, 1))
+	require.NoError(t, bob.Use(ctx, 2))
+	require.ErrorIs(t, ann.ConfirmTrade(ctx, trade, 1), ErrGoodsGone)
+	require.Equal(t, []Stack{{2, 3}}, w.sheet(ann.Ref().ID).Bag)
+	require.NoError(t, bob.CancelTrade(ctx, trade))
+	require.ErrorIs(t, ann.ConfirmTrade(ctx, trade, 1), ErrNoTrade)
 }

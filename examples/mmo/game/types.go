@@ -24,6 +24,12 @@ var (
 	ErrFull     = &troupe.UserError{Code: 12, Text: "no more room"}
 	ErrTooFast  = &troupe.UserError{Code: 13, Text: "too fast"}
 	ErrNotThere = &troupe.UserError{Code: 14, Text: "you are not in the world; join first"}
+
+	ErrPartner       = &troupe.UserError{Code: 15, Text: "a trade needs two players who are online and not in another trade"}
+	ErrNoTrade       = &troupe.UserError{Code: 16, Text: "the trade is closed"}
+	ErrOfferChanged  = &troupe.UserError{Code: 17, Text: "the offer has changed; check it and confirm again"}
+	ErrGoodsGone     = &troupe.UserError{Code: 18, Text: "a player no longer has the offered goods"}
+	ErrTradeConflict = &troupe.UserError{Code: 19, Text: "the other player is busy; try again"}
 )
 
 // Limits of the game.

@@ -66,6 +66,60 @@ func (r PlayerClient) SendSkipTasks() error {
 	return r.session.SendRoute(r.route, 35, playerSkipTasksAppendArgs(nil, &playerSkipTasksArgs{}))
 }
 
+// Buy calls the handler Player.Buy and waits for its reply.
+//
+// Buy buys from the shop. It is durable before the reply (G1). number is the
+// client's own for this purchase: the same number again returns the receipt of
+// the first time (G2), so a client may repeat a purchase that is in doubt.
+func (r PlayerClient) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 17, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Item: item, Count: count, Number: number})
+	return reply.R0, err
+}
+
+// SendBuy sends a one-way message to Player.Buy without waiting.
+func (r PlayerClient) SendBuy(item int32, count int32, number int64) error {
+	return r.session.SendRoute(r.route, 17, playerBuyAppendArgs(nil, &playerBuyArgs{Item: item, Count: count, Number: number}))
+}
+
+// Sell calls the handler Player.Sell and waits for its reply.
+//
+// Sell sells things at half their price and returns the gold.
+func (r PlayerClient) Sell(ctx context.Context, item int32, count int32) (int64, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 18, playerSellAppendArgs, playerSellParseReply, playerSellArgs{Item: item, Count: count})
+	return reply.R0, err
+}
+
+// SendSell sends a one-way message to Player.Sell without waiting.
+func (r PlayerClient) SendSell(item int32, count int32) error {
+	return r.session.SendRoute(r.route, 18, playerSellAppendArgs(nil, &playerSellArgs{Item: item, Count: count}))
+}
+
+// Use calls the handler Player.Use and waits for its reply.
+//
+// Use eats or drinks one.
+func (r PlayerClient) Use(ctx context.Context, item int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, playerUseParseReply, playerUseArgs{Item: item})
+	return err
+}
+
+// SendUse sends a one-way message to Player.Use without waiting.
+func (r PlayerClient) SendUse(item int32) error {
+	return r.session.SendRoute(r.route, 19, playerUseAppendArgs(nil, &playerUseArgs{Item: item}))
+}
+
+// Wares calls the handler Player.Wares and waits for its reply.
+//
+// Wares lists the items of the game.
+func (r PlayerClient) Wares(ctx context.Context) ([]Ware, error) {
+	reply, err := client.Invoke(ctx, r.session, r.route, 20, playerWaresAppendArgs, playerWaresParseReply, playerWaresArgs{})
+	return reply.R0, err
+}
+
+// SendWares sends a one-way message to Player.Wares without waiting.
+func (r PlayerClient) SendWares() error {
+	return r.session.SendRoute(r.route, 20, playerWaresAppendArgs(nil, &playerWaresArgs{}))
+}
+
 // Say calls the handler Player.Say and waits for its reply.
 //
 // Say speaks on a channel. to is a name, for whispers only.
@@ -185,58 +239,57 @@ func (r PlayerClient) SendClaim(letter int64) error {
 	return r.session.SendRoute(r.route, 16, playerClaimAppendArgs(nil, &playerClaimArgs{Letter: letter}))
 }
 
-// Buy calls the handler Player.Buy and waits for its reply.
+// OpenTrade calls the handler Player.OpenTrade and waits for its reply.
 //
-// Buy buys from the shop. It is durable before the reply (G1). number is the
-// client's own for this purchase: the same number again returns the receipt of
-// the first time (G2), so a client may repeat a purchase that is in doubt.
-func (r PlayerClient) Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 17, playerBuyAppendArgs, playerBuyParseReply, playerBuyArgs{Item: item, Count: count, Number: number})
-	return reply.R0, err
-}
-
-// SendBuy sends a one-way message to Player.Buy without waiting.
-func (r PlayerClient) SendBuy(item int32, count int32, number int64) error {
-	return r.session.SendRoute(r.route, 17, playerBuyAppendArgs(nil, &playerBuyArgs{Item: item, Count: count, Number: number}))
-}
-
-// Sell calls the handler Player.Sell and waits for its reply.
-//
-// Sell sells things at half their price and returns the gold.
-func (r PlayerClient) Sell(ctx context.Context, item int32, count int32) (int64, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 18, playerSellAppendArgs, playerSellParseReply, playerSellArgs{Item: item, Count: count})
-	return reply.R0, err
-}
-
-// SendSell sends a one-way message to Player.Sell without waiting.
-func (r PlayerClient) SendSell(item int32, count int32) error {
-	return r.session.SendRoute(r.route, 18, playerSellAppendArgs(nil, &playerSellArgs{Item: item, Count: count}))
-}
-
-// Use calls the handler Player.Use and waits for its reply.
-//
-// Use eats or drinks one.
-func (r PlayerClient) Use(ctx context.Context, item int32) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 19, playerUseAppendArgs, playerUseParseReply, playerUseArgs{Item: item})
+// OpenTrade opens a trade window for this player and for another player who is online.
+func (r PlayerClient) OpenTrade(ctx context.Context, name string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 36, playerOpenTradeAppendArgs, playerOpenTradeParseReply, playerOpenTradeArgs{Name: name})
 	return err
 }
 
-// SendUse sends a one-way message to Player.Use without waiting.
-func (r PlayerClient) SendUse(item int32) error {
-	return r.session.SendRoute(r.route, 19, playerUseAppendArgs(nil, &playerUseArgs{Item: item}))
+// SendOpenTrade sends a one-way message to Player.OpenTrade without waiting.
+func (r PlayerClient) SendOpenTrade(name string) error {
+	return r.session.SendRoute(r.route, 36, playerOpenTradeAppendArgs(nil, &playerOpenTradeArgs{Name: name}))
 }
 
-// Wares calls the handler Player.Wares and waits for its reply.
+// OfferTrade calls the handler Player.OfferTrade and waits for its reply.
 //
-// Wares lists the items of the game.
-func (r PlayerClient) Wares(ctx context.Context) ([]Ware, error) {
-	reply, err := client.Invoke(ctx, r.session, r.route, 20, playerWaresAppendArgs, playerWaresParseReply, playerWaresArgs{})
-	return reply.R0, err
+// OfferTrade replaces the player's offer, which withdraws the confirmations of both players.
+func (r PlayerClient) OfferTrade(ctx context.Context, trade int64, offer Goods) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 37, playerOfferTradeAppendArgs, playerOfferTradeParseReply, playerOfferTradeArgs{Trade: trade, Offer: offer})
+	return err
 }
 
-// SendWares sends a one-way message to Player.Wares without waiting.
-func (r PlayerClient) SendWares() error {
-	return r.session.SendRoute(r.route, 20, playerWaresAppendArgs(nil, &playerWaresArgs{}))
+// SendOfferTrade sends a one-way message to Player.OfferTrade without waiting.
+func (r PlayerClient) SendOfferTrade(trade int64, offer Goods) error {
+	return r.session.SendRoute(r.route, 37, playerOfferTradeAppendArgs(nil, &playerOfferTradeArgs{Trade: trade, Offer: offer}))
+}
+
+// ConfirmTrade calls the handler Player.ConfirmTrade and waits for its reply.
+//
+// ConfirmTrade accepts the revision that the player has seen. The second confirmation exchanges
+// the goods. A client may repeat the call after an unknown outcome.
+func (r PlayerClient) ConfirmTrade(ctx context.Context, trade int64, revision int32) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 38, playerConfirmTradeAppendArgs, playerConfirmTradeParseReply, playerConfirmTradeArgs{Trade: trade, Revision: revision})
+	return err
+}
+
+// SendConfirmTrade sends a one-way message to Player.ConfirmTrade without waiting.
+func (r PlayerClient) SendConfirmTrade(trade int64, revision int32) error {
+	return r.session.SendRoute(r.route, 38, playerConfirmTradeAppendArgs(nil, &playerConfirmTradeArgs{Trade: trade, Revision: revision}))
+}
+
+// CancelTrade calls the handler Player.CancelTrade and waits for its reply.
+//
+// CancelTrade closes the trade, unless it has completed. It works while the partner is unreachable.
+func (r PlayerClient) CancelTrade(ctx context.Context, trade int64) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 39, playerCancelTradeAppendArgs, playerCancelTradeParseReply, playerCancelTradeArgs{Trade: trade})
+	return err
+}
+
+// SendCancelTrade sends a one-way message to Player.CancelTrade without waiting.
+func (r PlayerClient) SendCancelTrade(trade int64) error {
+	return r.session.SendRoute(r.route, 39, playerCancelTradeAppendArgs(nil, &playerCancelTradeArgs{Trade: trade}))
 }
 
 // Move calls the handler Player.Move and waits for its reply.
@@ -296,6 +349,39 @@ type playerSkipTasksArgs struct {
 }
 
 type playerSkipTasksReply struct {
+}
+
+type playerBuyArgs struct {
+	Item   int32 `troupe:"1"`
+	Count  int32 `troupe:"2"`
+	Number int64 `troupe:"3"`
+}
+
+type playerBuyReply struct {
+	R0 Receipt `troupe:"1"`
+}
+
+type playerSellArgs struct {
+	Item  int32 `troupe:"1"`
+	Count int32 `troupe:"2"`
+}
+
+type playerSellReply struct {
+	R0 int64 `troupe:"1"`
+}
+
+type playerUseArgs struct {
+	Item int32 `troupe:"1"`
+}
+
+type playerUseReply struct {
+}
+
+type playerWaresArgs struct {
+}
+
+type playerWaresReply struct {
+	R0 []Ware `troupe:"1"`
 }
 
 type playerSayArgs struct {
@@ -367,37 +453,34 @@ type playerClaimArgs struct {
 type playerClaimReply struct {
 }
 
-type playerBuyArgs struct {
-	Item   int32 `troupe:"1"`
-	Count  int32 `troupe:"2"`
-	Number int64 `troupe:"3"`
+type playerOpenTradeArgs struct {
+	Name string `troupe:"1"`
 }
 
-type playerBuyReply struct {
-	R0 Receipt `troupe:"1"`
+type playerOpenTradeReply struct {
 }
 
-type playerSellArgs struct {
-	Item  int32 `troupe:"1"`
-	Count int32 `troupe:"2"`
+type playerOfferTradeArgs struct {
+	Trade int64 `troupe:"1"`
+	Offer Goods `troupe:"2"`
 }
 
-type playerSellReply struct {
-	R0 int64 `troupe:"1"`
+type playerOfferTradeReply struct {
 }
 
-type playerUseArgs struct {
-	Item int32 `troupe:"1"`
+type playerConfirmTradeArgs struct {
+	Trade    int64 `troupe:"1"`
+	Revision int32 `troupe:"2"`
 }
 
-type playerUseReply struct {
+type playerConfirmTradeReply struct {
 }
 
-type playerWaresArgs struct {
+type playerCancelTradeArgs struct {
+	Trade int64 `troupe:"1"`
 }
 
-type playerWaresReply struct {
-	R0 []Ware `troupe:"1"`
+type playerCancelTradeReply struct {
 }
 
 type playerMoveArgs struct {
@@ -421,6 +504,12 @@ type playerAttackArgs struct {
 }
 
 type playerAttackReply struct {
+}
+
+// Goods is used in messages between clients and the server.
+type Goods struct {
+	Gold  int64   `troupe:"1"`
+	Items []Stack `troupe:"2"`
 }
 
 // Letter is used in messages between clients and the server.
@@ -579,6 +668,137 @@ func playerSkipTasksParseReply(b []byte, m *playerSkipTasksReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSkipTasksReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	if m.Number != 0 {
+		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+	}
+	return b
+}
+
+func playerBuyParseReply(b []byte, m *playerBuyReply) error {
+	*m = playerBuyReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
+					return wire.InField("playerBuyReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerBuyReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	if m.Count != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Count))
+	}
+	return b
+}
+
+func playerSellParseReply(b []byte, m *playerSellReply) error {
+	*m = playerSellReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSellReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
+	if m.Item != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Item))
+	}
+	return b
+}
+
+func playerUseParseReply(b []byte, m *playerUseReply) error {
+	*m = playerUseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerUseReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerWaresAppendArgs(b []byte, _ *playerWaresArgs) []byte {
+	return b
+}
+
+func playerWaresParseReply(b []byte, m *playerWaresReply) error {
+	*m = playerWaresReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // R0
+			n := len(m.R0)
+			if n == cap(m.R0) {
+				m.R0 = append(m.R0, make([]Ware, wire.CountAt(b, i, tag))...)
+			}
+			m.R0 = m.R0[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseWare(content, &m.R0[n], 2); err != nil {
+					return wire.InField("playerWaresReply.R0", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerWaresReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -853,85 +1073,15 @@ func playerClaimParseReply(b []byte, m *playerClaimReply) error {
 	return nil
 }
 
-func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Count))
-	}
-	if m.Number != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Number))
+func playerOpenTradeAppendArgs(b []byte, m *playerOpenTradeArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
 	}
 	return b
 }
 
-func playerBuyParseReply(b []byte, m *playerBuyReply) error {
-	*m = playerBuyReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // R0
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseReceipt(content, &m.R0, 2); err != nil {
-					return wire.InField("playerBuyReply.R0", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerBuyReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSellAppendArgs(b []byte, m *playerSellArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	if m.Count != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Count))
-	}
-	return b
-}
-
-func playerSellParseReply(b []byte, m *playerSellReply) error {
-	*m = playerSellReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // R0
-			m.R0 = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSellReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerUseAppendArgs(b []byte, m *playerUseArgs) []byte {
-	if m.Item != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Item))
-	}
-	return b
-}
-
-func playerUseParseReply(b []byte, m *playerUseReply) error {
-	*m = playerUseReply{}
+func playerOpenTradeParseReply(b []byte, m *playerOpenTradeReply) error {
+	*m = playerOpenTradeReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -943,18 +1093,27 @@ func playerUseParseReply(b []byte, m *playerUseReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerUseReply", tag, i)
+			return wire.Refused("playerOpenTradeReply", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerWaresAppendArgs(b []byte, _ *playerWaresArgs) []byte {
+func playerOfferTradeAppendArgs(b []byte, m *playerOfferTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.Offer, 2)
+		b = wire.PutClose(b, start)
+	}
 	return b
 }
 
-func playerWaresParseReply(b []byte, m *playerWaresReply) error {
-	*m = playerWaresReply{}
+func playerOfferTradeParseReply(b []byte, m *playerOfferTradeReply) error {
+	*m = playerOfferTradeReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -962,23 +1121,66 @@ func playerWaresParseReply(b []byte, m *playerWaresReply) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // R0
-			n := len(m.R0)
-			if n == cap(m.R0) {
-				m.R0 = append(m.R0, make([]Ware, wire.CountAt(b, i, tag))...)
-			}
-			m.R0 = m.R0[:n+1]
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseWare(content, &m.R0[n], 2); err != nil {
-					return wire.InField("playerWaresReply.R0", err)
-				}
-			}
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
+			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerWaresReply 1:R0", tag, i)
+			return wire.Refused("playerOfferTradeReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerConfirmTradeAppendArgs(b []byte, m *playerConfirmTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	if m.Revision != 0 {
+		b = wire.PutVarint(b, 0x10, uint64(m.Revision))
+	}
+	return b
+}
+
+func playerConfirmTradeParseReply(b []byte, m *playerConfirmTradeReply) error {
+	*m = playerConfirmTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerConfirmTradeReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCancelTradeAppendArgs(b []byte, m *playerCancelTradeArgs) []byte {
+	if m.Trade != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Trade))
+	}
+	return b
+}
+
+func playerCancelTradeParseReply(b []byte, m *playerCancelTradeReply) error {
+	*m = playerCancelTradeReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCancelTradeReply", tag, i)
 		}
 	}
 	return nil
@@ -1067,6 +1269,55 @@ func playerAttackParseReply(b []byte, m *playerAttackReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerAttackReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendGoods(b []byte, m *Goods, depth int) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	for i := range m.Items {
+		if depth >= wire.MaxDepth {
+			b = wire.AppendRefused(b, 2)
+		} else {
+			start := len(b) + 1
+			b = append(b, 0x12, 0)
+			b = troupeAppendStack(b, &m.Items[i], depth+1)
+			b = wire.Close(b, start)
+		}
+	}
+	return b
+}
+
+func troupeParseGoods(b []byte, m *Goods, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		case 0x12: // Items
+			n := len(m.Items)
+			if n == cap(m.Items) {
+				m.Items = append(m.Items, make([]Stack, wire.CountAt(b, i, tag))...)
+			}
+			m.Items = m.Items[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseStack(content, &m.Items[n], depth+1); err != nil {
+					return wire.InField("Goods.Items", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Goods 1:Gold 2:Items", tag, i)
 		}
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/table/xlsx"
@@ -69,8 +70,12 @@ func (s *Server) assembly(ctx context.Context, i *Instance, index int) (server.C
 	if err != nil {
 		return cfg, err
 	}
+	swapper, ok := orm.Swapper(store)
+	if !ok {
+		return cfg, errors.Join(errors.New("the database does not support transactions"), store.Close())
+	}
 	cfg.HTTP, cfg.AdminHTTP = server.Off, server.Off
-	cfg.Store, cfg.Network = &pluggedStore{store, i.plug}, i.plug
+	cfg.Store, cfg.Network = &pluggedStore{swapper, i.plug}, i.plug
 	cfg.Node = troupe.Config{Name: i.Name, Logger: s.log, FullAt: s.cfg.FullAt, Cluster: s.clusterConfig(index, i.plug)}
 	// Dev gives local users every permission. A game that others can reach has an Allow instead.
 	cfg.Admin = admin.Config{Label: "example", Dev: true}

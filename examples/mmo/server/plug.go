@@ -140,7 +140,7 @@ func (c *pluggedConn) reset() {
 
 // pluggedStore is the node's way to the database.
 type pluggedStore struct {
-	orm.Store
+	orm.TokenSwapper
 	plug *plug
 }
 
@@ -149,5 +149,13 @@ func (s *pluggedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outc
 	if s.plug.isPulled() {
 		return nil, errUnplugged
 	}
-	return s.Store.Save(ctx, groups)
+	return s.TokenSwapper.Save(ctx, groups)
+}
+
+// SwapToken implements orm.TokenSwapper, which transactions need.
+func (s *pluggedStore) SwapToken(ctx context.Context, table *orm.Table, key string, was, next orm.Token) (now orm.Token, err error) {
+	if s.plug.isPulled() {
+		return now, errUnplugged
+	}
+	return s.TokenSwapper.SwapToken(ctx, table, key, was, next)
 }

@@ -72,6 +72,8 @@ func audit(t *testing.T, s *server.Server, f *bots.Fleet) bots.Report {
 	r := f.Report(1, f.Totals().Joined)
 	require.NoError(t, f.Audit(&r, func(each func(string, *game.PlayerData)) error { return s.Audit(ctx, each) }))
 	require.NoError(t, s.Close())
+	require.True(t, r.Conserved(), "%+v", r.Balance)
+	require.Zero(t, r.TradesLost)
 	return r
 }
 

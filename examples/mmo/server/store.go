@@ -67,7 +67,7 @@ func (d *database) open(ctx context.Context) (orm.Store, error) {
 		d.store = s
 	}
 	d.users++
-	return &sharedStore{Store: d.store, database: d}, nil
+	return &sharedStore{TokenSwapper: d.store, database: d}, nil
 }
 
 // release closes the file with its last user.
@@ -92,7 +92,7 @@ func (d *database) close() error {
 
 // sharedStore is one user's view of the store.
 type sharedStore struct {
-	orm.Store
+	orm.TokenSwapper
 	database *database
 	once     sync.Once
 }

@@ -103,6 +103,52 @@ export class PlayerClient {
     this.caller.send(35, encodePlayerSkipTasksArgs({}), this.route);
   }
 
+  /** Buy buys from the shop. It is durable before the reply (G1). number is the
+   * client's own for this purchase: the same number again returns the receipt of
+   * the first time (G2), so a client may repeat a purchase that is in doubt. */
+  async buy(item: number, count: number, number: bigint): Promise<Receipt> {
+    const reply = await this.caller.call(17, encodePlayerBuyArgs({ item, count, number }), this.route);
+    return decodePlayerBuyReply(reply).r0;
+  }
+
+  /** sendBuy sends a one-way message. The server sends no reply and no error. */
+  sendBuy(item: number, count: number, number: bigint): void {
+    this.caller.send(17, encodePlayerBuyArgs({ item, count, number }), this.route);
+  }
+
+  /** Sell sells things at half their price and returns the gold. */
+  async sell(item: number, count: number): Promise<bigint> {
+    const reply = await this.caller.call(18, encodePlayerSellArgs({ item, count }), this.route);
+    return decodePlayerSellReply(reply).r0;
+  }
+
+  /** sendSell sends a one-way message. The server sends no reply and no error. */
+  sendSell(item: number, count: number): void {
+    this.caller.send(18, encodePlayerSellArgs({ item, count }), this.route);
+  }
+
+  /** Use eats or drinks one. */
+  async use(item: number): Promise<void> {
+    const reply = await this.caller.call(19, encodePlayerUseArgs({ item }), this.route);
+    decodePlayerUseReply(reply);
+  }
+
+  /** sendUse sends a one-way message. The server sends no reply and no error. */
+  sendUse(item: number): void {
+    this.caller.send(19, encodePlayerUseArgs({ item }), this.route);
+  }
+
+  /** Wares lists the items of the game. */
+  async wares(): Promise<Ware[]> {
+    const reply = await this.caller.call(20, encodePlayerWaresArgs({}), this.route);
+    return decodePlayerWaresReply(reply).r0;
+  }
+
+  /** sendWares sends a one-way message. The server sends no reply and no error. */
+  sendWares(): void {
+    this.caller.send(20, encodePlayerWaresArgs({}), this.route);
+  }
+
   /** Say speaks on a channel. to is a name, for whispers only. */
   async say(channel: string, to: string, text: string): Promise<void> {
     const reply = await this.caller.call(5, encodePlayerSayArgs({ channel, to, text }), this.route);
@@ -204,50 +250,49 @@ export class PlayerClient {
     this.caller.send(16, encodePlayerClaimArgs({ letter }), this.route);
   }
 
-  /** Buy buys from the shop. It is durable before the reply (G1). number is the
-   * client's own for this purchase: the same number again returns the receipt of
-   * the first time (G2), so a client may repeat a purchase that is in doubt. */
-  async buy(item: number, count: number, number: bigint): Promise<Receipt> {
-    const reply = await this.caller.call(17, encodePlayerBuyArgs({ item, count, number }), this.route);
-    return decodePlayerBuyReply(reply).r0;
+  /** OpenTrade opens a trade window for this player and for another player who is online. */
+  async openTrade(name: string): Promise<void> {
+    const reply = await this.caller.call(36, encodePlayerOpenTradeArgs({ name }), this.route);
+    decodePlayerOpenTradeReply(reply);
   }
 
-  /** sendBuy sends a one-way message. The server sends no reply and no error. */
-  sendBuy(item: number, count: number, number: bigint): void {
-    this.caller.send(17, encodePlayerBuyArgs({ item, count, number }), this.route);
+  /** sendOpenTrade sends a one-way message. The server sends no reply and no error. */
+  sendOpenTrade(name: string): void {
+    this.caller.send(36, encodePlayerOpenTradeArgs({ name }), this.route);
   }
 
-  /** Sell sells things at half their price and returns the gold. */
-  async sell(item: number, count: number): Promise<bigint> {
-    const reply = await this.caller.call(18, encodePlayerSellArgs({ item, count }), this.route);
-    return decodePlayerSellReply(reply).r0;
+  /** OfferTrade replaces the player's offer, which withdraws the confirmations of both players. */
+  async offerTrade(trade: bigint, offer: Goods): Promise<void> {
+    const reply = await this.caller.call(37, encodePlayerOfferTradeArgs({ trade, offer }), this.route);
+    decodePlayerOfferTradeReply(reply);
   }
 
-  /** sendSell sends a one-way message. The server sends no reply and no error. */
-  sendSell(item: number, count: number): void {
-    this.caller.send(18, encodePlayerSellArgs({ item, count }), this.route);
+  /** sendOfferTrade sends a one-way message. The server sends no reply and no error. */
+  sendOfferTrade(trade: bigint, offer: Goods): void {
+    this.caller.send(37, encodePlayerOfferTradeArgs({ trade, offer }), this.route);
   }
 
-  /** Use eats or drinks one. */
-  async use(item: number): Promise<void> {
-    const reply = await this.caller.call(19, encodePlayerUseArgs({ item }), this.route);
-    decodePlayerUseReply(reply);
+  /** ConfirmTrade accepts the revision that the player has seen. The second confirmation exchanges
+   * the goods. A client may repeat the call after an unknown outcome. */
+  async confirmTrade(trade: bigint, revision: number): Promise<void> {
+    const reply = await this.caller.call(38, encodePlayerConfirmTradeArgs({ trade, revision }), this.route);
+    decodePlayerConfirmTradeReply(reply);
   }
 
-  /** sendUse sends a one-way message. The server sends no reply and no error. */
-  sendUse(item: number): void {
-    this.caller.send(19, encodePlayerUseArgs({ item }), this.route);
+  /** sendConfirmTrade sends a one-way message. The server sends no reply and no error. */
+  sendConfirmTrade(trade: bigint, revision: number): void {
+    this.caller.send(38, encodePlayerConfirmTradeArgs({ trade, revision }), this.route);
   }
 
-  /** Wares lists the items of the game. */
-  async wares(): Promise<Ware[]> {
-    const reply = await this.caller.call(20, encodePlayerWaresArgs({}), this.route);
-    return decodePlayerWaresReply(reply).r0;
+  /** CancelTrade closes the trade, unless it has completed. It works while the partner is unreachable. */
+  async cancelTrade(trade: bigint): Promise<void> {
+    const reply = await this.caller.call(39, encodePlayerCancelTradeArgs({ trade }), this.route);
+    decodePlayerCancelTradeReply(reply);
   }
 
-  /** sendWares sends a one-way message. The server sends no reply and no error. */
-  sendWares(): void {
-    this.caller.send(20, encodePlayerWaresArgs({}), this.route);
+  /** sendCancelTrade sends a one-way message. The server sends no reply and no error. */
+  sendCancelTrade(trade: bigint): void {
+    this.caller.send(39, encodePlayerCancelTradeArgs({ trade }), this.route);
   }
 
   /** Move says where the client is now, in 1/32 units, and numbers the move. */
@@ -282,6 +327,51 @@ export class PlayerClient {
   sendAttack(handle: number): void {
     this.caller.send(27, encodePlayerAttackArgs({ handle }), this.route);
   }
+}
+
+export interface Goods {
+  gold: bigint;
+  items: Stack[];
+}
+
+export function newGoods(): Goods {
+  return {
+    gold: 0n,
+    items: [],
+  };
+}
+
+function writeGoods(w: BinaryWriter, m: Goods): BinaryWriter {
+  if (m.gold !== 0n) w.tag(1, 0).int64(m.gold);
+  for (const v of m.items) {
+    writeStack(w.tag(2, 2).fork(), v).join();
+  }
+  return w;
+}
+
+function readGoods(r: BinaryReader, end: number, m: Goods): Goods {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.gold = BigInt(r.int64());
+        break;
+      case 18:
+        m.items.push(readStack(r, r.uint32() + r.pos, newStack()));
+        break;
+      default:
+        skip(r, no, type, [1, 2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodeGoods(m: Goods): Uint8Array {
+  return writeGoods(new BinaryWriter(), m).finish();
+}
+
+export function decodeGoods(bytes: Uint8Array): Goods {
+  return readGoods(new BinaryReader(bytes), bytes.length, newGoods());
 }
 
 export interface Letter {
@@ -986,6 +1076,266 @@ export function decodePlayerSkipTasksReply(bytes: Uint8Array): PlayerSkipTasksRe
   return readPlayerSkipTasksReply(new BinaryReader(bytes), bytes.length, {});
 }
 
+export interface PlayerBuyArgs {
+  item: number;
+  count: number;
+  number: bigint;
+}
+
+function writePlayerBuyArgs(w: BinaryWriter, m: PlayerBuyArgs): BinaryWriter {
+  if (m.item !== 0) w.tag(1, 0).int32(m.item);
+  if (m.count !== 0) w.tag(2, 0).int32(m.count);
+  if (m.number !== 0n) w.tag(3, 0).int64(m.number);
+  return w;
+}
+
+function readPlayerBuyArgs(r: BinaryReader, end: number, m: PlayerBuyArgs): PlayerBuyArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.item = r.int32();
+        break;
+      case 16:
+        m.count = r.int32();
+        break;
+      case 24:
+        m.number = BigInt(r.int64());
+        break;
+      default:
+        skip(r, no, type, [1, 2, 3]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerBuyArgs(m: PlayerBuyArgs): Uint8Array {
+  return writePlayerBuyArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerBuyArgs(bytes: Uint8Array): PlayerBuyArgs {
+  return readPlayerBuyArgs(new BinaryReader(bytes), bytes.length, { item: 0, count: 0, number: 0n });
+}
+
+export interface PlayerBuyReply {
+  r0: Receipt;
+}
+
+function writePlayerBuyReply(w: BinaryWriter, m: PlayerBuyReply): BinaryWriter {
+  {
+    const body = encodeReceipt(m.r0);
+    if (body.length > 0) w.tag(1, 2).bytes(body);
+  }
+  return w;
+}
+
+function readPlayerBuyReply(r: BinaryReader, end: number, m: PlayerBuyReply): PlayerBuyReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.r0 = readReceipt(r, r.uint32() + r.pos, m.r0);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerBuyReply(m: PlayerBuyReply): Uint8Array {
+  return writePlayerBuyReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerBuyReply(bytes: Uint8Array): PlayerBuyReply {
+  return readPlayerBuyReply(new BinaryReader(bytes), bytes.length, { r0: newReceipt() });
+}
+
+export interface PlayerSellArgs {
+  item: number;
+  count: number;
+}
+
+function writePlayerSellArgs(w: BinaryWriter, m: PlayerSellArgs): BinaryWriter {
+  if (m.item !== 0) w.tag(1, 0).int32(m.item);
+  if (m.count !== 0) w.tag(2, 0).int32(m.count);
+  return w;
+}
+
+function readPlayerSellArgs(r: BinaryReader, end: number, m: PlayerSellArgs): PlayerSellArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.item = r.int32();
+        break;
+      case 16:
+        m.count = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1, 2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerSellArgs(m: PlayerSellArgs): Uint8Array {
+  return writePlayerSellArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerSellArgs(bytes: Uint8Array): PlayerSellArgs {
+  return readPlayerSellArgs(new BinaryReader(bytes), bytes.length, { item: 0, count: 0 });
+}
+
+export interface PlayerSellReply {
+  r0: bigint;
+}
+
+function writePlayerSellReply(w: BinaryWriter, m: PlayerSellReply): BinaryWriter {
+  if (m.r0 !== 0n) w.tag(1, 0).int64(m.r0);
+  return w;
+}
+
+function readPlayerSellReply(r: BinaryReader, end: number, m: PlayerSellReply): PlayerSellReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.r0 = BigInt(r.int64());
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerSellReply(m: PlayerSellReply): Uint8Array {
+  return writePlayerSellReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerSellReply(bytes: Uint8Array): PlayerSellReply {
+  return readPlayerSellReply(new BinaryReader(bytes), bytes.length, { r0: 0n });
+}
+
+export interface PlayerUseArgs {
+  item: number;
+}
+
+function writePlayerUseArgs(w: BinaryWriter, m: PlayerUseArgs): BinaryWriter {
+  if (m.item !== 0) w.tag(1, 0).int32(m.item);
+  return w;
+}
+
+function readPlayerUseArgs(r: BinaryReader, end: number, m: PlayerUseArgs): PlayerUseArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.item = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerUseArgs(m: PlayerUseArgs): Uint8Array {
+  return writePlayerUseArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerUseArgs(bytes: Uint8Array): PlayerUseArgs {
+  return readPlayerUseArgs(new BinaryReader(bytes), bytes.length, { item: 0 });
+}
+
+export interface PlayerUseReply {
+}
+
+function writePlayerUseReply(w: BinaryWriter, m: PlayerUseReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerUseReply(r: BinaryReader, end: number, m: PlayerUseReply): PlayerUseReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerUseReply(m: PlayerUseReply): Uint8Array {
+  return writePlayerUseReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerUseReply(bytes: Uint8Array): PlayerUseReply {
+  return readPlayerUseReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerWaresArgs {
+}
+
+function writePlayerWaresArgs(w: BinaryWriter, m: PlayerWaresArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerWaresArgs(r: BinaryReader, end: number, m: PlayerWaresArgs): PlayerWaresArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerWaresArgs(m: PlayerWaresArgs): Uint8Array {
+  return writePlayerWaresArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerWaresArgs(bytes: Uint8Array): PlayerWaresArgs {
+  return readPlayerWaresArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerWaresReply {
+  r0: Ware[];
+}
+
+function writePlayerWaresReply(w: BinaryWriter, m: PlayerWaresReply): BinaryWriter {
+  for (const v of m.r0) {
+    writeWare(w.tag(1, 2).fork(), v).join();
+  }
+  return w;
+}
+
+function readPlayerWaresReply(r: BinaryReader, end: number, m: PlayerWaresReply): PlayerWaresReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.r0.push(readWare(r, r.uint32() + r.pos, newWare()));
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerWaresReply(m: PlayerWaresReply): Uint8Array {
+  return writePlayerWaresReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerWaresReply(bytes: Uint8Array): PlayerWaresReply {
+  return readPlayerWaresReply(new BinaryReader(bytes), bytes.length, { r0: [] });
+}
+
 export interface PlayerSayArgs {
   channel: string;
   to: string;
@@ -1545,65 +1895,21 @@ export function decodePlayerClaimReply(bytes: Uint8Array): PlayerClaimReply {
   return readPlayerClaimReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-export interface PlayerBuyArgs {
-  item: number;
-  count: number;
-  number: bigint;
+export interface PlayerOpenTradeArgs {
+  name: string;
 }
 
-function writePlayerBuyArgs(w: BinaryWriter, m: PlayerBuyArgs): BinaryWriter {
-  if (m.item !== 0) w.tag(1, 0).int32(m.item);
-  if (m.count !== 0) w.tag(2, 0).int32(m.count);
-  if (m.number !== 0n) w.tag(3, 0).int64(m.number);
+function writePlayerOpenTradeArgs(w: BinaryWriter, m: PlayerOpenTradeArgs): BinaryWriter {
+  if (m.name.length > 0) w.tag(1, 2).string(m.name);
   return w;
 }
 
-function readPlayerBuyArgs(r: BinaryReader, end: number, m: PlayerBuyArgs): PlayerBuyArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 8:
-        m.item = r.int32();
-        break;
-      case 16:
-        m.count = r.int32();
-        break;
-      case 24:
-        m.number = BigInt(r.int64());
-        break;
-      default:
-        skip(r, no, type, [1, 2, 3]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerBuyArgs(m: PlayerBuyArgs): Uint8Array {
-  return writePlayerBuyArgs(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerBuyArgs(bytes: Uint8Array): PlayerBuyArgs {
-  return readPlayerBuyArgs(new BinaryReader(bytes), bytes.length, { item: 0, count: 0, number: 0n });
-}
-
-export interface PlayerBuyReply {
-  r0: Receipt;
-}
-
-function writePlayerBuyReply(w: BinaryWriter, m: PlayerBuyReply): BinaryWriter {
-  {
-    const body = encodeReceipt(m.r0);
-    if (body.length > 0) w.tag(1, 2).bytes(body);
-  }
-  return w;
-}
-
-function readPlayerBuyReply(r: BinaryReader, end: number, m: PlayerBuyReply): PlayerBuyReply {
+function readPlayerOpenTradeArgs(r: BinaryReader, end: number, m: PlayerOpenTradeArgs): PlayerOpenTradeArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
       case 10:
-        m.r0 = readReceipt(r, r.uint32() + r.pos, m.r0);
+        m.name = r.string(true);
         break;
       default:
         skip(r, no, type, [1]);
@@ -1612,34 +1918,64 @@ function readPlayerBuyReply(r: BinaryReader, end: number, m: PlayerBuyReply): Pl
   return finish(r, end, m);
 }
 
-export function encodePlayerBuyReply(m: PlayerBuyReply): Uint8Array {
-  return writePlayerBuyReply(new BinaryWriter(), m).finish();
+export function encodePlayerOpenTradeArgs(m: PlayerOpenTradeArgs): Uint8Array {
+  return writePlayerOpenTradeArgs(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerBuyReply(bytes: Uint8Array): PlayerBuyReply {
-  return readPlayerBuyReply(new BinaryReader(bytes), bytes.length, { r0: newReceipt() });
+export function decodePlayerOpenTradeArgs(bytes: Uint8Array): PlayerOpenTradeArgs {
+  return readPlayerOpenTradeArgs(new BinaryReader(bytes), bytes.length, { name: "" });
 }
 
-export interface PlayerSellArgs {
-  item: number;
-  count: number;
+export interface PlayerOpenTradeReply {
 }
 
-function writePlayerSellArgs(w: BinaryWriter, m: PlayerSellArgs): BinaryWriter {
-  if (m.item !== 0) w.tag(1, 0).int32(m.item);
-  if (m.count !== 0) w.tag(2, 0).int32(m.count);
+function writePlayerOpenTradeReply(w: BinaryWriter, m: PlayerOpenTradeReply): BinaryWriter {
+  void m;
   return w;
 }
 
-function readPlayerSellArgs(r: BinaryReader, end: number, m: PlayerSellArgs): PlayerSellArgs {
+function readPlayerOpenTradeReply(r: BinaryReader, end: number, m: PlayerOpenTradeReply): PlayerOpenTradeReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerOpenTradeReply(m: PlayerOpenTradeReply): Uint8Array {
+  return writePlayerOpenTradeReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerOpenTradeReply(bytes: Uint8Array): PlayerOpenTradeReply {
+  return readPlayerOpenTradeReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerOfferTradeArgs {
+  trade: bigint;
+  offer: Goods;
+}
+
+function writePlayerOfferTradeArgs(w: BinaryWriter, m: PlayerOfferTradeArgs): BinaryWriter {
+  if (m.trade !== 0n) w.tag(1, 0).int64(m.trade);
+  {
+    const body = encodeGoods(m.offer);
+    if (body.length > 0) w.tag(2, 2).bytes(body);
+  }
+  return w;
+}
+
+function readPlayerOfferTradeArgs(r: BinaryReader, end: number, m: PlayerOfferTradeArgs): PlayerOfferTradeArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
       case 8:
-        m.item = r.int32();
+        m.trade = BigInt(r.int64());
         break;
-      case 16:
-        m.count = r.int32();
+      case 18:
+        m.offer = readGoods(r, r.uint32() + r.pos, m.offer);
         break;
       default:
         skip(r, no, type, [1, 2]);
@@ -1648,85 +1984,23 @@ function readPlayerSellArgs(r: BinaryReader, end: number, m: PlayerSellArgs): Pl
   return finish(r, end, m);
 }
 
-export function encodePlayerSellArgs(m: PlayerSellArgs): Uint8Array {
-  return writePlayerSellArgs(new BinaryWriter(), m).finish();
+export function encodePlayerOfferTradeArgs(m: PlayerOfferTradeArgs): Uint8Array {
+  return writePlayerOfferTradeArgs(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerSellArgs(bytes: Uint8Array): PlayerSellArgs {
-  return readPlayerSellArgs(new BinaryReader(bytes), bytes.length, { item: 0, count: 0 });
+export function decodePlayerOfferTradeArgs(bytes: Uint8Array): PlayerOfferTradeArgs {
+  return readPlayerOfferTradeArgs(new BinaryReader(bytes), bytes.length, { trade: 0n, offer: newGoods() });
 }
 
-export interface PlayerSellReply {
-  r0: bigint;
+export interface PlayerOfferTradeReply {
 }
 
-function writePlayerSellReply(w: BinaryWriter, m: PlayerSellReply): BinaryWriter {
-  if (m.r0 !== 0n) w.tag(1, 0).int64(m.r0);
-  return w;
-}
-
-function readPlayerSellReply(r: BinaryReader, end: number, m: PlayerSellReply): PlayerSellReply {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 8:
-        m.r0 = BigInt(r.int64());
-        break;
-      default:
-        skip(r, no, type, [1]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerSellReply(m: PlayerSellReply): Uint8Array {
-  return writePlayerSellReply(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerSellReply(bytes: Uint8Array): PlayerSellReply {
-  return readPlayerSellReply(new BinaryReader(bytes), bytes.length, { r0: 0n });
-}
-
-export interface PlayerUseArgs {
-  item: number;
-}
-
-function writePlayerUseArgs(w: BinaryWriter, m: PlayerUseArgs): BinaryWriter {
-  if (m.item !== 0) w.tag(1, 0).int32(m.item);
-  return w;
-}
-
-function readPlayerUseArgs(r: BinaryReader, end: number, m: PlayerUseArgs): PlayerUseArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 8:
-        m.item = r.int32();
-        break;
-      default:
-        skip(r, no, type, [1]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerUseArgs(m: PlayerUseArgs): Uint8Array {
-  return writePlayerUseArgs(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerUseArgs(bytes: Uint8Array): PlayerUseArgs {
-  return readPlayerUseArgs(new BinaryReader(bytes), bytes.length, { item: 0 });
-}
-
-export interface PlayerUseReply {
-}
-
-function writePlayerUseReply(w: BinaryWriter, m: PlayerUseReply): BinaryWriter {
+function writePlayerOfferTradeReply(w: BinaryWriter, m: PlayerOfferTradeReply): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerUseReply(r: BinaryReader, end: number, m: PlayerUseReply): PlayerUseReply {
+function readPlayerOfferTradeReply(r: BinaryReader, end: number, m: PlayerOfferTradeReply): PlayerOfferTradeReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -1737,23 +2011,59 @@ function readPlayerUseReply(r: BinaryReader, end: number, m: PlayerUseReply): Pl
   return finish(r, end, m);
 }
 
-export function encodePlayerUseReply(m: PlayerUseReply): Uint8Array {
-  return writePlayerUseReply(new BinaryWriter(), m).finish();
+export function encodePlayerOfferTradeReply(m: PlayerOfferTradeReply): Uint8Array {
+  return writePlayerOfferTradeReply(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerUseReply(bytes: Uint8Array): PlayerUseReply {
-  return readPlayerUseReply(new BinaryReader(bytes), bytes.length, {});
+export function decodePlayerOfferTradeReply(bytes: Uint8Array): PlayerOfferTradeReply {
+  return readPlayerOfferTradeReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-export interface PlayerWaresArgs {
+export interface PlayerConfirmTradeArgs {
+  trade: bigint;
+  revision: number;
 }
 
-function writePlayerWaresArgs(w: BinaryWriter, m: PlayerWaresArgs): BinaryWriter {
+function writePlayerConfirmTradeArgs(w: BinaryWriter, m: PlayerConfirmTradeArgs): BinaryWriter {
+  if (m.trade !== 0n) w.tag(1, 0).int64(m.trade);
+  if (m.revision !== 0) w.tag(2, 0).int32(m.revision);
+  return w;
+}
+
+function readPlayerConfirmTradeArgs(r: BinaryReader, end: number, m: PlayerConfirmTradeArgs): PlayerConfirmTradeArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 8:
+        m.trade = BigInt(r.int64());
+        break;
+      case 16:
+        m.revision = r.int32();
+        break;
+      default:
+        skip(r, no, type, [1, 2]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerConfirmTradeArgs(m: PlayerConfirmTradeArgs): Uint8Array {
+  return writePlayerConfirmTradeArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerConfirmTradeArgs(bytes: Uint8Array): PlayerConfirmTradeArgs {
+  return readPlayerConfirmTradeArgs(new BinaryReader(bytes), bytes.length, { trade: 0n, revision: 0 });
+}
+
+export interface PlayerConfirmTradeReply {
+}
+
+function writePlayerConfirmTradeReply(w: BinaryWriter, m: PlayerConfirmTradeReply): BinaryWriter {
   void m;
   return w;
 }
 
-function readPlayerWaresArgs(r: BinaryReader, end: number, m: PlayerWaresArgs): PlayerWaresArgs {
+function readPlayerConfirmTradeReply(r: BinaryReader, end: number, m: PlayerConfirmTradeReply): PlayerConfirmTradeReply {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
@@ -1764,31 +2074,29 @@ function readPlayerWaresArgs(r: BinaryReader, end: number, m: PlayerWaresArgs): 
   return finish(r, end, m);
 }
 
-export function encodePlayerWaresArgs(m: PlayerWaresArgs): Uint8Array {
-  return writePlayerWaresArgs(new BinaryWriter(), m).finish();
+export function encodePlayerConfirmTradeReply(m: PlayerConfirmTradeReply): Uint8Array {
+  return writePlayerConfirmTradeReply(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerWaresArgs(bytes: Uint8Array): PlayerWaresArgs {
-  return readPlayerWaresArgs(new BinaryReader(bytes), bytes.length, {});
+export function decodePlayerConfirmTradeReply(bytes: Uint8Array): PlayerConfirmTradeReply {
+  return readPlayerConfirmTradeReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-export interface PlayerWaresReply {
-  r0: Ware[];
+export interface PlayerCancelTradeArgs {
+  trade: bigint;
 }
 
-function writePlayerWaresReply(w: BinaryWriter, m: PlayerWaresReply): BinaryWriter {
-  for (const v of m.r0) {
-    writeWare(w.tag(1, 2).fork(), v).join();
-  }
+function writePlayerCancelTradeArgs(w: BinaryWriter, m: PlayerCancelTradeArgs): BinaryWriter {
+  if (m.trade !== 0n) w.tag(1, 0).int64(m.trade);
   return w;
 }
 
-function readPlayerWaresReply(r: BinaryReader, end: number, m: PlayerWaresReply): PlayerWaresReply {
+function readPlayerCancelTradeArgs(r: BinaryReader, end: number, m: PlayerCancelTradeArgs): PlayerCancelTradeArgs {
   while (r.pos < end) {
     const [no, type] = r.tag();
     switch (no * 8 + type) {
-      case 10:
-        m.r0.push(readWare(r, r.uint32() + r.pos, newWare()));
+      case 8:
+        m.trade = BigInt(r.int64());
         break;
       default:
         skip(r, no, type, [1]);
@@ -1797,12 +2105,39 @@ function readPlayerWaresReply(r: BinaryReader, end: number, m: PlayerWaresReply)
   return finish(r, end, m);
 }
 
-export function encodePlayerWaresReply(m: PlayerWaresReply): Uint8Array {
-  return writePlayerWaresReply(new BinaryWriter(), m).finish();
+export function encodePlayerCancelTradeArgs(m: PlayerCancelTradeArgs): Uint8Array {
+  return writePlayerCancelTradeArgs(new BinaryWriter(), m).finish();
 }
 
-export function decodePlayerWaresReply(bytes: Uint8Array): PlayerWaresReply {
-  return readPlayerWaresReply(new BinaryReader(bytes), bytes.length, { r0: [] });
+export function decodePlayerCancelTradeArgs(bytes: Uint8Array): PlayerCancelTradeArgs {
+  return readPlayerCancelTradeArgs(new BinaryReader(bytes), bytes.length, { trade: 0n });
+}
+
+export interface PlayerCancelTradeReply {
+}
+
+function writePlayerCancelTradeReply(w: BinaryWriter, m: PlayerCancelTradeReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerCancelTradeReply(r: BinaryReader, end: number, m: PlayerCancelTradeReply): PlayerCancelTradeReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerCancelTradeReply(m: PlayerCancelTradeReply): Uint8Array {
+  return writePlayerCancelTradeReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerCancelTradeReply(bytes: Uint8Array): PlayerCancelTradeReply {
+  return readPlayerCancelTradeReply(new BinaryReader(bytes), bytes.length, {});
 }
 
 export interface PlayerMoveArgs {
@@ -2029,11 +2364,34 @@ export interface PlayerDataState {
     readonly text: string;
     readonly done: boolean;
   }>;
+  readonly trade: {
+    readonly id: bigint;
+    readonly partner: bigint;
+    readonly partnerName: string;
+    readonly revision: number;
+    readonly give: {
+      readonly gold: bigint;
+      readonly items: ReadonlyArray<{
+        readonly item: number;
+        readonly count: number;
+      }>;
+    };
+    readonly get: {
+      readonly gold: bigint;
+      readonly items: ReadonlyArray<{
+        readonly item: number;
+        readonly count: number;
+      }>;
+    };
+    readonly confirmed: boolean;
+    readonly partnerConfirmed: boolean;
+  };
+  readonly trades: bigint;
 }
 
 /** PlayerDataView holds the synchronized state of one PlayerData. Pass it to Views. */
 export class PlayerDataView extends View<PlayerDataState> {
   constructor() {
-    super(1, { struct: [[3, "gold", "int64"], [4, "xp", "int64"], [5, "hp", "int"], [9, "bag", { map: ["int", "int"] }], [14, "guild", "string"], [18, "level", "int"], [19, "nextXp", "int64"], [20, "maxHp", "int"], [22, "tasks", { list: { struct: [[1, "deed", "string"], [2, "text", "string"], [3, "done", "bool"]] }, length: 0 }]] });
+    super(1, { struct: [[3, "gold", "int64"], [4, "xp", "int64"], [5, "hp", "int"], [9, "bag", { map: ["int", "int"] }], [14, "guild", "string"], [18, "level", "int"], [19, "nextXp", "int64"], [20, "maxHp", "int"], [22, "tasks", { list: { struct: [[1, "deed", "string"], [2, "text", "string"], [3, "done", "bool"]] }, length: 0 }], [23, "trade", { struct: [[1, "id", "int64"], [2, "partner", "int64"], [3, "partnerName", "string"], [4, "revision", "int"], [5, "give", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [6, "get", { struct: [[1, "gold", "int64"], [2, "items", { list: { struct: [[1, "item", "int"], [2, "count", "int"]] }, length: 0 }]] }], [7, "confirmed", "bool"], [8, "partnerConfirmed", "bool"]] }], [24, "trades", "int64"]] });
   }
 }

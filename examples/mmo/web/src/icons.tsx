@@ -18,6 +18,7 @@ export const ItemIcon = ({ name }: { name: string }) => <svg class="icon" viewBo
 const PATHS: Record<string, string> = {
   bag: "M8 9V7a4 4 0 0 1 8 0v2h3l1 12H4L5 9zm2 0h4V7a2 2 0 0 0-4 0z",
   shop: "M3 4h18l1 6a3 3 0 0 1-2 2.800V21H4v-8.200A3 3 0 0 1 2 10zM7 14v4h5v-4z",
+  trade: "M3 6h12V3l6 4.500-6 4.500V9H3zm18 9H9v-3l-6 4.500L9 21v-3h12z",
   mail: "M3 5h18v14H3zm2 2.500v1l7 4.500 7-4.500v-1l-7 4.500z",
   rank: "M7 3h10v3h4c0 4-2 6-5 6.500A5 5 0 0 1 13 15v3h4v3H7v-3h4v-3a5 5 0 0 1-3-2.500C5 12 3 10 3 6h4z",
   guild: "M12 2l8 3v6c0 5-3.500 9-8 11-4.500-2-8-6-8-11V5z",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 import { render } from "preact";
-import { useEffect, useReducer, useState } from "preact/hooks";
+import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { ClusterPanel } from "./cluster";
 import { Chat } from "./chat";
 import { Glyph } from "./icons";
@@ -10,6 +10,7 @@ import { BagPanel, GuildPanel, MailPanel, RankPanel, ShopPanel } from "./panels"
 import { Renderer } from "./render";
 import { TOUCH } from "./screen";
 import { Tasks } from "./tasks";
+import { TradePanel } from "./trade";
 import { message, world } from "./world";
 import "./style.css";
 
@@ -76,9 +77,9 @@ function Portrait() {
   );
 }
 
-const PANELS = { bag: BagPanel, shop: ShopPanel, mail: MailPanel, guild: GuildPanel, rank: RankPanel };
+const PANELS = { bag: BagPanel, shop: ShopPanel, trade: TradePanel, mail: MailPanel, guild: GuildPanel, rank: RankPanel };
 type PanelName = keyof typeof PANELS;
-const TITLES: Record<PanelName, string> = { bag: "Bag", shop: "Shop", mail: "Mail", guild: "Guild", rank: "Ranking" };
+const TITLES: Record<PanelName, string> = { bag: "Bag", shop: "Shop", trade: "Trade", mail: "Mail", guild: "Guild", rank: "Ranking" };
 
 function Game() {
   const w = useWorld();
@@ -89,6 +90,16 @@ function Game() {
     if (name === "rank") void w.refreshRanking();
     if (name === "bag" || name === "shop") void w.refreshWares();
   };
+  const { trade, trades } = w.sheet.state, known = useRef(trades);
+  useEffect(() => {
+    if (trade.id === 0n) return;
+    setOpen("trade");
+    void w.refreshWares();
+  }, [trade.id]);
+  useEffect(() => {
+    if (trades > known.current) w.notice("The trade is complete.");
+    known.current = trades;
+  }, [trades]);
   const Panel = open && PANELS[open];
   return (
     <>
@@ -108,6 +119,7 @@ function Game() {
         {(Object.keys(PANELS) as PanelName[]).map((name) => (
           <button key={name} id={`open-${name}`} class={open === name ? "on" : ""} title={TITLES[name]} aria-label={TITLES[name]} onClick={() => toggle(name)}>
             <Glyph name={name} /><span>{TITLES[name]}</span>
+            {name === "trade" && trade.id !== 0n && <em>!</em>}
             {name === "mail" && w.newMail > 0 && <em>{w.newMail}</em>}
           </button>
         ))}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// The page in a real browser: log in, move, chat between two pages, buy, kill
+// The page in a real browser: log in, move, chat between two pages, trade, buy, kill
 // the owner, still there with the same gold.
 //
 //   node test/browser.mjs [url]
@@ -99,6 +99,43 @@ async function run(url, browser) {
       return w.chat.filter((c) => c.text === text).length;
     }, `hello from ${suffix}`);
     assert.equal(lines, 1);
+  });
+
+  await step("trade: a changed offer is refused, and two confirmations exchange the goods", async () => {
+    const before = [await state(ann), await state(bob)];
+    const offerGold = async (gold) => {
+      await ann.fill("#trade-gold", gold);
+      await ann.click("text=Offer gold");
+      await bob.waitForSelector(`#get .gold:text-is('${gold}')`);
+    };
+    await ann.click("#open-trade");
+    await ann.fill("#partner", `Bob-${suffix}`);
+    await ann.keyboard.press("Enter");
+    await bob.tap("[aria-label='Offer one Loaf of Bread more']");
+    await ann.waitForSelector("#get >> text=1× Loaf of Bread");
+    await offerGold("30");
+    await bob.tap("#trade-confirm");
+    await ann.waitForSelector("#get.confirmed");
+    await offerGold("10");
+    await ann.waitForSelector("#get:not(.confirmed)");
+    const late = await bob.evaluate(() => { // a confirmation that was sent before the change arrived
+      const { id, revision } = window.world.sheet.state.trade;
+      return window.world.player.confirmTrade(id, revision - 1).catch((err) => err.text);
+    });
+    assert.match(late, /the offer has changed/);
+    await ann.click("#trade-confirm");
+    await bob.waitForSelector("#get.confirmed");
+    if (shots) {
+      await ann.screenshot({ path: `${shots}/mmo-trade.png` });
+      await bob.screenshot({ path: `${shots}/mmo-trade-phone.png` });
+    }
+    await bob.tap("#trade-confirm");
+    for (const [page, gold, loaves] of [[ann, Number(before[0].gold) - 10, 4], [bob, Number(before[1].gold) + 10, 2]]) {
+      await page.waitForFunction(() => window.world.sheet.state.trades === 1n);
+      assert.equal((await state(page)).gold, String(gold));
+      assert.equal(await page.evaluate(() => window.world.sheet.state.bag.get(2)), loaves);
+      await page.click(".panel .close");
+    }
   });
 
   let gold;
