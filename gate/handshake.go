@@ -69,6 +69,9 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionNewest)}}
 	}
 	l.mobile = hello.MaxVersion >= frame.VersionMobile
+	if ws, ok := l.conn.(*wsConn); ok && l.mobile {
+		ws.splitMessages()
+	}
 	ctx, cancel := within(g.ctx, g.cfg.Timeouts.Login)
 	defer cancel()
 	if hello.Resume {

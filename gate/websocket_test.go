@@ -15,6 +15,7 @@ import (
 
 	"github.com/coder/websocket"
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
 // TestSilentHTTPClients: who asks for something else than a WebSocket, and then does not
@@ -84,4 +85,30 @@ func TestWebSocketRules(t *testing.T) {
 	}
 	require.Error(t, err)
 	require.Zero(t, g.Sessions())
+}
+
+// TestLongWebSocketMessagesAreSplit: a browser on a narrow link must see progress.
+func TestLongWebSocketMessagesAreSplit(t *testing.T) {
+	const size = 100_000
+	for version, want := range map[uint64]int{frame.VersionListEdits: 1, frame.VersionMobile: size/wsMessageBytes + 1} {
+		g := newTestGate(t, newFakeBackend(), func(*Config) {})
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		t.Cleanup(cancel)
+		ws, _, err := websocket.Dial(ctx, listenWebSocket(t, g), &websocket.DialOptions{Subprotocols: []string{Subprotocol}})
+		require.NoError(t, err)
+		ws.SetReadLimit(-1)
+		require.NoError(t, ws.Write(ctx, websocket.MessageBinary, (&frame.Hello{MinVersion: 1, MaxVersion: version, Token: loginToken(player7)}).Append(nil)))
+		_, _, err = ws.Read(ctx) // the welcome
+		require.NoError(t, err)
+		_, err = g.Broadcast(Push{Event: 1, Data: make([]byte, size)})
+		require.NoError(t, err)
+		messages := 0
+		for got := 0; got < size; messages++ {
+			_, message, err := ws.Read(ctx)
+			require.NoError(t, err)
+			got += len(message)
+		}
+		require.Equal(t, want, messages)
+		require.NoError(t, ws.CloseNow())
+	}
 }

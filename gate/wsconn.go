@@ -14,8 +14,7 @@ import (
 )
 
 // wsConn is a WebSocket as a transport: the payloads of its binary messages
-// are one stream of bytes. Message boundaries carry no meaning, but every
-// write is one message of whole frames.
+// are one stream of bytes. Message boundaries carry no meaning.
 type wsConn struct {
 	net.Conn
 	patience time.Duration // for writing what control frames ask for
@@ -28,6 +27,7 @@ type wsConn struct {
 
 	writing sync.Mutex // held during each write
 	ended   bool       // the closing frame is out: nothing may follow it. Guarded by writing
+	splits  bool       // messages have at most wsMessageBytes. Guarded by writing
 	mu      sync.Mutex // guards answers
 	answers []byte     // frames that control frames asked for
 }
@@ -96,7 +96,19 @@ func (c *wsConn) finish() {
 	}
 }
 
-// Write sends p as one message, with one write.
+// wsMessageBytes is the size of a split message. Browsers report only complete messages, so a long
+// one on a narrow link would look like a dead connection.
+const wsMessageBytes = 8 << 10
+
+// splitMessages is for clients of frame.VersionMobile. Older ones get whole frames in each message.
+func (c *wsConn) splitMessages() {
+	c.writing.Lock()
+	c.splits = true
+	c.writing.Unlock()
+	c.sendAnswers()
+}
+
+// Write sends p with one write.
 func (c *wsConn) Write(p []byte) (int, error) {
 	c.writing.Lock()
 	if c.ended {
@@ -107,7 +119,11 @@ func (c *wsConn) Write(p []byte) (int, error) {
 	if buf == nil {
 		buf = new([]byte)
 	}
-	b := append(wsHeader((*buf)[:0], wsBinary, len(p)), p...)
+	b, rest := (*buf)[:0], p
+	for ; c.splits && len(rest) > wsMessageBytes; rest = rest[wsMessageBytes:] {
+		b = append(wsHeader(b, wsBinary, wsMessageBytes), rest[:wsMessageBytes]...)
+	}
+	b = append(wsHeader(b, wsBinary, len(rest)), rest...)
 	_, err := c.Conn.Write(b)
 	if *buf = b; cap(b) <= 2*writeBatchBytes {
 		c.buffers.Put(buf)

@@ -212,28 +212,39 @@ export function decode(payload: Uint8Array): Incoming {
 
 /** Splitter cuts a stream of bytes into frames. */
 export class Splitter {
-  private held = new Uint8Array(0);
+  private held: Uint8Array[] = []; // the start of a frame
+  private missing = 0; // bytes of that frame, if its size is known
 
   constructor(private readonly maxBytes = 4 << 20) {}
 
   /** push returns the frames that are complete with these bytes. */
   push(bytes: Uint8Array): Uint8Array[] {
+    if (bytes.length < this.missing) {
+      this.held.push(bytes.slice());
+      this.missing -= bytes.length;
+      return [];
+    }
     let all = bytes;
     if (this.held.length > 0) {
-      all = new Uint8Array(this.held.length + bytes.length);
-      all.set(this.held);
-      all.set(bytes, this.held.length);
+      const parts = [...this.held, bytes];
+      all = new Uint8Array(parts.reduce((size, part) => size + part.length, 0));
+      let filled = 0;
+      for (const part of parts) {
+        all.set(part, filled);
+        filled += part.length;
+      }
     }
     const frames: Uint8Array[] = [];
     let at = 0;
     while (all.length - at >= 4) {
       const size = new DataView(all.buffer, all.byteOffset + at).getUint32(0);
       if (size === 0 || size > this.maxBytes) throw new MalformedError();
-      if (all.length - at - 4 < size) break;
+      this.missing = Math.max(at + 4 + size - all.length, 0);
+      if (this.missing > 0) break;
       frames.push(all.subarray(at + 4, at + 4 + size));
       at += 4 + size;
     }
-    this.held = all.slice(at);
+    this.held = at < all.length ? [all.slice(at)] : [];
     return frames;
   }
 }
