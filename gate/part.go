@@ -150,11 +150,17 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 // listenLane returns the listener for Config.Lane, or nil.
 func (p *part) listenLane(s *server.Server, log *slog.Logger) (*lane.Listener, error) {
 	shared, _ := server.Shared[*lane.Listener](s) // by package gatetest
+	if p.cfg.UDP == "" && p.cfg.Lane.Addr != "" {
+		return nil, fmt.Errorf("%w: -gate-udp-addr needs -gate-udp, the address to listen on", server.ErrConfig)
+	}
 	if given := cmp.Or(p.cfg.Gate.Lane, shared); given != nil || p.cfg.UDP == "" || s.Config().Offline {
 		return given, nil
 	}
+	host, _, err := net.SplitHostPort(p.cfg.UDP)
+	if err != nil {
+		return nil, fmt.Errorf("%w: -gate-udp is %q, want HOST:PORT", server.ErrConfig, p.cfg.UDP)
+	}
 	cfg := p.cfg.Lane
-	host, _, _ := net.SplitHostPort(p.cfg.UDP)
 	if u, err := url.Parse(s.Config().URL); err == nil && u.Host != "" {
 		host = u.Hostname()
 	}

@@ -81,6 +81,8 @@ func TestPartBadFlags(t *testing.T) {
 		"-gate-ws 9000":                             "want HOST:PORT",
 		"-gate-ws-url https://example":              "want ws://",
 		"-gate-udp 127.0.0.1:0 -gate-udp-addr gate": "-gate-udp needs",
+		"-gate-udp-addr 127.0.0.1:7070":             "-gate-udp-addr needs -gate-udp",
+		"-gate-udp 7070":                            "want HOST:PORT",
 	} {
 		err := server.Run(t.Context(), partConfig(t, args))
 		require.ErrorIs(t, err, server.ErrConfig)
