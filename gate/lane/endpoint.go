@@ -12,7 +12,7 @@ import (
 const (
 	never = time.Duration(math.MinInt64 / 2)
 
-	probeEvery  = 250 * time.Millisecond // empty datagrams, whose numbers reveal loss
+	probeEvery  = 300 * time.Millisecond // empty datagrams, whose numbers reveal loss
 	secondCopy  = 40 * time.Millisecond
 	repairEvery = 30 * time.Millisecond
 	repairMost  = 4                               // datagrams
@@ -129,8 +129,9 @@ func (e *endpoint) init(o *Offer, read, written uint32) (err error) {
 }
 
 func (e *endpoint) state(now time.Duration) State {
+	probed := min(now, e.active+activeFor) // after that, neither end sends
 	switch {
-	case e.ended || e.heard == never || e.unanswered != never && now-e.unanswered > silentAfter:
+	case e.ended || e.heard == never || e.unanswered != never && probed-e.unanswered > silentAfter:
 		return None
 	case now < e.restUntil || e.peerFlags&flagRest != 0:
 		return Resting

@@ -43,9 +43,9 @@ func TestBytesAreCopiedTwiceAndRepaired(t *testing.T) { // LN2
 
 func TestCopiesOnlyWhileThereIsLoss(t *testing.T) { // LN3
 	s := newSim(t, 1)
-	s.play(2*time.Second, 100)
+	s.play(4*time.Second, 100)
 	n, size := s.gate.since(time.Second)
-	require.Equal(t, []int{4, 4 * minDatagram}, []int{n, size})
+	require.Equal(t, []int{10, 10 * minDatagram}, []int{n, size})
 	s.lose(s.client)
 	s.play(29*time.Second, 100)
 	require.Equal(t, []State{On, On}, s.states())
@@ -61,6 +61,7 @@ func TestCopiesOnlyWhileThereIsLoss(t *testing.T) { // LN3
 		n, _ = e.since(quiet)
 		require.Zero(t, n, "pings do not wake a lane")
 	}
+	require.Equal(t, []State{Idle, Idle}, s.states(), "the last datagram needs no answer")
 	s.lose(s.gate)
 	s.write(s.gate, 10)
 	s.pass(time.Second)
@@ -106,12 +107,12 @@ func TestBlockedUDP(t *testing.T) {
 	s := newSim(t, 1)
 	s.client.datagramDelays = blocked
 	s.play(59*time.Second, 20)
-	require.Len(t, s.client.sent, 21, "it tries for 5 s")
+	require.Len(t, s.client.sent, 17, "it tries for 5 s")
 	require.Empty(t, s.gate.sent)
 	require.Equal(t, []State{None, None}, s.states())
 	require.Equal(t, s.gate.written, s.client.got)
 	s.play(time.Minute, 20)
-	require.Len(t, s.client.sent, 25, "and then once a minute")
+	require.Len(t, s.client.sent, 21, "and then once a minute")
 	s.client.datagramDelays = arrives
 	s.play(2*time.Second, 20)
 	require.Equal(t, []State{Idle, Idle}, s.states())

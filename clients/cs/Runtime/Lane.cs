@@ -13,7 +13,7 @@ namespace Troupe
     internal sealed class Lane : IDisposable
     {
         private const long Never = long.MinValue / 2, Minute = 60000;
-        private const long ProbeEvery = 250, SecondCopy = 40, RepairEvery = 30, LossyFor = 30000, ActiveFor = 5000, SilentAfter = 2000, GoneAfter = 5000;
+        private const long ProbeEvery = 300, SecondCopy = 40, RepairEvery = 30, LossyFor = 30000, ActiveFor = 5000, SilentAfter = 2000, GoneAfter = 5000;
         private const long QueueDelay = 80, QueueFor = 100, DriftEvery = 5000;
         private const int HistoryBytes = 16 << 10, MaxAhead = 64 << 10, Small = 512, LargeLost = 20, BytesPerSecond = 128 << 10;
         private const uint CopyMost = 2 * (LaneCodec.Max - LaneCodec.Min);
@@ -72,7 +72,8 @@ namespace Troupe
 
         internal LaneState State(long now)
         {
-            if (ended || heard == Never || unanswered != Never && now - unanswered > SilentAfter) return LaneState.None;
+            var probed = Math.Min(now, active + ActiveFor); // after that, neither end sends
+            if (ended || heard == Never || unanswered != Never && probed - unanswered > SilentAfter) return LaneState.None;
             if (now < restUntil || (peerFlags & Rest) != 0) return LaneState.Resting;
             return Copying(now) ? LaneState.On : LaneState.Idle;
         }
