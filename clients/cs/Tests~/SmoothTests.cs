@@ -62,6 +62,12 @@ namespace Troupe.Tests
             Check.True(Math.Abs(pictures.Last().X - 1100) < 0.01, "it ends at its position");
         }
 
+        public static void SingleStepsDoNotOvershoot()
+        {
+            var pictures = Play(t => t / 500 * 32, t => t + 40);
+            Check.True(pictures.All(p => p.X <= (int)p.Now / 500 * 32) && pictures.Last().X > 479, "it stops at each step");
+        }
+
         public static void AJumpIsNotSmoothed()
         {
             var pictures = Play(t => t / 10 + (t >= 3000 ? 5000 : 0), t => t + 40, 100);

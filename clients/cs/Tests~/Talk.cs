@@ -1528,6 +1528,7 @@ namespace Troupe
             internal double Time;
             internal float X, Y, Z;
             internal int Jumps;
+            internal bool Stood;
         }
 
         private sealed class Track
@@ -1610,7 +1611,8 @@ namespace Troupe
             var span = b.Time - a.Time;
             if (a.Jumps != b.Jumps || !(span > 0 && span <= Standing)) return t < b.Time ? a : b;
             if (t < b.Time) return Between(a, b, (float)(Math.Max(t - a.Time, 0) / span));
-            if (t > newest && t - newest < Quiet && newest - b.Time < span) return Between(a, b, (float)(1 + Math.Min(t - newest, Ahead) / span));
+            // A single step is not extrapolated: its speed is unknown.
+            if (!a.Stood && t > newest && t - newest < Quiet && newest - b.Time < span) return Between(a, b, (float)(1 + Math.Min(t - newest, Ahead) / span));
             return b;
         }
 
@@ -1679,6 +1681,7 @@ namespace Troupe
             if (next.Time - last.Time > Standing)
             {
                 last.Time = next.Time - tick; // it started one tick ago
+                last.Stood = true;
                 s.Add(last);
             }
             else if (next.Time <= last.Time) s.RemoveAt(s.Count - 1);

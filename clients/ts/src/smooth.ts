@@ -60,7 +60,7 @@ class Timeline {
   }
 }
 
-interface Sample { t: number; x: number; y: number; z: number; jumps: number }
+interface Sample { t: number; x: number; y: number; z: number; jumps: number; stood?: boolean }
 
 /** Track holds an entity's recent positions, oldest first, and where it was drawn. */
 interface Track { samples: Sample[]; x: number; y: number; z: number; jumps: number }
@@ -108,8 +108,9 @@ export class Smooth<T extends object> {
       const a = s[0]!, b = s[1] ?? a, span = b.t - a.t;
       let f = t < b.t ? 0 : 1; // of the way from a to b
       if (a.jumps === b.jumps && span > 0 && span <= STANDING) {
+        // A single step is not extrapolated: its speed is unknown.
         if (t < b.t) f = Math.max(t - a.t, 0) / span;
-        else if (t > newest && t - newest < QUIET && newest - b.t < span) f += Math.min(t - newest, ahead) / span;
+        else if (!a.stood && t > newest && t - newest < QUIET && newest - b.t < span) f += Math.min(t - newest, ahead) / span;
       }
       const from = f < 1 ? a : b;
       if (from.jumps !== track.jumps) [track.x, track.y, track.z, track.jumps] = [from.x, from.y, from.z, from.jumps];
@@ -139,7 +140,7 @@ export class Smooth<T extends object> {
     const step = Math.hypot(next.x - last.x, next.y - last.y, next.z - last.z);
     if (step === 0) return;
     if (!(step <= (this.options.jump ?? Number.MAX_VALUE))) next.jumps++;
-    if (next.t - last.t > STANDING) s.push({ ...last, t: next.t - this.timeline.tick }); // it started one tick ago
+    if (next.t - last.t > STANDING) s.push({ ...last, t: next.t - this.timeline.tick, stood: true }); // it started one tick ago
     else if (next.t <= last.t) s.pop();
     s.push(next);
     while (s.length > SAMPLES) s.shift();

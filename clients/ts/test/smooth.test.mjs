@@ -78,3 +78,9 @@ test("easing hides moves that are out of step with the ticks", () => {
     assert.ok(Math.min(...all) >= 0 && unevenness(all) < most, `ticks of ${tick} ms: ${unevenness(all)}`);
   }
 });
+
+test("single steps in a quiet space do not overshoot", () => {
+  const where = (t) => Math.floor(t / 500) * 32, { pictures } = play({ where });
+  for (const [now, x] of pictures) assert.ok(x <= where(now), `${x} at ${now}`);
+  assert.ok(Math.min(...speeds(pictures)) >= 0 && pictures.at(-1)[1] > 479);
+});
