@@ -204,6 +204,7 @@ type Client struct {
 	pinged    time.Duration
 	roundTrip time.Duration
 	readings  []reading
+	recent    []time.Duration // round trips, also from gates that do not send their time
 
 	// Owned by the client's goroutine.
 	ticket    Ticket

@@ -69,11 +69,18 @@ func (c *Client) pong(p frame.Pong) {
 		return // the gate only shows that it is alive
 	}
 	c.roundTrip = now - time.Duration(p.Stamp-1)*time.Millisecond
+	c.recent = keep(c.recent, c.roundTrip)
 	if p.Millis != 0 {
 		r := reading{c.roundTrip, time.UnixMilli(int64(p.Millis)).Add(c.roundTrip/2 - now)}
-		c.readings = append(c.readings[max(0, len(c.readings)-keptReadings+1):], r)
+		// Readings that contradict this one are from before the machine slept, or from another gate.
+		c.readings = keep(slices.DeleteFunc(c.readings, func(old reading) bool {
+			return old.zero.Sub(r.zero).Abs() > (old.roundTrip+r.roundTrip)/2+2*time.Millisecond
+		}), r)
 	}
 }
+
+// keep appends v, and drops the oldest value beyond keptReadings.
+func keep[T any](s []T, v T) []T { return append(s[max(0, len(s)-keptReadings+1):], v) }
 
 // NetworkChanged makes the client reconnect at once and resume its session. Call it when the
 // system reports another network.
@@ -101,6 +108,9 @@ var (
 // calmAfter is the age of a connection at which earlier silent ones no longer count.
 const calmAfter = time.Minute
 
+// lateTimer is the least delay of a timer that indicates a paused process.
+const lateTimer = 50 * time.Millisecond
+
 // A watch pings, and detects a dead connection. While the client expects data, silence for half of
 // Config.SilenceTimeout causes a ping. If the silence continues, the client resumes.
 type watch struct {
@@ -118,6 +128,7 @@ type watch struct {
 	// Guarded by c.mu.
 	timer         *time.Timer
 	since, probed time.Duration // when the client began to expect data; the last probe
+	due           time.Duration // of the timer
 	cause         error
 }
 
@@ -138,7 +149,8 @@ func (c *Client) startWatchLocked(conn stream) {
 func (w *watch) expectLocked() {
 	if limit := w.c.cfg.SilenceTimeout; limit > 0 && !w.fast.Swap(true) {
 		w.since = w.c.now()
-		w.timer.Reset(min(limit/2, w.c.pinged+w.heartbeat-w.since))
+		w.due = min(w.since+limit/2, w.c.pinged+w.heartbeat)
+		w.timer.Reset(w.due - w.since)
 	}
 }
 
@@ -168,6 +180,7 @@ func (w *watch) check() {
 		next = min(next, w.checkSilenceLocked(now))
 	}
 	if !w.stopped.Load() {
+		w.due = next
 		w.timer.Reset(next - now)
 	}
 }
@@ -176,16 +189,20 @@ func (w *watch) check() {
 func (w *watch) checkSilenceLocked(now time.Duration) time.Duration {
 	c, half := w.c, w.c.cfg.SilenceTimeout/2
 	heard := time.Duration(w.waiting.Load())
-	if c.laneStatusLocked().Stalled > 3*half { // only the lane still works
+	wait := half
+	if len(c.recent) > 0 { // the fastest counts, because a pause or a large push delays single pongs
+		wait = max(half, 4*slices.Min(c.recent))
+	}
+	wait = min(wait<<min(c.silences, 8), 3*w.heartbeat)
+	if heard == probing && now >= w.probed+wait || c.laneStatusLocked().Stalled > 2*half+wait {
+		if now-w.due > max(half/4, lateTimer) { // the process was paused, and the pong may still be unread
+			return now + half/4
+		}
+		c.silences++
 		w.giveUpLocked(errSilence)
 	}
 	if heard == probing {
-		limit := w.probed + min(max(half, 4*c.roundTrip)<<min(c.silences, 8), 3*w.heartbeat)
-		if now >= limit {
-			c.silences++
-			w.giveUpLocked(errSilence)
-		}
-		return min(limit, now+half)
+		return min(w.probed+wait, now+half)
 	}
 	if now-w.welcomed > calmAfter {
 		c.silences = 0

@@ -93,3 +93,17 @@ func TestAConnectionBehindItsLaneIsReplaced(t *testing.T) {
 		}
 	})
 }
+
+// TestRetransmissionsOnASlowLinkAreNoStall: each takes longer than 3 s.
+func TestRetransmissionsOnASlowLinkAreNoStall(t *testing.T) {
+	overLink(t, gatetest.LinkConfig{RoundTrip: 3 * time.Second, Lane: true}, client.Config{CallTimeout: time.Minute}, func(t *testing.T, _ *gatetest.Cluster, l *gatetest.Link, session *client.Client) {
+		time.Sleep(5 * time.Second) // the first pong arrives
+		l.Set(gatetest.LinkConfig{RoundTrip: 3 * time.Second, Loss: 0.02, Lane: true})
+		for range 1000 {
+			require.NoError(t, bots.NewPlayerClient(session).SendAdd(1))
+			time.Sleep(100 * time.Millisecond)
+		}
+		require.Equal(t, lane.On, session.Link().Lane)
+		require.Equal(t, client.Stats{Connects: 1}, session.Stats())
+	})
+}

@@ -131,3 +131,15 @@ func TestABusyGateCausesNoResume(t *testing.T) {
 		require.Equal(t, client.Stats{Connects: 1}, session.Stats())
 	})
 }
+
+func TestALatePongDoesNotDelayTheDetectionOfACut(t *testing.T) {
+	overLink(t, gatetest.LinkConfig{RoundTrip: roundTrip, BytesPerSecond: 8000}, client.Config{CallTimeout: time.Minute}, func(t *testing.T, c *gatetest.Cluster, l *gatetest.Link, session *client.Client) {
+		time.Sleep(10 * time.Second)
+		_, err := c.Gate(0).Broadcast(gate.Push{Event: 1, Data: make([]byte, 100_000)}) // the heartbeat's pong waits behind it
+		require.NoError(t, err)
+		time.Sleep(15 * time.Second)
+		require.Greater(t, session.Link().RoundTrip, 5*time.Second)
+		l.Cut()
+		require.Less(t, call(t, session, 1), 3*time.Second)
+	})
+}

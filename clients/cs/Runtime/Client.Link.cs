@@ -70,8 +70,8 @@ namespace Troupe
                 return;
             }
             var timeout = (long)options.SilenceTimeout.TotalMilliseconds;
-            var verdict = silence.Check(now, requests.Count > 0, timeout, (long)RoundTrip.TotalMilliseconds, 3 * heartbeat);
-            if (verdict == Silence.Verdict.Dead || timeout > 0 && transport!.Stalled > timeout * 3 / 2)
+            var verdict = silence.Check(now, requests.Count > 0, timeout, transport!.Stalled, 3 * heartbeat);
+            if (verdict == Silence.Verdict.Dead)
             {
                 Drop(default, "silence", true);
                 return;
@@ -97,6 +97,7 @@ namespace Troupe
             if (stamp == 0) return; // the gate only shows that it is alive
             var roundTrip = Math.Max(0, now - stamp);
             RoundTrip = TimeSpan.FromMilliseconds(roundTrip);
+            silence.Measured(roundTrip);
             if (millis != 0) serverClock.Read(millis, roundTrip, now);
         }
 

@@ -86,6 +86,16 @@ namespace Troupe
         private long? probed;
         private bool expecting;
         private int deaths;
+        private readonly List<long> roundTrips = new List<long>();
+        private long roundTrip;
+
+        /// <summary>Takes a round trip. The fastest of the last 8 counts, because a pause or a large push delays single pongs.</summary>
+        internal void Measured(long millis)
+        {
+            if (roundTrips.Count == 8) roundTrips.RemoveAt(0);
+            roundTrips.Add(roundTrip = millis);
+            foreach (var r in roundTrips) roundTrip = Math.Min(roundTrip, r);
+        }
 
         internal void Start(long now)
         {
@@ -100,16 +110,17 @@ namespace Troupe
             probed = null;
         }
 
-        /// <summary>No wait is longer than longest.</summary>
-        internal Verdict Check(long now, bool unanswered, long timeout, long roundTrip, long longest)
+        /// <summary>stalled is for how long the connection has been behind its lane. No wait for a pong is longer than longest.</summary>
+        internal Verdict Check(long now, bool unanswered, long timeout, long stalled, long longest)
         {
             if (timeout <= 0) return Verdict.Fine;
-            if (probed != null)
+            var wait = Math.Min(Math.Max(timeout / 2, 4 * roundTrip) << Math.Min(deaths, 8), longest);
+            if (stalled > timeout + wait || now - probed >= wait)
             {
-                if (now - probed < Math.Min(Math.Max(timeout / 2, 4 * roundTrip) << Math.Min(deaths, 8), longest)) return Verdict.Fine;
                 deaths++;
                 return Verdict.Dead;
             }
+            if (probed != null) return Verdict.Fine;
             if (now - welcomed > Calm) deaths = 0;
             if (!expecting) since = now;
             expecting = unanswered || Streaming;

@@ -70,6 +70,17 @@ namespace Troupe.Tests
             Check.Equal(2, gate.Connections.Count);
         }
 
+        public static void OneLatePongDoesNotDelayTheDetection()
+        {
+            var gate = Connected(4);
+            Pong(gate, 1000000);
+            gate.Client.Send(1, new byte[0]);
+            Play(gate, 1950);
+            Pong(gate, 1001000);
+            Play(gate, 2200);
+            Check.Equal(2, gate.Connections.Count);
+        }
+
         public static void NetworkChangedResumesAtOnce()
         {
             var gate = Connected();

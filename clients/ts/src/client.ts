@@ -177,7 +177,7 @@ export class Client {
   constructor(private readonly options: Options) {
     this.device = options.device ?? "web-" + Math.random().toString(36).slice(2, 14);
     this.silence = new Silence(options.silenceTimeout ?? 2_000, {
-      now: this.now, unanswered: () => this.pending.length > 0, roundTrip: () => this.roundTrip, ping: () => this.ping(),
+      now: this.now, unanswered: () => this.pending.length > 0, ping: () => this.ping(),
       dead: () => { if (this.socket) this.drop(this.socket, undefined, "silence", true); },
     });
     void this.connect();
@@ -437,6 +437,7 @@ export class Client {
         this.accepted(m.lastRequest);
         if (m.stamp === 0) return; // the gate only shows that it is alive
         this.roundTrip = Math.max(0, this.now() - m.stamp);
+        this.silence.measured(this.roundTrip);
         if (m.millis) this.clock.read(m.millis, this.roundTrip, this.now());
     }
   }

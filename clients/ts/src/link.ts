@@ -35,7 +35,6 @@ export interface Watched {
   now(): number;
   /** unanswered reports whether requests wait for the gate. */
   unanswered(): boolean;
-  roundTrip(): number;
   ping(): void;
   dead(): void;
 }
@@ -53,6 +52,7 @@ export class Silence {
   private welcomed = 0;
   private longest = 0;
   private deaths = 0;
+  private roundTrips: number[] = [];
 
   constructor(private readonly timeout: number, private readonly client: Watched) {}
 
@@ -64,6 +64,9 @@ export class Silence {
     this.timer = this.probed = undefined;
     this.streaming = false;
   }
+
+  /** measured takes a round trip. The fastest of the last 8 counts, because a pause or a large push delays single pongs. */
+  measured(roundTrip: number): void { this.roundTrips = [...this.roundTrips.slice(-7), roundTrip]; }
 
   heard(now: number): void {
     this.since = now;
@@ -89,7 +92,8 @@ export class Silence {
     if (this.probed !== undefined) {
       // After a blocked or hidden page, the pong may still be in the queue of events.
       if (now - due > half / 4) return this.checkIn(half / 4);
-      const left = this.probed + Math.min(Math.max(half, 4 * this.client.roundTrip()) * 2 ** this.deaths, this.longest) - now;
+      const roundTrip = this.roundTrips.length > 0 ? Math.min(...this.roundTrips) : 0;
+      const left = this.probed + Math.min(Math.max(half, 4 * roundTrip) * 2 ** this.deaths, this.longest) - now;
       if (left > 0) return this.checkIn(Math.min(left, half));
       this.deaths++;
       return this.client.dead();

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client } from "../dist/index.js";
-import { fakes, frame, PING, push } from "./fakes.mjs";
+import { ACK, fakes, frame, PING, push } from "./fakes.mjs";
 
 const welcome = (version, resumed = 0) => frame(16, version, resumed, 5, "resume-token", 0, 15000, 65536, "g");
 
@@ -92,4 +92,26 @@ test("serverNow follows the fastest pong", async (t) => {
   assert.equal(client.serverNow(), 1_001_440);
   sockets[0].hear(frame(5, 0, 0, 5)); // unsolicited
   assert.deepEqual([client.link, client.serverNow()], [{ roundTrip: 400, loss: 0, lane: "none" }, 1_001_440]);
+});
+
+test("one late pong does not delay the detection of a dead connection", async (t) => {
+  const { client, sockets, pass } = await connected(t, 4);
+  pong(sockets[0], 1_000_000);
+  client.send(1, new Uint8Array());
+  await pass(1050);
+  t.mock.timers.setTime(Date.now() + 10_000); // the page is paused
+  pong(sockets[0], 1_001_000);
+  await pass(2200);
+  assert.equal(sockets.length, 2);
+});
+
+test("a push that arrives in many messages causes no resume", async (t) => {
+  const { client, sockets, pass } = await connected(t, 4);
+  client.send(1, new Uint8Array());
+  const long = push(1, 100_000);
+  for (let at = 0; at < long.byteLength; at += 8192) {
+    await pass(500);
+    sockets[0].hear(long.slice(at, at + 8192));
+  }
+  assert.deepEqual([sockets.length, [...sockets[0].sent.at(-1).slice(4)]], [1, [ACK, 1]]);
 });
