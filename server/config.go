@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -145,9 +146,11 @@ func (c *Config) complete() error {
 		return badConfig("-admin-tls needs -tls-cert and -tls-key")
 	}
 	if c.URL != "" {
-		if u, err := url.Parse(c.URL); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-			return badConfig("-url %q: want http://HOST or https://HOST", c.URL)
+		u, err := url.Parse(c.URL)
+		if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" || strings.ContainsAny(c.URL, "?#") {
+			return badConfig("-url %q: want http://HOST or https://HOST, without a query", c.URL)
 		}
+		c.URL = u.String() // with the scheme in lower case
 	}
 	return c.completeCluster()
 }

@@ -57,7 +57,12 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 	if notFile.MatchString(database) {
 		database = "set by the program" // it may have a password
 	}
-	fs.Func("db", "`database`: "+databaseForms(c.Parts)+" (default: "+database+")", func(v string) error { c.Database = v; return nil })
+	fs.Func("db", "`database`: "+databaseForms(c.Parts)+" (default: "+database+")", func(v string) error {
+		if c.Database = v; v == "" {
+			return errEmpty
+		}
+		return nil
+	})
 	fs.DurationVar(&c.StopTimeout, "stop-timeout", cmp.Or(c.StopTimeout, DefaultStopTimeout), "time to drain clients and save actors at shutdown")
 
 	text(&c.Node.Name, "name", "`name` of this node, unique in its cluster")
@@ -83,6 +88,10 @@ func splitList(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
+// errEmpty refuses the value of an unset shell variable, which would select an empty database or a
+// standalone node.
+var errEmpty = errors.New("the value is empty: set it, or omit the flag")
+
 var errAddress = errors.New("want HOST:PORT, with a port up to 65535")
 
 func splitAddr(addr string) (host string, port int, err error) {
@@ -105,6 +114,9 @@ func parsePeers(text string) ([]troupe.Server, error) {
 			return nil, fmt.Errorf("%q: each name and address may appear only once", entry)
 		}
 		peers = append(peers, troupe.Server{Name: name, Addr: addr})
+	}
+	if len(peers) == 0 {
+		return nil, errEmpty
 	}
 	return peers, nil
 }

@@ -6,7 +6,9 @@ import (
 	"cmp"
 	"context"
 	"flag"
+	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -28,7 +30,8 @@ import (
 //
 // A server starts in three phases: Configure, Setup and Start. In each phase it calls the parts one
 // at a time, in the order of their dependencies and otherwise of their names. The context limits
-// the call, not the life of the part. An error ends the startup, and stops what has been started.
+// the call, not the life of the part. An error or a panic ends the startup, and stops what has been
+// started.
 //
 // Shutdown is the startup in reverse. A part registers its cleanup with Server.OnStop, and the
 // phase in which it does so determines when the cleanup runs:
@@ -64,13 +67,22 @@ type Part struct {
 	store *driver // see StorePart
 }
 
-// Route returns a part that serves handler to players; see Server.Handle.
+// Route returns a part that serves handler to players; see Server.Handle. An invalid pattern, or a
+// conflict with an earlier route, is an ErrConfig.
 func Route(pattern string, handler http.Handler) Part {
-	return Part{Name: "route " + pattern, Setup: func(_ context.Context, s *Server) error {
+	return Part{Name: "route " + pattern, Setup: func(_ context.Context, s *Server) (err error) {
+		defer func() {
+			if v := recover(); v != nil { // http.ServeMux has no other way to report it
+				err = badConfig(`%s; a route needs a handler and a distinct pattern, such as "GET /shop/"`, registeredAt.ReplaceAllString(fmt.Sprint(v), ""))
+			}
+		}()
 		s.Handle(pattern, handler)
 		return nil
 	}}
 }
+
+// registeredAt matches the source positions in a panic of http.ServeMux. They are all in Handle.
+var registeredAt = regexp.MustCompile(` \(registered at .*?:\d+\)`)
 
 // orderParts returns the parts in an order that does not depend on the order of the list.
 func orderParts(list []Part) ([]Part, error) {

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -125,7 +126,13 @@ func readTokens(file string) ([]admin.Holder, error) {
 		if len(f) != 3 || right.UnmarshalText([]byte(f[1])) != nil || len(f[2]) < minTokenBytes {
 			return nil, fmt.Errorf("%s:%d: want a user, one of look, read, change and operate, and a token of at least %d characters", file, i+1, minTokenBytes)
 		}
+		if slices.ContainsFunc(holders, func(h admin.Holder) bool { return h.Token == f[2] }) {
+			return nil, fmt.Errorf("%s:%d: an earlier line has the same token; give each operator another one", file, i+1)
+		}
 		holders = append(holders, admin.Holder{User: f[0], Most: right, Token: f[2]})
+	}
+	if len(holders) == 0 {
+		return nil, fmt.Errorf("%s has no operator; add a line USER PERMISSION TOKEN", file)
 	}
 	return holders, nil
 }

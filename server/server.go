@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -106,12 +107,23 @@ func (s *Server) runPhase(ctx context.Context, of func(Part) phase) error {
 		if run := of(p); run != nil {
 			owner := fmt.Sprintf("part %q", p.Name)
 			s.setOwner(owner)
-			if err := run(ctx, s); err != nil {
+			if err := s.protect(owner, func() error { return run(ctx, s) }); err != nil {
 				return fmt.Errorf("%s: %w", owner, err)
 			}
 		}
 	}
 	return nil
+}
+
+// protect returns a panic of f as an error, so that the server still saves its actors and stops.
+func (s *Server) protect(owner string, f func() error) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			s.cfg.Node.Logger.Error("server: panic in a part", "part", owner, "panic", v, "stack", string(debug.Stack()))
+			err = fmt.Errorf("panic: %v; the log has the stack trace", v)
+		}
+	}()
+	return f()
 }
 
 func (s *Server) setOwner(owner string) {

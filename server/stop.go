@@ -16,6 +16,8 @@ const (
 	drainShare = 3
 	// cleanupTimeout bounds each cleanup after the node, which may have used up the context of Stop.
 	cleanupTimeout = 5 * time.Second
+	// cleanupGrace is how long the shutdown waits for a part's cleanup whose context has ended.
+	cleanupGrace = time.Second
 )
 
 // cleanup is one step of the shutdown.
@@ -27,11 +29,33 @@ type cleanup struct {
 
 // OnStop registers a function that runs at shutdown, or after a failed startup. Call it during a
 // phase of a part; Part describes the order. Functions registered in Part.Start share 1/3 of the
-// time of Stop. Each of the others has 5 s. An error does not keep later functions from running.
+// time of Stop. Each of the others has 5 s. The shutdown continues after an error or a panic, and
+// without f if f still runs 1 s after its context has ended.
 func (s *Server) OnStop(f func(ctx context.Context) error) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.cleanups = append(s.cleanups, cleanup{owner: cmp.Or(s.owner, "OnStop"), run: f})
+	owner := cmp.Or(s.owner, "OnStop")
+	s.mu.Unlock()
+	s.push(owner, func(ctx context.Context) error {
+		ended := make(chan error, 1)
+		go func() { ended <- s.protect(owner, func() error { return f(ctx) }) }()
+		return await(ctx, ended, "a function of OnStop")
+	})
+}
+
+// await returns the result of a part's function. It abandons one that ignores the end of ctx,
+// because the actors must still be saved.
+func await(ctx context.Context, ended <-chan error, what string) error {
+	select {
+	case err := <-ended:
+		return err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-ended:
+		return err
+	case <-time.After(cleanupGrace):
+		return fmt.Errorf("%s did not end (%w); it must return when its context ends", what, ctx.Err())
+	}
 }
 
 func (s *Server) push(owner string, f func(context.Context) error) {
@@ -47,8 +71,8 @@ func (s *Server) pushNode() {
 }
 
 // Go runs f in a goroutine until shutdown. Call it during a phase of a part. Where a function of
-// OnStop would run, the server cancels ctx and waits for f. If f returns an error before that, the
-// server calls Quit with it.
+// OnStop would run, the server cancels ctx and waits for f. If f returns an error or panics before
+// that, the server calls Quit with the error.
 func (s *Server) Go(f func(ctx context.Context) error) {
 	s.mu.Lock()
 	owner := cmp.Or(s.owner, "background task")
@@ -56,24 +80,19 @@ func (s *Server) Go(f func(ctx context.Context) error) {
 	ctx, cancel := context.WithCancel(NewContext(context.Background(), s))
 	ended := make(chan error, 1)
 	go func() {
-		err := f(ctx)
+		err := s.protect(owner, func() error { return f(ctx) })
 		if err != nil && ctx.Err() == nil {
 			s.Quit(fmt.Errorf("%s: %w", owner, err))
+			err = nil
+		}
+		if errors.Is(err, context.Canceled) {
 			err = nil
 		}
 		ended <- err
 	}()
 	s.push(owner, func(stop context.Context) error {
 		cancel()
-		select {
-		case err := <-ended:
-			if errors.Is(err, context.Canceled) {
-				return nil
-			}
-			return err
-		case <-stop.Done():
-			return fmt.Errorf("a goroutine did not end: %w", stop.Err())
-		}
+		return await(stop, ended, "a goroutine")
 	})
 }
 

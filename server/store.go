@@ -101,6 +101,9 @@ func (s *Server) openDB(ctx context.Context) error {
 	for _, p := range s.parts {
 		cfg.Types = append(cfg.Types, p.Documents...)
 	}
+	if slices.Contains(cfg.Types, nil) {
+		return badConfig("a document type in Documents is nil")
+	}
 	if cfg.Types = orm.Distinct(cfg.Types); len(cfg.Types) == 0 {
 		return nil
 	}
