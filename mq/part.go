@@ -5,9 +5,13 @@ package mq
 import (
 	"cmp"
 	"context"
+	"errors"
 	"flag"
+	"fmt"
+	"net"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/server"
@@ -50,6 +54,9 @@ func setUp(s *server.Server, cfg Config) error {
 		_, err := cfg.withDefaults()
 		return err
 	}
+	if err := checkPorts(s.Config(), cfg); err != nil {
+		return err
+	}
 	if cfg.Metrics == nil {
 		cfg.Metrics, _ = server.Shared[Metrics](s)
 	}
@@ -60,5 +67,39 @@ func setUp(s *server.Server, cfg Config) error {
 	s.OnStop(q.Stop)
 	s.Share(q)
 	s.Admin().Mount("queue", Handler(q))
+	return nil
+}
+
+// checkPorts fails if a port of a voter's embedded server is taken. That server starts in the
+// background, so the node would otherwise become ready without it.
+func checkPorts(c *server.Config, cfg Config) error {
+	cc := c.Node.Cluster
+	if cc == nil || !cc.Voter || cc.Transport != nil || c.Offline || len(cfg.Servers) > 0 {
+		return nil
+	}
+	cfg, err := cfg.withDefaults()
+	if err != nil {
+		return err
+	}
+	self, err := hostOf(c.Node.Name, cmp.Or(cc.Advertise, cc.Listen))
+	if err != nil || self.port == 0 {
+		return nil //nolint:nilerr // Node.Start reports a bad address
+	}
+	bind := self.local(cc.Listen)
+	remedy := fmt.Sprintf("the queue needs the node's port plus %d and plus %d; choose another port in -peers, or set mq.Config.RoutePort and ClientPort",
+		cfg.RoutePort, cfg.ClientPort)
+	for _, offset := range []int{cfg.RoutePort, cfg.ClientPort} {
+		for _, peer := range cc.Bootstrap {
+			if peer.Addr == self.at(offset) {
+				return fmt.Errorf("%w: node %s has the address %s: %s", server.ErrConfig, peer.Name, peer.Addr, remedy)
+			}
+		}
+		l, err := net.Listen("tcp", bind.at(offset))
+		if errors.Is(err, syscall.EADDRINUSE) {
+			return fmt.Errorf("%w: %s", err, remedy)
+		} else if err == nil {
+			_ = l.Close() // it was only a probe
+		}
+	}
 	return nil
 }

@@ -4,6 +4,8 @@ package mq_test
 
 import (
 	"context"
+	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -14,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -50,4 +53,22 @@ func TestPartInTroupetest(t *testing.T) {
 		_, ok := troupe.Service[troupe.Carrier](c.Node(1))
 		require.False(t, ok)
 	})
+}
+
+func TestPartRefusesTakenPorts(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer taken.Close()
+	at := func(offset int) string { return fmt.Sprint("127.0.0.1:", taken.Addr().(*net.TCPAddr).Port+offset) }
+	for want, peers := range map[string][]troupe.Server{
+		"listen tcp " + at(0):               {{Name: "n1", Addr: at(-100)}},
+		"node n2 has the address " + at(-1): {{Name: "n1", Addr: at(-101)}, {Name: "n2", Addr: at(-1)}},
+	} {
+		_, err := server.New(t.Context(), server.Config{
+			HTTP: server.Off, AdminHTTP: server.Off, DataDir: t.TempDir(), Store: ormtest.NewMemory(),
+			Node: troupe.Config{Name: "n1"}, Peers: peers, Parts: []server.Part{mq.Part(mq.Config{})},
+		})
+		require.ErrorContains(t, err, want)
+		require.ErrorContains(t, err, "the queue needs the node's port plus 100 and plus 200")
+	}
 }
