@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	neturl "net/url"
 	"strings"
 	"time"
 
@@ -29,7 +30,8 @@ func Part(opts Options) assembly.Part {
 	})
 }
 
-// dsnOf removes the scheme of a URL, and puts a plain host into the driver's form tcp(host).
+// dsnOf removes the scheme of a URL, and puts a plain host into the driver's form tcp(host). With
+// a plain host, it also decodes the percent-encoded user and password, which the driver does not.
 func dsnOf(url string) string {
 	dsn := strings.TrimPrefix(url, "mysql://")
 	end := strings.LastIndex(dsn, "/")
@@ -38,7 +40,11 @@ func dsnOf(url string) string {
 	}
 	begin := strings.LastIndex(dsn[:end], "@") + 1
 	if host := dsn[begin:end]; host != "" && host != "tcp" && host != "unix" && !strings.HasSuffix(host, ")") {
-		return dsn[:begin] + "tcp(" + host + ")" + dsn[end:]
+		user, err := neturl.PathUnescape(dsn[:begin])
+		if err != nil { // a plain percent sign
+			user = dsn[:begin]
+		}
+		return user + "tcp(" + host + ")" + dsn[end:]
 	}
 	return dsn
 }
