@@ -54,7 +54,7 @@ func setUp(s *server.Server, cfg Config) error {
 		_, err := cfg.withDefaults()
 		return err
 	}
-	if err := checkPorts(s.Config(), cfg); err != nil {
+	if err := checkPorts(s, cfg); err != nil {
 		return err
 	}
 	if cfg.Metrics == nil {
@@ -70,9 +70,10 @@ func setUp(s *server.Server, cfg Config) error {
 	return nil
 }
 
-// checkPorts fails if a port of a voter's embedded server is taken. That server starts in the
-// background, so the node would otherwise become ready without it.
-func checkPorts(c *server.Config, cfg Config) error {
+// checkPorts announces the ports of a voter's embedded server, and fails if one is taken. That server
+// starts in the background, so the node would otherwise become ready without it.
+func checkPorts(s *server.Server, cfg Config) error {
+	c := s.Config()
 	cc := c.Node.Cluster
 	if cc == nil || !cc.Voter || cc.Transport != nil || c.Offline || len(cfg.Servers) > 0 {
 		return nil
@@ -101,5 +102,6 @@ func checkPorts(c *server.Config, cfg Config) error {
 			_ = l.Close() // it was only a probe
 		}
 	}
+	s.Announce("Queue ports", bind.at(cfg.RoutePort)+", "+bind.at(cfg.ClientPort))
 	return nil
 }
