@@ -19,7 +19,7 @@ var errMetricsSet = errors.New("Config.Node.Metrics or Config.DB.Metrics is alre
 // the node, the database, the parts "gate" and "queue", the Go runtime, the process, and the
 // game's own collectors. The part shares its *prometheus.Registry; see server.Shared.
 func Part(o Options, own ...prometheus.Collector) server.Part {
-	registry := prometheus.NewRegistry()
+	registry, node := prometheus.NewRegistry(), New(o)
 	register := func(all ...prometheus.Collector) (err error) {
 		for _, c := range all {
 			err = errors.Join(err, registry.Register(c))
@@ -33,7 +33,7 @@ func Part(o Options, own ...prometheus.Collector) server.Part {
 			if cfg.Node.Metrics != nil || cfg.DB.Metrics != nil {
 				return errMetricsSet
 			}
-			node, documents := New(o), NewDocuments(o)
+			documents := NewDocuments(o)
 			cfg.Node.Metrics, cfg.DB.Metrics = node, documents
 			all := []prometheus.Collector{
 				node, documents, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
@@ -51,6 +51,10 @@ func Part(o Options, own ...prometheus.Collector) server.Part {
 			s.HandleAdmin("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 			if s.AdminURL() != "" {
 				s.Announce("Metrics", s.AdminURL()+"/metrics")
+			}
+			// A counter must be 0 before its first event, or increase() misses that event.
+			for _, kind := range s.Node().Kinds() {
+				node.of(kind.Name)
 			}
 			all := []prometheus.Collector{Active(s.Node()), Health(s.Node()), Transactions(s.Node())}
 			if s.DB() != nil {

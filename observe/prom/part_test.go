@@ -10,15 +10,21 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/observe/prom"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
+type unused struct{ troupe.Actor }
+
+func (*unused) Ping(context.Context) error { return nil }
+
 func TestPart(t *testing.T) {
 	own := prometheus.NewCounter(prometheus.CounterOpts{Name: "game_logins_total", Help: "Logins."})
 	s, err := server.New(t.Context(), server.Config{
 		Offline: true, DataDir: t.TempDir(), Documents: []*orm.Type{orm.Document[struct{ N int }]("n")},
+		Kinds: []troupe.Kind{troupe.Virtual[unused]("unused")},
 		Parts: []server.Part{prom.Part(prom.Options{}, own), {Name: "gate", Setup: func(_ context.Context, s *server.Server) error {
 			metrics, _ := server.Shared[interface{ Sessions(n int) }](s)
 			metrics.Sessions(7)
@@ -33,5 +39,6 @@ func TestPart(t *testing.T) {
 	for _, want := range []string{`troupe_ready{node="node"} 1`, "troupe_gate_sessions 7", "troupe_orm_oldest_unsaved_seconds", "game_logins_total", "go_goroutines"} {
 		require.Contains(t, w.Body.String(), want)
 	}
+	require.Contains(t, w.Body.String(), `troupe_panics_total{kind="unused"} 0`)
 	require.NotContains(t, w.Body.String(), "troupe_queue")
 }
