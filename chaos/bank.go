@@ -3,185 +3,227 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"math/rand/v2"
-	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/chaos/bank"
+	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/live"
 )
 
-// The bank's accounts are entities of their own. A transfer is a debit and a
-// credit under one number, each an append that is done once; whoever sends them
-// repeats each until it is answered. After a round of transfers the books are
-// checked, and the next round has new accounts.
+// The bank makes transfers by transactions across actors. A transfer is never repeated, so every
+// answer can be compared with the accounts. After a round the accounts are closed and audited, and
+// the next round has new accounts.
 const (
 	accounts    = 16
+	viewed      = 4 // accounts of a round that have a client at a gate
 	tellers     = 6
 	perTeller   = 80 // transfers in a round
 	tellerPause = 80 * time.Millisecond
-	minters     = 4
-	stormOps    = 600
-	stormUsers  = 32
 )
 
-type transfer struct {
-	number   int64
-	from, to int
-	amount   int
+// BankCounts are the results of the bank.
+type BankCounts struct {
+	Committed    int `json:"committed"`
+	NotCommitted int `json:"not_committed"`
+	Unknown      int `json:"unknown"`
+	// UnknownBooked is how many of the unknown transfers were committed.
+	UnknownBooked int `json:"unknown_committed"`
+	// Resolved counts the participants that had to ask the database for an outcome.
+	Resolved int `json:"resolved"`
+	// Peeks and Pushes count the balances that clients saw, by calls and by state synchronization.
+	Peeks  int `json:"peeks"`
+	Pushes int `json:"pushes"`
+	// Totals counts the sums over all accounts that PostgreSQL returned during the run.
+	Totals int `json:"totals"`
 }
 
-func (t transfer) debit() int64  { return t.number << 1 }
-func (t transfer) credit() int64 { return t.number<<1 | 1 }
+// missing reports checks that had nothing to check.
+func (c BankCounts) missing(db string) (found []error) {
+	if c.Committed == 0 || c.NotCommitted == 0 || c.Peeks == 0 || c.Pushes == 0 || db == "postgres" && c.Totals == 0 {
+		found = append(found, errorf("a part of the bank was not tested: %+v", c))
+	}
+	return found
+}
 
-// bankLog counts what the bank did.
-type bankLog struct{ rounds, transfers atomic.Int64 }
+// bankLog is the state of the bank. Totals belongs to watchTotal, and all else to runBank.
+type bankLog struct {
+	BankCounts
+	rounds, transfers int64
+	closed            map[int64]bank.Balance
+}
 
-// runBank makes rounds until ctx ends, and finishes its last one.
+// runBank makes rounds until ctx ends, and audits the last round before last ends.
 func (w *workload) runBank(ctx, last context.Context) {
+	w.bank.closed = make(map[int64]bank.Balance)
 	for ctx.Err() == nil {
-		base := accountBase + w.bank.rounds.Add(1)*accounts
-		var mu sync.Mutex
-		var all []transfer
-		var users sync.WaitGroup
-		for i := range tellers {
-			rng := rand.New(rand.NewPCG(w.seed, uint64(base)+uint64(i)))
-			users.Go(func() {
-				mine := w.teller(ctx, last, rng, base, int64(i))
-				mu.Lock()
-				all = append(all, mine...)
-				mu.Unlock()
-			})
+		w.bank.rounds++
+		base := accountBase + w.bank.rounds*accounts
+		r := new(round)
+		viewing, stop := context.WithCancel(ctx)
+		var users, viewers sync.WaitGroup
+		for i := range int64(viewed) {
+			viewers.Go(func() { w.viewAccount(viewing, r, base+i*accounts/viewed) })
+		}
+		for i := range int64(tellers) {
+			users.Go(func() { w.teller(ctx, r, base, i) })
 		}
 		users.Wait()
-		w.bank.transfers.Add(int64(len(all)))
-		w.audit(last, base, all)
+		closings := w.closeAccounts(last, base)
+		stop()
+		viewers.Wait()
+		w.bank.transfers += int64(len(r.orders))
+		if closings == nil {
+			continue
+		}
+		for _, err := range r.audit(closings, &w.bank.BankCounts) {
+			w.violate(err)
+		}
+		for id, c := range closings {
+			w.bank.closed[id] = c.Balance
+		}
 	}
 }
 
-// teller makes transfers until its share is done or ctx ends.
-func (w *workload) teller(ctx, last context.Context, rng *rand.Rand, base, number int64) (done []transfer) {
-	for n := int64(0); n < perTeller && ctx.Err() == nil; n++ {
-		t := transfer{number: number*perTeller + n, from: rng.IntN(accounts), amount: 1 + rng.IntN(9)}
-		t.to = (t.from + 1 + rng.IntN(accounts-1)) % accounts
-		done = append(done, t)
-		for _, leg := range []*operation{{Entity: base + int64(t.from), ID: t.debit()}, {Entity: base + int64(t.to), ID: t.credit()}} {
-			if !w.do(last, rng, leg) {
-				w.violate(errorf("I13: transfer %d of accounts %d was never answered", t.number, base))
-				return done
-			}
+// teller makes transfers and reads balances until its share is done or ctx ends.
+func (w *workload) teller(ctx context.Context, r *round, base, number int64) {
+	rng := rand.New(rand.NewPCG(w.seed, uint64(base+number)))
+	for n := int64(1); n <= perTeller && ctx.Err() == nil; n++ {
+		o := order{Transfer: randomTransfer(rng, base, number*perTeller+n)}
+		body, err := json.Marshal(o.Transfer)
+		w.violate(err)
+		limited, cancel := context.WithTimeout(ctx, laterTry)
+		if o.answered = w.post(limited, w.pick(rng, -1), "/transfer", bytes.NewReader(body), &o.committed) == nil; o.answered {
+			w.answered.Add(1)
+			w.tally.add("transfer", Outcome{OK: 1})
+		} else {
+			w.tally.add("transfer", Outcome{Unknown: 1})
 		}
+		cancel()
+		r.order(o)
+		s := sighting{account: base + rng.Int64N(accounts)}
+		limited, cancel = context.WithTimeout(ctx, firstTry)
+		if w.post(limited, w.pick(rng, -1), fmt.Sprint("/peek/", s.account), nil, &s.balance) == nil {
+			r.see(s)
+		}
+		cancel()
 		pause(ctx, time.Duration(rng.Int64N(int64(2*tellerPause))))
 	}
-	return done
 }
 
-// audit is I8 and I10: every transfer has both legs once, so the total is what
-// it was.
-func (w *workload) audit(ctx context.Context, base int64, all []transfer) {
+// randomTransfer has one payer, and one or two receivers.
+func randomTransfer(rng *rand.Rand, base, number int64) bank.Transfer {
+	t := bank.Transfer{Number: number, InHandler: rng.IntN(2) == 0}
+	for i, account := range rng.Perm(accounts)[:2+rng.IntN(2)] {
+		t.Legs = append(t.Legs, bank.Leg{Account: base + int64(account)})
+		if i > 0 {
+			t.Legs[i].Amount = 1 + rng.Int64N(9)
+			t.Legs[0].Amount -= t.Legs[i].Amount
+		}
+	}
+	return t
+}
+
+// viewAccount records every balance that a client of the account receives, until ctx ends.
+func (w *workload) viewAccount(ctx context.Context, r *round, account int64) {
+	for n := uint64(0); ctx.Err() == nil; n++ {
+		var mirror live.Mirror[bank.Balance]
+		c, err := client.Dial(ctx, client.Config{
+			Login:      w.login(rand.New(rand.NewPCG(w.seed+n, uint64(account))), troupe.ID("account", account)),
+			BackoffMax: 500 * time.Millisecond,
+			OnPush: func(p client.Push) {
+				changed, err := mirror.Take(p.Event, p.Data)
+				w.violate(err)
+				if changed && mirror.Shown() {
+					r.see(sighting{account: account, balance: mirror.State, pushed: true})
+				}
+			},
+		})
+		if err != nil {
+			pause(ctx, 100*time.Millisecond)
+			continue
+		}
+		select {
+		case <-ctx.Done():
+		case <-c.Done():
+		}
+		_ = c.Close()
+	}
+}
+
+// closeAccounts returns the final state of a round's accounts, or nil if one does not answer. A closed
+// account refuses transfers that are still under way, so the states fit together.
+func (w *workload) closeAccounts(ctx context.Context, base int64) map[int64]bank.Closing {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(base)))
-	have := make(map[int64]int)
-	for a := range accounts {
-		op := &operation{Entity: base + int64(a), Read: true}
-		if !w.do(ctx, rng, op) {
-			w.violate(errorf("I13: account %d does not answer", op.Entity))
+	closings := make(map[int64]bank.Closing)
+	for id := base; id < base+accounts; id++ {
+		var c bank.Closing
+		if !w.askAccount(ctx, rng, "close", id, &c) {
+			return nil
+		}
+		closings[id] = c
+	}
+	return closings
+}
+
+// askAccount repeats a request until it is answered. It is a violation if ctx ends first.
+func (w *workload) askAccount(ctx context.Context, rng *rand.Rand, request string, id int64, answer any) bool {
+	path := fmt.Sprintf("/%s/%d", request, id)
+	_, ok := w.repeat(ctx, rng, "account", path, func(ctx context.Context, node int) error { return w.post(ctx, node, path, nil, answer) })
+	if !ok {
+		w.violate(errorf("I13: account %d does not answer", id))
+	}
+	return ok
+}
+
+// verifyBank checks that no late write has changed an account since its audit.
+func (w *workload) verifyBank(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, verifyFor)
+	defer cancel()
+	rng := rand.New(rand.NewPCG(w.seed, 0xba2c))
+	for id, want := range w.bank.closed {
+		var got bank.Balance
+		if !w.askAccount(ctx, rng, "peek", id, &got) {
 			return
 		}
-		for _, id := range op.Ops {
-			have[id]++
-		}
-		w.mu.Lock()
-		w.kept = append(w.kept, kept{op.Entity, hash(op.Ops)})
-		w.mu.Unlock()
-	}
-	for _, err := range books(all, have) {
-		w.violate(err)
-	}
-}
-
-// books compares transfers with the legs that the accounts have.
-func books(all []transfer, have map[int64]int) (found []error) {
-	total := 0
-	for _, t := range all {
-		d, c := have[t.debit()], have[t.credit()]
-		if d != 1 || c != 1 {
-			found = append(found, errorf("I8: transfer %d has %d debits and %d credits", t.number, d, c))
-		}
-		total += (c - d) * t.amount
-	}
-	if total != 0 {
-		found = append(found, errorf("I8: the total changed by %d", total))
-	}
-	return found
-}
-
-// idLog is the ids that nodes gave.
-type idLog struct {
-	mu   sync.Mutex
-	list []int64
-}
-
-// minter collects ids from all nodes (I9).
-func (w *workload) minter(ctx context.Context, number int) {
-	rng := rand.New(rand.NewPCG(w.seed, uint64(700+number)))
-	for ctx.Err() == nil {
-		var id int64
-		node := w.pick(rng, -1)
-		resp, err := w.c.client.Post("http://"+w.c.http(node)+"/id", "", nil)
-		if err == nil {
-			if resp.StatusCode == 200 && json.NewDecoder(resp.Body).Decode(&id) == nil {
-				w.ids.mu.Lock()
-				w.ids.list = append(w.ids.list, id)
-				w.ids.mu.Unlock()
-				w.answered.Add(1)
-				w.tally.add("id", Outcome{OK: 1})
-			} else {
-				w.tally.add("id", Outcome{Failed: 1})
-			}
-			_ = resp.Body.Close()
-		} else {
-			w.tally.add("id", Outcome{Failed: 1})
-			w.avoid[node].Store(uptime() + int64(avoidFor))
-		}
-		pause(ctx, time.Duration(10+rng.IntN(30))*time.Millisecond)
-	}
-}
-
-// repeated is I9.
-func (l *idLog) repeated() (found []error) {
-	slices.Sort(l.list)
-	for i := 1; i < len(l.list); i++ {
-		if l.list[i] == l.list[i-1] {
-			found = append(found, errorf("I9: id %d was given twice", l.list[i]))
+		if got != want {
+			w.violate(errorf("X2: account %d was closed with %+v, and has %+v at the end", id, want, got))
 		}
 	}
-	return found
 }
 
-// storm is F15: many entities that nobody has are wanted at once.
-func (w *workload) storm() {
-	ctx, cancel := context.WithTimeout(context.Background(), settleFor)
+// watchTotal checks X1 in PostgreSQL until ctx ends or it fails: in every snapshot, the balances add
+// up to zero.
+func (w *workload) watchTotal(ctx context.Context) {
+	for ; ctx.Err() == nil; pause(ctx, 500*time.Millisecond) {
+		total, err := w.total(ctx)
+		if err != nil {
+			continue // the database is one of the targets of faults
+		}
+		w.bank.Totals++
+		if total != 0 {
+			w.violate(errorf("X1: the balances in the database add up to %d", total))
+			return
+		}
+	}
+}
+
+func (w *workload) total(ctx context.Context) (total int64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, laterTry)
 	defer cancel()
-	base := stormBase + w.next.Add(stormOps)
-	var next, lost atomic.Int64
-	var users sync.WaitGroup
-	for i := range stormUsers {
-		rng := rand.New(rand.NewPCG(w.seed, uint64(base)+uint64(i)))
-		users.Go(func() {
-			for n := next.Add(1); n <= stormOps; n = next.Add(1) {
-				if !w.do(ctx, rng, &operation{Entity: base - n, ID: 1}) {
-					lost.Add(1)
-					continue
-				}
-				w.mu.Lock()
-				w.kept = append(w.kept, kept{base - n, hash([]int64{1})})
-				w.mu.Unlock()
-			}
-		})
+	conn, err := pgx.Connect(ctx, w.c.dbURL())
+	if err != nil {
+		return 0, err
 	}
-	users.Wait()
-	if n := lost.Load(); n > 0 {
-		w.violate(errorf("I13: %d of %d new entities of a login storm have no answer %v later", n, stormOps, settleFor))
-	}
+	defer conn.Close(ctx)
+	err = conn.QueryRow(ctx, "SELECT coalesce(sum((data::json->>'Gold')::bigint), 0)::bigint FROM doc_balance").Scan(&total)
+	return total, err
 }

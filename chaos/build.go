@@ -42,6 +42,11 @@ var broken = map[string][]edit{
 		{"github.com/troupe-go/troupe/gate", "request.go", "if r.Seq <= s.lastRequest {", "if r.Seq == 0 {"},
 		{"github.com/troupe-go/troupe/gate", "request.go", "if r.Seq != s.lastRequest+1 {", "if r.Seq > s.lastRequest+1 {"},
 	},
+	// A participant takes a timeout for a rollback, and its view looks before the commit: the bank.
+	"transactions": {
+		{"github.com/troupe-go/troupe", "transaction_chain.go", "result.Committed, doubt = c.resolve(p)", "result.Committed, doubt = false, nil"},
+		{"github.com/troupe-go/troupe/orm", "transaction.go", "u.checkSize(b, len(w.Data))", "if b.watcher != nil {\n\t\t\tb.watcher.Look()\n\t\t}"},
+	},
 	// The voters that a recovery gave up know the recovered one: lose-quorum.
 	"recovery": {{"github.com/troupe-go/troupe/internal/metastore/core", "apply_worker.go", "s.cluster = s.cluster.Successor()", "s.cluster = ClusterID(s.cluster[:])"}},
 }

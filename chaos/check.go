@@ -39,6 +39,7 @@ type Summary struct {
 	Exits           int                `json:"exits_after_last_fault"`
 	Transfers       int64              `json:"transfers"`
 	BankRounds      int64              `json:"bank_rounds"`
+	Bank            BankCounts         `json:"bank"`
 	IDs             int                `json:"ids"`
 	Handlers        int                `json:"handlers"`
 	Overlaps        int                `json:"handler_overlaps"`
@@ -85,7 +86,7 @@ func (w *workload) check() *Summary {
 	s := &Summary{
 		Seed: w.seed, Commit: commit(), DB: w.o.db, Lease: w.o.ttl.String(), Seconds: math.Round(w.now().Seconds()), Namespaces: w.o.namespaces, Faults: make(map[string]int),
 		Ops: w.answered.Load(), Unknown: w.unknown.Load(), FailedTries: w.failed.Load(),
-		FaultsTotal: len(w.faults), Transfers: w.bank.transfers.Load(), BankRounds: w.bank.rounds.Load(), IDs: len(w.ids.list),
+		FaultsTotal: len(w.faults), Transfers: w.bank.transfers, BankRounds: w.bank.rounds, IDs: len(w.ids.list),
 		Violations: []string{}, Exits: w.exits, Leaders: w.leaders,
 	}
 	for _, f := range w.faults {
@@ -139,6 +140,11 @@ func (w *workload) add(s *Summary) {
 	s.Held, s.Rested = w.held, round(w.rested)
 	counts := w.notes()
 	s.Notes, s.Fences, s.FencesRefused = counts["notes"], counts["fences"], counts["fences-refused"]
+	s.Bank = w.bank.BankCounts
+	s.Bank.Resolved = counts["resolved"]
+	for _, err := range s.Bank.missing(w.o.db) {
+		w.violate(err)
+	}
 	s.ZombiesRefused += counts["writes-refused"]
 	if w.o.db == "postgres" && s.Fences == 0 {
 		w.violate(errorf("no load has installed its fence later, as the driver does by default"))

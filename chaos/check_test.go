@@ -58,14 +58,6 @@ func expect(t *testing.T, found []error, want string) {
 	}
 }
 
-func TestBooks(t *testing.T) {
-	a, b := transfer{number: 1, to: 1, amount: 5}, transfer{number: 2, to: 1, amount: 3}
-	legs := map[int64]int{a.debit(): 1, a.credit(): 1, b.debit(): 1, b.credit(): 1}
-	expect(t, books([]transfer{a, b}, legs), "")
-	legs[b.credit()] = 0
-	expect(t, books([]transfer{a, b}, legs), "I8")
-}
-
 func TestUniqueIDs(t *testing.T) {
 	expect(t, (&idLog{list: []int64{3, 1, 2}}).repeated(), "")
 	expect(t, (&idLog{list: []int64{3, 1, 2, 1}}).repeated(), "I9")

@@ -57,7 +57,7 @@ func (w *workload) runGuest(ctx, last context.Context, id int64) {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(0x6e57+id)))
 	number := int64(0)
 	for life := int64(0); last.Err() == nil; life += lives {
-		c, err := client.Dial(last, client.Config{Login: w.login(rand.New(rand.NewPCG(rng.Uint64(), 1)), id), BackoffMax: 500 * time.Millisecond})
+		c, err := client.Dial(last, client.Config{Login: w.login(rand.New(rand.NewPCG(rng.Uint64(), 1)), troupe.ID("guest", id)), BackoffMax: 500 * time.Millisecond})
 		if err != nil {
 			pause(last, 100*time.Millisecond)
 			continue
@@ -83,14 +83,14 @@ func (w *workload) runGuest(ctx, last context.Context, id int64) {
 	w.violate(errorf("I13: guest %d has no answer %v after the last fault", id, settleFor))
 }
 
-// login gives a guest a token for the gate of a node that seems well. The token
+// login gives a player a token for the gate of a node that seems well. The token
 // outlives the jumps of wall clocks. rng is the client's goroutine's.
-func (w *workload) login(rng *rand.Rand, id int64) func(context.Context) (client.Ticket, error) {
+func (w *workload) login(rng *rand.Rand, player troupe.Ref) func(context.Context) (client.Ticket, error) {
 	keys := &gate.Keys{Active: "chaos", Secrets: map[string][]byte{"chaos": bytes.Repeat([]byte("k"), 32)}}
 	node := -1
 	return func(context.Context) (client.Ticket, error) {
 		node = w.pick(rng, node)
-		token := keys.Sign(gate.Claims{Purpose: gate.PurposeLogin, Expires: time.Now().Add(24 * time.Hour), Player: troupe.ID("guest", id), Issued: uptime()})
+		token := keys.Sign(gate.Claims{Purpose: gate.PurposeLogin, Expires: time.Now().Add(24 * time.Hour), Player: player, Issued: uptime()})
 		return client.Ticket{Addr: w.c.gate(node), Token: token}, nil
 	}
 }

@@ -38,7 +38,7 @@ func main() {
 	flag.IntVar(&o.rate, "rate", 1800, "operations per second of the clients of slots; the bank and the ids come on top")
 	flag.IntVar(&o.pairs, "pairs", 4, "every how many faults two are injected at once; 0 never")
 	flag.StringVar(&o.db, "db", "bolt", "bolt: the embedded store in a process of its own; postgres: a PostgreSQL server of the run's own")
-	flag.StringVar(&o.breaks, "break", "", "leave a rule out, to see that the run notices: groups, shards, requests or recovery")
+	flag.StringVar(&o.breaks, "break", "", "leave a rule out, to see that the run notices: groups, shards, requests, transactions or recovery")
 	flag.Parse()
 	if o.breaks != "" && broken[o.breaks] == nil {
 		fmt.Fprintf(os.Stderr, "chaos: there is no -break %q\n", o.breaks)

@@ -40,7 +40,7 @@ type violation struct {
 // mostViolations bounds what a broken run lists. All are counted.
 const mostViolations = 200
 
-var invariant = regexp.MustCompile(`^[FI]\d+`)
+var invariant = regexp.MustCompile(`^[FIX]\d+`)
 
 // violate notes a violation.
 func (w *workload) violate(err error) {

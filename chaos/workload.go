@@ -114,6 +114,9 @@ func (w *workload) run(ctx context.Context, o options) {
 		users.Go(func() { w.runSlot(work, last, i) })
 	}
 	users.Go(func() { w.runBank(work, last) })
+	if o.db == "postgres" {
+		users.Go(func() { w.watchTotal(work) })
+	}
 	for i := range shelves {
 		users.Go(func() { w.runShelf(work, last, i) })
 	}
@@ -146,6 +149,7 @@ func (w *workload) run(ctx context.Context, o options) {
 	checkers.Wait()
 	w.verify(ctx)
 	w.verifyShelves(ctx)
+	w.verifyBank(ctx)
 	w.atEnd(ctx)
 	unwatch()
 	dead()

@@ -40,6 +40,10 @@ type (
 		Table, Key string
 		First      orm.Token
 	}
+	swapRequest struct {
+		Table, Key string
+		Was, Next  orm.Token
+	}
 	saveWrite struct {
 		Table  string
 		Key    string
@@ -70,6 +74,7 @@ func runDB(ctx context.Context, o options) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /load", s.load)
 	mux.HandleFunc("POST /save", s.save)
+	mux.HandleFunc("POST /swap", s.swap)
 	mux.HandleFunc("GET /stats", func(w http.ResponseWriter, _ *http.Request) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -123,6 +128,20 @@ func (s *dbServer) save(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answerOf(orm.Row{}, out, err))
 }
 
+func (s *dbServer) swap(w http.ResponseWriter, r *http.Request) {
+	var q swapRequest
+	if json.NewDecoder(r.Body).Decode(&q) != nil {
+		return
+	}
+	s.mu.Lock()
+	now, err := s.store.SwapToken(r.Context(), s.tables[q.Table], q.Key, q.Was, q.Next)
+	if row := q.Table + " " + q.Key; err == nil && now == q.Next && s.last[row] != now {
+		s.acceptedLocked(row, now)
+	}
+	s.mu.Unlock()
+	_ = json.NewEncoder(w).Encode(answerOf(orm.Row{Token: now}, nil, err))
+}
+
 // acceptedLocked checks that tokens only grow.
 func (s *dbServer) acceptedLocked(key string, token orm.Token) {
 	if token.Compare(s.last[key]) <= 0 {
@@ -147,9 +166,10 @@ func answerOf(row orm.Row, out []orm.Outcome, err error) answer {
 type remoteDB struct {
 	url    string
 	client http.Client
+	record *record
 }
 
-var _ orm.Store = (*remoteDB)(nil)
+var _ orm.TokenSwapper = (*remoteDB)(nil)
 
 // Capabilities implements orm.Store.
 func (*remoteDB) Capabilities() orm.Capabilities {
@@ -214,4 +234,11 @@ func (d *remoteDB) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome,
 		out = append(out, orm.Outcome(o))
 	}
 	return out, err
+}
+
+// SwapToken implements orm.TokenSwapper.
+func (d *remoteDB) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
+	a, err := d.ask(ctx, "/swap", swapRequest{t.Name, key, was, next})
+	d.record.swapped(a.Row.Token, next)
+	return a.Row.Token, err
 }

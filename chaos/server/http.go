@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/chaos/bank"
 )
 
 // routes is what clients and the driver may ask for.
@@ -43,6 +44,26 @@ func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
 		}
 		reply(w, out, err)
 	})
+	mux.HandleFunc("POST /transfer", func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), callLimit)
+		defer cancel()
+		var t bank.Transfer
+		committed, err := false, json.NewDecoder(r.Body).Decode(&t)
+		if err == nil {
+			committed, err = t.Run(ctx, n)
+		}
+		reply(w, committed, err)
+	})
+	mux.HandleFunc("POST /peek/{id}", func(w http.ResponseWriter, r *http.Request) {
+		var out bank.Balance
+		err := call(n, r, troupe.ID("account", number(r, "id")), "Peek", &out)
+		reply(w, out, err)
+	})
+	mux.HandleFunc("POST /close/{id}", func(w http.ResponseWriter, r *http.Request) {
+		var out bank.Closing
+		err := call(n, r, troupe.ID("account", number(r, "id")), "Close", &out)
+		reply(w, out, err)
+	})
 	mux.HandleFunc("POST /desk/{id}", func(w http.ResponseWriter, r *http.Request) {
 		var out Served
 		err := call(n, r, troupe.ID("desk", number(r, "id")), "Serve", &out)
@@ -62,9 +83,11 @@ func number(r *http.Request, name string) int64 {
 	return n
 }
 
+const callLimit = 2 * time.Second
+
 // call is a client's call.
 func call(n *troupe.Node, r *http.Request, ref troupe.Ref, method string, result any, args ...any) error {
-	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)
+	ctx, cancel := context.WithTimeout(r.Context(), callLimit)
 	defer cancel()
 	return n.Call(ctx, ref, method, result, args...)
 }

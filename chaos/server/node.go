@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/chaos/bank"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/orm"
@@ -61,6 +62,7 @@ func runNode(ctx context.Context, o options) error {
 		troupe.Virtual[entity]("entity", troupe.IdleAfter(idle)),
 		troupe.Virtual[shelf]("shelf", troupe.IdleAfter(idle)),
 		troupe.Virtual[guest]("guest", troupe.IdleAfter(idle)),
+		bank.Kind(idle),
 		troupe.Stub[desk]("desk", troupe.Shards(desks)),
 	)
 	if err != nil {
@@ -116,7 +118,7 @@ func (o options) cluster() (*troupe.ClusterConfig, error) {
 
 // documents are the types that the database keeps.
 func documents() []*orm.Type {
-	return []*orm.Type{orm.Document[journal]("journal"), orm.Document[book]("book"), orm.Document[index]("index")}
+	return append(bank.Documents(), orm.Document[journal]("journal"), orm.Document[book]("book"), orm.Document[index]("index"))
 }
 
 // dbLimit bounds the wait for a database that is down, or for the network.
@@ -125,7 +127,7 @@ const dbLimit = 20 * time.Second
 func openDB(ctx context.Context, o options, log *slog.Logger, r *record) (*orm.DB, error) {
 	cfg := orm.Config{Types: documents(), Logger: log, SaveTimeout: 3 * time.Second}
 	if !isPostgres(o.db) {
-		return orm.Open(ctx, &remoteDB{url: "http://" + o.db}, cfg)
+		return orm.Open(ctx, &remoteDB{url: "http://" + o.db, record: r}, cfg)
 	}
 	ctx, cancel := context.WithTimeout(ctx, dbLimit)
 	defer cancel()

@@ -114,6 +114,13 @@ func (c counted) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 	return out, err
 }
 
+// SwapToken implements orm.TokenSwapper.
+func (c counted) SwapToken(ctx context.Context, t *orm.Table, key string, was, next orm.Token) (orm.Token, error) {
+	now, err := c.Store.SwapToken(ctx, t, key, was, next)
+	c.record.swapped(now, next)
+	return now, err
+}
+
 func refused(out []orm.Outcome) (n int) {
 	for _, o := range out {
 		if o != orm.Saved {

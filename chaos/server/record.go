@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
 )
 
 // record is the file that lists every handler with its times, for the check of
@@ -81,4 +82,11 @@ func uptime() int64 {
 	var t unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &t)
 	return t.Nano()
+}
+
+// swapped counts a swap that has resolved a transaction.
+func (r *record) swapped(now, next orm.Token) {
+	if now == next {
+		r.tally("resolved", 1)
+	}
 }
