@@ -22,8 +22,8 @@ type txQueue struct {
 	mu      sync.Mutex
 	jobs    []*txJob
 	writers int
-	// took is the moving average of the duration of a commit, as of measured.
-	took     time.Duration
+	// took has the durations of the last two commits. The later one ended at measured.
+	took     [2]time.Duration
 	measured time.Time
 }
 
@@ -168,23 +168,24 @@ func (db *DB) tryTransactions(batch []*txJob) ([]Outcome, error) {
 	return outcomes, nil
 }
 
-// latencyExpiry is how long the average duration of commits is valid. Without an expiry, a high
-// average could refuse all the transactions that would lower it.
+// latencyExpiry is how long a measured duration of commits is valid. Without an expiry, a long
+// duration could refuse all the transactions that would lower it.
 const latencyExpiry = time.Second
 
 func (q *txQueue) observe(took time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.took += (took - q.took) / 8
+	q.took = [2]time.Duration{q.took[1], took}
 	q.measured = time.Now()
 }
 
-// latency returns the average duration of recent commits, or 0.
+// latency returns the shorter duration of the last two commits, or 0. An average would keep
+// refusing transactions for seconds after a single stall of the database.
 func (q *txQueue) latency() time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if time.Since(q.measured) > latencyExpiry {
 		return 0
 	}
-	return q.took
+	return min(q.took[0], q.took[1])
 }

@@ -237,6 +237,20 @@ func TestDeadlinePasses(t *testing.T) {
 	})
 }
 
+func TestOneSlowCommitRefusesNoTransaction(t *testing.T) {
+	simulate(t, options{}, func(t *testing.T, w *world) {
+		held := w.holdCommit()
+		slow := background(func() error { return w.atomically(w.step(0, add(1))) })
+		commit := <-held
+		time.Sleep(3 * time.Second)
+		w.arrive(commit, orm.Saved)
+		commit.reply <- nil
+		require.NoError(t, slow())
+		require.NoError(t, w.within(1, w.step(1, add(-1)), w.step(0, add(1))), "out of order, so it has only DeadlockTimeout")
+		w.requireGold(2, -1)
+	})
+}
+
 // A group that its first participant has given up waits in the queue with that participant's next.
 func TestTwoGroupsWithOneRow(t *testing.T) {
 	oneWriter := func(_ int, cfg *orm.Config) orm.Store { cfg.Writers = 1; return nil }
