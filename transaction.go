@@ -143,7 +143,7 @@ func (n *Node) orderSteps(c *cell, steps []Step) ([]Step, txResult) {
 	for _, s := range steps {
 		switch {
 		case s.to.IsZero():
-			return nil, s.refuse(ErrNoActor)
+			return nil, s.refuse(fmt.Errorf("%w: a Step, or the reference that made it, is the zero value", ErrNoActor))
 		case s.err != nil:
 			return nil, s.refuse(s.err)
 		case n.kindOf(s.to.Kind) == nil:
