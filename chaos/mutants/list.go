@@ -49,6 +49,11 @@ func raftNodes() []string {
 	return []string{"./internal/metastore", "-run", "TestSimulation", "-failfast", "-timeout", "200s", "-sim.seeds", "60"}
 }
 
+// bank is the simulation of transactions across actors.
+func bank() []string {
+	return []string{"./internal/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
+}
+
 // listed are 17 rules without which an invariant of docs/reliability.md breaks.
 var listed = []mutant{
 	{name: "no-fence-on-load", layer: "L2", ablation: true, check: hosts("no_fence_on_load")},
@@ -97,6 +102,18 @@ var extra = []mutant{
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},
+	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
+		{"transaction_chain.go", "result.Committed, doubt = c.resolve(p)", "result.Committed, doubt = false, nil"},
+	}, check: bank(), anyFailure: true},
+	{name: "tx-read-instead-of-swap", layer: "L2", edits: []edit{
+		{"orm/transaction.go", "case now == no, prepared.CanWrite(now):", "case prepared.CanWrite(now):\n\t\t\treturn false, nil\n\t\tcase now == no:"},
+	}, check: bank(), anyFailure: true},
+	{name: "tx-watcher-in-prepare", layer: "L2", edits: []edit{
+		{"orm/transaction.go", "u.checkSize(b, len(w.Data))", "if b.watcher != nil {\n\t\t\tb.watcher.Look()\n\t\t}"},
+	}, check: bank(), anyFailure: true},
+	{name: "tx-outbox-not-restored", layer: "L2", edits: []edit{
+		{"orm/transaction.go", "\t\tm.box = p.outbox\n", ""},
+	}, check: bank(), anyFailure: true},
 }
 
 // granting answers claims from the leader's own copy before they are committed,
