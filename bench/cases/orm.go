@@ -26,6 +26,7 @@ func ormCases() []compare.Case {
 		ormCase("orm/save/bolt", "durable saves of 2 KiB documents in the embedded store, 1,000 active actors; "+
 			"batch is bbolt's own grouping, DB.Batch, with encoding/json and without actors and fences",
 			20_000, compare.Ours, "batch"),
+		transferCase("bolt"),
 		ormCase("orm/dirty/unchanged", "asking a document of 200 values, a quarter of them in nested structs, slices and maps, "+
 			"whether it has changed; deepequal is reflect.DeepEqual with a copy, json compares encodings",
 			20_000, compare.Ours, "deepequal", "json"),
@@ -55,7 +56,13 @@ func ormServerCases(server string) []compare.Case {
 		"aftercrash also installs a fence, as the first load of a document after the crash of a node does, "+
 		"baredriver is the driver's SELECT by a prepared statement, decoded also decodes with encoding/json",
 		5_000, compare.Ours, "aftercrash", "baredriver", "decoded")
-	return []compare.Case{save, load}
+	return []compare.Case{save, load, transferCase(server)}
+}
+
+func transferCase(store string) compare.Case {
+	return ormCase("orm/transfer/"+store, "durable transfers between 1,000 accounts with 1 KiB documents, 64 clients, one node; "+
+		"ours is a transaction, twosaves is two calls in a row that each save, which is not atomic",
+		3_000, compare.Ours, "twosaves")
 }
 
 func ormCase(name, about string, n int, contenders ...string) compare.Case {

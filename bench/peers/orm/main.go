@@ -40,6 +40,9 @@ func all() []compare.Case {
 		{Name: "orm/dirty/changed", Contenders: dirty(true)},
 		{Name: "orm/save/postgres", Contenders: saves(ormbench.Postgres(postgres, ormbench.Load{}))},
 		{Name: "orm/save/mysql", Contenders: saves(ormbench.MySQL(mysql, ormbench.Load{}))},
+		{Name: "orm/transfer/bolt", Contenders: transfers(openBolt)},
+		{Name: "orm/transfer/postgres", Contenders: transfers(openPostgres(postgres))},
+		{Name: "orm/transfer/mysql", Contenders: transfers(openMySQL(mysql))},
 		{Name: "orm/load/postgres", Contenders: loads(ormbench.PostgresLoads, postgres)},
 		{Name: "orm/load/mysql", Contenders: loads(ormbench.MySQLLoads, mysql)},
 	}
