@@ -26,7 +26,7 @@ func AccountOf(from troupe.Caller, id int64) AccountRef {
 
 // AccountNamed returns a reference to the account with the given name.
 func AccountNamed(from troupe.Caller, name string) AccountRef {
-	return AccountRef{troupe.HandleOf(from, troupe.Name("account", name))}
+	return AccountRef{troupe.HandleNamed(from, "account", name)}
 }
 
 // With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
