@@ -18,8 +18,8 @@ require (
 )
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226141143-e29cfb2a005d
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226141143-e29cfb2a005d
+	github.com/troupe-go/troupe v0.0.0-20261226144353-aa1fbd74f60f
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226144353-aa1fbd74f60f
 	golang.org/x/mod v0.41.0
 )
 
