@@ -18,7 +18,7 @@ import (
 // forClients is what a client may call. Whoever marks another method has to say
 // so here.
 var forClients = []string{
-	"Attack", "Buy", "Claim", "FoundGuild", "GuildMembers", "Inbox", "Join", "JoinGuild", "LeaveGuild", "Move", "Ranking",
+	"Attack", "Buy", "CancelTrade", "Claim", "ConfirmTrade", "FoundGuild", "GuildMembers", "Inbox", "Join", "JoinGuild", "LeaveGuild", "Move", "OfferTrade", "OpenTrade", "Ranking",
 	"Say", "Sell", "Sheet", "SkipTasks", "Use", "Wares", "Where", "Write",
 }
 
