@@ -255,7 +255,8 @@ func (h *Handle) stamp(e *envelope) {
 	case e.meta == nil:
 		e.meta = h.from.stamp()
 	default:
-		e.meta.from, e.meta.fromEpoch = h.from.ref(), h.from.epoch.Load()
+		own := h.from.stamp() // which also fences earlier activations
+		e.meta.from, e.meta.fromEpoch = own.from, own.fromEpoch
 	}
 }
 

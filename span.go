@@ -163,17 +163,12 @@ func (c *cell) turnSpan() *span {
 
 // trace returns the trace context for a message without a context of its own, or nil.
 func (h *Handle) trace() *TraceContext {
-	var tc *TraceContext
 	if h.ctx != nil {
-		tc = h.node.traceIn(h.ctx)
+		if tc := h.node.traceIn(h.ctx); tc != nil {
+			return tc
+		}
 	}
-	if tc == nil {
-		tc = h.from.turnSpan().context()
-	}
-	if tc != nil && h.from != nil && h.from.kind.clustered && h.kind != nil && h.kind.clustered {
-		h.from.stamp() // a traced message has its own meta, but must also fence earlier activations
-	}
-	return tc
+	return h.from.turnSpan().context()
 }
 
 // enter makes s, which may be nil, the span of the running turn, and returns ctx with it.
