@@ -29,13 +29,17 @@ import (
 // Tables are the tables of the game.
 type Tables = content.Tables
 
+// Player is the kind of actor that testers belong to.
+type Player struct{ troupe.Actor }
+
+// player stands for a Player in a request for its tables.
 type player int64
 
 func (p player) Ref() troupe.Ref { return troupe.ID("player", int64(p)) }
 
 func main() {
 	dir := flag.String("workbooks", ".", "write the sample workbooks into this `directory`")
-	server.Main(server.Config{Name: "demo", Parts: []server.Part{
+	server.Main(server.Config{Name: "demo", Kinds: []troupe.Kind{troupe.Virtual[Player]("player")}, Parts: []server.Part{
 		table.Part[Tables](content.Files, table.Workbooks(xlsx.Convert)),
 		{Name: "demo", Needs: []string{"tables"}, Setup: func(_ context.Context, s *server.Server) error {
 			tables, _ := server.Shared[*table.Set[Tables]](s)
