@@ -18,8 +18,8 @@ require (
 )
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226144353-aa1fbd74f60f
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226144353-aa1fbd74f60f
+	github.com/troupe-go/troupe v0.0.0-20261226152251-f48fd7c209a6
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226152251-f48fd7c209a6
 	golang.org/x/mod v0.41.0
 )
 
