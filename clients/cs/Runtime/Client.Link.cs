@@ -83,7 +83,7 @@ namespace Troupe
                 Write();
             }
             if (!slept && verdict == Silence.Verdict.Fine && now - pinged < heartbeat) return;
-            // After a sleep the connection has mostly ended, and nobody could tell this end of it.
+            // After a sleep the gate has usually closed the connection, and the client has missed that.
             if (slept) awakeBy = now + Awake;
             Ping(now);
         }

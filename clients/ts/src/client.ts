@@ -476,7 +476,7 @@ export class Client {
     if (socket && unanswered && now - this.heard > 3 * this.heartbeat) return this.drop(socket, undefined, "silence");
     this.ping();
     if (!socket || !slept) return;
-    // The connection has mostly ended meanwhile, and nobody could tell this end of it.
+    // The gate has usually closed the connection meanwhile, and the client has missed that.
     clearTimeout(this.awake);
     const asked = this.pinged;
     this.awake = setTimeout(() => { if (this.heard < asked) this.drop(socket, undefined, "silence"); }, AWAKE);
