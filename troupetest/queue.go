@@ -213,10 +213,20 @@ func (q *Queue) read(ctx context.Context) {
 	}
 }
 
+// started returns the nodes whose Start has been called. As in package mq, other nodes do not
+// deliver or sweep: their owner may still be registering kinds.
+func (q *Queue) started() []*troupe.Node {
+	q.mu.Lock()
+	nodes := slices.Clone(q.nodes)
+	q.mu.Unlock()
+	return slices.DeleteFunc(nodes, func(n *troupe.Node) bool { return n.Health().State == "new" })
+}
+
 // handOver calls the target from one node after the other: some may be down or cut off.
 func (q *Queue) handOver(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (taken troupe.Taken, err error) {
+	nodes := q.started()
 	q.mu.Lock()
-	nodes, turn := slices.Clone(q.nodes), q.turn
+	turn := q.turn
 	_, to = q.namesLocked(to)
 	q.mu.Unlock()
 	err = troupe.ErrStopped
@@ -256,14 +266,11 @@ func (q *Queue) bury(_ context.Context, l postman.Letter, why string, tries int)
 
 // due asks the databases of all nodes: one that is closed has left its rows to the others.
 func (q *Queue) due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
-	q.mu.Lock()
-	nodes := slices.Clone(q.nodes)
-	q.mu.Unlock()
 	seen := make(map[troupe.Ref]bool)
 	var refs []troupe.Ref
-	for _, n := range nodes {
+	for _, n := range q.started() {
 		db, ok := troupe.Service[*orm.DB](n)
-		if !ok || n.Health().State == "new" || n.Inspect().Context().Err() != nil { // as in package mq, only a running node sweeps
+		if !ok || n.Inspect().Context().Err() != nil {
 			continue
 		}
 		found, err := db.Due(ctx, t, limit)

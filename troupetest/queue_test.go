@@ -202,3 +202,33 @@ func paymentsSurvive(t *testing.T, seed uint64) {
 	require.Equal(t, int64(payers*payments), received)
 	require.Empty(t, queue.Dead())
 }
+
+// A message that is waiting when a node joins must not reach the node before Start, because
+// Register may not run at the same time as a send. The race detector reports a violation.
+func TestQueueWaitsForStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := slog.New(slog.DiscardHandler)
+		db, err := orm.Open(t.Context(), ormtest.NewMemory(), orm.Config{Types: []*orm.Type{orm.Document[accountData]("account")}, Logger: log})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, db.Close(context.Background())) }()
+		n, err := troupe.New(troupe.Config{Logger: log})
+		require.NoError(t, err)
+		troupe.Provide(n, db)
+		queue := troupetest.NewQueue(t)
+		queue.Join(n)
+
+		_, _, err = queue.Carry(t.Context(), troupe.ID("account", 1), troupe.Mark{},
+			[]troupe.Letter{{Number: 1, To: troupe.ID("account", 2), Method: "Receive"}})
+		require.NoError(t, err)
+		require.NoError(t, n.Register(troupe.Virtual[account]("account")))
+		synctest.Wait()
+		require.NoError(t, n.Start(t.Context()))
+		defer func() { require.NoError(t, n.Stop(context.Background())) }()
+
+		time.Sleep(time.Minute)
+		page, err := orm.Find[accountData](t.Context(), db)
+		require.NoError(t, err)
+		require.Len(t, page.Items, 1)
+		require.Contains(t, page.Items[0].Data.Seen, int64(0), "the receiver has processed the message")
+	})
+}
