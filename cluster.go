@@ -460,6 +460,7 @@ func (cl *cluster) runSession() {
 			lost = nil // it stays the last one
 		}
 		cl.openGate(s)
+		ticker.Reset(gatePeriod) // drops the tick that came due meanwhile
 	}
 }
 
@@ -489,12 +490,15 @@ func (cl *cluster) spawn(f func()) {
 // gatePeriod is how often cells that wait for the gate are looked at.
 const gatePeriod = 50 * time.Millisecond
 
-func (cl *cluster) sleep(d time.Duration) {
+// sleep reports false if the cluster stops first.
+func (cl *cluster) sleep(d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
 	case <-t.C:
+		return true
 	case <-cl.ctx.Done():
+		return false
 	}
 }
 

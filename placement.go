@@ -199,8 +199,6 @@ func (p *shardProposal) lightest(from, to int) int {
 func (cl *cluster) runShards() {
 	h := newHandOff(cl)
 	cl.wg.Go(func() { h.run(cl.ctx) })
-	ticker := time.NewTicker(shardPeriod)
-	defer ticker.Stop()
 	for {
 		if !cl.draining.Load() {
 			for _, k := range cl.node.sortedKinds() {
@@ -209,10 +207,8 @@ func (cl *cluster) runShards() {
 				}
 			}
 		}
-		select {
-		case <-cl.ctx.Done():
+		if !cl.sleep(shardPeriod) {
 			return
-		case <-ticker.C:
 		}
 	}
 }
@@ -271,17 +267,10 @@ func (cl *cluster) placeShards(k *kind, h *handOff) {
 func (cl *cluster) runRebalance() {
 	h := newHandOff(cl)
 	cl.wg.Go(func() { h.run(cl.ctx) })
-	ticker := time.NewTicker(time.Second)
-	defer ticker.Stop()
 	reported := int64(-1)
 	var plan []quota
 	uneven := false // at the last plan
-	for tick := 0; ; tick++ {
-		select {
-		case <-cl.ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for tick := 0; cl.sleep(time.Second); tick++ {
 		if cl.draining.Load() {
 			continue
 		}

@@ -128,7 +128,7 @@ func (m *model) run() {
 func (m *model) joinGroups() {
 	for group, takes := range map[string]time.Duration{"quick": 0, "slow": 25 * time.Second} {
 		require.NoError(m.t, Work(m.queue, group, "tick", func(ctx context.Context, e entry) error {
-			if !sleep(ctx, nil, takes) {
+			if takes > 0 && !sleep(ctx, nil, takes) {
 				return ctx.Err()
 			}
 			m.handled.Store(group+" "+e.Text, true)

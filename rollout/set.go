@@ -264,7 +264,8 @@ func (s *Set) run(ctx context.Context) {
 	var last time.Time // of the last update that went well
 	listens, pause := false, time.Duration(0)
 	for {
-		timer := time.NewTimer(pause)
+		// An expired timer can crash -race in virtual time: go.dev/issue/78156.
+		timer := time.NewTimer(max(pause, time.Nanosecond))
 		select {
 		case <-ctx.Done():
 			timer.Stop()

@@ -42,7 +42,7 @@ func (ts *Tellers) Run(ctx context.Context, stop <-chan struct{}) error {
 				select {
 				case <-stop:
 					return
-				case <-time.After(ts.Pause):
+				case <-time.After(max(ts.Pause, time.Nanosecond)): // 0 can crash -race: go.dev/issue/78156
 				}
 				t, ok := ts.next(int32(teller))
 				if !ok {

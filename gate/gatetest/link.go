@@ -201,6 +201,9 @@ func (l *Link) carry(ctx context.Context, path, direction int, from, to net.Conn
 
 // sleep reports false if ctx ends first.
 func sleep(ctx context.Context, d time.Duration) bool {
+	if d <= 0 {
+		return ctx.Err() == nil
+	}
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

@@ -189,10 +189,11 @@ func (c *Conn) scheduleLocked(now time.Duration) {
 	if at == never || c.timerAt != never && c.timerAt <= at {
 		return
 	}
+	wait := max(at-now, time.Nanosecond) // an expired timer can crash -race in virtual time: go.dev/issue/78156
 	if c.timerAt = at; c.timer == nil {
-		c.timer = time.AfterFunc(at-now, c.tick)
+		c.timer = time.AfterFunc(wait, c.tick)
 	} else {
-		c.timer.Reset(at - now)
+		c.timer.Reset(wait)
 	}
 }
 
