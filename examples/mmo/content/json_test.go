@@ -78,6 +78,8 @@ func TestTablesThatAreRefused(t *testing.T) {
 		{"zones.json", `[{"id": 1, "name": "a", "town": [640.640]}]`, "Zones!C2 (town)"},
 		{"zones.json", `[{"id": 1, "name": "a", "spawns": [{"x": 1, "x": 2}]}]`, `two columns "spawns[1].x"`},
 		{"zones.json", `[{"id": 1, "name": "a", "east": 9}]`, "Zones has no row 9"},
+		{"monsters.json", `[{"id": 1, "name": "a", "hp": 1, "drops": [{"item": 1, "chance": null}]}]`, "Drops[1].Chance is missing"},
+		{"Monsters.csv", "ID,Name,HP,Drops[1].Item,Drops[1].Chance\n1,a,1,1,", "Monsters!E2 (Drops[1].Chance)"},
 		{"items.json", clean + "[]", "there is more behind the list"},
 		{"shop.json", strings.Replace(shopTable, "2", "1", 1), "Shop!A3"},
 		{"item.json", clean, "item.json is not read"},

@@ -38,7 +38,7 @@ type ShopRow struct {
 // Drop is an item that a monster may leave behind.
 type Drop struct {
 	Item   int32   `json:"item" table:"ref=Items"`
-	Chance float64 `json:"chance" table:"optional,min=0,max=1"`
+	Chance float64 `json:"chance" table:"min=0,max=1"`
 }
 
 // Monster is a kind of monster. Speed is in units per second, Aggro is the distance in units from
