@@ -27,7 +27,7 @@
 // in order, or is told to reload its state. Requests are also numbered, so a request that
 // is sent again does not run twice.
 //
-// An idle session needs no goroutine on Linux without TLS. Otherwise it needs one
-// goroutine and 2 KiB more memory. Writer and worker goroutines run only while there is
-// work. docs/BENCHMARKS.md lists the memory per session.
+// On Linux, an idle session of ServeTCP or ServeWebSocket needs no goroutine, with or
+// without TLS. Other sessions need one goroutine each. Writer and worker goroutines run
+// only while there is work. docs/BENCHMARKS.md lists the memory per session.
 package gate

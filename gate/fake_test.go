@@ -4,10 +4,12 @@ package gate
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"log/slog"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -163,6 +165,11 @@ func newTestGate(t testing.TB, b Backend, change func(*Config)) *Gate {
 	t.Helper()
 	cfg := Config{Name: "gate-1", Backend: b, Keys: testKeys, Logger: quietLog(), Metrics: new(Counters)}
 	cfg.Timeouts.Linger = testLinger
+	if testTLS(t) != nil {
+		cert, _ := testCertificate(t)
+		cfg.TLS = &tls.Config{Certificates: []tls.Certificate{cert}}
+		cfg.Limits.ConnsPerIP, cfg.Limits.HandshakesPerIP = -1, -1
+	}
 	if change != nil {
 		change(&cfg)
 	}
@@ -186,6 +193,9 @@ func listenTCP(t testing.TB, g *Gate) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	serve(t, g, func() error { return g.ServeTCP(l) })
+	if testTLS(t) != nil {
+		return "tls://" + l.Addr().String()
+	}
 	return l.Addr().String()
 }
 
@@ -194,6 +204,9 @@ func listenWebSocket(t testing.TB, g *Gate) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	serve(t, g, func() error { return g.ServeWebSocket(l) })
+	if testTLS(t) != nil {
+		return "wss://" + l.Addr().String() + "/"
+	}
 	return "ws://" + l.Addr().String() + "/"
 }
 
@@ -226,7 +239,7 @@ func dialClient(t testing.TB, addr string, player troupe.Ref, change func(*clien
 		Login: func(context.Context) (client.Ticket, error) {
 			return client.Ticket{Addr: addr, Token: loginToken(player)}, nil
 		},
-		BackoffMin: time.Millisecond, SilenceTimeout: patience,
+		BackoffMin: time.Millisecond, SilenceTimeout: patience, TLS: testTLS(t),
 	}
 	if change != nil {
 		change(&cfg)
@@ -254,8 +267,11 @@ type rawConn struct {
 
 func dialRaw(t testing.TB, addr string) *rawConn {
 	t.Helper()
-	conn, err := net.Dial("tcp", addr)
+	conn, err := net.Dial("tcp", strings.TrimPrefix(addr, "tls://"))
 	require.NoError(t, err)
+	if secure := testTLS(t); secure != nil {
+		conn = tls.Client(conn, secure)
+	}
 	return newRaw(t, conn)
 }
 

@@ -38,9 +38,9 @@ type transport interface {
 	RemoteAddr() net.Addr
 	// Name is "tcp" or "websocket".
 	Name() string
-	// metered is what it reads from, nil if that is not from a listener of the gate or some
-	// of it was read already.
-	metered() *meteredConn
+	// watchable returns the connection that it reads from. It returns nil if a readerPool cannot
+	// watch that, or if some of it was read already.
+	watchable() watchedConn
 }
 
 // A watchedConn can be read without a goroutine that waits: then Read returns errNothing.
@@ -48,6 +48,8 @@ type watchedConn interface {
 	// watch has the link run when there is something to read. It reports false where that
 	// needs a goroutine.
 	watch(l *link) bool
+	// wake has the link run even if nothing arrives.
+	wake()
 	// park ends a run after errNothing, unless there is more to read by now.
 	park() bool
 	// wasLate reports whether the read deadline was reached while nobody read.
@@ -59,7 +61,14 @@ type watchedConn interface {
 }
 
 // errNothing is what Read returns instead of waiting.
-var errNothing = errors.New("gate: nothing to read")
+var errNothing error = nothingError{}
+
+// nothingError is a temporary net.Error, because crypto/tls treats any other error as permanent.
+type nothingError struct{}
+
+func (nothingError) Error() string   { return "gate: nothing to read" }
+func (nothingError) Timeout() bool   { return false }
+func (nothingError) Temporary() bool { return true }
 
 // A link is one connection of a session. Who reads it closes it at the end.
 type link struct {
@@ -102,14 +111,15 @@ func (l *link) begin() {
 	l.g.wg.Add(1)
 	l.reader.BeforeRead, l.reader.Spare = l.setDeadline, &l.g.spare
 	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
-	if m := l.conn.metered(); m != nil && !l.reader.Begun() {
-		if w, ok := m.Conn.(watchedConn); ok {
-			l.setDeadline(false)
-			if l.watched = w; w.watch(l) {
-				return
+	if w := l.conn.watchable(); w != nil && !l.reader.Begun() {
+		l.setDeadline(false)
+		if l.watched = w; w.watch(l) {
+			if l.g.cfg.TLS != nil {
+				w.wake() // crypto/tls may hold data that came with the hello
 			}
-			l.watched = nil
+			return
 		}
+		l.watched = nil
 	}
 	// A fresh goroutine: the stack that verified tokens and called the backend is larger than
 	// an idle session should keep.

@@ -4,7 +4,6 @@ package gate
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -93,17 +92,13 @@ func (p *greeterPool) run(conn net.Conn) {
 func (g *Gate) serveTCP(conn net.Conn) {
 	begun := time.Now()
 	if g.cfg.TLS != nil {
-		t := tls.Server(conn, g.cfg.TLS)
 		if limit := g.cfg.Timeouts.Handshake; limit > 0 {
-			_ = t.SetDeadline(begun.Add(limit))
+			_ = conn.SetDeadline(begun.Add(limit))
 		}
-		if err := t.HandshakeContext(g.ctx); err != nil {
-			g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
-			_ = conn.Close()
+		if conn = g.secure(conn); conn == nil {
 			return
 		}
-		_ = t.SetDeadline(time.Time{})
-		conn = t
+		_ = conn.SetDeadline(time.Time{})
 	}
 	g.start(&streamConn{Conn: conn}, begun)
 }
@@ -135,22 +130,37 @@ type streamConn struct{ net.Conn }
 
 func (c *streamConn) Name() string { return transportTCP }
 
-func (c *streamConn) metered() *meteredConn {
-	m, _ := c.Conn.(*meteredConn)
-	return m
-}
+func (c *streamConn) watchable() watchedConn { return watchable(c.Conn) }
 
-// TryWrite needs a connection of our own listener, without TLS.
-func (c *streamConn) TryWrite(p []byte) bool {
-	m, ok := c.Conn.(*meteredConn)
-	return ok && m.tryWrite(p)
-}
+func (c *streamConn) TryWrite(p []byte) bool { return tryWriteTo(c.Conn, p) }
 
 func (c *streamConn) End(frame.Reason) error {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
 	return nil
+}
+
+// watchable returns the connection below conn that a readerPool can watch, or nil.
+func watchable(conn net.Conn) (w watchedConn) {
+	switch c := conn.(type) {
+	case *meteredConn:
+		w, _ = c.Conn.(watchedConn)
+	case *tlsConn:
+		w, _ = c.Conn.(watchedConn)
+	}
+	return w
+}
+
+// tryWriteTo is transport.TryWrite. It needs a connection of the gate's own listeners.
+func tryWriteTo(conn net.Conn, p []byte) bool {
+	switch c := conn.(type) {
+	case *meteredConn:
+		return c.tryWrite(p)
+	case *tlsConn:
+		return c.tryWrite(p)
+	}
+	return false
 }
 
 // listen registers l and wraps it with the per-address limits.

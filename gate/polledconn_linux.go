@@ -65,7 +65,7 @@ const (
 // pollable returns conn, as one that the pool can watch where that is possible.
 func (p *readerPool) pollable(conn net.Conn) net.Conn {
 	tcp, ok := conn.(*net.TCPConn)
-	if !ok || p.g.cfg.TLS != nil {
+	if !ok {
 		return conn
 	}
 	return &polledConn{pool: p, tcp: tcp, fd: -1, local: tcp.LocalAddr(), remote: tcp.RemoteAddr()}
@@ -134,6 +134,12 @@ func (c *polledConn) arrived(ends bool) bool {
 		default:
 			return false
 		}
+	}
+}
+
+func (c *polledConn) wake() {
+	if c.arrived(false) {
+		c.pool.add(c)
 	}
 }
 
@@ -241,6 +247,11 @@ func (c *polledConn) Write(p []byte) (int, error) {
 func (c *polledConn) tryWrite(p []byte) int {
 	c.use.RLock()
 	defer c.use.RUnlock()
+	if c.tcp != nil {
+		if raw, err := c.tcp.SyscallConn(); err == nil {
+			return tryWrite(raw, p)
+		}
+	}
 	if c.fd < 0 {
 		return 0
 	}

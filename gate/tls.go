@@ -4,8 +4,31 @@ package gate
 
 import (
 	"crypto/tls"
+	"net"
 	"slices"
 )
+
+// secure performs the server's side of the TLS handshake, under the deadline of conn. If that
+// fails, it closes conn and returns nil.
+func (g *Gate) secure(conn net.Conn) net.Conn {
+	var polled *tlsConn
+	wire := conn
+	if watchable(conn) != nil {
+		polled = &tlsConn{meteredConn: conn.(*meteredConn)}
+		wire = (*tlsWire)(polled)
+	}
+	t := tls.Server(wire, g.cfg.TLS)
+	if err := t.HandshakeContext(g.ctx); err != nil {
+		g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+		_ = conn.Close()
+		return nil
+	}
+	if polled == nil {
+		return t
+	}
+	polled.tls, polled.ready = t, true
+	return polled
+}
 
 // withoutHTTP2 returns a configuration that follows cfg but never negotiates HTTP/2, which a gate
 // does not speak. It decides in each handshake: an http.Server that shares cfg adds "h2" when it

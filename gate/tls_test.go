@@ -22,7 +22,7 @@ import (
 )
 
 // testCertificate is good for 127.0.0.1 for an hour.
-func testCertificate(t *testing.T) (tls.Certificate, *x509.CertPool) {
+func testCertificate(t testing.TB) (tls.Certificate, *x509.CertPool) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	template := &x509.Certificate{
@@ -37,6 +37,17 @@ func testCertificate(t *testing.T) (tls.Certificate, *x509.CertPool) {
 	pool := x509.NewCertPool()
 	pool.AddCert(leaf)
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, pool
+}
+
+// testTLS returns the client's configuration for a test below a subtest "TLS 1.2" or "TLS 1.3", and
+// otherwise nil. There, newTestGate, dialRaw and dialClient use TLS.
+func testTLS(t testing.TB) *tls.Config {
+	for name, version := range map[string]uint16{"/TLS_1.2": tls.VersionTLS12, "/TLS_1.3": tls.VersionTLS13} {
+		if strings.Contains(t.Name(), name) {
+			return &tls.Config{MinVersion: version, MaxVersion: version, InsecureSkipVerify: true}
+		}
+	}
+	return nil
 }
 
 func TestTLS(t *testing.T) {

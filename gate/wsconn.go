@@ -60,10 +60,8 @@ func (c *wsConn) Read(p []byte) (int, error) {
 		return c.Conn.Read(p)
 	}
 	c.told = true
-	if m := c.metered(); m != nil {
-		if w, ok := m.Conn.(watchedConn); ok {
-			w.wait() // for the client to read why it ends
-		}
+	if w := c.watchable(); w != nil {
+		w.wait() // for the client to read why it ends
 	}
 	if bye := (*goodbyeError)(nil); errors.As(c.failed, &bye) {
 		c.answer()
@@ -136,13 +134,11 @@ func (c *wsConn) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TryWrite needs a connection of our own listener, without TLS.
 func (c *wsConn) TryWrite(p []byte) bool {
-	m, ok := c.Conn.(*meteredConn)
-	if !ok || !c.writing.TryLock() {
+	if !c.writing.TryLock() {
 		return false
 	}
-	ok = !c.ended && m.tryWrite(append(wsHeader(make([]byte, 0, 64), wsBinary, len(p)), p...))
+	ok := !c.ended && tryWriteTo(c.Conn, append(wsHeader(make([]byte, 0, 64), wsBinary, len(p)), p...))
 	c.writing.Unlock()
 	c.sendAnswers()
 	return ok
@@ -228,12 +224,11 @@ func (c *wsConn) CloseWrite() error {
 
 func (c *wsConn) Name() string { return transportWebSocket }
 
-func (c *wsConn) metered() *meteredConn {
-	m, _ := c.Conn.(*meteredConn)
+func (c *wsConn) watchable() watchedConn {
 	if len(c.early) > 0 {
 		return nil
 	}
-	return m
+	return watchable(c.Conn)
 }
 
 // wsHeader appends the header of a whole message or control frame of a server.

@@ -6,7 +6,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -43,13 +42,9 @@ func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
 	stop := context.AfterFunc(g.ctx, func() { _ = plain.Close() })
 	defer stop()
 	if g.cfg.TLS != nil {
-		t := tls.Server(conn, g.cfg.TLS)
-		if err := t.HandshakeContext(g.ctx); err != nil {
-			g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
-			_ = conn.Close()
+		if conn = g.secure(conn); conn == nil {
 			return nil
 		}
-		conn = t
 	}
 	limited := &io.LimitedReader{R: conn, N: maxHeaderBytes + 4<<10}
 	r := requestReaders.Get().(*bufio.Reader)
