@@ -4,6 +4,7 @@ package core
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -149,6 +150,21 @@ func section[K tableKey, V any](o *recordWriter, tag byte, t frozenTable[K, V], 
 			o.record(o.buf)
 		}
 	}
+}
+
+// SnapshotIndex returns the log index of an encoded snapshot. It reads only the head and does
+// not verify the rest.
+func SnapshotIndex(data []byte) (uint64, error) {
+	rest, ok := bytes.CutPrefix(data, []byte(snapshotMagic))
+	r := &reader{b: rest}
+	r.byte()    // format
+	r.uvarint() // length of the head
+	r.array16() // cluster
+	index := r.uvarint()
+	if !ok || r.err != nil {
+		return 0, fmt.Errorf("%w: no head", ErrSnapshot)
+	}
+	return index, nil
 }
 
 // Restore reads a snapshot into a new State and verifies its hash, so that a
