@@ -63,6 +63,9 @@ func (s *Session) claim(ctx context.Context, space core.Space, ids []core.ID) ([
 			} else {
 				grants[at].Epoch, grants[at].Disturbed, grants[at].Err = o.Epoch, res.Value, refusal("claim", o)
 			}
+			if grants[at].Err != nil {
+				s.n.replica.need(res.Index) // the caller looks up the owner in the local copy next
+			}
 		}
 	}
 	return grants, nil

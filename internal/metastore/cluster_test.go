@@ -36,7 +36,10 @@ func (c *cluster) get(name string) *Node {
 	return c.nodes[name]
 }
 
-func newCluster(t *testing.T, voters int) *cluster {
+func newCluster(t *testing.T, voters int) *cluster { return newClusterOf(t, voters, Config{}) }
+
+// newClusterOf is newCluster with the other settings of cfg.
+func newClusterOf(t *testing.T, voters int, cfg Config) *cluster {
 	c := &cluster{t: t, net: newMemNet(), nodes: map[string]*Node{}}
 	b := &Bootstrap{Cluster: testCluster}
 	for i := range voters {
@@ -44,7 +47,8 @@ func newCluster(t *testing.T, voters int) *cluster {
 		b.Servers = append(b.Servers, Server{name, name})
 	}
 	for _, s := range b.Servers {
-		c.open(Config{ID: s.ID, Voter: true, Bootstrap: b})
+		cfg.ID, cfg.Voter, cfg.Bootstrap = s.ID, true, b
+		c.open(cfg)
 	}
 	t.Cleanup(c.close)
 	return c
@@ -63,7 +67,9 @@ func (c *cluster) tryOpen(cfg Config) (*Node, error) {
 	if cfg.Voter {
 		cfg.Stream = c.net.streamOf(cfg.ID, cfg.Addr)
 	}
-	cfg.Peers = memPeers{c.net, cfg.ID}
+	if cfg.Peers == nil {
+		cfg.Peers = memPeers{c.net, cfg.ID}
+	}
 	cfg.AuthorizeClaim = func(_ Peer, kind string) error { return refuseIf(kind == "vault") }
 	cfg.AuthorizeKey = func(from Peer, key string) error {
 		return refuseIf(OfVoter(key) && !strings.HasSuffix(key, "/"+from.Node))

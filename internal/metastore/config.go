@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net"
 	"time"
 
@@ -83,12 +84,13 @@ type Config struct {
 	// lease. Defaults to 500 ms: with a fifth of a TTL of 5 s, a leader whose disk hangs is
 	// replaced too late (TestDiskHang).
 	ElectionTimeout time.Duration
-	// SnapshotEvery is after how many log entries a snapshot is taken.
-	// Defaults to 8192. TrailingLogs entries are kept behind it. Defaults to
-	// 10240.
+	// SnapshotEvery is the least number of log entries between two snapshots.
+	// Defaults to 8192. At least TrailingLogs entries are kept behind a snapshot.
+	// Defaults to 10240. Both grow with the size of the state, see logLimits.
 	SnapshotEvery, TrailingLogs uint64
 	// FeedEntries and FeedBytes bound the recent entries that a voter keeps in
-	// memory for followers of the feed. Default to 4096 and 16 MiB.
+	// memory for followers of the feed. Default to no bound and 64 MiB. Within these
+	// bounds a voter keeps as many bytes as its last snapshot has, and at least 4 MiB.
 	FeedEntries, FeedBytes int
 	// MaxQueued bounds the requests waiting on this node. Defaults to 65536.
 	MaxQueued int
@@ -161,10 +163,10 @@ func (c Config) withDefaults() Config {
 		c.TrailingLogs = 10240
 	}
 	if c.FeedEntries == 0 {
-		c.FeedEntries = 4096
+		c.FeedEntries = math.MaxInt
 	}
 	if c.FeedBytes == 0 {
-		c.FeedBytes = 16 << 20
+		c.FeedBytes = 64 << 20
 	}
 	if c.LowDisk == 0 {
 		c.LowDisk = 256 << 20

@@ -178,17 +178,11 @@ func (d *diskGuard) configure(spawn func(func())) {
 	if later == d.later && short == d.short {
 		return
 	}
-	c := n.raft.ReloadableConfig()
-	c.HeartbeatTimeout, c.ElectionTimeout = n.cfg.ElectionTimeout, n.cfg.ElectionTimeout
+	timeout := n.cfg.ElectionTimeout
 	if later {
-		c.HeartbeatTimeout, c.ElectionTimeout = lowPatience*c.HeartbeatTimeout, lowPatience*c.ElectionTimeout
+		timeout *= lowPatience
 	}
-	c.TrailingLogs = n.cfg.TrailingLogs
-	if short {
-		c.TrailingLogs = min(c.TrailingLogs, fullTrailing)
-	}
-	if err := n.raft.ReloadConfig(c); err != nil {
-		n.log.Error("metastore: raft rejected a configuration", "err", err)
+	if !n.reconfigure(func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout }) {
 		return
 	}
 	if short && !d.short {

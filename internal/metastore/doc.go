@@ -22,7 +22,8 @@
 //	runGrantor  voter: timers of leases, watchdog (50 ms ticker)
 //	runRenewals voter: collects renewals, one log entry per RenewEvery
 //	runDisk     voter: looks at the room on the disk every second
-//	runFeed     non-voter: pulls the feed from a voter
+//	runSnapshots  voter: sets how often raft takes a snapshot, frees that of the feed
+//	runFeed     non-voter: pulls the feed from a voter; probes the voters to choose one
 //	runHolder   per Session: renews it and measures pauses (50 ms ticker)
 //	keepPosition  per Session of a voter: writes how far its log is, every 10 s
 //	runLog      forwards raft's log lines to slog

@@ -39,7 +39,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if p := f.r.halted.Load(); p != nil {
 		return nil, *p
 	}
-	return fsmSnapshot{f.r.state.Load().Snapshot()}, nil
+	return fsmSnapshot{f.r.state.Load().Snapshot(), f.r}, nil
 }
 
 // Restore implements raft.FSM. Raft tries an older snapshot after an error, or
@@ -53,14 +53,19 @@ func (f *fsm) Restore(in io.ReadCloser) error {
 	return err
 }
 
-type fsmSnapshot struct{ s *core.Snapshot }
+type fsmSnapshot struct {
+	s *core.Snapshot
+	r *replica
+}
 
 // Persist implements raft.FSMSnapshot.
 func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
-	if _, err := s.s.WriteTo(sink); err != nil {
+	size, err := s.s.WriteTo(sink)
+	if err != nil {
 		_ = sink.Cancel()
 		return err
 	}
+	s.r.snapshotBytes.Store(size)
 	return sink.Close()
 }
 

@@ -67,6 +67,7 @@ func (s *granting) runGrantor(ctx context.Context) {
 				return
 			}
 			s.tick()
+			s.noteContact()
 			s.raiseFormat()
 			s.leaderless(ctx, &wg)
 			s.orphaned(ctx, &wg)
@@ -155,6 +156,22 @@ func (s *granting) tick() {
 	}
 	if fx.GiveUp {
 		s.n.fatal(ErrStalled)
+	}
+}
+
+// noteContact records the last contact with a quorum. Raft's own record is valid only while
+// it knows a leader: a vote also counts as contact there.
+func (s *granting) noteContact() {
+	s.mu.Lock()
+	leading, committed := s.leading, s.lastCommit
+	s.mu.Unlock()
+	switch addr, self := s.n.leader(); {
+	case self && leading:
+		s.n.contactAt(committed)
+	case !self && addr != "":
+		if age := time.Since(s.n.raft.LastContact()); age < recently {
+			s.n.contactAt(s.n.cfg.Clock() - int64(age))
+		}
 	}
 }
 

@@ -43,18 +43,19 @@ type Node struct {
 	renewals *renewals
 	ended    chan struct{} // closed by end, when raft answers nothing any more
 	end      func()
-	snaps    feedSnapshots
+	snapshot feedSnapshot
 	disk     *diskGuard    // nil: nothing to guard
 	pace     *writePace    // of a voter's log
 	changing chan struct{} // held by a change of the voters
+	tuning   sync.Mutex    // held by reconfigure
 
 	found atomic.Pointer[[]string] // by Config.FindSeeds
 	seek  chan struct{}            // wakes the search for them
 
 	// Followers of the feed only.
-	fedAt   atomic.Int64 // when the feed last answered with a healthy voter behind it
-	seeking sync.Mutex   // held by a request that asks who leads instead of a silent leader
+	seeking sync.Mutex // held by a request that asks who leads instead of a silent leader
 
+	contact atomic.Int64           // when a leader was last heard from, on Config.Clock; 0: never
 	hint    atomic.Pointer[string] // address of the last known leader
 	fault   atomic.Pointer[error]
 	running atomic.Pointer[raft.Raft] // raft, for fatal: raft's goroutines call it before NewRaft returned
@@ -81,7 +82,7 @@ func Open(cfg Config) (*Node, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	n := &Node{cfg: cfg, log: cfg.Logger, changing: make(chan struct{}, 1), seek: make(chan struct{}, 1), replica: newReplica(cfg.Formats, cfg.FeedEntries, cfg.FeedBytes)}
+	n := &Node{cfg: cfg, log: cfg.Logger, changing: make(chan struct{}, 1), seek: make(chan struct{}, 1), replica: newReplica(cfg)}
 	n.cluster.Store(&core.ClusterID{})
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.bridge = newLogBridge(cfg.Logger)
@@ -99,6 +100,7 @@ func Open(cfg Config) (*Node, error) {
 		n.wg.Go(func() { n.packer.runPacker(n.ctx) })
 		n.wg.Go(func() { n.renewals.runRenewals(n.ctx) })
 		n.wg.Go(func() { n.grants.runGrantor(n.ctx) })
+		n.wg.Go(func() { n.runSnapshots(n.ctx) })
 		if n.disk != nil {
 			n.wg.Go(func() { n.disk.runDisk(n.ctx, n.wg.Go) })
 		}
@@ -224,7 +226,7 @@ func (n *Node) raftConfig(logger hclog.Logger) *raft.Config {
 func (n *Node) openRaft(logger hclog.Logger) error {
 	n.pace = &writePace{clock: n.cfg.Clock}
 	logs := watchedStore{n.stores.log, new(atomic.Pointer[error]), n.fatal, n.pace}
-	cache, err := raft.NewLogCache(logCacheEntries, logs)
+	cache, err := raft.NewLogCache(logCacheEntries, batchedDeletes{logs})
 	if err != nil {
 		return fmt.Errorf("metastore: log cache: %w", err)
 	}

@@ -94,7 +94,7 @@ func (e *LogEnd) raise(term, index uint64) {
 // value before anything serves.
 func Recover(cfg Config) (generation uint64, err error) {
 	cfg = cfg.withDefaults()
-	n := &Node{cfg: cfg, log: cfg.Logger, replica: newReplica(cfg.Formats, cfg.FeedEntries, cfg.FeedBytes), bridge: newLogBridge(cfg.Logger)}
+	n := &Node{cfg: cfg, log: cfg.Logger, replica: newReplica(cfg), bridge: newLogBridge(cfg.Logger)}
 	n.cluster.Store(&core.ClusterID{})
 	if cfg.DataDir == "" {
 		return 0, errors.New("metastore: Recover needs Config.DataDir")

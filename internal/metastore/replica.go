@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
+	"sort"
 	"sync"
 	"sync/atomic"
 
@@ -19,14 +21,18 @@ import (
 type replica struct {
 	state   atomic.Pointer[core.State]
 	formats core.Formats
+	wanted  chan struct{} // signals the follower that a caller waits for newer entries
+
+	snapshotBytes atomic.Int64 // size of the last snapshot that was written or read
 
 	mu       sync.Mutex
 	recent   []feedEntry // for followers of the feed, oldest first
-	bytes    int
+	bytes    int         // sum of their costs
 	maxCount int
 	maxBytes int
 	floor    uint64 // entries up to here are not in recent any more
 	waiters  []waiter
+	needed   uint64 // see need
 	subs     map[int]func([]core.Change)
 	nextSub  int
 
@@ -43,14 +49,23 @@ type feedEntry struct {
 	data        []byte
 }
 
+// cost is the entry's memory, including its share of replica.recent.
+func (e feedEntry) cost() int { return cap(e.data) + 64 }
+
+// minFeedBytes of entries are kept however small the state is: over 10 s of a busy log.
+const minFeedBytes = 4 << 20
+
 type waiter struct {
 	index uint64
 	ch    chan struct{}
 }
 
-func newReplica(formats core.Formats, maxCount, maxBytes int) *replica {
-	r := &replica{formats: formats, maxCount: maxCount, maxBytes: maxBytes, subs: map[int]func([]core.Change){}}
-	r.state.Store(formats.NewState())
+func newReplica(cfg Config) *replica {
+	r := &replica{formats: cfg.Formats, wanted: make(chan struct{}, 1), subs: map[int]func([]core.Change){}}
+	if cfg.Voter { // only voters have followers
+		r.maxCount, r.maxBytes = cfg.FeedEntries, cfg.FeedBytes
+	}
+	r.state.Store(cfg.Formats.NewState())
 	r.hash.Store(&stateHash{})
 	r.now.Store(&stateHash{})
 	return r
@@ -74,19 +89,24 @@ func (r *replica) apply(index, term uint64, data []byte) ([]core.Result, error) 
 	if r.onTouched != nil {
 		r.onTouched(term, done.Touched)
 	}
-	r.publish(done.Changes, index, func() {
-		r.recent = append(r.recent, feedEntry{index, term, data})
-		r.bytes += len(data)
-		r.trim()
-	})
+	r.publish(done.Changes, index, func() { r.keep(feedEntry{index, term, data}) })
 	return done.Results, nil
 }
 
-// trim forgets the oldest entries beyond the bounds. r.mu is held.
-func (r *replica) trim() {
+// keep adds an entry to the tail and drops the oldest ones beyond the bounds. The tail is as
+// large as a snapshot. It therefore outlasts a download on any link that is faster than the log
+// grows, and a follower that is further behind is better served by a snapshot. r.mu is held.
+func (r *replica) keep(e feedEntry) {
+	if r.maxCount == 0 {
+		r.floor = e.index
+		return
+	}
+	r.recent = append(r.recent, e)
+	r.bytes += e.cost()
+	limit := min(max(r.snapshotBytes.Load(), minFeedBytes), int64(r.maxBytes))
 	drop := 0
-	for len(r.recent)-drop > r.maxCount || r.bytes > r.maxBytes && drop < len(r.recent) {
-		r.bytes -= len(r.recent[drop].data)
+	for len(r.recent)-drop > r.maxCount || int64(r.bytes) > limit && drop < len(r.recent) {
+		r.bytes -= r.recent[drop].cost()
 		r.floor = r.recent[drop].index
 		drop++
 	}
@@ -99,7 +119,8 @@ func (r *replica) trim() {
 // restore replaces the state by a snapshot. After one of a format that this
 // build does not read, the replica never applies again.
 func (r *replica) restore(in io.Reader) error {
-	s, err := r.formats.Restore(in)
+	counted := &io.LimitedReader{R: in, N: math.MaxInt64}
+	s, err := r.formats.Restore(counted)
 	if errors.Is(err, core.ErrFormat) {
 		err = fmt.Errorf("%w: %w", ErrHalted, err)
 		r.halted.Store(&err)
@@ -109,6 +130,7 @@ func (r *replica) restore(in io.Reader) error {
 	}
 	r.now.Store(&stateHash{s.Applied(), s.Hash()})
 	r.state.Store(s)
+	r.snapshotBytes.Store(math.MaxInt64 - counted.N)
 	r.publish([]core.Change{{Type: core.ChangeRestored, Index: s.Applied()}}, s.Applied(), func() {
 		r.recent, r.bytes, r.floor = nil, 0, s.Applied()
 	})
@@ -154,6 +176,7 @@ func (r *replica) waitApplied(ctx context.Context, index uint64) error {
 	}
 	w := waiter{index, make(chan struct{})}
 	r.waiters = append(r.waiters, w)
+	wakeUp(r.wanted)
 	r.mu.Unlock()
 	select {
 	case <-w.ch:
@@ -169,6 +192,34 @@ func (r *replica) waitApplied(ctx context.Context, index uint64) error {
 		r.mu.Unlock()
 		return ctx.Err()
 	}
+}
+
+// need announces that a caller is about to poll for the committed entry at index.
+func (r *replica) need(index uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if index > r.state.Load().Applied() {
+		r.needed = max(r.needed, index)
+		wakeUp(r.wanted)
+	}
+}
+
+// awaited reports whether a caller waits or polls for a newer entry, and resets wanted.
+func (r *replica) awaited() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	select {
+	case <-r.wanted:
+	default:
+	}
+	return len(r.waiters) > 0 || r.needed > r.state.Load().Applied()
+}
+
+// entryBytes returns the mean cost of the recent entries, or 0 if there are none.
+func (r *replica) entryBytes() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.bytes / max(len(r.recent), 1)
 }
 
 // subscribe calls f, in apply order, with the changes of every entry. f runs
@@ -195,11 +246,7 @@ func (r *replica) tail(index uint64, limit int) (list []feedEntry, ok bool) {
 	if index < r.floor {
 		return nil, false
 	}
-	// The follower is usually near the end.
-	i := len(r.recent)
-	for i > 0 && r.recent[i-1].index > index {
-		i--
-	}
+	i := sort.Search(len(r.recent), func(i int) bool { return r.recent[i].index > index })
 	size := 0
 	for _, e := range r.recent[i:] {
 		size += len(e.data)

@@ -111,7 +111,7 @@ func (n *Node) Handle(ctx context.Context, from Peer, req []byte) []byte {
 	case opFeed:
 		return n.handleFeed(ctx, w)
 	case opSnapshot:
-		return n.handleSnapshot(w)
+		return n.handleSnapshot(from, w)
 	case opMember:
 		return n.handleMember(ctx, from, w)
 	}

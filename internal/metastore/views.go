@@ -117,26 +117,35 @@ func (n *Node) Status() Status {
 	return st
 }
 
-// staleness is how long ago this node had contact with a quorum.
+// never is the staleness of a node that has had no contact with a quorum.
+const never = time.Hour
+
+// staleness is how long ago this node had contact with a quorum. It keeps counting
+// during an election, so a short one does not cost the node its quorum.
 func (n *Node) staleness() time.Duration {
-	const never = time.Hour
-	switch {
-	case n.ctx.Err() != nil:
+	if n.ctx.Err() != nil {
 		return never
-	case n.raft == nil:
-		if at := n.fedAt.Load(); at != 0 {
-			return time.Duration(n.cfg.Clock() - at)
+	}
+	if n.raft != nil {
+		switch addr, self := n.leader(); {
+		case self && n.grants.committedRecently():
+			return 0
+		case !self && addr != "":
+			return time.Since(n.raft.LastContact())
 		}
-		return never
 	}
-	addr, self := n.leader()
-	switch {
-	case self && n.grants.committedRecently():
-		return 0
-	case self, addr == "":
-		return never
+	if at := n.contact.Load(); at != 0 {
+		return time.Duration(n.cfg.Clock() - at)
 	}
-	return time.Since(n.raft.LastContact())
+	return never
+}
+
+// contactAt records a contact with a quorum, unless a later one is known. Its one caller is
+// runGrantor on a voter and runFeed elsewhere.
+func (n *Node) contactAt(at int64) {
+	if last := n.contact.Load(); last == 0 || at > last {
+		n.contact.Store(at)
+	}
 }
 
 // WaitReady returns when the node has a quorum and applied a state that names
