@@ -137,6 +137,7 @@ func TestQuorumOutlastsOneVoter(t *testing.T) {
 				}
 				c.follower("f1", nil, lost)
 				c.ready()
+				time.Sleep(100 * time.Millisecond) // until the copy of f1 names the other voters
 				c.net.isolate(lost, true)
 				c.net.set(lost, "f1", tc.silent)
 				for range 400 {
