@@ -24,9 +24,14 @@ func gateCases() (all []compare.Case) {
 			{Name: "login", N: 6_000, SmokeN: 100, About: "2,000 players a second connect and log in with a signed token"},
 			{Name: "idle", N: 4_000, SmokeN: 20, About: "10,000 players say nothing but a heartbeat every 10 s: per heartbeat; and the memory of a session"},
 		} {
-			c.Name = "gate/" + transport + "/" + c.Name
+			work := c.Name
+			c.Name = "gate/" + transport + "/" + work
 			c.Runs, c.Timeout, c.Contenders = 1, 2*time.Minute, who
 			all = append(all, c)
+			if work == "call" || work == "room" || work == "idle" {
+				c.Name, c.About = "gate/"+transport+"-tls/"+work, work+", over TLS 1.3"
+				all = append(all, c)
+			}
 		}
 	}
 	return all

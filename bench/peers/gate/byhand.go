@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -114,9 +115,19 @@ func (r *byHand) run(ctx context.Context) {
 	}
 }
 
+// listenByHand is listen, with TLS if the server has a certificate.
+func listenByHand(ctx context.Context, args []string, ready func(string)) (net.Listener, error) {
+	cfg := tlsOf(args)
+	l, err := listen(ctx, ready)
+	if err != nil || cfg == nil {
+		return l, err
+	}
+	return tls.NewListener(l, cfg), nil
+}
+
 // serveTCP is the floor: messages with a length before them.
 func serveTCP(ctx context.Context, args []string, ready func(string)) error {
-	l, err := listen(ctx, ready)
+	l, err := listenByHand(ctx, args, ready)
 	if err != nil {
 		return err
 	}
@@ -154,7 +165,7 @@ func (h *hall) serve(c net.Conn) {
 
 // serveWebSocket does the same with a WebSocket library.
 func serveWebSocket(ctx context.Context, args []string, ready func(string)) error {
-	l, err := listen(ctx, ready)
+	l, err := listenByHand(ctx, args, ready)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 // conn is one client.
 type conn struct {
 	fd, player int
+	tls        *tlsClient // nil: plain text
 	step       step
 	seq, ack   uint64 // numbers of requests and of what was heard, where there are any
 	rest       []byte // the beginning of a frame
@@ -26,6 +28,7 @@ type step uint8
 
 const (
 	connecting step = iota
+	securing
 	upgrading
 	loggingIn
 	in
@@ -37,6 +40,7 @@ const (
 type clients struct {
 	*protocol
 	websocket bool
+	tls       *tls.Config // nil: plain text
 	addr      syscall.SockaddrInet4
 	epoll     int
 	all       []*conn
@@ -94,7 +98,7 @@ func (l *clients) watch(c *conn, op int, events uint32) error {
 // say writes frames; over a WebSocket each is a message.
 func (l *clients) say(c *conn, frames []byte) error {
 	if !l.websocket {
-		return write(c.fd, frames)
+		return c.write(frames)
 	}
 	l.wrapped = l.wrapped[:0]
 	for len(frames) > 0 {
@@ -102,7 +106,22 @@ func (l *clients) say(c *conn, frames []byte) error {
 		l.wrapped = wrap(l.wrapped, frames[:n])
 		frames = frames[n:]
 	}
-	return write(c.fd, l.wrapped)
+	return c.write(l.wrapped)
+}
+
+func (c *conn) write(b []byte) error {
+	if c.tls == nil {
+		return write(c.fd, b)
+	}
+	_, err := c.tls.Write(b)
+	return err
+}
+
+func (c *conn) read(b []byte) (int, error) {
+	if c.tls == nil {
+		return syscall.Read(c.fd, b)
+	}
+	return c.tls.readAll(b)
 }
 
 // write expects that the kernel has room, which it has unless the server is stuck.
@@ -133,14 +152,19 @@ func (l *clients) ready(c *conn) error {
 		if err := l.watch(c, syscall.EPOLL_CTL_MOD, syscall.EPOLLIN); err != nil {
 			return err
 		}
-		if l.websocket {
-			c.step = upgrading
-			return write(c.fd, []byte(upgrade))
+		if l.tls == nil {
+			return l.begin(c)
 		}
-		return l.greet(c, nil)
+		c.step, c.tls = securing, newTLSClient(c.fd, l.tls)
+	}
+	if c.step == securing {
+		if done, err := c.tls.handshake(); !done || err != nil {
+			return err
+		}
+		return l.begin(c)
 	}
 	held := copy(l.buf, c.rest)
-	n, err := syscall.Read(c.fd, l.buf[held:])
+	n, err := c.read(l.buf[held:])
 	if errors.Is(err, syscall.EAGAIN) {
 		return nil
 	}
@@ -150,6 +174,15 @@ func (l *clients) ready(c *conn) error {
 	rest, err := l.take(c, l.buf[:held+n])
 	c.rest = append(c.rest[:0], rest...)
 	return err
+}
+
+// begin sends the first bytes of the application.
+func (l *clients) begin(c *conn) error {
+	if l.websocket {
+		c.step = upgrading
+		return c.write([]byte(upgrade))
+	}
+	return l.greet(c, nil)
 }
 
 func (l *clients) greet(c *conn, heard []byte) (err error) {
@@ -245,12 +278,19 @@ func (l *clients) expect(count int) {
 // mostPending is how many logins may be under way: half of what our gate lets wait.
 const mostPending = 512
 
+// mostHandshakes is mostPending with TLS. More would wait for longer than servers allow.
+const mostHandshakes = 32
+
 // logIn brings count of the players that are expected in, rate a second.
 func (l *clients) logIn(count int, rate float64) error {
 	start, first, want := time.Now(), len(l.all), l.logins+count
+	pending, limit := mostPending, 20*time.Second
+	if l.tls != nil {
+		pending, limit = mostHandshakes, time.Minute
+	}
 	for l.logins < want {
 		passed := time.Since(start)
-		for len(l.all) < want && len(l.all)-l.logins < mostPending && float64(len(l.all)-first) < passed.Seconds()*rate {
+		for len(l.all) < want && len(l.all)-l.logins < pending && float64(len(l.all)-first) < passed.Seconds()*rate {
 			if err := l.connect(); err != nil {
 				return err
 			}
@@ -258,7 +298,7 @@ func (l *clients) logIn(count int, rate float64) error {
 		if err := l.poll(); err != nil {
 			return err
 		}
-		if passed > 20*time.Second {
+		if passed > limit {
 			return fmt.Errorf("%d of %d logins in %v", count-want+l.logins, count, passed)
 		}
 	}

@@ -5,6 +5,7 @@
 package main
 
 import (
+	"crypto/tls"
 	"errors"
 	"time"
 )
@@ -19,6 +20,7 @@ type conn struct {
 // clients are there on Linux only.
 type clients struct {
 	*protocol
+	tls    *tls.Config
 	state  stateBytes
 	delays []time.Duration
 	heard  int

@@ -6,6 +6,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/binary"
 	"encoding/json"
 	"flag"
@@ -66,7 +67,8 @@ func all() (cases []compare.Case) {
 		"login":   {do: (*sample).login},
 		"idle":    {do: (*sample).idle},
 	}
-	for _, transport := range []string{"tcp", "websocket"} {
+	for _, variant := range []string{"tcp", "websocket", "tcp-tls", "websocket-tls"} {
+		transport, secure := strings.CutSuffix(variant, "-tls")
 		ws := transport == "websocket"
 		for name, work := range works {
 			with := func(who string, p *protocol, ws bool) compare.Contender {
@@ -78,11 +80,12 @@ func all() (cases []compare.Case) {
 					if work.oneCore && compare.Pin(0) {
 						defer compare.Pin(1) // once the server has started on the other
 					}
-					s := &sample{b: b, server: start(b, role, work.state), p: p, websocket: ws, state: work.state}
+					s := &sample{b: b, p: p, websocket: ws, state: work.state}
+					s.start(role, secure)
 					return func(n int) { work.do(s, n) }
 				}}
 			}
-			c := compare.Case{Name: "gate/" + transport + "/" + name, Contenders: []compare.Contender{
+			c := compare.Case{Name: "gate/" + variant + "/" + name, Contenders: []compare.Contender{
 				with(compare.Ours, ours(), ws), with("byhand", plain(!ws), ws), with("pitaya", pomelo(), ws),
 			}}
 			if ws {
@@ -120,6 +123,7 @@ type sample struct {
 	server    server
 	p         *protocol
 	websocket bool
+	tls       *tls.Config // of the clients; nil: plain text
 	state     stateBytes
 }
 
@@ -222,7 +226,7 @@ func (s *sample) idle(n int) {
 func (s *sample) connect(n int) *clients {
 	l, err := newClients(s.p, s.websocket, s.server.addr)
 	compare.Must(err)
-	l.state = s.state
+	l.state, l.tls = s.state, s.tls
 	l.expect(n)
 	compare.Must(l.logIn(n, 2*storm))
 	return l
@@ -243,10 +247,16 @@ func (s *sample) measure(work func() (done int)) {
 // A server is another process.
 type server struct{ addr, pid, debug string }
 
-func start(b *compare.B, role string, state stateBytes) (s server) {
-	_, err := fmt.Sscan(b.Start(role, fmt.Sprint(state)).Line, &s.addr, &s.pid, &s.debug)
+// start starts the server of the sample.
+func (s *sample) start(role string, secure bool) {
+	args := []string{fmt.Sprint(s.state)}
+	if secure {
+		var file string
+		file, s.tls = newCertificate(s.b)
+		args = append(args, file)
+	}
+	_, err := fmt.Sscan(s.b.Start(role, args...).Line, &s.server.addr, &s.server.pid, &s.server.debug)
 	compare.Must(err)
-	return s
 }
 
 // listen says where clients, the process and its figures are.
@@ -268,7 +278,7 @@ func listen(ctx context.Context, ready func(string)) (net.Listener, error) {
 // servePitaya becomes the program that has the server; see peers/pitaya.
 func servePitaya(_ context.Context, args []string, _ func(string)) error {
 	program := os.Getenv("PITAYA")
-	return syscall.Exec(program, []string{program, "-serve", flag.Arg(0), args[0]}, os.Environ())
+	return syscall.Exec(program, append([]string{program, "-serve", flag.Arg(0)}, args...), os.Environ())
 }
 
 // processorTime returns what the threads of the server have used.

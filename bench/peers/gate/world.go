@@ -107,7 +107,7 @@ func serveTroupe(ctx context.Context, args []string, ready func(string)) error {
 	if err != nil {
 		return err
 	}
-	g, err := cluster.NewGate(gate.Config{Keys: keys(), Logger: quiet, Limits: gate.Limits{ConnsPerIP: -1, HandshakesPerIP: -1}})
+	g, err := cluster.NewGate(gate.Config{Keys: keys(), TLS: tlsOf(args), Logger: quiet, Limits: gate.Limits{ConnsPerIP: -1, HandshakesPerIP: -1}})
 	if err != nil {
 		return err
 	}

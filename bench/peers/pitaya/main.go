@@ -44,8 +44,8 @@ const (
 
 func main() {
 	err := error(nil)
-	if len(os.Args) == 4 && os.Args[1] == "-serve" {
-		err = serve(os.Args[2] == "pitaya websocket", os.Args[3])
+	if len(os.Args) >= 4 && os.Args[1] == "-serve" {
+		err = serve(os.Args[2] == "pitaya websocket", os.Args[3], os.Args[4:])
 	} else {
 		err = measure()
 	}
@@ -135,7 +135,8 @@ func (g *Game) run(name string, r *room) {
 	}
 }
 
-func serve(websocket bool, stateBytes string) error {
+// serve uses TLS if pem names a file, which holds a certificate and its key.
+func serve(websocket bool, stateBytes string, pem []string) error {
 	state, err := strconv.Atoi(stateBytes)
 	if err != nil {
 		return err
@@ -148,9 +149,10 @@ func serve(websocket bool, stateBytes string) error {
 	conf.PitayaConfig.MessageCompression = false
 	conf.PitayaConfig.HearbeatInterval = 10 * time.Second
 	builder := pitaya.NewDefaultBuilder(true, "game", pitaya.Standalone, map[string]string{}, conf)
-	var at acceptor.Acceptor = acceptor.NewTCPAcceptor("127.0.0.1:0")
+	certAndKey := slices.Concat(pem, pem)
+	var at acceptor.Acceptor = acceptor.NewTCPAcceptor("127.0.0.1:0", certAndKey...)
 	if websocket {
-		at = acceptor.NewWSAcceptor("127.0.0.1:0")
+		at = acceptor.NewWSAcceptor("127.0.0.1:0", certAndKey...)
 	}
 	builder.AddAcceptor(at)
 	builder.Groups = groups.NewMemoryGroupService(config.NewDefaultMemoryGroupConfig())
