@@ -65,7 +65,8 @@ type Config struct {
 	// host, as in some apps, have the origin "null" or "file://". Defaults to none.
 	Origins []string
 	// TCPAddr and WebSocketURL are the public addresses of this gate, which other gates
-	// and the login endpoint give to clients. Both default to unknown.
+	// and the login endpoint give to clients. Both default to unknown. With TLS, write
+	// TCPAddr as "tls://host:port": clients take "host:port" for plain TCP.
 	TCPAddr, WebSocketURL string
 	// Logger defaults to slog.Default at New.
 	Logger *slog.Logger

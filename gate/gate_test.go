@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,7 +83,7 @@ func TestDrainMovesClients(t *testing.T) {
 				c.Limits.MessagesPerSecond = -1
 			})
 			addrs[name] = listen(t, gates[name])
-			gates[name].cfg.TCPAddr, gates[name].cfg.WebSocketURL = addrs[name], addrs[name]
+			gates[name].cfg.TCPAddr, gates[name].cfg.WebSocketURL = strings.TrimPrefix(addrs[name], "tls://"), addrs[name] // as Part sets them
 		}
 		var got []string
 		last := make(chan struct{})

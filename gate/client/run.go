@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/gate/internal/frame"
@@ -65,6 +66,9 @@ func (c *Client) judge(err error) (pause time.Duration, final bool) {
 	retry := time.Duration(bye.RetryMillis) * time.Millisecond
 	switch bye.Reason {
 	case frame.ReasonMove:
+		if strings.HasPrefix(c.addr, "tls://") && !strings.Contains(bye.Addr, "://") {
+			bye.Addr = "tls://" + bye.Addr // never send the resume token in plain text by default
+		}
 		c.addr = bye.Addr
 		c.attempts = 0
 		return 0, false
