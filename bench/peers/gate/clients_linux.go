@@ -288,8 +288,14 @@ func (l *clients) logIn(count int, rate float64) error {
 	if l.tls != nil {
 		pending, limit = mostHandshakes, time.Minute
 	}
-	for l.logins < want {
+	for beaten := start; l.logins < want; {
 		passed := time.Since(start)
+		if time.Since(beaten) > 5*time.Second { // handshakes take so long that servers would drop the first players
+			beaten = time.Now()
+			if err := l.beatAll(); err != nil {
+				return err
+			}
+		}
 		for len(l.all) < want && len(l.all)-l.logins < pending && float64(len(l.all)-first) < passed.Seconds()*rate {
 			if err := l.connect(); err != nil {
 				return err
@@ -300,6 +306,18 @@ func (l *clients) logIn(count int, rate float64) error {
 		}
 		if passed > limit {
 			return fmt.Errorf("%d of %d logins in %v", count-want+l.logins, count, passed)
+		}
+	}
+	return nil
+}
+
+// beatAll sends a heartbeat for each player that has logged in.
+func (l *clients) beatAll() error {
+	for _, c := range l.all {
+		if c.step == in {
+			if err := l.say(c, l.beat(nil, c)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -81,8 +81,8 @@ func (c *tlsClient) readAll(p []byte) (n int, err error) {
 		more, err = c.Read(p[n:])
 		n += more
 	}
-	if n > 0 && errors.Is(err, syscall.EAGAIN) {
-		return n, nil
+	if n > 0 {
+		return n, nil // any other error than EAGAIN comes again
 	}
 	return n, err
 }
