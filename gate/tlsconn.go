@@ -23,7 +23,7 @@ type tlsConn struct {
 	tls          *tls.Conn
 
 	ready bool  // the handshake is complete
-	reads uint8 // since the last errNothing, at most manyReads; owned by the reader
+	reads uint8 // of plaintext and of records since the last errNothing; owned by the reader
 
 	sending sync.Mutex // held from encryption until the socket has the records
 	failed  error      // of a write to the socket; guarded by sending
@@ -34,8 +34,8 @@ type tlsConn struct {
 }
 
 const (
-	// manyReads in one run are worth another reader. Each may process 16 key updates or empty
-	// records for one byte of a frame, so manyFrames does not bound a run.
+	// manyReads in one run are worth another reader. manyFrames does not bound a run: key updates,
+	// empty records and fragments of handshake messages cost time and complete no frame.
 	manyReads = 16
 	// maxUnsentBytes bounds the answers to key updates, about 150, that wait for the next write.
 	maxUnsentBytes = 4 << 10
@@ -48,16 +48,19 @@ var errKeyUpdates = errors.New("gate: too many TLS key updates")
 // Read never writes to the socket. The answer to a key update precedes the next write, as RFC 8446,
 // section 4.6.3, requires, and Close sends a fatal alert.
 func (c *tlsConn) Read(p []byte) (int, error) {
-	if c.reads < manyReads {
-		if c.reads++; c.reads == manyReads {
-			c.g.readers.cover()
-		}
-	}
+	c.countRead()
 	n, err := c.tls.Read(p)
 	if err == errNothing { //nolint:errorlint // crypto/tls does not wrap it
 		c.reads = 0
 	}
 	return n, err
+}
+
+// countRead keeps a long run from delaying other connections.
+func (c *tlsConn) countRead() {
+	if c.reads++; c.reads%manyReads == 0 {
+		c.g.readers.cover()
+	}
 }
 
 // Write returns when the socket has taken p, like that of a plain connection.
@@ -165,6 +168,11 @@ func (c *tlsConn) recycle(buf *[]byte) {
 
 // tlsWire is a tlsConn as crypto/tls sees it: the connection that carries the records.
 type tlsWire tlsConn
+
+func (w *tlsWire) Read(p []byte) (int, error) {
+	(*tlsConn)(w).countRead()
+	return w.meteredConn.Read(p)
+}
 
 // Write collects records (GT1). Only the handshake writes to the socket directly.
 func (w *tlsWire) Write(p []byte) (int, error) {

@@ -131,12 +131,29 @@ func TestTLSRequestsBehindTheHello(t *testing.T) {
 	})
 }
 
+// TestTLSPongWithoutThePool: a frame that begins with the hello leaves the connection a goroutine.
+func TestTLSPongWithoutThePool(t *testing.T) {
+	g := newTLSGate(t, newFakeBackend(), nil)
+	c := dialRecords(t, listenTCP(t, g), tls.VersionTLS13)
+	ping := new(frame.Ping).Append(nil)
+	c.send(append(helloOf(1), ping[0]))
+	c.flush()
+	c.expect(frame.KindWelcome)
+	require.False(t, watched(g, sessionOf(t, g, 1)))
+	for _, rest := range [][]byte{ping[1:], ping} {
+		c.send(rest)
+		c.flush()
+		c.expect(frame.KindPong)
+	}
+}
+
 // pieceSocket is a watched socket whose reads and writes take as many bytes as the test allows.
 type pieceSocket struct {
 	net.Conn
 	watchedConn
 	arrived, sent []byte
 	room          int // for tryWrite
+	writeBy       time.Time
 }
 
 func (s *pieceSocket) Read(p []byte) (int, error) {
@@ -148,7 +165,15 @@ func (s *pieceSocket) Read(p []byte) (int, error) {
 	return n, nil
 }
 
+func (s *pieceSocket) SetWriteDeadline(t time.Time) error {
+	s.writeBy = t
+	return nil
+}
+
 func (s *pieceSocket) Write(p []byte) (int, error) {
+	if !s.writeBy.IsZero() && time.Until(s.writeBy) <= 0 {
+		return 0, os.ErrDeadlineExceeded
+	}
 	s.sent = append(s.sent, p...)
 	return len(p), nil
 }
@@ -280,12 +305,20 @@ func TestTLSLongRunCallsAReader(t *testing.T) {
 		near.arrived, far.sent = far.sent, nil
 		require.Len(t, readArrived(t, conn, 256), records)
 	}
+	conn.reads = 0 // of the handshake
 	for range manyReads {
 		run(1)
 	}
 	require.Zero(t, pool.coming)
 	run(manyReads)
 	require.Equal(t, 1, pool.coming)
+
+	pool.coming, pool.idle = 0, 1
+	near.arrived = make([]byte, manyReads)
+	for range manyReads {
+		_, _ = (*tlsWire)(conn).Read(make([]byte, 1))
+	}
+	require.Equal(t, 1, pool.coming, "crypto/tls may read for long without returning")
 }
 
 // TestTLSAlerts: Close sends the alert that Read has caused.
