@@ -253,39 +253,47 @@ type clusterTopics struct {
 	cl     *cluster
 	codecs wire.Cache
 
-	mu    sync.Mutex
-	nodes map[string]map[uint64]struct{} // topic -> sessions with subscribers
-	want  map[string]bool                // topics with subscribers here
-	told  map[string]bool                // as announced under the present session
-	wake  chan struct{}                  // capacity 1
+	mu        sync.Mutex                     // of the next two; Publish takes it
+	nodes     map[string][]uint64            // topic -> sessions with subscribers
+	bySession map[uint64]map[string]struct{} // the inverse of nodes
+
+	ownMu sync.Mutex          // of the next three
+	want  map[string]bool     // topics with subscribers here
+	told  map[string]bool     // as announced under the present session
+	dirty map[string]struct{} // topics for which want and told may differ
+	wake  chan struct{}       // capacity 1
 }
 
 const topicPrefix = "topic/"
 
 func (t *clusterTopics) init(cl *cluster) {
 	t.cl = cl
-	t.nodes = make(map[string]map[uint64]struct{})
-	t.want, t.told = make(map[string]bool), make(map[string]bool)
+	t.nodes, t.bySession = make(map[string][]uint64), make(map[uint64]map[string]struct{})
+	t.want, t.told, t.dirty = make(map[string]bool), make(map[string]bool), make(map[string]struct{})
 	t.wake = make(chan struct{}, 1)
 }
 
 // set notes whether this node has subscribers of a topic.
 func (t *clusterTopics) set(topic string, subscribed bool) {
-	t.mu.Lock()
+	t.ownMu.Lock()
 	if subscribed {
 		t.want[topic] = true
 	} else {
 		delete(t.want, topic)
 	}
-	t.mu.Unlock()
+	t.dirty[topic] = struct{}{}
+	t.ownMu.Unlock()
 	t.poke()
 }
 
 // reannounce tells a new session's keys from the start.
 func (t *clusterTopics) reannounce() {
-	t.mu.Lock()
+	t.ownMu.Lock()
 	t.told = make(map[string]bool)
-	t.mu.Unlock()
+	for topic := range t.want {
+		t.dirty[topic] = struct{}{}
+	}
+	t.ownMu.Unlock()
 	t.poke()
 }
 
@@ -337,6 +345,9 @@ func (t *clusterTopics) announce() error {
 			for i := next.Add(1) - 1; i < int64(len(changed)); i = next.Add(1) - 1 {
 				if err := t.tell(s, changed[i]); err != nil {
 					failed.Store(&err)
+					t.ownMu.Lock()
+					t.dirty[changed[i]] = struct{}{}
+					t.ownMu.Unlock()
 				}
 			}
 		})
@@ -348,20 +359,17 @@ func (t *clusterTopics) announce() error {
 	return nil
 }
 
-// untold returns the topics of which the others know something else.
+// untold returns the topics whose key has to be written or deleted. It examines only the topics
+// that changed since the previous call.
 func (t *clusterTopics) untold() (changed []string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for topic := range t.want {
-		if !t.told[topic] {
+	t.ownMu.Lock()
+	defer t.ownMu.Unlock()
+	for topic := range t.dirty {
+		if t.want[topic] != t.told[topic] {
 			changed = append(changed, topic)
 		}
 	}
-	for topic := range t.told {
-		if !t.want[topic] {
-			changed = append(changed, topic)
-		}
-	}
+	t.dirty = make(map[string]struct{})
 	return changed
 }
 
@@ -369,9 +377,9 @@ func (t *clusterTopics) untold() (changed []string) {
 func (t *clusterTopics) tell(s *metastore.Session, topic string) error {
 	ctx, cancel := context.WithTimeout(t.cl.ctx, t.cl.node.cfg.CallTimeout)
 	defer cancel()
-	t.mu.Lock()
+	t.ownMu.Lock()
 	want := t.want[topic]
-	t.mu.Unlock()
+	t.ownMu.Unlock()
 	var err error
 	if want {
 		_, err = s.Put(ctx, t.key(topic), nil, true)
@@ -381,8 +389,8 @@ func (t *clusterTopics) tell(s *metastore.Session, topic string) error {
 	if err != nil {
 		return err
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	t.ownMu.Lock()
+	defer t.ownMu.Unlock()
 	switch {
 	case t.cl.session.Load() != s: // whose keys are gone: see reannounce
 	case want:
@@ -418,25 +426,39 @@ func (t *clusterTopics) note(key string, session uint64, on bool) {
 		return
 	}
 	if !on {
-		delete(t.nodes[topic], session)
-		if len(t.nodes[topic]) == 0 {
-			delete(t.nodes, topic)
+		if delete(t.bySession[session], topic); len(t.bySession[session]) == 0 {
+			delete(t.bySession, session)
 		}
+		t.dropLocked(topic, session)
 		return
 	}
-	if t.nodes[topic] == nil {
-		t.nodes[topic] = make(map[uint64]struct{})
+	if t.bySession[session] == nil {
+		t.bySession[session] = make(map[string]struct{})
 	}
-	t.nodes[topic][session] = struct{}{}
+	if _, known := t.bySession[session][topic]; !known {
+		t.bySession[session][topic] = struct{}{}
+		t.nodes[topic] = append(t.nodes[topic], session)
+	}
 }
 
+func (t *clusterTopics) dropLocked(topic string, session uint64) {
+	if left := slices.DeleteFunc(t.nodes[topic], func(s uint64) bool { return s == session }); len(left) > 0 {
+		t.nodes[topic] = left
+	} else {
+		delete(t.nodes, topic)
+	}
+}
+
+// forget removes the topics of a session that ended. Publishers wait for one topic at most.
 func (t *clusterTopics) forget(session uint64) {
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	for topic, nodes := range t.nodes {
-		if delete(nodes, session); len(nodes) == 0 {
-			delete(t.nodes, topic)
-		}
+	topics := t.bySession[session]
+	delete(t.bySession, session)
+	t.mu.Unlock()
+	for topic := range topics {
+		t.mu.Lock()
+		t.dropLocked(topic, session)
+		t.mu.Unlock()
 	}
 }
 
@@ -445,7 +467,7 @@ func (t *clusterTopics) forget(session uint64) {
 func (t *clusterTopics) reload() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.nodes = make(map[string]map[uint64]struct{})
+	t.nodes, t.bySession = make(map[string][]uint64), make(map[uint64]map[string]struct{})
 	for _, kv := range t.cl.meta.List(topicPrefix) {
 		t.note(kv.Key, kv.Session, true)
 	}
@@ -460,7 +482,7 @@ func (t *clusterTopics) targets(topic string) []uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var list []uint64
-	for s := range t.nodes[topic] {
+	for _, s := range t.nodes[topic] {
 		if s == own {
 			continue
 		}
