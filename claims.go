@@ -199,7 +199,7 @@ func (c *cell) part() (l departure, ok bool) {
 	switch {
 	case c.sys.Load() != nil:
 		c.pushSystemOwned((*cell).releaseIdle)
-	case c.state == stateFresh && c.owned():
+	case c.state == stateFresh && c.owned() && !c.hasSubscribers():
 		l, ok = departure{c, x.session, c.epoch.Load()}, true
 		if c.state = waitsParting; c.hold() {
 			return l, true
@@ -219,7 +219,8 @@ func (c *cell) releaseIdle() {
 // spare reports whether this node owns the id of a virtual actor that nobody needs now.
 // It is called on the turn.
 func (c *cell) spare() bool {
-	return c.kind.class == classVirtual && c.state == stateFresh && c.owned() && c.depth() == 0 && len(c.extra().again) == 0
+	return c.kind.class == classVirtual && c.state == stateFresh && c.owned() && c.depth() == 0 && len(c.extra().again) == 0 &&
+		!c.hasSubscribers()
 }
 
 func (q *releaseQueue) release(batch []departure) {
@@ -330,6 +331,7 @@ func (cl *cluster) runSweep() {
 			}
 		}
 		cl.sweepUnused()
+		cl.node.actorTopics.reviewSoon()
 	}
 }
 

@@ -358,6 +358,7 @@ func (cl *cluster) moved(ctx context.Context) bool {
 
 func (cl *cluster) info() core.Info {
 	info := core.Info{Roles: cl.cfg.Roles, Meta: cl.appendHold(cl.appendTerms(appendMeta(nil, cl.load(), cl.incarnation)))}
+	info.Meta = cl.appendActorTopics(info.Meta)
 	for _, k := range cl.node.sortedKinds() {
 		if k.hosted.Load() && k.clustered {
 			info.Kinds = append(info.Kinds, k.name)
@@ -471,6 +472,7 @@ func (cl *cluster) reopenSession(old *metastore.Session) *metastore.Session {
 		if err := cl.openSession(cl.ctx); err == nil {
 			cl.topics.reannounce()
 			cl.watches.askAgain(cl)
+			cl.node.actorTopics.reviewSoon()
 			return cl.session.Load()
 		}
 		cl.sleep(100 * time.Millisecond)

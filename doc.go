@@ -46,7 +46,7 @@
 //   - Slow work and call cycles: [Go], [Actor.Do], [Reentrant].
 //   - Supervision: [Supervise], [Retries].
 //   - Timers: [Actor.After], [Actor.Every], [Actor.Cron].
-//   - Publish/subscribe: [Subscribe], [Publish].
+//   - Publish/subscribe: [Subscribe], [Publish], [ActorTopic].
 //   - Backpressure: [MailboxLimit], [OnFull], [ErrBusy].
 //   - Distributed locks and unique IDs: [Node.AcquireLease], [Node.NewIDSource].
 //   - Monitoring: [Metrics], [DeadLetter], [Node.HealthHandler].

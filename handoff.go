@@ -244,6 +244,7 @@ func (c *cell) finishMove(empty bool) bool {
 			m.h.done(c)
 			return false
 		}
+		c.suspendInterests()
 		c.endActivation()
 		c.tellWatchers(nil)
 	}
@@ -265,9 +266,16 @@ func (h *handOff) arrive(c *cell, target uint64) {
 	x := c.extra()
 	c.state = waitsParting
 	l := departure{c, x.session, c.epoch.Load()}
+	if !c.handOverTopics(target, func() { h.queue(target, l) }) {
+		h.queue(target, l)
+	}
+}
+
+// queue makes l ready for the transfer.
+func (h *handOff) queue(target uint64, l departure) {
 	h.mu.Lock()
 	ended := h.ended
-	if p := h.underWay[c]; p != nil {
+	if p := h.underWay[l.cell]; p != nil {
 		p.away = true
 	}
 	if !ended {
@@ -427,6 +435,7 @@ func (c *cell) moved(s *metastore.Session, target uint64, g metastore.Grant) {
 		c.locateLater(metaError(g.Err))
 		return
 	}
+	c.handedOverTopics()
 	to, ok := c.kind.node.cluster.meta.SessionByEpoch(target)
 	if !ok {
 		c.locateLater(ErrUnreachable)
@@ -492,7 +501,7 @@ func (cl *cluster) drain(ctx context.Context) error {
 	majority := func() bool { return s.Left() >= cl.cfg.TTL/leaseKept }
 	for ctx.Err() == nil {
 		begun := time.Now()
-		if cl.moveAll(ctx, h, majority) == 0 {
+		if cl.node.actorTopics.adoptClaims()+cl.moveAll(ctx, h, majority) == 0 {
 			return nil
 		}
 		looked := time.Since(begun)

@@ -309,6 +309,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	if err := kd.registerSteps(); err != nil {
 		return nil, err
 	}
+	kd.registerTopics()
 	kd.numberByName()
 	kd.registry.init()
 	return kd, nil

@@ -70,6 +70,8 @@ type view struct {
 	bySess  map[uint64]*Member
 	hosts   map[string][]Host // by kind, without draining nodes
 	session map[string]uint64 // by node name
+
+	noActorTopics []*Member // members of older versions
 }
 
 // Members returns the nodes of the cluster, ordered by name. A standalone node has no members.
@@ -141,6 +143,7 @@ func (cl *cluster) onChanges(changes []core.Change) {
 		}
 	}
 	cl.topics.onChanges(changes)
+	cl.node.actorTopics.onChanges(changes)
 	if members {
 		cl.refreshSoon()
 	}
@@ -286,6 +289,9 @@ func newView(sessions []*core.Session) *view {
 		m := &v.members[i]
 		v.bySess[m.Session] = m
 		v.session[m.Name] = m.Session
+		if !m.hasActorTopics() {
+			v.noActorTopics = append(v.noActorTopics, m)
+		}
 		if m.Draining {
 			continue
 		}

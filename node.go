@@ -51,6 +51,7 @@ type Node struct {
 	unsaved  unsaved // while it stops
 
 	transactions transactionTable
+	actorTopics  actorTopics
 
 	// hooksUntil is the node time until which the last hooks of a node that stops may
 	// save, if that is later than HookTimeout allows.
@@ -119,6 +120,7 @@ func New(cfg Config) (*Node, error) {
 	n.calls.crowd = func() { n.monitor.Burst(n.now()) }
 	n.timers = newNodeTimers(n)
 	n.topics.init(n)
+	n.actorTopics.node = n
 	if cfg.Cluster != nil {
 		if n.cluster, err = newCluster(n, *cfg.Cluster); err != nil {
 			return nil, err

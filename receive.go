@@ -115,7 +115,9 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	if k == nil {
 		return err
 	}
-	k.lost(Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}, msg.Method, err)
+	to := Ref{Kind: k.name, ID: msg.ID, Name: msg.Name}
+	k.lost(to, msg.Method, err)
+	cl.node.actorTopics.onRefused(&msg, to, err)
 	return nil
 }
 
@@ -341,6 +343,8 @@ func (cl *cluster) receive(c *cell, e envelope) error {
 			c.pushSystem((*cell).hurry)
 		}
 		return cl.deliverFlush(c, e)
+	case e.m == erased(&topicHandOverMethod.core):
+		return cl.node.actorTopics.onHandOver(c, e)
 	case c.kind.inline && e.meta.remote != nil && cl.deliverInline(c, &e):
 		return nil
 	}

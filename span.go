@@ -191,7 +191,7 @@ func (t *runner) endSpan(err error) {
 func (c *cell) traceTurn(ctx context.Context, t *runner, method *MethodInfo, m *meta, oneWay bool) context.Context {
 	n := c.kind.node
 	info := SpanInfo{Kind: SpanTurn, To: c.ref(), Method: method.Name, From: m.from, OneWay: oneWay, Remote: m.hops > 0, Parent: *m.trace}
-	if method.Number == 0 { // see Subscribe
+	if method.Number == 0 || method.Number == topicMessageNumber { // see Subscribe
 		info.Kind = SpanSubscriber
 	}
 	if m.queued != 0 {

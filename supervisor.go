@@ -163,6 +163,7 @@ func (c *cell) fail(cause error) {
 	case Restart:
 		c.kind.count(CountRestarts, 1)
 		n.log.Warn("troupe: restarting actor", "actor", c.ref(), "after", delay, "cause", cause)
+		c.resumeAfterRestart()
 		c.dropInstance()
 		c.kind.count(CountDeactivations, 1)
 		c.state = stateFresh
@@ -236,6 +237,7 @@ func (c *cell) endInstance() {
 	for s := range subscribed {
 		s.cancel()
 	}
+	c.endInterests(x)
 	for _, a := range x.attachments {
 		if e, ok := a.(Ender); ok {
 			c.kind.node.guard("InstanceEnded", e.InstanceEnded, "actor", c.ref())

@@ -33,6 +33,9 @@ import (
 //
 // A published message does not activate an actor. A virtual actor that was passivated, or moved
 // to another node, receives nothing until a call or send activates it and it subscribes again.
+//
+// In a cluster, each topic is stored in the Raft log and on every node. For a topic per room or
+// per player, use ActorTopic.
 func Subscribe[M any](a ActorHolder, topic string, fn func(ctx context.Context, message M)) (unsubscribe func(), err error) {
 	c := a.actorBase().cell
 	if c == nil {

@@ -133,6 +133,9 @@ func (c *cell) activate(t *runner) bool {
 		c.refuseFresh(t, CountDropStopped, ErrStopped)
 		return false
 	}
+	if c.handledWithoutInstance(t) {
+		return false
+	}
 	c.create()
 	// OnActivate works for the message that waits: its calls have that chain.
 	t.meta = t.env.meta

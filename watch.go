@@ -428,5 +428,6 @@ type relativesExt struct {
 	children   map[*cell]struct{}
 	subscribed map[*subscription]struct{}
 	watchers   map[watcher]struct{}
-	watched    int // how many watchers there may be before some are looked for that have ended
+	interests  map[*interest]struct{} // turn, not mu
+	watched    int                    // how many watchers there may be before some are looked for that have ended
 }
