@@ -66,3 +66,50 @@ func ExampleSubscribe() {
 	// sun rain
 	// publish "weather": troupe: bad arguments: subscribers take troupe_test.Weather, got string
 }
+
+// Chat is a topic that each tavern owns.
+const Chat troupe.ActorTopic[string] = "chat"
+
+// Tavern publishes to its own topic.
+type Tavern struct{ troupe.Actor }
+
+// Say sends a line to the tavern's guests.
+func (t *Tavern) Say(_ context.Context, line string) error { return Chat.Publish(t, line) }
+
+// Guest listens to the tavern with its own ID.
+type Guest struct {
+	troupe.Actor
+	lines []string
+}
+
+// OnActivate subscribes, so that the subscription continues after a move or a restart.
+func (g *Guest) OnActivate(context.Context) error {
+	_, err := Chat.Subscribe(g, troupe.ID("tavern", g.ID()), func(_ context.Context, line string) {
+		g.lines = append(g.lines, line)
+	})
+	return err
+}
+
+// Lines returns what the guest has received.
+func (g *Guest) Lines(context.Context) ([]string, error) { return g.lines, nil }
+
+// An actor topic belongs to one actor, and costs nothing on nodes that do not use it.
+func ExampleActorTopic() {
+	node := startNode(troupe.Config{}, troupe.Virtual[Tavern]("tavern"), troupe.Virtual[Guest]("guest"))
+	defer stopNode(node)
+
+	ctx := context.Background()
+	lines := func(id int64) (list []string) {
+		if err := node.Call(ctx, troupe.ID("guest", id), "Lines", &list); err != nil {
+			fmt.Println(err)
+		}
+		return list
+	}
+	lines(1) // activates
+	lines(2)
+	fmt.Println(node.Call(ctx, troupe.ID("tavern", 1), "Say", nil, "hello"))
+	fmt.Println(lines(1), lines(2))
+	// Output:
+	// <nil>
+	// [hello] []
+}
