@@ -216,6 +216,47 @@ func TestActorTopicLargeHandOver(t *testing.T) {
 	})
 }
 
+// Messages that are lost or late during a change do not end a subscription.
+func TestActorTopicRepairs(t *testing.T) {
+	room, user := roomRef(1), userRef(2)
+	for name, disturb := range map[string]func(w topicWorld){
+		"lost hand-over": func(w topicWorld) {
+			w.call(user, "Join", room)
+			time.Sleep(2 * time.Second)
+			w.Network().Set(w.Name(1), w.Name(3), memory.Faults{Drop: 1})
+			require.NoError(w.t, w.Node(1).Inspect().Move(bg, room, w.Name(3)))
+			w.Network().Set(w.Name(1), w.Name(3), memory.Faults{})
+		},
+		"late end of an earlier activation": func(w topicWorld) {
+			w.call(user, "Join", room)
+			w.Network().Set(w.Name(2), w.Name(1), memory.Faults{Delay: 500 * time.Millisecond})
+			w.call(user, "Leave", room)
+			require.NoError(w.t, w.Node(2).Inspect().Move(bg, user, w.Name(3)))
+			w.call(user, "Join", room)
+		},
+		"late confirmation of an earlier subscription": func(w topicWorld) {
+			w.call(user, "Join", room)
+			w.call(user, "Leave", room)
+			w.Network().Set(w.Name(1), w.Name(2), memory.Faults{Delay: 500 * time.Millisecond})
+			w.call(user, "Listen", room)
+			w.call(user, "Leave", room)
+			w.Network().Set(w.Name(2), w.Name(1), memory.Faults{Drop: 1})
+			w.call(user, "Listen", room)
+			w.Network().Set(w.Name(2), w.Name(1), memory.Faults{})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inTopicWorld(t, troupetest.Config{Nodes: 4}, func(t *testing.T, w topicWorld) {
+				disturb(w)
+				time.Sleep(2 * time.Second)
+				w.call(room, "Tick")
+				time.Sleep(time.Second)
+				require.Equal(t, []int64{1}, w.received(user, room))
+			})
+		})
+	}
+}
+
 // A subscriber that has moved subscribes again without any message to it.
 func TestActorTopicMovedSubscriberResumes(t *testing.T) {
 	inTopicWorld(t, troupetest.Config{}, func(t *testing.T, w topicWorld) {
