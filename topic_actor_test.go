@@ -226,6 +226,7 @@ func TestActorTopicRepairs(t *testing.T) {
 			w.Network().Set(w.Name(1), w.Name(3), memory.Faults{Drop: 1})
 			require.NoError(w.t, w.Node(1).Inspect().Move(bg, room, w.Name(3)))
 			w.Network().Set(w.Name(1), w.Name(3), memory.Faults{})
+			time.Sleep(2 * time.Second)
 		},
 		"late end of an earlier activation": func(w topicWorld) {
 			w.call(user, "Join", room)
@@ -233,6 +234,7 @@ func TestActorTopicRepairs(t *testing.T) {
 			w.call(user, "Leave", room)
 			require.NoError(w.t, w.Node(2).Inspect().Move(bg, user, w.Name(3)))
 			w.call(user, "Join", room)
+			time.Sleep(600 * time.Millisecond) // before the request is repeated
 		},
 		"late confirmation of an earlier subscription": func(w topicWorld) {
 			w.call(user, "Join", room)
@@ -243,12 +245,12 @@ func TestActorTopicRepairs(t *testing.T) {
 			w.Network().Set(w.Name(2), w.Name(1), memory.Faults{Drop: 1})
 			w.call(user, "Listen", room)
 			w.Network().Set(w.Name(2), w.Name(1), memory.Faults{})
+			time.Sleep(2 * time.Second)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inTopicWorld(t, troupetest.Config{Nodes: 4}, func(t *testing.T, w topicWorld) {
 				disturb(w)
-				time.Sleep(2 * time.Second)
 				w.call(room, "Tick")
 				time.Sleep(time.Second)
 				require.Equal(t, []int64{1}, w.received(user, room))
