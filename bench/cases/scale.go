@@ -21,7 +21,12 @@ func scaleCases() []compare.Case {
 		return long(fmt.Sprint("nodes", n), n, smoke, "whole nodes in virtual time, 3 of them voters: log, feed, requests and connections "+
 			"at rest and at 6,667 activations a second; then a join and the loss of a voter. Rates are per second")
 	}
+	topics := func(kind string) compare.Case {
+		return long("topics-"+kind, 100_000, 200, "this many rooms with one "+kind+" topic and one subscriber each, in virtual time: growth of the log, "+
+			"heap per topic, and the share of messages that arrive 3 s after the lease of the rooms' crashed node has expired")
+	}
 	return []compare.Case{
+		topics("global"), topics("actor"),
 		nodes(3, 0), nodes(10, 4), nodes(30, 0), nodes(100, 0),
 		long("election", 200, 2, "the leader of 10 nodes crashes, this many times, in virtual time: how often and for how long another node is not ready"),
 		long("directory", 5_000_000, 10_000, "one copy of the directory with this many ids, in real time: its memory, and the time to write and read its snapshot"),

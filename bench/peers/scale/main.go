@@ -34,6 +34,7 @@ func main() {
 func all(t *testing.T) (cases []compare.Case) {
 	for name, work := range map[string]func(t *testing.T, b *compare.B, n int){
 		"nodes3": nodes, "nodes10": nodes, "nodes30": nodes, "nodes100": nodes, "election": election, "directory": directory, "peak": peak,
+		"topics-global": globalTopics, "topics-actor": actorTopics,
 	} {
 		cases = append(cases, compare.Case{Name: "scale/" + name, Contenders: []compare.Contender{{
 			Name: compare.Ours, New: func(b *compare.B) func(int) { return func(n int) { work(t, b, n) } },
