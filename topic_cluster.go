@@ -113,7 +113,11 @@ func (t *actorTopics) adoptClaims() (count int) {
 	adopt := func(table *sync.Map, op uint32) {
 		for key := range table.Range {
 			ref := key.(Ref)
-			if c := n.kindOf(ref.Kind).find(ref); (c == nil || c.where.Load() != whereHere) && t.claimedHere(ref) {
+			k := n.kindOf(ref.Kind)
+			if k.class != classVirtual {
+				continue // a message activates a shard, which may fail every time
+			}
+			if c := k.find(ref); (c == nil || c.where.Load() != whereHere) && t.claimedHere(ref) {
 				t.control(ref, topicControl{Op: op})
 				count++
 			}
