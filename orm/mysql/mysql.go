@@ -4,6 +4,7 @@
 package mysql
 
 import (
+	"cmp"
 	"database/sql"
 	"database/sql/driver"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
@@ -21,26 +23,45 @@ type Options struct {
 	// Prefix is prepended to table names. Defaults to "doc_".
 	Prefix string
 	// MaxConns limits the connections that read documents. The same limit applies separately to the
-	// connections that install fences. Defaults to 16.
+	// connections that install fences. Defaults to 16, or to half of what the DSN parameter
+	// pool_max_conns leaves after Writers+1 connections for saves and schema changes.
 	MaxConns int
 	// Writers is the number of concurrent save transactions, each on its own connection. Defaults
 	// to 2.
 	Writers int
 }
 
+// poolParam is the DSN parameter that limits all connections of a store.
+const poolParam = "pool_max_conns"
+
+// sizePools fills in the numbers of connections.
+func (o *Options) sizePools(dsn string) error {
+	cfg, err := mysql.ParseDSN(dsn)
+	if err != nil {
+		return err
+	}
+	o.Writers = cmp.Or(o.Writers, 2)
+	if text, set := cfg.Params[poolParam]; set {
+		total, err := strconv.Atoi(text)
+		if err != nil || total < 1 {
+			return fmt.Errorf("%w: %s=%s is not a positive number", orm.ErrConfig, poolParam, text)
+		}
+		o.MaxConns = cmp.Or(o.MaxConns, max((total-o.Writers-1)/2, 1))
+	}
+	o.MaxConns = cmp.Or(o.MaxConns, 16)
+	return nil
+}
+
 // Open returns a store on the server that dsn names, in the form of
 // github.com/go-sql-driver/mysql: "user:password@tcp(host:3306)/database". It
-// does not connect yet.
+// does not connect yet. The store opens at most 2*MaxConns+Writers+1 connections.
 func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 	cfg, err := configOf(dsn)
+	if err == nil {
+		err = opts.sizePools(dsn)
+	}
 	if err != nil {
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/mysql: %w", err)
-	}
-	if opts.MaxConns == 0 {
-		opts.MaxConns = 16
-	}
-	if opts.Writers == 0 {
-		opts.Writers = 2
 	}
 	schema := cfg.Clone()
 	schema.Params["lock_wait_timeout"] = lockTimeout
@@ -89,6 +110,7 @@ func configOf(dsn string) (*mysql.Config, error) {
 	if cfg.Params == nil {
 		cfg.Params = make(map[string]string)
 	}
+	delete(cfg.Params, poolParam) // the driver would send it to the server
 	cfg.Params["wait_timeout"] = strconv.Itoa(int(idleTimeout.Seconds()))
 	// Documents are any UTF-8; "utf8" of a DSN is that without emoji.
 	return cfg, cfg.Apply(mysql.Charset("utf8mb4", "utf8mb4_bin"))

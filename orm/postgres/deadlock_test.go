@@ -13,8 +13,9 @@ import (
 )
 
 // TestDeadlock: the server ends our transaction (40P01), which is repeated.
-func TestDeadlock(t *testing.T) {
-	s := open(t, dsn(t))
+func TestDeadlock(t *testing.T) { testDeadlock(t, open(t, dsn(t))) }
+
+func testDeadlock(t *testing.T, s *Store) {
 	ormtest.RunDeadlock(t, s, func(ctx context.Context, table *orm.Table) (ormtest.Locker, error) {
 		tx, err := s.loads.Begin(ctx)
 		if err != nil {

@@ -10,15 +10,15 @@ import (
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
-func TestFaults(t *testing.T) { ormtest.RunFaults(through(t)) }
+func TestFaults(t *testing.T) { ormtest.RunFaults(through(t, dsn(t))) }
 
 // TestStoppedOwner: a stopped process keeps no locks; see idleTimeout.
-func TestStoppedOwner(t *testing.T) { ormtest.RunStopped(through(t)) }
+func TestStoppedOwner(t *testing.T) { ormtest.RunStopped(through(t, dsn(t))) }
 
-// through returns the test server's address, and a function that opens a store
+// through returns the address of the server in dsn, and a function that opens a store
 // through another one.
-func through(t *testing.T) (*testing.T, string, func(t *testing.T, addr string) orm.Store) {
-	u, err := url.Parse(dsn(t))
+func through(t *testing.T, dsn string) (*testing.T, string, func(t *testing.T, addr string) orm.Store) {
+	u, err := url.Parse(dsn)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -77,7 +77,11 @@ func (s *Store) connect(ctx context.Context) (*pgx.Conn, error) {
 	if !s.opts.PgBouncer {
 		cfg.RuntimeParams["statement_timeout"] = "0" // an index takes as long as it takes
 	}
-	return pgx.ConnectConfig(ctx, cfg)
+	conn, err := pgx.ConnectConfig(ctx, cfg)
+	if code(err) == "08P01" && strings.Contains(err.Error(), "unsupported startup parameter") && !s.opts.PgBouncer {
+		err = fmt.Errorf("%w; the server seems to be PgBouncer: add pgbouncer=true to the DSN", err)
+	}
+	return conn, err
 }
 
 func migrator(conn *pgx.Conn) *sqldoc.Migrator {

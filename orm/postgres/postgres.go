@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -27,11 +26,11 @@ type Options struct {
 	Prefix string
 	// Writers is the number of concurrent save transactions. Defaults to 2.
 	Writers int
-	// LoadConns bounds the connections for loads and queries. Defaults to 16.
+	// LoadConns bounds the connections for loads and queries. Defaults to 16, or to what the DSN
+	// parameter pool_max_conns leaves after Writers+1 connections for saves.
 	LoadConns int
-	// PgBouncer disables prepared statements, for connection poolers in transaction mode. The store
-	// cannot configure the sessions of such a pooler, so set idle_in_transaction_session_timeout to
-	// 15 s on the database role.
+	// PgBouncer adapts the store to a connection pooler in transaction mode: it prepares no
+	// statements and sets no session parameters. The DSN parameter pgbouncer=true does the same.
 	PgBouncer bool
 }
 
@@ -51,66 +50,25 @@ type Store struct {
 // Open returns a store on the server that dsn names: a URL
 // ("postgres://user:password@host:5432/database") or keywords
 // ("host=... dbname=..."). It does not connect yet.
+//
+// The store opens at most Writers+1+LoadConns connections, and two more while it changes tables.
 func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	if opts.Prefix == "" {
 		opts.Prefix = "doc_"
 	}
-	if opts.Writers == 0 {
-		opts.Writers = 2
-	}
-	if opts.LoadConns == 0 {
-		opts.LoadConns = 16
+	cfg, err := configOf(dsn, &opts)
+	if err != nil {
+		return nil, fmt.Errorf("orm/postgres: %w", err)
 	}
 	s := &Store{opts: opts}
-	var err error
-	if s.saves, err = pool(ctx, dsn, opts, opts.Writers+1, "on"); err != nil {
+	if s.saves, err = pool(ctx, cfg, opts, opts.Writers+1, "on"); err != nil {
 		return nil, err
 	}
-	if s.loads, err = pool(ctx, dsn, opts, opts.LoadConns, "off"); err != nil {
+	if s.loads, err = pool(ctx, cfg, opts, opts.LoadConns, "off"); err != nil {
 		s.saves.Close()
 		return nil, err
 	}
 	return s, nil
-}
-
-// idleTimeout is when the server ends a transaction whose owner has fallen silent
-// in the middle, as a stopped process does: until then its locks hold up whoever
-// takes its documents over.
-const idleTimeout = "15s"
-
-// connectTimeout bounds the wait for each host that does not answer, if the DSN does
-// not: the pool would go on for two minutes, whatever the caller's context, while the
-// next host has long taken over. It begins when the host's address is known, so that a
-// dead nameserver takes nothing from it.
-const connectTimeout = 5 * time.Second
-
-func pool(ctx context.Context, dsn string, opts Options, conns int, syncCommit string) (*pgxpool.Pool, error) {
-	cfg, err := pgxpool.ParseConfig(dsn)
-	if err != nil {
-		return nil, fmt.Errorf("orm/postgres: %w", err)
-	}
-	cfg.MaxConns = int32(conns)
-	if cfg.ConnConfig.ConnectTimeout == 0 {
-		cfg.ConnConfig.ConnectTimeout = connectTimeout
-	}
-	for name, value := range map[string]string{
-		"synchronous_commit": syncCommit, "idle_in_transaction_session_timeout": idleTimeout,
-	} {
-		if _, set := cfg.ConnConfig.RuntimeParams[name]; !set {
-			cfg.ConnConfig.RuntimeParams[name] = value
-		}
-		if opts.PgBouncer { // poolers refuse unknown startup parameters
-			delete(cfg.ConnConfig.RuntimeParams, name)
-		}
-	}
-	if opts.PgBouncer {
-		cfg.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec
-	}
-	p, err := pgxpool.NewWithConfig(ctx, cfg)
-	if err != nil {
-		return nil, fmt.Errorf("orm/postgres: %w", err)
-	}
-	return p, nil
 }
 
 var _ orm.Store = (*Store)(nil)

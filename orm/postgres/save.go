@@ -130,6 +130,9 @@ var binaryFormat = []int16{pgx.BinaryFormatCode}
 // limitLocks applies orm.LockLimit, in milliseconds, until the transaction ends.
 const limitLocks = "SELECT set_config('idle_in_transaction_session_timeout', $1, true), set_config('lock_timeout', $1, true)"
 
+// limitIdle applies idleTimeout until the transaction ends, because a pooler's sessions lack it.
+const limitIdle = "SET LOCAL idle_in_transaction_session_timeout = '" + idleTimeout + "'"
+
 // saveTogether writes in one transaction, which it rolls back when anything is
 // fenced. BEGIN and the updates travel in one round trip.
 func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (fenced []*orm.Write, err error) {
@@ -142,6 +145,8 @@ func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (f
 	batch.ExecParams("BEGIN", nil, nil, nil, nil)
 	if limit := orm.LockLimit(ctx); limit > 0 {
 		batch.ExecParams(limitLocks, [][]byte{strconv.AppendInt(nil, limit.Milliseconds(), 10)}, nil, nil, nil)
+	} else if s.opts.PgBouncer {
+		batch.ExecParams(limitIdle, nil, nil, nil, nil)
 	}
 	for _, part := range parts {
 		if err := s.queue(ctx, conn.Conn(), batch, part); err != nil {

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: MIT
+
+//go:build unix
+
+package postgres
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
+)
+
+// TestPgBouncer runs the store suite through a real PgBouncer in transaction mode.
+func TestPgBouncer(t *testing.T) {
+	plain := startPgBouncer(t, 12)
+	pooled := plain + "&pgbouncer=true"
+	t.Run("conformance", func(t *testing.T) {
+		ormtest.Run(t, func(t *testing.T) orm.Store { return open(t, pooled) })
+	})
+	t.Run("owners", func(t *testing.T) { ormtest.RunOwners(t, open(t, pooled), true, 1000) })
+	t.Run("deadlock", func(t *testing.T) { testDeadlock(t, open(t, pooled)) })
+	t.Run("faults", func(t *testing.T) { ormtest.RunFaults(through(t, pooled)) })
+	t.Run("stopped owner", func(t *testing.T) { ormtest.RunStopped(through(t, pooled)) })
+	t.Run("migration beside traffic", func(t *testing.T) {
+		s := open(t, pooled)
+		testBesideTraffic(t, s, s)
+	})
+	t.Run("without the parameter", func(t *testing.T) {
+		s, err := Open(t.Context(), plain, Options{})
+		require.NoError(t, err)
+		defer s.Close()
+		require.ErrorContains(t, s.Migrate(t.Context(), []*orm.Table{ormtest.Table()}), "add pgbouncer=true")
+	})
+}
+
+// TestPgBouncerManyNodes: 200 nodes start at once and work on four connections to the database.
+func TestPgBouncerManyNodes(t *testing.T) {
+	pooled := startPgBouncer(t, 4) + "&pgbouncer=true&pool_max_conns=4"
+	opts, table := open(t, pooled).opts, ormtest.Table()
+	node := func(key string) error {
+		s, err := Open(t.Context(), pooled, opts)
+		if err != nil {
+			return err
+		}
+		defer s.Close()
+		if err := s.Migrate(t.Context(), []*orm.Table{table}); err != nil {
+			return err
+		}
+		row, err := s.LoadFence(t.Context(), table, key, orm.FirstToken(orm.Fence{Generation: 1, Epoch: 1}, 1))
+		if err != nil {
+			return err
+		}
+		row.Token.Seq++
+		w := orm.Write{Table: table, Key: key, Token: row.Token, Schema: 1, Data: []byte("{}"), Index: table.ZeroIndex()}
+		if out, err := s.Save(t.Context(), []orm.Group{{w}}); err != nil || out[0] != orm.Saved {
+			return fmt.Errorf("save: %v, %w", out, err)
+		}
+		return nil
+	}
+	const nodes = 200
+	done := make(chan error)
+	for i := range nodes {
+		go func() { done <- node(fmt.Sprint("a/", i)) }()
+	}
+	for range nodes {
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// startPgBouncer starts a pooler with that many connections to the test server, and returns its
+// DSN. The pooler rotates these connections, which reveals any state that a client leaves on one.
+func startPgBouncer(t *testing.T, conns int) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("repeats the long tests of the store")
+	}
+	target, err := pgconn.ParseConfig(dsn(t))
+	require.NoError(t, err)
+	program, err := exec.LookPath("pgbouncer")
+	if err != nil && os.Getenv("CI") != "true" {
+		t.Skip("pgbouncer is not in PATH")
+	}
+	require.NoError(t, err)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	addr := l.Addr().(*net.TCPAddr)
+	require.NoError(t, l.Close()) // the pooler takes the port
+
+	database := fmt.Sprintf("host=%s port=%d dbname=%s user=%s", target.Host, target.Port, target.Database, target.User)
+	if target.Password != "" {
+		database += " password='" + strings.ReplaceAll(target.Password, "'", "''") + "'"
+	}
+	config := filepath.Join(t.TempDir(), "pgbouncer.ini")
+	require.NoError(t, os.WriteFile(config, fmt.Appendf(nil, `[databases]
+pooled = %s
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = %d
+unix_socket_dir =
+auth_type = any
+pool_mode = transaction
+default_pool_size = %d
+max_client_conn = 800
+server_round_robin = 1
+log_connections = 0
+log_disconnections = 0
+`, database, addr.Port, conns), 0o600))
+	args := []string{config}
+	if os.Getuid() == 0 { // PgBouncer refuses to run as root
+		args = append(args, "-u", "nobody")
+	}
+	var log bytes.Buffer
+	cmd := exec.Command(program, args...)
+	cmd.Stderr = &log
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait() // reports the signal
+		if t.Failed() {
+			t.Logf("PgBouncer's log:\n%s", &log)
+		}
+	})
+	require.Eventually(t, func() bool {
+		conn, err := net.Dial("tcp", addr.String())
+		return err == nil && conn.Close() == nil
+	}, 30*time.Second, 20*time.Millisecond, "PgBouncer does not listen")
+	return fmt.Sprintf("postgres://%s@%s/pooled?sslmode=disable", target.User, addr)
+}

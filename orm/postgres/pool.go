@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: MIT
+
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/troupe-go/troupe/orm"
+)
+
+// idleTimeout is how long the server waits for the next statement of a transaction. Until then, the
+// locks of a paused process block the node that takes over its documents.
+const idleTimeout = "15s"
+
+// connectTimeout limits the wait for each host, unless the DSN has a limit. Without it, the pool
+// would wait two minutes for a dead host, regardless of the caller's context. It starts after the
+// name has been resolved.
+const connectTimeout = 5 * time.Second
+
+// configOf parses dsn, and fills in the options for connections from it and from the defaults.
+func configOf(dsn string, opts *Options) (*pgxpool.Config, error) {
+	cfg, err := pgxpool.ParseConfig(dsn)
+	if err != nil {
+		return nil, err
+	}
+	plain, err := pgconn.ParseConfig(dsn) // pgxpool does not report whether MaxConns is its default
+	if err != nil {
+		return nil, err
+	}
+	opts.Writers = cmp.Or(opts.Writers, 2)
+	if _, set := plain.RuntimeParams["pool_max_conns"]; set {
+		opts.LoadConns = cmp.Or(opts.LoadConns, max(int(cfg.MaxConns)-opts.Writers-1, 1))
+	}
+	opts.LoadConns = cmp.Or(opts.LoadConns, 16)
+	if text, set := cfg.ConnConfig.RuntimeParams["pgbouncer"]; set {
+		on, err := strconv.ParseBool(text)
+		if err != nil {
+			return nil, fmt.Errorf("%w: pgbouncer=%s is neither true nor false", orm.ErrConfig, text)
+		}
+		opts.PgBouncer = opts.PgBouncer || on
+		delete(cfg.ConnConfig.RuntimeParams, "pgbouncer")
+	}
+	cfg.ConnConfig.ConnectTimeout = cmp.Or(cfg.ConnConfig.ConnectTimeout, connectTimeout)
+	if opts.PgBouncer {
+		cfg.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec
+	}
+	return cfg, nil
+}
+
+// pool returns a pool of up to conns connections. It does not change cfg.
+func pool(ctx context.Context, cfg *pgxpool.Config, opts Options, conns int, syncCommit string) (*pgxpool.Pool, error) {
+	cfg = cfg.Copy()
+	cfg.MaxConns = int32(conns)
+	for name, value := range map[string]string{
+		"synchronous_commit": syncCommit, "idle_in_transaction_session_timeout": idleTimeout,
+	} {
+		if _, set := cfg.ConnConfig.RuntimeParams[name]; !set {
+			cfg.ConnConfig.RuntimeParams[name] = value
+		}
+		if opts.PgBouncer { // poolers refuse unknown startup parameters
+			delete(cfg.ConnConfig.RuntimeParams, name)
+		}
+	}
+	p, err := pgxpool.NewWithConfig(ctx, cfg)
+	if err != nil {
+		return nil, fmt.Errorf("orm/postgres: %w", err)
+	}
+	return p, nil
+}
