@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/clustertest"
-	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -34,7 +33,7 @@ func simulateTopics(t *testing.T, test func(t *testing.T, s *topicSimulation)) {
 	for i := range uint64(max(*topicSeeds, clustertest.Size(1, 6))) {
 		seed := *clustertest.Seed + i
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			inTopicWorld(t, troupetest.Config{Nodes: 5, Voters: 3, Disk: true, Seed: seed, Node: withoutRelays}, func(t *testing.T, w topicWorld) {
+			inTopicWorld(t, troupetest.Config{Nodes: 5, Voters: 3, Disk: true, Seed: seed}, func(t *testing.T, w topicWorld) {
 				s := &topicSimulation{topicWorld: w, rand: rand.New(rand.NewPCG(seed, 0))}
 				s.owners = []troupe.Ref{roomRef(0), roomRef(1), roomRef(2), roomRef(3), troupe.ID("hall", 0)}
 				s.users = []troupe.Ref{userRef(0), userRef(1), userRef(2), userRef(3), userRef(4), userRef(5), troupe.ID("hall", 1)}
@@ -52,16 +51,6 @@ func simulateTopics(t *testing.T, test func(t *testing.T, s *topicSimulation)) {
 				s.leaveAll()
 			})
 		})
-	}
-}
-
-// withoutRelays keeps connections direct. A relayed connection breaks when the node in between
-// stops, and that is a fault: it loses the messages in transit.
-func withoutRelays(_ int, cfg *troupe.Config) {
-	inner := cfg.Cluster.Transport
-	cfg.Cluster.Transport = func(tc transport.Config) transport.Config {
-		tc.Relay = nil
-		return inner(tc)
 	}
 }
 

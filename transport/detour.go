@@ -83,10 +83,11 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 		patience = max(min(patience, time.Until(end)/3), time.Millisecond)
 	}
 	var why error // of the direct way: it says more than that of others
+	refused := false
 	conn, err := dialFirst(ctx, patience, func(ctx context.Context, via string) (net.Conn, error) {
 		if via == direct {
 			conn, err := e.dial(ctx, addr)
-			why = err
+			why, refused = err, err != nil && ctx.Err() == nil
 			return conn, err
 		}
 		c, err := e.dialRelay(ctx, via, "", addr)
@@ -97,6 +98,16 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 		return c, nil
 	}, ways)
 	c, relayed := conn.(*relayedConn)
+	if relayed && refused && ways[0] == direct {
+		// The node may have begun to listen between the two dials, as in a rolling restart. The
+		// relaying node could be the next to stop, and the frames in transit would be lost.
+		again, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		if conn, err := e.dial(again, addr); err == nil {
+			_ = c.Close()
+			return conn, nil
+		}
+	}
 	switch {
 	case relayed:
 		c.lane = h.service == serviceRPC

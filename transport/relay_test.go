@@ -298,3 +298,60 @@ func TestRelayUnknown(t *testing.T) {
 		}
 	})
 }
+
+// refusingOnce is TCP that refuses its first dial, like a node that is about to listen.
+type refusingOnce struct {
+	transport.TCP
+	done atomic.Bool
+}
+
+func (r *refusingOnce) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	if !r.done.Swap(true) {
+		return nil, errors.New("connection refused")
+	}
+	return r.TCP.Dial(ctx, addr)
+}
+
+// A connection to a node that has just started must not depend on a third node.
+func TestNoRelayToANodeThatHasJustStarted(t *testing.T) {
+	ca, members := newCA(t, "c1"), book{}
+	nodes, rec := map[string]*transport.Endpoint{}, &transporttest.Recorder{}
+	for _, name := range []string{"a", "b", "c"} {
+		cfg := tlsConfig(name, credentials(t, pair(t, ca, name, time.Hour, "voter"), ca.Roots()), "voter")
+		cfg.Relay, cfg.Network = members.relay(name), &refusingOnce{}
+		cfg.Network.(*refusingOnce).done.Store(name != "a")
+		nodes[name] = mustNew(t, cfg)
+		t.Cleanup(func() { _ = nodes[name].Close() })
+		members[name] = nodes[name].Self().Addr
+	}
+	for _, e := range nodes {
+		if err := e.Start(rec); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, dial, err := nodes["a"].Stream("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ln, _, err := nodes["b"].Stream("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := dial(t.Context(), members["b"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	in, err := ln.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = in.Close() }()
+	_ = nodes["c"].Close()
+	if _, err := out.Write([]byte("hello")); err != nil {
+		t.Fatal(err)
+	}
+	_ = out.Close()
+	if got, err := io.ReadAll(in); string(got) != "hello" {
+		t.Errorf("read %q, %v", got, err)
+	}
+}
