@@ -252,7 +252,8 @@ func (s *sample) start(role string, secure bool) {
 	args := []string{fmt.Sprint(s.state)}
 	if secure {
 		var file string
-		file, s.tls = newCertificate(s.b)
+		file, s.tls = newCertificate()
+		defer os.Remove(file) // a server that is ready has read it
 		args = append(args, file)
 	}
 	_, err := fmt.Sscan(s.b.Start(role, args...).Line, &s.server.addr, &s.server.pid, &s.server.debug)

@@ -20,7 +20,7 @@ import (
 // returns the file and the clients' configuration, which allows only what current browsers
 // negotiate: TLS 1.3 with X25519MLKEM768. All servers use crypto/tls with its defaults, so they
 // choose the same cipher suite.
-func newCertificate(b *compare.B) (file string, clients *tls.Config) {
+func newCertificate() (file string, clients *tls.Config) {
 	const host = "game.test"
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	compare.Must(err)
@@ -32,7 +32,6 @@ func newCertificate(b *compare.B) (file string, clients *tls.Config) {
 
 	f, err := os.CreateTemp("", "troupe-bench-*.pem")
 	compare.Must(err)
-	b.Cleanup(func() { _ = os.Remove(f.Name()) })
 	compare.Must(pem.Encode(f, &pem.Block{Type: "CERTIFICATE", Bytes: der}))
 	compare.Must(pem.Encode(f, &pem.Block{Type: "PRIVATE KEY", Bytes: private}))
 	compare.Must(f.Close())
