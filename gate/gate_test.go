@@ -83,7 +83,7 @@ func TestDrainMovesClients(t *testing.T) {
 				c.Limits.MessagesPerSecond = -1
 			})
 			addrs[name] = listen(t, gates[name])
-			gates[name].cfg.TCPAddr, gates[name].cfg.WebSocketURL = strings.TrimPrefix(addrs[name], "tls://"), addrs[name] // as Part sets them
+			gates[name].cfg.TCPAddr, gates[name].cfg.WebSocketURL = strings.TrimPrefix(addrs[name], "tls://"), addrs[name] // as older programs set them
 		}
 		var got []string
 		last := make(chan struct{})

@@ -45,7 +45,8 @@ type PartConfig struct {
 	DrainTimeout time.Duration
 	// Gate holds the other settings. The server supplies the defaults of TLS, PlainText, Logger,
 	// Metrics, TCPAddr (-gate-tcp-addr) and WebSocketURL (-gate-ws-url). On a development server,
-	// Origins defaults to the pages of the local machine.
+	// Origins defaults to the pages of the local machine. With TLS, a TCPAddr without a scheme gets
+	// the scheme tls://.
 	//
 	// Without Keys, the nodes of a cluster share a random key, which is stored in the database.
 	Gate Config
@@ -215,8 +216,14 @@ func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, er
 // setAddresses sets the addresses that clients are sent to. A standalone node may leave them
 // unknown, because its clients have no other gate to choose.
 func (p *part) setAddresses(cfg *Config, s *server.Server) error {
+	if cfg.TCPAddr != "" && !isTCPAddr(cfg.TCPAddr) {
+		return fmt.Errorf("%w: -gate-tcp-addr %q: want HOST:PORT or tls://HOST:PORT", server.ErrConfig, cfg.TCPAddr)
+	}
 	if p.tcp != nil {
 		cfg.TCPAddr = cmp.Or(cfg.TCPAddr, publicAddr(p.tcp, s.Config().URL))
+	}
+	if cfg.TLS != nil && cfg.TCPAddr != "" && !strings.Contains(cfg.TCPAddr, "://") {
+		cfg.TCPAddr = "tls://" + cfg.TCPAddr // clients would send their tokens in plain text
 	}
 	switch {
 	case cfg.WebSocketURL != "":
@@ -239,6 +246,15 @@ func (p *part) setAddresses(cfg *Config, s *server.Server) error {
 }
 
 var errNoAddress = errors.New("the gateway listens on all interfaces, so other nodes cannot send clients to it; set -url")
+
+// isTCPAddr reports whether addr is HOST:PORT, with an optional scheme that clients know.
+func isTCPAddr(addr string) bool {
+	if scheme, rest, ok := strings.Cut(addr, "://"); ok && (scheme == "tls" || scheme == "tcp") {
+		addr = rest
+	}
+	host, port, err := net.SplitHostPort(addr)
+	return err == nil && host != "" && port != "" && !strings.Contains(addr, "/")
+}
 
 // publicAddr returns the port of l at the host of the server's URL, or else the address of l. It
 // is empty for a listener on all interfaces without a URL.

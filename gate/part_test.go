@@ -4,6 +4,7 @@ package gate_test
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"flag"
 	"io"
@@ -35,18 +36,27 @@ func partConfig(t *testing.T, args string) server.Config {
 			}}),
 		},
 	}
+	parseFlags(t, &cfg, args)
+	return cfg
+}
+
+func parseFlags(t *testing.T, cfg *server.Config, args string) {
 	fs := flag.NewFlagSet("", flag.ContinueOnError)
 	cfg.RegisterFlags(fs)
 	require.NoError(t, fs.Parse(strings.Fields(args)))
-	return cfg
+}
+
+func startServer(t *testing.T, cfg server.Config) *server.Server {
+	s, err := server.New(t.Context(), cfg)
+	require.NoError(t, err)
+	require.NoError(t, s.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, s.Stop(context.Background())) })
+	return s
 }
 
 // partLogin starts a server, and returns the response of its login endpoint.
 func partLogin(t *testing.T, args string) (reply gate.LoginReply) {
-	s, err := server.New(t.Context(), partConfig(t, args))
-	require.NoError(t, err)
-	require.NoError(t, s.Start(t.Context()))
-	t.Cleanup(func() { require.NoError(t, s.Stop(context.Background())) })
+	s := startServer(t, partConfig(t, args))
 	web := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := web.Post(s.ListenURL()+"/login", "application/json", nil)
 	require.NoError(t, err)
@@ -75,6 +85,26 @@ func TestPartListeners(t *testing.T) {
 	require.Regexp(t, `^game\.example:\d+$`, reply.Gate.TCP)
 }
 
+// TestPartAdvertisesTLS: a client sends its token in plain text to an address without a scheme.
+func TestPartAdvertisesTLS(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                                      `^tls://127\.0\.0\.1:\d+$`,
+		"-url https://game.example":             `^tls://game\.example:\d+$`,
+		"-gate-tcp-addr game.example:443":       `^tls://game\.example:443$`,
+		"-gate-tcp-addr tls://game.example:443": `^tls://game\.example:443$`,
+		"-gate-tcp-addr tcp://127.0.0.1:7070":   `^tcp://127\.0\.0\.1:7070$`,
+		"-gate-tcp off":                         `^$`,
+	} {
+		cfg := partConfig(t, "")
+		cfg.Parts = []server.Part{gate.Part(gate.PartConfig{TCP: "127.0.0.1:0", Gate: gate.Config{
+			TLS: &tls.Config{GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return nil, io.EOF }},
+		}})}
+		parseFlags(t, &cfg, args)
+		g, _ := server.Shared[*gate.Gate](startServer(t, cfg))
+		require.Regexp(t, want, g.Info().TCP, args)
+	}
+}
+
 func TestPartBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"-gate-tcp :0":                              "-gate-tcp :0 is not loopback",
@@ -82,6 +112,8 @@ func TestPartBadFlags(t *testing.T) {
 		"-gate-ws-url https://example":              "want ws://",
 		"-gate-udp 127.0.0.1:0 -gate-udp-addr gate": "-gate-udp needs",
 		"-gate-udp-addr 127.0.0.1:7070":             "-gate-udp-addr needs -gate-udp",
+		"-gate-tcp-addr ssl://game.example:443":     "want HOST:PORT or tls://HOST:PORT",
+		"-gate-tcp-addr game.example":               "want HOST:PORT or tls://HOST:PORT",
 		"-gate-udp 7070":                            "want HOST:PORT",
 	} {
 		err := server.Run(t.Context(), partConfig(t, args))

@@ -585,7 +585,7 @@ func TestServerFlagsLeadToWatchedTLS(t *testing.T) {
 	require.NoError(t, s.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, s.Stop(context.Background())) })
 	g, _ := server.Shared[*Gate](s)
-	for i, addr := range []string{"tls://" + g.Info().TCP, g.Info().WebSocket} {
+	for i, addr := range []string{g.Info().TCP, g.Info().WebSocket} {
 		dialClient(t, addr, troupe.ID("player", int64(i)), func(c *client.Config) { c.TLS = &tls.Config{RootCAs: roots} })
 		require.True(t, watched(g, sessionOf(t, g, int64(i))), addr)
 	}
