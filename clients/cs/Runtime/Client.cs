@@ -342,7 +342,9 @@ namespace Troupe
                     if (token == "" || attempts > 2) ticket = null;
                     break;
                 case Reason.Move:
-                    url = bye.Address;
+                    // Never send the resume token in plain text by default.
+                    var keepTls = url.StartsWith("tls://", StringComparison.OrdinalIgnoreCase) && !bye.Address.Contains("://");
+                    url = keepTls ? "tls://" + bye.Address : bye.Address;
                     if (!moved) attempts = 0;
                     if (!moved) pause = 0; // two gates that end may send it to and fro
                     moved = true;

@@ -34,6 +34,27 @@ namespace Troupe.Tests
             Check.Equal(2, gate.Logins, "another gate");
         }
 
+        public static void KeepsTlsInAMove()
+        {
+            foreach (var (from, to, dialed) in new[]
+            {
+                ("tls://a:1", "b:2", "tls://b:2"), ("TLS://a:1", "b:2", "tls://b:2"), ("tls://a:1", "tls://b:2", "tls://b:2"),
+                ("tls://a:1", "tcp://b:2", "tcp://b:2"), ("a:1", "b:2", "b:2"),
+            })
+            {
+                var last = "";
+                var gate = new FakeGate(options =>
+                {
+                    var connect = options.Connect;
+                    options.Login = () => Task.FromResult(new Ticket(from, "login-token"));
+                    options.Connect = url => connect(last = url);
+                });
+                gate.Hear(FakeGate.Welcome(), FakeGate.Frame(FrameKind.Goodbye, (int)Reason.Move, "", to, 0));
+                gate.Pass();
+                Check.Equal(dialed, last);
+            }
+        }
+
         public static void PingsAndGivesSilenceUp()
         {
             var gate = new FakeGate();
