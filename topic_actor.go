@@ -39,11 +39,14 @@ const maxActorTopicBytes = 255
 // A subscriber that moves or restarts is activated again immediately. If it subscribes in
 // OnActivate, it misses no message. A subscriber that was passivated or stopped is not activated.
 //
-// Subscribe fails with ErrBadArguments for a bad name or owner, with ErrUnknownKind, with
+// Subscribe fails with ErrBadArguments for a bad name, owner or fn, with ErrUnknownKind, with
 // ErrEncoding if M is not serializable, and with ErrAccess if this node may not call the owner.
 // It fails with ErrVersion while a node without actor topics hosts the kind of either actor.
 func (t ActorTopic[M]) Subscribe(subscriber ActorHolder, owner Ref, fn func(ctx context.Context, message M)) (unsubscribe func(), err error) {
 	c, codec, err := t.prepare(subscriber)
+	if err == nil && fn == nil {
+		err = fmt.Errorf("%w: the function is nil", ErrBadArguments)
+	}
 	if err == nil {
 		unsubscribe, err = c.subscribeTo(owner, string(t), func(ctx context.Context, body []byte) error {
 			var message M

@@ -112,6 +112,10 @@ func TestActorTopicErrors(t *testing.T) {
 		require.ErrorIs(t, run(roomRef(1), func(a *ticker) error { return troupe.ActorTopic[chan int]("x").Publish(a, nil) }), troupe.ErrEncoding)
 		require.ErrorIs(t, run(roomRef(1), func(a *ticker) error { return troupe.ActorTopic[string]("x").Publish(a, huge) }), troupe.ErrTooLarge)
 		require.Error(t, ticks.Publish(&ticker{}, 1))
+		require.ErrorIs(t, run(userRef(1), func(a *ticker) error {
+			_, err := ticks.Subscribe(a, roomRef(1), nil)
+			return err
+		}), troupe.ErrBadArguments)
 
 		require.NoError(t, subscribe("x", roomRef(1)))
 		require.NoError(t, run(roomRef(1), func(a *ticker) error { return troupe.ActorTopic[string]("x").Publish(a, "not a number") }))
@@ -420,5 +424,24 @@ func TestActorTopicTrace(t *testing.T) {
 			require.Equal(t, trace.TraceID, w.traces[userRef(1)].TraceID)
 			require.Equal(t, trace.TraceID, w.traces[userRef(2)].TraceID)
 		})
+	})
+}
+
+// The subscriber's node learns that its lease has ended before it has the next one.
+func TestActorTopicRenewedWithNextLease(t *testing.T) {
+	inTopicWorld(t, troupetest.Config{}, func(t *testing.T, w topicWorld) {
+		room, desk := roomRef(0), w.spawn(2)
+		w.call(desk, "Join", room)
+		// The node uses its next lease only after it has leased a worker number.
+		_, err := w.Node(2).NewIDSource(bg, "items", troupe.SnowflakeConfig{Origin: time.Now().Add(-time.Hour)})
+		require.NoError(t, err)
+		w.Isolate(2)
+		time.Sleep(2 * clustertest.TTL)
+		require.Zero(t, w.subscribers(room))
+		w.Network().SetAll(memory.Faults{Delay: 50 * time.Millisecond})
+		w.Heal()
+		w.WaitMembers(3)
+		time.Sleep(3 * time.Second)
+		require.Equal(t, 1, w.subscribers(room))
 	})
 }
