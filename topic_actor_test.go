@@ -427,6 +427,41 @@ func TestActorTopicTrace(t *testing.T) {
 	})
 }
 
+// A shard moves to a new node as soon as that node is a member, possibly before the node knows it.
+func TestActorTopicMoveToStartingNode(t *testing.T) {
+	for phase := time.Duration(0); phase < 250*time.Millisecond; phase += 80 * time.Millisecond { // of the placement's period
+		t.Run(phase.String(), func(t *testing.T) { testMoveToStartingNode(t, phase) })
+	}
+}
+
+func testMoveToStartingNode(t *testing.T, phase time.Duration) {
+	inTopicWorld(t, troupetest.Config{
+		Roles: func(i int) []string { return [][]string{{"none"}, {"users"}, {"halls"}, {"halls"}}[i] },
+		Kinds: func(int) []troupe.Kind {
+			return []troupe.Kind{
+				troupe.Virtual[ticker]("user", troupe.Role("users")), troupe.Stub[ticker]("hall", troupe.Role("halls"), troupe.Shards(2)),
+			}
+		},
+	}, func(t *testing.T, w topicWorld) {
+		halls := []troupe.Ref{troupe.ID("hall", 0), troupe.ID("hall", 1)}
+		for _, hall := range halls {
+			w.call(userRef(0), "Join", hall)
+		}
+		w.Network().Set(w.Name(0), "n3", memory.Faults{Delay: 100 * time.Millisecond})
+		w.Network().Set(w.Name(0), w.Name(1), memory.Faults{Delay: 150 * time.Millisecond}) // delays a renewal
+		time.Sleep(phase)
+		added := w.Add()
+		for i := range 20 {
+			require.NoError(t, w.Node(2).Call(bg, halls[i%2], "Tick", nil))
+			time.Sleep(10 * time.Millisecond)
+		}
+		time.Sleep(time.Second)
+		require.Contains(t, []int{w.home(halls[0]), w.home(halls[1])}, added)
+		w.requireComplete(t)
+		require.Empty(t, w.deadLetters())
+	})
+}
+
 // The subscriber's node learns that its lease has ended before it has the next one.
 func TestActorTopicRenewedWithNextLease(t *testing.T) {
 	inTopicWorld(t, troupetest.Config{}, func(t *testing.T, w topicWorld) {
