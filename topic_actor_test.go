@@ -462,6 +462,19 @@ func testMoveToStartingNode(t *testing.T, phase time.Duration) {
 	})
 }
 
+// The owner forgets a subscriber whose next instance has not subscribed, even if it never publishes.
+func TestActorTopicNotResumed(t *testing.T) {
+	onStandalone(t, func(t *testing.T, n *troupe.Node, _ *topicModel, run func(troupe.Ref, func(*ticker) error) error) {
+		require.NoError(t, n.Call(bg, userRef(1), "Listen", nil, roomRef(1)))
+		for range 2 {
+			require.ErrorIs(t, run(userRef(1), func(*ticker) error { panic("restart") }), troupe.ErrPanic)
+		}
+		require.NoError(t, n.Call(bg, userRef(1), "Quit", nil))
+		time.Sleep(time.Second)
+		require.Zero(t, troupe.ActorTopicEntries(n))
+	})
+}
+
 // The subscriber's node learns that its lease has ended before it has the next one.
 func TestActorTopicRenewedWithNextLease(t *testing.T) {
 	inTopicWorld(t, troupetest.Config{}, func(t *testing.T, w topicWorld) {

@@ -290,6 +290,26 @@ func (c *cell) endInterests(x *cellExt) {
 		i.end()
 		c.sendUnsubscribe(i.owner, i.topic)
 	}
+	if s := x.suspended; s != nil && s.forNext {
+		s.forNext = false
+	} else if s != nil {
+		x.suspended = nil
+		for key := range s.topics {
+			c.sendUnsubscribe(key.owner, key.topic)
+		}
+	}
+}
+
+// suspension holds the subscriptions that an actor on a standalone node had before its restarts.
+// The owners keep them, although the next instance may not subscribe. They end with the actor (AT5).
+type suspension struct {
+	topics  map[ownedTopic]struct{}
+	forNext bool // the instance that is ending has a successor
+}
+
+type ownedTopic struct {
+	owner Ref
+	topic string
 }
 
 // suspendInterests is called before an instance ends by a move or a restart. The owners keep
@@ -309,8 +329,25 @@ func (c *cell) suspendInterests() (resume bool) {
 
 // resumeAfterRestart is suspendInterests for a restart.
 func (c *cell) resumeAfterRestart() {
+	if c.kind.node.cluster == nil { // a cluster's review finds such subscribers
+		c.extra().noteSuspended()
+	}
 	if c.suspendInterests() {
 		c.topics().control(c.ref(), topicControl{Op: topicResume})
+	}
+}
+
+// noteSuspended adds the interests of an instance that restarts to x.suspended.
+func (x *cellExt) noteSuspended() {
+	if x.suspended == nil {
+		if len(x.interests) == 0 {
+			return
+		}
+		x.suspended = &suspension{topics: make(map[ownedTopic]struct{})}
+	}
+	x.suspended.forNext = true
+	for i := range x.interests {
+		x.suspended.topics[ownedTopic{i.owner, i.topic}] = struct{}{}
 	}
 }
 

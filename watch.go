@@ -429,5 +429,6 @@ type relativesExt struct {
 	subscribed map[*subscription]struct{}
 	watchers   map[watcher]struct{}
 	interests  map[*interest]struct{} // turn, not mu
+	suspended  *suspension            // turn, not mu
 	watched    int                    // how many watchers there may be before some are looked for that have ended
 }
