@@ -204,7 +204,7 @@ func (b *mailbox) full(e *envelope, by bearer) (closed bool, err error) {
 
 // refuse counts a message that did not get into the mailbox, and returns err.
 func (b *mailbox) refuse(e *envelope, err error) error {
-	if e.m == flushMethod {
+	if e.m == flushMethod || e.isTopicTouch() {
 		return err // which is no message of a user, and comes again
 	}
 	letter := DeadLetter{To: b.ref(), Method: e.m.Info().Name, Reason: err}
@@ -674,7 +674,7 @@ func (b *mailbox) discard(e *envelope, reason Counter, err error) {
 }
 
 func (k *kind) discard(to Ref, e *envelope, reason Counter, err error) {
-	if e.m == flushMethod {
+	if e.m == flushMethod || e.isTopicTouch() {
 		e.refused(err) // see refuse
 		return
 	}

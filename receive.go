@@ -194,7 +194,7 @@ func (cl *cluster) samplePeerLimiters(now int64) {
 // lost reports a one-way message between nodes that does not reach its target.
 func (k *kind) lost(to Ref, method int32, err error) {
 	k.count(CountDropUnreachable, 1)
-	k.node.deadLetter(DeadLetter{To: to, Method: fmt.Sprint(method), Reason: err})
+	k.node.deadLetter(DeadLetter{To: to, Method: deadLetterMethod(method), Reason: err})
 }
 
 // errReentrantCall says that a call was taken over by a goroutine of its own.

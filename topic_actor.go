@@ -212,6 +212,17 @@ func (k *kind) registerTopics() {
 	}
 }
 
+// deadLetterMethod returns DeadLetter.Method for a message that this node has refused on arrival.
+func deadLetterMethod(number int32) string {
+	switch number {
+	case topicMessageNumber:
+		return topicMessageMethod.Name
+	case topicControlNumber:
+		return topicControlMethod.Name
+	}
+	return fmt.Sprint(number)
+}
+
 // envelopeOf returns a message for m.
 func envelopeOf[A any](m *Method[A, struct{}], args A) envelope {
 	e := envelope{m: &m.core}
@@ -228,6 +239,12 @@ func argsOf[A any](m *Method[A, struct{}], e *envelope) *A {
 		return (*A)(at)
 	}
 	return (*A)(e.ptr)
+}
+
+// isTopicTouch reports whether e is a topicTouch. It carries nothing, so its loss is no dead letter.
+func (e *envelope) isTopicTouch() bool {
+	m := argsOf(topicControlMethod, e)
+	return m != nil && m.Op == topicTouch
 }
 
 // noWaiting is a context that has ended: a sender that passes it never waits for mailbox capacity.

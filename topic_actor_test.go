@@ -493,3 +493,46 @@ func TestActorTopicRenewedWithNextLease(t *testing.T) {
 		require.Equal(t, 1, w.subscribers(room))
 	})
 }
+
+// A message that the receiving node refuses has the same method name in a dead letter as any other.
+func TestActorTopicRefusedByCallers(t *testing.T) {
+	inTopicWorld(t, troupetest.Config{
+		Nodes: 2,
+		Roles: func(i int) []string { return [][]string{{"users"}, {"rooms"}}[i] },
+		Kinds: func(int) []troupe.Kind {
+			return []troupe.Kind{
+				troupe.Virtual[ticker]("user", troupe.Role("users"), troupe.Callers("gm")), troupe.Virtual[ticker]("room", troupe.Role("rooms")),
+			}
+		},
+	}, func(t *testing.T, w topicWorld) {
+		w.call(userRef(0), "Join", roomRef(0))
+		w.call(roomRef(0), "Tick")
+		var methods []string
+		for _, d := range w.deadLetters() {
+			require.ErrorIs(t, d.Reason, troupe.ErrAccess)
+			methods = append(methods, d.Method)
+		}
+		require.Equal(t, []string{"topic subscription", "topic message"}, methods)
+	})
+}
+
+// Actors that move together wait for each other in vain, which loses nothing and is no dead letter.
+func TestActorTopicMutualMove(t *testing.T) {
+	inTopicWorld(t, troupetest.Config{}, func(t *testing.T, w topicWorld) {
+		users := []troupe.Ref{userRef(2), userRef(5), userRef(8), userRef(11)}
+		for _, user := range users {
+			for _, friend := range users {
+				if friend != user {
+					w.call(user, "Join", friend)
+				}
+			}
+		}
+		w.Network().SetAll(memory.Faults{Delay: time.Millisecond})
+		w.Stop(2)
+		for _, user := range users {
+			w.call(user, "Tick")
+		}
+		w.requireComplete(t)
+		require.Empty(t, w.deadLetters())
+	})
+}
