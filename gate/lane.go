@@ -47,7 +47,7 @@ func (l *link) offerLane() error {
 		l.g.log.Warn("gate: failed to open a lane", "error", err)
 		return nil
 	}
-	l.lane, l.reader.Src, l.watched = c, c, nil
+	l.lane, l.reader.Src, l.watched, l.records = c, c, nil, nil
 	s.out.enqueue(entry{raw: true, body: (*frame.Lane)(&offer).Append(nil)})
 	s.wakeLocked()
 	s.mu.Unlock()

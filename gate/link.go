@@ -76,6 +76,7 @@ type link struct {
 	conn transport
 	// watched is conn where no goroutine waits for it, or nil.
 	watched watchedConn
+	records *recordCursor // of a watched TLS connection, or nil
 	reader  frame.Reader
 	rate    bucket // frames; owned by the reader
 
@@ -113,13 +114,13 @@ func (l *link) begin() {
 	l.reader.MaxBytes = l.g.cfg.Limits.FrameBytes
 	if w := l.conn.watchable(); w != nil && !l.reader.Begun() {
 		l.setDeadline(false)
-		if l.watched = w; w.watch(l) {
+		if l.watched, l.records = w, recordsOf(l.conn); w.watch(l) {
 			if l.g.cfg.TLS != nil {
 				w.wake() // crypto/tls may hold data that came with the hello
 			}
 			return
 		}
-		l.watched = nil
+		l.watched, l.records = nil, nil
 	}
 	// A fresh goroutine: the stack that verified tokens and called the backend is larger than
 	// an idle session should keep.
@@ -146,6 +147,9 @@ func (l *link) run() {
 			}
 		}
 		if err == errNothing { //nolint:errorlint // it comes as it is, and all the time
+			if l.inRecord() != l.completes && !l.reader.Begun() {
+				l.setDeadline(false) // a record has begun, or has ended without a part of a frame
+			}
 			if l.reader.Rest(); l.watched.park() {
 				return
 			}
@@ -182,7 +186,7 @@ func (l *link) farewell(err error) string {
 	var bye *goodbyeError
 	switch {
 	case errors.Is(err, errDetached):
-		l.discard()
+		l.linger()
 		return "session ended"
 	case errors.As(err, &bye):
 		return l.part(bye.Goodbye)
@@ -194,8 +198,12 @@ func (l *link) farewell(err error) string {
 	return "connection lost"
 }
 
-// setDeadline runs before every read.
+// inRecord reports whether a part of a TLS record has arrived.
+func (l *link) inRecord() bool { return l.records != nil && l.records.partial() }
+
+// setDeadline runs before every read. A partial TLS record counts as a partial frame.
 func (l *link) setDeadline(partial bool) {
+	partial = partial || l.inRecord()
 	t := &l.g.cfg.Timeouts
 	limit := t.Idle
 	if partial {
@@ -207,6 +215,7 @@ func (l *link) setDeadline(partial bool) {
 	case l.leaving(), l.watched != nil && l.watched.wasLate():
 		return // the goodbye has set its own, and a deadline that was reached holds
 	case limit < 0:
+		l.deadline, l.completes = time.Time{}, partial
 		_ = l.conn.SetReadDeadline(time.Time{})
 		return
 	case partial && l.completes:
@@ -234,7 +243,7 @@ func (l *link) part(bye frame.Goodbye) string {
 	s.mu.Lock()
 	s.detachQuietlyLocked(l, bye)
 	s.mu.Unlock()
-	l.discard()
+	l.linger()
 	if bye.Reason != frame.ReasonBye {
 		s.g.tell(s, Offline, bye.Reason.String())
 	}
@@ -252,8 +261,21 @@ func (s *session) detachQuietlyLocked(l *link, bye frame.Goodbye) {
 	}
 }
 
-// discard reads until the other side closes, or Linger after the goodbye.
-func (l *link) discard() {
+// linger gives the writer time to send the goodbye, and the client time to read it. A client that
+// sends more than discard reads gets the whole time.
+func (l *link) linger() {
+	end := time.Now().Add(l.g.cfg.Timeouts.Linger)
+	if l.discard() {
+		return
+	}
+	if left := time.Until(end); left > 0 {
+		_ = l.g.pause(left) // the connection ends either way
+	}
+}
+
+// discard reads until the other side closes, or Linger after the goodbye. It reports false if it
+// stopped earlier, after 64 KiB.
+func (l *link) discard() bool {
 	if l.watched != nil {
 		l.watched.wait()
 	}
@@ -262,10 +284,11 @@ func (l *link) discard() {
 	for budget := 64 << 10; budget > 0; {
 		n, err := l.reader.Src.Read(scratch[:])
 		if err != nil {
-			return
+			return true
 		}
 		budget -= n
 	}
+	return false
 }
 
 // sayGoodbyeLocked queues the last bytes of the connection: what was waiting, of

@@ -5,6 +5,7 @@ package gate
 import (
 	"crypto/tls"
 	"errors"
+	"net"
 	"sync"
 	"time"
 )
@@ -25,6 +26,8 @@ type tlsConn struct {
 	ready bool  // the handshake is complete
 	reads uint8 // of plaintext and of records since the last errNothing; owned by the reader
 
+	arriving recordCursor // owned by the reader
+
 	sending sync.Mutex // held from encryption until the socket has the records
 	failed  error      // of a write to the socket; guarded by sending
 
@@ -39,6 +42,8 @@ const (
 	manyReads = 16
 	// maxUnsentBytes bounds the answers to key updates, about 150, that wait for the next write.
 	maxUnsentBytes = 4 << 10
+	// recordHeaderBytes are the type, version and length of a record.
+	recordHeaderBytes = 5
 	// encryptBytes is how much of a long write is held as ciphertext at a time.
 	encryptBytes = 64 << 10
 )
@@ -171,7 +176,9 @@ type tlsWire tlsConn
 
 func (w *tlsWire) Read(p []byte) (int, error) {
 	(*tlsConn)(w).countRead()
-	return w.meteredConn.Read(p)
+	n, err := w.meteredConn.Read(p)
+	w.arriving.advance(p[:n])
+	return n, err
 }
 
 // Write collects records (GT1). Only the handshake writes to the socket directly.
@@ -197,3 +204,42 @@ func (w *tlsWire) Write(p []byte) (int, error) {
 // SetWriteDeadline ignores crypto/tls, which lets the deadline expire once it has written
 // close_notify. That record is still unsent then.
 func (*tlsWire) SetWriteDeadline(time.Time) error { return nil }
+
+// A recordCursor follows the record boundaries in a TLS stream. crypto/tls does not report that it
+// holds a part of a record.
+type recordCursor struct {
+	header uint8  // bytes of the header that have arrived
+	left   uint16 // bytes of the body that have not; during the header, its last two bytes
+}
+
+// partial reports whether a record has begun and is incomplete.
+func (r *recordCursor) partial() bool { return r.header > 0 }
+
+func (r *recordCursor) advance(p []byte) {
+	for len(p) > 0 {
+		if r.header < recordHeaderBytes {
+			r.header, r.left, p = r.header+1, r.left<<8|uint16(p[0]), p[1:]
+		} else {
+			n := min(len(p), int(r.left))
+			r.left, p = r.left-uint16(n), p[n:]
+		}
+		if r.header == recordHeaderBytes && r.left == 0 {
+			r.header = 0
+		}
+	}
+}
+
+// recordsOf returns the cursor of the TLS connection below t, or nil.
+func recordsOf(t transport) *recordCursor {
+	var conn net.Conn
+	switch c := t.(type) {
+	case *streamConn:
+		conn = c.Conn
+	case *wsConn:
+		conn = c.Conn
+	}
+	if c, ok := conn.(*tlsConn); ok {
+		return &c.arriving
+	}
+	return nil
+}

@@ -387,6 +387,57 @@ func TestTLSEndings(t *testing.T) {
 	})
 }
 
+// TestTLSPartialRecord: a record that arrives in pieces counts as a frame that has begun, although
+// crypto/tls returns none of it.
+func TestTLSPartialRecord(t *testing.T) {
+	t.Run("times out", func(t *testing.T) {
+		g := newTLSGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Frame = 20 * time.Millisecond })
+		for player, size := range []int{1, recordHeaderBytes, recordHeaderBytes + 1} {
+			c := dialRecords(t, listenTCP(t, g), tls.VersionTLS13)
+			c.logIn(g, int64(player))
+			c.request(1, methodEcho, "cut")
+			c.put(c.take()[:size])
+			c.expectGoodbye(frame.ReasonTimeout)
+		}
+	})
+	t.Run("gets unsolicited pongs", func(t *testing.T) {
+		g := newTLSGate(t, newFakeBackend(), nil)
+		c := dialRecords(t, listenTCP(t, g), tls.VersionTLS13)
+		c.logIn(g, 1)
+		l := linkOf(t, g, 1)
+		c.request(1, methodEcho, strings.Repeat("x", 1000))
+		record := c.take()
+		require.Eventually(t, func() bool {
+			c.put(record[:1])
+			record = record[1:]
+			return l.delayed.Load() || len(record) == 1
+		}, patience, 5*time.Millisecond)
+		require.True(t, l.delayed.Load())
+	})
+	t.Run("without data leaves the connection idle", func(t *testing.T) {
+		g := newTLSGate(t, newFakeBackend(), func(c *Config) { c.Timeouts.Idle = 100 * time.Hour })
+		c, s, conn := dialSealed(t, g, 1)
+		socket := conn.Conn.(*polledConn)
+		idle := func() bool {
+			socket.mu.Lock()
+			defer socket.mu.Unlock()
+			return time.Until(socket.readBy) > time.Hour
+		}
+		update := s.keyUpdate()
+		c.put(update[:7])
+		require.Eventually(t, func() bool { return !idle() }, patience, time.Millisecond)
+		c.put(update[7:])
+		require.Eventually(t, idle, patience, time.Millisecond)
+	})
+}
+
+func linkOf(t *testing.T, g *Gate, player int64) *link {
+	s := g.find(sessionOf(t, g, player))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.link
+}
+
 // A sealer encrypts the records of a TLS 1.3 client that crypto/tls cannot be made to send.
 type sealer struct {
 	t      *testing.T
