@@ -343,8 +343,8 @@ export class Client {
       }
     };
     socket.onclose = () => this.drop(socket, bye, "connection lost");
-    // onclose follows, except on Node.js 20 when there was no connection yet.
-    socket.onerror = () => { if (socket.readyState === 3) this.drop(socket, bye, "connection lost"); };
+    // onclose follows, except on Node.js when there was no connection yet. Some of its versions also leave readyState at 0.
+    socket.onerror = () => { if (socket.readyState !== 1) this.drop(socket, bye, "connection lost"); };
   }
 
   /**

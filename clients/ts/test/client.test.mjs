@@ -138,9 +138,12 @@ test("takes a timeout without an end", async () => {
 });
 
 test("tries again when a handshake is refused, also where no close follows", async () => {
-  const { client, sockets } = await start();
-  sockets[0].readyState = 3;
-  sockets[0].onerror({});
-  await until(() => sockets[1]?.sent.length === 1);
-  client.close();
+  for (const readyState of [0, 3]) { // depends on the version of Node.js
+    const { client, sockets } = await start();
+    sockets[0].readyState = readyState;
+    sockets[0].onerror({});
+    assert.equal(sockets[0].readyState, 3, "dropped at once");
+    await until(() => sockets[1]?.sent.length === 1);
+    client.close();
+  }
 });

@@ -18,8 +18,6 @@ class Mapped extends WebSocket {
     const [, to] = hosts.find(([name]) => url.includes(name)) ?? [];
     if (!to) throw new Error(`no gate ${url}`);
     super(to, protocol);
-    // Node.js 20 does not say that a connection is closed which never was open.
-    this.addEventListener("error", () => { if (this.readyState !== 1) this.onclose?.(); });
   }
 }
 

@@ -66,7 +66,7 @@ this.ticket=void 0,this.again(void 0,String(i));return}e.binaryType="arraybuffer
 options.client??"",lastSeq:i?this.lastSeq:0}))},e.onmessage=i=>{if(this.socket===e){this.heard=this.now(),this.silence.heard(this.heard);try{for(let r of t.push(
 Ve(i.data))){if(this.socket!==e)return;let o=me(r);if(o.kind==="goodbye"){n=o.goodbye,this.drop(e,n,"goodbye");return}o.kind==="welcome"&&clearTimeout(this.watchdog),
 this.handle(o,r.length)}this.ready&&this.now()-this.pinged>=this.heartbeat&&this.ping()}catch(r){this.ready?this.reload(String(r)):this.drop(e,n,String(r))}}},e.
-onclose=()=>this.drop(e,n,"connection lost"),e.onerror=()=>{e.readyState===3&&this.drop(e,n,"connection lost")}}drop(e,t,n,i=!1){if(this.socket!==e)return;this.
+onclose=()=>this.drop(e,n,"connection lost"),e.onerror=()=>{e.readyState!==1&&this.drop(e,n,"connection lost")}}drop(e,t,n,i=!1){if(this.socket!==e)return;this.
 socket=void 0;let r=this.ready;this.ready=!1,clearInterval(this.beat),clearTimeout(this.awake),clearTimeout(this.watchdog),this.silence.stop(),this.closeSilent(),
 i?this.silent=e:e.close(),r&&this.now()-this.since>Pe&&(this.attempts=0),t&&(n=t.text||de(t.reason)),r&&this.tell(n),this.again(t,n)}closeSilent(){this.silent?.
 close(),this.silent=void 0}tell(e){this.trouble=e,this.report({state:"disconnected",why:e})}again(e,t,n=0){if(this.ended)return;let i=this.options.backoffMin??100,
