@@ -386,17 +386,19 @@ func (cl *cluster) tell(ctx context.Context, also *kind) error {
 }
 
 // openSession opens a session, and leases the worker numbers before it announces the
-// node's kinds, so that no handler runs without ids.
+// node's kinds, so that no handler runs without ids. The first session also announces them in a
+// second step: other nodes must not send messages before this node knows of its session.
 func (cl *cluster) openSession(ctx context.Context) error {
 	ids, info := cl.idLeases(), cl.info()
-	if len(ids) > 0 {
+	later := len(ids) > 0 || cl.session.Load() == nil && len(info.Kinds) > 0
+	if later {
 		info.Kinds = nil
 	}
 	s, err := cl.meta.OpenSession(ctx, info)
 	if err != nil {
 		return fmt.Errorf("acquire node lease: %w", metaError(err))
 	}
-	if len(ids) > 0 {
+	if later {
 		if err := cl.announceWithIDs(ctx, s, ids); err != nil {
 			cl.session.CompareAndSwap(nil, s) // a failed Start closes it
 			return err
@@ -422,6 +424,7 @@ func (cl *cluster) announceWithIDs(ctx context.Context, s *metastore.Session, id
 		// One exhausted pool must not keep a running node out of the cluster.
 		cl.log.Warn("troupe: failed to lease a worker number for an ID source, retrying", "err", err)
 	}
+	cl.session.CompareAndSwap(nil, s) // other nodes move shards here at once, and accept needs a session
 	if err := s.Announce(ctx, cl.info()); err != nil {
 		return fmt.Errorf("announce kinds: %w", metaError(err))
 	}
