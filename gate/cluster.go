@@ -34,9 +34,10 @@ func topicOf(gate string) string { return "gate.to." + gate }
 // one message per gate, regardless of the number of sessions. Messages from one sender
 // stay in order.
 type Cluster struct {
-	node  *troupe.Node
-	codec *wire.Codec // of gateMessage
-	begun time.Time
+	node    *troupe.Node
+	codec   *wire.Codec // of gateMessage
+	buffers sync.Pool   // of *[]byte, for encode
+	begun   time.Time
 	// begunAt is the time of day then, in milliseconds since 1970.
 	begunAt int64
 

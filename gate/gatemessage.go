@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"reflect"
@@ -89,7 +90,7 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 	if c.trails.number(gate, stay, m) {
 		c.askLater(gate)
 	}
-	body := c.codec.Append(nil, reflect.ValueOf(m).Elem())
+	body := c.encode(m)
 	reached, err := troupe.PublishCounted(from, topicOf(gate), packet{body})
 	if err == nil && reached == 0 { // as before this node has heard what a new one listens to
 		to := troupe.HandleOf(from, troupe.Ref{Kind: kindHear, Node: gate})
@@ -101,6 +102,21 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 		c.trails.refused(gate, m.Number)
 	}
 	return err
+}
+
+// encode returns m with one allocation. A batch that grows by appending allocates five times its size.
+func (c *Cluster) encode(m *gateMessage) []byte {
+	buf, _ := c.buffers.Get().(*[]byte)
+	if buf == nil {
+		buf = new([]byte)
+	}
+	b := c.codec.Append((*buf)[:0], reflect.ValueOf(m).Elem())
+	if cap(b) > 2*maxBatchBytes {
+		return b
+	}
+	*buf = b
+	defer c.buffers.Put(buf)
+	return bytes.Clone(b)
 }
 
 // hearPacket handles a message from another node.
