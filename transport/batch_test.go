@@ -75,3 +75,17 @@ func TestBatches(t *testing.T) {
 		t.Fatal("not all frames arrived")
 	}
 }
+
+// The reply to a single call is written by its sender, and replies to a batch share writes.
+func TestBatchBeginsABurst(t *testing.T) {
+	server := start(t, devConfig("server"), &funcHandler{})
+	l := connect(t, start(t, devConfig("client"), &funcHandler{}), server.Self()).(*link).lanes[LaneMessages]
+	burstAfter := func(frames int) bool {
+		l.uncork(nil, frames)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return l.burst
+	}
+	require.False(t, burstAfter(1))
+	require.True(t, burstAfter(burstFrames))
+}

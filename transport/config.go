@@ -53,6 +53,12 @@ type Config struct {
 	QueueBytes  int
 	QueueFrames int
 
+	// BatchDelay lets a frame of LaneMessages without Meta.Now, such as a one-way message, wait up
+	// to this long for others, so that they share one write. It saves CPU time on both nodes, and
+	// acts like that much network latency. Calls and replies are not delayed, and take the waiting
+	// frames along. The maximum is 100 ms. Defaults to 0, which writes every frame immediately.
+	BatchDelay time.Duration
+
 	// DialTimeout bounds making a connection; HandshakeTimeout bounds TLS and
 	// the handshake on it, on both ends. Both default to 5 s.
 	DialTimeout      time.Duration
@@ -208,6 +214,9 @@ func (c *Config) validate() error {
 		if v <= 0 {
 			return fmt.Errorf("transport: Config.%s = %v: want more than zero", name, v)
 		}
+	}
+	if c.BatchDelay < 0 || c.BatchDelay > maxBatchDelay {
+		return fmt.Errorf("transport: Config.BatchDelay = %v: want 0 to %v", c.BatchDelay, maxBatchDelay)
 	}
 	if c.Versions.Min == 0 || c.Versions.Max < c.Versions.Min {
 		return fmt.Errorf("transport: Config.Versions = %d to %d: want a range from 1 on", c.Versions.Min, c.Versions.Max)

@@ -25,6 +25,7 @@ type conn struct {
 	pre      []byte // written before any frame
 
 	wake     chan struct{}
+	delay    *time.Timer   // wakes the writer after Config.BatchDelay
 	dead     chan struct{} // closed by fail, after err is set
 	readDone chan struct{} // T4
 
@@ -35,6 +36,8 @@ type conn struct {
 	ping   bool     // the writer should send a ping
 	rest   *segment // begun inline, for the writer to complete
 	restAt int
+
+	delayed bool // delay is running
 
 	tooLarge      [][]byte // dropped at install, for the reader to report
 	reads, writes atomic.Uint64
@@ -61,7 +64,9 @@ func newConn(l *lane, nc net.Conn, peer Peer, id nonce) *conn {
 	c := &conn{
 		lane: l, nc: nc, sock: nc, peer: peer, id: id, since: time.Now(),
 		wake: make(chan struct{}, 1), dead: make(chan struct{}), readDone: make(chan struct{}),
+		delay: time.NewTimer(maxBatchDelay),
 	}
+	c.delay.Stop()
 	if t, ok := nc.(*tls.Conn); ok {
 		c.sock = t.NetConn()
 		if certs := t.ConnectionState().PeerCertificates; len(certs) > 0 {

@@ -56,6 +56,10 @@ type lane struct {
 // senders may write by themselves again.
 const burstEnd = 16
 
+// burstFrames is how many frames in one read begin a burst. The replies to such a batch, or the
+// next calls of the callers that it wakes, would otherwise take one system call each.
+const burstFrames = 4
+
 func newLane(l *link, id Lane) *lane {
 	ln := &lane{link: l, id: id, ep: l.ep}
 	ln.idle.L = &ln.mu
@@ -157,6 +161,8 @@ func (l *lane) kickAndUnlock(now bool) {
 		l.joinFloodAndUnlock(c)
 	case now && !l.burst && c.raw != nil:
 		l.writeInlineAndUnlock(c)
+	case !now && l.delayLocked(c):
+		l.mu.Unlock()
 	default:
 		l.wakeLocked(c)
 		l.mu.Unlock()
@@ -282,11 +288,14 @@ func (l *lane) cork() {
 	l.mu.Unlock()
 }
 
-// uncork flushes what came up during the batch, on the reader's goroutine if
-// that cannot block.
-func (l *lane) uncork(c *conn) {
+// uncork flushes what came up during a batch of that many frames, on the reader's
+// goroutine if that cannot block.
+func (l *lane) uncork(c *conn, frames int) {
 	l.mu.Lock()
 	l.corked = false
+	if frames >= burstFrames {
+		l.burst, l.singles = true, 0
+	}
 	switch {
 	case l.conn == nil || l.writing || l.q.empty() || !l.conn.ready:
 		l.mu.Unlock()

@@ -56,7 +56,7 @@ func (c *conn) read(h Handler) error {
 			if frames > 0 && l.ep.cfg.Intercept == nil {
 				h.HandleBatchEnd(d.link, l.id)
 			}
-			l.uncork(c)
+			l.uncork(c, frames)
 			l.ep.cfg.Metrics.Read(l.id, frames, n)
 			if err == nil && c.refused.Load() {
 				err = fmt.Errorf("%w: refused by the handler", ErrMalformed)

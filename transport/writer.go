@@ -22,6 +22,8 @@ func (c *conn) runWrite() {
 		case <-c.wake:
 		case <-pause.C:
 			c.endFlood()
+		case <-c.delay.C:
+			c.endDelay()
 		case <-c.dead:
 			c.giveBack()
 			return

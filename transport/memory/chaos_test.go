@@ -62,6 +62,7 @@ func chaos(t *testing.T, seed uint64) {
 		n := &chaosNode{name: name, rec: &transporttest.Recorder{}, sent: map[string]uint32{}}
 		e, err := transport.New(network.Config(name, transport.Config{
 			Self: transport.Peer{NodeID: name, ClusterID: "c", Incarnation: 1}, Relay: relay,
+			BatchDelay: time.Duration(seed%3) * 2 * time.Millisecond,
 		}))
 		if err != nil {
 			t.Fatal(err)
