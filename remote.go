@@ -406,6 +406,9 @@ func (r *remoteReply) moved(erased) {
 // send writes a reply with the result of m or with an error.
 func (r *remoteReply) send(p *frame.Reply, m erased, result pointer, cause error) {
 	err := r.sendOnce(p, m, result, cause)
+	if err == nil {
+		return
+	}
 	if errors.Is(err, ErrEncoding) || errors.Is(err, ErrTooLarge) || errors.Is(err, transport.ErrFrameTooLarge) {
 		// The result cannot travel; say so instead of letting the caller wait.
 		p.Status = frame.ReplyFailed

@@ -66,6 +66,10 @@ func (r *Reader) Uint64() uint64 {
 
 // Uvarint returns what binary.AppendUvarint wrote.
 func (r *Reader) Uvarint() uint64 {
+	if b := r.Rest; len(b) > 0 && b[0] < 0x80 {
+		r.Rest = b[1:]
+		return uint64(b[0])
+	}
 	v, n := binary.Uvarint(r.Rest)
 	if n <= 0 {
 		r.Fail()
