@@ -86,7 +86,7 @@ func main() {
 	}
 
 	tuneMemory()
-	tuneProcessors()
+	tuneProcessors(o)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, o, os.Stdout, os.Stderr)
 	stop()
@@ -111,10 +111,15 @@ func tuneMemory() {
 // tuneProcessors gives the runtime two threads for each processor: those that
 // wait for the disk, for the log of every node and the database, would otherwise
 // keep a processor from the players for up to 10 ms, until the runtime notices.
-// GOMAXPROCS has the last word.
-func tuneProcessors() {
+// The reader of a gateway does the same while it waits, so each further gateway
+// gets a thread too. GOMAXPROCS has the last word.
+func tuneProcessors(o options) {
+	threads := 2 * runtime.GOMAXPROCS(0)
+	if o.node == 0 {
+		threads += max(o.nodes-1, 0)
+	}
 	if os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(2 * runtime.GOMAXPROCS(0))
+		runtime.GOMAXPROCS(threads)
 	}
 }
 

@@ -113,7 +113,7 @@ func (b *bot) connect(ctx context.Context) (err error) {
 		b.client, err = client.Dial(dialing, client.Config{
 			Name: "bot", Device: b.name, OnPush: b.onPush, OnState: b.onState,
 			Login:      func(ctx context.Context) (client.Ticket, error) { return b.fleet.cfg.Login(ctx, b.name, secret) },
-			BackoffMax: time.Second, ReuseData: true, ReadBytes: readBytes,
+			BackoffMax: time.Second, ReuseData: true, ReadBytes: readBytes, TLS: b.fleet.cfg.TLS,
 		})
 		cancel()
 		if err == nil {

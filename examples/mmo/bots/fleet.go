@@ -6,6 +6,7 @@ package bots
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"log/slog"
 	"math/rand/v2"
@@ -26,6 +27,8 @@ type Config struct {
 	Seed uint64
 	// Login returns a gate and a token for a name. Required.
 	Login func(ctx context.Context, name, secret string) (client.Ticket, error)
+	// TLS is used for tickets with a tls:// or wss:// address; see client.Config.
+	TLS *tls.Config
 	// Place is a GM's command that puts a character somewhere, so that bots
 	// need not walk there at the start. May be nil.
 	Place func(ctx context.Context, player, zone int64, x, y float32) error

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/transport"
@@ -21,6 +22,10 @@ const clusterName = "mmo"
 
 // maxVoters is how many nodes keep the cluster's log.
 const maxVoters = 3
+
+// batchDelay is how long a move waits for others to the same node. A zone shows moves only
+// every 100 ms, so players do not notice it.
+const batchDelay = 5 * time.Millisecond
 
 // roles are those of every node: each has players and a gate, and the console
 // calls from whichever it finds.
@@ -90,7 +95,7 @@ func (s *Server) clusterConfig(index int, p *plug) *troupe.ClusterConfig {
 		Name: clusterName, Listen: s.addresses[index], Dev: true, TTL: s.cfg.TTL,
 		DataDir: filepath.Join(s.dataDir, s.name(index)), Roles: roles,
 		Transport: func(tc transport.Config) transport.Config {
-			tc.Network = p
+			tc.Network, tc.BatchDelay = p, batchDelay
 			return tc
 		},
 	}

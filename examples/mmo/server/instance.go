@@ -41,7 +41,7 @@ const (
 
 // start starts the node with that index.
 func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
-	i := &Instance{Name: s.name(index), plug: newPlug(), Pushes: &gate.Counters{}}
+	i := &Instance{Name: s.name(index), plug: &plug{}, Pushes: &gate.Counters{}}
 	cfg, err := s.assembly(ctx, i, index)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (s *Server) assembly(ctx context.Context, i *Instance, index int) (server.C
 		return cfg, errors.Join(errors.New("the database does not support transactions"), store.Close())
 	}
 	cfg.HTTP, cfg.AdminHTTP = server.Off, server.Off
-	cfg.Store, cfg.Network = &pluggedStore{swapper, i.plug}, i.plug
+	cfg.Store = &pluggedStore{swapper, i.plug}
 	cfg.Node = troupe.Config{Name: i.Name, Logger: s.log, FullAt: s.cfg.FullAt, Cluster: s.clusterConfig(index, i.plug)}
 	// Dev gives local users every permission. A game that others can reach has an Allow instead.
 	cfg.Admin = admin.Config{Label: "example", Dev: true}
@@ -85,7 +85,7 @@ func (s *Server) assembly(ctx context.Context, i *Instance, index int) (server.C
 		mq.Part(mq.Config{DataDir: filepath.Join(s.dataDir, "queue", i.Name), SyncLater: true}),
 		{Name: "keys", Before: []string{"gate"}, Start: s.shareKeys},
 		gate.Part(gate.PartConfig{TCP: "127.0.0.1:0", WebSocket: "127.0.0.1:0", DrainTimeout: drainTime, Gate: gate.Config{
-			Metrics: i.Pushes,
+			Metrics: i.Pushes, TLS: s.cfg.GateTLS,
 			Limits: gate.Limits{
 				ConnsPerIP: -1, HandshakesPerIP: 2000, HandshakeBurst: 4000, // all clients come from this machine
 				Pending: 4096,

@@ -48,6 +48,8 @@ func (s *Server) Kill(name string, away time.Duration) error {
 	killed := time.Now()
 	go func() {
 		defer s.background.Done()
+		victim.Node.Abort()
+		victim.Gate.Abort()
 		victim.server.Abort()
 		s.watchTakeover(killed)
 		s.pause(away - time.Since(killed))

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"sync"
 
 	"github.com/troupe-go/troupe/orm"
@@ -14,30 +15,28 @@ import (
 // errUnplugged is what everything says after a kill.
 var errUnplugged = errors.New("this node was killed")
 
-// plug holds the connections of one node: to the other nodes, to clients and
-// to the database. Pulling it is what a crash is to all others: the connections
-// break and nothing more is written, without any farewell.
+// plug holds a node's connections to the other nodes and to the database. To the others, pulling
+// it looks like a crash: the connections are reset, and nothing more is written.
+//
+// It does not wrap connections, because the transport is faster with a plain *net.TCPConn.
 type plug struct {
-	mu     sync.Mutex
-	pulled bool
-	open   map[interface{ Close() error }]struct{}
+	mu        sync.Mutex
+	pulled    bool
+	listeners []net.Listener
+	conns     []*net.TCPConn
 }
-
-func newPlug() *plug { return &plug{open: make(map[interface{ Close() error }]struct{})} }
 
 // pull ends everything at once, and for good.
 func (p *plug) pull() {
 	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.pulled = true
-	open := p.open
-	p.open = nil
-	p.mu.Unlock()
-	for c := range open {
-		if tcp, ok := c.(*pluggedConn); ok {
-			tcp.reset()
-			continue
-		}
-		_ = c.Close() // a listener
+	for _, l := range p.listeners {
+		_ = l.Close()
+	}
+	for _, c := range p.conns {
+		_ = c.SetLinger(0) // discards unsent data; both fail only if c is already closed
+		_ = c.Close()
 	}
 }
 
@@ -47,36 +46,34 @@ func (p *plug) isPulled() bool {
 	return p.pulled
 }
 
-// track takes c in, or closes it when the plug is pulled.
-func (p *plug) track(c interface{ Close() error }) error {
-	p.mu.Lock()
-	pulled := p.pulled
-	if !pulled {
-		p.open[c] = struct{}{}
+// track adds a new connection, or closes it if the plug has been pulled.
+func (p *plug) track(c net.Conn, err error) (net.Conn, error) {
+	if err != nil {
+		return nil, err
 	}
-	p.mu.Unlock()
-	if pulled {
-		_ = c.Close() // as good as never made
-		return errUnplugged
-	}
-	return nil
-}
-
-func (p *plug) forget(c interface{ Close() error }) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	delete(p.open, c)
+	if p.pulled {
+		return nil, errors.Join(errUnplugged, c.Close())
+	}
+	closed := func(c *net.TCPConn) bool { return errors.Is(c.SetNoDelay(true), net.ErrClosed) } // true is the default
+	p.conns = append(slices.DeleteFunc(p.conns, closed), c.(*net.TCPConn))
+	return c, nil
 }
 
 // Listen implements transport.Network.
 func (p *plug) Listen(ctx context.Context, addr string) (net.Listener, error) {
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", addr)
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err
 	}
-	pl := &pluggedListener{Listener: l, plug: p}
-	return pl, p.track(pl)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.pulled {
+		return nil, errors.Join(errUnplugged, l.Close())
+	}
+	p.listeners = append(p.listeners, l)
+	return &pluggedListener{Listener: l, plug: p}, nil
 }
 
 // Dial implements transport.Network.
@@ -84,17 +81,7 @@ func (p *plug) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	if p.isPulled() {
 		return nil, errUnplugged
 	}
-	var d net.Dialer
-	c, err := d.DialContext(ctx, "tcp", addr)
-	if err != nil {
-		return nil, err
-	}
-	return p.wrap(c)
-}
-
-func (p *plug) wrap(c net.Conn) (net.Conn, error) {
-	pc := &pluggedConn{TCPConn: c.(*net.TCPConn), plug: p}
-	return pc, p.track(pc)
+	return p.track(new(net.Dialer).DialContext(ctx, "tcp", addr))
 }
 
 type pluggedListener struct {
@@ -104,38 +91,10 @@ type pluggedListener struct {
 
 func (l *pluggedListener) Accept() (net.Conn, error) {
 	for {
-		c, err := l.Listener.Accept()
-		if err != nil {
-			return nil, err
-		}
-		if pc, err := l.plug.wrap(c); err == nil {
-			return pc, nil
+		if c, err := l.plug.track(l.Listener.Accept()); !errors.Is(err, errUnplugged) {
+			return c, err
 		}
 	}
-}
-
-func (l *pluggedListener) Close() error {
-	l.plug.forget(l)
-	return l.Listener.Close()
-}
-
-// pluggedConn keeps the methods of a TCP connection, which the transport and
-// the gate use when they are there. The gate reads it with a goroutine of its own; its shared
-// readers would be some 20 ms later here, where the bots have the same processors.
-type pluggedConn struct {
-	*net.TCPConn
-	plug *plug
-}
-
-func (c *pluggedConn) Close() error {
-	c.plug.forget(c)
-	return c.TCPConn.Close()
-}
-
-// reset closes without sending what is buffered.
-func (c *pluggedConn) reset() {
-	_ = c.SetLinger(0) // both fail only on a connection that is closed already
-	_ = c.TCPConn.Close()
 }
 
 // pluggedStore is the node's way to the database.

@@ -7,6 +7,7 @@ package server
 import (
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -54,6 +55,8 @@ type Config struct {
 	ContentDir string
 	// HTTP is the page's address. Defaults to 127.0.0.1:8080.
 	HTTP string
+	// GateTLS enables TLS on the gateways. Defaults to plain text.
+	GateTLS *tls.Config
 	// FixKey is the public key whose hot fixes the nodes take. Defaults to none.
 	FixKey string
 	// FullAt is that of troupe.Config.
