@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: MIT
+
+package cases
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe/bench/compare"
+)
+
+const (
+	// mmoLoad is the program that runs the example's server and bots in two processes.
+	mmoLoad = "examples/mmo/internal/load"
+	// mmoBaseline is the environment variable that names a commit to compare with.
+	mmoBaseline = "TROUPE_BENCH_BASELINE"
+	// mmoSmokeBots is the size of a smoke run, which also measures for a shorter time.
+	mmoSmokeBots = 20
+	// mmoLatency is the limit for the p99 of the time until another player sees a move, in ms.
+	mmoLatency = 150
+)
+
+// mmoReleased replaces current.go of mmoLoad in a commit whose example has neither TLS nor threads
+// for its gateways.
+const mmoReleased = `package main
+func gatewayThreads(int) int { return 0 }
+func secureServer(any) {}
+func secureBots(any) {}
+`
+
+// mmoCases measure the server of examples/mmo on one core, with its bots on another.
+func mmoCases() (all []compare.Case) {
+	for _, transport := range []string{"tcp", "tls"} {
+		for _, c := range []struct {
+			name, about string
+			work        func(b *compare.B, g mmoGame, bots int)
+		}{
+			{"move", "CPU time of three nodes, their gateways, queue and database for each move of 1,000 players", mmoMove},
+			{"players", "the most players whose moves others see within 150 ms (p99), on one core: a second divided by their number", mmoPlayers},
+		} {
+			contender := func(name, commit string) compare.Contender {
+				return compare.Contender{Name: name, New: func(b *compare.B) func(n int) {
+					g := mmoGame{program: buildMMO(b, commit), tls: transport == "tls"}
+					return func(n int) { c.work(b, g, n) }
+				}}
+			}
+			who := []compare.Contender{contender(compare.Ours, "")}
+			if commit := os.Getenv(mmoBaseline); commit != "" && transport == "tcp" {
+				who = append(who, contender(commit, commit))
+			}
+			all = append(all, compare.Case{
+				Name: "mmo/" + transport + "/" + c.name, About: c.about, Contenders: who,
+				N: 1000, SmokeN: mmoSmokeBots, Runs: 1, Long: true, Timeout: 15 * time.Minute,
+			})
+		}
+	}
+	return all
+}
+
+func mmoMove(b *compare.B, g mmoGame, bots int) {
+	r := g.play(b, bots)
+	compare.Check("95 % of the players were admitted", r.Players*100 >= bots*95, true)
+	b.Report("failed_calls", float64(r.Errors))
+	b.Elapsed(time.Duration(r.ServerCPU / float64(r.Moves) * float64(bots) * float64(time.Second)))
+	b.Report("by_bots", r.ServerCPU/r.BotsCPU)
+	b.Report("p99_ms", r.P99)
+}
+
+// mmoPlayers raises the number of bots by half until the server fails, and then bisects to within
+// 8 %. Each step has a new server.
+func mmoPlayers(b *compare.B, g mmoGame, first int) {
+	held, failed := 0, 0
+	for bots := first; failed == 0 || failed-held > max(held*8/100, mmoSmokeBots); {
+		r := g.play(b, bots)
+		// A bot moves 10 times a second, unless the bots' own core is too slow.
+		if r.Players == bots && r.Errors == 0 && r.P99 < mmoLatency && float64(r.Moves) > 9.5*r.Seconds*float64(bots) {
+			held = bots
+			b.Report("server_busy", r.ServerCPU/r.Seconds)
+			b.Report("bots_busy", r.BotsCPU/r.Seconds)
+		} else {
+			failed = bots
+		}
+		if first == mmoSmokeBots {
+			held = r.Players // a smoke run does not judge speed
+			break
+		}
+		if bots = (held + failed) / 2; failed == 0 {
+			bots = held * 3 / 2
+		}
+	}
+	compare.Check("some number of players was served", held > 0, true)
+	b.Report("players", float64(held))
+	b.Elapsed(time.Duration(first) * time.Second / time.Duration(held))
+}
+
+type mmoGame struct {
+	program string
+	tls     bool
+}
+
+// mmoResult is the output of mmoLoad.
+type mmoResult struct {
+	Players, Moves, Frames, Sightings, Errors int
+	Seconds                                   float64
+	P99                                       float64 `json:"p99_ms"`
+	ServerCPU                                 float64 `json:"server_cpu"`
+	BotsCPU                                   float64 `json:"bots_cpu"`
+}
+
+func (g mmoGame) play(b *compare.B, bots int) (r mmoResult) {
+	args := []string{g.program, "-bots", strconv.Itoa(bots), "-tls=" + strconv.FormatBool(g.tls)}
+	if bots == mmoSmokeBots {
+		args = append(args, "-warm-up", "500ms", "-duration", "2s")
+	}
+	if _, err := exec.LookPath("taskset"); err == nil && runtime.NumCPU() > 1 {
+		args = append(append([]string{"taskset", "-c", "1"}, args...), "-cores", "0")
+	}
+	compare.Must(json.Unmarshal([]byte(output(b, "", args...)), &r))
+	compare.Check("bots have received states and seen moves", r.Frames > 0 && r.Sightings > 0, true)
+	return r
+}
+
+// buildMMO builds mmoLoad in the working tree, or with the game and the library of a commit.
+func buildMMO(b *compare.B, commit string) (program string) {
+	root := output(b, "", "git", "rev-parse", "--show-toplevel")
+	dir, err := os.MkdirTemp("", "bench-mmo")
+	compare.Must(err)
+	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
+	tree := root
+	if commit != "" {
+		tree = filepath.Join(dir, "tree")
+		output(b, root, "git", "archive", "--prefix=tree/", "-o", tree+".tar", commit)
+		output(b, dir, "tar", "xf", "tree.tar")
+		load := filepath.Join(tree, mmoLoad)
+		compare.Must(os.RemoveAll(load))
+		compare.Must(os.CopyFS(load, os.DirFS(filepath.Join(root, mmoLoad))))
+		if !strings.Contains(output(b, tree, "cat", "examples/mmo/server/server.go"), "GateTLS") {
+			compare.Must(os.WriteFile(filepath.Join(load, "current.go"), []byte(mmoReleased), 0o600))
+		}
+	}
+	program = filepath.Join(dir, "load")
+	output(b, tree, "go", "build", "-trimpath", "-o", program, "./"+mmoLoad)
+	return program
+}
+
+// output runs a command in dir and returns what it has printed.
+func output(b *compare.B, dir string, args ...string) string {
+	cmd := exec.CommandContext(b.Context, args[0], args[1:]...)
+	var stderr strings.Builder
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		panic(fmt.Sprintf("%s: %v: %s", strings.Join(args, " "), err, &stderr))
+	}
+	return strings.TrimSpace(string(out))
+}
