@@ -84,14 +84,11 @@ func measure(ctx context.Context, o options) (err error) {
 		return err
 	}
 	cfg := bots.Config{Count: o.bots, Seed: 1, Tables: game.Tables, PerSecond: loginsPerSecond}
-	scheme := "tcp://"
 	if o.tls {
-		scheme = "tls://"
 		secureBots(&cfg)
 	}
 	cfg.Login = func(ctx context.Context, name, secret string) (ticket client.Ticket, err error) {
 		err = server.call(ctx, "login", login{name, secret}, &ticket)
-		ticket.Addr = scheme + ticket.Addr
 		return ticket, err
 	}
 	cfg.Place = func(ctx context.Context, player, zone int64, x, y float32) error {
