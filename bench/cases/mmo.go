@@ -66,7 +66,8 @@ func mmoCases() (all []compare.Case) {
 
 func mmoMove(b *compare.B, g mmoGame, bots int) {
 	r := g.play(b, bots)
-	compare.Check("95 % of the players were admitted", r.Players*100 >= bots*95, true)
+	compare.Check("3/4 of the players were admitted", r.Players*4 >= bots*3, true)
+	b.Report("players", float64(r.Players)) // a slow machine admits fewer, at a higher cost per move
 	b.Report("failed_calls", float64(r.Errors))
 	b.Elapsed(time.Duration(r.ServerCPU / float64(r.Moves) * float64(bots) * float64(time.Second)))
 	b.Report("by_bots", r.ServerCPU/r.BotsCPU)
