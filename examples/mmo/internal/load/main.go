@@ -70,8 +70,13 @@ type result struct {
 	BotsCPU   float64 `json:"bots_cpu"`
 }
 
-// loginsPerSecond is low enough that a server on one core does not count as overloaded by logins.
-const loginsPerSecond = 200
+// loginsPerSecond is low enough that logins and their handshakes do not overload a server on one core.
+func (o options) loginsPerSecond() int {
+	if o.tls {
+		return 60
+	}
+	return 200
+}
 
 func measure(ctx context.Context, o options) (err error) {
 	server, stop, err := startServer(ctx, o)
@@ -83,7 +88,7 @@ func measure(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return err
 	}
-	cfg := bots.Config{Count: o.bots, Seed: 1, Tables: game.Tables, PerSecond: loginsPerSecond}
+	cfg := bots.Config{Count: o.bots, Seed: 1, Tables: game.Tables, PerSecond: o.loginsPerSecond()}
 	if o.tls {
 		secureBots(&cfg)
 	}
@@ -110,7 +115,7 @@ func measure(ctx context.Context, o options) (err error) {
 
 // observe waits for the bots' logins and measures. An overloaded server does not admit all bots.
 func observe(ctx context.Context, o options, server control, fleet *bots.Fleet) (r result, err error) {
-	deadline := time.Now().Add(time.Duration(o.bots)*time.Second/loginsPerSecond + 10*time.Second)
+	deadline := time.Now().Add(time.Duration(o.bots/o.loginsPerSecond()+10) * time.Second)
 	for fleet.Totals().Joined < int64(o.bots) && time.Now().Before(deadline) {
 		time.Sleep(50 * time.Millisecond)
 	}
