@@ -18,8 +18,8 @@ require (
 )
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261226152251-f48fd7c209a6
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226152251-f48fd7c209a6
+	github.com/troupe-go/troupe v0.0.0-20261226204945-60305565eefa
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261226204945-60305565eefa
 	golang.org/x/mod v0.41.0
 )
 

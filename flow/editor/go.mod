@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261226152251-f48fd7c209a6
+	github.com/troupe-go/troupe v0.0.0-20261226204945-60305565eefa
 	go.uber.org/goleak v1.3.0
 )
 
