@@ -386,19 +386,17 @@ func (cl *cluster) tell(ctx context.Context, also *kind) error {
 }
 
 // openSession opens a session, and leases the worker numbers before it announces the
-// node's kinds, so that no handler runs without ids. The first session also announces them in a
-// second step: other nodes must not send messages before this node knows of its session.
+// node's kinds, so that no handler runs without ids.
 func (cl *cluster) openSession(ctx context.Context) error {
 	ids, info := cl.idLeases(), cl.info()
-	later := len(ids) > 0 || cl.session.Load() == nil && len(info.Kinds) > 0
-	if later {
+	if len(ids) > 0 {
 		info.Kinds = nil
 	}
 	s, err := cl.meta.OpenSession(ctx, info)
 	if err != nil {
 		return fmt.Errorf("acquire node lease: %w", metaError(err))
 	}
-	if later {
+	if len(ids) > 0 {
 		if err := cl.announceWithIDs(ctx, s, ids); err != nil {
 			cl.session.CompareAndSwap(nil, s) // a failed Start closes it
 			return err
@@ -424,7 +422,6 @@ func (cl *cluster) announceWithIDs(ctx context.Context, s *metastore.Session, id
 		// One exhausted pool must not keep a running node out of the cluster.
 		cl.log.Warn("troupe: failed to lease a worker number for an ID source, retrying", "err", err)
 	}
-	cl.session.CompareAndSwap(nil, s) // other nodes move shards here at once, and accept needs a session
 	if err := s.Announce(ctx, cl.info()); err != nil {
 		return fmt.Errorf("announce kinds: %w", metaError(err))
 	}

@@ -172,12 +172,23 @@ func (cl *cluster) sendHandOver(address *cell, target uint64, list []subscriber,
 				break
 			}
 		}
-		e := envelopeOf(topicHandOverMethod, topicHandOver{Subscribers: list[:count], Resume: resume})
-		if err := cl.ask(e, link, address, 0, 0, handOverWait); err != nil {
+		if err := cl.askHandOver(link, address, topicHandOver{Subscribers: list[:count], Resume: resume}); err != nil {
 			return err
 		}
 		if list = list[count:]; len(list) == 0 {
 			return nil
+		}
+	}
+}
+
+// askHandOver sends one part. It repeats the part for a node that is starting: such a node is a
+// member, but refuses messages with ErrNotOwner until it has learned that itself.
+func (cl *cluster) askHandOver(link *peerLink, address *cell, m topicHandOver) error {
+	const pause = 10 * time.Millisecond
+	for end := cl.node.now() + int64(handOverWait); ; {
+		err := cl.ask(envelopeOf(topicHandOverMethod, m), link, address, 0, 0, handOverWait)
+		if !errors.Is(err, ErrNotOwner) || cl.node.now() >= end || !cl.sleep(pause) {
+			return err
 		}
 	}
 }
