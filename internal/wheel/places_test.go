@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -14,7 +15,10 @@ import (
 )
 
 // WP1: what is left of a timer does not touch the one that has its place now.
-func TestTimerPlaceIsUsedAgain(t *testing.T) {
+// The test advances the wheel by hand, so the driver's clock must stand still.
+func TestTimerPlaceIsUsedAgain(t *testing.T) { synctest.Test(t, timerPlaceIsUsedAgain) }
+
+func timerPlaceIsUsedAgain(t *testing.T) {
 	var fired []Firing[string]
 	d := NewDriver(0, 1, func(batch []Firing[string]) { fired = append(fired, batch...) })
 	add := func(name string) (*Timer[string], uint32) { return d.Add(0, name, 0, 0, Skip) }
