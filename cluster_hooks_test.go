@@ -910,18 +910,18 @@ func TestClusterStoppedWhileHeld(t *testing.T) {
 // when the answer was lost, and not for ever.
 func TestClusterHostsAgainOnce(t *testing.T) {
 	clustertest.SavedCluster(t, func(t *testing.T, c *troupetest.Cluster, dbs []*clustertest.Database, _ []troupe.Ref) {
-		entries := func() uint64 {
-			before := troupe.LogIndex(c.Node(0))
-			time.Sleep(20 * time.Second)
-			return troupe.LogIndex(c.Node(0)) - before
-		}
-		atRest := entries()
+		// Log entries are no measure: their number at rest varies with the phases of the renewals.
+		announcements := troupe.CountAnnouncements(c.Node(0))
 		dbs[3].Cut()
 		time.Sleep(2 * clustertest.UnsavedLimit)
 		require.NoError(t, troupe.DropKey(c.Node(3), "unsaved/n3"))
+		whileCut := announcements.Load()
 		dbs[3].Heal()
 		time.Sleep(5 * time.Second)
-		require.InDelta(t, atRest, entries(), 10)
+		healed := announcements.Load()
+		require.Greater(t, healed, whileCut)
+		time.Sleep(20 * time.Second)
+		require.Equal(t, healed, announcements.Load())
 	})
 }
 

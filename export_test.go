@@ -5,6 +5,7 @@ package troupe
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/frame"
@@ -24,6 +25,19 @@ func DropKey(n *Node, key string) error {
 
 // LogIndex says how long the cluster's log is.
 func LogIndex(n *Node) uint64 { return n.cluster.meta.Applied() }
+
+// CountAnnouncements counts how often members announce their kinds and load from now on.
+func CountAnnouncements(n *Node) *atomic.Int64 {
+	var count atomic.Int64
+	n.cluster.meta.Subscribe(func(changes []core.Change) {
+		for _, c := range changes {
+			if c.Type == core.ChangeSessionUpdated {
+				count.Add(1)
+			}
+		}
+	})
+	return &count
+}
 
 // Cells returns how many cells of a kind a node has, of actors here and
 // elsewhere.
