@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 // Sessions that a player's actor believes in, and no gate has.
@@ -90,7 +91,8 @@ func TestClusterSessionThatNoGateHas(t *testing.T) {
 // TestClusterGateAwayForAMoment: its node loses its lease, and its clients notice nothing.
 func TestClusterGateAwayForAMoment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := startCluster(t)
+		// The gate's node must not be the leader: a slow election would cost the player's node its lease too.
+		w := startClusterOf(t, troupetest.Config{Voters: 1})
 		player := w.playerOn("n1")
 		c, _ := w.client(player, "n2")
 		for range 10 { // at several moments between two looks
