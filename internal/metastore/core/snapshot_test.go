@@ -10,7 +10,7 @@ import (
 )
 
 func TestSnapshotIndex(t *testing.T) {
-	const index = 1 << 40
+	const index uint64 = 1 << 40
 	s := NewState()
 	_, err := s.Apply(index, 1, AppendCommand(AppendEntryHeader(nil, 1, 1), Noop{}))
 	require.NoError(t, err)
