@@ -134,7 +134,7 @@ func (k *kind) checkTopicOwner() error {
 //   - AT5 A subscriber leaves an audience when it unsubscribes, gets a message that it does not
 //     want, or has neither a claim nor a node lease.
 //
-// The tables are sync.Maps because a walk blocks nobody, and deleting an entry frees its memory.
+// The tables are sync.Maps because iteration does not block writers, and deleting an entry frees its memory.
 type actorTopics struct {
 	node   *Node
 	codecs wire.Cache
