@@ -77,7 +77,13 @@ func lowestLevel(ctx context.Context, h slog.Handler) slog.Level {
 
 // Check returns the name of the user of r, and an ErrLogin or ErrDenied if the user lacks the
 // permission for act. It writes no audit entry. Use Check for reads and Do for changes.
+//
+// A page that answers a POST without changing anything calls Check with Look or Read. Otherwise the
+// admin server logs the request as an unaudited change.
 func (d *Desk) Check(r *http.Request, act Act) (user string, err error) {
+	if act.Right <= Read {
+		declare(r)
+	}
 	if who, ok := r.Context().Value(socketUser{}).(string); ok {
 		return who, nil // the system has let him open the socket
 	}
@@ -101,9 +107,7 @@ func (d *Desk) Check(r *http.Request, act Act) (user string, err error) {
 // If Do returns ErrDenied, ErrLogin, ErrReason or ErrAudit, fn was not called. An action with
 // the permission Change or Operate needs a reason in act.Why, unless Config.Dev is set.
 func (d *Desk) Do(r *http.Request, act Act, fn func(ctx context.Context) (outcome string, err error)) error {
-	if v, ok := r.Context().Value(visited{}).(*visit); ok {
-		v.asked = true
-	}
+	declare(r)
 	user, err := d.Check(r, act)
 	if err != nil {
 		return err

@@ -36,7 +36,7 @@ func TestAuditAtAnyLogLevel(t *testing.T) {
 	}
 }
 
-func TestRefusedRequestIsNoUnauditedAction(t *testing.T) {
+func TestOnlyChangesAreLoggedAsUnaudited(t *testing.T) {
 	n, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, n.Stop(bg)) }()
@@ -48,15 +48,25 @@ func TestRefusedRequestIsNoUnauditedAction(t *testing.T) {
 			admin.WriteError(w, err)
 		}
 	}))
-	post := func(body string) int {
-		r, w := httptest.NewRequest("POST", "http://localhost/careless/", strings.NewReader(body)), httptest.NewRecorder()
+	for name, right := range map[string]admin.Right{"preview": admin.Look, "search": admin.Read, "unaudited": admin.Change} {
+		d.Mount(name, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if _, err := d.Check(r, admin.Act{Right: right}); err != nil {
+				admin.WriteError(w, err)
+			}
+		}))
+	}
+	post := func(page, body string) int {
+		r, w := httptest.NewRequest("POST", "http://localhost/"+page+"/", strings.NewReader(body)), httptest.NewRecorder()
 		r.RemoteAddr = "127.0.0.1:1"
 		r.Header.Set("Content-Type", "application/json")
 		d.ServeHTTP(w, r)
 		return w.Code
 	}
-	require.Equal(t, http.StatusBadRequest, post(`{"typo": 1}`))
+	require.Equal(t, http.StatusBadRequest, post("careless", `{"typo": 1}`))
+	require.Equal(t, http.StatusOK, post("preview", `{}`))
+	require.Equal(t, http.StatusOK, post("search", `{}`))
 	require.Empty(t, out.String())
-	require.Equal(t, http.StatusOK, post(`{}`))
-	require.Contains(t, out.String(), "without Desk.Do")
+	require.Equal(t, http.StatusOK, post("careless", `{}`))
+	require.Equal(t, http.StatusOK, post("unaudited", `{}`))
+	require.Equal(t, 2, strings.Count(out.String(), "without Desk.Do"))
 }

@@ -56,6 +56,7 @@ type Desk struct {
 	mu      sync.RWMutex
 	pages   map[string]http.Handler
 	answers map[string]*answerer
+	sources []func() []Finding
 
 	sharing sharing
 }
@@ -134,8 +135,14 @@ func (d *Desk) Pages() []string {
 // policy lets pages load what the desk itself serves, and nothing else.
 const policy = "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-// visit notes whether a page has asked for the right to do what it did.
-type visit struct{ asked bool }
+// visit notes whether a page has declared what a request does: an action with Do, or a read with Check.
+type visit struct{ declared atomic.Bool }
+
+func declare(r *http.Request) {
+	if v, ok := r.Context().Value(visited{}).(*visit); ok {
+		v.declared.Store(true)
+	}
+}
 
 // statusWriter notes the status of a response.
 type statusWriter struct {
@@ -207,7 +214,7 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	answer := &statusWriter{ResponseWriter: w}
 	page.ServeHTTP(answer, inner)
-	if !v.asked && answer.status < http.StatusBadRequest { // a request that was refused has done nothing
+	if !v.declared.Load() && answer.status < http.StatusBadRequest { // a request that was refused has done nothing
 		d.log.Error("admin: page accepted a write request without Desk.Do, so it was not authorized or audited", "page", name, "path", rest)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe/admin"
 )
 
 // Finding is a problem that the console has detected, with its cause and remedy.
@@ -47,7 +49,7 @@ const (
 // rules look at a whole picture. None depends on another, or on the time of day but by At.
 var rules = []func(c *Cluster) []Finding{
 	silentNodes, goneNodes, quorum, leases, failedStores, disks, certificates, stuckActors, slowActors, lateNodes, busyNodes,
-	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems, doubts,
+	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems, doubts, reported,
 }
 
 // Findings applies all rules to a snapshot and returns the problems, most severe first.
@@ -128,6 +130,29 @@ func queueProblems(c *Cluster) (found []Finding) {
 					Why:  Text{"Cause: " + p.Cause + ". Remedy: " + p.Remedy + ".", "原因：" + p.Cause + "。处理方法：" + p.Remedy + "。"},
 				})
 			}
+		}
+	}
+	return found
+}
+
+// reported shows each finding of admin.Desk.Report once, however many nodes report it.
+func reported(c *Cluster) (found []Finding) {
+	shown := make(map[admin.Finding]bool)
+	for i := range c.Nodes {
+		for _, f := range c.Nodes[i].Reported {
+			key := admin.Finding{Rule: f.Rule, What: f.What, Ref: f.Ref}
+			if shown[key] {
+				continue
+			}
+			shown[key] = true
+			one := Finding{
+				Rule: f.Rule, Weight: f.Weight, Node: c.Nodes[i].Name,
+				What: Text{f.What, cmp.Or(f.WhatZh, f.What)}, Why: Text{f.Why, cmp.Or(f.WhyZh, f.Why)},
+			}
+			if !f.Ref.IsZero() {
+				one.Ref = admin.FormatRef(f.Ref)
+			}
+			found = append(found, one)
 		}
 	}
 	return found

@@ -56,6 +56,8 @@ type Node struct {
 	Saving     *Saving `json:"saving,omitempty"` // nil: no *orm.DB on the node
 	// Queue lists the persistent problems with durable messages that the node detects.
 	Queue []QueueProblem `json:"queue,omitempty"`
+	// Reported has the findings from admin.Desk.Report.
+	Reported []admin.Finding `json:"reported,omitempty"`
 	// InDoubt summarizes the actors that do not know the outcome of their transaction, or is nil.
 	InDoubt *InDoubt `json:"inDoubt,omitempty"`
 	// Way is the round-trip time between this node and the node that serves the page: the median

@@ -299,6 +299,9 @@ func (w *watcher) picture(history bool) Node {
 	if queue, ok := troupe.Service[postman.Reporter](w.node); ok {
 		n.Queue = queue.Problems()
 	}
+	if desk := admin.Of(w.node); desk != nil {
+		n.Reported = desk.Findings()
+	}
 	n.InDoubt = summarizeDoubts(w.node.Transactions().InDoubt, now)
 	if w.cfg.Players != nil {
 		n.Players = w.cfg.Players()
