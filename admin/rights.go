@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // Right is a permission. The constants are in ascending order. A permission usually includes
@@ -91,7 +92,8 @@ var (
 type Holder struct {
 	// User is the user's name in the audit log.
 	User string
-	// Token is the secret. A token shorter than 16 bytes is never accepted.
+	// Token is the secret. Spaces and line ends around it are ignored. A token shorter than 16
+	// bytes is never accepted.
 	Token string
 	// Most is the user's highest permission. It includes all lower permissions.
 	Most Right
@@ -110,7 +112,7 @@ func Token(holders ...Holder) func(*http.Request, Act) (string, error) {
 	}
 	var all []known
 	for _, h := range holders {
-		if len(h.Token) >= leastToken {
+		if h.Token = typed.Trim(h.Token); len(h.Token) >= leastToken {
 			all = append(all, known{h, sha256.Sum256([]byte(h.Token))})
 		}
 	}
@@ -122,7 +124,7 @@ func Token(holders ...Holder) func(*http.Request, Act) (string, error) {
 		if !ok {
 			return "", ErrLogin
 		}
-		sum := sha256.Sum256([]byte(strings.TrimSpace(sent)))
+		sum := sha256.Sum256([]byte(typed.Trim(sent)))
 		for i := range all {
 			if subtle.ConstantTimeCompare(sum[:], all[i].sum[:]) == 0 {
 				continue

@@ -28,7 +28,7 @@ func Part(cfg Config) server.Part {
 		Documents: Documents(),
 		Flags: func(fs *flag.FlagSet) {
 			fs.Func("nats", "`URLs` of your own NATS servers, separated by commas (default: embedded servers)", func(v string) error {
-				cfg.Servers = strings.FieldsFunc(v, func(r rune) bool { return r == ',' || r == ' ' })
+				cfg.Servers = strings.FieldsFunc(v, func(r rune) bool { return r == ',' || r <= ' ' })
 				return nil
 			})
 		},

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/userfile"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -24,6 +25,7 @@ const (
 	reloadEvery = time.Minute
 	// minTokenBytes is the length below which admin.Token never accepts a token.
 	minTokenBytes = 16
+	maxTokensFile = 1 << 20
 )
 
 // loadSecrets reads the files of certificates and tokens.
@@ -112,7 +114,7 @@ func (s *Server) keepLoading(flagName string, load func() error) {
 // readTokens parses lines of the form "USER PERMISSION TOKEN". Its errors quote nothing from the
 // file, because a token may be in the wrong column.
 func readTokens(file string) ([]admin.Holder, error) {
-	text, err := os.ReadFile(file)
+	text, err := userfile.ReadText(file, maxTokensFile)
 	if err != nil {
 		return nil, err
 	}

@@ -78,6 +78,7 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 		store, c.Store = c.Store, nil
 		return store, "of Config.Store", nil
 	}
+	c.Database = strings.TrimSpace(c.Database) // a secret from a file ends with a line end
 	scheme, _, isURL := strings.Cut(c.Database, "://")
 	for _, p := range s.parts {
 		if isURL && p.store != nil && slices.Contains(p.store.schemes, scheme) {
