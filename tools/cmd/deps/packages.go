@@ -90,6 +90,9 @@ func installPackages(tmp, source, version string) error {
 		if _, err := repo.Output(user, nil, "npm", "install", "--no-audit", "--no-fund", "--prefer-offline", "./"+tarball[0].Filename); err != nil {
 			return err
 		}
+		if _, err := os.Stat(filepath.Join(user, "node_modules", m.Name, "LICENSE")); err != nil {
+			return fmt.Errorf("the package %s has no license: %w", m.Name, err)
+		}
 		if _, err := repo.Output(user, nil, "node", "--input-type=module", "-e", "await import("+fmt.Sprintf("%q", m.Name)+")"); err != nil {
 			return err
 		}

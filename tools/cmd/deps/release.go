@@ -51,6 +51,10 @@ func release(root, version string, tag bool) error {
 	if err := errors.Join(writeVersions(root, version), writePackageVersions(root, version)); err != nil {
 		return err
 	}
+	restore, err := dropReplaces(root)
+	if err != nil {
+		return err
+	}
 	if _, err := repo.Output(root, nil, "git", "commit", "--quiet", "--all", "--allow-empty", "-m", "release "+version); err != nil {
 		return err
 	}
@@ -59,12 +63,42 @@ func release(root, version string, tag bool) error {
 			return err
 		}
 	}
+	if err := restore(); err != nil {
+		return err
+	}
+	if _, err := repo.Output(root, nil, "git", "commit", "--quiet", "--all", "-m", commandDir+": use the clone's modules again"); err != nil {
+		return err
+	}
 	fmt.Printf("%s is tagged here. To publish it:\n\n\tgit push --atomic origin HEAD %s\n", version, strings.Join(tags, " "))
 	packages, err := npmPackages(root)
 	for _, dir := range packages {
 		fmt.Printf("\tnpm publish --access public ./%s\n", dir)
 	}
 	return err
+}
+
+// commandDir is the module of the troupe command.
+const commandDir = "cmd/troupe"
+
+// dropReplaces removes the replace lines of the command's module, with which `go install` refuses
+// it. restore writes the file back.
+func dropReplaces(root string) (restore func() error, err error) {
+	dir := filepath.Join(root, commandDir)
+	file := filepath.Join(dir, "go.mod")
+	before, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	requires, err := siblings(dir)
+	if err != nil {
+		return nil, err
+	}
+	edit := []string{"mod", "edit"}
+	for _, m := range requires {
+		edit = append(edit, "-dropreplace="+m.Path)
+	}
+	_, err = repo.Go(dir, edit...)
+	return func() error { return os.WriteFile(file, before, 0o644) }, err
 }
 
 // checkReady refuses what would leave a release half done, or put into it what nobody
@@ -96,6 +130,9 @@ func checkRelease(root, version string, dirs []string) (err error) {
 	if err := errors.Join(repo.Export(root, "HEAD", source), writeVersions(source, version), writePackageVersions(source, version)); err != nil {
 		return err
 	}
+	if _, err := dropReplaces(source); err != nil {
+		return err
+	}
 	for _, dir := range dirs {
 		m := module.Version{Path: repo.ModulePath(dir), Version: version}
 		mod, err := os.ReadFile(filepath.Join(source, dir, "go.mod"))
@@ -111,7 +148,8 @@ func checkRelease(root, version string, dirs []string) (err error) {
 	return errors.Join(getAll(tmp, proxy, dirs, version), installPackages(tmp, source, version))
 }
 
-// getAll takes each module from the folder proxy into an empty module of its own below tmp.
+// getAll takes each module from the folder proxy into an empty module of its own below tmp, and
+// checks that `go install` accepts the command.
 func getAll(tmp, proxy string, dirs []string, version string) error {
 	env, err := proxyEnv(tmp, proxy)
 	if err != nil {
@@ -138,5 +176,6 @@ func getAll(tmp, proxy string, dirs []string, version string) error {
 			}
 		}
 	}
-	return errors.Join(errs...)
+	_, err = repo.Output(tmp, append(env, "GOBIN="+tmp), "go", "install", "-n", repo.ModulePath(commandDir)+"@"+version)
+	return errors.Join(append(errs, err)...)
 }

@@ -62,7 +62,7 @@ func TestRelease(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tags := strings.Fields(must(clone, "git", "tag", "--points-at", "HEAD")); len(tags) != len(dirs) {
+	if tags := strings.Fields(must(clone, "git", "tag", "--points-at", "HEAD^")); len(tags) != len(dirs) {
 		t.Error("tags:", tags)
 	}
 	if m, err := readManifest(filepath.Join(clone, "clients", "ts")); err != nil || m.Version != "0.1.0" {
@@ -82,7 +82,7 @@ func TestRelease(t *testing.T) {
 		"GOWORK=off", "GOPRIVATE=" + repo.RootPath, "GOFLAGS=-modcacherw", "GOSUMDB=off", "GOMODCACHE=" + filepath.Join(home, "cache"),
 		"GOPROXY=file://" + filepath.ToSlash(cache) + "/cache/download," + must(user, "go", "env", "GOPROXY"),
 	}
-	for _, args := range [][]string{{"mod", "init", "example.com/user"}, {"get", repo.RootPath + "/gate@v0.1.0"}, {"list", "-m", repo.RootPath}} {
+	for _, args := range [][]string{{"mod", "init", "example.com/user"}, {"get", repo.RootPath + "/gate@v0.1.0"}, {"list", "-m", repo.RootPath}, {"install", "-n", repo.RootPath + "/cmd/troupe@v0.1.0"}} {
 		out, err := repo.Output(user, env, "go", args...)
 		if err != nil {
 			t.Fatal(err)
