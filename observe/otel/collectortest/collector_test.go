@@ -61,7 +61,8 @@ func received(batches []ptrace.Traces) (spans []story.Span, traces map[string]bo
 
 func TestPurchaseReachesTheCollector(t *testing.T) {
 	var sink consumertest.TracesSink
-	exporter, err := otlptracehttp.New(t.Context(), otlptracehttp.WithEndpointURL("http://"+startReceiver(t, &sink)+"/v1/traces"))
+	t.Setenv("OTEL_EXPORTER_OTLP_ENDPOINT", "http://"+startReceiver(t, &sink)) // as docs/tracing.md says
+	exporter, err := otlptracehttp.New(t.Context())
 	require.NoError(t, err)
 	provider := sdktrace.NewTracerProvider(sdktrace.WithBatcher(exporter, sdktrace.WithBatchTimeout(50*time.Millisecond)))
 	t.Cleanup(func() { require.NoError(t, provider.Shutdown(context.Background())) })
