@@ -8,6 +8,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -31,7 +32,8 @@ import (
 const childEnv = "SERVER_CHILD"
 
 func childMain() {
-	hang := flag.Bool("hang", false, "block the shutdown")
+	hang := flag.Bool("hang", false, "block the shutdown until stdin is closed")
+	logBytes := flag.Int("log-bytes", 1, "the length of the line that /unsaved logs")
 	cfg := game("",
 		server.StorePart("file", func(_ context.Context, url string) (orm.Store, error) {
 			return bolt.Open(strings.TrimPrefix(url, "file://"), bolt.Options{})
@@ -44,17 +46,25 @@ func childMain() {
 			err := server.FromContext(r.Context()).Node().Call(r.Context(), troupe.ID("counter", 1), "AddSaved", &total, int64(1))
 			fmt.Fprint(w, total, err)
 		})),
+		server.Route("GET /unsaved", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var total int64
+			node := server.FromContext(r.Context()).Node()
+			node.Logger().Info(strings.Repeat("x", *logBytes))
+			err := node.Call(r.Context(), troupe.ID("counter", 1), "Add", &total, int64(1))
+			fmt.Fprint(w, total, err)
+		})),
 		server.Part{Name: "hang", Start: func(_ context.Context, s *server.Server) error {
 			s.OnStop(func(context.Context) error {
 				if *hang {
 					fmt.Println("Stopping:")
-					time.Sleep(time.Hour)
+					_, err := io.Copy(io.Discard, os.Stdin)
+					return err
 				}
 				return nil
 			})
 			return nil
 		}})
-	cfg.Output, cfg.Node.Logger = nil, nil
+	cfg.Output, cfg.Node.Logger, cfg.DB.FlushEvery = nil, nil, time.Hour
 	server.Main(cfg)
 }
 
@@ -67,6 +77,19 @@ type child struct {
 
 func launch(t *testing.T, dir string, args ...string) *child {
 	t.Helper()
+	c := prepare(t, dir, args...)
+	c.start()
+	return c
+}
+
+func (c *child) start() {
+	c.t.Helper()
+	require.NoError(c.t, c.Start())
+}
+
+// prepare returns a child that has not started yet.
+func prepare(t *testing.T, dir string, args ...string) *child {
+	t.Helper()
 	program, err := os.Executable()
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -75,7 +98,6 @@ func launch(t *testing.T, dir string, args ...string) *child {
 	out, err := c.StdoutPipe()
 	require.NoError(t, err)
 	c.stdout = bufio.NewScanner(out)
-	require.NoError(t, c.Start())
 	t.Cleanup(func() {
 		cancel()
 		_ = c.Wait() // the test may have waited already
@@ -103,12 +125,6 @@ func (c *child) status() int {
 func (c *child) lastLine() string {
 	lines := strings.Split(strings.TrimSpace(c.stderr.String()), "\n")
 	return lines[len(lines)-1]
-}
-
-func needSignals(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("Windows cannot send SIGINT to a process")
-	}
 }
 
 // writeCerts writes a new CA and the certificate of node to a directory, as the files of name.
@@ -185,27 +201,4 @@ func TestBadInput(t *testing.T) {
 		assert.NotContains(t, p.stderr.String(), "secret")
 		t.Log(p.lastLine())
 	}
-}
-
-func TestSecondInterruptKeepsConfirmedSaves(t *testing.T) {
-	needSignals(t)
-	dir := t.TempDir()
-	p := launch(t, dir, "-hang")
-	_, body := get(t, p.printed("HTTP")+"/add")
-	require.Equal(t, "1 <nil>", body)
-	second := launch(t, dir)
-	require.Equal(t, 1, second.status())
-	require.Contains(t, second.lastLine(), "no other server uses the file")
-
-	require.NoError(t, p.Process.Signal(os.Interrupt))
-	p.printed("Stopping")
-	require.NoError(t, p.Process.Signal(os.Interrupt))
-	require.Equal(t, 130, p.status())
-	require.Contains(t, p.lastLine(), "let the shutdown finish")
-
-	p = launch(t, dir)
-	_, body = get(t, p.printed("HTTP")+"/add")
-	require.Equal(t, "2 <nil>", body)
-	require.NoError(t, p.Process.Signal(os.Interrupt))
-	require.Zero(t, p.status(), p.lastLine())
 }

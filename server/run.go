@@ -9,10 +9,9 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log"
 	"os"
-	"os/signal"
 	"strings"
-	"syscall"
 	"text/tabwriter"
 
 	"github.com/troupe-go/troupe"
@@ -60,16 +59,18 @@ const (
 )
 
 // Main is the body of a main function. It registers the flags on flag.CommandLine, parses the
-// command line, and calls Run until SIGINT or SIGTERM. It returns after a clean shutdown. Otherwise
-// it prints one line to stderr and exits: with status 2 for a bad flag or Config, 130 for a signal
-// during the startup or the shutdown, and 1 for any other failure.
+// command line, and calls Run until a signal ends it; see SignalContext. It returns after a clean
+// shutdown. Otherwise it prints one line to stderr and exits: with status 2 for a bad flag or Config,
+// 130 for a signal during the startup, and 1 for any other failure.
+//
+// The default logger drops lines while stderr is not read, so that the game and its shutdown continue.
 //
 // A game's own flags on flag.CommandLine are parsed too, and parts can read their values. To read
 // them earlier, call cfg.RegisterFlags and flag.Parse yourself; Main then does neither.
 func Main(cfg Config) {
 	exit := func(status int, problem string) {
 		line := strings.Join(strings.Fields(strings.ReplaceAll(strings.ReplaceAll(problem, ":\n", ": "), "\n", "; ")), " ")
-		fmt.Fprintf(os.Stderr, "%s: %s\n", cmp.Or(cfg.Name, "game"), line)
+		fmt.Fprintf(&boundedWriter{to: os.Stderr}, "%s: %s\n", cmp.Or(cfg.Name, "game"), line)
 		os.Exit(status) //nolint:forbidigo // Main is the one function that owns its process
 	}
 	if !flag.Parsed() {
@@ -82,32 +83,18 @@ func Main(cfg Config) {
 			exit(exitUsage, err.Error()+"; -h lists the flags")
 		}
 	}
-	signals := make(chan os.Signal, 2)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	defer signal.Stop(signals)
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	ended := make(chan error, 1)
-	go func() { ended <- Run(ctx, cfg) }()
-	for {
-		select {
-		case <-signals:
-			if ctx.Err() != nil {
-				exit(exitInterrupted, "shutdown interrupted by a second signal: confirmed saves are kept, other recent changes may be lost; to keep them, let the shutdown finish")
-			}
-			cancel()
-		case err := <-ended:
-			switch {
-			case err == nil:
-				return
-			case ctx.Err() != nil && errors.Is(err, context.Canceled):
-				exit(exitInterrupted, "interrupted: "+err.Error())
-			case errors.Is(err, ErrConfig) || errors.Is(err, troupe.ErrBadConfig) || errors.Is(err, orm.ErrConfig):
-				exit(exitUsage, err.Error())
-			default:
-				exit(exitFailure, err.Error())
-			}
-		}
+	log.SetOutput(&boundedWriter{to: log.Writer()})
+	cfg.Output = cmp.Or[io.Writer](cfg.Output, &boundedWriter{to: os.Stdout})
+	ctx, stop := SignalContext(context.Background(), cfg.Node.Logger)
+	defer stop()
+	switch err := Run(ctx, cfg); {
+	case err == nil:
+	case ctx.Err() != nil && errors.Is(err, context.Canceled):
+		exit(exitInterrupted, "interrupted: "+err.Error())
+	case errors.Is(err, ErrConfig) || errors.Is(err, troupe.ErrBadConfig) || errors.Is(err, orm.ErrConfig):
+		exit(exitUsage, err.Error())
+	default:
+		exit(exitFailure, err.Error())
 	}
 }
 

@@ -17,12 +17,10 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"os/signal"
 	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -31,6 +29,7 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/server"
 	"github.com/troupe-go/troupe/examples/mmo/web"
 	"github.com/troupe-go/troupe/gate/client"
+	troupeserver "github.com/troupe-go/troupe/server"
 )
 
 type options struct {
@@ -87,7 +86,7 @@ func main() {
 
 	tuneMemory()
 	tuneProcessors(o)
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := troupeserver.SignalContext(context.Background(), nil)
 	err := run(ctx, o, os.Stdout, os.Stderr)
 	stop()
 	if err != nil {

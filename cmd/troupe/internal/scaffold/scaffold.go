@@ -22,7 +22,7 @@ import (
 	"time"
 )
 
-//go:embed _game/*.go _game/*.json _game/README.md _game/.gitignore _game/bots _game/page
+//go:embed _game/*.go _game/*.json _game/README.md _game/.gitignore _game/Dockerfile _game/.dockerignore _game/bots _game/page
 var template embed.FS
 
 const (

@@ -1,0 +1,21 @@
+# README.md has the commands that build and run this image.
+FROM golang:1.26 AS build
+WORKDIR /src
+COPY . .
+RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
+	CGO_ENABLED=0 go build -trimpath -tags timetzdata -o /out/mygame . && \
+	CGO_ENABLED=0 go build -trimpath -o /out/troupe github.com/troupe-go/troupe/cmd/troupe
+RUN mkdir /data
+
+FROM scratch
+COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
+COPY --from=build /out/ /bin/
+COPY --from=build --chown=65534:65534 /data /data
+USER 65534:65534
+WORKDIR /data
+VOLUME /data
+ENV TROUPE_TO=/data/admin.sock
+EXPOSE 8080
+# Without a shell, the server itself receives SIGTERM, and saves before it exits.
+ENTRYPOINT ["/bin/mygame", "-data", "/data", "-admin-socket", "/data/admin.sock"]
+CMD ["-http", ":8080", "-plain-text"]

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"os"
+	"os/signal"
+	"runtime/pprof"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+)
+
+// SignalContext returns a context that ends when the process is asked to end, so that a program
+// that calls Run saves its actors first. Main uses it. It takes over every signal that would end or
+// suspend the process, except SIGKILL and SIGSTOP, which cannot be caught:
+//
+//   - SIGINT, SIGTERM, SIGHUP, SIGQUIT and SIGABRT end the context. The last two first log all
+//     goroutines. SIGHUP stays ignored under nohup. Further signals are only logged.
+//   - SIGPIPE, SIGTSTP, SIGTTIN and SIGTTOU are ignored.
+//
+// stop ends the context and releases the signals. A nil log means slog.Default.
+func SignalContext(parent context.Context, log *slog.Logger) (ctx context.Context, stop func()) {
+	log = cmp.Or(log, slog.Default())
+	ending := []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGQUIT, syscall.SIGABRT}
+	if !signal.Ignored(syscall.SIGHUP) {
+		ending = append(ending, syscall.SIGHUP)
+	}
+	// A separate channel, because a closed output raises SIGPIPE at every write, and a full channel drops signals.
+	signals, ignored := make(chan os.Signal, len(ending)), make(chan os.Signal, 1)
+	signal.Notify(signals, ending...)
+	release := ignoreSignals(ignored)
+
+	ctx, cancel := context.WithCancel(parent)
+	done := make(chan struct{})
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		for {
+			select {
+			case <-done:
+				return
+			case sig := <-ignored:
+				if sig != syscall.SIGPIPE {
+					log.Info("server: suspending is ignored, because the node would lose its lease and its clients; Ctrl-C shuts down")
+				}
+			case sig := <-signals:
+				var stacks strings.Builder
+				if slices.Contains([]os.Signal{syscall.SIGQUIT, syscall.SIGABRT}, sig) {
+					_ = pprof.Lookup("goroutine").WriteTo(&stacks, 1) // a Builder does not fail
+				}
+				repeated := ctx.Err() != nil
+				cancel() // before logging, which can block
+				if stacks.Len() > 0 {
+					log.Warn("server: goroutines at the signal", "signal", sig, "stacks", stacks.String())
+				}
+				if repeated {
+					log.Info("server: already shutting down; only SIGKILL ends the process without saving", "signal", sig, "pid", os.Getpid())
+				}
+			}
+		}
+	})
+	return ctx, sync.OnceFunc(func() {
+		signal.Stop(signals)
+		release()
+		cancel()
+		close(done)
+		watcher.Wait()
+	})
+}
