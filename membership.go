@@ -488,7 +488,7 @@ type Voter struct {
 }
 
 // Voters returns the voters as this node knows them. It returns nil if this node is not a voter
-// or has not started.
+// or has not started. Node.Quorum works on every node, and also reports which voters run.
 func (n *Node) Voters() []Voter {
 	if n.cluster == nil || n.cluster.session.Load() == nil {
 		return nil
@@ -498,6 +498,94 @@ func (n *Node) Voters() []Voter {
 		list = append(list, Voter{v.ID, v.Addr, v.Voting})
 	}
 	return list
+}
+
+// VoterState is the real state of a voter.
+type VoterState string
+
+// The values of VoterState.
+const (
+	VoterVoting    VoterState = "voting"     // it runs and votes
+	VoterJoining   VoterState = "joining"    // it runs, and gets its vote when it has caught up
+	VoterNotVoting VoterState = "not voting" // a node with its name runs, but not as a voter
+	VoterDown      VoterState = "down"       // it is stopped, has crashed, or is unreachable
+)
+
+// VoterStatus is a voter in the cluster's own record, with its real state.
+type VoterStatus struct {
+	Name string `json:"name"`
+	// Addr is empty for a new voter that has not started yet.
+	Addr  string     `json:"addr"`
+	State VoterState `json:"state"`
+	// Counts reports whether the voter counts toward the quorum, in whatever state. It is false
+	// for a new voter until that voter has caught up.
+	Counts bool `json:"counts"`
+	Leader bool `json:"leader"`
+	// Since is when this node saw the voter enter State. It is zero if the voter has been in that
+	// state since this node started.
+	Since time.Time `json:"since,omitzero"`
+}
+
+// Quorum is the state of a cluster's voters.
+type Quorum struct {
+	// Voters is ordered by name.
+	Voters []VoterStatus `json:"voters"`
+}
+
+// Voting returns the number of voters that run and vote.
+func (q Quorum) Voting() int {
+	return q.count(func(v VoterStatus) bool { return v.State == VoterVoting })
+}
+
+// Needed returns the number of votes that form a majority, or 0 if there are no voters.
+func (q Quorum) Needed() int {
+	if counted := q.count(func(v VoterStatus) bool { return v.Counts }); counted > 0 {
+		return counted/2 + 1
+	}
+	return 0
+}
+
+// Spare returns how many more voters the cluster can lose. It is negative if the quorum is lost.
+func (q Quorum) Spare() int { return q.Voting() - q.Needed() }
+
+func (q Quorum) count(match func(VoterStatus) bool) (n int) {
+	for _, v := range q.Voters {
+		if match(v) {
+			n++
+		}
+	}
+	return n
+}
+
+// Quorum returns the voters with their real state, as this node sees them. It works on every
+// node, also without a leader and while Start waits, and does not block. A standalone node has no
+// voters.
+//
+// While there is a leader, a stopped voter is down at once, and a crashed voter when its lease
+// expires. Without a leader, the node asks the voters directly, and knows their state within 4 s.
+// A node that is cut off from the cluster reports all other voters as down.
+func (n *Node) Quorum() (q Quorum) {
+	if n.cluster == nil {
+		return q
+	}
+	if meta := n.cluster.opened.Load(); meta != nil {
+		for _, v := range meta.Roster() {
+			q.Voters = append(q.Voters, VoterStatus{v.ID, v.Addr, voterState(v), v.Voting, v.Leader, v.Since})
+		}
+	}
+	return q
+}
+
+func voterState(v metastore.VoterStatus) VoterState {
+	switch {
+	case v.Presence == metastore.Absent:
+		return VoterDown
+	case v.Presence == metastore.AsFollower:
+		return VoterNotVoting
+	case !v.Voting:
+		return VoterJoining
+	}
+	return VoterVoting
 }
 
 // RemoveMember permanently removes another voter from the cluster, for example after its

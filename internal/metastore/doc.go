@@ -26,5 +26,6 @@
 //	runFeed     non-voter: pulls the feed from a voter; probes the voters to choose one
 //	runHolder   per Session: renews it and measures pauses (50 ms ticker)
 //	keepPosition  per Session of a voter: writes how far its log is, every 10 s
+//	runRoster   notes which voters run; asks them while there is no leader
 //	runLog      forwards raft's log lines to slog
 package metastore

@@ -32,6 +32,7 @@ type Node struct {
 	outbox  *outbox
 	secret  []byte  // proves a later start on the same data directory
 	reached reached // voters only, see keepPosition
+	roster  roster
 
 	// Voters only.
 	raft     *raft.Raft
@@ -109,6 +110,7 @@ func Open(cfg Config) (*Node, error) {
 	}
 	if cfg.Peers != nil {
 		n.wg.Go(func() { n.runContact(n.ctx) })
+		n.wg.Go(func() { n.runRoster(n.ctx) })
 	}
 	if cfg.FindSeeds != nil {
 		n.wg.Go(func() { n.runSeeds(n.ctx) })

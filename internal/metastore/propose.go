@@ -242,6 +242,7 @@ type peerStatus struct {
 	position position
 	disk     ballast.State // of the node that answers; OK if it does not say
 	knows    byte          // knowsNothing and so on, of the asking voter
+	voters   []Voter       // the Raft configuration; empty from a follower or an older version
 }
 
 // MaxRoundTrip is the longest network round trip between nodes that the timeouts allow for.
@@ -280,6 +281,8 @@ func (n *Node) askStatus(ctx context.Context, addr string) (peerStatus, error) {
 	st.position = decodePosition(w.Bytes())
 	st.disk = ballast.State(w.Uvarint())
 	st.knows = w.Byte()
+	st.voters = readVoters(w)
+	n.roster.learn(st)
 	return st, nil
 }
 
