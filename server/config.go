@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"net/netip"
 	"net/url"
 	"path/filepath"
 	"strconv"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -64,6 +66,10 @@ type Config struct {
 	// PlainText (-plain-text) allows listeners for players without TLS on any address. Use it
 	// behind a proxy that terminates TLS.
 	PlainText bool
+	// Proxies (-proxies) are the networks of the proxies in front of the listeners for players. Only
+	// they may report a client's address; see ClientAddr. Each must set X-Forwarded-For or send a
+	// header of the PROXY protocol, or else its clients can claim any address. Defaults to none.
+	Proxies []netip.Prefix
 
 	// AdminHTTP (-admin) is the address for operators: /health, /ready, /admin/ and the routes of
 	// Server.HandleAdmin. It defaults to loopback, with the port of HTTP plus 100.
@@ -145,6 +151,9 @@ func (c *Config) complete() error {
 	case c.AdminTLS && c.TLSCert == "":
 		return badConfig("-admin-tls needs -tls-cert and -tls-key")
 	}
+	if err := forwarded.Proxies(c.Proxies).Validate(); err != nil {
+		return badConfig("-proxies %w", err)
+	}
 	if c.URL != "" {
 		u, err := url.Parse(c.URL)
 		if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" || strings.ContainsAny(c.URL, "?#") {
@@ -172,7 +181,7 @@ func defaultAdmin(httpAddr string) string {
 // development reports whether nothing in c suggests that other machines reach the server.
 func (c *Config) development() bool {
 	local := func(addr string) bool { return addr == Off || isLoopback(addr) }
-	return local(c.HTTP) && local(c.AdminHTTP) && c.URL == "" && c.TLSCert == "" && !c.PlainText &&
+	return local(c.HTTP) && local(c.AdminHTTP) && c.URL == "" && c.TLSCert == "" && !c.PlainText && len(c.Proxies) == 0 &&
 		c.AdminTokens == "" && c.Admin.Allow == nil && (c.Node.Cluster == nil || c.Node.Cluster.Credentials == nil)
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/forwarded"
 )
 
 // RegisterFlags defines the flags of the server and of c.Parts on fs. Parsing fs then writes to c.
@@ -48,6 +49,10 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 	text(&c.TLSCert, "tls-cert", "certificate `file` for players")
 	text(&c.TLSKey, "tls-key", "key `file` of -tls-cert")
 	fs.BoolVar(&c.PlainText, "plain-text", c.PlainText, "serve players without TLS on any address, behind a proxy that terminates TLS")
+	fs.Func("proxies", "IP addresses or `networks` of the proxies that may report a client's address, separated by commas", func(v string) (err error) {
+		c.Proxies, err = forwarded.Parse(v)
+		return err
+	})
 	text(&c.AdminHTTP, "admin", "`address` for health checks, metrics and the console, or off (default: loopback, port of -http + 100)")
 	fs.BoolVar(&c.AdminTLS, "admin-tls", c.AdminTLS, "serve -admin with -tls-cert")
 	text(&c.AdminSocket, "admin-socket", "`path` of a Unix socket for the troupe command")

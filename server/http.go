@@ -7,9 +7,10 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
+	"log"
 	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync"
 	"syscall"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/forwarded"
 )
 
 // requestGrace is how long HTTP requests may continue at shutdown. Streams never end by themselves.
@@ -33,15 +35,29 @@ func (s *Server) HandleAdmin(pattern string, handler http.Handler) {
 }
 
 // Handler returns the routes for players, for tests and for a program with its own HTTP server.
-func (s *Server) Handler() http.Handler { return s.withContext(&s.public.mux) }
+func (s *Server) Handler() http.Handler { return s.handlerOf(&s.public) }
 
 // AdminHandler is Handler for the routes of operators.
-func (s *Server) AdminHandler() http.Handler { return s.withContext(&s.private.mux) }
+func (s *Server) AdminHandler() http.Handler { return s.handlerOf(&s.private) }
 
-func (s *Server) withContext(h http.Handler) http.Handler {
+func (s *Server) handlerOf(t *site) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h.ServeHTTP(w, r.WithContext(NewContext(r.Context(), s)))
+		if t.clients != nil {
+			r, _ = t.clients.Resolve(r)
+		}
+		t.mux.ServeHTTP(w, r.WithContext(NewContext(r.Context(), s)))
 	})
+}
+
+// ClientAddr returns the IP address of the client whose request has the context ctx, in a route for
+// players or a login function. Behind Config.Proxies it is the address that the proxy reports, as is
+// the request's RemoteAddr.
+//
+// known is false if addr may belong to a proxy, which all players share: do not limit such an address.
+// That is the case with neither TLS nor Config.Proxies, and if a named proxy reports no address.
+func ClientAddr(ctx context.Context) (addr netip.Addr, known bool) {
+	c, _ := forwarded.FromContext(ctx)
+	return c.Addr, c.Known
 }
 
 // URL returns the address under which players reach the server, without a final slash. It is empty
@@ -111,6 +127,7 @@ func (s *Server) openSites(ctx context.Context) error {
 		return err
 	}
 	s.public.open(l, s.tls)
+	s.public.clients = &forwarded.Resolver{Proxies: s.cfg.Proxies, Log: s.cfg.Node.Logger}
 	if l, err = s.Listen(ctx, "admin", s.cfg.AdminHTTP); err != nil {
 		return err
 	}
@@ -128,7 +145,7 @@ func (t *site) open(l net.Listener, secure *tls.Config) {
 	case secure == nil:
 		t.listener, t.url = l, "http://"+l.Addr().String()
 	default:
-		t.listener, t.url = tls.NewListener(l, secure), "https://"+l.Addr().String()
+		t.listener, t.tls, t.url = l, secure, "https://"+l.Addr().String()
 	}
 }
 
@@ -152,15 +169,22 @@ func (s *Server) healthHandler(ok func(troupe.Health) bool) http.Handler {
 	})
 }
 
+// A listenerGuard is shared by package gate, which reads the PROXY protocol and limits the
+// connections per address on the listener for players.
+type listenerGuard interface {
+	// GuardListener returns the listener to serve instead of l, below TLS. It may set web.ConnState.
+	GuardListener(l net.Listener, web *http.Server) net.Listener
+}
+
 // serveSite registers the shutdown of a site's HTTP server, and returns the function that starts it.
 func (s *Server) serveSite(t *site) (begin func()) {
 	if t.listener == nil {
 		return func() {}
 	}
 	web := &http.Server{
-		Handler:           s.withContext(&t.mux),
+		Handler:           s.handlerOf(t),
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
-		ErrorLog: slog.NewLogLogger(s.node.Logger().Handler(), slog.LevelWarn),
+		ErrorLog: log.New(&httpLog{log: s.node.Logger()}, "", 0),
 	}
 	var serving sync.WaitGroup
 	s.push(t.url, func(ctx context.Context) (err error) {
@@ -173,8 +197,15 @@ func (s *Server) serveSite(t *site) (begin func()) {
 		return err
 	})
 	return func() {
+		l := t.listener
+		if guard, ok := Shared[listenerGuard](s); ok && t == &s.public {
+			l = guard.GuardListener(l, web)
+		}
+		if t.tls != nil {
+			l = tls.NewListener(l, t.tls)
+		}
 		serving.Go(func() {
-			if err := web.Serve(t.listener); !errors.Is(err, http.ErrServerClosed) {
+			if err := web.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 				s.Quit(fmt.Errorf("serve %s: %w", t.url, err))
 			}
 		})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/forwarded"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -55,7 +56,9 @@ type Server struct {
 type site struct {
 	mux      http.ServeMux
 	listener net.Listener // nil: off
+	tls      *tls.Config  // nil: plain text
 	url      string
+	clients  *forwarded.Resolver // nil: the headers of proxies are not read
 }
 
 // New opens the listeners and the database, creates the node, and runs the phases Configure and
@@ -240,7 +243,7 @@ func (s *Server) DB() *orm.DB { return s.db }
 func (s *Server) Admin() *admin.Desk { return s.desk }
 
 // Dev reports whether this is a development server: its HTTP listeners are on loopback, and it has
-// no certificates, URL, PlainText or admin login. Local users then have all admin permissions.
+// no certificates, URL, PlainText, Proxies or admin login. Local users then have all admin permissions.
 func (s *Server) Dev() bool { return s.dev }
 
 // Of returns the server of a node or of an actor's node, or nil if New did not create that node.
