@@ -213,16 +213,47 @@ func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (Actor
 		if !documents {
 			return
 		}
-		holders := holdersOf(reflect.ValueOf(c.actor).Elem())
-		for _, h := range holders {
-			data, room := h.data(), min(documentRoom, documentsRoom/len(holders))
-			info.Documents = append(info.Documents, Document{h.name, data.Type().String(), show.Value(data, room)})
-		}
+		info.Documents = documentsOf(c.actor, documentRoom, documentsRoom)
 	})
 	if info.State == "busy" && context.Cause(ctx) != nil {
 		return info, nil
 	}
 	return info, err
+}
+
+// documentsOf returns the documents of an actor, truncated to each and to total bytes.
+func documentsOf(actor any, each, total int) []Document {
+	list, holders := []Document{}, holdersOf(reflect.ValueOf(actor).Elem())
+	for _, h := range holders {
+		list = append(list, Document{h.name, h.data().Type().String(), show.Value(h.data(), min(each, total/len(holders)))})
+	}
+	return list
+}
+
+// Documents returns ActorInfo.Documents of an actor on this node, truncated only at about room bytes
+// of JSON in total. It fails with ErrTimeout if the actor is busy.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) Documents(ctx context.Context, ref Ref, room int) ([]Document, error) {
+	list := []Document{}
+	err := i.onTurn(ctx, ref, func(c *cell) {
+		if c.actor != nil {
+			list = documentsOf(c.actor, room, room)
+		}
+	})
+	return list, err
+}
+
+// DocumentFields returns the name and type of each field that ActorInfo.Documents lists for a kind.
+//
+// Used by the console and other operations tools; game logic does not need it.
+func (i Inspector) DocumentFields(kind string) (fields []reflect.StructField) {
+	if k := i.node.kindOf(kind); k != nil {
+		for _, h := range holdersOf(reflect.New(k.typ.Elem()).Elem()) {
+			fields = append(fields, reflect.StructField{Name: h.name, Type: h.value.Type()})
+		}
+	}
+	return fields
 }
 
 // holder is a field of an actor that has a document.
@@ -353,9 +384,12 @@ type Message struct {
 	// Number is greater than that of the messages before it.
 	Number uint64    `json:"number"`
 	At     time.Time `json:"at"`
-	// From is the sending actor, such as player/42. It is empty for a client or for code
-	// outside of actors.
-	From   string `json:"from,omitempty"`
+	// From is the sending actor, such as player/42. It is empty for a client, for code outside of
+	// actors, and for a one-way message that does not carry its sender.
+	From string `json:"from,omitempty"`
+	// Via is "durable" for a durable message, and "client" for a message without a sending actor to
+	// a handler that clients may call. Otherwise it is empty.
+	Via    string `json:"via,omitempty"`
 	Method string `json:"method"`
 	// Args holds the arguments as received. Secret values are omitted.
 	Args []Argument `json:"args"`
@@ -559,20 +593,23 @@ type tapped struct {
 }
 
 func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratch) (reply pointer, err error) {
+	if m.erased == takeMethod.untyped() {
+		return m.invokeDurable(ctx, self, e, room)
+	}
 	now := time.Now()
 	if !m.tap.wants(now) {
 		return m.erased.invoke(ctx, self, e, room)
 	}
 	note := Message{At: now, Method: m.Info().Name, Error: "panic"}
-	if m.erased == takeMethod.untyped() {
-		note.Args = lettersOf(self.(ActorHolder).actorBase().cell.kind, e)
-	} else if m.erased == txMethod.untyped() {
+	if m.erased == txMethod.untyped() {
 		note.Args = stepsOf(e)
 	} else {
 		note.Args = argumentsOf(m.erased, e, argumentRoom)
 	}
 	if e.meta != nil && !e.meta.from.IsZero() {
 		note.From = e.meta.from.String()
+	} else if m.Info().Access == AccessClient {
+		note.Via = "client"
 	}
 	defer func() { // the handler may panic
 		note.Took = time.Since(now)
@@ -580,19 +617,46 @@ func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratc
 	}()
 	reply, err = m.erased.invoke(ctx, self, e, room)
 	if note.Error = ""; err != nil {
-		text := err.Error()
-		note.Error = strings.ToValidUTF8(text[:min(len(text), maxMessageText)], "")
+		note.Error = clipError(err.Error())
 		return reply, err
 	}
-	if len(m.resultTypes()) > 0 {
-		at := reply
-		if at == nil {
-			at = pointer(room)
+	var result any
+	if len(m.resultTypes()) > 0 && m.getReply(cmp.Or(reply, pointer(room)), &result) == nil {
+		note.Result = show.JSON(result, resultRoom)
+	}
+	return reply, err
+}
+
+func clipError(text string) string {
+	return strings.ToValidUTF8(text[:min(len(text), maxMessageText)], "")
+}
+
+// invokeDurable records a batch of durable messages one by one, up to the first that has failed.
+// Each gets an equal share of the batch's time, which includes the save.
+func (m *tapped) invokeDurable(ctx context.Context, self any, e *envelope, room *scratch) (reply pointer, err error) {
+	now, k := time.Now(), self.(ActorHolder).actorBase().cell.kind
+	letters := slices.Clone(takeMethod.core.argsIn(e).Interface().(takeArgs).Letters)
+	taken := Taken{Failed: "panic"}
+	defer func() { // the handler may panic
+		for i := range letters {
+			a := &letters[i]
+			failed := taken.Done.Less(a.At)
+			if !a.Skip && m.tap.wants(now) {
+				note := Message{At: now, From: a.From, Via: "durable", Method: a.Method, Args: argumentsOfArrival(k, a), Took: time.Since(now) / time.Duration(len(letters))}
+				if failed {
+					note.Error = clipError(taken.Failed)
+				}
+				m.tap.keep(&note)
+			}
+			if failed {
+				return
+			}
 		}
-		var result any
-		if m.getReply(at, &result) == nil {
-			note.Result = show.JSON(result, resultRoom)
-		}
+	}()
+	if reply, err = m.erased.invoke(ctx, self, e, room); err != nil {
+		taken.Failed = err.Error()
+	} else {
+		taken = *(*Taken)(cmp.Or(reply, pointer(room)))
 	}
 	return reply, err
 }
@@ -623,34 +687,19 @@ func argumentsOf(m erased, e *envelope, room int) []Argument {
 	return args
 }
 
-// lettersOf describes a batch of durable messages: one argument per message, named after its handler.
-// They are decoded first, since their encoded form contains the secrets.
-func lettersOf(k *kind, e *envelope) []Argument {
-	letters := takeMethod.core.argsIn(e).Interface().(takeArgs).Letters
-	list, room := []Argument{}, argumentRoom
-	for i, a := range letters {
-		if room <= 0 {
-			return append(list, Argument{Name: "…", Value: show.JSON(fmt.Sprint(len(letters)-i, " more"), 0)})
+// argumentsOfArrival decodes the arguments of a durable message, whose encoded form contains the secrets.
+func argumentsOfArrival(k *kind, a *Arrival) []Argument {
+	if m, ok := k.byName[a.Method]; ok {
+		decode := m.decodeArgs
+		if a.JSON {
+			decode = func(data []byte) (envelope, error) { return namedArgs(m, data) }
 		}
-		one := Argument{Name: a.Method, Value: json.RawMessage(`"(unreadable)"`)}
-		if m, ok := k.byName[a.Method]; ok {
-			decode := m.decodeArgs
-			if a.JSON {
-				decode = func(data []byte) (envelope, error) { return namedArgs(m, data) }
-			}
-			if decoded, err := decode(a.Args); err == nil {
-				args := make(map[string]json.RawMessage)
-				for _, arg := range argumentsOf(m, &decoded, room) {
-					args[arg.Name] = arg.Value
-				}
-				m.drop(decoded)
-				one.Value, _ = json.Marshal(args) // the values are JSON
-			}
+		if decoded, err := decode(a.Args); err == nil {
+			defer m.drop(decoded)
+			return argumentsOf(m, &decoded, argumentRoom)
 		}
-		room -= len(one.Name) + len(one.Value)
-		list = append(list, one)
 	}
-	return list
+	return []Argument{{Name: "1", Value: json.RawMessage(`"(unreadable)"`)}}
 }
 
 // argsIn returns the arguments that lie in e, for a look.

@@ -19,10 +19,11 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// Actor describes one actor. It is the response to GET api/actor/player/42.
+// Actor describes one actor. It is the response to GET api/actor/player/42. With ?whole=1,
+// documents are truncated only at 576 KiB in total.
 type Actor struct {
 	// Active reports whether the actor is in memory on a node. If it is not, the details are
-	// empty, and a call activates the actor.
+	// empty, and the documents are those in the database.
 	Active bool   `json:"active"`
 	Actor  string `json:"ref"` // player/42
 	troupe.ActorInfo
@@ -32,6 +33,10 @@ type Actor struct {
 	Faults []Fault `json:"faults"`
 	// Personal reports that the documents are omitted because the user may not read them.
 	Personal bool `json:"personal"`
+	// Stored is the result of reading an inactive actor's documents from the database: "found",
+	// "missing", or "failed" with the cause in StoredError. It is empty if nothing was read.
+	Stored      string `json:"stored,omitempty"`
+	StoredError string `json:"storedError,omitempty"`
 }
 
 // Fault is a warning or an error in the log of a node. Times counts identical log lines.
@@ -62,7 +67,17 @@ func (c *console) actor(r *http.Request) (any, error) {
 	if errors.Is(err, admin.ErrNowhere) || errors.Is(err, troupe.ErrNoActor) {
 		err = nil
 	}
-	a.Personal = denied != nil
+	if a.Personal = denied != nil; a.Personal || err != nil {
+		return a, err
+	}
+	switch whole := r.URL.Query().Get("whole") == "1"; {
+	case !a.Active && whole:
+		c.addStored(r.Context(), &a, ref, wholeRoom)
+	case !a.Active:
+		c.addStored(r.Context(), &a, ref, briefRoom)
+	case whole && slices.ContainsFunc(a.Documents, func(d troupe.Document) bool { return show.Truncated(d.Data) }):
+		err = c.addWhole(r.Context(), &a, ref)
+	}
 	return a, err
 }
 

@@ -85,6 +85,7 @@ const (
 	askMove    = "console.move"
 	askCalls   = "console.calls"
 	askUnsaved = "console.unsaved"
+	askWhole   = "console.whole"
 )
 
 // Handler returns the console page and its JSON API. Call it on every node, before Node.Start,
@@ -101,6 +102,7 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 		return c.watcher.picture(history), err
 	})
 	desk.Answer(askActor, c.answerActor)
+	desk.Answer(askWhole, c.answerWhole)
 	desk.Answer(askFaults, c.answerFaults)
 	desk.Answer(askStack, func(_ context.Context, q admin.Question) (any, error) {
 		stack := c.node.Inspect().Stack(q.Ref)

@@ -82,6 +82,10 @@ func (s *stream) letterOf(r *record) postman.Letter {
 	if err == nil {
 		err = s.checkMessage(to, method, max(r.size, len(r.Data)))
 	}
+	if sender, bad := senderOf(r.Subject); bad == nil && r.Number != 0 { // only actors number their messages
+		sender.Kind, _ = s.kindNames(sender.Kind)
+		from = sender.String()
+	}
 	l := postman.Letter{Stored: time.Unix(0, r.Stored), Arrival: troupe.Arrival{
 		At: troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON, Trace: r.Trace,
 	}}

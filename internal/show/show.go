@@ -5,6 +5,7 @@
 package show
 
 import (
+	"bytes"
 	"cmp"
 	"encoding"
 	"encoding/json"
@@ -74,6 +75,9 @@ func (w *writer) takes(i int) bool {
 	w.longest = max(w.longest, i+1)
 	return true
 }
+
+// Truncated reports whether a result of Value may lack entries or fields.
+func Truncated(value json.RawMessage) bool { return bytes.Contains(value, []byte(`"…`)) }
 
 // Cuts reports whether a string is too long to be written whole. It then ends with "…".
 func Cuts(s string) bool { return len(s) > maxText }

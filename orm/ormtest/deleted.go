@@ -24,8 +24,8 @@ type unclosedStore struct{ orm.CountStore }
 
 func (unclosedStore) Close() error { return nil }
 
-// testFindDeleted checks that orm.Find and orm.Count omit the rows that deleted documents keep for
-// their outboxes.
+// testFindDeleted checks that orm.Find, orm.Count and DB.Read omit the rows that deleted documents
+// keep for their outboxes.
 func testFindDeleted(t *testing.T, open Open) {
 	typ := orm.Document[member]("m_" + randomName())
 	f := &fixture{t: t, ctx: t.Context(), store: open(t), table: typ.Table()}
@@ -52,6 +52,12 @@ func testFindDeleted(t *testing.T, open Open) {
 		}
 		token := next(f.load(key, fence(1, 1)).Token)
 		f.saveOne(orm.Write{Table: f.table, Key: key, Token: token, Schema: 1, Data: []byte(data), Index: index}, orm.Saved)
+	}
+	for id, want := range map[int64]bool{-1: false, 0: false, 2: true, 20: false, 3: false, 4: true, 5: true, 7: true, 9: false} {
+		var m member
+		if found, err := db.Read(f.ctx, troupe.ID("member", id), &m); err != nil || found != want || (m.Gold == 7) != (id == 2) {
+			t.Errorf("Read of member/%d returns %t, %v, %+v", id, found, err, m)
+		}
 	}
 	for name, c := range map[string]struct {
 		query []orm.FindOption

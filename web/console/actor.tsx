@@ -10,17 +10,10 @@ import { say } from "../kit/text";
 import { Messages, plain } from "./messages";
 import { Silent } from "./trouble";
 import type { Actor, Cluster, Fault, Method, Silence } from "./types";
+import { Value, type Source } from "./value";
 import { t } from "./words";
 
 const here = { base: "" };
-
-/** A value that is too long for its line is folded. */
-function Value({ of }: { of: unknown }): JSX.Element {
-  const text = plain(of);
-  return text.length < FOLD ? <>{text}</> : <details><summary>{text.slice(0, FOLD - 20)}…</summary>{text}</details>;
-}
-
-const FOLD = 160;
 
 /** What the game calls the actor: a field Name, if a document has one. */
 function nameOf(actor: Actor | undefined): string {
@@ -31,11 +24,12 @@ function nameOf(actor: Actor | undefined): string {
   return "";
 }
 
-function Fields({ data, edit }: { data: unknown; edit: ((field: string, value: unknown) => void) | undefined }): JSX.Element {
+function Fields({ data, source, edit }: { data: unknown; source: Omit<Source, "field">; edit: ((field: string, value: unknown) => void) | undefined }): JSX.Element {
   if (typeof data !== "object" || data === null || Array.isArray(data)) return <p><code>{plain(data)}</code></p>;
   return (
     <table class="fields"><tbody>{Object.entries(data).map(([name, value]) => (
-      <tr key={name}><th>{name}</th><td><Value of={value} /></td><td class="n">{edit && typeof value !== "object" && <button class="plain" aria-label={`${t("edit")} ${name}`} onClick={() => edit(name, value)}>{t("edit")}…</button>}</td></tr>
+      <tr key={name}><th>{name}</th><td colSpan={typeof value === "object" ? 2 : 1}><Value of={value} source={{ ...source, field: name }} /></td>
+        {typeof value !== "object" && <td class="n">{edit && <button class="plain" aria-label={`${t("edit")} ${name}`} onClick={() => edit(name, value)}>{t("edit")}…</button>}</td>}</tr>
     ))}</tbody></table>
   );
 }
@@ -96,7 +90,8 @@ export function ActorScreen({ of, about, all, place }: { of: string; about: Abou
       <section class="who">
         <h1>{of} {nameOf(actor) && <small>{nameOf(actor)}</small>}</h1>
         <Trouble why={trouble ?? problem} />
-        {actor && <p>{actor.active ? <>{t("lives")} <b>{actor.node}</b>{actor.since && <> {say(`since ${clock(actor.since, true)}`, `，自 ${clock(actor.since, true)}`)}</>}</> : t("inactive")}</p>}
+        {actor && <p>{actor.active ? <>{t("lives")} <b>{actor.node}</b>{actor.since && <> {say(`since ${clock(actor.since, true)}`, `，自 ${clock(actor.since, true)}`)}</>}</> : t(actor.stored === "found" ? "stored" : actor.stored === "missing" ? "notStored" : "inactive")}</p>}
+        {actor?.storedError && <Trouble why={new Error(`${t("unreadable")} ${actor.storedError}`)} />}
         {actor?.state === "busy" && <p class="trouble"><Sign /><span>{t("blocked")}</span></p>}
         <p class="buttons">
           {may("change") && <button class="main" onClick={() => setCalling(true)}>{t("call")}…</button>}
@@ -116,8 +111,8 @@ export function ActorScreen({ of, about, all, place }: { of: string; about: Abou
       {stack && <Panel title={t("where")}><pre class="stack">{stack}</pre></Panel>}
       {actor && actor.faults.length > 0 && <Panel title={t("seen")}><FaultList faults={actor.faults} /></Panel>}
       {actor?.active && may("read") && <Messages of={of} place={place} />}
-      {actor?.active && <div>{actor.documents.map((d) => <Panel key={d.field} title={`${t("document")}: ${d.field}`} note={<code>{d.type}</code>}><Fields data={d.data} edit={may("change") ? edit(d.field) : undefined} /></Panel>)}
-        {actor.documents.length === 0 && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}</div>}
+      {actor && <div>{actor.documents.map((d) => <Panel key={d.field} title={`${t("document")}: ${d.field}`} note={<code>{d.type}</code>}><Fields data={d.data} source={{ actor: of, document: d.field }} edit={actor.active && may("change") ? edit(d.field) : undefined} /></Panel>)}
+        {actor.documents.length === 0 && (actor.active || actor.personal) && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}</div>}
     </div>
   );
 }

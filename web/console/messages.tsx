@@ -34,7 +34,7 @@ export function Messages({ of, place }: { of: string; place: Pick<Place, "actor"
       <ol class="faults messages">{all.map((m) => (
         <li key={m.number}><time dateTime={m.at}>{clock(m.at, true)}</time>
           <div><code><b>{m.method}</b>({m.args.map((a) => (/^\d+$/.test(a.name) ? "" : `${a.name} `) + plain(a.value)).join(", ")})</code><em>{brief(m.took)}</em>
-            <p><small>{t("from")}</small> {m.from ? <Ref of={m.from} place={place} /> : <small>{t("outside")}</small>}{m.result !== undefined && <> → <code>{plain(m.result)}</code></>}</p>
+            <p><small>{t(m.via === "durable" ? "durableFrom" : "from")}</small> {m.from ? <Ref of={m.from} place={place} /> : <small>{t(m.via === "client" ? "client" : "server")}</small>}{m.result !== undefined && <> → <code>{plain(m.result)}</code></>}</p>
             {m.error && <p class="bad">{m.error}</p>}
             {(m.skipped ?? 0) > 0 && <p><small>+ {m.skipped} {t("skipped")}</small></p>}</div></li>
       ))}</ol>

@@ -56,6 +56,7 @@ export interface Message {
   number: number;
   at: string;
   from?: string;
+  via?: "client" | "durable";
   method: string;
   args: { name: string; value: unknown }[];
   result?: unknown;
@@ -81,6 +82,8 @@ export interface Actor {
   wait: number;
   faults: Fault[];
   personal: boolean;
+  stored?: "found" | "missing" | "failed";
+  storedError?: string;
 }
 
 export interface Method { name: string; access: string; args: { name: string; type: string; secret?: boolean }[]; results: string[] }

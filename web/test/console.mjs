@@ -28,6 +28,19 @@ async function run(url, browser) {
     assert.match(await desk.textContent(".actor"), /Active on.*mailbox latency/);
     await shoot(desk, "console-actor");
   });
+  await step("a list of 1,000 items is a searchable table", async () => {
+    for (const [page, name] of [[desk, "console-items"], [await open(browser, url + "#/actor/player%2F42", ".fields", phoneSize), "console-items-phone"]]) {
+      await page.click(".fields summary:text-is('1000 entries')");
+      await page.waitForSelector(".entries small:text-is('1000 / 1000')");
+      await page.fill(".entries input", " SWORD ７３４００３２９９");
+      await page.waitForSelector(".entries small:text-is('10 / 1000')");
+      assert.equal(await page.textContent(".entries tbody tr:last-child"), "9997340032999<i>Sword</i> 999");
+      assert.ok(await overflow(page) <= 0);
+      await page.locator(".entries").scrollIntoViewIfNeeded();
+      await shoot(page, name);
+      await (page === desk ? page.click(".fields summary") : page.close());
+    }
+  });
   await step("call a handler, with its mistakes", async () => {
     const gold = async () => Number((await desk.textContent(".fields tr:nth-child(2) td")).trim());
     const before = await gold();

@@ -36,6 +36,13 @@ type Sheet struct {
 	Zone  int32
 	Bag   map[int32]int32
 	Token string `troupe:",secret"`
+	Cards []Card
+}
+
+// Card is an item of a large collection.
+type Card struct {
+	UID  int64
+	Name string
 }
 
 // Player is an actor whose document is not persisted.
@@ -47,6 +54,11 @@ type Player struct {
 // OnActivate sets a name that a browser must not interpret as markup.
 func (p *Player) OnActivate(context.Context) error {
 	p.doc.Data = Sheet{Name: fmt.Sprintf("<b>Ash</b><script>document.title='harmed'</script> %d", p.ID()), Gold: 488, XP: 1250, Zone: 12, Bag: map[int32]int32{3: 1, 9: 4, 12: 1}, Token: "marked text"}
+	if p.ID() == 42 {
+		for i := range int64(1000) {
+			p.doc.Data.Cards = append(p.doc.Data.Cards, Card{UID: 7340032000 + i, Name: fmt.Sprint("<i>Sword</i> ", i)})
+		}
+	}
 	return nil
 }
 

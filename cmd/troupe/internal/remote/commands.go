@@ -255,63 +255,6 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 	return table(out, rows)
 }
 
-func actor(ctx context.Context, c *client, o options, out io.Writer) error {
-	path := "/api/actor/" + url.PathEscape(o.rest[1])
-	if o.json {
-		return raw(ctx, c, path, nil, out)
-	}
-	var a struct {
-		Active, Personal bool
-		Ref, Node, State string
-		Since            time.Time
-		Queued           int
-		Wait             int64
-		Documents        []struct {
-			Field string
-			Data  json.RawMessage
-		}
-		Faults []struct {
-			At    time.Time
-			Text  string
-			About map[string]string
-		}
-	}
-	if err := c.ask(ctx, path, nil, &a); err != nil {
-		return err
-	}
-	if !a.Active {
-		fmt.Fprintf(out, "%s is not in memory; a call activates it\n", clean(a.Ref))
-		return nil
-	}
-	fmt.Fprintf(out, "%s on %s since %s: %s, %d queued\n", clean(a.Ref), clean(a.Node), a.Since.Local().Format("Jan 2 15:04:05"), a.State, a.Queued)
-	for _, d := range a.Documents {
-		var fields map[string]json.RawMessage
-		if json.Unmarshal(d.Data, &fields) != nil {
-			fields = map[string]json.RawMessage{d.Field: d.Data}
-		}
-		names := make([]string, 0, len(fields))
-		for name := range fields {
-			names = append(names, name)
-		}
-		slices.Sort(names)
-		rows := [][]string{}
-		for _, name := range names {
-			rows = append(rows, []string{"  " + name, string(fields[name])})
-		}
-		fmt.Fprintln(out, d.Field)
-		if err := table(out, rows); err != nil {
-			return err
-		}
-	}
-	if a.Personal {
-		fmt.Fprintln(out, "documents omitted: you lack the permission to read them")
-	}
-	for _, f := range a.Faults {
-		fmt.Fprintf(out, "▲ %s %s %s\n", f.At.Local().Format("15:04:05"), clean(f.Text), clean(f.About["err"]+f.About["panic"]))
-	}
-	return nil
-}
-
 // methods lists the handlers of a kind, for who does not know what to call.
 func methods(ctx context.Context, c *client, ref string, out io.Writer) error {
 	kind, _, _ := strings.Cut(ref, "/")
