@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
@@ -46,6 +47,7 @@ type Node struct {
 	topics   topicTable
 	offTurn  offTurnWork
 	given    given
+	repeats  loglimit.Limiter // for the log lines of lasting conditions
 	leases   localLeases
 	ids      idPools
 	unsaved  unsaved // while it stops

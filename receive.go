@@ -158,7 +158,7 @@ func (cl *cluster) onFrame(from transport.Link, b []byte, s *streak) {
 	if err == nil {
 		return
 	}
-	cl.log.Warn("troupe: frame ignored", "from", from.Peer().NodeID, "err", err)
+	cl.node.repeats.Warn(cl.log, "troupe: frame ignored", "from", from.Peer().NodeID, "err", err)
 	if errors.Is(err, frame.ErrMalformed) {
 		from.Refuse(transport.LaneMessages) // no version sends what another cannot read
 	}

@@ -234,6 +234,7 @@ func (q *Queue) tend(l Layout) error {
 	if s == nil {
 		return nil
 	}
+	q.problems.set(faultRoutes, unrouted(s, l.Servers, q.node.Members()))
 	for _, id := range unwanted(s, l.Servers) {
 		q.log.Warn("mq: removing a server that is no longer a voter", "peer", id, "servers", l.Servers)
 		return removePeer(q.ctx, s, id)

@@ -42,6 +42,7 @@ func (r *reading) tell() {
 	if m == (noMetrics{}) {
 		return
 	}
+	var dead uint64
 	for sleep(r.ctx, nil, tellEvery) {
 		ctx, cancel := context.WithTimeout(r.ctx, apiTime)
 		o := r.q.figures(ctx)
@@ -50,6 +51,9 @@ func (r *reading) tell() {
 		if !o.Oldest.IsZero() {
 			age = time.Since(o.Oldest)
 		}
-		m.State(o.Waiting, age, o.InTrouble, o.Dead)
+		if o.Ready { // dead letters do not go away while the servers are unavailable
+			dead = o.Dead
+		}
+		m.State(o.Waiting, age, o.InTrouble, dead)
 	}
 }

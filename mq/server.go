@@ -4,7 +4,6 @@ package mq
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"log/slog"
 	"net"
@@ -157,7 +156,7 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 		return nil, fmt.Errorf("mq: server: %w", err)
 	}
 	d.server = s
-	s.SetLoggerV2(&natsLog{log}, false, false, false)
+	s.SetLoggerV2(&natsLog{log: log}, false, false, false)
 	s.Start()
 	if !s.Running() || !o.DontListen && !s.ReadyForConnections(readyTime) {
 		stopServer(s)
@@ -215,6 +214,21 @@ func (d *disk) full() bool {
 // ballast.Marks.
 const leastDisk = 64 << 20
 
+// unrouted returns an error if s has no route to the server of a node that runs and is not stopping.
+func unrouted(s *server.Server, servers []string, members []troupe.Member) error {
+	routes, err := s.Routez(nil)
+	if err != nil {
+		return err
+	}
+	for _, m := range members {
+		if m.Name != s.Name() && !m.Draining && slices.Contains(servers, m.Name) &&
+			!slices.ContainsFunc(routes.Routes, func(r *server.RouteInfo) bool { return r.RemoteName == m.Name }) {
+			return fmt.Errorf("%s has no route to the server on %s, although that node runs at %s", s.Name(), m.Name, m.Addr)
+		}
+	}
+	return nil
+}
+
 // unwanted returns those of the servers' peers that are in no layout any more, if all others
 // are there: one change at a time.
 func unwanted(s *server.Server, want []string) (ids []string) {
@@ -240,17 +254,3 @@ func unwanted(s *server.Server, want []string) (ids []string) {
 	}
 	return ids
 }
-
-// natsLog passes on what a server complains about.
-type natsLog struct{ log *slog.Logger }
-
-func (l *natsLog) tell(level slog.Level, format string, v []any) {
-	l.log.Log(context.Background(), level, "mq: server: "+fmt.Sprintf(format, v...))
-}
-
-func (l *natsLog) Noticef(format string, v ...any) { l.tell(slog.LevelDebug-4, format, v) }
-func (l *natsLog) Warnf(format string, v ...any)   { l.tell(slog.LevelInfo, format, v) }
-func (l *natsLog) Errorf(format string, v ...any)  { l.tell(slog.LevelWarn, format, v) }
-func (l *natsLog) Fatalf(format string, v ...any)  { l.tell(slog.LevelError, format, v) }
-func (l *natsLog) Debugf(string, ...any)           {}
-func (l *natsLog) Tracef(string, ...any)           {}

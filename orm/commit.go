@@ -95,7 +95,7 @@ func (db *DB) commit(jobs []*job) {
 			return
 		}
 		db.stats.add(CountRetries, 1)
-		db.log.Error("orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
+		db.repeats.Error(db.log, "orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
 		if (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.takesOthers() {
 			db.trouble.answered()
 			if db.queue.setAside(jobs, maxAside) {

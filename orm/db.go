@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
 // DB binds document types to a store and writes changes in the background. One DB serves all actors
@@ -21,10 +23,11 @@ import (
 // goroutine that retries isolated failing groups and, if the store implements FenceLater, one that
 // writes fences. Another goroutine occasionally checks for renamed kinds.
 type DB struct {
-	store  Store
-	cfg    Config
-	log    *slog.Logger
-	atomic bool
+	store   Store
+	cfg     Config
+	log     *slog.Logger
+	repeats loglimit.Limiter // for the log lines of an outage
+	atomic  bool
 	// volatile: the store may forget loads (Capabilities.VolatileLoads).
 	volatile bool
 	begun    time.Time

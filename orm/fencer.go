@@ -328,7 +328,7 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 			return
 		}
 		db.stats.add(CountRetries, 1)
-		db.log.Error("orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
+		db.repeats.Error(db.log, "orm: writing fences failed, retrying", "loads", len(batch), "pause", pause, "err", err)
 		if !sleepUntil(db.quit, pause/2+rand.N(pause/2+1)) {
 			for _, in := range batch {
 				db.fences.finish(in, errors.Join(ErrClosed, err))

@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -23,7 +24,7 @@ func (e *Endpoint) runAccept() {
 			if e.isClosed() || errors.Is(err, net.ErrClosed) {
 				return
 			}
-			e.cfg.Logger.Warn("transport: accept failed", "err", err)
+			e.logs.Warn(e.cfg.Logger, "transport: accept failed", "err", err)
 			t := time.NewTimer(pause) // out of file descriptors, most likely
 			select {
 			case <-t.C:
@@ -112,11 +113,16 @@ func (e *Endpoint) runHandshake(sock net.Conn) {
 	}
 	e.cfg.Metrics.Refused(err)
 	level := slog.LevelWarn
-	if errors.Is(err, io.EOF) || errors.Is(err, syscall.EPIPE) {
-		level = slog.LevelDebug // it hung up: a probe, or a node that could not wait
+	if e.isClosed() || slices.ContainsFunc(routine, func(r error) bool { return errors.Is(err, r) }) {
+		level = slog.LevelDebug
 	}
-	e.cfg.Logger.Log(e.ctx, level, "transport: incoming connection rejected", "addr", sock.RemoteAddr().String(), "err", err)
+	key := fmt.Sprint(remoteHost(sock), " ", codeOf(err))
+	e.logs.Log(e.cfg.Logger, level, key, "transport: incoming connection rejected", "addr", sock.RemoteAddr().String(), "err", err)
 }
+
+// routine are the handshake errors that need no operator: the dialer hung up, as probes and stopping
+// nodes do, or it wanted a link or a process that has ended.
+var routine = []error{io.EOF, io.ErrUnexpectedEOF, syscall.EPIPE, syscall.ECONNRESET, ErrClosed, ErrSuperseded}
 
 // serve does the acceptor's side of the handshake and hands the connection on.
 func (e *Endpoint) serve(sock net.Conn) error {

@@ -210,7 +210,7 @@ func (e *Endpoint) follow(addr string, c *relayedConn) {
 	way.mu.Unlock()
 	d.mu.Unlock()
 	if fresh && e.spawn() {
-		e.cfg.Logger.Warn("transport: direct route broken, using a relay", "addr", addr, "through", c.via)
+		e.logs.Warn(e.cfg.Logger, "transport: direct route broken, using a relay", "addr", addr, "through", c.via)
 		go e.runDetour(addr, way)
 	}
 }

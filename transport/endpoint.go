@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
 // Endpoint implements Transport over byte-stream connections. Create it with New.
@@ -24,6 +26,7 @@ type Endpoint struct {
 	names *names // nil: the network knows its addresses itself
 	self  Peer
 	ln    net.Listener // nil when dialing only
+	logs  loglimit.Limiter
 
 	ctx    context.Context // ends when Close begins to cut
 	cancel context.CancelFunc

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
 // logBridge takes raft's log lines and hands them to slog from a goroutine of
@@ -19,6 +21,7 @@ type logBridge struct {
 	lines   chan logLine
 	dropped atomic.Uint64
 	to      *slog.Logger
+	limiter loglimit.Limiter // without a quorum, raft logs every failed election
 }
 
 type logLine struct {
@@ -91,9 +94,9 @@ func (b *logBridge) runLog(ctx context.Context) {
 		select {
 		case l := <-b.lines:
 			if n := b.dropped.Swap(0); n > 0 {
-				b.to.Warn("metastore: raft log lines dropped", "count", n)
+				b.limiter.Warn(b.to, "metastore: raft log lines dropped", "count", n)
 			}
-			b.to.Log(ctx, l.level, l.msg, l.args...)
+			b.limiter.Log(b.to, l.level, l.msg, l.msg, l.args...)
 		case <-ctx.Done():
 			return
 		}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MIT
+
+// The log of the embedded NATS server.
+
+package mq
+
+import (
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/loglimit"
+)
+
+// natsLog passes on the server's log, one level lower and at a bounded rate.
+type natsLog struct {
+	log     *slog.Logger
+	limiter loglimit.Limiter
+}
+
+// aboutRoutes are parts of the errors that a server logs while another one stops or is down. It dials
+// that server four times a second, even after the voter was removed: the routes cannot be changed
+// without dropping the programs' accounts. faultRoutes reports the cases that need an operator.
+var aboutRoutes = []string{"Error trying to connect to route"}
+
+func (l *natsLog) tell(level slog.Level, format string, v []any) {
+	for _, text := range aboutRoutes {
+		if strings.Contains(format, text) {
+			level = min(level, slog.LevelDebug)
+		}
+	}
+	l.limiter.Log(l.log, level, format, "mq: server: "+fmt.Sprintf(format, v...))
+}
+
+func (l *natsLog) Noticef(format string, v ...any) { l.tell(slog.LevelDebug-4, format, v) }
+func (l *natsLog) Warnf(format string, v ...any)   { l.tell(slog.LevelInfo, format, v) }
+func (l *natsLog) Errorf(format string, v ...any)  { l.tell(slog.LevelWarn, format, v) }
+func (l *natsLog) Fatalf(format string, v ...any)  { l.tell(slog.LevelError, format, v) }
+func (l *natsLog) Debugf(string, ...any)           {}
+func (l *natsLog) Tracef(string, ...any)           {}
