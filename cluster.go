@@ -340,7 +340,7 @@ func (cl *cluster) seeds(ctx context.Context) []string {
 		err := ErrPanic
 		cl.node.guard("ClusterConfig.Discover", func() { found, err = cl.cfg.Discover(ctx) })
 		if err != nil {
-			cl.log.Warn("troupe: discovery failed", "err", err)
+			cl.node.repeats.Warn(cl.log, "troupe: discovery failed", "err", err)
 		}
 		seeds = append(seeds, found...)
 	}
@@ -604,6 +604,7 @@ func (cl *cluster) stop(ctx context.Context) error {
 			err = fmt.Errorf("release node lease: %w", metaError(e))
 		}
 		cancel()
+		cl.linger(ctx)
 	}
 	return errors.Join(err, cl.close())
 }

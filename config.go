@@ -214,6 +214,10 @@ type ClusterConfig struct {
 	// StartTimeout bounds joining in Start when its context has no deadline.
 	// Defaults to 30 s.
 	StartTimeout time.Duration
+	// Linger is how long a stopping voter keeps voting, if the quorum would end with it, for the
+	// other members to begin their shutdown. It always waits up to 10 s for members whose Stop has
+	// begun, so that they can release their leases. Defaults to 0; server.Run sets 5 s.
+	Linger time.Duration
 	// RebalanceRate is the number of active virtual actors per second that move away from this
 	// node after a membership change. Actors placed by hash move to the node that the hash
 	// selects, and actors of kinds with BalanceLoad move to less loaded nodes. Defaults to

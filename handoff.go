@@ -530,6 +530,36 @@ func (cl *cluster) drain(ctx context.Context) error {
 	return fmt.Errorf("drain: %w", context.Cause(ctx))
 }
 
+// lingerMost bounds how long a voter waits for other members to leave.
+const lingerMost = 10 * time.Second
+
+// linger keeps a voter that has released its lease voting, if the quorum would end with it while
+// other members are stopping too. They need the quorum to release their leases. Otherwise the next
+// start of the cluster waits until those leases expire.
+func (cl *cluster) linger(ctx context.Context) {
+	needed := cl.node.Quorum().Needed()
+	for begun := time.Now(); cl.cfg.Voter && time.Since(begun) < max(lingerMost, cl.cfg.Linger); {
+		if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && time.Until(deadline) < goodbyeMost || !cl.meta.Status().Quorum {
+			return
+		}
+		others, draining, staying := 0, 0, 0
+		for _, m := range cl.view.Load().members {
+			switch {
+			case m.Name == cl.node.name:
+				continue
+			case m.Draining:
+				draining++
+			case m.Voter:
+				staying++
+			}
+			others++
+		}
+		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= cl.cfg.Linger || !cl.sleep(gatePeriod) {
+			return
+		}
+	}
+}
+
 // offTurnPatience is how long a node that stops lets the work of Go end by itself: 5 s, or
 // half of the time that it has.
 func offTurnPatience(ctx context.Context) time.Duration {
