@@ -4,12 +4,27 @@ groups:
   - name: troupe
     rules:
       - alert: TroupeNoQuorum
-        expr: max by (job) (troupe_quorum) == 0 and max by (job) (troupe_members) > 1
+        expr: max by (job) (troupe_quorum) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No node of {{ $labels.job }} reaches a majority of the voters, so no failover can happen."
-          description: Restart the voters, or follow "Recovering from a lost quorum" in docs/recovery.md.
+          summary: "No node of {{ $labels.job }} reaches a majority of the voters, so the game stands still."
+          description: Start the voters with their data directories. If their disks are lost, follow "Recovering from a lost quorum" in docs/recovery.md.
+      # A node that is cut off sees only itself, so the nodes with a quorum decide, if there are any.
+      - alert: TroupeVoterMissing
+        expr: max by (job, voter) ((troupe_voter_voting and on (job, instance, node) troupe_quorum == 1) or (troupe_voter_voting unless on (job) troupe_quorum == 1)) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Voter {{ $labels.voter }} of {{ $labels.job }} is down or does not vote."
+          description: Start it with its usual flags and its data directory. If its disk is lost, follow "Replacing a voter" in docs/recovery.md. Do not stop another voter.
+      - alert: TroupeTwoVoters
+        expr: max by (job) (count by (job, instance, node) (troupe_voter_voting and on (job, instance, node) troupe_quorum == 1)) == 2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has only two voters. The game stops if either stops."
+          description: Add a third voter with "troupe voters add".
       - alert: TroupeNodeNotReady
         expr: troupe_ready == 0
         for: 2m
@@ -17,13 +32,22 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is not ready."
           description: The body of the node's health check names the cause.
+      # The second part selects the jobs of this library. The alert itself keeps a job selected while all its nodes are down.
       - alert: TroupeNodeDown
-        expr: up == 0 and on (job, instance) max_over_time(troupe_ready[1h]) >= 0
+        expr: up == 0 and on (job) (max_over_time(troupe_ready[1h]) or count_over_time(ALERTS{alertname="TroupeNodeDown",alertstate="firing"}[1h]))
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "Prometheus cannot scrape {{ $labels.instance }}."
           description: Check whether the process runs, and read its last log lines.
+      # With service discovery, a deleted or pending pod has no series "up".
+      - alert: TroupeClusterAbsent
+        expr: count by (job) (count_over_time(troupe_ready[1d])) unless on (job) up
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no node of {{ $labels.job }}."
+          description: Check the pods and the service discovery. The alert ends a day after the last scrape.
       - alert: TroupeVoterDiskLow
         expr: troupe_disk_state > 0
         for: 1m

@@ -4,6 +4,7 @@ package prom_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -73,6 +74,9 @@ func exportedLabels(t *testing.T) map[string][]string {
 		}
 		exported[name] = labels
 	}
+	// Only a cluster member has these; see TestVoterMetrics.
+	exported["troupe_spare_voters"] = exported["troupe_ready"]
+	exported["troupe_voter_voting"] = append([]string{"voter"}, exported["troupe_ready"]...)
 	return exported
 }
 
@@ -90,17 +94,72 @@ func TestDashboardAndAlertsUseExportedMetrics(t *testing.T) {
 		}
 		names := metric.FindAllString(query, -1)
 		require.NotEmpty(t, names, query)
+		known := []string{"alertname", "alertstate"}
 		for _, name := range names {
 			require.Contains(t, exported, name, query)
-			require.Subset(t, exported[name], labels, query)
+			known = append(known, exported[name]...)
 		}
+		require.Subset(t, known, labels, query)
 	}
 }
 
-func TestPromtool(t *testing.T) {
+func needPromtool(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil && os.Getenv("CI") != "true" {
 		t.Skip("promtool is not installed")
 	}
+}
+
+// Grafana runs a query without "instant" over the whole time range, and shows its last point however old it is.
+func TestStatsAreCurrent(t *testing.T) {
+	text, err := os.ReadFile("dashboard.json")
+	require.NoError(t, err)
+	var dashboard struct {
+		Panels []struct {
+			Type, Title string
+			Targets     []struct {
+				Expr           string
+				Instant, Range bool
+			}
+		}
+	}
+	require.NoError(t, json.Unmarshal(text, &dashboard))
+	// Node b is down from the start, and node a from minute 3.
+	rules := `tests:
+- interval: 1m
+  input_series:
+  - {series: 'up{job="g",instance="a"}', values: 1 1 1 0 0}
+  - {series: 'up{job="g",instance="b"}', values: 0 0 0 0 0}
+  - {series: 'troupe_ready{job="g",instance="a"}', values: 1 1 1 stale}
+  - {series: 'troupe_quorum{job="g",instance="a"}', values: 1 1 0 stale}
+  - {series: 'troupe_spare_voters{job="g",instance="a"}', values: 0 0 -1 stale}
+  promql_expr_test:
+`
+	want := map[string][]string{"Ready nodes": {"1", "1", "0"}, "Nodes not ready": {"1", "1", "2"}, "Spare voters": {"0", "-1", ""}}
+	for _, panel := range dashboard.Panels {
+		if panel.Type != "stat" {
+			continue
+		}
+		target := panel.Targets[0]
+		require.True(t, target.Instant && !target.Range, panel.Title)
+		for i, value := range want[panel.Title] {
+			if value != "" {
+				value = "{labels: '{}', value: " + value + "}"
+			}
+			query := strings.NewReplacer("$job", "g", "$instance", ".*").Replace(target.Expr)
+			rules += fmt.Sprintf("  - {expr: '%s', eval_time: %dm, exp_samples: [%s]}\n", query, i+1, value)
+		}
+		delete(want, panel.Title)
+	}
+	require.Empty(t, want)
+	needPromtool(t)
+	file := filepath.Join(t.TempDir(), "stats.yml")
+	require.NoError(t, os.WriteFile(file, []byte(rules), 0o600))
+	out, err := exec.CommandContext(t.Context(), "promtool", "test", "rules", file).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+}
+
+func TestPromtool(t *testing.T) {
+	needPromtool(t)
 	// promtool parses the dashboard's queries as recording rules.
 	rules := "groups:\n- name: dashboard\n  rules:\n"
 	for _, query := range dashboardQueries(t) {

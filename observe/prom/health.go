@@ -10,8 +10,9 @@ import (
 
 // health reads the node's health when it is asked.
 type health struct {
-	node  *troupe.Node
-	descs []*prometheus.Desc
+	node          *troupe.Node
+	descs         []*prometheus.Desc
+	spare, voting *prometheus.Desc
 }
 
 // healthGauges are what Health reports, in one order.
@@ -26,11 +27,17 @@ var healthGauges = [...]struct{ name, help string }{
 
 // Health returns a collector of the gauges troupe_ready, troupe_quorum,
 // troupe_members, troupe_disk_state, troupe_disk_free_bytes and
-// troupe_disk_write_seconds, with the label node. It reads Node.Health at each scrape.
+// troupe_disk_write_seconds, with the label node. It reads Node.Health at each scrape. In a cluster it
+// adds troupe_spare_voters and troupe_voter_voting{voter}, from Node.Quorum.
 func Health(node *troupe.Node) prometheus.Collector {
-	h := health{node: node}
+	labels := prometheus.Labels{"node": node.Name()}
+	h := health{
+		node:   node,
+		spare:  prometheus.NewDesc(DefaultNamespace+"_spare_voters", "Voters that the cluster can still lose. Negative if the quorum is lost.", nil, labels),
+		voting: prometheus.NewDesc(DefaultNamespace+"_voter_voting", "1 if the voter runs and votes, as this node sees it.", []string{"voter"}, labels),
+	}
 	for _, g := range healthGauges {
-		h.descs = append(h.descs, prometheus.NewDesc(DefaultNamespace+"_"+g.name, g.help, nil, prometheus.Labels{"node": node.Name()}))
+		h.descs = append(h.descs, prometheus.NewDesc(DefaultNamespace+"_"+g.name, g.help, nil, labels))
 	}
 	return h
 }
@@ -40,6 +47,8 @@ func (h health) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range h.descs {
 		ch <- d
 	}
+	ch <- h.spare
+	ch <- h.voting
 }
 
 // Collect implements prometheus.Collector.
@@ -50,6 +59,13 @@ func (h health) Collect(ch chan<- prometheus.Metric) {
 	}
 	for i, d := range h.descs {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, values[i])
+	}
+	q := h.node.Quorum()
+	if len(q.Voters) > 0 {
+		ch <- prometheus.MustNewConstMetric(h.spare, prometheus.GaugeValue, float64(q.Spare()))
+	}
+	for _, v := range q.Voters {
+		ch <- prometheus.MustNewConstMetric(h.voting, prometheus.GaugeValue, truth(v.State == troupe.VoterVoting), v.Name)
 	}
 }
 

@@ -5,12 +5,15 @@ package prom_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/observe/prom"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 func TestHealth(t *testing.T) {
@@ -33,4 +36,22 @@ troupe_disk_state{node="n1"} 0
 `), "troupe_ready", "troupe_disk_state"))
 	require.Equal(t, 6, testutil.CollectAndCount(h))
 	require.NoError(t, node.Stop(t.Context()))
+}
+
+func TestVoterMetrics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := troupetest.Start(t, troupetest.Config{})
+		require.NoError(t, c.Node(2).Stop(t.Context()))
+		time.Sleep(time.Second)
+		require.NoError(t, testutil.CollectAndCompare(prom.Health(c.Node(0)), strings.NewReader(`
+# HELP troupe_spare_voters Voters that the cluster can still lose. Negative if the quorum is lost.
+# TYPE troupe_spare_voters gauge
+troupe_spare_voters{node="n0"} 0
+# HELP troupe_voter_voting 1 if the voter runs and votes, as this node sees it.
+# TYPE troupe_voter_voting gauge
+troupe_voter_voting{node="n0",voter="n0"} 1
+troupe_voter_voting{node="n0",voter="n1"} 1
+troupe_voter_voting{node="n0",voter="n2"} 0
+`), "troupe_spare_voters", "troupe_voter_voting"))
+	})
 }
