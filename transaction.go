@@ -300,8 +300,10 @@ func (c *cell) inStep() bool {
 // registerSteps adds the handler of transactions, and refuses steps that could not work.
 func (k *kind) registerSteps() error {
 	k.byNumber[txMethod.Number] = txMethod.untyped()
-	if _, taken := k.byNumber[txProbeMethod.Number]; !taken {
-		k.byNumber[txProbeMethod.Number] = txProbeMethod.untyped()
+	for _, m := range []erased{txProbeMethod.untyped(), visitMethod.untyped()} {
+		if _, taken := k.byNumber[m.Info().Number]; !taken {
+			k.byNumber[m.Info().Number] = m
+		}
 	}
 	for _, m := range k.methods {
 		info := m.Info()

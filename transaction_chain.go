@@ -22,6 +22,7 @@ import (
 type txRequest struct {
 	Steps    []Step   // that have not run; the first is for the receiver
 	Prepared [][]byte // the writes of each earlier participant
+	visitor  *visitor // nil unless the transaction is a job's visit; not sent
 }
 
 // txResult is the final outcome of a transaction (X2). An unknown outcome is an error instead.
@@ -129,6 +130,7 @@ func (c *cell) participate(ctx context.Context, request txRequest, w txWait) (tx
 	}
 	p, err := c.participant()
 	if err == nil {
+		p = request.visitor.wrap(p)
 		err = p.Begin(ctx)
 	}
 	if err != nil {

@@ -272,13 +272,13 @@ func (c *cell) plain() bool { return c.kind.plain && c.state == stateActive }
 // has run and what the last pop has found.
 func (c *cell) runMail(t *runner, most int) (n int, r mpsc.PopResult) {
 	switch {
-	case c.plain():
+	case c.plain() && !c.onlyVisited():
 		n, r = c.serveSome(t, most)
 		if t.exited != nil {
 			c.panicked(t)
 		}
 		return n, r
-	case c.settled():
+	case c.settled() && !c.onlyVisited():
 		n, r = c.serveOwned(t, most)
 		if t.exited != nil {
 			c.panicked(t)
@@ -462,6 +462,9 @@ func (c *cell) serveOwned(t *runner, most int) (n int, r mpsc.PopResult) {
 
 // handle runs the message in t.env.
 func (c *cell) handle(t *runner) {
+	if c.onlyVisited() && t.env.m != erased(&visitMethod.core) && t.env.m != flushMethod {
+		c.extra().stopping = nil // J6
+	}
 	if c.kind.reentrant {
 		defer c.endTurn(c.beginTurn())
 	}

@@ -156,6 +156,9 @@ func (c *cell) activate(t *runner) bool {
 	if k.tracked() {
 		k.lru.add(c)
 	}
+	if t.env.m == erased(&visitMethod.core) && c.extra().stopping == nil {
+		c.extra().stopping = &stopRequest{passive: true, visited: true} // J6
+	}
 	return true
 }
 
@@ -189,8 +192,11 @@ func (c *cell) runActivate() (err error) {
 	}
 	ctx, cancel := c.hookContext()
 	defer cancel()
-	if t.env.m == erased(&takeMethod.core) {
+	switch t.env.m {
+	case &takeMethod.core:
 		ctx = wakeup.Mark(ctx)
+	case &visitMethod.core:
+		ctx = wakeup.MarkVisit(ctx)
 	}
 	if m := t.meta; m != nil && m.trace != nil {
 		ctx = t.enter(ctx, c.kind.node.beginSpan(&SpanInfo{Kind: SpanActivate, To: c.ref(), Parent: *m.trace}))
@@ -223,6 +229,7 @@ type stopRequest struct {
 	cause   error
 	passive bool // passivation: keep the actor if more messages come
 	idle    bool // a passivation of one that had nothing to do for IdleAfter
+	visited bool // a passivation of an actor that a job has activated; any other message cancels it
 	done    []func()
 }
 
@@ -262,7 +269,7 @@ func (c *cell) stopThen(cause error, done func()) {
 // passivate asks the actor to leave if it has nothing to do.
 func (c *cell) passivate() {
 	c.pushSystem(func(c *cell) {
-		if x := c.extra(); x.stopping == nil {
+		if x := c.extra(); x.stopping == nil || x.stopping.visited {
 			x.stopping = &stopRequest{passive: true}
 		}
 	})

@@ -92,6 +92,9 @@ func (u *unit) Activated() {
 	}
 	b := u.mail.doc
 	b.woken = false
+	if !b.exists { // a job has come too late for a deleted document, and must not create it again
+		b.markSent(nil)
+	}
 	if u.mail.box.Deleted && b.tombstone { // unless OnActivate has saved data
 		b.defaults = b.typ.newShadow()
 		b.typ.withoutOutbox(b.live, func() { b.typ.compare.Copy(b.defaults, b.live) })

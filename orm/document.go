@@ -219,6 +219,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	value := reflect.NewAt(typ.goType, live).Elem()
 	value.SetZero()
 	if row.Data == nil {
+		b.woken = wakeup.Visit(ctx)
 		return b, nil
 	}
 	unknown, err := typ.decode(row.Schema, row.Data, live)

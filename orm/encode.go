@@ -97,6 +97,9 @@ func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	e.buf = append(e.buf, '{')
 	for i := range p.Fields {
 		f := &p.Fields[i]
+		if i == len(p.Fields)-1 && f.Plan.Type == receiptsType && (*Receipts)(unsafe.Add(ptr, f.Offset)).Done == nil {
+			break // a document without receipts stays as earlier releases wrote it
+		}
 		if i > 0 {
 			e.buf = append(e.buf, ',')
 		}

@@ -11,7 +11,9 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 // indexField is a field tagged `orm:"index"`: where it is and its column.
@@ -173,6 +175,12 @@ func indexText(s string) (text any, problem string) {
 func (x *indexField) queryValue(v any) (any, error) {
 	fresh := reflect.New(x.plan.Type)
 	rv := reflect.ValueOf(v)
+	if text, ok := v.(troupe.Text); ok && x.plan.Form != shadow.FormString {
+		rv = reflect.New(x.plan.Type).Elem()
+		if err := typed.Text(rv, string(text)); err != nil {
+			return nil, fmt.Errorf("%w: %s: %w", ErrQuery, x.path, typed.Quote(err, string(text)))
+		}
+	}
 	if !rv.IsValid() || !queryConvertible(rv, fresh.Elem()) {
 		return nil, fmt.Errorf("%w: %s holds %s, got %T", ErrQuery, x.path, x.plan.Type, v)
 	}

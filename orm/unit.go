@@ -89,7 +89,7 @@ type binding struct {
 	stored []byte
 	// tombstone: the row that was sent or loaded last is that of a deleted document.
 	tombstone bool
-	// woken: the queue has activated the owner, and OnActivate has not returned yet.
+	// woken: the queue or a job has activated the owner, and OnActivate has not returned yet.
 	woken bool
 	// defaults is a shadow of what such an OnActivate has put into a tombstone, or nil.
 	defaults unsafe.Pointer

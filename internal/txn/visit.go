@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: MIT
+
+package txn
+
+import (
+	"encoding/json"
+	"errors"
+
+	"github.com/troupe-go/troupe/internal/show"
+)
+
+// A visit is a transaction of one actor on behalf of a job. It runs one step and stores a receipt.
+
+// ErrSkip is jobs.ErrSkip. The actor's own node recognizes it, so it needs no error code.
+var ErrSkip = errors.New("jobs: actor skipped")
+
+// Call is a step without its actor.
+type Call struct {
+	Kind, Method string
+	Args         []byte
+	// Shown has the arguments as text, without secrets.
+	Shown string
+}
+
+// Visit is the request of a visit.
+type Visit struct {
+	Method string `troupe:"1"`
+	Args   []byte `troupe:"2"`
+	// Job is the number of the job, and Floor is the lowest number of an open job.
+	Job   uint64 `troupe:"3"`
+	Floor uint64 `troupe:"4"`
+	// Trial rolls the step back and reports its changes. Job and Floor are ignored.
+	Trial bool `troupe:"5"`
+}
+
+// Outcome is the final result of a visit. Its values cross nodes.
+type Outcome uint8
+
+// The outcomes. Only Committed changes the actor.
+const (
+	Committed Outcome = iota + 1
+	Repeated          // the actor has the job's receipt
+	Closed            // the job's number is below the actor's floor
+	Missing           // the actor has no stored document
+	Skipped           // the step returned ErrSkip
+	Failed            // the step returned another error, or its result cannot be stored
+	Panicked
+	Tried // the step of a trial succeeded
+)
+
+// Visited is the reply to a Visit.
+type Visited struct {
+	Outcome Outcome       `troupe:"1"`
+	Error   string        `troupe:"2"` // for Failed and Panicked
+	Changes []show.Change `troupe:"3"` // for Tried
+}
+
+// Visitable is a Participant that stores receipts.
+type Visitable interface {
+	Participant
+	// Sign adds the receipt of v to the transaction, after Begin. It returns the outcome if the step
+	// must not run, and 0 otherwise. It fails if the actor cannot store receipts.
+	Sign(v *Visit) (Outcome, error)
+	// Describe returns the documents and the unsent durable messages as a JSON object, without secrets.
+	Describe() json.RawMessage
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: MIT
+
+// Visits: the transactions of package jobs, which defines the invariants J1 to J6.
+
+package troupe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// ParseStep returns the step of a kind that has a name. The arguments are those of Node.Call.
+//
+// Used by package jobs; game logic does not need it.
+func (i Inspector) ParseStep(kind, method string, args ...any) Step {
+	s := Step{to: Ref{Kind: kind}, method: method}
+	m, err := i.node.stepOf(s)
+	if s.err = err; err != nil {
+		return s
+	}
+	e, err := m.setArgs(args)
+	if s.err = err; err == nil {
+		s.args, s.err = m.encodeArgs(nil, e)
+		m.drop(e)
+	}
+	return s
+}
+
+// DescribeStep checks a step of a virtual kind, and returns it without its actor.
+//
+// Used by package jobs; game logic does not need it.
+func (i Inspector) DescribeStep(s Step) (txn.Call, error) {
+	if s.err != nil {
+		return txn.Call{}, s.err
+	}
+	m, err := i.node.stepOf(s)
+	if err == nil {
+		err = i.node.checkTransactionSize(txRequest{Steps: []Step{s}})
+	}
+	if err != nil {
+		return txn.Call{}, err
+	}
+	e, err := m.decodeArgs(slices.Clone(s.args))
+	if err != nil {
+		return txn.Call{}, err
+	}
+	defer m.drop(e)
+	var shown []string
+	for _, a := range argumentsOf(m, &e, argumentRoom) {
+		shown = append(shown, a.Name+"="+string(a.Value))
+	}
+	return txn.Call{Kind: s.to.Kind, Method: s.method, Args: s.args, Shown: strings.Join(shown, ", ")}, nil
+}
+
+// stepOf returns the handler of a step that a job can run. An error names the valid choices.
+func (n *Node) stepOf(s Step) (erased, error) {
+	k := n.kindOf(s.to.Kind)
+	if k == nil {
+		return nil, n.unknownKind(s.to.Kind)
+	}
+	if k.class != classVirtual {
+		return nil, fmt.Errorf("%w: kind %q is not virtual, so a job cannot visit its actors", ErrBadArguments, k.name)
+	}
+	if m, ok := k.byName[s.method]; ok && m.Info().Step {
+		return m, nil
+	}
+	steps := []string{}
+	for _, m := range k.methods {
+		if m.Info().Step {
+			steps = append(steps, m.Info().Name)
+		}
+	}
+	slices.Sort(steps)
+	return nil, fmt.Errorf("%w: %s has no step %.64q; its handlers with //troupe:step are %q", ErrUnknownMethod, k.name, s.method, steps)
+}
+
+// Visit runs a step on an actor and stores a job's receipt in the same commit. After an error the
+// outcome may be unknown, and the visit can be repeated. ErrUnknownMethod means that the actor's node
+// runs a version without visits or without the step.
+//
+// Used by package jobs; game logic does not need it.
+func (i Inspector) Visit(ctx context.Context, ref Ref, v txn.Visit) (txn.Visited, error) {
+	return Invoke(ctx, HandleOf(i.node, ref), visitMethod, v)
+}
+
+// visitMethod is a handler that every kind has. It is not an extension of txMethod, because an older
+// node would ignore the additional fields and commit without a receipt.
+var visitMethod = &Method[txn.Visit, txn.Visited]{
+	MethodInfo: MethodInfo{Name: "job", Number: -5, ArgNames: []string{"step", "args", "job", "floor", "trial"}, Secret: []string{"args"}},
+	Invoke: func(ctx context.Context, self any, v *txn.Visit, reply *txn.Visited) (err error) {
+		*reply, err = visitServer(self.(ActorHolder).actorBase().cell).serveVisit(ctx, v)
+		return err
+	},
+}
+
+// visitServer is a *cell. The interface avoids an initialization cycle of visitMethod.
+type visitServer interface {
+	serveVisit(ctx context.Context, v *txn.Visit) (txn.Visited, error)
+}
+
+// onlyVisited reports whether a job has activated the actor, which has handled only visits since (J6).
+// Its messages then take the slow path, through cell.handle.
+func (c *cell) onlyVisited() bool {
+	if !c.kind.hasSteps {
+		return false
+	}
+	x := c.ext.Load()
+	return x != nil && x.stopping != nil && x.stopping.visited
+}
+
+// Limits of a reply.
+const (
+	maxVisitChanges = 20
+	maxVisitError   = 300 // bytes
+)
+
+// serveVisit runs a visit on the actor's turn.
+func (c *cell) serveVisit(ctx context.Context, v *txn.Visit) (txn.Visited, error) {
+	w := &visitor{request: v}
+	request := txRequest{Steps: []Step{{to: c.ref(), method: v.Method, args: v.Args}}, visitor: w}
+	result, err := c.participate(ctx, request, txWait{node: c.kind.node, holder: c})
+	cause := result.Cause
+	failed := func(outcome txn.Outcome) (txn.Visited, error) {
+		text := cause.Error()
+		return txn.Visited{Outcome: outcome, Error: strings.ToValidUTF8(text[:min(len(text), maxVisitError)], "")}, nil
+	}
+	var panicked *panicError
+	switch {
+	case err != nil:
+		return txn.Visited{}, err
+	case result.Committed:
+		return txn.Visited{Outcome: txn.Committed}, nil
+	case w.reply.Outcome != 0:
+		return w.reply, nil
+	case errors.As(cause, &panicked):
+		return failed(txn.Panicked)
+	case errors.Is(cause, txn.ErrSkip):
+		return txn.Visited{Outcome: txn.Skipped}, nil
+	case w.stepping && !errors.Is(cause, context.DeadlineExceeded) && !errors.Is(cause, ErrFenced), errors.Is(cause, ErrBadConfig), errors.Is(cause, ErrTooLarge):
+		return failed(txn.Failed)
+	case errors.Is(cause, ErrAccess): // in this node's version, the handler is not a step
+		return txn.Visited{}, fmt.Errorf("%w: %s", ErrUnknownMethod, cause.Error())
+	}
+	return txn.Visited{}, cause
+}
+
+// visitor is the participant of a visit.
+type visitor struct {
+	txn.Visitable
+	request *txn.Visit
+	// reply has an outcome if the visitor itself has ended the transaction.
+	reply txn.Visited
+	// stepping is true from the start of the step until its writes are prepared.
+	stepping bool
+	after    []byte // of a trial
+}
+
+var errVisitEnded = errors.New("troupe: the visit needs no commit")
+
+// wrap returns the participant of a transaction. w is nil unless the transaction is a visit.
+func (w *visitor) wrap(p txn.Participant) txn.Participant {
+	if w == nil {
+		return p
+	}
+	w.Visitable = p.(txn.Visitable) // package orm has the only implementation
+	return w
+}
+
+// Begin implements txn.Participant.
+func (w *visitor) Begin(ctx context.Context) error {
+	if err := w.Visitable.Begin(ctx); err != nil {
+		return err
+	}
+	outcome, err := w.Sign(w.request) // J1
+	if w.reply.Outcome = outcome; outcome != 0 {
+		err = errVisitEnded
+	}
+	if w.stepping = err == nil; !w.stepping {
+		w.Visitable.End(false)
+	}
+	return err
+}
+
+// Prepare implements txn.Participant.
+func (w *visitor) Prepare(ctx context.Context) ([]byte, error) {
+	writes, err := w.Visitable.Prepare(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if w.stepping = false; w.request.Trial { // J5
+		w.reply.Outcome, w.after = txn.Tried, w.Describe()
+		return nil, errVisitEnded
+	}
+	return writes, nil
+}
+
+// End implements txn.Participant.
+func (w *visitor) End(committed bool) {
+	w.Visitable.End(committed)
+	if w.reply.Outcome == txn.Tried {
+		w.reply.Changes = show.Diff(w.Describe(), w.after, maxVisitChanges)
+	}
+}
