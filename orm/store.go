@@ -68,6 +68,9 @@ type Capabilities struct {
 	// The first group of an owner then writes all of its documents, so none is saved unless all of
 	// their fences survived.
 	VolatileLoads bool
+	// Inserts is true if Save supports the modes Insert and Remove. History needs them, together
+	// with AtomicGroups.
+	Inserts bool
 }
 
 // Table describes where the documents of one type are kept.
@@ -166,7 +169,22 @@ type Write struct {
 	Schema int
 	Data   []byte
 	Index  []any
+	// Mode is Update, unless the store has Capabilities.Inserts.
+	Mode WriteMode
 }
+
+// WriteMode is the operation of a Write. Only an Update can be fenced. The other writes of a fenced
+// group are not applied.
+type WriteMode uint8
+
+const (
+	// Update replaces a row that has been loaded, subject to Token.CanWrite.
+	Update WriteMode = iota
+	// Insert creates a row with data. It does nothing if the key exists, so it can be repeated (O3).
+	Insert
+	// Remove deletes a row that Insert has created, if it exists. It uses only Table and Key.
+	Remove
+)
 
 // Group is a set of writes that belong together: those of one owner, or of one transaction. It
 // names each row at most once.

@@ -111,7 +111,7 @@ var _ orm.Store = (*Store)(nil)
 
 // Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: 1}
+	return orm.Capabilities{AtomicGroups: true, Writers: 1, Inserts: true}
 }
 
 // Close closes the file.

@@ -87,6 +87,10 @@ func (s *Store) saveGroup(tx *bbolt.Tx, g orm.Group) (orm.Outcome, error) {
 		if old[i], err = tabs[i].get(tx, w.Key); err != nil {
 			return 0, err
 		}
+		if w.Mode != orm.Update {
+			apply[i] = w.Mode == orm.Remove || old[i].data == nil
+			continue
+		}
 		token := s.rowToken(w, old[i].token)
 		apply[i] = w.Token.CanWrite(token)
 		if !apply[i] && w.Token != token {
@@ -98,6 +102,12 @@ func (s *Store) saveGroup(tx *bbolt.Tx, g orm.Group) (orm.Outcome, error) {
 			continue // an earlier attempt got through (O3)
 		}
 		w := &g[i]
+		if w.Mode == orm.Remove {
+			if err := tabs[i].remove(tx, w.Key, &old[i]); err != nil {
+				return 0, err
+			}
+			continue
+		}
 		fresh := record{token: w.Token, schema: w.Schema, data: w.Data}
 		if w.Data != nil {
 			fresh.values = tabs[i].values(w.Index)
@@ -107,6 +117,16 @@ func (s *Store) saveGroup(tx *bbolt.Tx, g orm.Group) (orm.Outcome, error) {
 		}
 	}
 	return orm.Saved, nil
+}
+
+// remove deletes a row and its index entries.
+func (tab *table) remove(tx *bbolt.Tx, key string, old *record) error {
+	for _, c := range tab.columns {
+		if err := tab.reindexRow(tx.Bucket(c.bucket), key, old.value(c.id), nil); err != nil {
+			return err
+		}
+	}
+	return tx.Bucket(tab.rows).Delete(storedKey(key))
 }
 
 // rowToken returns the token of a row: of the last load if that is newer than

@@ -24,6 +24,7 @@ func dialect(l *loader) *sqldoc.Dialect {
 		Key:   "VARBINARY(255)", Int: "BIGINT", Float: "DOUBLE", Text: "VARBINARY(255)",
 		Data:         "LONGTEXT",
 		TableOptions: " ENGINE=InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin",
+		KeepExisting: " ON DUPLICATE KEY UPDATE seq = seq", // INSERT IGNORE would also hide other errors
 		MaxName:      64,
 		Lock:         lockSchema,
 		Unlock:       "DO RELEASE_LOCK(" + migratorLock + ")",

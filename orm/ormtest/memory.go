@@ -43,7 +43,9 @@ func NewMemory() *Memory {
 var _ orm.Store = (*Memory)(nil)
 
 // Capabilities implements orm.Store.
-func (m *Memory) Capabilities() orm.Capabilities { return orm.Capabilities{AtomicGroups: true} }
+func (m *Memory) Capabilities() orm.Capabilities {
+	return orm.Capabilities{AtomicGroups: true, Inserts: true}
+}
 
 // Close implements orm.Store.
 func (m *Memory) Close() error { return nil }
@@ -210,13 +212,21 @@ func (m *Memory) apply(g orm.Group) (orm.Outcome, error) {
 			return 0, err
 		}
 		r := rows[w.Key]
-		if r == nil || !w.Token.CanWrite(r.row.Token) && w.Token != r.row.Token {
+		if w.Mode == orm.Update && (r == nil || !w.Token.CanWrite(r.row.Token) && w.Token != r.row.Token) {
 			return orm.Fenced, nil
 		}
 	}
 	for _, w := range g {
-		r := m.tables[w.Table.Name][w.Key]
-		if w.Token == r.row.Token {
+		rows := m.tables[w.Table.Name]
+		r := rows[w.Key]
+		switch {
+		case w.Mode == orm.Remove:
+			delete(rows, w.Key)
+			continue
+		case r == nil:
+			r = new(memoryRow)
+			rows[w.Key] = r
+		case w.Mode == orm.Insert || w.Token == r.row.Token:
 			continue
 		}
 		r.row = orm.Row{Key: w.Key, Token: w.Token, Schema: w.Schema, Data: bytes.Clone(w.Data)}

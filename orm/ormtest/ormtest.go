@@ -55,6 +55,8 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"FenceLater", testFenceLater},
 		{"Delete", testDelete},
 		{"Groups", testGroups},
+		{"Insert", testInsert},
+		{"InsertMany", testInsertMany},
 		{"SwapToken", testSwapToken},
 		{"GroupOfTwoOwners", testGroupOfTwoOwners},
 		{"SwapRace", testSwapRace},

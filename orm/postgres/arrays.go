@@ -34,6 +34,10 @@ func (st *statements) encodeArrays(writes []*orm.Write) *arrays {
 	a := arraysPool.Get().(*arrays)
 	a.buf, a.starts = a.buf[:0], a.starts[:0]
 	a.text(writes, func(w *orm.Write) (string, bool) { return w.Key, true })
+	if len(writes) > 0 && writes[0].Mode == orm.Remove {
+		a.cut()
+		return a
+	}
 	a.ints(writes, func(w *orm.Write) uint64 { return w.Token.Generation })
 	a.ints(writes, func(w *orm.Write) uint64 { return w.Token.Epoch })
 	a.ints(writes, func(w *orm.Write) uint64 { return w.Token.Seq })

@@ -18,7 +18,8 @@ import (
 // statements is the SQL of one table.
 type statements struct {
 	*sqldoc.Statements
-	read, install, loadOld, load, save string
+	read, install, loadOld, load string
+	save                         [orm.Remove + 1]string // by mode
 }
 
 func (s *Store) statements(t *orm.Table) *statements {
@@ -43,13 +44,13 @@ WHERE d.doc_key = f.k AND (d.generation, d.epoch, d.seq) IN ((f.was_g, f.was_e, 
 	return got.(*statements)
 }
 
-// saveSQL updates all rows of a batch: the n-th elements of the arrays are the
-// n-th document.
+// saveSQL returns the statement of each mode for all rows of a batch: the n-th elements of the
+// arrays are the n-th row.
 //
-// It also writes what a row has already, from an earlier try whose outcome is
+// The update also writes what a row has already, from an earlier try whose outcome is
 // unknown (O3): where a standby must confirm commits, that one may be waiting for it
 // still, and a transaction that writes nothing waits for nobody.
-func (st *statements) saveSQL() string {
+func (st *statements) saveSQL() [orm.Remove + 1]string {
 	set := []string{"seq = u.seq", "schema_version = u.schema_version", "data = u.data"}
 	names := []string{"doc_key", "generation", "epoch", "seq", "schema_version", "data"}
 	arrays := []string{"$1::text[]", "$2::bigint[]", "$3::bigint[]", "$4::bigint[]", "$5::bigint[]", "$6::text[]"}
@@ -58,10 +59,14 @@ func (st *statements) saveSQL() string {
 		names = append(names, c.Name)
 		arrays = append(arrays, fmt.Sprintf("$%d::%s[]", i+7, arrayType(c.Kind)))
 	}
-	return fmt.Sprintf(`UPDATE %s AS d SET %s FROM unnest(%s) AS u (%s)
+	columns, values := strings.Join(names, ", "), strings.Join(arrays, ", ")
+	return [...]string{
+		orm.Update: fmt.Sprintf(`UPDATE %s AS d SET %s FROM unnest(%s) AS u (%s)
 WHERE d.doc_key = u.doc_key AND d.generation = u.generation AND d.epoch = u.epoch
-	AND d.seq <= u.seq AND d.seq >> 32 = u.seq >> 32`,
-		st.Quoted(), strings.Join(set, ", "), strings.Join(arrays, ", "), strings.Join(names, ", "))
+	AND d.seq <= u.seq AND d.seq >> 32 = u.seq >> 32`, st.Quoted(), strings.Join(set, ", "), values, columns),
+		orm.Insert: fmt.Sprintf("INSERT INTO %s (%s) SELECT * FROM unnest(%s) ON CONFLICT (doc_key) DO NOTHING", st.Quoted(), columns, values),
+		orm.Remove: fmt.Sprintf("DELETE FROM %s WHERE doc_key = ANY($1::text[])", st.Quoted()),
+	}
 }
 
 func arrayType(kind orm.ColumnKind) string {
@@ -114,10 +119,29 @@ func (s *Store) saveAlone(ctx context.Context, part sqldoc.TableWrites) ([]*orm.
 		return nil, err
 	}
 	results, err := conn.Conn().PgConn().ExecBatch(ctx, batch).ReadAll()
-	if err != nil || results[len(results)-1].CommandTag.RowsAffected() == int64(len(part.Writes)) {
+	if err != nil || noneFenced(part, results[len(results)-1]) {
 		return nil, err
 	}
 	return unapplied(ctx, conn, s.statements(part.Table), part.Writes)
+}
+
+func noneFenced(part sqldoc.TableWrites, result *pgconn.Result) bool {
+	return part.Mode != orm.Update || result.CommandTag.RowsAffected() == int64(len(part.Writes))
+}
+
+// nameTable adds the table to the error of a write in a batch: the server's text for a full disk
+// names only a file. results are those that the batch has returned.
+func (s *Store) nameTable(parts []sqldoc.TableWrites, results []*pgconn.Result, err error) error {
+	done := 0
+	for _, r := range results {
+		if r.Err == nil && (r.CommandTag.Update() || r.CommandTag.Insert() || r.CommandTag.Delete()) {
+			done++
+		}
+	}
+	if done >= len(parts) || parts[done].Mode == orm.Update || code(err) == "" {
+		return err
+	}
+	return fmt.Errorf("table %s: %w", s.statements(parts[done].Table).Name, err)
 }
 
 // noLockWait applies orm.NoLockWait until the transaction ends. An UPDATE has no NOWAIT. The time
@@ -161,11 +185,11 @@ func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (f
 		if code(err) == "55P03" { // the save will be repeated, so keep the connection
 			_, _ = conn.Exec(ctx, "ROLLBACK") // Release closes a connection inside a failed transaction
 		}
-		return nil, err
+		return nil, s.nameTable(parts, results, err)
 	}
 	results = results[len(results)-len(parts):]
 	for i, part := range parts {
-		if results[i].CommandTag.RowsAffected() == int64(len(part.Writes)) {
+		if noneFenced(part, results[i]) {
 			continue
 		}
 		behind, err := unapplied(ctx, conn, s.statements(part.Table), part.Writes)
@@ -182,16 +206,16 @@ func (s *Store) saveTogether(ctx context.Context, parts []sqldoc.TableWrites) (f
 	return fenced, err
 }
 
-// queue appends the update of one table to batch, which copies the parameters.
+// queue appends the writes of one table to batch, which copies the parameters.
 func (s *Store) queue(ctx context.Context, conn *pgx.Conn, batch *pgconn.Batch, part sqldoc.TableWrites) error {
 	st := s.statements(part.Table)
 	args := st.encodeArrays(part.Writes)
 	defer args.release()
 	if s.opts.PgBouncer {
-		batch.ExecParams(st.save, args.values, nil, binaryFormat, nil)
+		batch.ExecParams(st.save[part.Mode], args.values, nil, binaryFormat, nil)
 		return nil
 	}
-	prepared, err := conn.Prepare(ctx, st.save, st.save)
+	prepared, err := conn.Prepare(ctx, st.save[part.Mode], st.save[part.Mode])
 	if err == nil {
 		batch.ExecPrepared(prepared.Name, args.values, binaryFormat, nil)
 	}

@@ -42,6 +42,9 @@ type Dialect struct {
 	CompareRows bool
 	// TableOptions is appended to CREATE TABLE.
 	TableOptions string
+	// KeepExisting is appended to an INSERT, so that it skips the keys that exist. If it is empty,
+	// the store lacks orm.Capabilities.Inserts.
+	KeepExisting string
 
 	// Lock acquires the lock for schema changes, waiting if necessary. Unlock is the statement that
 	// releases it on the same connection. Lock is nil if the database needs no lock. LockBegins is

@@ -19,10 +19,12 @@ type SavePlan struct {
 	groupOf map[*orm.Write]int
 }
 
-// TableWrites is the writes to one table, ordered by key.
+// TableWrites is the writes of one mode to one table, ordered by key. Updates precede the other
+// modes in a plan.
 type TableWrites struct {
 	Table  *orm.Table
 	Writes []*orm.Write
+	Mode   orm.WriteMode
 }
 
 // PlanSave returns the plan for groups, all of them expected to be saved.
@@ -55,7 +57,11 @@ func (p *SavePlan) Single() bool {
 }
 
 func (p *SavePlan) arrange() {
-	byTable := make(map[*orm.Table]int)
+	type part struct {
+		table *orm.Table
+		mode  orm.WriteMode
+	}
+	byTable := make(map[part]int)
 	p.Tables = p.Tables[:0]
 	for i, g := range p.groups {
 		if p.Outcomes[i] != orm.Saved {
@@ -64,16 +70,18 @@ func (p *SavePlan) arrange() {
 		for j := range g {
 			w := &g[j]
 			p.groupOf[w] = i
-			at, ok := byTable[w.Table]
+			at, ok := byTable[part{w.Table, w.Mode}]
 			if !ok {
 				at = len(p.Tables)
-				byTable[w.Table] = at
-				p.Tables = append(p.Tables, TableWrites{Table: w.Table})
+				byTable[part{w.Table, w.Mode}] = at
+				p.Tables = append(p.Tables, TableWrites{Table: w.Table, Mode: w.Mode})
 			}
 			p.Tables[at].Writes = append(p.Tables[at].Writes, w)
 		}
 	}
-	slices.SortFunc(p.Tables, func(a, b TableWrites) int { return cmp.Compare(a.Table.Name, b.Table.Name) })
+	slices.SortFunc(p.Tables, func(a, b TableWrites) int {
+		return cmp.Or(cmp.Compare(a.Mode, b.Mode), cmp.Compare(a.Table.Name, b.Table.Name))
+	})
 	for _, t := range p.Tables {
 		slices.SortFunc(t.Writes, func(a, b *orm.Write) int { return cmp.Compare(a.Key, b.Key) })
 	}

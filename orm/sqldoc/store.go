@@ -61,7 +61,7 @@ const maxBatchBytes = 4 << 20
 // Capabilities implements orm.Store.
 func (s *Store) Capabilities() orm.Capabilities {
 	return orm.Capabilities{
-		AtomicGroups: true, Writers: max(1, s.opts.Writers), MaxBatchBytes: maxBatchBytes,
+		AtomicGroups: true, Writers: max(1, s.opts.Writers), MaxBatchBytes: maxBatchBytes, Inserts: s.d.KeepExisting != "",
 	}
 }
 
@@ -390,6 +390,15 @@ func (s *Store) try(ctx context.Context, db beginner, plan *SavePlan) (fenced []
 	wrote := false
 	for _, part := range plan.Tables {
 		st := s.statements(part.Table)
+		if part.Mode != orm.Update {
+			if len(fenced) > 0 {
+				break
+			}
+			if err := st.insertOrRemove(ctx, tx, part); err != nil {
+				return nil, s.fail(st, fmt.Errorf("table %s: %w", st.Name, err))
+			}
+			continue
+		}
 		all, err := s.d.Update(ctx, tx, st, part.Writes)
 		if err != nil {
 			return nil, s.fail(st, err)

@@ -65,7 +65,8 @@ func Dialect() *sqldoc.Dialect {
 		Quote: func(ident string) string { return "`" + ident + "`" },
 		Param: func(int) string { return "?" },
 		Key:   "TEXT", Int: "INTEGER", Float: "REAL", Text: "TEXT", Data: "TEXT",
-		CompareRows: true,
+		CompareRows:  true,
+		KeepExisting: " ON CONFLICT (doc_key) DO NOTHING",
 		Lock: func(ctx context.Context, q sqldoc.Querier) error {
 			_, err := q.ExecContext(ctx, "BEGIN IMMEDIATE")
 			return err
