@@ -19,7 +19,7 @@ func TestClocksThatDisagree(t *testing.T) {
 		g := newTestGate(t, newFakeBackend(), nil)
 		g.begun = g.begun.Add(off) // the gate's clock, compared with that of the login server
 		who := Identity{Player: player7}
-		h := &loginHandler{LoginConfig{
+		h := &loginHandler{cfg: LoginConfig{
 			Authenticate: func(context.Context, *http.Request) (Identity, error) { return who, nil },
 			Gates:        func(context.Context) ([]Info, error) { return []Info{{Name: "z"}, g.Info()}, nil },
 			Keys:         testKeys, TTL: time.Minute, AnyGate: true,

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/lane"
+	"github.com/troupe-go/troupe/internal/forwarded"
 )
 
 // Config configures a gate. The zero value of each field selects its default. -1 turns a
@@ -56,11 +58,18 @@ type Config struct {
 	// PlainText allows listeners without TLS on any address. Use it in a trusted network,
 	// behind a proxy that terminates TLS.
 	PlainText bool
+	// Proxies are the networks of the proxies in front of the gate. Only they may report a client's
+	// address, with X-Forwarded-For or the PROXY protocol, and each must do so: otherwise its clients
+	// can claim any address. The limits per IP address do not count a proxy. Defaults to none.
+	Proxies []netip.Prefix
+	// ProxyProtocol accepts a header of the PROXY protocol, version 1 or 2, at the beginning of a
+	// connection from Proxies. It must arrive within Timeouts.Handshake.
+	ProxyProtocol bool
 	// Lane offers clients a UDP side channel that hides packet loss. Stop closes it. Like a
 	// listener, it needs TLS or PlainText unless it is on loopback. Defaults to none.
 	Lane *lane.Listener
-	// Origins lists the web pages that may open WebSockets, in addition to pages of the
-	// gate's own host. Each entry is a path.Match pattern for a host, such as
+	// Origins lists the web pages that may open WebSockets, in addition to pages at the
+	// addresses of the cluster's gates. Each entry is a path.Match pattern for a host, such as
 	// "game.example", or for an origin, such as "https://*.game.example". Pages without a
 	// host, as in some apps, have the origin "null" or "file://". Defaults to none.
 	Origins []string
@@ -73,6 +82,8 @@ type Config struct {
 	// Metrics defaults to none; see Counters.
 	Metrics Metrics
 
+	// pageURL is the address of the server's HTTP listener. It has no host if that is not known.
+	pageURL string
 	// announce is told the gate's Info every infoInterval and when it changes
 	// its mind about new clients.
 	announce func(Info)
@@ -89,6 +100,7 @@ type AuthRequest struct {
 	Token  string
 	Device string
 	Client string
+	// Remote is the client's address, as reported by a proxy of Config.Proxies if there is one.
 	Remote net.Addr
 }
 
@@ -132,12 +144,17 @@ const (
 
 // Limits are the rate limits and resource limits for clients. -1 turns a limit off.
 type Limits struct {
-	// ConnsPerIP limits the connections per IP address (per /64 for IPv6). Defaults to 64
-	// with Config.TLS. Without TLS it is off by default, because all players then share
-	// the address of a proxy.
+	// ConnsPerIP limits the connections per IP address (per /64 for IPv6). Defaults to 1/4 of
+	// Sessions, at least 64. With neither Config.TLS nor Config.Proxies it is off by default,
+	// because all players then share the address of a proxy.
+	//
+	// Unless it is off, one address also gets only a part of Pending: 1/32, and more while fewer
+	// than half are in use. At a limit, a new connection replaces one of the same address that has
+	// sent no hello for 1 s.
 	ConnsPerIP int
-	// HandshakesPerIP and HandshakeBurst limit the handshakes per second from one IP
-	// address. They default to 10 and 50 with Config.TLS, and to off without it.
+	// HandshakesPerIP and HandshakeBurst limit the handshakes per second from one IP address, and
+	// separately its requests to the login of Part. They default to 50 and 1,000. With neither
+	// Config.TLS nor Config.Proxies they are off by default.
 	HandshakesPerIP, HandshakeBurst float64
 	// Sessions limits the gate's sessions, connected or waiting for a resume. Defaults to
 	// 20,000.
@@ -211,6 +228,11 @@ type Timeouts struct {
 	Linger time.Duration
 }
 
+const (
+	defaultSessions = 20000
+	defaultPending  = 1024
+)
+
 func orDefault[N int | float64 | time.Duration](v *N, def N) {
 	if *v == 0 {
 		*v = def
@@ -219,11 +241,14 @@ func orDefault[N int | float64 | time.Duration](v *N, def N) {
 
 // withDefaults fills the zero values.
 func (l Limits) withDefaults() Limits {
-	orDefault(&l.ConnsPerIP, 64)
-	orDefault(&l.HandshakesPerIP, 10)
-	orDefault(&l.HandshakeBurst, 50)
-	orDefault(&l.Sessions, 20000)
-	orDefault(&l.Pending, 1024)
+	orDefault(&l.Sessions, defaultSessions)
+	orDefault(&l.Pending, defaultPending)
+	if l.Sessions < 0 {
+		orDefault(&l.ConnsPerIP, defaultSessions/4)
+	}
+	orDefault(&l.ConnsPerIP, max(l.Sessions/4, 64))
+	orDefault(&l.HandshakesPerIP, 50)
+	orDefault(&l.HandshakeBurst, 1000)
 	orDefault(&l.MessagesPerSecond, 50)
 	orDefault(&l.MessageBurst, 200)
 	orDefault(&l.BytesPerSecond, 64<<10)
@@ -284,6 +309,11 @@ func (c *Config) validate() error {
 		return fmt.Errorf("%w: Limits.FrameBytes must be at most 16 MiB", ErrConfig)
 	case c.Timeouts.Heartbeat < 0:
 		return fmt.Errorf("%w: Timeouts.Heartbeat must not be negative", ErrConfig)
+	case c.ProxyProtocol && len(c.Proxies) == 0:
+		return fmt.Errorf("%w: ProxyProtocol needs Proxies", ErrConfig)
+	}
+	if err := forwarded.Proxies(c.Proxies).Validate(); err != nil {
+		return fmt.Errorf("%w: Proxies: %w", ErrConfig, err)
 	}
 	for name, route := range c.Routes {
 		if name == "" || len(name) > 32 || route.Kind == "" || route.Authorize == nil {
@@ -305,10 +335,10 @@ func (c *Config) validate() error {
 	if c.Metrics == nil {
 		c.Metrics = noMetrics{}
 	}
-	if c.TLS == nil {
-		c.Limits = c.Limits.behindProxy()
-	} else {
+	if c.TLS != nil {
 		c.TLS = withoutHTTP2(c.TLS)
+	} else if len(c.Proxies) == 0 {
+		c.Limits = c.Limits.behindProxy()
 	}
 	c.Limits, c.Timeouts = c.Limits.withDefaults(), c.Timeouts.withDefaults()
 	return nil

@@ -7,13 +7,13 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"log/slog"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/lane"
+	"github.com/troupe-go/troupe/internal/forwarded"
 )
 
 // A Gate is a client gateway: it serves sessions between clients and the cluster. Create
@@ -45,11 +45,14 @@ type Gate struct {
 	buffers  sync.Pool // *[]byte, for readers that write
 	spare    sync.Pool // of frame.Reader, for connections that are silent
 
-	ips      ipTable
-	refusals refusalLog
-	later    appointments
-	ceiling  ceiling
-	fences   fenceTable
+	clients   forwarded.Resolver
+	ips       ipTable // the gate's connections
+	logins    ipTable // requests to the login of Part
+	httpConns ipTable // connections to the HTTP listener of Part's server
+	refusals  refusalLog
+	later     appointments
+	ceiling   ceiling
+	fences    fenceTable
 
 	// mu guards the tables below. It is never held together with a session's
 	// lock, nor while calling out.
@@ -80,6 +83,8 @@ func New(cfg Config) (*Gate, error) {
 		listeners: make(map[*limitedListener]struct{}),
 		conns:     make(map[transport]struct{}),
 	}
+	g.clients.Proxies, g.clients.Log = cfg.Proxies, g.log
+	g.ips.quota, g.logins.quota, g.httpConns.quota = cfg.Limits.gateQuota(), cfg.Limits.loginQuota(), cfg.Limits.httpQuota()
 	g.writers.init(g)
 	g.readers.init(g)
 	g.patrol.readers = &g.readers
@@ -223,7 +228,9 @@ func (g *Gate) runUpkeep() {
 				g.ceiling.note(time.Since(g.begun), line > longLine, g.Sessions())
 			}
 			g.announce()
-			g.ips.forget(now, g.cfg.Limits)
+			g.ips.forget(now)
+			g.logins.forget(now)
+			g.httpConns.forget(now)
 		}
 	}
 }
@@ -284,20 +291,4 @@ func (g *Gate) untrack(c transport) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	delete(g.conns, c)
-}
-
-// remoteIP returns the address that per-IP limits count, without the port.
-func remoteIP(addr net.Addr) string {
-	if tcp, ok := addr.(*net.TCPAddr); ok && tcp.IP.To4() != nil {
-		return tcp.IP.String()
-	}
-	host, _, err := net.SplitHostPort(addr.String())
-	if err != nil {
-		return addr.String()
-	}
-	ip := net.ParseIP(host)
-	if ip == nil || ip.To4() != nil {
-		return host
-	}
-	return ip.Mask(net.CIDRMask(64, 128)).String()
 }

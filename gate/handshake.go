@@ -24,6 +24,7 @@ func (g *Gate) serve(conn transport, begun time.Time) {
 	l := &link{g: g, conn: conn, reader: frame.Reader{Src: conn, MaxBytes: maxHelloBytes}}
 	err := g.greet(l, begun)
 	if err == nil {
+		slotOf(conn).settle()
 		l.begin()
 		l.writeHere()
 		return
@@ -68,6 +69,7 @@ func (g *Gate) greet(l *link, begun time.Time) error {
 	if hello.MinVersion > frame.VersionNewest || hello.MaxVersion < frame.Version {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonVersion, Text: fmt.Sprintf("this gate speaks versions %d to %d", frame.Version, frame.VersionNewest)}}
 	}
+	slotOf(l.conn).heard()
 	l.mobile = hello.MaxVersion >= frame.VersionMobile
 	if ws, ok := l.conn.(*wsConn); ok && l.mobile {
 		ws.splitMessages()
@@ -107,6 +109,9 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: "the server is full, please wait", RetryMillis: uint64(back.Milliseconds())}}
 	}
 	who, err := g.authenticate(ctx, AuthRequest{Token: hello.Token, Device: hello.Device, Client: hello.Client, Remote: l.conn.RemoteAddr()})
+	if errors.Is(err, errOtherGate) {
+		g.explain(slog.LevelWarn, "other gate", "the token is for another gate; set -any-gate if gates share one address")
+	}
 	if err != nil {
 		return loginError(err)
 	}
@@ -153,6 +158,8 @@ func (g *Gate) authenticate(ctx context.Context, r AuthRequest) (who Identity, e
 	return who, err
 }
 
+var errOtherGate = fmt.Errorf("%w: it is for another gate", ErrToken)
+
 // verifyLogin is the default Authenticate.
 func (g *Gate) verifyLogin(_ context.Context, r AuthRequest) (Identity, error) {
 	// By the clock that LoginHandler goes by, or that of the day, whichever is earlier: one of
@@ -165,8 +172,11 @@ func (g *Gate) verifyLogin(_ context.Context, r AuthRequest) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	if c.Device != "" && c.Device != r.Device || c.Gate != "" && c.Gate != g.cfg.Name {
+	if c.Device != "" && c.Device != r.Device {
 		return Identity{}, ErrToken
+	}
+	if c.Gate != "" && c.Gate != g.cfg.Name {
+		return Identity{}, errOtherGate
 	}
 	return Identity{Player: c.Player, Device: r.Device, Level: c.Level, Issued: c.Issued}, nil
 }
@@ -309,6 +319,9 @@ func (g *Gate) elsewhere(transportName string, otherwise frame.Reason) frame.Goo
 			addr := info.TCP
 			if transportName == transportWebSocket {
 				addr = info.WebSocket
+			}
+			if transportName == transportWebSocket && isPlainWebSocket(addr) && parseSite(g.cfg.WebSocketURL).secure {
+				addr = "" // the client would send its resume token in plain text
 			}
 			if addr != "" && len(addr) <= frame.MaxAddrBytes {
 				return frame.Goodbye{Reason: frame.ReasonMove, Addr: addr}

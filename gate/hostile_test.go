@@ -396,7 +396,7 @@ func TestByteRate(t *testing.T) {
 		g, err := New(Config{Name: "g", Backend: newFakeBackend(), Keys: testKeys, Logger: quietLog()})
 		require.NoError(t, err)
 		client, server := net.Pipe()
-		m := &meteredConn{Conn: server, g: g, ip: "x"}
+		m := &meteredConn{Conn: server, g: g}
 		begun, total := time.Now(), 0
 		go func() { _, _ = io.Copy(client, io.LimitReader(zeros{}, 1<<20)); _ = client.Close() }()
 		buf := make([]byte, 8192)

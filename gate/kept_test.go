@@ -291,7 +291,7 @@ func TestLoginsWhileTheNodeIsLate(t *testing.T) {
 
 	busy := &troupe.CallError{Err: troupe.ErrBusy, After: 2500 * time.Millisecond}
 	answer := httptest.NewRecorder()
-	(&loginHandler{LoginConfig{Logger: quietLog()}}).refuse(answer, httptest.NewRequest(http.MethodPost, "/", nil), busy)
+	(&loginHandler{cfg: LoginConfig{Logger: quietLog()}}).refuse(answer, httptest.NewRequest(http.MethodPost, "/", nil), busy)
 	require.Equal(t, http.StatusServiceUnavailable, answer.Code)
 	require.Equal(t, "3", answer.Header().Get("Retry-After"))
 	require.Equal(t, error(errBusy), clientError(busy))

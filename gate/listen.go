@@ -145,9 +145,11 @@ func (c *streamConn) End(frame.Reason) error {
 func watchable(conn net.Conn) (w watchedConn) {
 	switch c := conn.(type) {
 	case *meteredConn:
-		w, _ = c.Conn.(watchedConn)
+		if len(c.preface.early) == 0 { // the pool would not notice these bytes
+			w, _ = c.Conn.(watchedConn)
+		}
 	case *tlsConn:
-		w, _ = c.Conn.(watchedConn)
+		return watchable(c.meteredConn)
 	}
 	return w
 }
@@ -220,7 +222,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		m := &meteredConn{Conn: l.g.readers.pollable(conn), g: l.g}
 		switch conn.(type) {
 		case *net.TCPConn, watchedConn:
-			if !m.admit() {
+			if m.late = l.g.expectsHeader(conn.RemoteAddr()); !m.late && !m.admit() {
 				continue
 			}
 		default:
@@ -261,32 +263,29 @@ func (l *limitedListener) Close() error {
 // or empty fragments.
 type meteredConn struct {
 	net.Conn
-	g     *Gate
-	raw   syscall.RawConn // nil: there is none, or a watchedConn
-	ip    string          // empty: addresses are not counted
-	late  bool            // the limits per address are left to admitLate
-	rate  bucket          // owned by the reading goroutine
-	close sync.Once
+	g       *Gate
+	raw     syscall.RawConn // nil: there is none, or a watchedConn
+	slot    *ipSlot
+	preface preface
+	late    bool   // the limits per address are left to admitLate
+	rate    bucket // owned by the reading goroutine
+	close   sync.Once
 }
 
 // admit applies the limits per address, and closes a connection that exceeds them.
-func (c *meteredConn) admit() bool {
-	lim := &c.g.cfg.Limits
-	if lim.ConnsPerIP < 0 && lim.HandshakesPerIP <= 0 {
+func (c *meteredConn) admit() (ok bool) {
+	if c.g.clients.Proxies.Contains(ipOf(c.RemoteAddr())) {
 		return true
 	}
-	ip := remoteIP(c.RemoteAddr())
-	if ip != "" && !c.g.ips.enter(ip, time.Now(), *lim) {
-		c.g.refused("address", "too many connections from one address, see Limits.ConnsPerIP and HandshakesPerIP, and raise them or turn them off (-1) behind a proxy or load balancer", "address", ip)
+	if c.slot, ok = c.g.enterAddress(&c.g.ips, c.RemoteAddr()); !ok {
 		_ = c.Close()
-		return false
 	}
-	c.ip = ip
-	return true
+	c.slot.await(c, time.Now())
+	return ok
 }
 
-// admitLate is admit on the connection's own goroutine. A listener for the PROXY protocol reads
-// its header in RemoteAddr, which must not hold up the accept loop.
+// admitLate is admit on the connection's own goroutine. A header of the PROXY protocol, which a
+// wrapping listener reads in RemoteAddr, must not hold up the accept loop.
 func (c *meteredConn) admitLate() bool {
 	if !c.late {
 		return true
@@ -294,8 +293,8 @@ func (c *meteredConn) admitLate() bool {
 	ctx, cancel := within(c.g.ctx, c.g.cfg.Timeouts.Handshake)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { _ = c.Conn.Close() })
-	c.RemoteAddr()
-	if !stop() {
+	usable := !c.g.expectsHeader(c.RemoteAddr()) || c.preface.readHeader(c.g, c.Conn)
+	if !stop() || !usable {
 		c.g.metrics.Refused("no hello")
 		_ = c.Close()
 		return false
@@ -303,9 +302,12 @@ func (c *meteredConn) admitLate() bool {
 	return c.admit()
 }
 
+// RemoteAddr returns the address of the client.
+func (c *meteredConn) RemoteAddr() net.Addr { return c.preface.remote(c.Conn) }
+
 // Read reads, then pauses as long as the byte rate is exceeded.
 func (c *meteredConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
+	n, err := c.preface.read(c.g, c.Conn, p)
 	if n == 0 {
 		return 0, err
 	}
@@ -341,9 +343,7 @@ func (c *meteredConn) CloseWrite() error {
 // Close closes the connection and gives its address free.
 func (c *meteredConn) Close() error {
 	c.close.Do(func() {
-		if c.ip != "" {
-			c.g.ips.leave(c.ip)
-		}
+		c.slot.leave()
 		c.g.open.Add(-1)
 	})
 	return c.Conn.Close()

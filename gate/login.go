@@ -53,6 +53,14 @@ type LoginReply struct {
 // signed token. It prefers gates with fewer sessions. Mount it on your own server, which
 // must provide rate limits and TLS.
 func LoginHandler(cfg LoginConfig) (http.Handler, error) {
+	h, err := newLoginHandler(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+func newLoginHandler(cfg LoginConfig) (*loginHandler, error) {
 	if cfg.Authenticate == nil || cfg.Gates == nil || cfg.Keys == nil {
 		return nil, fmt.Errorf("%w: LoginConfig needs Authenticate, Gates and Keys", ErrConfig)
 	}
@@ -63,10 +71,15 @@ func LoginHandler(cfg LoginConfig) (http.Handler, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
 	}
-	return &loginHandler{cfg}, nil
+	return &loginHandler{cfg: cfg}, nil
 }
 
-type loginHandler struct{ cfg LoginConfig }
+type loginHandler struct {
+	cfg LoginConfig
+	// Part sets these. If admit reports false, it has responded.
+	admit  func(http.ResponseWriter, *http.Request) bool
+	choose func(*http.Request, []Info) (Info, bool)
+}
 
 // ServeHTTP implements http.Handler.
 func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -79,6 +92,9 @@ func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		w.Header().Set("Allow", "POST, OPTIONS")
 		http.Error(w, "POST only", http.StatusMethodNotAllowed)
+		return
+	}
+	if h.admit != nil && !h.admit(w, r) {
 		return
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, maxHelloBytes)
@@ -107,7 +123,7 @@ func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 	if err != nil {
 		return reply, err
 	}
-	best, ok := spread(gates, "")
+	best, ok := h.gateFor(r, gates)
 	if !ok {
 		return reply, &StatusError{Code: CodeBusy, Text: "no gate is open"}
 	}
@@ -120,6 +136,13 @@ func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 		claims.Gate = ""
 	}
 	return LoginReply{Token: h.cfg.Keys.Sign(claims), Expires: now.Add(h.cfg.TTL).Unix(), Gate: best}, nil
+}
+
+func (h *loginHandler) gateFor(r *http.Request, gates []Info) (Info, bool) {
+	if h.choose != nil {
+		return h.choose(r, gates)
+	}
+	return spread(gates, "")
 }
 
 // timeAt returns the time at a gate, or now when it does not say.

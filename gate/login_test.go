@@ -97,7 +97,7 @@ func TestClientLogin(t *testing.T) {
 		{answers: []error{nil, nil}, tokens: []string{old, old}, want: client.ErrClosed, text: "denied"},
 	} {
 		asked := 0
-		handler := &loginHandler{LoginConfig{Logger: quietLog()}}
+		handler := &loginHandler{cfg: LoginConfig{Logger: quietLog()}}
 		c, err := client.Dial(t.Context(), client.Config{BackoffMin: time.Millisecond, Login: func(context.Context) (client.Ticket, error) {
 			answer := httptest.NewRecorder()
 			if err := row.answers[asked]; err != nil {

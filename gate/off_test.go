@@ -41,12 +41,13 @@ func TestRatesOff(t *testing.T) {
 	now := time.Now()
 	for _, lim := range []Limits{{HandshakesPerIP: -1}, {HandshakeBurst: -1}} {
 		lim = lim.withDefaults()
-		var ips ipTable
-		for range 100 {
-			require.True(t, ips.enter("ip", now, lim))
-			ips.leave("ip")
+		ips := ipTable{quota: lim.gateQuota()}
+		for range 2000 {
+			slot, ok := ips.enter("ip", now)
+			require.True(t, ok)
+			slot.leave()
 		}
-		ips.forget(now, lim)
+		ips.forget(now)
 		require.Empty(t, ips.m)
 	}
 }

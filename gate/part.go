@@ -12,7 +12,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -24,16 +23,15 @@ import (
 // PartConfig configures Part.
 type PartConfig struct {
 	// Authenticate checks a request to POST /login; see LoginConfig.Authenticate. It reaches actors
-	// through server.FromContext(ctx).Node(). If it is nil, there is no login endpoint, and another
-	// program issues the tokens.
+	// through server.FromContext(ctx).Node(), and server.ClientAddr(ctx) returns the client's
+	// address. If it is nil, there is no login endpoint, and another program issues the tokens.
 	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
 	// AnyGate (-any-gate) makes tokens valid at every gate, for gates behind one shared address.
 	AnyGate bool
 	// TCP (-gate-tcp) is the address of a listener for TCP clients. Defaults to none.
 	TCP string
-	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients, which applies the
-	// limits per IP address. By default they connect to /gate on the server's HTTP listener, which
-	// leaves those limits to a proxy.
+	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients. By default they
+	// connect to /gate on the server's HTTP listener, which costs a goroutine for each.
 	WebSocket string
 	// UDP (-gate-udp) is the address of a UDP socket for lanes, which hide packet loss; see package
 	// lane. Defaults to none.
@@ -46,7 +44,8 @@ type PartConfig struct {
 	// Gate holds the other settings. The server supplies the defaults of TLS, PlainText, Logger,
 	// Metrics, TCPAddr (-gate-tcp-addr) and WebSocketURL (-gate-ws-url). On a development server,
 	// Origins defaults to the pages of the local machine. With TLS, a TCPAddr without a scheme gets
-	// the scheme tls://.
+	// the scheme tls://. Proxies must be empty: the part uses those of the server. ProxyProtocol
+	// (-proxy-protocol) and the limits per IP address also apply to the server's HTTP listener.
 	//
 	// Without Keys, the nodes of a cluster share a random key, which is stored in the database.
 	Gate Config
@@ -82,10 +81,17 @@ func (p *part) flags(fs *flag.FlagSet) {
 	fs.StringVar(&c.Lane.Addr, "gate-udp-addr", c.Lane.Addr, "`address` under which clients reach -gate-udp")
 	fs.StringVar(&c.Gate.TCPAddr, "gate-tcp-addr", c.Gate.TCPAddr, "`address` under which clients reach -gate-tcp")
 	fs.StringVar(&c.Gate.WebSocketURL, "gate-ws-url", c.Gate.WebSocketURL, "`URL` under which clients reach the WebSocket listener")
+	fs.BoolVar(&c.Gate.ProxyProtocol, "proxy-protocol", c.Gate.ProxyProtocol, "read the client's address from the PROXY protocol header of connections from -proxies")
 	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
 }
 
 func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
+	switch {
+	case len(p.cfg.Gate.Proxies) > 0:
+		return fmt.Errorf("%w: set server.Config.Proxies instead of PartConfig.Gate.Proxies", server.ErrConfig)
+	case p.cfg.Gate.ProxyProtocol && len(s.Config().Proxies) == 0:
+		return fmt.Errorf("%w: -proxy-protocol needs -proxies, the addresses of the proxies that send the header", server.ErrConfig)
+	}
 	if p.cluster, err = Join(s.Node()); err != nil {
 		return err
 	}
@@ -114,6 +120,7 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	}
 	s.Share(g)
 	s.Share(cfg.Keys)
+	s.Share(httpGuard{g, s.TLS() != nil})
 	serve := func(l net.Listener, serve func(net.Listener) error, label string) {
 		if l != nil {
 			s.Announce(label, l.Addr().String())
@@ -137,15 +144,19 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	if p.cfg.Authenticate == nil {
 		return nil
 	}
-	login, err := LoginHandler(LoginConfig{
+	login, err := newLoginHandler(LoginConfig{
 		Authenticate: p.cfg.Authenticate, AnyGate: p.cfg.AnyGate,
 		Gates: p.cluster.Gates, Keys: cfg.Keys, Origins: cfg.Origins, Logger: cfg.Logger,
 	})
-	if err == nil {
-		s.Handle("POST /login", login)
-		s.Handle("OPTIONS /login", login)
+	if err != nil {
+		return err
 	}
-	return err
+	if !s.Config().Offline {
+		login.admit, login.choose = g.admitLogin, p.chooser(g, s).choose
+	}
+	s.Handle("POST /login", login)
+	s.Handle("OPTIONS /login", login)
+	return nil
 }
 
 // listenLane returns the listener for Config.Lane, or nil.
@@ -195,6 +206,7 @@ func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, er
 	cfg = p.cfg.Gate
 	cfg.TLS = cmp.Or(cfg.TLS, s.TLS())
 	cfg.PlainText = cfg.PlainText || s.Config().PlainText
+	cfg.Proxies = s.Config().Proxies
 	cfg.Logger = cmp.Or(cfg.Logger, s.Config().Node.Logger)
 	if cfg.Metrics == nil {
 		cfg.Metrics, _ = server.Shared[Metrics](s)
@@ -211,60 +223,4 @@ func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, er
 		cfg.Keys, err = serverKeys(ctx, s)
 	}
 	return cfg, err
-}
-
-// setAddresses sets the addresses that clients are sent to. A standalone node may leave them
-// unknown, because its clients have no other gate to choose.
-func (p *part) setAddresses(cfg *Config, s *server.Server) error {
-	if cfg.TCPAddr != "" && !isTCPAddr(cfg.TCPAddr) {
-		return fmt.Errorf("%w: -gate-tcp-addr %q: want HOST:PORT or tls://HOST:PORT", server.ErrConfig, cfg.TCPAddr)
-	}
-	if p.tcp != nil {
-		cfg.TCPAddr = cmp.Or(cfg.TCPAddr, publicAddr(p.tcp, s.Config().URL))
-	}
-	if cfg.TLS != nil && cfg.TCPAddr != "" && !strings.Contains(cfg.TCPAddr, "://") {
-		cfg.TCPAddr = "tls://" + cfg.TCPAddr // clients would send their tokens in plain text
-	}
-	switch {
-	case cfg.WebSocketURL != "":
-		if !strings.HasPrefix(cfg.WebSocketURL, "ws://") && !strings.HasPrefix(cfg.WebSocketURL, "wss://") {
-			return fmt.Errorf("%w: -gate-ws-url %q: want ws://HOST/PATH or wss://HOST/PATH", server.ErrConfig, cfg.WebSocketURL)
-		}
-	case p.ws != nil:
-		if addr := publicAddr(p.ws, s.Config().URL); addr != "" && cfg.TLS != nil {
-			cfg.WebSocketURL = "wss://" + addr + "/"
-		} else if addr != "" {
-			cfg.WebSocketURL = "ws://" + addr + "/"
-		}
-	case s.URL() != "":
-		cfg.WebSocketURL = "ws" + strings.TrimPrefix(s.URL(), "http") + "/gate"
-	}
-	if s.Config().Node.Cluster != nil && cfg.TCPAddr == "" && cfg.WebSocketURL == "" {
-		return fmt.Errorf("%w: %w", server.ErrConfig, errNoAddress)
-	}
-	return nil
-}
-
-var errNoAddress = errors.New("the gateway listens on all interfaces, so other nodes cannot send clients to it; set -url")
-
-// isTCPAddr reports whether addr is HOST:PORT, with an optional scheme that clients know.
-func isTCPAddr(addr string) bool {
-	if scheme, rest, ok := strings.Cut(addr, "://"); ok && (scheme == "tls" || scheme == "tcp") {
-		addr = rest
-	}
-	host, port, err := net.SplitHostPort(addr)
-	return err == nil && host != "" && port != "" && !strings.Contains(addr, "/")
-}
-
-// publicAddr returns the port of l at the host of the server's URL, or else the address of l. It
-// is empty for a listener on all interfaces without a URL.
-func publicAddr(l net.Listener, serverURL string) string {
-	host, port, err := net.SplitHostPort(l.Addr().String())
-	if u, bad := url.Parse(serverURL); bad == nil && u.Host != "" {
-		host = u.Hostname()
-	}
-	if err != nil || net.ParseIP(host).IsUnspecified() {
-		return ""
-	}
-	return net.JoinHostPort(host, port)
 }

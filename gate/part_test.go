@@ -80,8 +80,9 @@ func TestPartListeners(t *testing.T) {
 	reply = partLogin(t, "-gate-tcp 127.0.0.1:0")
 	connect(reply.Gate.TCP, reply.Token)
 
-	reply = partLogin(t, "-url https://game.example/eu/ -gate-tcp 127.0.0.1:0")
+	reply = partLogin(t, "-url https://game.example/eu/")
 	require.Equal(t, "wss://game.example/eu/gate", reply.Gate.WebSocket)
+	reply = partLogin(t, "-url http://game.example -gate-tcp 127.0.0.1:0")
 	require.Regexp(t, `^game\.example:\d+$`, reply.Gate.TCP)
 }
 
@@ -107,14 +108,19 @@ func TestPartAdvertisesTLS(t *testing.T) {
 
 func TestPartBadFlags(t *testing.T) {
 	for args, want := range map[string]string{
-		"-gate-tcp :0":                              "-gate-tcp :0 is not loopback",
-		"-gate-ws 9000":                             "want HOST:PORT",
-		"-gate-ws-url https://example":              "want ws://",
-		"-gate-udp 127.0.0.1:0 -gate-udp-addr gate": "-gate-udp needs",
-		"-gate-udp-addr 127.0.0.1:7070":             "-gate-udp-addr needs -gate-udp",
-		"-gate-tcp-addr ssl://game.example:443":     "want HOST:PORT or tls://HOST:PORT",
-		"-gate-tcp-addr game.example":               "want HOST:PORT or tls://HOST:PORT",
-		"-gate-udp 7070":                            "want HOST:PORT",
+		"-gate-tcp :0":                                              "-gate-tcp :0 is not loopback",
+		"-gate-ws 9000":                                             "want HOST:PORT",
+		"-gate-ws-url https://example":                              "want ws://",
+		"-gate-udp 127.0.0.1:0 -gate-udp-addr gate":                 "-gate-udp needs",
+		"-gate-udp-addr 127.0.0.1:7070":                             "-gate-udp-addr needs -gate-udp",
+		"-gate-tcp-addr ssl://game.example:443":                     "want HOST:PORT or tls://HOST:PORT",
+		"-gate-tcp-addr game.example":                               "want HOST:PORT or tls://HOST:PORT",
+		"-proxy-protocol":                                           "-proxy-protocol needs -proxies",
+		"-url https://game.example -gate-ws 127.0.0.1:0":            "set -gate-ws-url",
+		"-url https://game.example -gate-ws-url ws://game.example/": "set -gate-ws-url",
+		"-url https://game.example -gate-tcp 127.0.0.1:0":           "set -gate-tcp-addr",
+		"-url https://game.example -gate-tcp-addr game.example:70":  "set -gate-tcp-addr",
+		"-gate-udp 7070":                                            "want HOST:PORT",
 	} {
 		err := server.Run(t.Context(), partConfig(t, args))
 		require.ErrorIs(t, err, server.ErrConfig)

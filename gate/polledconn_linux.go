@@ -212,7 +212,30 @@ func ignoringEINTR(do func(int, []byte) (int, error), fd int, p []byte) (int, er
 	}
 }
 
+// fullPause is how often a Write tries a full socket if it has no descriptor to wait with.
+const fullPause = 5 * time.Millisecond
+
+var errNoDescriptor = errors.New("gate: no file descriptor to wait with")
+
 func (c *polledConn) Write(p []byte) (int, error) {
+	for done := 0; ; {
+		n, err := c.write(p[done:])
+		if done += n; !errors.Is(err, errNoDescriptor) {
+			return done, err
+		}
+		c.mu.Lock()
+		by := c.writeBy
+		c.mu.Unlock()
+		if !by.IsZero() && time.Until(by) <= 0 {
+			return done, os.ErrDeadlineExceeded
+		}
+		c.pool.cover()
+		time.Sleep(fullPause)
+	}
+}
+
+// write is Write, except that it returns errNoDescriptor if it cannot wait for a full socket.
+func (c *polledConn) write(p []byte) (int, error) {
 	c.use.RLock()
 	if tcp := c.tcp; tcp != nil {
 		c.use.RUnlock()
@@ -226,12 +249,13 @@ func (c *polledConn) Write(p []byte) (int, error) {
 	for done < len(p) {
 		n, err := ignoringEINTR(writeSocket, c.fd, p[done:])
 		if errors.Is(err, syscall.EAGAIN) {
-			var tcp waitingSocket
-			if tcp, err = c.waiting(); err == nil {
-				c.use.RUnlock()
-				n, err = c.writeOn(tcp, p[done:])
-				return done + n, err
+			tcp, err := c.waiting()
+			c.use.RUnlock()
+			if err != nil {
+				return done, errNoDescriptor
 			}
+			n, err = c.writeOn(tcp, p[done:])
+			return done + n, err
 		}
 		if err != nil {
 			c.use.RUnlock()

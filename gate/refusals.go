@@ -4,9 +4,6 @@ package gate
 
 import (
 	"log/slog"
-	"net/url"
-	"path"
-	"strings"
 	"sync"
 	"time"
 )
@@ -58,26 +55,4 @@ func (g *Gate) explain(level slog.Level, reason, hint string, args ...any) {
 	if skipped, due := g.refusals.due(reason, time.Now()); due {
 		g.log.Log(g.ctx, level, "gate: client refused: "+hint, append(args, "reason", reason, "skipped", skipped)...)
 	}
-}
-
-// originAllowed reports whether a page of that origin is among patterns: hosts, or origins with
-// their scheme, with * as in path.Match. Pages without a host, as in some apps, have the
-// origin "null" or "file://".
-func originAllowed(patterns []string, origin string) bool {
-	origin = strings.ToLower(strings.TrimSuffix(origin, "/"))
-	u, err := url.Parse(origin)
-	if err != nil {
-		return false
-	}
-	for _, pattern := range patterns {
-		pattern = strings.ToLower(strings.TrimSuffix(strings.TrimSpace(pattern), "/"))
-		target := u.Host
-		if u.Host == "" || strings.Contains(pattern, "://") {
-			target = origin
-		}
-		if ok, err := path.Match(pattern, target); ok && err == nil {
-			return true
-		}
-	}
-	return false
 }

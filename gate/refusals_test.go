@@ -138,7 +138,7 @@ func TestPlayersBehindAProxy(t *testing.T) {
 	require.Equal(t, -1, proxy.ConnsPerIP)
 	require.Negative(t, proxy.HandshakesPerIP)
 	open := limits(Config{TLS: new(tls.Config)})
-	require.Equal(t, 64, open.ConnsPerIP)
+	require.Equal(t, 5000, open.ConnsPerIP)
 	require.Positive(t, open.HandshakesPerIP)
 	set := limits(Config{PlainText: true, Limits: Limits{ConnsPerIP: 5, HandshakeBurst: 7}})
 	require.Equal(t, 5, set.ConnsPerIP)

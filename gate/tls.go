@@ -4,8 +4,11 @@ package gate
 
 import (
 	"crypto/tls"
+	"errors"
+	"io"
 	"net"
 	"slices"
+	"syscall"
 )
 
 // secure performs the server's side of the TLS handshake, under the deadline of conn. If that
@@ -13,13 +16,19 @@ import (
 func (g *Gate) secure(conn net.Conn) net.Conn {
 	var polled *tlsConn
 	wire := conn
-	if watchable(conn) != nil {
-		polled = &tlsConn{meteredConn: conn.(*meteredConn)}
-		wire = (*tlsWire)(polled)
+	if m, ok := conn.(*meteredConn); ok {
+		if _, ok := m.Conn.(watchedConn); ok {
+			polled = &tlsConn{meteredConn: m}
+			wire = (*tlsWire)(polled)
+		}
 	}
 	t := tls.Server(wire, g.cfg.TLS)
 	if err := t.HandshakeContext(g.ctx); err != nil {
-		g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+		if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) { // a TCP health check
+			g.metrics.Refused("tls")
+		} else {
+			g.refused("tls", "TLS handshake failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
+		}
 		_ = conn.Close()
 		return nil
 	}

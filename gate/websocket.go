@@ -10,7 +10,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
@@ -26,12 +25,12 @@ const Subprotocol = "troupe.v1"
 func (g *Gate) ServeWebSocket(l net.Listener) error { return g.accept(l, g.serveWebSocket) }
 
 // WebSocketHandler returns an HTTP handler that upgrades requests to sessions, to mount on
-// the application's own server. The application must then enforce per-address limits and
-// byte rates. The gate still limits frame rates and sizes.
+// the application's own server. The limits per IP address apply to requests over TLS, and to all
+// if Config.Proxies is set. The gate limits frame rates and sizes, but not byte rates.
 func (g *Gate) WebSocketHandler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		begun := time.Now()
-		conn := g.openWebSocket(w, r)
+		conn := g.openWebSocket(w, r, false)
 		if conn == nil {
 			return
 		}
@@ -47,33 +46,37 @@ func (g *Gate) WebSocketHandler() http.Handler {
 	})
 }
 
-// openWebSocket answers a request. It returns nil if the answer is no.
-func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request) *wsConn {
-	if origin := r.Header.Get("Origin"); !sameHost(r, origin) && !originAllowed(g.cfg.Origins, origin) {
-		g.refused("origin", "origin not allowed; add it to Config.Origins if it is yours", "origin", quote(origin), "host", quote(r.Host))
+// openWebSocket answers a request. It returns nil if the answer is no. With counted, the listener has
+// applied the limits per address to the peer of the connection.
+func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted bool) *wsConn {
+	r, client := g.clients.Resolve(r)
+	if !g.allowsPage(r) {
+		g.refused("origin", "origin not allowed; if the page is yours, set -url or add it to Config.Origins", "origin", quote(r.Header.Get("Origin")), "host", quote(r.Host))
 		http.Error(w, "origin not allowed", http.StatusForbidden)
 		return nil
 	}
+	var slot *ipSlot
+	if ok := false; !counted || client.Forwarded {
+		if slot, ok = g.enterRequest(&g.ips, w, client); !ok {
+			return nil
+		}
+	}
 	conn, err := g.upgrade(w, r)
 	if err != nil {
+		slot.leave()
 		g.refused("upgrade", "no WebSocket handshake; a proxy in front must pass on Upgrade and Connection", "remote", r.RemoteAddr, "error", quote(err.Error()))
 		return nil
 	}
+	if conn.slot = slot; client.Forwarded {
+		conn.client = &net.TCPAddr{IP: client.Addr.AsSlice()}
+	}
+	slot.await(conn.Conn, time.Now())
 	if !offers(r.Header, Subprotocol) {
 		g.refused("subprotocol", "missing WebSocket subprotocol "+Subprotocol, "remote", r.RemoteAddr)
 		conn.refuse("subprotocol " + Subprotocol + " required")
 		return nil
 	}
 	return conn
-}
-
-// sameHost reports whether a request comes from no page, or from one of this host.
-func sameHost(r *http.Request, origin string) bool {
-	if origin == "" {
-		return true
-	}
-	u, err := url.Parse(origin)
-	return err == nil && u.Host != "" && strings.EqualFold(u.Host, r.Host)
 }
 
 // upgrade answers the handshake of RFC 6455, section 4.2, and takes the connection over. With

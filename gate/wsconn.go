@@ -17,6 +17,8 @@ import (
 // are one stream of bytes. Message boundaries carry no meaning.
 type wsConn struct {
 	net.Conn
+	slot     *ipSlot       // nil if the connection below has the slot
+	client   net.Addr      // from X-Forwarded-For, or nil
 	patience time.Duration // for writing what control frames ask for
 	frames   wsFrames
 	linger   time.Duration // for the client to read why it ends
@@ -220,6 +222,20 @@ func (c *wsConn) CloseWrite() error {
 		return half.CloseWrite()
 	}
 	return nil
+}
+
+// Close closes the connection and frees its slot.
+func (c *wsConn) Close() error {
+	c.slot.leave()
+	return c.Conn.Close()
+}
+
+// RemoteAddr returns the address of the client.
+func (c *wsConn) RemoteAddr() net.Addr {
+	if c.client != nil {
+		return c.client
+	}
+	return c.Conn.RemoteAddr()
 }
 
 func (c *wsConn) Name() string { return transportWebSocket }

@@ -54,7 +54,7 @@ func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
 	switch {
 	case err == nil:
 		request.RemoteAddr = conn.RemoteAddr().String()
-		ws = g.openWebSocket(a, request)
+		ws = g.openWebSocket(a, request, true)
 	case limited.N <= 0:
 		http.Error(a, "the header is too large", http.StatusRequestHeaderFieldsTooLarge)
 	case errors.Is(err, io.EOF): // nothing came: a health check

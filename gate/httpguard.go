@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: MIT
+
+// The PROXY protocol and the limits per address on the HTTP listener of package server.
+
+package gate
+
+import (
+	"crypto/tls"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/forwarded"
+)
+
+// An httpGuard is shared with the server, which calls GuardListener before it serves players.
+type httpGuard struct {
+	g      *Gate
+	secure bool // the listener has TLS
+}
+
+// GuardListener implements the server's listenerGuard.
+func (h httpGuard) GuardListener(l net.Listener, web *http.Server) net.Listener {
+	web.ConnState = func(conn net.Conn, state http.ConnState) {
+		if secure, ok := conn.(*tls.Conn); ok {
+			conn = secure.NetConn()
+		}
+		switch c := conn.(*httpConn); state {
+		case http.StateNew: // in the accept loop, before open
+		case http.StateActive:
+			c.slot.heard()
+		case http.StateIdle:
+			c.slot.await(c, time.Now())
+		case http.StateHijacked, http.StateClosed:
+			c.slot.leave()
+		}
+	}
+	return &httpListener{l, h}
+}
+
+type httpListener struct {
+	net.Listener
+	guard httpGuard
+}
+
+func (l *httpListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return &httpConn{Conn: conn, guard: l.guard}, nil
+}
+
+// An httpConn is admitted at its first RemoteAddr or Read. Package net/http makes that call on the
+// connection's own goroutine, so a late header does not delay other connections.
+type httpConn struct {
+	net.Conn
+	guard httpGuard
+
+	opened  sync.Once
+	preface preface
+	slot    *ipSlot
+	refused bool
+}
+
+func (c *httpConn) open() {
+	g := c.guard.g
+	if g.expectsHeader(c.Conn.RemoteAddr()) {
+		if limit := g.cfg.Timeouts.Handshake; limit > 0 {
+			_ = c.SetReadDeadline(time.Now().Add(limit))
+		}
+		c.refused = !c.preface.readHeader(g, c.Conn)
+		_ = c.SetReadDeadline(time.Time{})
+	}
+	if client := c.preface.remote(c.Conn); !c.refused && g.clients.Proxies.Direct(ipOf(client), c.guard.secure) {
+		slot, ok := g.enterAddress(&g.httpConns, client)
+		c.slot, c.refused = slot, !ok
+		c.slot.await(c, time.Now())
+	}
+}
+
+func (c *httpConn) RemoteAddr() net.Addr {
+	c.opened.Do(c.open)
+	return c.preface.remote(c.Conn)
+}
+
+// Read ends a refused connection with io.EOF, which the server does not log again.
+func (c *httpConn) Read(p []byte) (int, error) {
+	if c.opened.Do(c.open); c.refused {
+		return 0, io.EOF
+	}
+	return c.preface.read(c.guard.g, c.Conn, p)
+}
+
+// ReadFrom keeps sendfile available for static files.
+func (c *httpConn) ReadFrom(r io.Reader) (int64, error) { return io.Copy(c.Conn, r) }
+
+// CloseWrite ends the writing half.
+func (c *httpConn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return nil
+}
+
+// enterRequest counts the client of a request, if its address is known. For a client over the quota
+// it responds with status 429 and reports false.
+func (g *Gate) enterRequest(table *ipTable, w http.ResponseWriter, client forwarded.Client) (slot *ipSlot, ok bool) {
+	if !client.Known {
+		return nil, true
+	}
+	if slot, ok = g.enterAddress(table, &net.TCPAddr{IP: client.Addr.AsSlice()}); !ok {
+		w.Header().Set("Retry-After", "1")
+		http.Error(w, "too many requests from your address", http.StatusTooManyRequests)
+	}
+	return slot, ok
+}
+
+// admitLogin applies the limit per address to a request to the login endpoint.
+func (g *Gate) admitLogin(w http.ResponseWriter, r *http.Request) bool {
+	_, client := g.clients.Resolve(r)
+	slot, ok := g.enterRequest(&g.logins, w, client)
+	slot.leave()
+	return ok
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+
+// The check of a WebSocket's Origin header: which web pages may connect.
+
+package gate
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+)
+
+// allowsPage reports whether r comes from no page, from the game's own site, or from Config.Origins.
+func (g *Gate) allowsPage(r *http.Request) bool {
+	origin := r.Header.Get("Origin")
+	if origin == "" || originAllowed(g.cfg.Origins, origin) {
+		return true
+	}
+	page := parseSite(origin)
+	if page.host == "" {
+		return false
+	}
+	_, host, _ := strings.Cut(origin, "://")
+	own := parseSite(g.cfg.pageURL)
+	if strings.EqualFold(host, r.Host) || page == own {
+		return true
+	}
+	if own.host == "" && page == own.at(parseSite("//"+r.Host).host) {
+		return true
+	}
+	// The login of any node may send its page here.
+	gates := []Info{{WebSocket: g.cfg.WebSocketURL}}
+	if peers, ok := g.cfg.Peers.(*nodePeers); ok {
+		all, _ := peers.c.Gates(r.Context()) // never fails
+		gates = append(gates, all...)
+	}
+	return servesPage(gates, own, page)
+}
+
+// servesPage reports whether page is at the address of a gate, or at a gate's host with the scheme and
+// port of this node's own pages.
+func servesPage(gates []Info, own, page site) bool {
+	for _, info := range gates {
+		if gate := parseSite(info.WebSocket); page == gate || page == own.at(gate.host) {
+			return true
+		}
+	}
+	return false
+}
+
+// A site is a web origin in a comparable form.
+type site struct {
+	secure     bool
+	host, port string
+}
+
+// parseSite returns the origin of an HTTP or WebSocket URL. It has no port for other schemes.
+func parseSite(text string) site {
+	u, err := url.Parse(text)
+	if err != nil {
+		return site{}
+	}
+	s := site{host: strings.ToLower(u.Hostname())}
+	switch u.Scheme {
+	case "http", "ws":
+		s.port = cmp.Or(u.Port(), "80")
+	case "https", "wss":
+		s.secure, s.port = true, cmp.Or(u.Port(), "443")
+	}
+	return s
+}
+
+// at returns the site with the same scheme and port at another host, or the zero site if s has no port.
+func (s site) at(host string) site {
+	if s.port == "" {
+		return site{}
+	}
+	return site{s.secure, host, s.port}
+}
+
+// originAllowed reports whether a page of that origin is among patterns: hosts, or origins with
+// their scheme, with * as in path.Match. Pages without a host, as in some apps, have the
+// origin "null" or "file://".
+func originAllowed(patterns []string, origin string) bool {
+	origin = strings.ToLower(strings.TrimSuffix(origin, "/"))
+	u, err := url.Parse(origin)
+	if err != nil {
+		return false
+	}
+	for _, pattern := range patterns {
+		pattern = strings.ToLower(strings.TrimSuffix(strings.TrimSpace(pattern), "/"))
+		target := u.Host
+		if u.Host == "" || strings.Contains(pattern, "://") {
+			target = origin
+		}
+		if ok, err := path.Match(pattern, target); ok && err == nil {
+			return true
+		}
+	}
+	return false
+}
