@@ -21,6 +21,8 @@ require (
 	google.golang.org/protobuf v1.36.12
 )
 
+require github.com/pires/go-proxyproto v0.15.0 // indirect
+
 require (
 	connectrpc.com/connect v1.18.1 // indirect
 	github.com/DataDog/gostackparse v0.7.0 // indirect
