@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: MIT
+
+package orm
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// TokenStore is a Store whose fencing tokens can be listed and cleared, for the commands that move
+// a database to another cluster. For any other store, DB.Fences reads the rows with data, and
+// DB.ClearFences fails.
+type TokenStore interface {
+	Store
+	// Tokens returns Key and Token of up to limit rows whose keys follow after, in the order of
+	// their keys. It includes rows without data.
+	Tokens(ctx context.Context, table *Table, after string, limit int) ([]Row, error)
+	// ClearTokens sets the zero Token in the rows with keys from first to last whose generation is
+	// not 0.
+	ClearTokens(ctx context.Context, table *Table, first, last string) error
+}
+
+// tokenPage is the number of rows per statement, so that none runs into a timeout.
+const tokenPage = 5000
+
+// Fences summarizes the fencing tokens of a database. Two results of one DB are equal unless a
+// document was saved, or a fence was written, in between.
+type Fences struct {
+	// Newest is the greatest fence. Its generation is 0 if no cluster has used the database.
+	Newest Fence
+	// Clustered is the number of rows that carry the fence of a cluster.
+	Clustered int64
+
+	sum uint64
+}
+
+// Fences reads the token of every document of the DB's types. It blocks.
+func (db *DB) Fences(ctx context.Context) (f Fences, err error) {
+	err = db.eachTokenPage(ctx, func(_ *Table, rows []Row) error {
+		for _, row := range rows {
+			if !CanLoad(row.Token, f.Newest) {
+				f.Newest = row.Token.Fence()
+			}
+			if row.Token.Generation > 0 {
+				f.Clustered++
+			}
+			f.sum = (f.sum*31+row.Token.Epoch)*31 + row.Token.Seq
+		}
+		return nil
+	})
+	return f, err
+}
+
+// ClearFences removes the fences of clusters from all documents of the DB's types, so that a
+// standalone node can load them. Use it only on a copy that no process uses. It blocks, and can be
+// repeated after a failure.
+func (db *DB) ClearFences(ctx context.Context) error {
+	store, ok := db.store.(TokenStore)
+	if !ok {
+		return fmt.Errorf("%w: the store is not a TokenStore", ErrConfig)
+	}
+	return db.eachTokenPage(ctx, func(t *Table, rows []Row) error {
+		return store.ClearTokens(ctx, t, rows[0].Key, rows[len(rows)-1].Key)
+	})
+}
+
+// generationKey is the row of NoteGeneration. The key of an actor has a slash.
+const generationKey = "troupe:generation"
+
+// NoteGeneration records that a cluster with this generation exists, before that cluster has
+// loaded a document. Fences then reports it. The record is a row without data in one table.
+func (db *DB) NoteGeneration(ctx context.Context, generation uint64) error {
+	tables := db.sortedTables()
+	if len(tables) == 0 {
+		return nil
+	}
+	if _, err := db.store.LoadFence(ctx, tables[0], generationKey, Token{Generation: generation}); err != nil {
+		return fmt.Errorf("orm: record generation %d: %w", generation, err)
+	}
+	return nil
+}
+
+func (db *DB) sortedTables() (tables []*Table) {
+	for _, t := range db.types {
+		tables = append(tables, t.table)
+	}
+	slices.SortFunc(tables, func(a, b *Table) int { return strings.Compare(a.Name, b.Name) })
+	return tables
+}
+
+// eachTokenPage calls f with all rows of all tables, in pages that are not empty.
+func (db *DB) eachTokenPage(ctx context.Context, f func(*Table, []Row) error) error {
+	for _, t := range db.sortedTables() {
+		for after := ""; ; {
+			rows, err := tokens(ctx, db.store, t, after)
+			if err == nil && len(rows) > 0 {
+				err = f(t, rows)
+			}
+			if err != nil {
+				return fmt.Errorf("orm: fences of %s: %w", t.Name, err)
+			}
+			if len(rows) < tokenPage {
+				break
+			}
+			after = rows[len(rows)-1].Key
+		}
+	}
+	return nil
+}
+
+func tokens(ctx context.Context, store Store, t *Table, after string) ([]Row, error) {
+	if s, ok := store.(TokenStore); ok {
+		return s.Tokens(ctx, t, after, tokenPage)
+	}
+	return store.Find(ctx, t, Query{Limit: tokenPage, After: &Position{Key: after}})
+}

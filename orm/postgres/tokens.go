@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MIT
+
+package postgres
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/sqldoc"
+)
+
+var _ orm.TokenStore = (*Store)(nil)
+
+// Tokens implements orm.TokenStore.
+func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (found []orm.Row, err error) {
+	st := s.statements(t)
+	err = s.repeat(s.loads, func() error {
+		rows, err := s.loads.Query(ctx, st.TokenPage(limit), after)
+		if err != nil {
+			return err
+		}
+		found, err = pgx.CollectRows(rows, func(r pgx.CollectableRow) (row orm.Row, err error) {
+			row.Key, row.Token, err = sqldoc.ReadToken(r.Scan)
+			return row, err
+		})
+		return err
+	})
+	return found, fail(st, err)
+}
+
+// ClearTokens implements orm.TokenStore.
+func (s *Store) ClearTokens(ctx context.Context, t *orm.Table, first, last string) error {
+	st := s.statements(t)
+	return fail(st, s.repeat(s.saves, func() error {
+		_, err := s.saves.Exec(ctx, st.ClearTokens(), first, last)
+		return err
+	}))
+}
