@@ -204,6 +204,9 @@ func (cl *cluster) enter(ctx context.Context) error {
 	if err := cl.meta.WaitReady(ctx); err != nil {
 		return fmt.Errorf("wait for the cluster: %w", cl.startError(err))
 	}
+	if err := cl.checkListed(); err != nil {
+		return err
+	}
 	return cl.openSession(ctx)
 }
 
@@ -355,10 +358,9 @@ func (cl *cluster) findSeeds(ctx context.Context) []string {
 	return cl.seeds(ctx)
 }
 
-// join makes a voter that is not in the bootstrap list one, and tells the others when
-// one that is has moved.
+// join gets a new voter its vote, and tells the others when a voter has moved.
 func (cl *cluster) join(ctx context.Context) error {
-	if !cl.cfg.Voter || len(cl.cfg.Bootstrap) > 0 && !cl.moved(ctx) {
+	if !cl.cfg.Voter || !cl.meta.MustJoin() && !cl.moved(ctx) {
 		return nil
 	}
 	if err := cl.meta.Join(ctx); err != nil {

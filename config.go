@@ -4,13 +4,13 @@ package troupe
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"log/slog"
 	"net"
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -365,6 +365,5 @@ func isEverywhere(listen string) bool {
 
 // clusterID is the identity that the metadata store keeps for ever.
 func (c ClusterConfig) clusterID() core.ClusterID {
-	sum := sha256.Sum256([]byte("troupe cluster " + c.Name))
-	return core.ClusterID(sum[:16])
+	return metastore.ClusterID(c.Name)
 }

@@ -482,7 +482,9 @@ func (cl *cluster) alive(session uint64) bool {
 
 // Voter is a node that stores the cluster's Raft log, whether it is running or not.
 type Voter struct {
-	Name, Addr string
+	Name string
+	// Addr is empty while it is not known.
+	Addr string
 	// Voting is false while a new voter catches up.
 	Voting bool
 }
@@ -495,7 +497,7 @@ func (n *Node) Voters() []Voter {
 	}
 	var list []Voter
 	for _, v := range n.cluster.meta.Voters() {
-		list = append(list, Voter{v.ID, v.Addr, v.Voting})
+		list = append(list, Voter{v.ID, v.Dialable(), v.Voting})
 	}
 	return list
 }
@@ -589,8 +591,8 @@ func voterState(v metastore.VoterStatus) VoterState {
 }
 
 // RemoveMember permanently removes another voter from the cluster, for example after its
-// machine or disk is lost. The voter no longer counts toward the quorum. Never use its name
-// again: replace it with a node that has a new name, Voter, Join and an empty DataDir. Stop the
+// machine or disk is lost. The voter no longer counts toward the quorum. To replace it, start
+// a node with a new name, Voter, Join and an empty DataDir, or see ChangeVoters. Stop the
 // voter first if it is running. A voter that is removed while running stops hosting actors and
 // calls OnFatal.
 //
@@ -609,7 +611,7 @@ func (n *Node) RemoveMember(ctx context.Context, name string) error {
 	case cl.session.Load() == nil:
 		return ErrStopped
 	}
-	if err := cl.majorityWithout(name); err != nil {
+	if err := cl.majorityWithout(name, cl.meta.Reach(ctx, cl.meta.Roster())); err != nil {
 		return fmt.Errorf("remove %q: %w", name, err)
 	}
 	if err := cl.meta.RemoveVoter(ctx, name); err != nil {
@@ -619,26 +621,95 @@ func (n *Node) RemoveMember(ctx context.Context, name string) error {
 	return nil
 }
 
+// VoterChange is the argument of Node.ChangeVoters. One of the names may be empty.
+type VoterChange struct {
+	// Remove is a voter that does not run. It no longer counts toward the quorum.
+	Remove string
+	// Add is the name of a new voter. The cluster lists it without a vote until a node with that
+	// name starts as a voter and has caught up. Package server starts a listed node as a voter.
+	// Other programs set Voter, Join and an empty DataDir. Add may equal Remove, or be a name that
+	// was removed earlier.
+	Add string
+}
+
+// ChangeVoters adds, removes or replaces a voter in the cluster's own record. Call it on a voter.
+// It blocks until the change is committed or ctx ends, and does not wait for the new voter.
+//
+// It changes nothing and fails with ErrBadConfig if Remove is running or is not a voter, or if Add
+// is a voter already, and with ErrNoQuorum if too few voters are running. If ctx ends first, it
+// fails with ErrNoQuorum and the outcome is unknown; check Quorum.
+func (n *Node) ChangeVoters(ctx context.Context, change VoterChange) error {
+	cl, err := n.runningVoter()
+	if err == nil {
+		err = cl.checkChange(ctx, change)
+	}
+	if err != nil {
+		return err
+	}
+	if change.Add != "" {
+		err = cl.meta.Invite(ctx, change.Add, change.Add == change.Remove)
+	}
+	if err == nil && change.Remove != "" && change.Remove != change.Add {
+		err = cl.meta.RemoveVoter(ctx, change.Remove)
+	}
+	if err != nil {
+		return memberError(ctx, err)
+	}
+	cl.log.Info("troupe: voters changed", "removed", change.Remove, "added", change.Add)
+	return nil
+}
+
+// checkChange asks the voters directly, because a crashed voter keeps its lease for a while.
+func (cl *cluster) checkChange(ctx context.Context, change VoterChange) error {
+	config := cl.meta.Voters()
+	_, known := metastore.FindVoter(config, change.Remove)
+	added, _ := metastore.FindVoter(config, change.Add)
+	switch {
+	case change == VoterChange{}:
+		return fmt.Errorf("%w: no voter is named", ErrBadConfig)
+	case change.Remove != "" && !known:
+		return fmt.Errorf("%w: %.130q is not a voter", ErrBadConfig, change.Remove)
+	case change.Add != "" && (transport.Peer{NodeID: change.Add, ClusterID: "c", Incarnation: 1}).Validate() != nil:
+		return fmt.Errorf("%w: %.130q is not a node name: want letters, digits, '.', '_' or '-'", ErrBadConfig, change.Add)
+	case added.Voting && change.Add != change.Remove:
+		return fmt.Errorf("%w: %q is a voter already", ErrBadConfig, change.Add)
+	}
+	present := cl.meta.Reach(ctx, cl.meta.Roster())
+	if present[change.Remove] == metastore.AsVoter {
+		return fmt.Errorf("%w: the voter %q is running, and would end without saving its actors; stop it first", ErrBadConfig, change.Remove)
+	}
+	if err := cl.majorityWithout("", present); err != nil {
+		return err
+	}
+	return cl.majorityWithout(change.Remove, present)
+}
+
 // majorityWithout reports whether the other voters that run are a majority of
 // those that would remain: otherwise the removal could never be committed, and
 // would take the majority that there is now with it.
-func (cl *cluster) majorityWithout(name string) error {
-	alive := make(map[string]bool)
-	for _, m := range cl.view.Load().members {
-		alive[m.Name] = m.Voter
-	}
+func (cl *cluster) majorityWithout(name string, present map[string]metastore.Presence) error {
 	remain, running := 0, 0
 	for _, v := range cl.meta.Voters() {
 		if v.ID == name || !v.Voting {
 			continue
 		}
 		remain++
-		if alive[v.ID] {
+		if present[v.ID] == metastore.AsVoter {
 			running++
 		}
 	}
 	if 2*running <= remain {
 		return fmt.Errorf("%w: of the %d remaining voters, %d are running", ErrNoQuorum, remain, running)
+	}
+	return nil
+}
+
+// checkListed refuses to run a node without a vote under the name of a voter. The cluster would
+// seem complete, and lose its quorum at the next restart of a voter.
+func (cl *cluster) checkListed() error {
+	if self, _ := cl.meta.Listed(); self.Voting && !cl.cfg.Voter {
+		return fmt.Errorf("%w: the cluster counts on the vote of %q; start the node as a voter with its data directory, or replace the voter",
+			ErrBadConfig, self.ID)
 	}
 	return nil
 }

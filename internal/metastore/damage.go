@@ -26,7 +26,7 @@ import (
 const snapshotsDir = "snapshots" // raft's name for it
 
 // wayOut ends the messages about damaged data.
-const wayOut = "If other voters are running, remove this one and replace it with a voter that has a new name and an empty directory; " +
+const wayOut = "If other voters are running, replace this one; " +
 	"otherwise restore a copy of the directory and recover from it, see docs/recovery.md"
 
 func damaged(path string, err error) error {

@@ -24,13 +24,48 @@ func (s *granting) raiseFormat() {
 		return
 	}
 	s.looked = now
-	if slices.ContainsFunc(s.n.Members(), func(v *core.Session) bool { return s.n.cfg.HoldsFormat(v.Info) }) {
+	if s.n.FormatHeld() {
 		return
 	}
 	if common, _ := s.n.commonFormat(); common > s.n.Format() {
 		s.n.log.Info("metastore: all members support a newer log format", "format", common)
 		s.n.packer.submit(core.AppendCommand(nil, core.SetActiveFormat{Format: common}), 1)
 	}
+}
+
+// holdPrefix begins the key of each voter that has held or released the format. The value is the
+// format to stay at, or 0. The key that was written last counts.
+const holdPrefix = "hold/"
+
+// FormatHeld reports whether a member or HoldFormat keeps the active format.
+func (n *Node) FormatHeld() bool {
+	return n.heldByKey() || slices.ContainsFunc(n.Members(), func(v *core.Session) bool { return n.cfg.HoldsFormat(v.Info) })
+}
+
+func (n *Node) heldByKey() bool {
+	var last core.KV
+	for _, kv := range n.List(holdPrefix) {
+		if kv.Version > last.Version {
+			last = kv
+		}
+	}
+	return string(last.Value) == fmt.Sprint(n.Format())
+}
+
+// HoldFormat keeps the active format until ConfirmFormat, or releases it. It is for voters, and
+// returns when this node has applied the change.
+func (s *Session) HoldFormat(ctx context.Context, hold bool) error {
+	value := "0"
+	if hold {
+		value = fmt.Sprint(s.n.Format())
+	} else if !s.n.heldByKey() {
+		return nil
+	}
+	index, err := s.Put(ctx, holdPrefix+s.n.cfg.ID, []byte(value), false)
+	if err != nil {
+		return err
+	}
+	return s.n.WaitApplied(ctx, index)
 }
 
 // commonFormat returns the newest format that every session and every voter

@@ -21,6 +21,8 @@ const (
 	memberRemove = 2
 	memberCheck  = 4 // fails with errAbsentMember when the node is none; 3 was in use
 	memberFormat = 5 // activates the log format that is given in place of a node id
+	memberInvite = 6
+	memberDemote = 7 // memberInvite, also for a node that votes
 )
 
 // errAbsentMember crosses the wire as this very text, see removed.
@@ -47,8 +49,8 @@ func (n *Node) AddVoter(ctx context.Context, id, addr string) error {
 	return n.member(ctx, memberAdd, id, addr)
 }
 
-// RemoveVoter removes a voter for good. Its name must never be used again with
-// an empty data directory.
+// RemoveVoter removes a voter for good. Only Invite makes its name usable
+// with an empty data directory.
 func (n *Node) RemoveVoter(ctx context.Context, id string) error {
 	return n.member(ctx, memberRemove, id, "")
 }
@@ -170,6 +172,8 @@ func (n *Node) change(ctx context.Context, action byte, id, addr string) error {
 			}
 			return n.confChange(n.raft.RemoveServer(raft.ServerID(id), 0, n.cfg.ProposeTimeout))
 		})
+	case memberInvite, memberDemote:
+		return n.alone(ctx, func() error { return n.invite(id, action == memberDemote) })
 	case memberFormat:
 		return n.activateFormat(ctx, id)
 	case memberCheck:
@@ -311,11 +315,7 @@ func (n *Node) Voters() []Voter {
 	if err != nil {
 		return nil
 	}
-	list := make([]Voter, len(servers))
-	for i, s := range servers {
-		list[i] = Voter{Server{string(s.ID), string(s.Address)}, s.Suffrage == raft.Voter}
-	}
-	return list
+	return votersOf(servers)
 }
 
 // SetGeneration raises the operator's generation from from to to. It only

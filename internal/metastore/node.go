@@ -33,6 +33,8 @@ type Node struct {
 	secret  []byte  // proves a later start on the same data directory
 	reached reached // voters only, see keepPosition
 	roster  roster
+	// rejoining: this voter was invited when it started, so its earlier life does not count.
+	rejoining bool
 
 	// Voters only.
 	raft     *raft.Raft
@@ -250,7 +252,7 @@ func (n *Node) openRaft(logger hclog.Logger) error {
 		return errors.Join(err, n.trans.Close())
 	}
 	conf := n.raftConfig(logger)
-	if b := n.cfg.Bootstrap; b != nil && !has {
+	if b := n.cfg.Bootstrap; b != nil && !has && !n.rejoining {
 		if err := n.bootstrap(conf, logs, b); err != nil {
 			return errors.Join(err, n.trans.Close())
 		}

@@ -34,9 +34,9 @@ const (
 	positionEvery  = 10 * time.Second
 )
 
-// OfVoter reports whether a key is one that a voter writes about itself.
+// OfVoter reports whether only voters may write a key.
 func OfVoter(key string) bool {
-	return strings.HasPrefix(key, markPrefix) || strings.HasPrefix(key, positionPrefix)
+	return strings.HasPrefix(key, markPrefix) || strings.HasPrefix(key, positionPrefix) || strings.HasPrefix(key, holdPrefix)
 }
 
 // position is how far a voter's log is on its disk. Positions of one log only grow:
@@ -86,7 +86,7 @@ func (s *Session) keepPosition(ctx context.Context) {
 	if n.replica.waitApplied(ctx, s.epoch) != nil {
 		return
 	}
-	if kv, ok := n.Get(positionPrefix + n.cfg.ID); ok {
+	if kv, ok := n.Get(positionPrefix + n.cfg.ID); ok && !n.rejoining {
 		if own, known := n.reached.get(), decodePosition(kv.Value); own.less(known) {
 			n.fatal(staleError("the log of the cluster", n.cfg.ID, own, known))
 			return
@@ -130,7 +130,7 @@ func (r *reached) raise(p position) bool {
 
 func staleError(who, id string, own, known position) error {
 	return fmt.Errorf("%w: it ends at term %d, index %d, and %s knows the voter %q to have been at term %d, index %d; "+
-		"was it restored from a copy? Remove the voter and replace it with a new one that has an empty directory",
+		"was it restored from a copy? Replace the voter; see docs/recovery.md",
 		ErrStaleLog, own.term, own.index, who, id, known.term, known.index)
 }
 
@@ -160,7 +160,7 @@ func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 			case hasLog && own.less(st.position):
 				err = staleError(addr, n.cfg.ID, own, st.position)
 			case !hasLog && len(st.mark) > 0 && !bytes.Equal(st.mark, n.mark()):
-				err = fmt.Errorf("%w: %s knows the voter %q with a different data directory; without that directory the voter needs a new name",
+				err = fmt.Errorf("%w: %s knows the voter %q with a different data directory; without that directory the voter must be replaced",
 					ErrBootstrapped, addr, n.cfg.ID)
 			case !hasLog && n.cfg.Bootstrap != nil && n.stranger(ctx, st):
 				err = fmt.Errorf("%w: %s belongs to a running cluster that does not have %q as a voter; remove Bootstrap to join it",
@@ -174,6 +174,9 @@ func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 		})
 	}
 	wg.Wait()
+	if n.rejoining = n.invited(); n.rejoining {
+		return nil
+	}
 	return found
 }
 
@@ -222,7 +225,7 @@ func (n *Node) pastVoters(hasLog bool) (map[string]bool, error) {
 			return nil, fmt.Errorf("metastore: read log: %w", err)
 		}
 		for _, s := range servers {
-			addrs[string(s.Address)] = true
+			addrs[Server{Addr: string(s.Address)}.Dialable()] = true
 		}
 	}
 	delete(addrs, "")

@@ -213,7 +213,7 @@ func (n *Node) voters() []string {
 		}
 	}
 	for _, v := range n.Voters() {
-		add(v.Addr)
+		add(v.Dialable())
 	}
 	if b := n.cfg.Bootstrap; b != nil {
 		for _, s := range b.Servers {

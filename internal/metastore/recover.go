@@ -53,6 +53,10 @@ func ReadLogEnd(dir string) (end LogEnd, err error) {
 		return end, err
 	}
 	defer func() { err = errors.Join(err, s.log.Close()) }()
+	return s.logEnd()
+}
+
+func (s stores) logEnd() (end LogEnd, err error) {
 	node, err := s.get(keyNode)
 	if err != nil {
 		return end, fmt.Errorf("metastore: identity: %w", err)
@@ -92,7 +96,20 @@ func (e *LogEnd) raise(term, index uint64) {
 // become so. The generation is raised by one, so that no token of before is
 // taken for a new one; the caller raises it in the database to the returned
 // value before anything serves.
-func Recover(cfg Config) (generation uint64, err error) {
+func Recover(cfg Config) (generation uint64, err error) { return Recovery{}.Run(cfg) }
+
+// Recovery is Recover with options.
+type Recovery struct {
+	// Invite lists further voters, which get their vote when they join; see Node.Invite.
+	Invite []Server
+	// AtLeast is the lowest acceptable generation of the result.
+	AtLeast uint64
+	// Create begins with an empty log of Config.Bootstrap.Cluster. The directory must have no log.
+	Create bool
+}
+
+// Run is Recover.
+func (r Recovery) Run(cfg Config) (generation uint64, err error) {
 	cfg = cfg.withDefaults()
 	n := &Node{cfg: cfg, log: cfg.Logger, replica: newReplica(cfg), bridge: newLogBridge(cfg.Logger)}
 	n.cluster.Store(&core.ClusterID{})
@@ -100,7 +117,12 @@ func Recover(cfg Config) (generation uint64, err error) {
 		return 0, errors.New("metastore: Recover needs Config.DataDir")
 	}
 	logger := n.bridge.hclogger()
-	if n.stores, err = openExisting(cfg.DataDir, logger); err != nil {
+	if r.Create {
+		n.stores, err = openStores(cfg.DataDir, nil, logger)
+	} else {
+		n.stores, err = openExisting(cfg.DataDir, logger)
+	}
+	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, n.stores.log.Close()) }()
@@ -108,15 +130,34 @@ func Recover(cfg Config) (generation uint64, err error) {
 		return 0, err
 	}
 	var failed error
-	f := &recoverFSM{fsm{n.replica, func(e error) { failed = e }}, n}
+	f := &recoverFSM{fsm{n.replica, func(e error) { failed = e }}, n, r.AtLeast}
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(n.selfAddr()))
-	err = raft.RecoverCluster(n.raftConfig(logger), f, n.stores.log, n.stores.log, n.stores.snaps, trans, raft.Configuration{
-		Servers: []raft.Server{{ID: raft.ServerID(cfg.ID), Address: raft.ServerAddress(n.selfAddr())}},
-	})
+	conf, voters := n.raftConfig(logger), r.configuration(Server{cfg.ID, n.selfAddr()})
+	if r.Create {
+		if err = n.adopt(cfg.Bootstrap.Cluster); err == nil {
+			err = raft.BootstrapCluster(conf, n.stores.log, n.stores.log, n.stores.snaps, trans, voters)
+		}
+	}
+	if err == nil {
+		err = raft.RecoverCluster(conf, f, n.stores.log, n.stores.log, n.stores.snaps, trans, voters)
+	}
 	if err = errors.Join(err, failed); err != nil {
 		return 0, fmt.Errorf("metastore: recover: %w", err)
 	}
 	return n.Generation(), nil
+}
+
+func (r Recovery) configuration(self Server) (c raft.Configuration) {
+	c.Servers = []raft.Server{{ID: raft.ServerID(self.ID), Address: raft.ServerAddress(self.Addr)}}
+	for _, s := range r.Invite {
+		if s.Addr == "" || s.Addr == self.Addr {
+			s.Addr = movedPrefix + s.ID
+		}
+		if s.ID != self.ID {
+			c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(s.ID), Address: raft.ServerAddress(s.Addr), Suffrage: raft.Nonvoter})
+		}
+	}
+	return c
 }
 
 // idMargin is how much later than now ids with numbers that the lost log may have
@@ -127,7 +168,8 @@ const idMargin = time.Minute
 // recoverFSM begins the new generation in the snapshot that replaces the log.
 type recoverFSM struct {
 	fsm
-	n *Node
+	n       *Node
+	atLeast uint64
 }
 
 // Snapshot implements raft.FSM. From now on the voters that were lost are
@@ -136,10 +178,13 @@ type recoverFSM struct {
 // cut short and repeated ends with the same one.
 func (f *recoverFSM) Snapshot() (raft.FSMSnapshot, error) {
 	state := f.r.state.Load()
-	state.NewGeneration(time.Now().Add(idMargin).UnixMilli())
 	next := state.Cluster()
 	if next == (core.ClusterID{}) { // nothing was ever committed
-		next = f.n.cluster.Load().Successor()
+		next = *f.n.cluster.Load()
+	}
+	for target := max(state.Generation()+1, f.atLeast); state.Generation() < target; {
+		state.NewGeneration(time.Now().Add(idMargin).UnixMilli())
+		next = next.Successor()
 	}
 	if err := f.n.stores.log.Set(keyCluster, next[:]); err != nil {
 		return nil, fmt.Errorf("metastore: recover: identity: %w", err)

@@ -41,7 +41,7 @@ const rosterEvery = 500 * time.Millisecond
 // voters run. Without a leader no session expires, so the node asks each voter.
 type roster struct {
 	mu      sync.Mutex
-	config  []Voter // followers only: the Raft configuration, from the most advanced voter
+	config  []Voter // the Raft configuration, from the most advanced voter
 	applied uint64  // of that voter
 	polled  map[string]pollResult
 	last    map[string]VoterStatus
@@ -134,9 +134,7 @@ func (n *Node) Roster() []VoterStatus {
 		case r.last != nil:
 			st.Since = time.Now()
 		}
-		if strings.HasPrefix(st.Addr, movedPrefix) {
-			st.Addr = ""
-		}
+		st.Addr = v.Dialable()
 		list[i], next[v.ID] = st, st
 	}
 	if r.last != nil || n.session.Load() != nil { // before that, this node is still catching up
