@@ -110,6 +110,19 @@ func (d *Desk) Mount(name string, page http.Handler) {
 	if name != "" && !pageName.MatchString(name) || name == "api" {
 		panic(fmt.Sprintf("admin: invalid page name %q", name))
 	}
+	d.mount(name, page)
+}
+
+// MountAPI is Mount for requests that no page belongs to, such as those of commands. It serves
+// api under "_" + name + "/", and Pages omits it.
+func (d *Desk) MountAPI(name string, api http.Handler) {
+	if !pageName.MatchString(name) {
+		panic(fmt.Sprintf("admin: invalid API name %q", name))
+	}
+	d.mount("_"+name, api)
+}
+
+func (d *Desk) mount(name string, page http.Handler) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.pages[name] != nil {
@@ -124,7 +137,7 @@ func (d *Desk) Pages() []string {
 	defer d.mu.RUnlock()
 	names := make([]string, 0, len(d.pages))
 	for name := range d.pages {
-		if name != "" {
+		if name != "" && name[0] != '_' {
 			names = append(names, name)
 		}
 	}

@@ -6,6 +6,9 @@ import (
 	"cmp"
 	"context"
 	"flag"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/rollout"
@@ -44,6 +47,36 @@ func (c *Charts) Part() server.Part {
 func (c *Charts) setUp(_ context.Context, s *server.Server) error {
 	troupe.Provide(s.Node(), c)
 	s.Share(c)
-	_, err := c.Join(s.Node())
-	return err
+	set, err := c.Join(s.Node())
+	if err != nil {
+		return err
+	}
+	s.HandleCommand("charts apply", func(ctx context.Context, by server.Command) (string, error) {
+		if err := c.reload(); err != nil {
+			return "", err
+		}
+		files := c.Files()
+		return fmt.Sprintf("Applied %d chart files.", len(files)), set.Apply(ctx, files, cmp.Or(by.Why, "chart files"), rollout.By(by.User))
+	})
+	s.HandleCommand("charts add-new", func(ctx context.Context, by server.Command) (string, error) { return c.addNew(ctx, set, by) })
+	return nil
+}
+
+// addNew applies the active version with this node's saved edits and the build's new charts.
+func (c *Charts) addNew(ctx context.Context, set *rollout.Set, by server.Command) (outcome string, err error) {
+	files, based, err := c.Edited(ctx, set)
+	if err != nil {
+		return "", err
+	}
+	var added []string
+	for name, text := range c.BuiltIn() {
+		if files[name+".json"] == nil {
+			files[name+".json"], added = text, append(added, name)
+		}
+	}
+	if len(added) == 0 {
+		return "The active version has all charts of this build.", nil
+	}
+	slices.Sort(added)
+	return "Added " + strings.Join(added, ", ") + ".", set.Apply(ctx, files, cmp.Or(by.Why, "new charts"), based, rollout.By(by.User))
 }

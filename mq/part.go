@@ -66,6 +66,9 @@ func setUp(s *server.Server, cfg Config) error {
 	}
 	s.OnStop(q.Stop)
 	s.Share(q)
+	s.HandleCommand("queue remove-group", func(ctx context.Context, c server.Command) (string, error) {
+		return fmt.Sprintf("The group %s has no subscription to %s.", c.Args[0], c.Args[1]), q.RemoveGroup(ctx, c.Args[0], c.Args[1])
+	})
 	s.Admin().Mount("queue", Handler(q))
 	return nil
 }

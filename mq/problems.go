@@ -55,7 +55,7 @@ var (
 	faultLimits      = fault{what: "stream settings differ from the configuration", remedy: "check the server's limits", after: 10 * time.Second, lasts: time.Minute}
 	faultConsumer    = fault{what: "consumer unavailable", remedy: checkServer, after: 20 * time.Second}
 	faultProgram     = fault{what: "program has no consumer", remedy: "correct the cause and restart the node", lasts: 24 * time.Hour}
-	faultBehind      = fault{what: "consumer is too far behind", remedy: "start or speed up its workers, or remove it with Queue.RemoveGroup", lasts: time.Hour}
+	faultBehind      = fault{what: "consumer is too far behind", remedy: "start or speed up its workers, or remove it with the command \"queue remove-group\"", lasts: time.Hour}
 	faultDropped     = fault{what: "messages dropped", remedy: "discard dead letters, or " + raiseLimit, lasts: time.Hour}
 	faultRestore     = fault{
 		what: "messages lost by a database restore", lasts: 24 * time.Hour,

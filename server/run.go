@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -69,6 +70,9 @@ const (
 // shutdown. Otherwise it prints one line to stderr and exits: with status 2 for a bad flag or Config,
 // 130 for a signal during the startup, and 1 for any other failure.
 //
+// If the command line names a command, such as "voters" or "recover", Main runs that instead of the
+// server. docs/server.md lists the commands.
+//
 // The default logger drops lines while stderr is not read, so that the game and its shutdown continue.
 //
 // A game's own flags on flag.CommandLine are parsed too, and parts can read their values. To read
@@ -84,10 +88,19 @@ func Main(cfg Config) {
 		switch err := parseQuietly(flag.CommandLine, os.Args[1:]); {
 		case errors.Is(err, flag.ErrHelp):
 			flag.Usage()
+			cfg.printCommands(flag.CommandLine.Output())
 			return
 		case err != nil:
 			exit(exitUsage, err.Error()+"; -h lists the flags")
+		case flag.NArg() > 0 && !cfg.hasCommand(flag.CommandLine):
+			exit(exitUsage, fmt.Sprintf("unexpected argument %q; -h lists the flags and commands", flag.Arg(0)))
 		}
+	}
+	if cfg.hasCommand(flag.CommandLine) {
+		if err := cfg.runCommand(context.Background(), flag.CommandLine); err != nil {
+			exit(exitStatus(err), err.Error())
+		}
+		return
 	}
 	log.SetOutput(&boundedWriter{to: log.Writer()})
 	cfg.Output = cmp.Or[io.Writer](cfg.Output, &boundedWriter{to: os.Stdout})
@@ -97,11 +110,16 @@ func Main(cfg Config) {
 	case err == nil:
 	case ctx.Err() != nil && errors.Is(err, context.Canceled):
 		exit(exitInterrupted, "interrupted: "+err.Error())
-	case errors.Is(err, ErrConfig) || errors.Is(err, troupe.ErrBadConfig) || errors.Is(err, orm.ErrConfig):
-		exit(exitUsage, err.Error())
 	default:
-		exit(exitFailure, err.Error())
+		exit(exitStatus(err), err.Error())
 	}
+}
+
+func exitStatus(err error) int {
+	if errors.Is(err, ErrConfig) || errors.Is(err, troupe.ErrBadConfig) || errors.Is(err, orm.ErrConfig) || errors.Is(err, commands.ErrUsage) {
+		return exitUsage
+	}
+	return exitFailure
 }
 
 // parseQuietly parses args without printing the usage, which would hide the one line that matters.
@@ -111,11 +129,5 @@ func parseQuietly(fs *flag.FlagSet, args []string) error {
 	fs.Init(fs.Name(), flag.ContinueOnError)
 	fs.SetOutput(io.Discard)
 	fs.Usage = func() {}
-	if err := fs.Parse(args); err != nil {
-		return err
-	}
-	if fs.NArg() > 0 {
-		return fmt.Errorf("unexpected argument %q", fs.Arg(0))
-	}
-	return nil
+	return fs.Parse(args)
 }

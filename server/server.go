@@ -80,9 +80,11 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 	if s.parts, err = orderParts(s.cfg.Parts); err != nil {
 		return err
 	}
+	byFlags := s.cfg.Node.Cluster == nil
 	if err := s.cfg.complete(); err != nil {
 		return err
 	}
+	flagged := s.cfg.Node.Cluster // a part may replace it
 	s.dev = s.cfg.development()
 	if err := s.loadSecrets(); err != nil {
 		return err
@@ -96,6 +98,11 @@ func (s *Server) assemble(ctx context.Context) (err error) {
 	}
 	if err := s.openDB(ctx); err != nil {
 		return err
+	}
+	if byFlags && flagged != nil && s.cfg.Node.Cluster == flagged && !s.cfg.Offline {
+		if err := s.settleRole(ctx); err != nil {
+			return err
+		}
 	}
 	if err := s.newNode(); err != nil {
 		return err
@@ -158,6 +165,7 @@ func (s *Server) newNode() (err error) {
 		return err
 	}
 	s.addAdminRoutes()
+	s.mountCommands()
 	if err := s.node.Register(s.cfg.Kinds...); err != nil {
 		return err
 	}
@@ -212,6 +220,9 @@ func withRemedy(err error, c *Config) error {
 	switch {
 	case c.Node.Cluster == nil || errors.Is(err, context.Canceled):
 		return err
+	case needsReplacing(err):
+		return fmt.Errorf(`%w; check -data, or if this voter's directory is lost, run "%s voters replace %s %[3]s" with another node's admin server, and start again`,
+			err, programName(), c.Node.Name)
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("%w; stop the program that uses the port, or change -listen or -peers", err)
 	case c.Certs != "" && (errors.Is(err, transport.ErrIdentity) || errors.Is(err, transport.ErrWrongCluster) || errors.Is(err, transport.ErrRoleForbidden)):

@@ -133,6 +133,9 @@ func (s *Server) openDB(ctx context.Context) error {
 		return errors.Join(databaseError(name, err), store.Close())
 	}
 	s.database = name
+	if b, ok := store.(backuper); ok {
+		s.Share(embeddedStore{b})
+	}
 	s.push("database", s.db.Close)
 	return nil
 }

@@ -66,7 +66,9 @@
 //	troupe drain n3                  shut a node down gracefully
 //	troupe profile n3 > n3.pb.gz     write a cpu, heap or goroutine profile for go tool pprof
 //
-// See docs/console.md.
+// See docs/console.md. The commands "troupe voters", "upgrade", "backup", "reindex", "charts" and
+// "queue" need package server instead of the console. The game's own program has them too, and the
+// commands for stopped nodes and certificates. See docs/server.md.
 //
 // # Hot fixes
 //
@@ -98,6 +100,7 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/tables"
+	"github.com/troupe-go/troupe/internal/commands"
 )
 
 const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
@@ -108,6 +111,9 @@ const usage = `usage: troupe gen [flags] [packages]  generate code for actors an
 
 Commands for a running cluster:
 %s
+Commands for a running server, which the game's own program has too:
+%s
+Run the game's program with -h for its commands recover, adopt, dev-copy and certs.
 Add -h to a command for its flags.
 `
 
@@ -123,6 +129,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if len(args) > 0 && slices.Contains(remote.Names(), args[0]) {
 		return remote.Run(ctx, args, stdout, stderr)
 	}
+	if len(args) > 0 && commands.Has(commands.Online(), args[0]) {
+		return runOnline(ctx, args, stdout, stderr)
+	}
 	if len(args) > 0 && args[0] == "new" {
 		return scaffold.Run(ctx, args[1:], stdout, stderr)
 	}
@@ -133,7 +142,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return tables.Run(ctx, args[1:], stdout, stderr)
 	}
 	if len(args) == 0 || args[0] != "gen" {
-		fmt.Fprintf(stderr, usage, remote.Summaries())
+		fmt.Fprintf(stderr, usage, remote.Summaries(), commands.Summaries(commands.Online()))
 		return 2
 	}
 	options, err := gen.ParseFlags(args[1:], stderr)
@@ -148,4 +157,17 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return 1
 	}
 	return 0
+}
+
+// runOnline runs one of the commands that every program of package server has.
+func runOnline(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	err := commands.Run(ctx, commands.Online(), args, commands.Env{Program: "troupe", Out: stdout})
+	if err == nil {
+		return 0
+	}
+	fmt.Fprintln(stderr, remote.Clean(err.Error()))
+	if errors.Is(err, commands.ErrUsage) {
+		return 2
+	}
+	return 1
 }

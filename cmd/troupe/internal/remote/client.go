@@ -4,151 +4,35 @@
 package remote
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"net"
-	"net/http"
-	"net/url"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
-	"unicode"
 	"unicode/utf8"
 
+	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
-// patience bounds a request: the console itself gives up before, after a profile at the latest.
-const patience = 45 * time.Second
+// client talks to one admin server.
+type client struct{ *adminclient.Client }
 
-// maxAnswer bounds what is read of an answer.
-const maxAnswer = 16 << 20
-
-// client talks to one desk.
-type client struct {
-	base  string // URL without a slash at its end
-	token string
-	http  *http.Client
-}
-
-var errWhere = errors.New("no admin server given: pass its socket path or URL with -to, or set TROUPE_TO")
-
-// dial returns a client for a URL, or the path of a socket. It connects with the first request.
 func dial(to, token string) (*client, error) {
-	if to, token = typed.Trim(to), typed.Trim(token); to == "" {
-		return nil, errWhere
-	}
-	c := &client{token: token, http: &http.Client{Timeout: patience}}
-	if strings.HasPrefix(to, "http://") || strings.HasPrefix(to, "https://") {
-		u, err := url.Parse(to)
-		if err != nil {
-			return nil, err
-		}
-		u.Fragment, u.RawQuery = "", "" // copied from a browser
-		c.base = strings.TrimRight(u.String(), "/")
-		return c, nil
-	}
-	path := strings.TrimPrefix(to, "unix:")
-	c.base = "http://socket"
-	c.http.Transport = &http.Transport{
-		DisableKeepAlives: true,
-		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, "unix", path)
-		},
-	}
-	return c, nil
+	c, err := adminclient.Dial(to, token)
+	return &client{c}, err
 }
 
-// ask sends a request, with body as JSON unless it is nil, and reads the answer into v.
 func (c *client) ask(ctx context.Context, path string, body, v any) error {
-	method, sent := http.MethodGet, io.Reader(nil)
-	if body != nil {
-		b, err := json.Marshal(body)
-		if err != nil {
-			return err
-		}
-		method, sent = http.MethodPost, bytes.NewReader(b)
-	}
-	r, err := http.NewRequestWithContext(ctx, method, c.base+path, sent)
-	if err != nil {
-		return err
-	}
-	r.Header.Set("Content-Type", "application/json")
-	if c.token != "" {
-		r.Header.Set("Authorization", "Bearer "+c.token)
-	}
-	resp, err := c.http.Do(r)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
-	if err != nil {
-		return err
-	}
-	if len(b) > maxAnswer {
-		return fmt.Errorf("the response is larger than the limit of %d bytes", maxAnswer)
-	}
-	if resp.StatusCode != http.StatusOK {
-		return refusal(resp, b)
-	}
-	if raw, ok := v.(*json.RawMessage); ok {
-		*raw = b
-		return nil
-	}
-	if err := json.Unmarshal(b, v); err != nil {
-		return fmt.Errorf("%s is not a troupe admin server: %w", c.base, err)
-	}
-	return nil
+	return c.Ask(ctx, path, body, v)
 }
 
-// errNotFound: the desk knows nothing of what was asked for; an actor may come to life later.
-var errNotFound = errors.New("not found")
+var errNotFound = adminclient.ErrNotFound
 
-// refused is an answer other than 200.
-type refused struct {
-	text   string
-	status int
-}
-
-func (r *refused) Error() string { return r.text }
-
-func (r *refused) Is(target error) bool {
-	return target == errNotFound && r.status == http.StatusNotFound
-}
-
-func refusal(resp *http.Response, body []byte) error {
-	var said struct{ Error string }
-	_ = json.Unmarshal(body, &said) // of a proxy in front, perhaps
-	switch {
-	case said.Error == "":
-		said.Error = fmt.Sprintf("%s: %s", resp.Request.URL.Redacted(), resp.Status)
-	case resp.StatusCode == http.StatusUnauthorized:
-		said.Error += ": set TROUPE_TOKEN to a valid token"
-	}
-	return &refused{said.Error, resp.StatusCode}
-}
-
-// clean makes a text harmless for a terminal, and keeps it on one line: players choose their names.
-func clean(s string) string {
-	const joiners = "\u200c\u200d" // part of emoji and of several scripts
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r == '\t':
-			return ' '
-		case unicode.IsGraphic(r), strings.ContainsRune(joiners, r):
-			return r
-		}
-		return unicode.ReplacementChar
-	}, strings.NewReplacer("\n", `\n`, "\r", `\r`).Replace(s))
-}
+func clean(s string) string { return adminclient.Clean(s) }
 
 // options are the flags of all commands. They may stand anywhere.
 type options struct {

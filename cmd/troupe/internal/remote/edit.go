@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -87,8 +88,8 @@ func presentValue(ctx context.Context, c *client, ref, path string) (field strin
 	}
 	// An element of a list, or an entry that was cut from a large map.
 	err = c.ask(ctx, "/api/field/"+url.PathEscape(ref)+"?field="+url.QueryEscape(path), nil, &value)
-	var r *refused
-	if errors.As(err, &r) && (r.status == http.StatusNotFound || r.status == http.StatusForbidden) {
+	var r *adminclient.RefusedError
+	if errors.As(err, &r) && (r.Status == http.StatusNotFound || r.Status == http.StatusForbidden) {
 		err = fmt.Errorf("%s has no readable field %s: %w", ref, path, err)
 	}
 	return path, bytes.TrimSpace(value), err

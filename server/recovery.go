@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: MIT
+
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/metastore"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// quietFor is how long a database must stay unchanged to count as unused. Actors save within 1 s.
+const quietFor = 2 * time.Second
+
+// quietFences opens the database and returns its fences. It fails if a process writes to it.
+func (s *Server) quietFences(ctx context.Context) (orm.Fences, error) {
+	if s.db == nil {
+		if err := s.openDB(ctx); err != nil || s.db == nil {
+			return orm.Fences{}, err
+		}
+	}
+	before, err := s.db.Fences(ctx)
+	if err != nil {
+		return before, err
+	}
+	time.Sleep(quietFor)
+	after, err := s.db.Fences(ctx)
+	if err == nil && after != before {
+		err = fmt.Errorf("a running server is writing to the database %s; check -db, or stop all nodes first", s.database)
+	}
+	return after, err
+}
+
+// checkStopped fails if a node of the cluster responds.
+func (s *Server) checkStopped(ctx context.Context, voters []metastore.Voter) error {
+	reports, err := s.survey(ctx, voters)
+	if err != nil || len(reports) == 0 {
+		return err
+	}
+	var names []string
+	for _, r := range reports {
+		if r.Leader == r.Addr {
+			return fmt.Errorf("the cluster is running and has a quorum, with the leader %s, so this would create a second cluster; "+
+				`use "%s voters replace" for a lost voter`, r.Node, programName())
+		}
+		names = append(names, r.Node)
+	}
+	return fmt.Errorf("these nodes are still running, and could form a second cluster: %s; stop all nodes first", strings.Join(names, ", "))
+}
+
+var errNeedsCluster = badConfig("this command needs the flags with which the node starts, such as -name, -peers, -data and -db")
+
+func planRecover(ctx context.Context, s *Server, _ bool) (plan, error) {
+	cc, name := s.cfg.Node.Cluster, s.cfg.Node.Name
+	if cc == nil {
+		return plan{}, errNeedsCluster
+	}
+	dir, err := metastore.ReadDirectory(s.raftDir())
+	switch {
+	case errors.Is(err, metastore.ErrLocked):
+		return plan{}, fmt.Errorf("%w: the node is running; stop all nodes first", err)
+	case errors.Is(err, metastore.ErrNoLog):
+		return plan{}, fmt.Errorf("%w; check -data, run recover on a voter that has its directory, or run adopt if none has", err)
+	case err != nil:
+		return plan{}, err
+	case dir.Node != name || !dir.Cluster.SameName(metastore.ClusterID(cc.Name)):
+		return plan{}, badConfig("the Raft log in %s belongs to the node %q or to another cluster; check -name and -data", s.raftDir(), dir.Node)
+	}
+	if err := s.checkStopped(ctx, dir.Voters); err != nil {
+		return plan{}, err
+	}
+	fences, err := s.quietFences(ctx)
+	if err != nil {
+		return plan{}, err
+	}
+	generation := generationOf(cc.Name, dir)
+	if fences.Newest.Generation > generation {
+		return plan{}, fmt.Errorf("the cluster was already recovered on another node: the database has generation %d, and this Raft log %d; "+
+			"start that node and then this one, or run adopt if that node is lost", fences.Newest.Generation, generation)
+	}
+	var r metastore.Recovery
+	for _, v := range dir.Voters {
+		r.Invite = append(r.Invite, v.Server)
+	}
+	text := fmt.Sprintf(`The Raft log of %[1]s ends at term %[2]d, index %[3]d.
+If several voters have their directories, recover the one with the highest term, and then the highest index.
+
+This makes %[1]s the only voter of the cluster %[4]q, in generation %[5]d.
+Documents are not affected. Recent changes of leases and actor ownership may be lost.
+No other node responds. Make sure that no unreachable node still runs: it could form a second cluster.`,
+		name, dir.Term, dir.Index, cc.Name, generation+1)
+	return plan{text, func(ctx context.Context) (string, error) { return s.newGeneration(ctx, r, metastore.CopyAside) }}, nil
+}
+
+func planAdopt(ctx context.Context, s *Server, force bool) (plan, error) {
+	cc, name := s.cfg.Node.Cluster, s.cfg.Node.Name
+	if cc == nil {
+		return plan{}, errNeedsCluster
+	}
+	dir, hasLog, err := s.readDirectory()
+	if err != nil {
+		return plan{}, err
+	}
+	if dir.Node != "" && dir.Node != name {
+		return plan{}, badConfig("the Raft log in %s belongs to the node %q; check -name and -data", s.raftDir(), dir.Node)
+	}
+	if err := s.checkStopped(ctx, dir.Voters); err != nil {
+		return plan{}, err
+	}
+	fences, err := s.quietFences(ctx)
+	own := orm.Fence{Generation: generationOf(cc.Name, dir), Epoch: dir.Index}
+	switch newest := fences.Newest; {
+	case err != nil:
+		return plan{}, err
+	case s.db == nil:
+		return plan{}, errNoDatabase
+	case fences.Clustered == 0:
+		return plan{}, fmt.Errorf("no cluster has used the database %s; check -db, or start the nodes as usual", s.database)
+	case orm.CanLoad(orm.Token{Generation: newest.Generation, Epoch: newest.Epoch}, own):
+		return plan{}, fmt.Errorf("the cluster whose Raft log is in %s can already use this database; start the node, or run recover if the other voters are lost", s.raftDir())
+	case newest.Epoch == 0 && !force:
+		return plan{}, errors.New("recover or adopt has already run on another node, so this would create a second cluster; " +
+			"start that node and then this one, or add -force if that node's directory is lost")
+	}
+	// A generation in the log is one less than in a fence.
+	r := metastore.Recovery{Create: true, AtLeast: fences.Newest.Generation}
+	for _, p := range s.initialVoters() {
+		r.Invite = append(r.Invite, metastore.Server{ID: p.Name, Addr: p.Addr})
+	}
+	text := fmt.Sprintf(`A cluster of generation %[1]d has used %[2]d documents in the database %[3]s.
+
+This creates the cluster %[4]q in generation %[5]d, with %[6]s as its first voter, and gives it that database.
+Documents are not changed. The old cluster can no longer load a document that the new one has loaded.
+No other node responds. Make sure that the old cluster is permanently gone, and that this is the right database.`,
+		fences.Newest.Generation, fences.Clustered, s.database, cc.Name, fences.Newest.Generation+1, name)
+	keep := metastore.SetAside
+	if !hasLog {
+		keep = nil
+	}
+	return plan{text, func(ctx context.Context) (string, error) { return s.newGeneration(ctx, r, keep) }}, nil
+}
+
+// generationOf returns the generation of a Raft log as fences have it, or 0 if the log is not one
+// of this cluster.
+func generationOf(cluster string, dir metastore.Directory) uint64 {
+	if !dir.Cluster.SameName(metastore.ClusterID(cluster)) {
+		return 0
+	}
+	return metastore.Recoveries(cluster, dir.Cluster) + 1
+}
+
+func (s *Server) raftDir() string { return cmp.Or(s.cfg.Node.Cluster.DataDir, s.cfg.DataDir) }
+
+// initialVoters returns the voters of a new cluster, without an address if the flags give none.
+func (s *Server) initialVoters() []troupe.Server {
+	voters := slices.Clone(s.cfg.Peers)
+	if len(voters) == 0 {
+		voters = s.cfg.Node.Cluster.Bootstrap
+	}
+	if len(s.cfg.Voters) == 0 {
+		return voters
+	}
+	var named []troupe.Server
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(s.cfg.Voters))) {
+		named = append(named, troupe.Server{Name: name})
+	}
+	return named
+}
+
+// newGeneration rewrites the Raft log, and notes the generation in the database, so that the same
+// command on another node is refused. keep, if set, first saves the old log.
+func (s *Server) newGeneration(ctx context.Context, r metastore.Recovery, keep func(dir string) (string, error)) (outcome string, err error) {
+	cc, name := s.cfg.Node.Cluster, s.cfg.Node.Name
+	if keep != nil {
+		archive, err := keep(s.raftDir())
+		if err != nil {
+			return "", fmt.Errorf("save the old Raft log: %w", err)
+		}
+		outcome = "The old Raft log is in " + archive + ".\n"
+	}
+	addr := cmp.Or(cc.Advertise, cc.Listen)
+	generation, err := r.Run(metastore.Config{
+		ID: name, Addr: addr, DataDir: s.raftDir(), Voter: true,
+		Bootstrap: &metastore.Bootstrap{Cluster: metastore.ClusterID(cc.Name)},
+	})
+	if err != nil {
+		return "", err
+	}
+	if s.db != nil {
+		if err := s.db.NoteGeneration(ctx, generation+1); err != nil {
+			return "", fmt.Errorf("%w; the Raft log is ready, so start this node, and do not run the command on another", err)
+		}
+	}
+	outcome += fmt.Sprintf("The generation is %d. Start %s, and then the other nodes, with their usual flags.", generation+1, name)
+	if cc.Discover == nil && !slices.ContainsFunc(slices.Concat(s.cfg.Peers, cc.Bootstrap), func(p troupe.Server) bool { return p.Addr == addr }) {
+		outcome += fmt.Sprintf("\n%s is not in -peers, so add -join %s to the flags of the other nodes.", name, addr)
+	}
+	var others []string
+	for _, v := range r.Invite {
+		if v.ID != name {
+			others = append(others, v.ID)
+		}
+	}
+	if len(others) > 0 {
+		outcome += fmt.Sprintf("\nThese nodes get their vote when they start: %s. \"%s voters replace\" names others.", strings.Join(others, ", "), programName())
+	}
+	return outcome, nil
+}
+
+func planDevCopy(ctx context.Context, s *Server, _ bool) (plan, error) {
+	if s.cfg.Node.Cluster != nil {
+		return plan{}, badConfig("dev-copy must never run on a cluster's own database; give it only -db, with the URL of a copy")
+	}
+	if s.cfg.Database == "" && s.cfg.Store == nil && s.db == nil {
+		return plan{}, badConfig("dev-copy needs -db, with the URL of a copy")
+	}
+	fences, err := s.quietFences(ctx)
+	switch {
+	case err != nil:
+		return plan{}, err
+	case s.db == nil:
+		return plan{}, errNoDatabase
+	case fences.Clustered == 0:
+		return plan{text: fmt.Sprintf("No document in %s belongs to a cluster. A standalone node can use the database as it is.", s.database)}, nil
+	}
+	text := fmt.Sprintf(`This removes the fencing tokens from %d documents in the database %s.
+A standalone node can then load them. The content of the documents is not changed.
+Make sure that this database is a copy: a cluster that uses it would lose unsaved changes.`, fences.Clustered, s.database)
+	return plan{text, func(ctx context.Context) (string, error) {
+		return "Done. Start a standalone node with this -db.", s.db.ClearFences(ctx)
+	}}, nil
+}
