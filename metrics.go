@@ -41,13 +41,15 @@ const (
 	CountDropStale
 	// CountTimers: timer firings delivered to a turn.
 	CountTimers
+	// CountPassivations counts the deactivations that IdleAfter, MaxActive or MaxActiveBytes caused.
+	CountPassivations
 	numCounters
 )
 
 var counterNames = [numCounters]string{
 	"turns", "panics", "restarts", "activations", "deactivations", "activation_errors",
 	"drop_full", "drop_oldest", "drop_stopped", "drop_expired", "drop_poison",
-	"drop_activation", "drop_unreachable", "drop_stale", "timers",
+	"drop_activation", "drop_unreachable", "drop_stale", "timers", "passivations",
 }
 
 // String returns the snake-case name, for metric systems.

@@ -203,6 +203,7 @@ func (c *console) cluster(r *http.Request) (any, error) {
 			out.Silent[i].Voter = out.Silent[i].Voter || m.Voter && m.Name == out.Silent[i].Node
 		}
 	}
+	out.Quorum = quorumOf(c.node.Quorum())
 	out.Builds = compare(out.Nodes)
 	out.Findings = Findings(&out)
 	return out, nil

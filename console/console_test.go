@@ -162,7 +162,7 @@ func TestCluster(t *testing.T) {
 		got = ask.cluster()
 		require.Empty(t, got.Silent, "it is no member any more")
 		require.Equal(t, "gone", headlines(got)[0])
-		require.Contains(t, got.Findings[0].What.En, "n2 has been down")
+		require.Contains(t, got.Findings[0].What.En, "Voter n2 has been down")
 		c.Heal()
 		time.Sleep(20 * time.Second)
 		require.Empty(t, headlines(ask.cluster()))

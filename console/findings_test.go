@@ -5,6 +5,7 @@ package console
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -65,6 +66,14 @@ func TestRules(t *testing.T) {
 	count := func(name string, n int64) func(*Cluster) {
 		return func(c *Cluster) { c.Nodes[1].Kinds[1].Counts = map[string]int64{name: n} }
 	}
+	voters := func(more ...troupe.VoterStatus) func(*Cluster) {
+		q := troupe.Quorum{Voters: []troupe.VoterStatus{{Name: "n1", State: troupe.VoterVoting, Counts: true}, {Name: "n2", State: troupe.VoterVoting, Counts: true}}}
+		for _, v := range more {
+			v.Name = "n4"
+			q.Voters = append(q.Voters, v)
+		}
+		return func(c *Cluster) { c.Quorum = quorumOf(q) }
+	}
 	for _, test := range []struct {
 		rule, says string
 		breaks     func(c *Cluster)
@@ -93,6 +102,18 @@ func TestRules(t *testing.T) {
 				c.Nodes[i].Voter, c.Nodes[i].Health.Quorum, c.Nodes[i].Without = true, false, 6*time.Second
 			}
 		}},
+		{"quorum", "unreachable from n2", func(c *Cluster) {
+			c.Nodes[0].Voter, c.Nodes[1].Health.Quorum, c.Nodes[1].Without = true, false, 6*time.Second
+		}},
+		{"gone", "Voter n4 is down", voters(troupe.VoterStatus{State: troupe.VoterDown, Counts: true})},
+		{"gone", "Voter n4 has been down for 3 days", func(c *Cluster) {
+			voters(troupe.VoterStatus{State: troupe.VoterDown, Counts: true, Since: evening.AddDate(0, 0, -3)})(c)
+			c.Silent = []Silence{{Node: "n4", Why: "timeout", Voter: true}}
+		}},
+		{"voter", "n4 runs, but does not vote", voters(troupe.VoterStatus{State: troupe.VoterNotVoting, Counts: true})},
+		{"voter", "n4 is joining", voters(troupe.VoterStatus{State: troupe.VoterJoining})},
+		{"voter", "new voter n4 is not running", voters(troupe.VoterStatus{State: troupe.VoterDown})},
+		{"spare", "only two voters", voters()},
 		{"lease", "n2 has lost its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "fenced" }},
 		{"lease", "n2 is waiting for its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "hold" }},
 		{"store", "failed permanently", func(c *Cluster) { c.Nodes[1].Health.Error = "input/output error" }},
@@ -132,7 +153,7 @@ func TestRules(t *testing.T) {
 		{"poison", "zone cannot handle", count("drop_poison", 1)},
 		{"activation", "zone cannot be activated", count("activation_errors", 1)},
 		{"restless", "Actors of zone are repeatedly", func(c *Cluster) {
-			c.Nodes[0].Kinds[1].Counts = map[string]int64{"activations": 9000, "deactivations": 9000}
+			c.Nodes[0].Kinds[1].Counts = map[string]int64{"activations": 9000, "deactivations": 9000, "passivations": 9000}
 		}},
 		{"clock", "clock of n1 is off by 60 min", func(c *Cluster) { c.Nodes[0].At = evening.Add(-time.Hour) }},
 		{"builds", "2 versions", func(c *Cluster) { c.Nodes[0].Build = "9ab2e11" }},
@@ -151,6 +172,41 @@ func TestRules(t *testing.T) {
 			}
 			require.True(t, strings.HasSuffix(f.What.En, "."))
 		})
+	}
+}
+
+func TestOutageIsNoReasonToRaiseIdleAfter(t *testing.T) {
+	c := healthy()
+	c.Nodes[0].Kinds[1].Counts = map[string]int64{"activations": 9000, "deactivations": 9000}
+	require.Empty(t, Findings(c))
+}
+
+func TestReplacedNodes(t *testing.T) {
+	// Each story has one event per 2 s: +joined, -crashed, ~left. Names with v are of removed voters.
+	for story, want := range map[string]string{
+		"-a":                "a",
+		"-a +a":             "",
+		"-a -b +x +y":       "",
+		"-a -b +x":          "b",
+		"+x -a":             "",
+		"+x ~y ~z -a":       "a",
+		"-a ~b +b":          "a",
+		"-a +x -x":          "x",
+		"-a +x ~y ~z -b +a": "b",
+		"-v1":               "",
+		"-a -v1 +v2":        "a",
+		"-a -b -c +x +y +z": "",
+	} {
+		c := healthy()
+		for i, step := range strings.Fields(story) {
+			e := Event{At: evening.Add(time.Duration(i-60) * 2 * time.Second), Node: step[1:], Joined: step[0] == '+', Gone: step[0] == '-', Voter: step[1] == 'v'}
+			c.Events = append([]Event{e}, c.Events...)
+		}
+		var down []string
+		for _, f := range Findings(c) {
+			down = append(down, f.Node)
+		}
+		require.Equal(t, want, strings.Join(down, " "), story)
 	}
 }
 
@@ -240,8 +296,16 @@ func TestTimeoutsOfInternalKindsAreNoFindings(t *testing.T) {
 }
 
 func TestManualListsEveryRule(t *testing.T) {
-	source, err := os.ReadFile("findings.go")
+	files, err := filepath.Glob("findings*.go")
 	require.NoError(t, err)
+	var source []byte
+	for _, name := range append(files, "doubt.go") {
+		if !strings.HasSuffix(name, "_test.go") {
+			text, err := os.ReadFile(name)
+			require.NoError(t, err)
+			source = append(source, text...)
+		}
+	}
 	manual, err := os.ReadFile("../docs/console.md")
 	require.NoError(t, err)
 	found := regexp.MustCompile(`Rule: "(\w+)", Weight: (\d+)`).FindAllStringSubmatch(string(source), -1)

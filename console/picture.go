@@ -19,10 +19,21 @@ type Cluster struct {
 	Nodes    []Node    `json:"nodes"`
 	Findings []Finding `json:"findings"`
 	Events   []Event   `json:"events"`
+	// Quorum has the voters as the node that serves the page sees them. It is nil on a standalone node.
+	Quorum *Quorum `json:"quorum,omitempty"`
 	// Builds compares the versions of the program, if more than one is running.
 	Builds []Build `json:"builds,omitempty"`
 	// Block reports whether Config.Block is set.
 	Block bool `json:"block,omitempty"`
+}
+
+// Quorum is troupe.Quorum with the results of its methods.
+type Quorum struct {
+	Voters []troupe.VoterStatus `json:"voters"`
+	Voting int                  `json:"voting"`
+	Needed int                  `json:"needed"`
+	// Spare is how many more voters the cluster can lose. It is negative if the quorum is lost.
+	Spare int `json:"spare"`
 }
 
 // Silence is a node that did not respond to a query. Why is the error.
@@ -41,7 +52,7 @@ type Node struct {
 	// Build is the version of the program, or "" if it is unknown. See Config.Build.
 	Build  string        `json:"build"`
 	Health troupe.Health `json:"health"`
-	// Without is how long the console has seen the node without a quorum.
+	// Without is how long the node has had no quorum, to within a second.
 	Without    time.Duration `json:"without,omitempty"` // in nanoseconds
 	Voter      bool          `json:"voter"`
 	Processors int           `json:"processors"`
@@ -139,6 +150,9 @@ type Event struct {
 	// Node is the affected node, if any. Gone reports that it left without a graceful shutdown.
 	Node string `json:"node,omitempty"`
 	Gone bool   `json:"gone,omitempty"`
+	// Joined reports that it became a member, and Voter that it ran as a voter.
+	Joined bool `json:"joined,omitempty"`
+	Voter  bool `json:"voter,omitempty"`
 }
 
 // Text is a plain-text message in English and Chinese. It contains no markup: the page turns an

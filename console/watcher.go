@@ -116,7 +116,20 @@ func (w *watcher) run(ctx context.Context) {
 		}
 		interested := now.Sub(w.asked) < interest
 		w.mu.Unlock()
-		if !interested && !pause(ctx, sampleEvery-lookFor, w.wake) {
+		w.watchQuorum(ctx, interested)
+	}
+}
+
+// watchQuorum checks the quorum, so that the first query after an outage knows how long it has
+// lasted. While the console is closed, it goes on once a second until the next sample is due.
+func (w *watcher) watchQuorum(ctx context.Context, interested bool) {
+	for end := time.Now().Add(sampleEvery - lookFor); ; {
+		quorum, now := w.node.Health().Quorum, time.Now()
+		w.mu.Lock()
+		w.noteQuorumLocked(quorum, now)
+		interested = interested || now.Sub(w.asked) < interest
+		w.mu.Unlock()
+		if interested || !now.Before(end) || !pause(ctx, min(time.Second, end.Sub(now)), w.wake) {
 			return
 		}
 	}
@@ -239,23 +252,28 @@ func (w *watcher) leaderName() string {
 	return ""
 }
 
-func (w *watcher) memberChanged(e troupe.MemberEvent) {
-	name := e.Member.Name
+func (w *watcher) memberChanged(change troupe.MemberEvent) {
+	m, name := change.Member, change.Member.Name
 	if name == w.node.Name() {
 		return
 	}
+	older := slices.ContainsFunc(w.node.Members(), func(self troupe.Member) bool { return self.Name == w.node.Name() && m.Session < self.Session })
+	e := Event{At: time.Now(), Node: name, Voter: m.Voter}
+	switch {
+	case change.Left && m.Draining:
+		e.Text = Text{name + " left the cluster", name + " 已离开"}
+	case change.Left:
+		e.Bad, e.Gone = true, true
+		e.Text = Text{name + " crashed or is unreachable; other nodes take over its actors", name + " 已失联，其余节点接管其 actor"}
+	case m.Draining:
+		e.Text = Text{name + " is draining: it hands over its actors and stops", name + " 正在停机并移交 actor"}
+	default:
+		e.Joined = !older // a node that starts also learns of the members before it
+		e.Text = Text{name + " joined the cluster", name + " 已加入"}
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch now := time.Now(); {
-	case e.Left && e.Member.Draining:
-		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " left the cluster", name + " 已离开"}})
-	case e.Left:
-		w.noteLocked(Event{At: now, Bad: true, Node: name, Gone: true, Text: Text{name + " crashed or is unreachable; other nodes take over its actors", name + " 已失联，其余节点接管其 actor"}})
-	case e.Member.Draining:
-		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " is draining: it hands over its actors and stops", name + " 正在停机并移交 actor"}})
-	default:
-		w.noteLocked(Event{At: now, Node: name, Text: Text{name + " joined the cluster", name + " 已加入"}})
-	}
+	w.noteLocked(e)
 }
 
 func (w *watcher) noteLocked(e Event) {
@@ -309,18 +327,24 @@ func (w *watcher) picture(history bool) Node {
 	for _, m := range w.node.Members() {
 		n.Voter = n.Voter || m.Name == n.Name && m.Voter
 	}
-	switch {
-	case n.Health.Quorum:
-		w.without = time.Time{}
-	case w.without.IsZero():
-		w.without = now
-	default:
-		n.Without = now.Sub(w.without)
-	}
+	n.Without = w.noteQuorumLocked(n.Health.Quorum, now)
 	if history {
 		n.History = append(n.History, w.history...)
 	}
 	return n
+}
+
+// noteQuorumLocked returns how long the node has had no quorum.
+func (w *watcher) noteQuorumLocked(quorum bool, now time.Time) time.Duration {
+	switch {
+	case quorum:
+		w.without = time.Time{}
+	case w.without.IsZero():
+		w.without = now
+	default:
+		return now.Sub(w.without)
+	}
+	return 0
 }
 
 func (w *watcher) kindsLocked(now time.Time) []Kind {

@@ -5,10 +5,10 @@ import { post, type About } from "../kit/desk";
 import { ago, bytes, clock, count, span, zone } from "../kit/format";
 import type { Theme } from "../kit/look";
 import { Panel, Ref, Sign, Table, useAsk, type Place } from "../kit/screen";
-import { spoken } from "../kit/text";
+import { say, spoken } from "../kit/text";
 import { Chart } from "./chart";
 import { brief } from "./messages";
-import type { Build, Cluster, Finding, Text } from "./types";
+import type { Build, Cluster, Finding, Quorum, Text } from "./types";
 import { t } from "./words";
 
 type Links = Pick<Place, "actor">;
@@ -30,6 +30,24 @@ export const Findings = ({ found, place }: { found: Finding[]; place: Links }): 
         <li key={f.rule + (f.ref ?? f.node ?? "") + f.what.en} class={i ? "" : "first"}><Sign />
           <div>{i ? <b>{linked(tell(f.what), f.ref, place)}</b> : <h1>{linked(tell(f.what), f.ref, place)}</h1>}<p class="dim">{linked(tell(f.why), f.ref, place)}</p></div></li>
       ))}</ol>}
+  </section>
+);
+
+/** Replaces the findings while the console has no answer: they may have ended, and others may have begun. */
+export const Stale = ({ since }: { since: string }): JSX.Element => (
+  <section class="findings"><h1>{t("stale")}</h1><p class="dim">{t("staleNote")} {clock(since, true)}</p></section>
+);
+
+function margin({ spare, voting, needed }: Quorum): string {
+  if (spare < 0) return say(`Quorum lost: ${voting} voting, ${needed} needed.`, `已失去法定人数：${voting} 个在投票，需要 ${needed} 个。`);
+  if (spare === 0) return say("The cluster cannot lose a voter.", "集群不能再失去任何投票节点。");
+  return say(`The cluster can lose ${spare} ${spare === 1 ? "voter" : "voters"}.`, `集群还可以失去 ${spare} 个投票节点。`);
+}
+
+const Voters = ({ quorum }: { quorum: Quorum }): JSX.Element => (
+  <section class="voters" aria-label={t("voters")}>
+    <b class={quorum.spare < 0 || (quorum.spare === 0 && quorum.voters.length > 1) ? "bad" : ""}>{margin(quorum)}</b>
+    <ul>{quorum.voters.map((v) => <li key={v.name} class={v.state === "voting" ? "" : "bad"}>{v.name} <small>{t(v.leader ? "leader" : v.state)}</small></li>)}</ul>
   </section>
 );
 
@@ -81,11 +99,12 @@ const Changed = ({ all }: { all: Cluster }): JSX.Element => (
   </Panel>
 );
 
-export function ClusterScreen({ all, past, about, place, theme }: { all: Cluster; past: Cluster | undefined; about: About; place: Links; theme: Theme }): JSX.Element {
+export function ClusterScreen({ all, stale, past, about, place, theme }: { all: Cluster; stale: boolean; past: Cluster | undefined; about: About; place: Links; theme: Theme }): JSX.Element {
   const nodes = past?.nodes ?? [];
   return (
     <>
-      <Findings found={all.findings} place={place} />
+      {!stale && <Findings found={all.findings} place={place} />}
+      {!stale && all.quorum && <Voters quorum={all.quorum} />}
       <div class="grid">
         <div>
           <Panel title={t("hour")} note={nodes[0]?.history[0] && `${clock(nodes[0].history[0].at * 1000)} – ${clock(all.at)}`}>
@@ -105,7 +124,7 @@ export function ClusterScreen({ all, past, about, place, theme }: { all: Cluster
 }
 
 /** Counts that say nothing about trouble. */
-const usual = new Set(["activations", "deactivations", "timers"]);
+const usual = new Set(["activations", "deactivations", "passivations", "timers"]);
 
 export function KindsScreen({ all }: { all: Cluster }): JSX.Element {
   const kinds = new Map<string, { class: string; active: number; rate: number; turn: number; counts: Map<string, number> }>();

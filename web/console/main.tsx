@@ -11,7 +11,7 @@ import { useLook } from "../kit/look";
 import { Trouble, useWatched, type Mount, type Place } from "../kit/screen";
 import { say, type Lang } from "../kit/text";
 import { ActorScreen, FaultsScreen } from "./actor";
-import { ClusterScreen, KindsScreen } from "./cluster";
+import { ClusterScreen, KindsScreen, Stale } from "./cluster";
 import { Search } from "./search";
 import { CallsScreen, DocumentsScreen } from "./trouble";
 import type { Cluster } from "./types";
@@ -73,7 +73,7 @@ function App(): JSX.Element {
     addEventListener("hashchange", moved);
     return () => removeEventListener("hashchange", moved);
   }, []);
-  const name = all?.name || about?.node || "troupe", found = all?.findings.length ?? 0;
+  const name = all?.name || about?.node || "troupe", found = trouble ? 0 : all?.findings.length ?? 0;
   useEffect(() => {
     document.title = `${found ? `(${found}) ` : ""}${screen === "actor" ? of : name} · ${about?.label || t("cluster")}`;
   }, [found, name, about, screen, of, lang]);
@@ -88,7 +88,14 @@ function App(): JSX.Element {
     if (screen === "documents") return <DocumentsScreen place={links} />;
     if (screen === "page") return <Module name={of} path={rest} about={about} lang={lang} />;
     if (!all) return null;
-    return screen === "kinds" ? <KindsScreen all={all} /> : <ClusterScreen all={all} past={past} about={about} place={links} theme={theme} />;
+    return (
+      <>
+        {trouble && <Stale since={all.at} />}
+        <div class={trouble ? "stale" : ""}>
+          {screen === "kinds" ? <KindsScreen all={all} /> : <ClusterScreen all={all} stale={!!trouble} past={past} about={about} place={links} theme={theme} />}
+        </div>
+      </>
+    );
   };
   return (
     <>

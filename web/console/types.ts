@@ -37,6 +37,10 @@ export interface Saving { pending: number; oldest: number; since?: string; refus
 
 export interface Silence { node: string; why: string }
 
+export interface Voter { name: string; state: "voting" | "joining" | "not voting" | "down"; leader: boolean }
+
+export interface Quorum { voters: Voter[]; voting: number; needed: number; spare: number }
+
 export interface Cluster {
   name: string;
   at: string;
@@ -44,6 +48,7 @@ export interface Cluster {
   nodes: Node[];
   findings: Finding[];
   events: { at: string; bad: boolean; text: Text }[];
+  quorum?: Quorum;
   builds?: Build[];
   block?: boolean;
 }

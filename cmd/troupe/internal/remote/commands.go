@@ -164,6 +164,35 @@ func span(ns int64) string {
 	return d.Round(time.Millisecond).String()
 }
 
+// quorum is console.Quorum.
+type quorum struct {
+	Voters []struct {
+		Name, State string
+		Leader      bool
+	}
+	Voting, Needed, Spare int
+}
+
+func (q *quorum) String() string {
+	var voters []string
+	for _, v := range q.Voters {
+		if v.Leader {
+			v.State = "leader"
+		}
+		voters = append(voters, v.Name+" "+v.State)
+	}
+	margin := fmt.Sprintf("The cluster can lose %d voters.", q.Spare)
+	switch {
+	case q.Spare < 0:
+		margin = fmt.Sprintf("Quorum lost: %d voting, %d needed.", q.Voting, q.Needed)
+	case q.Spare == 0:
+		margin = "The cluster cannot lose a voter."
+	case q.Spare == 1:
+		margin = "The cluster can lose 1 voter."
+	}
+	return margin + " Voters: " + strings.Join(voters, ", ") + "."
+}
+
 func top(ctx context.Context, c *client, o options, out io.Writer) error {
 	const path = "/api/cluster?history=0"
 	if o.json {
@@ -174,6 +203,7 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 		At       time.Time
 		Findings []struct{ What, Why struct{ En string } }
 		Silent   []struct{ Node, Why string }
+		Quorum   *quorum
 		Nodes    []struct {
 			Name, Build string
 			Started     time.Time
@@ -202,6 +232,9 @@ func top(ctx context.Context, c *client, o options, out io.Writer) error {
 	}
 	if len(all.Findings) == 0 {
 		fmt.Fprintln(out, "No problems found.")
+	}
+	if all.Quorum != nil {
+		fmt.Fprintln(out, clean(all.Quorum.String()))
 	}
 	nodes := [][]string{{"node", "version", "uptime", "cpu", "heap", "players", "actors", "messages"}}
 	type row struct {
