@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"reflect"
 	"runtime"
 	"slices"
@@ -145,7 +146,7 @@ func (c *cell) activate(t *runner) bool {
 	t.meta = nil
 	if err != nil {
 		c.kind.count(CountActivationErrors, 1)
-		k.node.log.Warn("troupe: activation failed", "actor", c.ref(), "err", err)
+		k.node.repeats.Log(k.node.log, slog.LevelWarn, "activation of "+k.name, "troupe: activation failed", "actor", c.ref(), "err", err)
 		c.dropInstance()
 		t.failure = &activationError{err}
 		c.refuseFresh(t, CountDropActivation, t.failure)
@@ -319,11 +320,14 @@ func (c *cell) finishStop(worked bool) bool {
 		return true
 	}
 	if err := c.runDeactivate(true); err != nil {
-		c.kind.node.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
+		c.kind.node.repeats.Warn(c.kind.node.log, "troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 		return false
 	}
 	c.endInstance()
 	c.kind.count(CountDeactivations, 1)
+	if req.idle {
+		c.kind.count(CountPassivations, 1)
+	}
 	if c.kind.tracked() {
 		c.kind.lru.remove(c)
 	}

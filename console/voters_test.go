@@ -34,9 +34,7 @@ func TestMissingVoterIsAFindingWhileItLasts(t *testing.T) {
 			withVoters(t, func(t *testing.T, c *troupetest.Cluster, ask asker) {
 				require.Equal(t, 1, ask.cluster().Quorum.Spare)
 				end(c, 2)
-				if time.Sleep(10 * time.Second); !testing.Short() {
-					time.Sleep(time.Hour)
-				}
+				time.Sleep(10 * time.Second)
 				got := ask.cluster()
 				require.Equal(t, []string{"gone"}, headlines(got))
 				require.Contains(t, got.Findings[0].What.En, "Voter n2 has been down for")

@@ -16,6 +16,19 @@ async function run(url, browser) {
     await desk.waitForFunction(() => /Messages to zone\/12 wait/.test(document.querySelector(".findings").textContent));
     await shoot(desk, "console-cluster");
   });
+  await step("the voters are shown, and old values are not shown as current", async () => {
+    for (const [size, locale, margin, stale] of [[desktop, "en", /can lose 1 voter/, "No current data."], [phoneSize, "zh-CN", /还可以失去 1 个/, "没有最新数据。"]]) {
+      const page = await open(browser, url, ".voters", { ...size, locale });
+      assert.match(await page.textContent(".voters"), margin);
+      await page.route("**/api/cluster*", (route) => route.abort());
+      await page.waitForSelector(`.findings h1:text-is('${stale}')`);
+      assert.equal(await page.locator(".voters, .findings li").count(), 0);
+      await shoot(page, `console-stale-${locale}`);
+      await page.unroute("**/api/cluster*");
+      await page.waitForSelector(".voters");
+      await page.close();
+    }
+  });
   await step("/ jumps to an actor, with keys only", async () => {
     await desk.keyboard.press("/");
     await desk.keyboard.type("player/42");

@@ -62,6 +62,7 @@ func (d *desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch path := r.URL.Path; {
 	case strings.HasSuffix(path, "/api/cluster"):
 		fmt.Fprint(w, `{"name":"mmo","at":"2026-12-18T22:48:20Z","findings":[{"what":{"en":"mailbox/7710 is stuck."},"why":{"en":"It has been in one message for 38 s."}}],
+			"quorum":{"spare":0,"voters":[{"name":"n1","state":"voting","leader":true},{"name":"n2","state":"down"}]},
 			"silent":[{"node":"n4","why":"timeout"}],"nodes":[{"name":"n1","build":"7c1e09a","started":"2026-12-18T21:48:20Z","cpu":0.34,"heap":641728512,"players":418,
 			"kinds":[{"active":5120,"rate":11800.4}],"busy":[{"ref":"mailbox/7710","share":1,"for":38000000000,"queued":9,"stuck":true}]}]}`)
 	case strings.HasSuffix(path, "/api/actor/player/42"):
@@ -113,7 +114,7 @@ func TestCommands(t *testing.T) {
 	t.Setenv("TROUPE_TO", server.URL+"/admin/#/kinds") // as copied from a browser
 
 	code, out, _ := run(t, "top")
-	for _, want := range []string{"mailbox/7710 is stuck", "n1", "34%", "418", "5120", "11800/s", "not responding: timeout", "stuck for 38s"} {
+	for _, want := range []string{"mailbox/7710 is stuck", "n1", "34%", "418", "5120", "11800/s", "not responding: timeout", "stuck for 38s", "cannot lose a voter. Voters: n1 leader, n2 down."} {
 		if code != 0 || !strings.Contains(out, want) {
 			t.Errorf("top: %d, no %q in\n%s", code, want, out)
 		}
