@@ -190,7 +190,7 @@ func (s *Server) newGeneration(ctx context.Context, r metastore.Recovery, keep f
 		ID: name, Addr: addr, DataDir: s.raftDir(), Voter: true,
 		Bootstrap: &metastore.Bootstrap{Cluster: metastore.ClusterID(cc.Name)},
 	})
-	if err != nil {
+	if err = errors.Join(err, keepOwner(s.raftDir())); err != nil {
 		return "", err
 	}
 	if s.db != nil {
