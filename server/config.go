@@ -92,7 +92,8 @@ type Config struct {
 	// Peers (-peers) are the initial voters of a cluster. Give every node the same list, and never
 	// change it. A server with Peers, Cluster.Join or Cluster.Discover is a cluster member.
 	Peers []troupe.Server
-	// Voters (-voters) are the names of the current voters. Defaults to the names in Peers.
+	// Voters (-voters) are the nodes that ask for a vote at their first start. Defaults to the names
+	// in Peers. For a node that the cluster knows, the cluster's record decides instead.
 	Voters []string
 	// Certs (-certs) is the directory with ca.pem, NODE.pem and NODE.key, for mutual TLS between
 	// nodes. The files are read again every minute. Without it, all nodes must be on loopback.

@@ -75,7 +75,7 @@ func (c *Config) defineFlags(fs *flag.FlagSet) {
 		c.Peers, err = parsePeers(v)
 		return err
 	})
-	list(&c.Voters, "voters", "`names` of the current voters (default: those in -peers)")
+	list(&c.Voters, "voters", "`names` of the nodes that ask for a vote at their first start (default: those in -peers); the command voters adds, replaces and removes voters")
 	text(&c.Cluster.Advertise, "advertise", "`address` that other nodes dial (default: from -peers, or -listen)")
 	text(&c.Cluster.Listen, "listen", "`address` to listen on for other nodes (default: from -advertise)")
 	list(&c.Cluster.Join, "join", "`addresses` of running nodes, in addition to -peers")
