@@ -15,6 +15,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/bank"
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/live"
 )
@@ -115,7 +116,7 @@ func (w *workload) teller(ctx context.Context, r *round, base, number int64) {
 			r.see(s)
 		}
 		cancel()
-		pause(ctx, time.Duration(rng.Int64N(int64(2*tellerPause))))
+		testbed.Pause(ctx, time.Duration(rng.Int64N(int64(2*tellerPause))))
 	}
 }
 
@@ -148,7 +149,7 @@ func (w *workload) viewAccount(ctx context.Context, r *round, account int64) {
 			},
 		})
 		if err != nil {
-			pause(ctx, 100*time.Millisecond)
+			testbed.Pause(ctx, 100*time.Millisecond)
 			continue
 		}
 		select {
@@ -203,7 +204,7 @@ func (w *workload) verifyBank(ctx context.Context) {
 // watchTotal checks X1 in PostgreSQL until ctx ends or it fails: in every snapshot, the balances add
 // up to zero.
 func (w *workload) watchTotal(ctx context.Context) {
-	for ; ctx.Err() == nil; pause(ctx, 500*time.Millisecond) {
+	for ; ctx.Err() == nil; testbed.Pause(ctx, 500*time.Millisecond) {
 		total, err := w.total(ctx)
 		if err != nil {
 			continue // the database is one of the targets of faults

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -17,7 +18,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/troupe-go/troupe/transport/certs"
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // The size of the tormented cluster.
@@ -29,6 +30,7 @@ const (
 // cluster is the processes of a run.
 type cluster struct {
 	o        options
+	bed      *testbed.Bed
 	dir, bin string
 	client   http.Client
 
@@ -37,22 +39,20 @@ type cluster struct {
 	names [nodes]string      // a voter that is replaced comes back under a new name
 	late  [nodes]bool        // it has
 	moved [nodes]atomic.Bool // it is at its other address
-	ca    *certs.CA
-	db    *process
+	db    *testbed.Process
 
 	reviving sync.Mutex  // so that nobody starts a node twice
 	crashed  func(error) // hears of nodes that ended with a panic
 }
 
-// process is a server that was started. done is closed when it has ended.
+// process is a node that was started.
 type process struct {
-	cmd      *exec.Cmd
-	done     chan struct{}
+	*testbed.Process
 	mayCrash atomic.Bool // its files were damaged, or torn away while it ran
 }
 
-func newCluster(o options, dir, bin string) *cluster {
-	c := &cluster{o: o, dir: dir, bin: bin, client: http.Client{
+func newCluster(o options, bed *testbed.Bed, bin string) *cluster {
+	c := &cluster{o: o, bed: bed, dir: bed.Dir, bin: bin, client: http.Client{
 		Timeout:   1200 * time.Millisecond,
 		Transport: &http.Transport{MaxIdleConnsPerHost: 256},
 	}}
@@ -73,34 +73,16 @@ func (c *cluster) host(i int) int {
 	return i
 }
 
-func (c *cluster) ip(i int) string {
-	if c.o.namespaces {
-		return fmt.Sprintf("10.77.0.%d", 10+c.host(i))
-	}
-	return "127.0.0.1"
-}
+func (c *cluster) ip(i int) string { return testbed.NodeIP(c.host(i)) }
 
 func (c *cluster) http(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18100+c.host(i)) }
 func (c *cluster) peer(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18200+c.host(i)) }
 func (c *cluster) gate(i int) string { return fmt.Sprintf("%s:%d", c.ip(i), 18400+c.host(i)) }
 
-// start makes the network, the certificates and all processes, and waits until
-// every node is ready.
+// start makes the disks, the certificates and all processes, and waits until every node is ready.
 func (c *cluster) start(ctx context.Context) error {
-	if c.o.namespaces {
-		// A bridge without an address of its own takes that of a port, another one
-		// whenever ports come and go: all nodes would lose it for a while.
-		for _, args := range []string{"link set lo up", "link add br0 address 02:00:0a:4d:00:01 type bridge", "addr add 10.77.0.1/24 dev br0", "addr add " + dbIP + "/24 dev br0", "link set br0 up"} {
-			if err := ip(ctx, args); err != nil {
-				return err
-			}
-		}
-		for i := range nodes {
-			if err := c.mountDisk(ctx, i); err != nil {
-				return err
-			}
-		}
-		if err := c.certify(); err != nil {
+	for i := 0; i < nodes && c.o.namespaces; i++ {
+		if err := errors.Join(c.disk(i).Create(ctx, diskBytes), c.issue(i)); err != nil {
 			return err
 		}
 	}
@@ -120,45 +102,16 @@ func (c *cluster) start(ctx context.Context) error {
 	return nil
 }
 
-func ip(ctx context.Context, args string) error { return command(ctx, "ip "+args) }
-
-func command(ctx context.Context, line string) error {
-	words := strings.Fields(line)
-	if out, err := exec.CommandContext(ctx, words[0], words[1:]...).CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w: %s", line, err, out)
+// issue writes the certificate of the node at place i for its present name.
+func (c *cluster) issue(i int) error {
+	if i < voters {
+		return c.bed.Issue(c.names[i], "voter")
 	}
-	return nil
+	return c.bed.Issue(c.names[i])
 }
 
-// launch starts a server; a node gets a network namespace of its own.
-func (c *cluster) launch(args ...string) (*process, error) {
-	cmd := exec.Command(c.bin, args...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{}
-	if c.o.namespaces && args[1] == "node" && args[len(args)-1] != "-second" {
-		cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWNET
-	}
-	return c.run(cmd)
-}
-
-// run starts cmd, which ends with this process at the latest.
-func (c *cluster) run(cmd *exec.Cmd) (*process, error) {
-	log, err := os.OpenFile(filepath.Join(c.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	defer log.Close()
-	p := &process{cmd: cmd, done: make(chan struct{})}
-	p.cmd.Stderr = log
-	p.cmd.SysProcAttr.Pdeathsig = syscall.SIGKILL
-	if err := p.cmd.Start(); err != nil {
-		return nil, err
-	}
-	go func() {
-		_ = p.cmd.Wait()
-		close(p.done)
-	}()
-	return p, nil
-}
+// logName is the file to which all processes of a run write.
+const logName = "log"
 
 // data is the directory of the node at place i.
 func (c *cluster) data(i int) string { return filepath.Join(c.dir, name(i)) }
@@ -176,49 +129,16 @@ func (c *cluster) args(i int) []string {
 	}
 }
 
-// boot starts a node and gives it its network. A process that is gone before it has
-// one is started again: it cannot have served anybody.
+// boot starts a node and gives it its network.
 func (c *cluster) boot(ctx context.Context, i int) error {
-	for try := 1; ; try++ {
-		p, err := c.launch(c.args(i)...)
-		if err != nil {
-			return err
-		}
-		c.mu.Lock()
-		c.procs[i] = p
-		c.mu.Unlock()
-		err = c.wire(ctx, p, fmt.Sprintf("v%d", i), c.ip(i))
-		if err == nil || try == bootTries || ctx.Err() != nil {
-			return err
-		}
-		_ = p.cmd.Process.Kill()
-		<-p.done
-		fmt.Fprintf(os.Stderr, "chaos: %s ended before it had a network (%v), again: %v\n", name(i), p.cmd.ProcessState, err)
+	p, err := c.bed.StartNode(exec.Command(c.bin, c.args(i)...), logName)
+	if err != nil {
+		return err
 	}
-}
-
-// bootTries is how often a node is started until it lives.
-const bootTries = 3
-
-// wire gives a node its network: a link to the bridge.
-func (c *cluster) wire(ctx context.Context, p *process, link, addr string) error {
-	if !c.o.namespaces {
-		return nil
-	}
-	_ = ip(ctx, "link del "+link) // of a dead predecessor, if it is still there
-	pid := p.cmd.Process.Pid
-	for _, line := range []string{
-		fmt.Sprintf("ip link add %s type veth peer name eth0 netns %d", link, pid),
-		fmt.Sprintf("ip link set %s master br0 up", link),
-		fmt.Sprintf("nsenter -t %d -n ip link set lo up", pid),
-		fmt.Sprintf("nsenter -t %d -n ip link set eth0 up", pid),
-		fmt.Sprintf("nsenter -t %d -n ip addr add %s/24 dev eth0", pid, addr), // last: the node waits for it
-	} {
-		if err := command(ctx, line); err != nil {
-			return err
-		}
-	}
-	return nil
+	c.mu.Lock()
+	c.procs[i] = &process{Process: p}
+	c.mu.Unlock()
+	return c.bed.Connect(ctx, p, fmt.Sprintf("v%d", i), c.host(i))
 }
 
 // health asks a node how it is.
@@ -243,16 +163,16 @@ func (c *cluster) ready(ctx context.Context, i int) error {
 		if _, ok := c.health(i); ok {
 			return nil
 		}
-		pause(ctx, 100*time.Millisecond)
+		testbed.Pause(ctx, 100*time.Millisecond)
 	}
-	tail, _ := os.ReadFile(filepath.Join(c.dir, "log"))
+	tail, _ := os.ReadFile(filepath.Join(c.dir, logName))
 	return fmt.Errorf("%s is not ready after 30 s; the end of the log:\n%s", name(i), tail[max(0, len(tail)-4000):])
 }
 
 func (c *cluster) signal(i int, s syscall.Signal) *process {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	_ = c.procs[i].cmd.Process.Signal(s)
+	c.procs[i].Signal(s)
 	return c.procs[i]
 }
 
@@ -266,14 +186,13 @@ func (c *cluster) revive(ctx context.Context, i int) bool {
 	p := c.procs[i]
 	c.mu.Unlock()
 	select {
-	case <-p.done:
-		if p.cmd.ProcessState.ExitCode() == panicked && !p.mayCrash.Load() {
-			log, _ := os.ReadFile(filepath.Join(c.dir, "log"))
+	case <-p.Done():
+		if p.State().ExitCode() == panicked && !p.mayCrash.Load() {
+			log, _ := os.ReadFile(filepath.Join(c.dir, logName))
 			c.crashed(fmt.Errorf("%s ended with a panic: %s", name(i), lastPanic(log)))
 		}
-		if err := c.boot(ctx, i); err != nil { // without a network it is of no use: again
+		if err := c.boot(ctx, i); err != nil { // the next call tries again
 			fmt.Fprintln(os.Stderr, "chaos: start", name(i)+":", err)
-			c.signal(i, syscall.SIGKILL)
 		}
 		return true
 	default:
@@ -297,27 +216,8 @@ func lastPanic(log []byte) []byte {
 
 // close kills everything that this run started.
 func (c *cluster) close() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, p := range append(c.procs[:], c.db) {
-		if p != nil {
-			_ = p.cmd.Process.Signal(syscall.SIGCONT)
-			_ = p.cmd.Process.Kill()
-			<-p.done
-		}
-	}
-	if c.o.namespaces {
-		for i := range nodes {
-			_ = command(context.Background(), "umount "+c.data(i)) // it may not be there yet
-		}
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
+	c.bed.Close()
+	for i := 0; i < nodes && c.o.namespaces; i++ {
+		_ = c.disk(i).Unmount(context.Background()) // it may not exist yet
 	}
 }

@@ -6,10 +6,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // TestCrashIsNoticed: a node that ended with a panic is a violation; one that gave up,
@@ -26,17 +27,18 @@ func TestCrashIsNoticed(t *testing.T) {
 		{"kill -9 $$", false, ""},
 	} {
 		found := ""
-		c := newCluster(options{}, t.TempDir(), filepath.Join(t.TempDir(), "none"))
-		c.crashed = func(err error) { found = err.Error() }
-		cmd := exec.Command("sh", "-c", end.script)
-		cmd.SysProcAttr = &syscall.SysProcAttr{}
-		p, err := c.run(cmd)
+		bed, err := testbed.New(t.Context(), t.TempDir(), "chaos")
 		require.NoError(t, err)
+		c := newCluster(options{}, bed, filepath.Join(t.TempDir(), "none"))
+		c.crashed = func(err error) { found = err.Error() }
+		started, err := bed.Start(exec.Command("sh", "-c", end.script), logName)
+		require.NoError(t, err)
+		p := &process{Process: started}
 		p.mayCrash.Store(end.mayCrash)
 		for i := range c.procs {
 			c.procs[i] = p
 		}
-		<-p.done
+		<-p.Done()
 		require.True(t, c.revive(t.Context(), 0))
 		require.Equal(t, end.want, found, end.script)
 	}

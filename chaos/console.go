@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // headline is what the console said first at some moment; the rule is empty when all was well.
@@ -35,7 +37,7 @@ const calm = 5*time.Minute + 30*time.Second
 // that does not answer.
 func (w *workload) readConsole(ctx context.Context) {
 	client := &http.Client{Timeout: time.Second}
-	for i := 0; ctx.Err() == nil; pause(ctx, 500*time.Millisecond) {
+	for i := 0; ctx.Err() == nil; testbed.Pause(ctx, 500*time.Millisecond) {
 		h, err := w.c.headline(client, i%nodes)
 		if err != nil {
 			i++

@@ -16,6 +16,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // Desks are the shards of a stub. They have no documents: what keeps two of them
@@ -51,7 +53,7 @@ type deskLog struct {
 // runDesk asks for the desk k at an even pace until ctx ends.
 func (w *workload) runDesk(ctx context.Context, k int) {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(0xde5c+k)))
-	for ; ctx.Err() == nil; pause(ctx, deskEvery/2+time.Duration(rng.Int64N(int64(deskEvery)))) {
+	for ; ctx.Err() == nil; testbed.Pause(ctx, deskEvery/2+time.Duration(rng.Int64N(int64(deskEvery)))) {
 		var a attended
 		what := fmt.Sprintf("/desk/%d", k)
 		_, ok := w.repeat(ctx, rng, "desk", what, func(ctx context.Context, node int) error {
@@ -101,7 +103,7 @@ func (w *workload) moveDesks(ctx context.Context) {
 		if worker == nodes-1 {
 			w.drain(worker)
 		} else {
-			<-w.c.signal(worker, syscall.SIGKILL).done
+			<-w.c.signal(worker, syscall.SIGKILL).Done()
 		}
 		before = w.moved(before, w.evenDesks(ctx, nodes-1), name(worker)+" went")
 		w.c.revive(ctx, worker)
@@ -113,7 +115,7 @@ func (w *workload) moveDesks(ctx context.Context) {
 
 // evenDesks waits until so many nodes share the desks.
 func (w *workload) evenDesks(ctx context.Context, among int) (owners [desks]string) {
-	for begin := w.now(); ctx.Err() == nil; pause(ctx, 50*time.Millisecond) {
+	for begin := w.now(); ctx.Err() == nil; testbed.Pause(ctx, 50*time.Millisecond) {
 		now, ok := w.desk.owners(max(begin, w.now()-2*time.Second))
 		if ok && even(now, among) {
 			return now

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // violations are those of w, as errors.
@@ -121,24 +123,27 @@ func TestWithoutQuorum(t *testing.T) {
 
 // TestHeld is I15.
 func TestHeld(t *testing.T) {
-	held := []Held{{Start: Usage{40, 20, 1e6}}, {Start: Usage{60, 30, 2e6}}, {Start: Usage{40, 20, 1e6}}, {Start: Usage{30, 20, 1e6}}, {Start: Usage{31, 19, 1e6}}}
-	if got := atStart(held, 0); got != (Usage{60, 30, 2e6}) {
+	usage := func(goroutines, files int, heap int64) testbed.Usage {
+		return testbed.Usage{Goroutines: goroutines, Files: files, HeapBytes: heap}
+	}
+	held := []Held{{Start: usage(40, 20, 1e6)}, {Start: usage(60, 30, 2e6)}, {Start: usage(40, 20, 1e6)}, {Start: usage(30, 20, 1e6)}, {Start: usage(31, 19, 1e6)}}
+	if got := atStart(held, 0); got != usage(60, 30, 2e6) {
 		t.Errorf("got %v: any voter may lead", got)
 	}
-	if got := atStart(held, 4); got != (Usage{31, 20, 1e6}) {
+	if got := atStart(held, 4); got != usage(31, 20, 1e6) {
 		t.Errorf("got %v for workers", got)
 	}
-	start := Usage{100, 100, 100e6}
+	start := usage(100, 100, 100e6)
 	for _, c := range []struct {
-		end  Usage
+		end  testbed.Usage
 		want bool
 	}{
-		{Usage{110 + moreGoroutines, 110 + moreFiles, 110e6 + moreHeapBytes}, true},
-		{Usage{111 + moreGoroutines, 1, 1}, false},
-		{Usage{1, 111 + moreFiles, 1}, false},
-		{Usage{1, 1, 111e6 + moreHeapBytes}, false},
+		{usage(110 + moreGoroutines, 110 + moreFiles, 110e6 + moreHeapBytes), true},
+		{usage(111 + moreGoroutines, 1, 1), false},
+		{usage(1, 111 + moreFiles, 1), false},
+		{usage(1, 1, 111e6 + moreHeapBytes), false},
 	} {
-		if got := c.end.within(start); got != c.want {
+		if got := within(c.end, start); got != c.want {
 			t.Errorf("%v: got %v", c.end, got)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // inject does one fault to the node i, or to the one that the class demands, and
@@ -56,16 +58,16 @@ func (w *workload) process(i int, f *fault, rng *rand.Rand) {
 	c, ctx := w.c, context.Background()
 	switch f.Class {
 	case "kill", "kill-leader":
-		<-c.signal(i, syscall.SIGKILL).done
-		pause(ctx, w.o.ttl+time.Duration(rng.Int64N(int64(w.o.ttl))))
+		<-c.signal(i, syscall.SIGKILL).Done()
+		testbed.Pause(ctx, w.o.ttl+time.Duration(rng.Int64N(int64(w.o.ttl))))
 	case "restart-fast":
-		<-c.signal(i, syscall.SIGKILL).done
+		<-c.signal(i, syscall.SIGKILL).Done()
 	case "kill-all-but-one", "kill-all":
 		f.Nodes = nil
 		for j := range nodes {
 			if j != i || f.Class == "kill-all" {
 				f.Nodes = append(f.Nodes, j)
-				<-c.signal(j, syscall.SIGKILL).done
+				<-c.signal(j, syscall.SIGKILL).Done()
 			}
 		}
 	case "stop-half-ttl":
@@ -75,7 +77,7 @@ func (w *workload) process(i int, f *fault, rng *rand.Rand) {
 	case "stop-three-ttl", "stop-leader":
 		w.freeze(i, 3*w.o.ttl)
 	case "starve": // one twentieth of the time
-		for begin := w.now(); w.now()-begin < 2*w.o.ttl; pause(ctx, 20*time.Millisecond) {
+		for begin := w.now(); w.now()-begin < 2*w.o.ttl; testbed.Pause(ctx, 20*time.Millisecond) {
 			w.freeze(i, 380*time.Millisecond)
 		}
 	case "clock-forward":
@@ -104,7 +106,7 @@ func (w *workload) tormentDB(class string, rng *rand.Rand) {
 	ctx := context.Background()
 	if class == "stop-db" {
 		w.c.signalDB(syscall.SIGSTOP)
-		pause(ctx, w.o.ttl)
+		testbed.Pause(ctx, w.o.ttl)
 		w.c.signalDB(syscall.SIGCONT)
 		return
 	}
@@ -130,20 +132,15 @@ func (w *workload) collect() {
 // rolls, has found it ready again.
 func (w *workload) drain(i int) {
 	w.leaving[i].Store(true)
-	p := w.c.signal(i, syscall.SIGTERM)
-	select {
-	case <-p.done:
-	case <-time.After(20 * time.Second):
+	if w.c.signal(i, syscall.SIGTERM).Wait(20*time.Second) != nil {
 		w.violate(errorf("I13: %s does not stop in good order within 20s", name(i)))
-		_ = p.cmd.Process.Kill()
-		<-p.done
 	}
 }
 
 func (w *workload) freeze(i int, d time.Duration) {
 	w.c.signal(i, syscall.SIGSTOP)
 	begin := w.now()
-	pause(context.Background(), d)
+	testbed.Pause(context.Background(), d)
 	w.c.signal(i, syscall.SIGCONT)
 	w.mu.Lock()
 	w.stops = append(w.stops, stopped{i, begin, w.now()})
@@ -155,7 +152,7 @@ func (w *workload) jump(i int, by time.Duration) {
 	if err := w.c.post(i, "/clock/"+by.String()); err != nil {
 		return // the node is down: there is no clock to move
 	}
-	pause(context.Background(), 2*w.o.ttl)
+	testbed.Pause(context.Background(), 2*w.o.ttl)
 	_ = w.c.post(i, "/clock/0s") // a process that died meanwhile has the right time
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/wire"
@@ -59,15 +60,15 @@ func (w *workload) runGuest(ctx, last context.Context, id int64) {
 	for life := int64(0); last.Err() == nil; life += lives {
 		c, err := client.Dial(last, client.Config{Login: w.login(rand.New(rand.NewPCG(rng.Uint64(), 1)), troupe.ID("guest", id)), BackoffMax: 500 * time.Millisecond})
 		if err != nil {
-			pause(last, 100*time.Millisecond)
+			testbed.Pause(last, 100*time.Millisecond)
 			continue
 		}
-		for ; ctx.Err() == nil && c.Err() == nil; pause(ctx, guestEvery/2+time.Duration(rng.Int64N(int64(guestEvery)))) {
+		for ; ctx.Err() == nil && c.Err() == nil; testbed.Pause(ctx, guestEvery/2+time.Duration(rng.Int64N(int64(guestEvery)))) {
 			number++
 			_ = w.askGate(last, c, question{id, number}, life, number%guestWaits == 0)
 		}
 		done := false
-		for ; ctx.Err() != nil && last.Err() == nil && c.Err() == nil && !done; pause(last, guestEvery) {
+		for ; ctx.Err() != nil && last.Err() == nil && c.Err() == nil && !done; testbed.Pause(last, guestEvery) {
 			number++
 			done = w.askGate(last, c, question{id, number}, life, true) == nil
 		}

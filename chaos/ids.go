@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 const minters = 4
@@ -41,7 +43,7 @@ func (w *workload) minter(ctx context.Context, number int) {
 			w.tally.add("id", Outcome{Failed: 1})
 			w.avoid[node].Store(uptime() + int64(avoidFor))
 		}
-		pause(ctx, time.Duration(10+rng.IntN(30))*time.Millisecond)
+		testbed.Pause(ctx, time.Duration(10+rng.IntN(30))*time.Millisecond)
 	}
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Command chaos torments real processes and checks what their clients saw.
+// Command chaos injects faults into real processes and checks what their clients saw.
 //
 //	go run ./chaos -duration 60s -faults all -seed 1 -json
 //
@@ -23,6 +23,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 func main() {
@@ -50,12 +52,8 @@ func main() {
 		fmt.Fprintf(os.Stderr, "chaos: there are no faults of class %q\n", class)
 		os.Exit(2)
 	}
-	if os.Getenv(inside) == "" {
-		if how := namespaces(); how != "" {
-			os.Exit(again(how))
-		}
-	}
-	o.namespaces = os.Getenv(inside) != ""
+	testbed.Enter()
+	o.namespaces = testbed.Isolated()
 	if missing := o.impossible(); len(missing) > 0 {
 		fmt.Fprintln(os.Stderr, "chaos: not possible here:", strings.Join(missing, ", "))
 		if o.faults[0] != "all" {
@@ -63,7 +61,7 @@ func main() {
 		}
 	}
 	sum, err := run(o)
-	if errors.Is(err, errNoPostgres) {
+	if errors.Is(err, testbed.ErrNoPostgres) {
 		fmt.Println("SKIPPED:", err)
 		return
 	}
@@ -101,20 +99,14 @@ type options struct {
 
 // run is one run: build, start, torment, check, report.
 func run(o options) (*Summary, error) {
-	// A database whose disk is shared with whatever else the machine does would
-	// be measured, not the library.
-	base := ""
-	if _, err := os.Stat("/dev/shm"); err == nil {
-		base = "/dev/shm"
-	}
-	dir, err := os.MkdirTemp(base, "chaos")
+	dir, err := testbed.TempDir("chaos")
 	if err != nil {
 		return nil, err
 	}
 	keep := o.keep
 	defer func() {
 		if keep {
-			fmt.Fprintln(os.Stderr, "the nodes' log is", filepath.Join(dir, "log"))
+			fmt.Fprintln(os.Stderr, "the nodes' log is", filepath.Join(dir, logName))
 			return
 		}
 		_ = os.RemoveAll(dir)
@@ -125,12 +117,11 @@ func run(o options) (*Summary, error) {
 	if err := build(ctx, dir, bin, o.breaks); err != nil {
 		return nil, err
 	}
-	if o.namespaces { // nodes' file systems must not be seen outside
-		if err := command(ctx, "mount --make-rprivate /"); err != nil {
-			return nil, err
-		}
+	bed, err := testbed.New(ctx, dir, "chaos")
+	if err != nil {
+		return nil, err
 	}
-	c := newCluster(o, dir, bin)
+	c := newCluster(o, bed, bin)
 	defer c.close()
 	if err := c.start(ctx); err != nil {
 		return nil, err

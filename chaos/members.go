@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // wipe removes what a node has on disk.
@@ -25,7 +27,7 @@ func (c *cluster) wipe(i int) {
 
 // wipeWorker kills a worker that comes back without anything (F10).
 func (c *cluster) wipeWorker(i int) {
-	<-c.signal(i, syscall.SIGKILL).done
+	<-c.signal(i, syscall.SIGKILL).Done()
 	c.wipe(i)
 }
 
@@ -39,7 +41,7 @@ func (w *workload) replaceVoter(ctx context.Context, i int) error {
 	ctx, cancel := context.WithTimeout(ctx, memberLimit)
 	defer cancel()
 	c := w.c
-	<-c.signal(i, syscall.SIGKILL).done
+	<-c.signal(i, syscall.SIGKILL).Done()
 	old := c.nameOf(i)
 	for n := 0; ; n++ {
 		err := c.post((i+1+n%(voters-1))%voters, "/remove/"+old)
@@ -49,7 +51,7 @@ func (w *workload) replaceVoter(ctx context.Context, i int) error {
 		if ctx.Err() != nil {
 			return fmt.Errorf("I13: %s cannot be removed within %v: %w", old, memberLimit, err)
 		}
-		pause(ctx, 100*time.Millisecond)
+		testbed.Pause(ctx, 100*time.Millisecond)
 	}
 	c.wipe(i)
 	c.rename(i)
@@ -82,7 +84,7 @@ func (c *cluster) waitVote(ctx context.Context, i int) error {
 			return fmt.Errorf("I13: %s does not vote within %v", c.nameOf(i), memberLimit)
 		}
 		c.revive(ctx, i)
-		pause(ctx, 100*time.Millisecond)
+		testbed.Pause(ctx, 100*time.Millisecond)
 	}
 	return nil
 }

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // quorumLog is what F14 did.
@@ -45,7 +47,7 @@ func (w *workload) loseQuorum(ctx context.Context, rng *rand.Rand) error {
 	var old []*revenant
 	for i := range voters {
 		if i != survivor {
-			<-c.signal(i, syscall.SIGKILL).done
+			<-c.signal(i, syscall.SIGKILL).Done()
 		}
 	}
 	begin := w.now()
@@ -58,9 +60,9 @@ func (w *workload) loseQuorum(ctx context.Context, rng *rand.Rand) error {
 			old = append(old, r)
 		}
 	}
-	pause(ctx, 2*w.o.ttl)
+	testbed.Pause(ctx, 2*w.o.ttl)
 	for i := range nodes {
-		<-c.signal(i, syscall.SIGKILL).done
+		<-c.signal(i, syscall.SIGKILL).Done()
 	}
 	w.quorum.mu.Lock()
 	w.quorum.without = append(w.quorum.without, stopped{begin: begin + w.o.ttl, end: w.now()})
@@ -133,7 +135,7 @@ func (w *workload) restart(ctx context.Context, survivor int) error {
 
 // up starts a node that has ended, again if need be, and waits until it is ready.
 func (c *cluster) up(ctx context.Context, i int) error {
-	for begin := time.Now(); time.Since(begin) < memberLimit; pause(ctx, 100*time.Millisecond) {
+	for begin := time.Now(); time.Since(begin) < memberLimit; testbed.Pause(ctx, 100*time.Millisecond) {
 		c.revive(ctx, i)
 		if _, ready := c.health(i); ready {
 			return nil
@@ -144,7 +146,7 @@ func (c *cluster) up(ctx context.Context, i int) error {
 
 // inGeneration waits until every slot's entity has answered in the generation.
 func (w *workload) inGeneration(ctx context.Context, generation uint64) error {
-	for begin := w.now(); ctx.Err() == nil; pause(ctx, 50*time.Millisecond) {
+	for begin := w.now(); ctx.Err() == nil; testbed.Pause(ctx, 50*time.Millisecond) {
 		missing := 0
 		for i := range w.slots {
 			if uint64(w.slots[i].last().generation) != generation {
@@ -164,18 +166,19 @@ func (w *workload) inGeneration(ctx context.Context, generation uint64) error {
 // revenant is a node of the old majority.
 type revenant struct {
 	args       []string
-	http, ip   string
+	http       string
+	host       int
 	data, link string
-	process    *process
+	process    *testbed.Process
 }
 
 // keepOld copies what the node i has, so that it can come back.
 func (c *cluster) keepOld(ctx context.Context, i int) (*revenant, error) {
-	r := &revenant{http: c.http(i), ip: c.ip(i), data: c.data(i) + ".old", link: fmt.Sprintf("o%d", i)}
+	r := &revenant{http: c.http(i), host: c.host(i), data: c.data(i) + ".old", link: fmt.Sprintf("o%d", i)}
 	if err := os.RemoveAll(r.data); err != nil {
 		return nil, err
 	}
-	if err := command(ctx, fmt.Sprintf("cp -r %s %s", c.data(i), r.data)); err != nil {
+	if err := testbed.Run(ctx, "cp -r %s %s", c.data(i), r.data); err != nil {
 		return nil, err
 	}
 	r.args = c.args(i)
@@ -199,10 +202,7 @@ func (w *workload) comeBack(ctx context.Context, old []*revenant, generation uin
 		if err := c.startOld(ctx, r); err != nil {
 			return err
 		}
-		defer func() {
-			_ = r.process.cmd.Process.Kill()
-			<-r.process.done
-		}()
+		defer r.process.Kill()
 	}
 	client := http.Client{Timeout: 3 * time.Second}
 	defer client.CloseIdleConnections()
@@ -214,7 +214,7 @@ func (w *workload) comeBack(ctx context.Context, old []*revenant, generation uin
 			ready[r.http] = true
 		}
 		if len(ready) == 0 {
-			pause(ctx, 50*time.Millisecond)
+			testbed.Pause(ctx, 50*time.Millisecond)
 			continue
 		}
 		a := w.slots[n%slots].last()
@@ -237,20 +237,12 @@ func (w *workload) comeBack(ctx context.Context, old []*revenant, generation uin
 	return nil
 }
 
-// startOld starts a node of the old majority, again if it ends before it has its
-// network.
+// startOld starts a node of the old majority.
 func (c *cluster) startOld(ctx context.Context, r *revenant) (err error) {
-	for range 3 {
-		if r.process, err = c.launch(r.args...); err != nil {
-			return err
-		}
-		if err = c.wire(ctx, r.process, r.link, r.ip); err == nil {
-			return nil
-		}
-		_ = r.process.cmd.Process.Kill()
-		<-r.process.done
+	if r.process, err = c.bed.StartNode(exec.Command(c.bin, r.args...), logName); err != nil {
+		return err
 	}
-	return err
+	return c.bed.Connect(ctx, r.process, r.link, r.host)
 }
 
 // revenantOp is the first number of operations for the old majority.

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // The classes of faults, by the numbers that the simulations use as well. Those of the
@@ -88,7 +90,7 @@ func (o options) possible() []string {
 	if _, err := exec.LookPath("strace"); err == nil {
 		list = append(list, diskFaults...)
 	}
-	if canCutPower() {
+	if testbed.CanCutPower() {
 		list = append(list, powerFaults...)
 	}
 	return list
@@ -122,7 +124,7 @@ func (w *workload) torment(ctx context.Context, o options) {
 	classes := o.classes()
 	var order []int
 	for n := 1; ctx.Err() == nil; n++ {
-		pause(ctx, o.every/2+time.Duration(rng.Int64N(int64(o.every)+1)))
+		testbed.Pause(ctx, o.every/2+time.Duration(rng.Int64N(int64(o.every)+1)))
 		if ctx.Err() != nil {
 			return
 		}
@@ -231,14 +233,14 @@ func (w *workload) recover(ctx context.Context, after string) {
 			w.violate(errorf("I13: %s %v after %s", missing, settleFor, after))
 			return
 		}
-		pause(ctx, 100*time.Millisecond)
+		testbed.Pause(ctx, 100*time.Millisecond)
 	}
 }
 
 // watchLeader counts how often the leader changes.
 func (w *workload) watchLeader(ctx context.Context) {
 	last := w.leader(-1)
-	for ; ctx.Err() == nil; pause(ctx, 250*time.Millisecond) {
+	for ; ctx.Err() == nil; testbed.Pause(ctx, 250*time.Millisecond) {
 		if now := w.leader(-1); now >= 0 && now != last {
 			last = now
 			w.mu.Lock()
@@ -253,7 +255,7 @@ func (w *workload) progress(ctx context.Context) {
 	const every = 10 * time.Second
 	before := int64(0)
 	for n := 1; ; n++ {
-		pause(ctx, every)
+		testbed.Pause(ctx, every)
 		if ctx.Err() != nil {
 			return
 		}

@@ -11,6 +11,8 @@ import (
 	"math/rand/v2"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // A shelf is an entity with several documents that are saved together: in two
@@ -131,7 +133,7 @@ func (w *workload) runShelf(ctx, last context.Context, n int) {
 					if !w.doTxn(last, mine, h.shelf, t) {
 						return
 					}
-					pause(ctx, time.Duration(mine.Int64N(int64(2*shelfRest))))
+					testbed.Pause(ctx, time.Duration(mine.Int64N(int64(2*shelfRest))))
 				}
 			})
 		}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // A slot is a few clients that work on one entity together. After a number of
@@ -139,7 +141,7 @@ func (w *workload) client(ctx, last context.Context, n, number int, entity int64
 	var ops []*operation
 	due := w.now() + time.Duration(rng.Int64N(int64(every)))
 	for seq := int64(1); seq <= int64(share) && ctx.Err() == nil; seq++ {
-		pause(ctx, max(due-w.now(), every/4))
+		testbed.Pause(ctx, max(due-w.now(), every/4))
 		due = max(due+every, w.now()-2*time.Second)
 		if ctx.Err() != nil {
 			break

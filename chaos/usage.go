@@ -4,25 +4,17 @@ package main
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
-	"net/http"
 	"time"
-)
 
-// Usage is what a server process holds after a garbage collection (I15).
-type Usage struct {
-	Goroutines int   `json:"goroutines"`
-	Files      int   `json:"files"`
-	HeapBytes  int64 `json:"heap_bytes"`
-}
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
+)
 
 // Held compares a node's process at the start of the run with the one at the
 // end, both without load. It need not be the same process.
 type Held struct {
-	Node  string `json:"node"`
-	Start Usage  `json:"start"`
-	End   Usage  `json:"end"`
+	Node  string        `json:"node"`
+	Start testbed.Usage `json:"start"`
+	End   testbed.Usage `json:"end"`
 }
 
 // A node may hold a tenth more at the end, and a little more: pools and caches are
@@ -35,14 +27,14 @@ const (
 	restFor        = 75 * time.Second
 )
 
-func (u Usage) within(start Usage) bool {
+func within(u, start testbed.Usage) bool {
 	return u.Goroutines <= start.Goroutines*11/10+moreGoroutines && u.Files <= start.Files*11/10+moreFiles &&
 		u.HeapBytes <= start.HeapBytes*11/10+moreHeapBytes
 }
 
 // atStart is the most that a node of i's kind held at the start: any of the
 // voters may lead now, which takes more.
-func atStart(held []Held, i int) (most Usage) {
+func atStart(held []Held, i int) (most testbed.Usage) {
 	for j, h := range held {
 		if (i < voters) == (j < voters) {
 			most.Goroutines, most.Files = max(most.Goroutines, h.Start.Goroutines), max(most.Files, h.Start.Files)
@@ -56,23 +48,16 @@ func atStart(held []Held, i int) (most Usage) {
 const warmFor = 11 * time.Second
 
 // usage asks a node.
-func (c *cluster) usage(i int) (u Usage, err error) {
-	client := http.Client{Timeout: 5 * time.Second}
-	defer client.CloseIdleConnections()
+func (c *cluster) usage(i int) (testbed.Usage, error) {
 	c.client.CloseIdleConnections()
-	resp, err := client.Get("http://" + c.http(i) + "/usage")
-	if err != nil {
-		return u, fmt.Errorf("%s does not say what it holds: %w", name(i), err)
-	}
-	defer resp.Body.Close()
-	return u, json.NewDecoder(resp.Body).Decode(&u)
+	return testbed.ReadUsage(c.http(i))
 }
 
 // atRest measures all nodes when they have had a little load, for their pools
 // and connections, and have given its entities up.
 func (w *workload) atRest(ctx context.Context) {
 	w.storm()
-	pause(ctx, warmFor)
+	testbed.Pause(ctx, warmFor)
 	for i := range nodes {
 		u, err := w.c.usage(i)
 		w.violate(err)
@@ -82,11 +67,11 @@ func (w *workload) atRest(ctx context.Context) {
 
 // atEnd is I15: without load, every node comes to hold what it did at the start.
 func (w *workload) atEnd(ctx context.Context) {
-	for begin := w.now(); ctx.Err() == nil; pause(ctx, time.Second) {
+	for begin := w.now(); ctx.Err() == nil; testbed.Pause(ctx, time.Second) {
 		bad := -1
 		for i := range w.held {
 			u, err := w.c.usage(i)
-			if w.held[i].End = u; err != nil || !u.within(atStart(w.held, i)) {
+			if w.held[i].End = u; err != nil || !within(u, atStart(w.held, i)) {
 				bad = i
 			}
 		}

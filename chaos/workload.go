@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // settleFor is how long after the last fault everything must answer;
@@ -140,7 +142,7 @@ func (w *workload) run(ctx context.Context, o options) {
 	w.moveDesks(ctx)
 	alive, dead := context.WithCancel(ctx)
 	watchers.Go(func() { w.keep(alive) })
-	pause(ctx, 2*w.o.ttl)
+	testbed.Pause(ctx, 2*w.o.ttl)
 	stop()
 	timer := time.AfterFunc(settleFor, finish)
 	users.Wait()
@@ -198,7 +200,7 @@ func (w *workload) repeat(ctx context.Context, rng *rand.Rand, class, what strin
 			fmt.Fprintf(os.Stderr, "%v %s, try %d, at %s, since %v: %v\n", w.now().Round(time.Millisecond), what, failed, name(node), (w.now() - begin).Round(time.Millisecond), err)
 		}
 		w.failed.Add(1)
-		pause(ctx, time.Duration(10+rng.IntN(40))*time.Millisecond)
+		testbed.Pause(ctx, time.Duration(10+rng.IntN(40))*time.Millisecond)
 	}
 	w.unknown.Add(1)
 	w.tally.add(class, Outcome{Failed: int64(failed), Unknown: 1})
@@ -262,6 +264,6 @@ func (w *workload) keep(ctx context.Context) {
 				w.mu.Unlock()
 			}
 		}
-		pause(ctx, 200*time.Millisecond)
+		testbed.Pause(ctx, 200*time.Millisecond)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -46,7 +47,7 @@ func startPaying(c *cluster, o options) *paying {
 				id := int64(w + 1 + o.workers*(i%(payers/o.workers))) // its own ones
 				numbers[id]++
 				p.pay(c, id, numbers[id], 1+rng.Int64N(purses), 1+rng.Int64N(16))
-				pause(ctx, time.Duration(rng.Int64N(int64(2*o.pause)+1)))
+				testbed.Pause(ctx, time.Duration(rng.Int64N(int64(2*o.pause)+1)))
 			}
 		})
 	}
@@ -91,7 +92,7 @@ type books struct {
 func (c *cluster) settle(ctx context.Context, paid int64) (b books, err error) {
 	limit := 36 * c.o.ttl
 	told := time.Now()
-	for begin := told; time.Since(begin) < limit; pause(ctx, 200*time.Millisecond) {
+	for begin := told; time.Since(begin) < limit; testbed.Pause(ctx, 200*time.Millisecond) {
 		if b, err = c.read(ctx); err != nil {
 			return b, err
 		}

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // allFaults are what happens to nodes:
@@ -30,9 +31,9 @@ const growAfter = 3 * time.Second
 
 // grow makes three nodes of one, while letters are on their way.
 func (c *cluster) grow(ctx context.Context) error {
-	pause(ctx, growAfter)
+	testbed.Pause(ctx, growAfter)
 	for i := 1; i < size; i++ {
-		if err := c.launch(i, place{}); err != nil {
+		if err := c.launch(ctx, i, place{}); err != nil {
 			return err
 		}
 	}
@@ -64,7 +65,7 @@ func (c *cluster) torment(ctx context.Context, o options) error {
 			return fmt.Errorf("%s of %s: %w", what, c.nodes[victim].Name, err)
 		}
 		fmt.Fprintf(os.Stderr, "%6.0f s  %-8s %s  %4.1f s, well after %4.1f s\n", time.Since(begin).Seconds(), what, c.nodes[victim].Name, hurt.Seconds(), (time.Since(at) - hurt).Seconds())
-		pause(ctx, time.Duration(rng.IntN(2000))*time.Millisecond)
+		testbed.Pause(ctx, time.Duration(rng.IntN(2000))*time.Millisecond)
 	}
 	return nil
 }
@@ -75,16 +76,16 @@ func (c *cluster) inject(ctx context.Context, what string, victim int, rng *rand
 	away := time.Duration(rng.IntN(4000)) * time.Millisecond
 	switch what {
 	case "kill":
-		n.kill()
-		pause(ctx, away)
-		return c.launch(victim, n.place)
+		n.Kill()
+		testbed.Pause(ctx, away)
+		return c.launch(ctx, victim, n.place)
 	case "kill-all":
 		for _, n := range c.nodes {
-			n.kill()
+			n.Kill()
 		}
-		pause(ctx, away)
+		testbed.Pause(ctx, away)
 		for i, n := range c.nodes {
-			if err := c.launch(i, n.place); err != nil {
+			if err := c.launch(ctx, i, n.place); err != nil {
 				return err
 			}
 		}
@@ -92,29 +93,28 @@ func (c *cluster) inject(ctx context.Context, what string, victim int, rng *rand
 	case "power":
 		return c.cutPower(ctx, away)
 	case "stop":
-		_ = n.cmd.Process.Signal(syscall.SIGSTOP)
-		pause(ctx, c.o.ttl+away)
-		return n.cmd.Process.Signal(syscall.SIGCONT)
+		n.Signal(syscall.SIGSTOP)
+		testbed.Pause(ctx, c.o.ttl+away)
+		n.Signal(syscall.SIGCONT)
+		return nil
 	case "isolate":
-		if err := ip("link set " + n.link() + " down"); err != nil {
+		if err := n.setLink(ctx, "down"); err != nil {
 			return err
 		}
-		pause(ctx, c.o.ttl+away)
-		return ip("link set " + n.link() + " up")
+		testbed.Pause(ctx, c.o.ttl+away)
+		return n.setLink(ctx, "up")
 	case "restart":
 		_ = n.in.Close()
-		select {
-		case <-n.ended:
-		case <-time.After(30 * time.Second):
-			return fmt.Errorf("%s does not stop in order", n.Name)
-		}
-		return c.launch(victim, n.place)
-	case "disk":
-		n.kill()
-		if err := os.RemoveAll(filepath.Join(n.folder(c.o.dir), "queue")); err != nil {
+		if err := n.Wait(30 * time.Second); err != nil {
 			return err
 		}
-		return c.launch(victim, n.place)
+		return c.launch(ctx, victim, n.place)
+	case "disk":
+		n.Kill()
+		if err := os.RemoveAll(n.path(c.o.dir, "queue")); err != nil {
+			return err
+		}
+		return c.launch(ctx, victim, n.place)
 	case "replace":
 		return c.replace(ctx, victim)
 	}
@@ -124,17 +124,19 @@ func (c *cluster) inject(ctx context.Context, what string, victim int, rng *rand
 // replace is what an operator does after the loss of a machine.
 func (c *cluster) replace(ctx context.Context, victim int) error {
 	old := c.nodes[victim]
-	old.kill()
-	pause(ctx, 2*c.o.ttl)
+	old.Kill()
+	testbed.Pause(ctx, 2*c.o.ttl)
 	var err error
 	for range 10 {
 		var answer string
 		if err = c.nodes[(victim+1)%size].ask("remove "+old.Name, &answer); err == nil && answer == "removed" {
-			old.throwAway(c.o.dir)
-			return c.launch(victim, place{})
+			if err := old.disk(c.o.dir).Remove(context.WithoutCancel(ctx)); err != nil {
+				return err
+			}
+			return c.launch(ctx, victim, place{})
 		}
 		err = fmt.Errorf("%w: %s", err, answer)
-		pause(ctx, time.Second)
+		testbed.Pause(ctx, time.Second)
 	}
 	return err
 }

@@ -6,7 +6,7 @@
 //	go run ./chaos/letters -duration 1h -seed 1
 //
 // A cluster of one node becomes one of three, and the queue's servers with it. Each node is a
-// process in a network namespace of its own, which needs root. Each payment is a letter with a
+// process in a network namespace of its own. Each payment is a letter with a
 // number that its receiver expects: one that is lost, doubled or out of order is seen. Ctrl-C
 // ends the faults and counts. The exit
 // status is 1 if there was one, or if letters do not arrive, and 2 if nothing was tested.
@@ -19,12 +19,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"os/signal"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 func main() {
@@ -45,15 +45,11 @@ func main() {
 	switch {
 	case o.node != "":
 		err = runNode(o)
-	case os.Getenv(inside) == "":
-		err = again()
 	default:
+		testbed.Enter()
 		err = run(o)
 	}
-	var exit *exec.ExitError
 	switch {
-	case errors.As(err, &exit):
-		os.Exit(exit.ExitCode())
 	case errors.Is(err, errWrong):
 		os.Exit(1)
 	case err != nil:
@@ -72,25 +68,6 @@ type options struct {
 	node, dir            string
 }
 
-// inside marks the process that has the run's own network.
-const inside = "TROUPE_LETTERS_INSIDE"
-
-// again runs this program with a network and file systems of its own, which disappear with it.
-func again() error {
-	self, err := os.Executable()
-	if err != nil {
-		return err
-	}
-	if os.Getuid() != 0 {
-		return errors.New("namespaces of the network need root")
-	}
-	cmd := exec.Command(self, os.Args[1:]...)
-	cmd.Env = append(os.Environ(), inside+"=1")
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
-	return cmd.Run()
-}
-
 // errWrong: letters were lost, doubled or out of order, or do not arrive.
 var errWrong = errors.New("letters went wrong")
 
@@ -105,6 +82,9 @@ type summary struct {
 }
 
 func run(o options) error {
+	if !testbed.Isolated() {
+		return errors.New("network namespaces need root, or a kernel that allows user namespaces")
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	dir, err := os.MkdirTemp("", "letters")
@@ -120,9 +100,6 @@ func run(o options) error {
 		}
 		_ = os.RemoveAll(dir)
 	}()
-	if err := command("mount --make-rprivate /"); err != nil {
-		return err
-	}
 	c, err := newCluster(ctx, o)
 	if err != nil {
 		return err
@@ -160,6 +137,3 @@ func tell(err error) {
 		fmt.Fprintln(os.Stderr, "letters:", err)
 	}
 }
-
-// logOf is a node's log.
-func logOf(dir, node string) string { return filepath.Join(dir, node+".log") }

@@ -10,13 +10,13 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport"
@@ -25,7 +25,7 @@ import (
 // place is a node as the driver describes it in its first line.
 type place struct {
 	Name string
-	IP   string
+	Host int // the number of its address
 	// First: it begins the cluster, alone. The others join those at Join.
 	First bool
 	Join  []string
@@ -37,8 +37,13 @@ const nodePort = 7400
 
 func addr(ip string) string { return fmt.Sprintf("%s:%d", ip, nodePort) }
 
-// folder has what only this node has.
-func (p *place) folder(dir string) string { return filepath.Join(dir, "disks", p.Name) }
+// disk has the files that only this node has.
+func (p *place) disk(dir string) testbed.Disk {
+	return testbed.Disk(filepath.Join(dir, "disks", p.Name))
+}
+
+// path returns the path of a file or folder on the node's disk.
+func (p *place) path(dir, name string) string { return filepath.Join(string(p.disk(dir)), name) }
 
 // state is what a node answers when it is asked how it is.
 type state struct {
@@ -57,12 +62,7 @@ func runNode(o options) error {
 	if err := json.Unmarshal(lines.Bytes(), &p); err != nil {
 		return err
 	}
-	file, err := os.OpenFile(logOf(o.dir, p.Name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	m, err := p.start(o.dir, slog.New(slog.NewTextHandler(file, nil)))
+	m, err := p.start(o.dir, slog.New(slog.NewTextHandler(os.Stderr, nil)))
 	if err != nil {
 		return err
 	}
@@ -90,16 +90,16 @@ type member struct {
 }
 
 func (p *place) start(dir string, log *slog.Logger) (*member, error) {
-	credentials, err := transport.LoadCredentials(certOf(dir, p.Name, "crt"), certOf(dir, p.Name, "key"), certOf(dir, "ca", "crt"))
+	credentials, err := loadCredentials(dir, p.Name)
 	if err != nil {
 		return nil, err
 	}
 	cluster := &troupe.ClusterConfig{
-		Name: clusterName, Listen: addr(p.IP), TTL: p.TTL, Roles: []string{"game"}, StartTimeout: time.Minute, Voter: true, DataDir: filepath.Join(p.folder(dir), "log"),
+		Name: clusterName, Listen: addr(testbed.NodeIP(p.Host)), TTL: p.TTL, Roles: []string{"game"}, StartTimeout: time.Minute, Voter: true, DataDir: p.path(dir, "log"),
 		LowDisk: -1, Ballast: -1, Credentials: credentials, OnFatal: func(error) { os.Exit(3) },
 	}
 	if p.First {
-		cluster.Bootstrap = []troupe.Server{{Name: p.Name, Addr: addr(p.IP)}}
+		cluster.Bootstrap = []troupe.Server{{Name: p.Name, Addr: addr(testbed.NodeIP(p.Host))}}
 	}
 	for _, ip := range p.Join {
 		cluster.Join = append(cluster.Join, addr(ip))
@@ -116,7 +116,7 @@ func (p *place) start(dir string, log *slog.Logger) (*member, error) {
 		return nil, err
 	}
 	troupe.Provide(m.node, m.db)
-	m.queue, err = mq.Join(m.node, mq.Config{DataDir: filepath.Join(p.folder(dir), "queue"), Credentials: credentials, SyncLater: p.Later})
+	m.queue, err = mq.Join(m.node, mq.Config{DataDir: p.path(dir, "queue"), Credentials: credentials, SyncLater: p.Later})
 	if err != nil {
 		return nil, err
 	}
@@ -142,8 +142,8 @@ func (m *member) do(line string) (any, error) {
 	return nil, fmt.Errorf("no command %q", line)
 }
 
-// certOf is a file of the cluster's certificates.
-func certOf(dir, name, ending string) string { return filepath.Join(dir, name+"."+ending) }
-
-// ownIP returns the address of the driver in the network of the nodes.
-func ownIP() string { return net.IPv4(10, 78, 0, 1).String() }
+// loadCredentials reads the files of testbed.Bed.Issue.
+func loadCredentials(dir, name string) (*transport.Credentials, error) {
+	base := filepath.Join(dir, name)
+	return transport.LoadCredentials(base+".pem", base+".key", filepath.Join(dir, "ca.pem"))
+}

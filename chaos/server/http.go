@@ -7,14 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"os"
-	"runtime"
 	"strconv"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/chaos/bank"
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
 )
 
 // routes is what clients and the driver may ask for.
@@ -70,7 +69,7 @@ func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
 		reply(w, out, err)
 	})
 	mux.HandleFunc("POST /clock/{shift}", setWallClock)
-	mux.HandleFunc("GET /usage", func(w http.ResponseWriter, _ *http.Request) { reply(w, use(), nil) })
+	mux.HandleFunc("GET /usage", testbed.ServeUsage)
 	mux.HandleFunc("GET /voters", func(w http.ResponseWriter, _ *http.Request) { reply(w, n.Voters(), nil) })
 	mux.HandleFunc("POST /remove/{name}", func(w http.ResponseWriter, r *http.Request) {
 		reply(w, nil, n.RemoveMember(r.Context(), r.PathValue("name")))
@@ -98,22 +97,6 @@ func reply(w http.ResponseWriter, answer any, err error) {
 		return
 	}
 	_ = json.NewEncoder(w).Encode(answer)
-}
-
-// Usage is what a process holds (I15).
-type Usage struct {
-	Goroutines int   `json:"goroutines"`
-	Files      int   `json:"files"`
-	HeapBytes  int64 `json:"heap_bytes"`
-}
-
-func use() Usage {
-	runtime.GC()
-	runtime.GC() // what the first one had to finalize
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	files, _ := os.ReadDir("/proc/self/fd")
-	return Usage{runtime.NumGoroutine(), len(files), int64(m.HeapAlloc)}
 }
 
 // serve runs an HTTP server until ctx ends, and then finishes what it has begun.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -35,9 +34,6 @@ func runNode(ctx context.Context, o options) error {
 	log := slog.New(slog.NewTextHandler(os.Stderr, nil)).With("node", o.name)
 	if o.second {
 		o.listen, o.http, o.gate = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
-	}
-	if err := waitAddress(ctx, o.http); err != nil {
-		return err
 	}
 	record, err := openRecord(o.record)
 	if err != nil {
@@ -112,7 +108,7 @@ func (o options) cluster() (*troupe.ClusterConfig, error) {
 	}
 	var err error
 	file := func(suffix string) string { return filepath.Join(o.dir, o.name+suffix) }
-	cc.Credentials, err = transport.LoadCredentials(file(".crt"), file(".key"), filepath.Join(o.dir, "ca.crt"))
+	cc.Credentials, err = transport.LoadCredentials(file(".pem"), file(".key"), filepath.Join(o.dir, "ca.pem"))
 	return cc, err
 }
 
@@ -145,31 +141,6 @@ func openDB(ctx context.Context, o options, log *slog.Logger, r *record) (*orm.D
 		case <-ctx.Done():
 			return nil, err
 		case <-time.After(50 * time.Millisecond):
-		}
-	}
-}
-
-// waitAddress waits until the driver has given this process its network. To listen
-// would not tell: a network namespace that never had an address takes any.
-func waitAddress(ctx context.Context, addr string) error {
-	host, _, err := net.SplitHostPort(addr)
-	if err != nil {
-		return err
-	}
-	for {
-		list, err := net.InterfaceAddrs()
-		if err != nil {
-			return err
-		}
-		for _, a := range list {
-			if own, ok := a.(*net.IPNet); ok && own.IP.String() == host {
-				return nil
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("no interface has the address %s", host)
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }

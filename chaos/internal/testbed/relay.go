@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package main
+package testbed
 
 import (
 	"encoding/binary"
@@ -14,29 +14,32 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// trouble is what a relay does to packets: those that are lost, as a share;
-// those for which the sender is sent a reset instead; and how long the others
-// take, with a jitter of both signs that may put them in another order.
-type trouble struct {
-	lose, reset   float64
-	delay, jitter time.Duration
+// Trouble is what a Relay does to packets.
+type Trouble struct {
+	// Lose is the share of packets that are dropped. Reset is the share whose sender gets a TCP reset.
+	Lose, Reset float64
+	// Delay applies to the other packets. It varies by Jitter in both directions, which reorders them.
+	Delay, Jitter time.Duration
 }
 
-// relay passes Ethernet frames between two interfaces, as a bad cable would:
-// there is no netem on many machines.
-type relay struct {
+// A Relay passes Ethernet frames between two interfaces, like a bad cable. Many kernels have no netem.
+type Relay struct {
 	ends [2]int // packet sockets
-	t    trouble
+	t    Trouble
 	quit chan struct{}
 	done sync.WaitGroup
 }
+
+// maxFrame holds a segment that the kernel has not split yet.
+const maxFrame = 80 << 10
 
 // vnetHeader is what the kernel puts before a frame, so that checksums and
 // segments that it left to the network card stay its business.
 const vnetHeader = 10
 
-func openRelay(a, b string, t trouble) (*relay, error) {
-	r := &relay{t: t, quit: make(chan struct{})}
+// OpenRelay connects the interfaces a and b.
+func OpenRelay(a, b string, t Trouble) (*Relay, error) {
+	r := &Relay{t: t, quit: make(chan struct{})}
 	for i, device := range []string{a, b} {
 		fd, err := packetSocket(device)
 		if err != nil {
@@ -95,8 +98,8 @@ func receiveBuffer(fd, size int) error {
 }
 
 // pass moves frames from one end to the other.
-func (r *relay) pass(from, to int, rng *rand.Rand) {
-	b := make([]byte, 80<<10)
+func (r *Relay) pass(from, to int, rng *rand.Rand) {
+	b := make([]byte, maxFrame)
 	for {
 		select {
 		case <-r.quit:
@@ -109,13 +112,13 @@ func (r *relay) pass(from, to int, rng *rand.Rand) {
 		}
 		frame := b[:n]
 		switch p := rng.Float64(); {
-		case p < r.t.lose:
-		case p < r.t.lose+r.t.reset && r.refuse(from, frame):
-		case r.t.delay == 0:
+		case p < r.t.Lose:
+		case p < r.t.Lose+r.t.Reset && r.refuse(from, frame):
+		case r.t.Delay == 0:
 			_, _ = unix.Write(to, frame)
 		default:
 			late := append([]byte(nil), frame...)
-			wait := r.t.delay + time.Duration((2*rng.Float64()-1)*float64(r.t.jitter))
+			wait := r.t.Delay + time.Duration((2*rng.Float64()-1)*float64(r.t.Jitter))
 			r.done.Go(func() {
 				time.Sleep(wait)
 				_, _ = unix.Write(to, late)
@@ -126,7 +129,7 @@ func (r *relay) pass(from, to int, rng *rand.Rand) {
 
 // refuse answers a TCP segment with a reset to its sender, and reports whether
 // it was one that can be answered.
-func (r *relay) refuse(from int, frame []byte) bool {
+func (r *Relay) refuse(from int, frame []byte) bool {
 	const ether, ip = 14, 20
 	f := frame[vnetHeader:]
 	if len(f) < ether+ip+20 || binary.BigEndian.Uint16(f[12:]) != unix.ETH_P_IP || f[ether] != 0x45 || f[ether+9] != unix.IPPROTO_TCP {
@@ -171,8 +174,8 @@ func checksum(sum uint32, b []byte) uint16 {
 	return ^uint16(sum)
 }
 
-// close ends the relay; frames on their way arrive first.
-func (r *relay) close() {
+// Close ends the relay; frames on their way arrive first.
+func (r *Relay) Close() {
 	close(r.quit)
 	r.done.Wait()
 	for _, fd := range r.ends {

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: MIT
+
+package testbed
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"runtime"
+	"time"
+)
+
+// Usage is what a process holds after a garbage collection (I15).
+type Usage struct {
+	Goroutines int   `json:"goroutines"`
+	Files      int   `json:"files"`
+	HeapBytes  int64 `json:"heap_bytes"`
+}
+
+// ServeUsage is the handler of a node's route "GET /usage".
+func ServeUsage(w http.ResponseWriter, _ *http.Request) {
+	runtime.GC()
+	runtime.GC() // frees what the first collection has finalized, and empties the pools
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	files, err := os.ReadDir("/proc/self/fd")
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	_ = json.NewEncoder(w).Encode(Usage{runtime.NumGoroutine(), len(files), int64(m.HeapAlloc)}) // ReadUsage reports a failure
+}
+
+// ReadUsage returns the usage of the node whose HTTP server is at addr. It leaves no connection open.
+func ReadUsage(addr string) (u Usage, err error) {
+	client := http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	resp, err := client.Get("http://" + addr + "/usage")
+	if err != nil {
+		return u, err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return u, fmt.Errorf("GET /usage at %s: %s", addr, resp.Status)
+	}
+	return u, json.NewDecoder(resp.Body).Decode(&u)
+}
