@@ -15,6 +15,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -47,8 +48,9 @@ func assembly(master string) server.Config {
 			}),
 			{Name: "page", Setup: func(_ context.Context, s *server.Server) error {
 				s.Handle("/", web.Page())
-				s.Announce("Play", s.ListenURL())
-				s.Announce("Game master", s.ListenURL()+"/#master="+master)
+				url := cmp.Or(s.URL(), s.ListenURL())
+				s.Announce("Play", url)
+				s.Announce("Game master", url+"/#master="+master)
 				return nil
 			}},
 		},

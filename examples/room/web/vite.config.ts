@@ -5,6 +5,7 @@ const local = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const game = "http://127.0.0.1:8090";
 
 export default defineConfig({
+  base: "./", // a proxy may publish the game under a path prefix
   // In a game of your own: npm install ../troupe/clients/ts
   resolve: { alias: { "@troupe/client": local("../../../clients/ts/src/index.ts") } },
   build: { target: "es2022", assetsInlineLimit: 0, modulePreload: { polyfill: false } },

@@ -18,12 +18,7 @@ localStorage.setItem("secret" + as, secret);
 const master = new URLSearchParams(location.hash.slice(1)).get("master") ?? "";
 
 const client = new Client({
-  login: async () => {
-    const answer = await fetch("/login", { method: "POST", body: JSON.stringify({ secret, master }) });
-    if (!answer.ok) return answer;
-    const { token } = await answer.json() as { token: string };
-    return { url: location.origin.replace("http", "ws") + "/gate", token };
-  },
+  login: () => fetch("login", { method: "POST", body: JSON.stringify({ secret, master }) }),
   onPush: (push) => { views.take(push); },
   onState: (s) => {
     online = s.state !== "disconnected";

@@ -13,7 +13,7 @@ const views = new Views(data);
 let online = false;
 
 const player = new PlayerClient(new Client({
-  login: () => fetch("/login", { method: "POST", body: JSON.stringify({ secret: localStorage.secret }) }),
+  login: () => fetch("login", { method: "POST", body: JSON.stringify({ secret: localStorage.secret }) }),
   onPush: (push) => views.take(push),
   onState: ({ state, why }) => {
     online = state !== "disconnected" && state !== "ended";
