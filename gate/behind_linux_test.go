@@ -87,7 +87,7 @@ func startSite(t *testing.T, r route, listener string, limits Limits, args strin
 	var players atomic.Int64
 	cfg := server.Config{
 		HTTP: "127.0.0.1:0", AdminHTTP: server.Off, DataDir: t.TempDir(),
-		Node:  troupe.Config{Logger: slog.New(slog.NewTextHandler(s.log, nil))},
+		Node:  troupe.Config{Logger: slog.New(slog.NewTextHandler(s.log, nil)), Late: -1}, // a busy machine refuses no login
 		Kinds: []troupe.Kind{troupe.Virtual[sitePlayer]("player")},
 		Parts: []server.Part{Part(PartConfig{
 			Gate: Config{Keys: testKeys, Limits: limits, Timeouts: Timeouts{Handshake: time.Hour, Login: time.Hour}},
@@ -365,6 +365,35 @@ func TestHTTPConnectionsPerAddress(t *testing.T) {
 	require.InDelta(t, 1, float64(held)/(2*defaultPending), 0.5)
 	require.LessOrEqual(t, held, 2*defaultPending)
 	require.Eventually(t, func() bool { return s.play(2) == nil }, patience, 100*time.Millisecond)
+}
+
+// TestHandshakesOfOneAddressTakeTurns: a handshake that computes delays only its own address, and one
+// that waits for its client or fails delays none.
+func TestHandshakesOfOneAddressTakeTurns(t *testing.T) {
+	for _, listener := range []string{"http", "gate-tcp"} {
+		s := startSite(t, route{tls: true}, listener, Limits{}, "")
+		for _, begun := range []string{"\x16\x03\x01\x01\x00half a hello", "not a TLS record"} {
+			conn, err := s.dial(s.addr, 2)
+			require.NoError(t, err)
+			_, err = io.WriteString(conn.(*tls.Conn).NetConn(), begun)
+			require.NoError(t, err)
+		}
+		require.NoError(t, s.play(2))
+
+		table := map[string]*ipTable{"http": &s.g.httpConns, "gate-tcp": &s.g.ips}[listener]
+		table.mu.Lock()
+		computing := &table.m["127.0.0.2"].computing
+		table.mu.Unlock()
+		computing.Lock()
+		done := make(chan error, 1)
+		go func() { _, err := s.open(2); done <- err }()
+		for range 5 {
+			assert.NoError(t, s.play(7))
+		}
+		assert.Empty(t, done)
+		computing.Unlock()
+		require.NoError(t, <-done)
+	}
 }
 
 func TestUnexpectedProxyHeaders(t *testing.T) {

@@ -62,6 +62,7 @@ type httpConn struct {
 	opened  sync.Once
 	preface preface
 	slot    *ipSlot
+	turn    handshakeTurn
 	refused bool
 }
 
@@ -77,6 +78,9 @@ func (c *httpConn) open() {
 	if client := c.preface.remote(c.Conn); !c.refused && g.clients.Proxies.Direct(ipOf(client), c.guard.secure) {
 		slot, ok := g.enterAddress(&g.httpConns, client)
 		c.slot, c.refused = slot, !ok
+		if c.guard.secure {
+			c.turn.begin(c.slot)
+		}
 		c.slot.await(c, time.Now())
 	}
 }
@@ -91,7 +95,19 @@ func (c *httpConn) Read(p []byte) (int, error) {
 	if c.opened.Do(c.open); c.refused {
 		return 0, io.EOF
 	}
+	c.turn.beforeRead()
+	defer c.turn.afterRead()
 	return c.preface.read(c.guard.g, c.Conn, p)
+}
+
+func (c *httpConn) Write(p []byte) (int, error) {
+	c.turn.end()
+	return c.Conn.Write(p)
+}
+
+func (c *httpConn) Close() error {
+	c.turn.end()
+	return c.Conn.Close()
 }
 
 // ReadFrom keeps sendfile available for static files.

@@ -66,7 +66,8 @@ type ipTable struct {
 type ipEntry struct {
 	conns, pending int
 	handshakes     bucket
-	silent         list.List // of silentConn, the oldest first
+	computing      sync.Mutex // see handshakeTurn
+	silent         list.List  // of silentConn, the oldest first
 }
 
 type silentConn struct {

@@ -266,6 +266,7 @@ type meteredConn struct {
 	g       *Gate
 	raw     syscall.RawConn // nil: there is none, or a watchedConn
 	slot    *ipSlot
+	turn    handshakeTurn
 	preface preface
 	late    bool   // the limits per address are left to admitLate
 	rate    bucket // owned by the reading goroutine
@@ -307,6 +308,7 @@ func (c *meteredConn) RemoteAddr() net.Addr { return c.preface.remote(c.Conn) }
 
 // Read reads, then pauses as long as the byte rate is exceeded.
 func (c *meteredConn) Read(p []byte) (int, error) {
+	c.turn.beforeRead()
 	n, err := c.preface.read(c.g, c.Conn, p)
 	if n == 0 {
 		return 0, err
@@ -315,7 +317,13 @@ func (c *meteredConn) Read(p []byte) (int, error) {
 	if pause := c.rate.take(c.g.clock(), float64(n), lim.BytesPerSecond, lim.ByteBurst); pause > 0 && err == nil {
 		err = c.g.pause(pause)
 	}
+	c.turn.afterRead()
 	return n, err
+}
+
+func (c *meteredConn) Write(p []byte) (int, error) {
+	c.turn.end()
+	return c.Conn.Write(p)
 }
 
 // tryWrite is transport.TryWrite.
@@ -342,6 +350,7 @@ func (c *meteredConn) CloseWrite() error {
 
 // Close closes the connection and gives its address free.
 func (c *meteredConn) Close() error {
+	c.turn.end()
 	c.close.Do(func() {
 		c.slot.leave()
 		c.g.open.Add(-1)

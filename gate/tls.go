@@ -17,6 +17,7 @@ func (g *Gate) secure(conn net.Conn) net.Conn {
 	var polled *tlsConn
 	wire := conn
 	if m, ok := conn.(*meteredConn); ok {
+		m.turn.begin(m.slot)
 		if _, ok := m.Conn.(watchedConn); ok {
 			polled = &tlsConn{meteredConn: m}
 			wire = (*tlsWire)(polled)

@@ -87,7 +87,7 @@ const proxies = {
     return start(join(programs, "usr/sbin/haproxy"), ["-db", "-f", file], { LD_LIBRARY_PATH: libraries.join(":") });
   },
   Traefik(file, config, local) {
-    writeFileSync(join(dir, "traefik.yml"), config);
+    writeFileSync(join(dir, "routes.yml"), config);
     const args = local(section("Traefik").text.match(/`traefik (.*?)`/)[1]).split(" ");
     return start(join(programs, "traefik/bin/traefik"), [...args, "--global.checknewversion=false", "--global.sendanonymoususage=false"]);
   },
