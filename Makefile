@@ -112,7 +112,7 @@ race-core: ## short tests of the root package, orm, gate and mq under the race d
 # The full suite: the landing check and the targets below.
 
 .PHONY: ci
-ci: node-modules static lint-slow api vet test-all databases model drill web test-386 bench-once proof fuzz race ## the full suite
+ci: node-modules static lint-slow api vet test-all databases model drill web proxies test-386 bench-once proof fuzz race ## the full suite
 
 .PHONY: lint-slow
 lint-slow: $(GOLANGCI) ## lint the modules that take minutes to compile
@@ -144,6 +144,10 @@ model: ## the mailbox against its reference model; simulations with connections 
 drill: ## the operations drill of the examples, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
 		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game -seeds $(SEEDS)
+
+.PHONY: proxies
+proxies: web/node_modules ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
+	@node web/test/proxies.mjs
 
 .PHONY: fuzz
 fuzz: ## every fuzz target for FUZZTIME (5s)
