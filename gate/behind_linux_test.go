@@ -402,12 +402,14 @@ func TestUnexpectedProxyHeaders(t *testing.T) {
 			for _, args := range []string{"", "-proxies 127.0.0.1", "-proxies 127.0.0.9 -proxy-protocol"} {
 				t.Run(name+"/"+listener+"/"+args, func(t *testing.T) {
 					s := startSite(t, r, listener, Limits{}, args)
-					if conn, err := s.open(7); err == nil {
-						_, err = conn.Read(make([]byte, 1))
-						require.Error(t, err)
+					for range 3 {
+						if conn, err := s.open(7); err == nil {
+							_, err = io.Copy(io.Discard, conn)
+							require.NotErrorIs(t, err, os.ErrDeadlineExceeded)
+							require.NoError(t, conn.Close())
+						}
 					}
-					s.awaitLog("set -proxy-protocol and add it to -proxies")
-					require.Equal(t, 1, strings.Count(s.logged(), "level=WARN"), s.logged())
+					require.Equal(t, 1, strings.Count(s.logged(), "set -proxy-protocol and add it to -proxies"), s.logged())
 				})
 			}
 		}

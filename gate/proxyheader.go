@@ -8,7 +8,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
-	"io"
+	"log/slog"
 	"net"
 	"net/netip"
 
@@ -67,7 +67,7 @@ func (p *preface) readHeader(g *Gate, conn net.Conn) bool {
 }
 
 // read reads the client's bytes from conn. If they begin with a header that was not expected, it
-// logs the cause and ends the connection.
+// logs the cause of the protocol error that follows.
 func (p *preface) read(g *Gate, conn net.Conn, b []byte) (n int, err error) {
 	if len(p.early) > 0 {
 		n = copy(b, p.early)
@@ -78,20 +78,13 @@ func (p *preface) read(g *Gate, conn net.Conn, b []byte) (n int, err error) {
 		n, err = conn.Read(b)
 	}
 	if !p.checked && n > 0 {
-		if p.checked = true; g.refuseHeader(conn, b[:n]) {
-			return 0, io.EOF
+		p.checked = true
+		// Four bytes are the length of a frame, and tell a header from every HTTP method and TLS record.
+		if n >= 4 && (samePrefix(b[:n], proxyproto.SIGV1) || samePrefix(b[:n], proxyproto.SIGV2)) {
+			g.explain(slog.LevelWarn, "proxy protocol", "unexpected header of the PROXY protocol; if the sender is your proxy, set -proxy-protocol and add it to -proxies", "sender", conn.RemoteAddr())
 		}
 	}
 	return n, err
-}
-
-func (g *Gate) refuseHeader(conn net.Conn, first []byte) bool {
-	// Four bytes are the length of a frame, and tell a header from every HTTP method and TLS record.
-	if len(first) < 4 || !samePrefix(first, proxyproto.SIGV1) && !samePrefix(first, proxyproto.SIGV2) {
-		return false
-	}
-	g.refused("proxy protocol", "unexpected header of the PROXY protocol; if the sender is your proxy, set -proxy-protocol and add it to -proxies", "sender", conn.RemoteAddr())
-	return true
 }
 
 // remote returns the address of the client of conn.

@@ -4,10 +4,13 @@ package server
 
 import (
 	"log/slog"
+	"regexp"
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/loglimit"
 )
+
+var closedByPeer = regexp.MustCompile(`: (EOF|connection reset by peer|broken pipe)$`)
 
 // httpLog receives the error log of net/http, in which any client can cause a line.
 type httpLog struct {
@@ -22,7 +25,7 @@ func (h *httpLog) Write(p []byte) (int, error) {
 		h.log.Warn(line)
 	case !handshake:
 		h.limit.Warn(h.log, "server: HTTP error", "err", line)
-	case strings.HasSuffix(cause, ": EOF") || strings.HasSuffix(cause, "connection reset by peer"): // a TCP health check
+	case closedByPeer.MatchString(cause): // a TCP health check, or a browser's spare connection
 		h.log.Debug("server: connection closed before the TLS handshake", "err", cause)
 	default:
 		h.limit.Warn(h.log, "server: TLS handshake failed", "err", cause)

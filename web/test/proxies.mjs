@@ -110,11 +110,7 @@ const games = {
       await page.fill("#name", `Player ${i}`);
       await page.press("#name", "Enter");
     },
-    async play(page) {
-      const mine = "#colours button:not([disabled])";
-      await page.click(mine);
-      await page.waitForSelector(mine, { state: "detached" });
-    },
+    play: (page) => page.click("#colours button:not([disabled])"), // enabled by the other player's move
   },
 };
 
@@ -140,14 +136,13 @@ async function run(browser, network, { game, proxy, passthrough, prefix, nodes: 
   const balancer = proxies[proxy](join(data, "proxy.conf"), config, local);
   network.port = front;
   const url = command.match(/-url (\S+)/)[1], options = { ignoreHTTPSErrors: true };
-  const probe = await browser.newPage(options);
   await until("the proxy serves the game", async () => {
     assert.equal(balancer.exitCode, null);
-    return (await probe.goto(url).catch(() => undefined))?.ok();
+    // A new connection each time: one that Traefik accepts before it has read its routes never passes through.
+    const probe = await browser.newPage(options), answer = await probe.goto(url).catch(() => undefined);
+    await probe.close();
+    return answer?.ok();
   });
-  const forged = () => fetch("address", { headers: { "X-Forwarded-For": "127.0.0.99" } }).then((answer) => answer.text());
-  if (!passthrough) assert.equal(await probe.evaluate(forged), `${player} true\n`);
-  await probe.context().close();
 
   // Several players, so that logins and WebSockets arrive at different nodes.
   const { ready, players = 3, join: enter, play } = games[game], pages = [];
@@ -161,7 +156,8 @@ async function run(browser, network, { game, proxy, passthrough, prefix, nodes: 
     await shoot(page, `proxy-${game}-${i}`);
   }
   for (const node of nodes) assert.doesNotMatch(node.log, /(WARN|ERROR) (server|gate):/);
-  if (passthrough) assert.equal(await pages[0].evaluate(forged), `${player} true\n`);
+  const forged = () => fetch("address", { headers: { "X-Forwarded-For": "127.0.0.99" } }).then((answer) => answer.text());
+  assert.equal(await pages[0].evaluate(forged), `${player} true\n`);
 
   if (count > 1) {
     nodes[0].kill();
