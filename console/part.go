@@ -15,7 +15,7 @@ import (
 // that of the server, Players to the sessions of its gateway, and Drain to a graceful shutdown
 // through Server.Quit. Find and Block reach actors through server.FromContext(ctx).Node().
 func Part(cfg Config) server.Part {
-	return server.Part{Name: "console", Setup: func(_ context.Context, s *server.Server) error {
+	return server.Part{Name: "console", Start: mountVoters, Setup: func(_ context.Context, s *server.Server) error {
 		page := Handler(s.Admin(), cfg.forServer(s))
 		// Requests over the Unix socket do not pass through the server's HTTP handlers.
 		s.Admin().Mount("", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
