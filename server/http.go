@@ -7,7 +7,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
@@ -184,7 +184,7 @@ func (s *Server) serveSite(t *site) (begin func()) {
 	web := &http.Server{
 		Handler:           s.handlerOf(t),
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, IdleTimeout: time.Minute,
-		ErrorLog: log.New(&httpLog{log: s.node.Logger()}, "", 0),
+		ErrorLog: slog.NewLogLogger(&httpLog{Handler: s.node.Logger().Handler()}, slog.LevelWarn),
 	}
 	var serving sync.WaitGroup
 	s.push(t.url, func(ctx context.Context) (err error) {

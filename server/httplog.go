@@ -3,6 +3,7 @@
 package server
 
 import (
+	"context"
 	"log/slog"
 	"regexp"
 	"strings"
@@ -14,21 +15,21 @@ var closedByPeer = regexp.MustCompile(`: (EOF|connection reset by peer|broken pi
 
 // httpLog receives the error log of net/http, in which any client can cause a line.
 type httpLog struct {
-	log   *slog.Logger
+	slog.Handler
 	limit loglimit.Limiter
 }
 
-func (h *httpLog) Write(p []byte) (int, error) {
-	line := strings.TrimSpace(string(p))
+func (h *httpLog) Handle(_ context.Context, r slog.Record) error {
+	log, line := slog.New(h.Handler), r.Message
 	switch cause, handshake := strings.CutPrefix(line, "http: TLS handshake error from "); {
 	case strings.HasPrefix(line, "http: panic serving"):
-		h.log.Warn(line)
+		log.Warn(line)
 	case !handshake:
-		h.limit.Warn(h.log, "server: HTTP error", "err", line)
+		h.limit.Warn(log, "server: HTTP error", "err", line)
 	case closedByPeer.MatchString(cause): // a TCP health check, or a browser's spare connection
-		h.log.Debug("server: connection closed before the TLS handshake", "err", cause)
+		log.Debug("server: connection closed before the TLS handshake", "err", cause)
 	default:
-		h.limit.Warn(h.log, "server: TLS handshake failed", "err", cause)
+		h.limit.Warn(log, "server: TLS handshake failed", "err", cause)
 	}
-	return len(p), nil
+	return nil
 }
