@@ -8,6 +8,8 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
+
+	"github.com/troupe-go/troupe/internal/cause"
 )
 
 // Actor is embedded by value in every actor type, directly or through an embedded struct:
@@ -173,6 +175,10 @@ func (a *Actor) Attach(att Attachment) {
 	if a.cell != nil {
 		x := a.cell.extra()
 		x.attachments = append(x.attachments, att)
+		if o, ok := att.(cause.Observer); ok {
+			a.cell.observed = true
+			o.Bind((*causes)(a.cell))
+		}
 	}
 }
 

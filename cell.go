@@ -30,16 +30,18 @@ import (
 type cell struct {
 	mailbox // first: see mailbox.cell
 
-	actor ActorHolder   // turn; nil unless active
-	turn  *runner       // turn; the turn that runs, for calls from the handler
-	state cellState     // turn
-	timed bool          // turn; the instance has had timers
-	crowd uint8         // turn; above 0: several call at the same time, see worker.gather
-	where atomic.Uint32 // in a cluster: a hint for senders, see directory.go
-	held  atomic.Uint32 // 1: waiting without a consumer, see hold; or tapWaits
-	since uint32        // turn; in a cluster: node time of the activation in seconds, see begun
-	init  initFunc      // Spawn's, nil: none; constant
-	epoch atomic.Uint64 // fencing epoch of the activation; written on the turn
+	actor ActorHolder // turn; nil unless active
+	turn  *runner     // turn; the turn that runs, for calls from the handler
+	state cellState   // turn
+	timed bool        // turn; the instance has had timers
+	crowd uint8       // turn; above 0: several call at the same time, see worker.gather
+	// observed: the instance has a cause.Observer. Turn.
+	observed bool
+	where    atomic.Uint32 // in a cluster: a hint for senders, see directory.go
+	held     atomic.Uint32 // 1: waiting without a consumer, see hold; or tapWaits
+	since    uint32        // turn; in a cluster: node time of the activation in seconds, see begun
+	init     initFunc      // Spawn's, nil: none; constant
+	epoch    atomic.Uint64 // fencing epoch of the activation; written on the turn
 }
 
 type cellState uint8

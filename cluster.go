@@ -640,6 +640,9 @@ func (cl *cluster) close() error {
 // appendTerms encodes the kinds that live in the cluster: hash of the name, and the
 // number of shards, 0 for a virtual one.
 func (cl *cluster) appendTerms(b []byte) []byte {
+	if !cl.cfg.noHistoryTerm {
+		b = append(b, historyTerm...)
+	}
 	for _, k := range cl.node.sortedKinds() {
 		if k.clustered {
 			b = binary.AppendUvarint(binary.LittleEndian.AppendUint32(b, k.hash), k.terms())

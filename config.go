@@ -244,7 +244,8 @@ type ClusterConfig struct {
 	// The program should exit; the library does not do that itself.
 	OnFatal func(error)
 
-	versions core.Formats // zero: those of this build; for tests of upgrades
+	versions      core.Formats // zero: those of this build; for tests of upgrades
+	noHistoryTerm bool         // for tests of upgrades
 }
 
 // Server is a voter: the Config.Name of its node and the address others dial.

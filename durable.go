@@ -11,6 +11,8 @@ import (
 	"reflect"
 	"strings"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/cause"
 )
 
 // Durable messages survive crashes of their sender, their receiver and the whole cluster, and
@@ -298,7 +300,17 @@ func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 		*reply = c.refuseDurable(args.Letters)
 		return nil
 	}
-	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error { return c.openTraced(ctx, self, a) })
+	taken, err := box.Take(ctx, args.Letters, func(a *Arrival) error {
+		describe := func() cause.Cause { return cause.Cause{Kind: cause.Durable, Handler: a.Method, From: a.From} }
+		defer attribute(c, attribute(c, doing{describe: describe}))
+		err := c.openTraced(ctx, self, a)
+		if err != nil {
+			observe(c, cause.DurableFailed)
+		} else {
+			observe(c, cause.TurnEnd)
+		}
+		return err
+	})
 	*reply = taken
 	return err
 }

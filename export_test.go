@@ -85,6 +85,9 @@ func ForgetProbes(n *Node) {
 	}
 }
 
+// ForgetHistory makes a node announce itself as versions without history do.
+func ForgetHistory(cfg *ClusterConfig) { cfg.noHistoryTerm = true }
+
 // SetVersions makes a node speak other versions of the protocol than this build.
 func SetVersions(cfg *ClusterConfig, oldest, newest uint32) {
 	cfg.versions = core.Formats{Min: oldest, Max: newest}

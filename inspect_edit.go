@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/internal/typed"
 )
@@ -35,6 +36,8 @@ var ErrEdited = errors.New("troupe: the field has another value by now")
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.RawMessage, next Text) error {
 	return i.onField(ctx, ref, field, func(c *cell, f *docField, now reflect.Value) error {
+		defer attribute(c, attribute(c, doing{kind: cause.Edit}))
+		defer observe(c, cause.TurnEnd) // a failed save restores the field
 		value, err := editedValue(field, now, old, string(next))
 		if err == nil {
 			err = f.check(value)

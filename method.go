@@ -60,6 +60,9 @@ type MethodInfo struct {
 	Durable bool
 	// Step reports that the handler can be a step of a transaction; see Atomically.
 	Step bool
+	// NoHistory reports that the handler changes no field tagged `orm:"history"`, so these fields
+	// are not compared after it. It has no effect on a step or a durable message.
+	NoHistory bool
 }
 
 // Method describes one handler with its types: A is a struct with one field

@@ -160,6 +160,7 @@ func (c *cell) fail(cause error) {
 	directive, delay := c.kind.supervision.decide(&x.restarts, time.Duration(n.now()))
 	switch directive {
 	case Resume:
+		observePanic(c)
 	case Restart:
 		c.kind.count(CountRestarts, 1)
 		n.log.Warn("troupe: restarting actor", "actor", c.ref(), "after", delay, "cause", cause)
@@ -243,7 +244,7 @@ func (c *cell) endInstance() {
 			c.kind.node.guard("InstanceEnded", e.InstanceEnded, "actor", c.ref())
 		}
 	}
-	x.attachments = nil
+	x.attachments, c.observed = nil, false
 }
 
 func (c *cell) takeChildren() []*cell {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/cron"
 	"github.com/troupe-go/troupe/internal/wallclock"
 	"github.com/troupe-go/troupe/internal/wheel"
@@ -338,9 +339,10 @@ func (c *cell) runDue(f timerFiring) {
 // runTimerFunc reports false after a panic.
 func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
 	t := c.turn
-	t.meta = nil
+	t.meta, t.doing = nil, doing{kind: cause.Timer, timer: fn}
 	finished := false
 	defer func() {
+		t.doing = doing{}
 		if finished {
 			t.endSpan(nil)
 			return
@@ -358,6 +360,7 @@ func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
 		ctx = t.enter(ctx, n.sampleSpan(&SpanInfo{Kind: SpanTimer, To: c.ref()}))
 	}
 	fn(ctx)
+	observe(c, cause.TurnEnd)
 	finished = true
 	return true
 }
@@ -480,6 +483,7 @@ func (t *CronTimer) fire(ctx context.Context) {
 		}
 	}
 	defer t.arm()
+	attribute(t.timer.Value.base.cell, doing{kind: cause.Timer, timer: t.fn})
 	t.fn(ctx)
 }
 

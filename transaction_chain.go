@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/txn"
@@ -22,6 +23,7 @@ import (
 type txRequest struct {
 	Steps    []Step   // that have not run; the first is for the receiver
 	Prepared [][]byte // the writes of each earlier participant
+	Done     []Ref    // the earlier participants, for history; older nodes drop them
 	visitor  *visitor // nil unless the transaction is a job's visit; not sent
 }
 
@@ -144,13 +146,14 @@ func (c *cell) participate(ctx context.Context, request txRequest, w txWait) (tx
 			p.End(result.Committed)
 		}
 	}()
+	received := request
 	for _, s := range own {
-		if err := c.runStep(ctx, s); err != nil {
+		if err := c.runStep(ctx, s, func() cause.Cause { return stepCause(&received, s.method) }); err != nil {
 			return s.refuse(err), nil
 		}
 	}
 	writes, err := p.Prepare(ctx)
-	request = txRequest{Steps: rest, Prepared: append(slices.Clip(request.Prepared), writes)}
+	request = txRequest{Steps: rest, Prepared: append(slices.Clip(request.Prepared), writes), Done: append(slices.Clip(request.Done), c.ref())}
 	if err == nil {
 		err = n.checkTransactionSize(request)
 	}
@@ -212,7 +215,7 @@ func (c *cell) participant() (found txn.Participant, err error) {
 
 // runStep calls the handler of a step. A panic becomes an error, so that the caller and the other
 // participants learn of the rollback. The supervisor gets the panic after the turn.
-func (c *cell) runStep(ctx context.Context, s Step) (err error) {
+func (c *cell) runStep(ctx context.Context, s Step, describe func() cause.Cause) (err error) {
 	m := c.kind.byName[s.method]
 	e, err := m.decodeArgs(slices.Clone(s.args)) // the handler may keep or change what refers to them
 	if err != nil {
@@ -228,8 +231,11 @@ func (c *cell) runStep(ctx context.Context, s Step) (err error) {
 			err = p
 		}
 	}()
+	defer attribute(c, attribute(c, doing{describe: describe}))
 	reply, err := m.invoke(ctx, c.actor, &e, nil)
-	m.putReply(reply)
+	if m.putReply(reply); err == nil {
+		observe(c, cause.StepEnd)
+	}
 	return err
 }
 
@@ -295,6 +301,12 @@ func appendTxRequest(b []byte, request *txRequest) []byte {
 	for _, writes := range request.Prepared {
 		b = appendSized(b, writes)
 	}
+	if len(request.Done) > 0 {
+		b = binary.AppendUvarint(b, uint64(len(request.Done)))
+	}
+	for _, ref := range request.Done {
+		b = appendTxRef(b, ref)
+	}
 	return b
 }
 
@@ -307,6 +319,13 @@ func parseTxRequest(b []byte, request *txRequest) error {
 	r.Require(len(request.Steps) > 0 && n < MaxParticipants)
 	for ; n > 0 && !r.Bad; n-- {
 		request.Prepared = append(request.Prepared, r.Bytes())
+	}
+	if len(r.Rest) > 0 {
+		n = r.Uvarint()
+		r.Require(n < MaxParticipants)
+	}
+	for ; n > 0 && !r.Bad; n-- {
+		request.Done = append(request.Done, parseTxRef(&r))
 	}
 	if r.Bad {
 		return frame.ErrMalformed

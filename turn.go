@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"sync"
 
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/turnstile"
@@ -61,6 +62,7 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 		return result{}, nil, false
 	}
 	defer c.endTurn(v)
+	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
 	t := &runner{env: e, meta: &meta{chain: chain, deadline: from.deadline, trace: from.trace}}
@@ -182,6 +184,8 @@ type runner struct {
 	depth   int // of turns that callers run inline
 	// counted: the turnstile knows of the running turn.
 	counted bool
+	// doing is for history; see cause.go.
+	doing doing
 }
 
 // run consumes the cell until it is idle, gone or waiting. The caller is the
@@ -378,6 +382,7 @@ func (c *cell) endAttachments(x *cellExt) {
 	for _, a := range x.attachments {
 		a.TurnEnd()
 	}
+	observe(c, cause.BatchEnd)
 }
 
 // runOne is run for a cell that was handed over with a message and needs nothing but its
@@ -496,6 +501,9 @@ func (c *cell) serve(t *runner, e *envelope) {
 	if m == nil {
 		t.at = e
 		reply, err := e.m.invoke((*cellContext)(c), c.actor, e, &t.scratch)
+		if c.observed {
+			(*causes)(c).handled(e)
+		}
 		t.at = nil
 		if reply != nil {
 			e.m.putReply(reply)
@@ -524,6 +532,9 @@ func (c *cell) serve(t *runner, e *envelope) {
 	}
 	t.meta, t.at = m, e
 	reply, err := e.m.invoke(ctx, c.actor, e, room)
+	if c.observed {
+		(*causes)(c).handled(e)
+	}
 	t.meta, t.at, e.meta = nil, nil, nil
 	t.endSpan(err)
 	t.endContext()
@@ -623,6 +634,9 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 	}
 	t.at = &t.env
 	reply, err = t.env.m.invoke(ctx, c.actor, &t.env, room)
+	if c.observed {
+		(*causes)(c).handled(&t.env)
+	}
 	t.at = nil
 	return reply, err
 }
@@ -818,6 +832,7 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 		return
 	}
 	defer c.endTurn(v)
+	defer interrupt(c)()
 	outer := c.turn
 	defer func() { c.turn = outer }()
 	t := &runner{env: e, meta: m}
@@ -861,4 +876,5 @@ func (c *cell) runOneSystem(m *sysMsg) {
 	}
 	defer c.endTurn(c.beginTurn())
 	m.run(c)
+	observe(c, cause.TurnEnd)
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
@@ -184,6 +185,7 @@ func (c *cell) runActivate() (err error) {
 		t.endSpan(err)
 	}()
 	defer c.endTurn(c.beginTurn())
+	defer attribute(c, attribute(c, doing{kind: cause.Activate}))
 	if c.init != nil {
 		c.kind.setUp(c.actor, c.init)
 	}
@@ -211,6 +213,7 @@ func (c *cell) runActivate() (err error) {
 				s.Activated()
 			}
 		}
+		observe(c, cause.TurnEnd)
 	}
 	return nil
 }
@@ -443,8 +446,10 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 	}()
 	ctx, cancel := c.hookContext()
 	defer cancel()
+	defer attribute(c, attribute(c, doing{kind: cause.Deactivate}))
 	if d, ok := c.actor.(Deactivator); ok {
-		if err = d.OnDeactivate(ctx); err != nil && mayStay {
+		err = d.OnDeactivate(ctx)
+		if observe(c, cause.TurnEnd); err != nil && mayStay {
 			return err
 		}
 	}

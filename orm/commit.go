@@ -156,7 +156,7 @@ func (db *DB) try(jobs []*job, timeout time.Duration) (err error) {
 	}
 	groups := make([]Group, len(jobs))
 	for i, j := range jobs {
-		groups[i] = j.group
+		groups[i] = j.writes()
 	}
 	ctx, cancel := context.WithTimeout(WithNoLockWait(db.ctx), timeout)
 	defer cancel()

@@ -77,6 +77,11 @@ type Config struct {
 	// send the actor a message but must not call it.
 	OnTrouble func(actor troupe.Ref, err error)
 
+	// CheckNoHistory compares the fields tagged history also after handlers that are marked
+	// //troupe:nohistory, and logs an error if such a handler has changed one. The servers of package
+	// troupetest set it.
+	CheckNoHistory bool
+
 	// Logger receives warnings and errors, such as documents that cannot be saved. Defaults to the
 	// value of slog.Default() when Open runs.
 	Logger *slog.Logger

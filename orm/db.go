@@ -54,6 +54,10 @@ type DB struct {
 	renames renames
 	// hasUnknown holds each *Type whose unknown members have been logged.
 	hasUnknown sync.Map
+	// links is the table of links of history. It is nil unless a type has marked fields.
+	links *Table
+	// historyWarned holds the warnings of history that have been logged, with their types.
+	historyWarned sync.Map
 
 	mu    sync.Mutex
 	units map[string]*unit // by key
@@ -117,7 +121,8 @@ func (db *DB) addTypes(types []*Type) ([]*Table, error) {
 		db.types[t.goType] = t
 		tables = append(tables, t.table)
 	}
-	return tables, nil
+	history, err := db.historyTables(types)
+	return append(tables, history...), err
 }
 
 // Reindex recomputes the columns of all indexed fields from the documents. Open does this only for

@@ -97,6 +97,9 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err != nil {
 		return err
 	}
+	if err := checkHistoryKey(typ, key); err != nil {
+		return err
+	}
 	ownerKey, err := db.keyOf(owner.Ref())
 	if err != nil {
 		return err
@@ -121,6 +124,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 		return err
 	}
 	b.woken = b.woken && u.mail != nil && u.mail.doc == b // see Activated
+	u.openHistory(b)
 	u.docs = append(u.docs, b)
 	d.unit, d.doc = u, b
 	if b.install != nil {
@@ -297,6 +301,7 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	if d.unit.tx != nil {
 		return fmt.Errorf("delete %s: %w", d.doc.key, troupe.ErrInStep)
 	}
+	d.unit.history.beforeDelete(d.doc)
 	var zero T
 	d.Data = zero
 	d.doc.remove, d.doc.stale, d.doc.stored, d.doc.defaults = true, true, nil, nil
@@ -358,11 +363,15 @@ func (d *Doc[T]) Watch(w shadow.Watcher) (shadow.Subject, error) {
 	case d.doc.typ.compare != comparer(d.doc.typ.plan):
 		return shadow.Subject{}, fmt.Errorf("%w: %s has a custom comparer, so a view cannot use it", ErrConfig, d.doc.typ.name)
 	}
-	b := d.doc
+	b, u := d.doc, d.unit
 	b.watcher = w
 	return shadow.Subject{
 		Type: b.typ.goType, Live: b.live, Shadow: b.shadow,
-		Stale: func() { b.stale = true }, // O4: the shadow is ahead of the database
+		Stale: func() {
+			if b.stale = true; u.history != nil { // O4: the shadow is ahead of the database
+				u.history.viewed = true
+			}
+		},
 	}, nil
 }
 

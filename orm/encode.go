@@ -31,6 +31,8 @@ type encoder struct {
 	buf   []byte
 	depth int
 	zones *zones
+	// public leaves out secret fields.
+	public bool
 }
 
 // valueError is why a value cannot be stored, with the path collected on the
@@ -95,12 +97,16 @@ func (e *encoder) encode(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 
 func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	e.buf = append(e.buf, '{')
+	start := len(e.buf)
 	for i := range p.Fields {
 		f := &p.Fields[i]
 		if i == len(p.Fields)-1 && f.Plan.Type == receiptsType && (*Receipts)(unsafe.Add(ptr, f.Offset)).Done == nil {
 			break // a document without receipts stays as earlier releases wrote it
 		}
-		if i > 0 {
+		if f.Secret && e.public {
+			continue
+		}
+		if len(e.buf) > start {
 			e.buf = append(e.buf, ',')
 		}
 		e.buf = append(e.buf, f.Prefix...)

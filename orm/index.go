@@ -50,29 +50,11 @@ func (t *Type) collectIndexes(table *Table, p *shadow.Plan, prefix string, base 
 			}
 			continue
 		}
-		if inner, ok := findIndex(f.Plan, make(map[*shadow.Plan]bool)); ok {
+		if inner := findField(f.Plan, func(f *shadow.Field) bool { return f.Index }, make(map[*shadow.Plan]bool)); inner != "" {
 			return t.typeError(path+"[]."+inner, "an index inside a slice, map, array or pointer has no single value")
 		}
 	}
 	return nil
-}
-
-// findIndex looks for an index tag below a slice, map, array or pointer.
-func findIndex(p *shadow.Plan, seen map[*shadow.Plan]bool) (path string, ok bool) {
-	if p == nil || seen[p] {
-		return "", false
-	}
-	seen[p] = true
-	for i := range p.Fields {
-		f := &p.Fields[i]
-		if f.Index {
-			return f.Name, true
-		}
-		if inner, ok := findIndex(f.Plan, seen); ok {
-			return f.Name + "." + inner, true
-		}
-	}
-	return findIndex(p.Elem, seen)
 }
 
 func (t *Type) addIndex(table *Table, x indexField) error {

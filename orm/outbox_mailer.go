@@ -113,6 +113,7 @@ func (m *mailer) Post(l troupe.Letter) error {
 		m.number(&l)
 	}
 	m.put(append(m.box.Out, l))
+	m.unit.history.posted(&l)
 	return nil
 }
 

@@ -19,8 +19,11 @@ type job struct {
 	proofs []*binding // that have not, but whose load is to be proven
 	fences []*install // to be installed first
 	group  Group
-	bytes  int
-	since  time.Time // of the oldest change in it
+	// inserts counts the writes of history; see writes.
+	inserts int
+	history []carried
+	bytes   int
+	since   time.Time // of the oldest change in it
 	// alone: it gets a transaction of its own, because the database has refused the
 	// last group of its owner.
 	alone bool
@@ -30,9 +33,10 @@ type job struct {
 	place place // guarded by the queue
 	then  *job  // guarded by the queue: to be queued when this one is over
 
-	why  atomic.Pointer[error] // of the last try that failed
-	done chan struct{}
-	err  error
+	doubted atomic.Bool           // a try that failed may have been applied
+	why     atomic.Pointer[error] // of the last try that failed
+	done    chan struct{}
+	err     error
 }
 
 // place is where a job is.
@@ -72,7 +76,11 @@ func (j *job) finish(err error) {
 }
 
 // failed notes why a try came to nothing, for Save.
-func (j *job) failed(err error) { j.why.Store(&err) }
+func (j *job) failed(err error) {
+	if j.why.Store(&err); !permanent(err) {
+		j.doubted.Store(true)
+	}
+}
 
 // reason returns why the last try came to nothing, nil if none has failed.
 func (j *job) reason() error {

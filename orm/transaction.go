@@ -21,6 +21,7 @@ type participant struct {
 	unit   *unit
 	before []beforeImage
 	outbox Outbox
+	notes  turnNotes
 	// writes are the prepared writes. The first is the anchor: its token tells the outcome.
 	writes []preparedWrite
 }
@@ -29,11 +30,13 @@ type beforeImage struct {
 	doc           *binding
 	image         *shadow.Image
 	stale, remove bool
+	entries       int // pending in the document's history
 }
 
 type preparedWrite struct {
-	doc  *binding
-	data []byte
+	doc     *binding
+	data    []byte
+	entries int // of the document's history that the transaction commits
 }
 
 // Participant implements txn.Provider.
@@ -58,6 +61,9 @@ func (p *participant) Begin(ctx context.Context) error {
 		return err
 	}
 	if err := p.awaitFences(ctx); err != nil {
+		return err
+	}
+	if err := p.beginHistory(ctx); err != nil {
 		return err
 	}
 	if u.mail != nil {
@@ -122,7 +128,11 @@ func (p *participant) capture(b *binding) error {
 		_, err := b.typ.encode(b.live) // it names the field
 		return errors.Join(ErrValue, err)
 	}
-	p.before = append(p.before, beforeImage{b, image, b.stale, b.remove})
+	was := beforeImage{doc: b, image: image, stale: b.stale, remove: b.remove}
+	if b.history != nil {
+		was.entries = len(b.history.pending)
+	}
+	p.before = append(p.before, was)
 	if m := p.unit.mail; m != nil && m.doc == b {
 		p.outbox = m.box
 	}
@@ -151,6 +161,7 @@ func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
 	if u.mail != nil {
 		u.mail.show()
 	}
+	u.history.capture()
 	var encoded []byte
 	for i, b := range u.docs {
 		// The first document is always written: a step that only reads must be fenced too.
@@ -164,8 +175,9 @@ func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
 		u.checkSize(b, len(w.Data))
 		b.token.Seq++ // never used again, whatever the outcome (O2)
 		w.Token = b.token
-		encoded = appendWrite(encoded, &w)
-		p.writes = append(p.writes, preparedWrite{b, w.Data})
+		prepared := preparedWrite{doc: b, data: w.Data}
+		encoded, prepared.entries = p.appendHistory(appendWrite(encoded, &w), b)
+		p.writes = append(p.writes, prepared)
 	}
 	return encoded, nil
 }
@@ -254,6 +266,9 @@ func (p *participant) End(committed bool) {
 	}
 	for _, w := range p.writes {
 		w.doc.stale, w.doc.proven = true, true // stale until markSent, in case a watcher panics (O4)
+		if w.entries > 0 {
+			w.doc.history.confirm(w.entries)
+		}
 	}
 	for _, w := range p.writes {
 		w.doc.markSent(w.data)
@@ -273,6 +288,7 @@ func (p *participant) rollBack() {
 		m.box = p.outbox
 		m.put(m.box.Out)
 	}
+	p.rollBackHistory()
 }
 
 // Abandon implements txn.Participant.

@@ -33,6 +33,7 @@ type txQueue struct {
 // txJob is the group of one transaction. err is written before done is closed.
 type txJob struct {
 	group Group
+	docs  int // the writes that are not history
 	bytes int
 	done  chan struct{}
 	err   error
@@ -60,6 +61,9 @@ func (db *DB) queueTransaction(ctx context.Context, group Group, list *[]*txJob)
 	j := &txJob{group: group, done: make(chan struct{})}
 	for i := range group {
 		j.bytes += len(group[i].Data) + writeOverheadBytes
+		if group[i].Mode == Update {
+			j.docs++
+		}
 	}
 	if !db.pushTransaction(j, list) {
 		return false, ErrClosed
@@ -180,7 +184,7 @@ func (db *DB) tryTransactions(batch []*txJob) ([]Outcome, error) {
 	docs, bytes, took := 0, 0, time.Since(start)
 	for i, j := range batch {
 		if outcomes[i] == Saved {
-			docs, bytes = docs+len(j.group), bytes+j.bytes
+			docs, bytes = docs+j.docs, bytes+j.bytes
 		}
 	}
 	db.stats.saved(docs, bytes, took)

@@ -25,13 +25,17 @@ func appendTable(b []byte, t *Table) []byte {
 	return b
 }
 
+// modeBit is where a write's mode begins in the number of its schema. Older nodes refuse such a
+// number as malformed, so they never mistake an insert for an update.
+const modeBit = 32
+
 func appendWrite(b []byte, w *Write) []byte {
 	var room [128]byte
 	table := appendTable(room[:0], w.Table)
 	b = slices.Grow(b, len(table)+len(w.Key)+len(w.Data)+writeOverheadBytes)
 	b = append(binary.AppendUvarint(b, uint64(len(table))), table...)
 	b = fields.AppendText(b, w.Key)
-	for _, n := range [...]uint64{w.Token.Generation, w.Token.Epoch, w.Token.Seq, uint64(w.Schema), uint64(len(w.Data))} {
+	for _, n := range [...]uint64{w.Token.Generation, w.Token.Epoch, w.Token.Seq, uint64(w.Mode)<<modeBit | uint64(w.Schema), uint64(len(w.Data))} {
 		b = binary.AppendUvarint(b, n)
 	}
 	b = append(b, w.Data...)
@@ -77,11 +81,15 @@ func (db *DB) parseGroup(prepared [][]byte) (Group, error) {
 func parseWrite(r *fields.Reader, table *Table) Write {
 	w := Write{Table: table, Key: r.Text(), Token: Token{r.Uvarint(), r.Uvarint(), r.Uvarint()}}
 	schema := r.Uvarint()
+	if schema>>modeBit == uint64(Insert) {
+		w.Mode, schema = Insert, schema&(1<<modeBit-1)
+	}
 	r.Require(checkKey(w.Key) == nil && schema <= math.MaxInt32 && max(w.Token.Generation, w.Token.Epoch, w.Token.Seq) <= maxTokenPart)
 	w.Schema = int(schema)
 	if data := r.Bytes(); len(data) > 0 {
 		w.Data = data
 	}
+	r.Require(w.Mode == Update || w.Data != nil)
 	for _, c := range table.Columns {
 		switch c.Kind {
 		case ColumnInt:

@@ -24,6 +24,14 @@ func TestPreparedWritesRoundTrip(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(group, Group{w, deleted}) || group[0].Table != group[1].Table {
 		t.Fatalf("got %+v, %v", group, err)
 	}
+	inserted, removed := w, w
+	inserted.Mode, removed.Mode = Insert, Remove
+	if group, err = db.parseGroup([][]byte{appendWrite(nil, &inserted)}); err != nil || !reflect.DeepEqual(group, Group{inserted}) {
+		t.Fatalf("an insert: got %+v, %v", group, err)
+	}
+	if _, err := db.parseGroup([][]byte{appendWrite(nil, &removed)}); !errors.Is(err, errMalformedWrite) {
+		t.Errorf("a removal: got %v", err)
+	}
 	// Stores put these names into statements.
 	for _, bad := range []Write{sampleWrite(`a"; --`, "ix_a"), sampleWrite("player", "ix_a = 1, b"), sampleWrite("player", "seq")} {
 		if _, err := db.parseGroup([][]byte{appendWrite(nil, &bad)}); !errors.Is(err, errMalformedWrite) {

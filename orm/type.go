@@ -25,6 +25,8 @@ type Type struct {
 	zones   *zones
 	table   *Table
 	indexes []indexField
+	marked  []markedField
+	records *Table // nil unless there are marked fields
 	compare comparer
 	size    atomic.Int64 // of the last encoded document: the next needs about as much
 
@@ -150,6 +152,7 @@ func Document[T any](name string, options ...TypeOption) *Type {
 	}
 	t.fail(t.validate())
 	t.fail(t.makeTable())
+	t.fail(t.findMarked())
 	return t
 }
 

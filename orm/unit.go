@@ -44,6 +44,8 @@ type unit struct {
 	mail *mailer
 	// tx is the transaction in which the owner takes part, or nil.
 	tx *participant
+	// history is nil unless a document has fields that are tagged history.
+	history *historian
 
 	// told is when somebody was told last that the documents cannot be saved. Any
 	// goroutine.
@@ -93,9 +95,15 @@ type binding struct {
 	woken bool
 	// defaults is a shadow of what such an OnActivate has put into a tombstone, or nil.
 	defaults unsafe.Pointer
+	history  *recorder // nil unless the type has marked fields
 }
 
-func (b *binding) changed() bool { return b.stale || !b.typ.compare.Equal(b.live, b.shadow) }
+func (b *binding) changed() bool {
+	return b.stale || b.history.hasUnsent() || !b.typ.compare.Equal(b.live, b.shadow)
+}
+
+// absent reports whether the document does not exist, and nothing is about to create it.
+func (b *binding) absent() bool { return !b.exists && !b.changed() }
 
 // TurnEnd lists the unit for the flusher. It costs a few nanoseconds when the
 // unit is listed already. After a run that only looked for changes, it looks
@@ -182,6 +190,7 @@ func (u *unit) settle() error {
 	for _, b := range j.proofs {
 		b.proven = b.proven || j.err == nil
 	}
+	j.settleHistory()
 	return j.err
 }
 
@@ -193,6 +202,7 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	if u.mail != nil {
 		u.mail.tidy()
 	}
+	u.history.beforeWrite()
 	var dirty []*binding
 	for _, b := range u.docs {
 		if b.changed() || over != nil && over.has(b) {
@@ -222,6 +232,7 @@ func (u *unit) collect(since time.Time, over *job) (*job, error) {
 		j.group[i].Token = b.token
 		b.markSent(j.group[i].Data)
 	}
+	j.carryHistory()
 	if u.mail != nil {
 		u.mail.pack(j)
 	}
@@ -274,9 +285,8 @@ const writeOverheadBytes = 128
 // prepare encodes a changed document, without its token.
 func (db *DB) prepare(b *binding) (Write, error) {
 	w := Write{Table: b.typ.table, Key: b.key, Schema: b.typ.version}
-	absent := !b.exists && !b.changed() // as a proof; it must not come into being
 	content := b.content()
-	if absent || b.remove && b.typ.isZero(content) {
+	if b.absent() || b.remove && b.typ.isZero(content) { // a proof must not create the document
 		w.Index = w.Table.ZeroIndex()
 		return w, nil
 	}
@@ -368,7 +378,7 @@ func (u *unit) overtake() (replaced bool, err error) {
 	if u.settled() || u.ended.Load() || !u.db.queue.isWaiting(u.sent) {
 		return false, nil
 	}
-	if u.fencing() || !u.changed() {
+	if u.fencing() || !u.changed() || u.anyRecorder((*recorder).stuck) {
 		u.db.queue.hurry(u.sent)
 		return false, nil
 	}

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/show"
 )
 
 // A Plan is a type compiled for comparing, copying, encoding and decoding
@@ -48,6 +50,7 @@ type Plan struct {
 
 	Fields []Field        // struct: what is encoded
 	ByName map[string]int // struct: index into Fields
+	item   int            // struct: 1 + the index of the field tagged item, or 0
 	leaves []leaf         // struct: flattened, for copying
 	steps  []step         // struct: for comparing
 	reach  *reach         // the type given to Compile: for Capture
@@ -78,6 +81,8 @@ type Field struct {
 	Offset uintptr
 	Index  bool
 	Plan   *Plan
+	// History is the option of the orm tag. Secret is that of the troupe tag.
+	History, Secret bool
 }
 
 // leaf is a stretch of a struct that is copied in one way. Neighbouring flat
@@ -262,6 +267,10 @@ func (c *compiler) structFields(p *Plan, path string) error {
 		switch {
 		case err != nil:
 			return c.fail(at, err.Error())
+		case (opt.history || opt.item) && (opt.skip || sf.Name == "_"):
+			return c.fail(at, "a field that is not stored cannot be tagged history or item")
+		case (opt.history || opt.item) && show.Secret(sf.Tag):
+			return c.fail(at, "a secret field cannot be tagged history or item")
 		case opt.skip || sf.Name == "_":
 			continue
 		case !sf.IsExported():
@@ -279,7 +288,19 @@ func (c *compiler) structFields(p *Plan, path string) error {
 			return c.fail(at, fmt.Sprintf("a second field is named %q", name))
 		}
 		p.ByName[name] = len(p.Fields)
-		p.Fields = append(p.Fields, Field{Name: name, Prefix: c.prefix(name), Offset: sf.Offset, Index: opt.index, Plan: fp})
+		p.Fields = append(p.Fields, Field{
+			Name: name, Prefix: c.prefix(name), Offset: sf.Offset, Index: opt.index, Plan: fp,
+			History: opt.history, Secret: show.Secret(sf.Tag),
+		})
+		switch {
+		case !opt.item:
+		case p.item != 0:
+			return c.fail(at, "a second field is tagged item")
+		case fp.Form != FormInt && fp.Form != FormUint && fp.Form != FormString:
+			return c.fail(at, fmt.Sprintf("a field tagged item is an integer or a string, not a %s", sf.Type))
+		default:
+			p.item = len(p.Fields)
+		}
 	}
 	return nil
 }

@@ -15,10 +15,13 @@ import (
 //
 //   - the field is left out: not stored, not compared
 //     index       the field becomes a column that Find can use
+//     history     changes of the field are recorded
+//     item        the field identifies its struct as a unique item, for history
 //     name=gold   the field's name in the stored document
 type tagOptions struct {
-	skip, index bool
-	name        string
+	skip, index   bool
+	history, item bool
+	name          string
 }
 
 // parseTag reads the value of an orm tag.
@@ -34,10 +37,14 @@ func parseTag(tag string) (tagOptions, error) {
 			opt.skip = true
 		case part == "index":
 			opt.index = true
+		case part == "history":
+			opt.history = true
+		case part == "item":
+			opt.item = true
 		case isName && name != "":
 			opt.name = name
 		default:
-			return opt, fmt.Errorf("unknown option %q in the orm tag: known are -, index, name=", part)
+			return opt, fmt.Errorf("unknown option %q in the orm tag: known are -, index, history, item, name=", part)
 		}
 	}
 	return opt, nil

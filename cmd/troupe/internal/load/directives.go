@@ -14,19 +14,20 @@ import (
 
 // directives are the //troupe: lines of one declaration.
 type directives struct {
-	kind    string
-	form    model.Form
-	access  model.Access
-	max     int
-	level   int32
-	ignore  bool
-	durable bool
-	step    bool
-	secret  []string // parameters
-	message bool
-	view    int32  // number of a view, 0: none
-	space   bool   // the view is of a space
-	doc     string // the comment without them
+	kind      string
+	form      model.Form
+	access    model.Access
+	max       int
+	level     int32
+	ignore    bool
+	durable   bool
+	step      bool
+	noHistory bool
+	secret    []string // parameters
+	message   bool
+	view      int32  // number of a view, 0: none
+	space     bool   // the view is of a space
+	doc       string // the comment without them
 }
 
 func parseDirectives(group *ast.CommentGroup, allowed ...string) (d directives, err error) {
@@ -48,6 +49,9 @@ func parseDirectives(group *ast.CommentGroup, allowed ...string) (d directives, 
 			return d, err
 		}
 	}
+	if d.noHistory && (d.step || d.durable) {
+		return d, fmt.Errorf("//troupe:nohistory cannot be combined with //troupe:step or //troupe:durable, whose changes are always recorded")
+	}
 	if d.level > 0 && d.access != model.Client {
 		return d, fmt.Errorf("//troupe:level without //troupe:client")
 	}
@@ -65,6 +69,10 @@ func (d *directives) apply(name string, args []string) (err error) {
 	case "step":
 		if d.step = true; len(args) > 0 {
 			return fmt.Errorf("//troupe:step takes no arguments")
+		}
+	case "nohistory":
+		if d.noHistory = true; len(args) > 0 {
+			return fmt.Errorf("//troupe:nohistory takes no arguments")
 		}
 	case "secret":
 		if d.secret = append(d.secret, args...); len(args) == 0 {

@@ -56,19 +56,20 @@ const (
 
 // Method is one handler.
 type Method struct {
-	Name     string
-	Number   int32 // from the lock
-	Access   Access
-	MaxBytes int
-	Level    int32 // the least rank of a client, 0 for any
-	Variadic bool
-	Durable  bool     // it takes durable messages
-	Step     bool     // it can be a step of a transaction
-	Secret   []string // parameters that are never shown
-	Args     *Message // a field per parameter, without the context
-	Reply    *Message // a field per result, without the error
-	Doc      string   // without directives
-	Pos      token.Position
+	Name      string
+	Number    int32 // from the lock
+	Access    Access
+	MaxBytes  int
+	Level     int32 // the least rank of a client, 0 for any
+	Variadic  bool
+	Durable   bool     // it takes durable messages
+	Step      bool     // it can be a step of a transaction
+	NoHistory bool     // marked fields are not compared after it
+	Secret    []string // parameters that are never shown
+	Args      *Message // a field per parameter, without the context
+	Reply     *Message // a field per result, without the error
+	Doc       string   // without directives
+	Pos       token.Position
 }
 
 // Message is a struct, or the parameters or results of a handler.

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: MIT
+
+package history
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// maxSteps bounds ItemTrail.Steps.
+const maxSteps = 200
+
+// ItemTrail is the way of a unique item through its owners.
+type ItemTrail struct {
+	Item string `json:"item"`
+	// Steps are the last 200 entries that name the item, the oldest first. More reports earlier ones.
+	Steps []Step `json:"steps"`
+	More  bool   `json:"more,omitempty"`
+	// Holders has one element for each copy of the item in the stored documents of the actors that
+	// Steps name. More than one means that the item is duplicated.
+	Holders []Holder `json:"holders"`
+	// InFlight is set if the item has no holder, and the turn in which it left has sent these durable
+	// messages. One of them may be pending, or a dead letter.
+	InFlight []Message `json:"in_flight,omitempty"`
+}
+
+// Step is an entry that names an item.
+type Step struct {
+	// Move is "in", "out" or "changed".
+	Move string `json:"move"`
+	Entry
+}
+
+// Holder is a marked field that contains an item.
+type Holder struct {
+	Actor    string `json:"actor"`
+	Document string `json:"document"`
+	Field    string `json:"field"`
+}
+
+// Trail returns the trail of the item whose field with the tag `orm:"item"` has the given value. Write
+// an integer in decimal. The trail of an unknown item has no steps.
+func Trail(ctx context.Context, db *orm.DB, item string) (ItemTrail, error) {
+	trail := ItemTrail{Item: item, Steps: []Step{}, Holders: []Holder{}}
+	b, err := open(db)
+	switch {
+	case err != nil || b.Links == nil:
+		return trail, err
+	case item == "":
+		return trail, fmt.Errorf("%w: the id of the item is empty", troupe.ErrBadArguments)
+	}
+	rows, err := b.newest(ctx, b.Links, journal.ItemPrefix(item), journal.End, maxSteps+1)
+	if err != nil {
+		return trail, err
+	}
+	trail.More = len(rows) > maxSteps
+	for _, row := range slices.Backward(rows[:min(len(rows), maxSteps)]) {
+		e, err := b.linked(ctx, row)
+		if err != nil {
+			return trail, err
+		}
+		if i := slices.IndexFunc(e.Items, func(m Move) bool { return m.Item == item }); i >= 0 {
+			trail.Steps = append(trail.Steps, Step{e.Items[i].Move, e})
+		}
+	}
+	orderSteps(trail.Steps)
+	if err := b.findHolders(ctx, &trail); err != nil {
+		return trail, err
+	}
+	if n := len(trail.Steps); len(trail.Holders) == 0 && n > 0 && trail.Steps[n-1].Move == journal.Out {
+		trail.InFlight = trail.Steps[n-1].Sent
+	}
+	return trail, nil
+}
+
+// linked returns the entry that a link leads to. It is empty if the entry is gone, or if this version
+// of the game does not have its type.
+func (b *book) linked(ctx context.Context, row orm.Row) (Entry, error) {
+	link, err := parseLink(row)
+	typ := b.typeNamed(link.Type)
+	if err != nil || typ == nil {
+		return Entry{}, err
+	}
+	record, err := b.row(ctx, typ.Records, journal.Prefix(link.Key)+link.ID)
+	if err != nil || record.Data == nil {
+		return Entry{}, err
+	}
+	return b.entryOf(typ, record)
+}
+
+// orderSteps corrects the order by time, in which the receiver can precede the giver: the steps of a
+// transaction run in the order of their actors, and the clocks of nodes differ.
+func orderSteps(steps []Step) {
+	for i := 0; i+1 < len(steps); i++ {
+		a, b := &steps[i], &steps[i+1]
+		given := i > 0 && steps[i-1].Move == journal.Out && steps[i-1].Actor == b.Actor
+		if a.Move == journal.In && b.Move == journal.Out && a.Actor != b.Actor && !given && slices.Contains(a.parties(), b.Actor) {
+			*a, *b = *b, *a
+			i++
+		}
+	}
+}
+
+// candidate is a document that may hold an item.
+type candidate struct {
+	document
+	actor string
+}
+
+// findHolders looks into the stored documents, because the entry in which an actor got the item may
+// have expired.
+func (b *book) findHolders(ctx context.Context, trail *ItemTrail) error {
+	candidates := b.candidates(trail.Steps)
+	// An item that moves between two reads seems to have two holders, so they are read again.
+	for range 2 {
+		var holding []candidate
+		trail.Holders = trail.Holders[:0]
+		for _, c := range candidates {
+			row, err := b.row(ctx, c.typ.Documents, c.key)
+			if err != nil {
+				return err
+			}
+			state, err := c.typ.State(row)
+			if err != nil {
+				return fmt.Errorf("history: %s: %w", c.name(), err)
+			}
+			fields := state.Find(trail.Item)
+			if len(fields) > 0 {
+				holding = append(holding, c)
+			}
+			for _, field := range fields {
+				trail.Holders = append(trail.Holders, Holder{c.actor, c.typ.Documents.Name, field})
+			}
+		}
+		if candidates = holding; len(holding) < 2 {
+			break
+		}
+	}
+	return nil
+}
+
+// candidates returns the documents of steps, and those of their other parties.
+func (b *book) candidates(steps []Step) (found []candidate) {
+	seen := make(map[document]bool)
+	add := func(doc document, actor string) {
+		if !seen[doc] {
+			seen[doc], found = true, append(found, candidate{doc, actor})
+		}
+	}
+	for _, s := range steps {
+		add(document{b.typeNamed(s.Document), s.Key}, s.Actor)
+		for _, party := range s.parties() {
+			ref, err := admin.ParseRef(party)
+			if err != nil {
+				continue // an external sender
+			}
+			if key, err := b.Key(ref); err == nil { // otherwise the actor can have no document
+				for i := range b.Types {
+					add(document{&b.Types[i], key}, party)
+				}
+			}
+		}
+	}
+	return found
+}

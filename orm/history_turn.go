@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: MIT
+
+// The history of one owner: when its changes are recorded, and how the entries join its writes.
+
+package orm
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/cause"
+	"github.com/troupe-go/troupe/internal/journal"
+)
+
+// The limits of a document's unsent entries.
+const (
+	// earlyFlushBytes starts a write without waiting for Config.FlushEvery. It also bounds what a
+	// transaction carries from earlier turns.
+	earlyFlushBytes = 32 << 10
+	// maxWaitingBytes applies when entries have waited longer than FlushEvery, and maxBurstBytes
+	// before that. Beyond them the oldest entries are merged.
+	maxWaitingBytes = 256 << 10
+	maxBurstBytes   = 4 << 20
+	// maxNamed bounds the skipped handlers and the messages that an entry lists.
+	maxNamed = 16
+)
+
+// Because sets the reason that history records for the changes of this turn, in all documents of the
+// actor. It applies to the changes before and after the call, except for those that are already saved
+// or were made under another reason. A reason is truncated to 128 bytes. Without fields tagged
+// `orm:"history"`, Because does nothing. See docs/history.md.
+func (d *Doc[T]) Because(reason string) {
+	if d.unit == nil || d.unit.history == nil {
+		return
+	}
+	h := d.unit.history
+	if reason = strings.ToValidUTF8(reason, "\uFFFD"); len(reason) > journal.MaxReasonBytes {
+		reason = strings.ToValidUTF8(reason[:journal.MaxReasonBytes], "")
+	}
+	if h.reason != "" && h.reason != reason {
+		h.capture()
+	}
+	h.reason = reason
+}
+
+// historian is the cause.Observer of an owner that has a document with marked fields. It belongs to
+// the owner's turn. The methods that unit calls do nothing on a nil historian.
+type historian struct {
+	unit   *unit
+	source cause.Source // nil if the owner is not an actor
+	turnNotes
+	// skipped are the handlers that have ended without a comparison since the last one.
+	skipped []string
+	// viewed: a view has found changes, so its callbacks may have made more.
+	viewed bool
+	// hurried: an early flush is scheduled.
+	hurried bool
+}
+
+// turnNotes is what the running turn adds to its entries.
+type turnNotes struct {
+	reason string
+	sent   []sentMessage
+}
+
+type sentMessage struct {
+	to      troupe.Ref
+	handler string
+}
+
+// checkHistoryKey refuses a key that leaves no room for the id of an entry.
+func checkHistoryKey(typ *Type, key string) error {
+	if typ.records != nil && len(key) > journal.MaxKeyBytes {
+		return fmt.Errorf("%w: %d bytes, the limit for %s is %d because it has history", ErrKey, len(key), typ.name, journal.MaxKeyBytes)
+	}
+	return nil
+}
+
+// openHistory begins to record a document that has been loaded, if it has marked fields.
+func (u *unit) openHistory(b *binding) {
+	if b.typ.records == nil {
+		return
+	}
+	b.history = u.db.newRecorder(b, u.key)
+	if u.history == nil {
+		u.history = &historian{unit: u}
+		u.owner.Attach(u.history)
+	}
+}
+
+// TurnEnd implements troupe.Attachment.
+func (*historian) TurnEnd() {}
+
+// Deactivate implements troupe.Attachment. The unit saves the entries.
+func (*historian) Deactivate(context.Context) error { return nil }
+
+// Bind implements cause.Observer.
+func (h *historian) Bind(source cause.Source) { h.source = source }
+
+// Observe implements cause.Observer.
+func (h *historian) Observe(moment cause.Moment) {
+	if moment == cause.BatchEnd && !h.viewed {
+		return
+	}
+	if moment == cause.DurableFailed {
+		h.sent = nil
+	}
+	if h.capture(); moment != cause.StepEnd {
+		h.turnNotes = turnNotes{}
+	}
+}
+
+// Skip implements cause.Observer.
+func (h *historian) Skip(handler string) {
+	h.turnNotes = turnNotes{}
+	if db := h.unit.db; db.cfg.CheckNoHistory && h.capture() {
+		db.log.Error("orm: a handler marked //troupe:nohistory changed a field that is tagged history", "owner", h.unit.key, "method", handler)
+	} else if !db.cfg.CheckNoHistory && len(h.skipped) < maxNamed && !slices.Contains(h.skipped, handler) {
+		h.skipped = append(h.skipped, handler)
+	}
+}
+
+// Interrupt implements cause.Observer.
+func (h *historian) Interrupt() (resume func()) {
+	h.capture()
+	outer := h.turnNotes
+	h.turnNotes = turnNotes{}
+	return func() { h.turnNotes = outer }
+}
+
+// posted notes a durable message for the entries of this turn.
+func (h *historian) posted(l *troupe.Letter) {
+	if h != nil && !l.To.IsZero() && len(h.sent) < maxNamed {
+		h.sent = append(h.sent, sentMessage{l.To, l.Method})
+	}
+}
+
+// beforeDelete separates the deletion of a document from the changes before it.
+func (h *historian) beforeDelete(b *binding) {
+	if b.history != nil {
+		h.capture()
+		b.history.deleting = !b.absent() && !b.tombstone
+	}
+}
+
+// capture adds an entry to each document whose marked fields have changed, and reports whether there
+// was one. Every write is preceded by a capture (H3).
+func (h *historian) capture() (found bool) {
+	if h == nil {
+		return false
+	}
+	for _, b := range h.unit.docs {
+		if b.history != nil && b.history.differs(b.content()) && !b.absent() {
+			found = h.record(b) || found
+		}
+	}
+	if h.viewed, h.skipped = false, h.skipped[:0]; found {
+		h.sent = nil
+	}
+	return found
+}
+
+func (h *historian) record(b *binding) bool {
+	r := b.history
+	rec, ok := r.diff(b.content())
+	if !ok {
+		return false
+	}
+	why := cause.Cause{Kind: cause.Background}
+	if h.source != nil {
+		why = h.source.Cause()
+	}
+	rec.Cause, rec.Handler, rec.From, rec.With = string(why.Kind), why.Handler, why.From, why.With
+	rec.Reason, rec.Skipped = h.reason, h.skipped
+	for _, m := range h.sent {
+		rec.Sent = append(rec.Sent, journal.Message{To: m.to.String(), Handler: m.handler})
+	}
+	r.add(&rec, time.Now())
+	if i := slices.IndexFunc(rec.Changes, func(c journal.Change) bool { return c.Unpaired }); i >= 0 {
+		h.warnOnce(r, "orm: an item id is zero or repeated in its list, recording it by position", "path", rec.Changes[i].Path)
+	}
+	if r.bytes > earlyFlushBytes && h.unit.tx == nil {
+		h.relieve(b)
+	}
+	return true
+}
+
+// warnOnce logs a warning once for each document type.
+func (h *historian) warnOnce(r *recorder, text string, attrs ...any) {
+	db := h.unit.db
+	if _, logged := db.historyWarned.LoadOrStore([2]string{r.typ.name, text}, true); !logged {
+		db.log.Warn(text, append([]any{"type", r.typ.name, "key", r.key}, attrs...)...)
+	}
+}
+
+// relieve saves the many entries of a busy document early, and merges them if that does not help.
+func (h *historian) relieve(b *binding) {
+	if u := h.unit; !h.hurried && u.settled() && (u.sent == nil || u.sent.err == nil) {
+		// Not within the turn, which may be a durable message that is yet to fail.
+		h.hurried = u.owner.Do(func(context.Context) {
+			h.hurried = false
+			u.flushNow()
+		}) == nil
+	}
+	h.trim(b)
+}
+
+// trim merges the oldest unsent entries of a document that has just been captured, if there are too many.
+func (h *historian) trim(b *binding) {
+	u, r := h.unit, b.history
+	if !r.hasUnsent() {
+		return
+	}
+	oldest, limit := &r.pending[r.sent], maxBurstBytes
+	if time.Since(oldest.at) > u.db.cfg.FlushEvery {
+		limit = maxWaitingBytes
+	}
+	if r.bytes-oldest.bytes <= limit { // the oldest may be a large one that was merged before
+		return
+	}
+	if err := r.merge(b.content(), limit/2); err != nil {
+		h.warnOnce(r, "orm: cannot merge history entries that wait for the database", "err", err)
+		return
+	}
+	h.warnOnce(r, "orm: database is behind, merging the oldest unsaved history entries")
+}
+
+// beforeWrite completes the entries for a write. Those of a refused write are unsent again by now.
+func (h *historian) beforeWrite() {
+	if h == nil {
+		return
+	}
+	h.capture()
+	for _, b := range h.unit.docs {
+		h.trim(b)
+	}
+}
+
+// anyRecorder reports whether the history of one of the documents matches.
+func (u *unit) anyRecorder(match func(*recorder) bool) bool {
+	return u.history != nil && slices.ContainsFunc(u.docs, func(b *binding) bool { return b.history != nil && match(b.history) })
+}
+
+// stuck reports whether so many entries are in unconfirmed writes that no more should join them.
+// Only unsent entries can be merged.
+func (r *recorder) stuck() bool { return sizeOf(r.pending[:r.sent]) > maxWaitingBytes }
+
+// crowded reports whether the pending entries should be saved before a transaction begins.
+func (r *recorder) crowded() bool { return sizeOf(r.pending) > earlyFlushBytes }
+
+// carried is the entries of one document in a job: the first count of those pending. The first
+// before of them had been sent earlier.
+type carried struct {
+	recorder      *recorder
+	before, count int
+}
+
+// carryHistory adds the pending entries of j's documents to its writes (H1).
+func (j *job) carryHistory() {
+	docs := len(j.group)
+	for _, b := range j.docs {
+		if r := b.history; r != nil && len(r.pending) > 0 {
+			var bytes int
+			j.group, bytes = r.appendInserts(j.group, b.token)
+			j.bytes += bytes
+			j.history = append(j.history, carried{r, r.sent, len(r.pending)})
+			r.setSent(len(r.pending))
+		}
+	}
+	j.group, j.inserts = j.group[:docs], len(j.group)-docs
+}
+
+// writes returns the group with the history entries, which lie behind its end.
+func (j *job) writes() Group { return j.group[:len(j.group)+j.inserts] }
+
+// settleHistory takes the outcome of the owner's last job into account.
+func (j *job) settleHistory() {
+	for _, c := range j.history {
+		if j.err == nil {
+			c.recorder.confirm(c.count)
+		} else if !j.doubted.Load() {
+			c.recorder.setSent(c.before)
+		}
+	}
+}
+
+// beginHistory separates the owner's earlier changes from those of a transaction.
+func (p *participant) beginHistory(ctx context.Context) error {
+	u := p.unit
+	if u.history == nil {
+		return nil
+	}
+	u.history.capture()
+	if p.notes = u.history.turnNotes; u.anyRecorder((*recorder).crowded) {
+		return u.save(ctx)
+	}
+	return nil
+}
+
+// appendHistory adds the pending entries of a document to the writes of a transaction (H4), and
+// returns their number. If an older node may commit it, they stay pending for the next save.
+func (p *participant) appendHistory(encoded []byte, b *binding) ([]byte, int) {
+	r := b.history
+	if r == nil || len(r.pending) == 0 {
+		return encoded, 0
+	}
+	if source := p.unit.history.source; source != nil && source.OlderMembers() {
+		return encoded, 0
+	}
+	inserts, _ := r.appendInserts(nil, b.token)
+	for i := range inserts {
+		encoded = appendWrite(encoded, &inserts[i])
+	}
+	return encoded, len(r.pending)
+}
+
+// rollBackHistory drops the entries of a transaction, after its documents have been restored (H1).
+func (p *participant) rollBackHistory() {
+	if p.unit.history == nil {
+		return
+	}
+	p.unit.history.turnNotes = p.notes
+	for _, was := range p.before {
+		b, r := was.doc, was.doc.history
+		if r == nil {
+			continue
+		}
+		r.pending = slices.Delete(r.pending, was.entries, len(r.pending))
+		if r.setSent(r.sent); b.absent() {
+			r.reset(b.typ.newShadow())
+		} else {
+			r.reset(b.content())
+		}
+	}
+}
