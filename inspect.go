@@ -676,7 +676,7 @@ func argumentsOf(m erased, e *envelope, room int) []Argument {
 		if i < len(info.ArgNames) {
 			a.Name = info.ArgNames[i]
 		}
-		if slices.Contains(info.Secret, a.Name) {
+		if slices.Contains(info.Secret, a.Name) || show.Secret(v.Type().Field(i).Tag) {
 			a.Value = json.RawMessage(`"(secret)"`)
 		} else {
 			a.Value = show.Value(v.Field(i), room)

@@ -152,7 +152,7 @@ func (c *cell) topics() *actorTopics { return &c.kind.node.actorTopics }
 type topicMessage struct {
 	Owner Ref    `troupe:"1"`
 	Topic string `troupe:"2"`
-	Body  []byte `troupe:"3"`
+	Body  []byte `troupe:"3,secret"` // it can have secret fields
 }
 
 // topicControl maintains a subscription. It is sent as the node, not as an actor, because an

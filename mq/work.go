@@ -9,12 +9,14 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 	"runtime/debug"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/show"
 )
 
 // The bounds of work.
@@ -55,12 +57,25 @@ func Work[T any](q *Queue, group, name string, do func(ctx context.Context, even
 		}()
 		var event T
 		if err := json.Unmarshal(data, &event); err != nil {
-			return err
+			return withoutSecrets(err, reflect.TypeFor[T]())
 		}
 		return do(ctx, event)
 	}
 	q.done.Go(w.run)
 	return nil
+}
+
+// withoutSecrets replaces the error of decoding an event that has secret fields. The error can quote a
+// value, and goes to the log and to the dead letter.
+func withoutSecrets(err error, event reflect.Type) error {
+	var mismatch *json.UnmarshalTypeError
+	switch {
+	case !show.HasSecrets(event):
+		return err
+	case errors.As(err, &mismatch):
+		return fmt.Errorf("the event's member %q does not fit the type %v", mismatch.Field, mismatch.Type)
+	}
+	return fmt.Errorf("the event is not valid JSON for the type %v", event)
 }
 
 func checkGroup(group, event string) error {

@@ -4,8 +4,10 @@ package mq
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -215,4 +217,16 @@ func TestManyFailingEvents(t *testing.T) {
 		time.Sleep(time.Minute)
 		require.Contains(t, w.problem(faultEvents).Cause, "no address")
 	})
+}
+
+func TestDecodingErrorsHaveNoSecrets(t *testing.T) {
+	type reset struct {
+		PIN   int8      `troupe:",secret"`
+		Birth time.Time `troupe:",secret"`
+	}
+	for _, event := range []string{`{"PIN": 4711}`, `{"Birth": "4711"}`} {
+		err := json.Unmarshal([]byte(event), new(reset))
+		require.ErrorContains(t, withoutSecrets(err, reflect.TypeFor[entry]()), "4711")
+		require.NotContains(t, withoutSecrets(err, reflect.TypeFor[reset]()).Error(), "4711")
+	}
 }

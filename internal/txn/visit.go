@@ -25,7 +25,7 @@ type Call struct {
 // Visit is the request of a visit.
 type Visit struct {
 	Method string `troupe:"1"`
-	Args   []byte `troupe:"2"`
+	Args   []byte `troupe:"2,secret"`
 	// Job is the number of the job, and Floor is the lowest number of an open job.
 	Job   uint64 `troupe:"3"`
 	Floor uint64 `troupe:"4"`
