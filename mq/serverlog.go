@@ -7,6 +7,7 @@ package mq
 import (
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/loglimit"
@@ -18,18 +19,20 @@ type natsLog struct {
 	limiter loglimit.Limiter
 }
 
-// aboutRoutes are parts of the errors that a server logs while another one stops or is down. It dials
+// aboutPeers are parts of the errors that a server logs while another one stops or is down. It dials
 // that server four times a second, even after the voter was removed: the routes cannot be changed
 // without dropping the programs' accounts. faultRoutes reports the cases that need an operator.
-var aboutRoutes = []string{"Error trying to connect to route"}
+var aboutPeers = []string{
+	"Error trying to connect to route", "broken pipe", "connection reset by peer", "use of closed network connection", "handshake error: EOF",
+}
 
 func (l *natsLog) tell(level slog.Level, format string, v []any) {
-	for _, text := range aboutRoutes {
-		if strings.Contains(format, text) {
-			level = min(level, slog.LevelDebug)
-		}
+	text := fmt.Sprintf(format, v...)
+	if slices.ContainsFunc(aboutPeers, func(part string) bool { return strings.Contains(text, part) }) {
+		level = min(level, slog.LevelDebug)
 	}
-	l.limiter.Log(l.log, level, format, "mq: server: "+fmt.Sprintf(format, v...))
+	key := format[max(0, strings.LastIndex(format, " - ")):] // without the connection's address and number
+	l.limiter.Log(l.log, level, key, "mq: server: "+text)
 }
 
 func (l *natsLog) Noticef(format string, v ...any) { l.tell(slog.LevelDebug-4, format, v) }

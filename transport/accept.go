@@ -121,8 +121,8 @@ func (e *Endpoint) runHandshake(sock net.Conn) {
 }
 
 // routine are the handshake errors that need no operator: the dialer hung up, as probes and stopping
-// nodes do, or it wanted a link or a process that has ended.
-var routine = []error{io.EOF, io.ErrUnexpectedEOF, syscall.EPIPE, syscall.ECONNRESET, ErrClosed, ErrSuperseded}
+// nodes do, or it wanted a link, a service or a process that has ended.
+var routine = []error{io.EOF, io.ErrUnexpectedEOF, syscall.EPIPE, syscall.ECONNRESET, ErrClosed, ErrSuperseded, errNoListener}
 
 // serve does the acceptor's side of the handshake and hands the connection on.
 func (e *Endpoint) serve(sock net.Conn) error {

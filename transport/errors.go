@@ -32,6 +32,9 @@ var (
 	ErrConnLost        = errors.New("transport: connection lost")
 	ErrOver            = errors.New("transport: no more frames are taken this way")
 
+	// errNoListener refuses a stream while the node starts or stops.
+	errNoListener = errors.New("no listener")
+
 	// errTieBreak refuses one of two simultaneous dials. It never leaves the
 	// package: the dialer waits for the other connection.
 	errTieBreak = errors.New("transport: simultaneous dial, the peer's connection is used")

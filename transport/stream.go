@@ -78,7 +78,7 @@ func (e *Endpoint) handOnStream(nc net.Conn, service string, peer Peer) error {
 	s := e.streams[service]
 	e.mu.Unlock()
 	if s == nil {
-		return fmt.Errorf("%w: no listener for %q", ErrUnknownService, service)
+		return fmt.Errorf("%w: %w for %q", ErrUnknownService, errNoListener, service)
 	}
 	if len(s.queue) == cap(s.queue) {
 		return fmt.Errorf("%w: %q does not accept", ErrBusy, service)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"strings"
 	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
@@ -51,11 +52,26 @@ var aboutPeers = map[string]bool{
 	"failed to decode incoming command": true, "failed to flush response": true,
 }
 
+// isRoutine reports whether a warning of raft is a normal step of a leader change or of a voter
+// that catches up. Both are part of a graceful restart.
+func isRoutine(msg string, args []any) bool {
+	switch msg {
+	case "peer has newer term, stopping replication", "new leader elected, stepping down", "duplicate requestVote from",
+		"appendEntries rejected, sending older logs", "failed to get previous log", "previous log term mis-match", "clearing log suffix":
+		return true
+	case "heartbeat timeout reached, starting election": // a voter that has just started knows no leader
+		return len(args) > 1 && fmt.Sprint(args[1]) == ""
+	}
+	return strings.HasPrefix(msg, "rejecting ") && !strings.Contains(msg, "since node is not")
+}
+
 // Accept implements hclog.SinkAdapter.
 func (b *logBridge) Accept(_ string, level hclog.Level, msg string, args ...any) {
 	l := slogLevel(level)
 	if aboutPeers[msg] {
 		l = slog.LevelDebug
+	} else if l > slog.LevelInfo && isRoutine(msg, args) {
+		l = slog.LevelInfo
 	}
 	if !b.to.Enabled(context.Background(), l) {
 		return

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 // TestLogBridge: what raft logs comes out as text that can be read.
@@ -18,5 +19,15 @@ func TestLogBridge(t *testing.T) {
 	line := <-b.lines
 	if want := []any{"servers", "[n1] of 3", "index", 7}; line.msg != "configuration" || !reflect.DeepEqual(line.args, want) {
 		t.Fatalf("got %q %v, want %v", line.msg, line.args, want)
+	}
+}
+
+func TestOnlyALostLeaderIsAWarning(t *testing.T) {
+	b := newLogBridge(slog.New(slog.NewTextHandler(io.Discard, nil)))
+	for leader, want := range map[raft.ServerAddress]slog.Level{"": slog.LevelInfo, "127.0.0.1:7000": slog.LevelWarn} {
+		b.hclogger().Warn("heartbeat timeout reached, starting election", "last-leader-addr", leader)
+		if got := (<-b.lines).level; got != want {
+			t.Errorf("last leader %q: got %v, want %v", leader, got, want)
+		}
 	}
 }
