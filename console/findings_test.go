@@ -112,7 +112,7 @@ func TestRules(t *testing.T) {
 		}},
 		{"voter", "n4 runs, but does not vote", voters(troupe.VoterStatus{State: troupe.VoterNotVoting, Counts: true})},
 		{"voter", "n4 is joining", voters(troupe.VoterStatus{State: troupe.VoterJoining})},
-		{"voter", "new voter n4 is not running", voters(troupe.VoterStatus{State: troupe.VoterDown})},
+		{"voter", "n4 has not started", voters(troupe.VoterStatus{State: troupe.VoterDown})},
 		{"spare", "only two voters", voters()},
 		{"lease", "n2 has lost its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "fenced" }},
 		{"lease", "n2 is waiting for its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "hold" }},

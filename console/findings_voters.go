@@ -139,10 +139,10 @@ func missingVoter(v troupe.VoterStatus, now time.Time, quorumLost bool) Finding 
 	case !v.Counts:
 		return Finding{
 			Rule: "voter", Weight: 61,
-			What: Text{"The new voter " + v.Name + " is not running.", "新的投票节点 " + v.Name + " 尚未运行。"},
+			What: Text{"Voter " + v.Name + " has not started, and has no vote yet.", "投票节点 " + v.Name + " 尚未启动，还没有投票权。"},
 			Why: Text{
-				`Start it with the usual flags, or cancel with "troupe voters remove ` + v.Name + `".`,
-				"请使用常规参数启动它，或用“troupe voters remove " + v.Name + "”取消。",
+				`Start it with its usual flags. If its machine is gone, run "troupe voters replace ` + v.Name + ` NEW".`,
+				"请使用常规参数启动它。如果机器已不存在，请运行“troupe voters replace " + v.Name + " NEW”。",
 			},
 		}
 	}
