@@ -10,6 +10,7 @@ require (
 	github.com/troupe-go/troupe/console v0.0.0-20261227050005-f36b5edabf92
 	github.com/troupe-go/troupe/gate v0.0.0-20261227050005-f36b5edabf92
 	github.com/troupe-go/troupe/mq v0.0.0-20261227050005-f36b5edabf92
+	github.com/troupe-go/troupe/observe/prom v0.0.0-20261227050005-f36b5edabf92
 	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261227050005-f36b5edabf92
 	golang.org/x/sys v0.49.0
 )
@@ -17,8 +18,10 @@ require (
 require (
 	github.com/antithesishq/antithesis-sdk-go v0.8.0-default-no-op // indirect
 	github.com/armon/go-metrics v0.4.1 // indirect
+	github.com/beorn7/perks v1.0.1 // indirect
 	github.com/boltdb/bolt v1.3.1 // indirect
 	github.com/bwmarrin/snowflake v0.3.0 // indirect
+	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/coder/websocket v1.8.15 // indirect
 	github.com/fatih/color v1.13.0 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
@@ -36,11 +39,17 @@ require (
 	github.com/mattn/go-colorable v0.1.12 // indirect
 	github.com/mattn/go-isatty v0.0.24 // indirect
 	github.com/minio/highwayhash v1.0.4 // indirect
+	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
 	github.com/nats-io/jwt/v2 v2.8.2 // indirect
 	github.com/nats-io/nats-server/v2 v2.15.2 // indirect
 	github.com/nats-io/nats.go v1.55.0 // indirect
 	github.com/nats-io/nkeys v0.4.16 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
+	github.com/pires/go-proxyproto v0.15.0 // indirect
+	github.com/prometheus/client_golang v1.25.0 // indirect
+	github.com/prometheus/client_model v0.6.3 // indirect
+	github.com/prometheus/common v0.72.0 // indirect
+	github.com/prometheus/procfs v0.22.0 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.5 // indirect
 	golang.org/x/crypto v0.58.0 // indirect
@@ -56,5 +65,6 @@ replace (
 	github.com/troupe-go/troupe/console => ../console
 	github.com/troupe-go/troupe/gate => ../gate
 	github.com/troupe-go/troupe/mq => ../mq
+	github.com/troupe-go/troupe/observe/prom => ../observe/prom
 	github.com/troupe-go/troupe/orm/postgres => ../orm/postgres
 )
