@@ -76,13 +76,25 @@ func (l Layout) next(c *census, letters bool) Layout {
 		}
 	case len(l.Servers) == 1 && gone(l.Servers[0]):
 		return Layout{Cluster: l.Cluster + 1, Servers: firstOf(voters)}
-	case len(l.Servers) == 1 && len(c.running) >= maxServers && slices.Contains(c.running, l.Servers[0]):
+	case len(l.Servers) == 1 && len(c.running) >= maxServers && slices.Contains(c.running, l.Servers[0]) && c.reports[l.Servers[0]].Alone:
 		return Layout{Cluster: l.Cluster + 1, Servers: fill(l.Servers, c.running), From: l.Servers[0]}
 	case len(l.Servers) == maxServers && slices.ContainsFunc(l.Servers, gone):
-		stay := slices.DeleteFunc(slices.Clone(l.Servers), gone)
-		if full := fill(stay, c.running); len(full) == maxServers && len(stay) > 0 {
-			l.Servers = full
-		}
+		return l.without(c, slices.DeleteFunc(slices.Clone(l.Servers), gone))
+	}
+	return l
+}
+
+// without is the layout after servers have ceased to be voters; the others stay. Two running servers
+// can admit a third. One cannot, so the queue begins again with empty streams. It begins on a single
+// server and then grows, because the survivor must leave the old servers' group before a new one forms.
+// Until three voters run, the survivor waits for the old servers: they may return after a recovery.
+func (l Layout) without(c *census, stay []string) Layout {
+	running := slices.DeleteFunc(slices.Clone(stay), func(name string) bool { return !slices.Contains(c.running, name) })
+	switch enough := len(c.running) >= maxServers; {
+	case len(running) == maxServers-1 && enough:
+		l.Servers = fill(stay, c.running)
+	case len(stay) == 0, len(stay) == 1 && enough:
+		return Layout{Cluster: l.Cluster + 1, Servers: append(running, c.running...)[:1]}
 	}
 	return l
 }

@@ -38,6 +38,10 @@ func TestLayout(t *testing.T) {
 		{"one is away", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "n1 (n2) n3 n4", "n1 n2 n3 n4", true, Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}},
 		{"one is replaced", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "n1 (n2) n3 n4", "n1 n3 n4", true, Layout{Cluster: 2, Servers: []string{"n1", "n3", "n4"}}},
 		{"nobody is there to replace it", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "n1 (n2) n3", "n1 n3", true, Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}},
+		{"one is replaced while another is away", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "n1 (n3) n4 n5", "n1 n3 n4 n5", true, Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}},
+		{"two may return", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "n1", "n1", true, Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}},
+		{"two are replaced", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "a1 n3 n4", "a1 n3 n4", true, Layout{Cluster: 3, Servers: []string{"n3"}}},
+		{"all are lost", Layout{Cluster: 2, Servers: []string{"n1", "n2", "n3"}}, "n4", "n4", true, Layout{Cluster: 3, Servers: []string{"n4"}}},
 		{"the only one is lost", Layout{Cluster: 1, Servers: []string{"n1"}}, "(n1) n2", "n2", true, Layout{Cluster: 2, Servers: []string{"n2"}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
