@@ -174,3 +174,30 @@ func TestKubernetes(t *testing.T) {
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
 	f.awaitQueue()
 }
+
+// TestRecoveringOnNewMachines: the lost voters do not come back, and neither do their queue servers.
+func TestRecoveringOnNewMachines(t *testing.T) {
+	f, players := startGame(t, "n1", "n2", "n3", "n4", "n5")
+	f.run("rm certs/n[45].*; mygame certs issue n4 n5 -roles voter,game")
+	f.loseDisk("n2", "n3")
+	f.run(`systemctl stop mygame # on n1
+mygame recover $FLAGS -yes # on n1
+systemctl start mygame # on n1
+mygame voters replace n2 n4 -why test
+mygame voters replace n3 n5 -why test
+systemctl start mygame # on n4
+systemctl start mygame # on n5`)
+	f.awaitVoters("n1 voting, n4 voting, n5 voting")
+	t.Log("calls that failed without a quorum:", players.settle() != nil)
+	f.awaitQueue()
+
+	// The queue's servers were on n1, n4 and n5, of which none remains.
+	f.loseDisk(f.names...)
+	f.run(`mygame adopt $FLAGS -yes # on n2
+systemctl start mygame # on n2
+mygame voters remove n1 -why test
+systemctl start mygame # on n3`)
+	f.awaitVoters("n2 voting, n3 voting")
+	t.Log("calls that failed without a cluster:", players.settle() != nil)
+	f.awaitQueue()
+}

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
@@ -63,7 +64,7 @@ func (f *fleet) run(block string) (out string) {
 	}
 	for _, step := range steps {
 		text, err := f.try(step, "yes")
-		f.t.Logf("$ %s\n%s", step, text)
+		f.t.Logf("%s $ %s\n%s", time.Now().Format(time.TimeOnly), step, text)
 		require.NoError(f.t, err)
 		out += text
 	}

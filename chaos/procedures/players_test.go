@@ -121,4 +121,5 @@ func (f *fleet) awaitQueue() {
 		echoed, err := p.Ping(f.t.Context(), number)
 		return err == nil && echoed == number
 	}, patience, time.Second, "the queue does not deliver")
+	f.t.Log("the queue delivered after", time.Since(time.Unix(0, number)))
 }
