@@ -436,6 +436,29 @@ func TestClusterHoldsVersion(t *testing.T) {
 	})
 }
 
+// TestClusterHoldUpgrade: the hold of an operator survives the restart of every node, and ends with
+// the confirmation, also after a rollback.
+func TestClusterHoldUpgrade(t *testing.T) {
+	inUpgrade(t, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World, b *builds) {
+		require.NoError(t, c.Node(0).HoldUpgrade(bg))
+		require.NoError(t, c.Node(0).ConfirmUpgrade(bg))
+		require.False(t, c.Node(0).UpgradeHeld())
+		require.NoError(t, c.Node(1).HoldUpgrade(bg))
+		for i := range 4 {
+			c.Stop(i)
+			b.newest[i] = 2
+			c.Restart(i)
+			c.WaitMembers(4)
+		}
+		time.Sleep(5 * time.Second)
+		requireActive(t, c, 1)
+		require.True(t, c.Node(3).UpgradeHeld())
+		require.NoError(t, c.Node(2).ConfirmUpgrade(bg))
+		require.EqualValues(t, 2, c.Node(2).ActiveVersion())
+		require.False(t, c.Node(2).UpgradeHeld())
+	})
+}
+
 // TestClusterPassivationEndsHandOff is H3: whoever waits for the hand-off of an
 // actor that was passivated meanwhile does not wait for ever.
 func TestClusterPassivationEndsHandOff(t *testing.T) {

@@ -3,6 +3,7 @@
 package clustertest
 
 import (
+	"os"
 	"testing"
 	"time"
 
@@ -59,5 +60,56 @@ func TestQuorumOnEveryNode(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		delete(want, c.Name(first))
 		check(0)
+	})
+}
+
+// TestVoterDoesNotRunWithoutItsVote: such a node would look healthy, and the next restart of
+// another voter would cost the quorum.
+func TestVoterDoesNotRunWithoutItsVote(t *testing.T) {
+	var configs [3]troupe.Config
+	InCluster(t, troupetest.Config{Disk: true, Node: func(i int, cfg *troupe.Config) { configs[i] = *cfg }}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+		c.Stop(2)
+		cfg, cc := configs[2], *configs[2].Cluster
+		cfg.Cluster, cc.Voter, cc.Bootstrap, cc.DataDir, cc.Join = &cc, false, nil, "", []string{"n0"}
+		n, err := troupe.New(cfg)
+		require.NoError(t, err)
+		err = n.Start(bg)
+		require.ErrorIs(t, err, troupe.ErrBadConfig)
+		require.ErrorContains(t, err, `counts on the vote of "n2"`)
+	})
+}
+
+func TestChangeVoters(t *testing.T) {
+	var dirs [4]string
+	InCluster(t, troupetest.Config{Nodes: 4, Disk: true, Node: func(i int, cfg *troupe.Config) { dirs[i] = cfg.Cluster.DataDir }}, func(t *testing.T, c *troupetest.Cluster, _ *World) {
+		first := leader(t, c, 0)
+		lost, other := (first+1)%3, (first+2)%3
+		change := func(remove, add string) error {
+			return c.Node(other).ChangeVoters(bg, troupe.VoterChange{Remove: remove, Add: add})
+		}
+		time.Sleep(30 * time.Second) // the voters publish their positions
+		for _, bad := range [][2]string{{}, {c.Name(lost), "n9"}, {"n9", ""}, {"", "n0"}, {"", "n 9"}} {
+			require.ErrorIs(t, change(bad[0], bad[1]), troupe.ErrBadConfig, bad)
+		}
+		require.Len(t, c.Node(first).Voters(), 3)
+
+		// A listed node that runs without a vote is reported, and does not count.
+		require.NoError(t, change("", "n3"))
+		time.Sleep(11 * time.Second)
+		require.Equal(t, troupe.VoterNotVoting, voterStates(c.Node(3))["n3"])
+		require.Equal(t, 1, c.Node(3).Quorum().Spare())
+		require.NoError(t, change("n3", ""))
+
+		// The crashed voter still has its lease, but a removal must not count on it.
+		c.Crash(lost)
+		require.ErrorIs(t, c.Node(first).RemoveMember(bg, c.Name(other)), troupe.ErrNoQuorum)
+
+		require.NoError(t, os.RemoveAll(dirs[lost]))
+		require.NoError(t, change(c.Name(lost), c.Name(lost)))
+		c.Restart(lost)
+		c.Crash(first)
+		time.Sleep(30 * time.Second)
+		require.True(t, c.Node(lost).Health().Quorum)
+		require.Equal(t, troupe.VoterVoting, voterStates(c.Node(3))[c.Name(lost)])
 	})
 }

@@ -57,6 +57,7 @@ func Run(t *testing.T, open Open, skip ...string) {
 		{"Groups", testGroups},
 		{"Insert", testInsert},
 		{"InsertMany", testInsertMany},
+		{"TokenStore", testTokenStore},
 		{"SwapToken", testSwapToken},
 		{"GroupOfTwoOwners", testGroupOfTwoOwners},
 		{"SwapRace", testSwapRace},
