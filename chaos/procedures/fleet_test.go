@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -31,6 +32,8 @@ import (
 
 // patience bounds every wait. Only a failing test waits that long.
 const patience = 2 * time.Minute
+
+var neverLogged = regexp.MustCompile(`.*(metastore: halted|written by another cluster|panic).*`)
 
 // TestMain is also the programs that the guides call, through links with their names.
 func TestMain(m *testing.M) {
@@ -85,6 +88,9 @@ func newFleet(t *testing.T, names ...string) *fleet {
 	}
 	t.Cleanup(func() {
 		f.signal(syscall.SIGKILL, names...)
+		for _, name := range names {
+			assert.Empty(t, neverLogged.FindString(f.log(name)), name)
+		}
 		for _, name := range names {
 			if lines := strings.Split(f.log(name), "\n"); t.Failed() {
 				t.Logf("log of %s:\n%s", name, strings.Join(lines[max(len(lines)-60, 0):], "\n"))

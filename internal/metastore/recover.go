@@ -178,13 +178,20 @@ type recoverFSM struct {
 // cut short and repeated ends with the same one.
 func (f *recoverFSM) Snapshot() (raft.FSMSnapshot, error) {
 	state := f.r.state.Load()
-	next := state.Cluster()
-	if next == (core.ClusterID{}) { // nothing was ever committed
-		next = *f.n.cluster.Load()
+	if state.Applied() == 0 {
+		// A follower would not download a snapshot at index 0, and would miss the generation. The
+		// first configuration is at index 1, so no command can follow at that index.
+		first := core.AppendCommand(core.AppendEntryHeader(nil, state.Format(), 1), core.InitCluster{Cluster: *f.n.cluster.Load()})
+		if _, err := f.r.apply(1, 1, first); err != nil {
+			return nil, err
+		}
 	}
 	for target := max(state.Generation()+1, f.atLeast); state.Generation() < target; {
 		state.NewGeneration(time.Now().Add(idMargin).UnixMilli())
-		next = next.Successor()
+	}
+	next := state.Cluster()
+	if next == (core.ClusterID{}) { // the first leader's entry was not committed
+		next = f.n.cluster.Load().Successor()
 	}
 	if err := f.n.stores.log.Set(keyCluster, next[:]); err != nil {
 		return nil, fmt.Errorf("metastore: recover: identity: %w", err)
