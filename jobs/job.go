@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: MIT
+
+// The stored state of a job, and its transitions.
+
+package jobs
+
+import (
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// job is the document of a job.
+type job struct {
+	Name string `orm:"index"`
+	// Number is what receipts store. Later jobs have higher numbers. It is 0 if the job does not exist.
+	Number  uint64
+	Spec    spec // without Keys, and without Args once the job has ended
+	Digest  string
+	Listed  int
+	By, Why string
+
+	Started, Ended time.Time
+	Canceled       bool
+	Paused         Cause
+
+	// Cursor is the last key that was read. Scanned is set after the last page.
+	Cursor           string
+	Counted, Scanned bool
+	// Each actor up to Cursor is in exactly one of Pending, Failures, Done and Skipped (J2).
+	Pending              []pending
+	Failures             []failure
+	Total, Done, Skipped int64
+	// InRow counts the errors of the step since its last success.
+	InRow int
+}
+
+// pending is an actor that has to be visited.
+type pending struct {
+	Key string
+	// Tries counts the visits without an outcome. Due is the earliest next one, in milliseconds since 1970.
+	Tries int
+	Due   int64
+}
+
+type failure struct{ Key, Error string }
+
+// list is the document with the keys of a job's list. It is separate because it never changes.
+type list struct{ Keys []string }
+
+// A visit without an outcome is repeated after 1, 2, 4, 8, 16 and 32 s. Then its actor has failed.
+const (
+	maxTries   = 7
+	maxBackoff = time.Second << (maxTries - 2)
+	// upgradeRetry is the pause between visits of an actor on an older node. They are not counted.
+	upgradeRetry = 5 * time.Second
+)
+
+func (p *pending) isDue(now time.Time) bool {
+	wait := time.UnixMilli(p.Due).Sub(now)
+	return wait <= 0 || wait > maxBackoff // the clock has jumped back
+}
+
+func (j *job) isOpen() bool { return j.Number != 0 && j.Ended.IsZero() }
+
+// isVisited reports whether no actor is left to visit.
+func (j *job) isVisited() bool { return j.Scanned && len(j.Pending) == 0 }
+
+func (j *job) canRun() bool { return j.isOpen() && j.Paused == "" && !j.Canceled && !j.isVisited() }
+
+func (j *job) visited() int64 { return j.Done + j.Skipped + int64(len(j.Failures)) }
+
+// apply records the result of a round.
+func (j *job) apply(r *round, now time.Time) {
+	var rest []pending
+	for _, p := range j.Pending {
+		switch v := r.results[p.Key]; v.outcome {
+		case notVisited:
+			rest = append(rest, p)
+		case done:
+			j.Done++
+		case skipped:
+			j.Skipped++
+		case failed:
+			j.Failures = append(j.Failures, failure{p.Key, v.err})
+		case outdated:
+			rest = append(rest, pending{p.Key, p.Tries, now.Add(upgradeRetry).UnixMilli()})
+		case unknown:
+			rest = append(rest, pending{p.Key, p.Tries + 1, now.Add(time.Second << p.Tries).UnixMilli()})
+		}
+	}
+	j.Pending, j.InRow = rest, r.inRow
+	if r.pause != "" {
+		j.Paused = r.pause
+	}
+	if p := r.page; p != nil {
+		for _, key := range p.keys {
+			j.Pending = append(j.Pending, pending{Key: key})
+		}
+		j.Cursor, j.Scanned = p.next, p.next == ""
+		if !j.Counted {
+			j.Total, j.Counted = p.total, true
+		}
+	}
+	if known := j.visited() + int64(len(j.Pending)); j.Scanned || j.Total != 0 && j.Total < known {
+		j.Total = known
+	}
+}
+
+// retry makes the failed actors pending.
+func (j *job) retry() {
+	var again []pending
+	for _, f := range j.Failures {
+		again = append(again, pending{Key: f.Key})
+	}
+	j.Pending, j.Failures = slices.Concat(again, j.Pending), nil
+}
+
+// status returns the stored part of the status. An open job that could run is Queued.
+func (j *job) status(withFailures bool) Status {
+	s := Status{
+		Name: j.Name, Kind: j.Spec.Selection.Kind, Step: j.Spec.Step, Arguments: j.Spec.Shown,
+		Where: shownFilters(j.Spec.Selection), Listed: j.Listed, By: j.By, Why: j.Why, State: Queued,
+		Total: j.Total, Done: j.Done, Skipped: j.Skipped, Failed: int64(len(j.Failures)), Started: j.Started, Ended: j.Ended,
+	}
+	switch {
+	case j.Canceled:
+		s.State = Canceled
+	case !j.Ended.IsZero():
+		s.State = Done
+	case j.isVisited():
+		s.State = Incomplete
+	case j.Paused != "":
+		s.stop(Paused, j.Paused)
+	}
+	if withFailures {
+		for _, f := range j.Failures {
+			s.Failures = append(s.Failures, Failure{admin.FormatRef(refOf(s.Kind, f.Key)), f.Error})
+		}
+	}
+	return s
+}
+
+// visit returns the request for the job's actors.
+func (j *job) visit(floor uint64) txn.Visit {
+	return txn.Visit{Method: j.Spec.Step, Args: j.Spec.Args, Job: j.Number, Floor: floor}
+}
