@@ -83,6 +83,13 @@
 //
 // checks workbooks and converts them to CSV. "troupe tables -h" lists the commands that compare,
 // apply and roll back tables. See docs/tables.md.
+//
+// # Jobs
+//
+//	troupe job start outage-1224 player Compensate 500 -where Realm=7 -why "ticket 5512"
+//
+// runs a step once on every stored actor that matches. "troupe job -h" lists the commands that try,
+// follow, pause, retry and cancel a job. See docs/jobs.md.
 package main
 
 import (
@@ -97,6 +104,7 @@ import (
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/fix"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/job"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/tables"
@@ -107,6 +115,7 @@ const usage = `usage: troupe gen [flags] [packages]  generate code for actors an
        troupe new FOLDER              write a small working game
        troupe fix COMMAND             build, sign, apply or roll back a hot fix
        troupe tables COMMAND          check, export, compare or apply game tables
+       troupe job COMMAND             run a step once on every stored actor that matches
        troupe COMMAND [arguments]     administer a running cluster
 
 Commands for a running cluster:
@@ -140,6 +149,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	if len(args) > 0 && args[0] == "tables" {
 		return tables.Run(ctx, args[1:], stdout, stderr)
+	}
+	if len(args) > 0 && args[0] == "job" {
+		return job.Run(ctx, args[1:], stdout, stderr)
 	}
 	if len(args) == 0 || args[0] != "gen" {
 		fmt.Fprintf(stderr, usage, remote.Summaries(), commands.Summaries(commands.Online()))

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: MIT
+
+// Package job has the commands troupe job try, start, show, list, pause, resume, retry and cancel.
+package job
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"math"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/userfile"
+)
+
+const usage = `usage: troupe job try KIND STEP [ARG...] ACTORS          count the actors and show sample changes; changes nothing
+       troupe job start NAME KIND STEP [ARG...] ACTORS   run the step once on each actor
+       troupe job show NAME                              show progress and failed actors
+       troupe job list                                   list the open and the recent jobs
+       troupe job pause | resume | retry | cancel NAME
+
+ACTORS is -where FILTER, -only FILE or -all. Example:
+
+  troupe job start outage-1224 player Compensate 500 -where Realm=7 -why "ticket 5512"
+
+Add -h to a command for its flags.
+`
+
+type options struct {
+	words, where      []string
+	only, to, why     string
+	all, json, follow bool
+	terminal          bool
+}
+
+type command struct {
+	least, most int // words
+	flags       []string
+	run         func(ctx context.Context, name string, o *options, out io.Writer) error
+}
+
+var commands = map[string]command{
+	"try":    {2, math.MaxInt, []string{"where", "only", "all", "why"}, try},
+	"start":  {3, math.MaxInt, []string{"where", "only", "all", "why", "f"}, start},
+	"show":   {1, 1, []string{"f"}, show},
+	"list":   {0, 0, nil, list},
+	"pause":  {1, 1, []string{"why"}, control},
+	"resume": {1, 1, []string{"why", "f"}, control},
+	"retry":  {1, 1, []string{"why", "f"}, control},
+	"cancel": {1, 1, []string{"why"}, control},
+}
+
+// Run runs the command that args starts with. It returns the exit code: 0, 1 for a failure, 2 for
+// incorrect usage.
+func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	if len(args) == 0 || commands[args[0]].run == nil {
+		fmt.Fprint(stderr, usage)
+		if len(args) == 1 && slices.Contains([]string{"h", "help"}, strings.Trim(args[0], "-")) {
+			return 0
+		}
+		return 2
+	}
+	o, err := parse(args[0], args[1:], isTerminal(stdout), stderr)
+	if errors.Is(err, flag.ErrHelp) {
+		return 0
+	}
+	code := 2
+	if err == nil {
+		code, err = 1, commands[args[0]].run(ctx, args[0], o, stdout)
+	}
+	if err != nil {
+		fmt.Fprintln(stderr, remote.Clean(err.Error()))
+		return code
+	}
+	return 0
+}
+
+func isTerminal(out io.Writer) bool {
+	f, ok := out.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := f.Stat()
+	null, _ := os.Stat(os.DevNull) // also a character device
+	return err == nil && info.Mode()&os.ModeCharDevice != 0 && !os.SameFile(info, null)
+}
+
+func (o *options) flagSet(name string) *flag.FlagSet {
+	all := new(flag.FlagSet)
+	all.Func("where", "select actors by an indexed field, such as Realm=7 or 'Level>=10'; with several, each `filter` must match", func(text string) error {
+		o.where = append(o.where, text)
+		return nil
+	})
+	all.Func("only", "select the actors in this text or CSV `file`", func(path string) error {
+		if path == "" || o.only != "" {
+			return errors.New("give one file")
+		}
+		o.only = path
+		return nil
+	})
+	all.BoolVar(&o.all, "all", false, "select every stored actor of the kind")
+	all.StringVar(&o.why, "why", "", "the `reason`, for the audit log")
+	all.BoolVar(&o.follow, "f", o.terminal && name != "show", "follow the progress until the job stops, and fail unless it is done; the default of actions on a terminal")
+	flags := flag.NewFlagSet("troupe job "+name, flag.ContinueOnError)
+	flags.StringVar(&o.to, "to", "", "the socket path or `URL` of the admin server; defaults to TROUPE_TO, with a token in TROUPE_TOKEN")
+	flags.BoolVar(&o.json, "json", false, "print the response as JSON")
+	for _, name := range commands[name].flags {
+		f := all.Lookup(name)
+		flags.Var(f.Value, name, f.Usage)
+	}
+	o.follow = o.follow && flags.Lookup("f") != nil
+	return flags
+}
+
+// parse accepts flags after the words, or before them. Negative numbers, and everything after "--", are words.
+func parse(name string, args []string, terminal bool, stderr io.Writer) (*options, error) {
+	if i := slices.IndexFunc(args, func(a string) bool { return !utf8.ValidString(a) }); i >= 0 {
+		return nil, fmt.Errorf("argument %d is not UTF-8; check the encoding of the terminal or script", i+1)
+	}
+	o := &options{terminal: terminal}
+	flags, cmd := o.flagSet(name), commands[name]
+	flags.SetOutput(io.Discard)
+	for ended := false; len(args) > 0; args = args[1:] {
+		word := args[0]
+		if word == "--" {
+			o.words = append(o.words, args[1:]...)
+			break
+		}
+		if len(word) < 2 || word[0] != '-' || strings.ContainsAny(word[1:2], "0123456789.") {
+			if ended { // in "Compensate -why ticket 5512", 5512 must not become the amount
+				return nil, fmt.Errorf("unexpected argument %q after a flag; put text with spaces in quotes, and arguments before the flags", word)
+			}
+			o.words = append(o.words, word)
+			continue
+		}
+		n := 1
+		if f := flags.Lookup(strings.TrimLeft(word, "-")); f != nil && len(args) > 1 && !slices.Contains([]string{"all", "f", "json"}, f.Name) {
+			n = 2
+		}
+		if err := flags.Parse(args[:n]); err != nil {
+			if errors.Is(err, flag.ErrHelp) {
+				fmt.Fprint(stderr, usage[:strings.Index(usage, "Add -h")])
+				flags.SetOutput(stderr)
+				flags.PrintDefaults()
+			}
+			return nil, err
+		}
+		args, ended = args[n-1:], len(o.words) > 0
+	}
+	switch {
+	case len(o.words) < cmd.least || len(o.words) > cmd.most:
+		return nil, errors.New(strings.TrimSpace(usage))
+	case flags.Lookup("all") != nil && len(o.where) == 0 && o.only == "" && !o.all:
+		return nil, errors.New("select the actors with -where FILTER or -only FILE, or every stored actor with -all")
+	}
+	return o, nil
+}
+
+// ask sends a request to the page "jobs". With -json it also prints the response.
+func (o *options) ask(ctx context.Context, path string, body, v any, out io.Writer) error {
+	var raw json.RawMessage
+	if err := remote.Ask(ctx, o.to, "/jobs/"+path, body, &raw); err != nil {
+		var desk struct{ Pages []string }
+		if remote.Ask(ctx, o.to, "/desk.json", nil, &desk) == nil && !slices.Contains(desk.Pages, "jobs") {
+			return errors.New("the server has no jobs: add jobs.Part to its parts")
+		}
+		return err
+	}
+	if o.json {
+		fmt.Fprint(out, string(raw))
+	}
+	return json.Unmarshal(raw, v)
+}
+
+// maxListFile is the server's limit for the file of -only.
+const maxListFile = 8 << 20
+
+// form returns the body of try and start. words are the kind, the step and its arguments.
+func (o *options) form(name string, words []string) (form map[string]any, err error) {
+	form = map[string]any{"name": name, "kind": words[0], "step": words[1], "args": words[2:], "where": o.where, "all": o.all, "why": o.why}
+	if o.only != "" {
+		form["list"], err = userfile.Read(o.only, maxListFile)
+	}
+	return form, err
+}
+
+func try(ctx context.Context, _ string, o *options, out io.Writer) error {
+	form, err := o.form("", o.words)
+	if err != nil {
+		return err
+	}
+	var t trial
+	if err := o.ask(ctx, "try", form, &t, out); err != nil {
+		return err
+	}
+	if !o.json {
+		t.print(out)
+	}
+	return t.err()
+}
+
+func start(ctx context.Context, _ string, o *options, out io.Writer) error {
+	form, err := o.form(o.words[0], o.words[1:])
+	if err != nil {
+		return err
+	}
+	return o.report(ctx, "start", form, out)
+}
+
+func control(ctx context.Context, do string, o *options, out io.Writer) error {
+	return o.report(ctx, "control", map[string]string{"do": do, "name": o.words[0], "why": o.why}, out)
+}
+
+func show(ctx context.Context, _ string, o *options, out io.Writer) error {
+	return o.report(ctx, o.showPath(), nil, out)
+}
+
+func (o *options) showPath() string { return "show?name=" + url.QueryEscape(o.words[0]) }
+
+func list(ctx context.Context, _ string, o *options, out io.Writer) error {
+	var all []status
+	if err := o.ask(ctx, "list", nil, &all, out); err != nil || o.json {
+		return err
+	}
+	return printList(out, all)
+}
+
+// report sends a request whose response is a status, and prints or follows the job.
+func (o *options) report(ctx context.Context, path string, body any, out io.Writer) error {
+	var s status
+	if err := o.ask(ctx, path, body, &s, out); err != nil {
+		return err
+	}
+	text := out
+	if o.json {
+		text = io.Discard
+	}
+	s.printHead(text)
+	var err error
+	if o.follow {
+		if err = o.await(ctx, &s, out, text); err == nil && s.State != "done" {
+			err = fmt.Errorf("job %s is %s", s.Name, s.State)
+		}
+	}
+	s.printState(text, o.terminal)
+	return err
+}
+
+const (
+	pollEvery = 500 * time.Millisecond
+	// patience is how long -f waits for a server that does not respond, such as one that restarts.
+	patience = time.Minute
+)
+
+// await updates s until the job stops. On a terminal, it draws the progress on one line of text.
+func (o *options) await(ctx context.Context, s *status, out, text io.Writer) error {
+	draw := func(line string) {
+		if o.terminal {
+			fmt.Fprint(text, "\r\x1b[K"+line)
+		}
+	}
+	defer draw("")
+	for heard, note := time.Now(), ""; s.isActive(); {
+		draw(s.progress(true) + note)
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("job %s continues; to stop it, use troupe job pause", s.Name)
+		case <-time.After(pollEvery):
+		}
+		var next status
+		switch err := o.ask(ctx, o.showPath(), nil, &next, out); {
+		case err == nil:
+			*s, heard, note = next, time.Now(), ""
+		case time.Since(heard) > patience:
+			return fmt.Errorf("cannot follow job %s, which continues: %w", s.Name, err)
+		default:
+			note = " (no response)"
+		}
+	}
+	return nil
+}
