@@ -129,6 +129,13 @@ groups:
         annotations:
           summary: "Dead letters in {{ $labels.job }} wait for an operator."
           description: Retry or discard them. See "Dead letters" in docs/queue.md.
+      - alert: TroupeJobStopped
+        expr: sum by (job) (troupe_jobs_open{state=~"paused|waiting|incomplete"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A job in {{ $labels.job }} is paused, waiting or has failed actors."
+          description: Run "troupe job list". See "Failures" in docs/jobs.md.
       - alert: TroupeClientRequestsFail
         expr: sum by (job) (rate(troupe_gate_requests_total{code!~"0|1|1002|1003"}[5m])) / sum by (job) (rate(troupe_gate_requests_total[5m])) > 0.01
         for: 5m

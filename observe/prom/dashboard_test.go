@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/observe/prom"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -60,6 +61,7 @@ func exportedLabels(t *testing.T) map[string][]string {
 	gate.Refused("full")
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(actors, gate, prom.Active(node), prom.Health(node), prom.Transactions(node), prom.NewDocuments(o), prom.Unsaved(db, o), prom.NewQueue(o))
+	registry.MustRegister(prom.Jobs(node, new(jobs.Jobs)))
 	families, err := registry.Gather()
 	require.NoError(t, err)
 

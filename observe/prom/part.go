@@ -16,7 +16,7 @@ import (
 var errMetricsSet = errors.New("Config.Node.Metrics or Config.DB.Metrics is already set; remove it, or this part")
 
 // Part returns the server part "metrics", which serves /metrics on the admin address. It exports
-// the node, the database, the parts "gate" and "queue", the Go runtime, the process, and the
+// the node, the database, the parts "gate", "queue" and "jobs", the Go runtime, the process, and the
 // game's own collectors. The part shares its *prometheus.Registry; see server.Shared.
 func Part(o Options, own ...prometheus.Collector) server.Part {
 	registry, node := prometheus.NewRegistry(), New(o)
@@ -59,6 +59,9 @@ func Part(o Options, own ...prometheus.Collector) server.Part {
 			all := []prometheus.Collector{Active(s.Node()), Health(s.Node()), Transactions(s.Node())}
 			if s.DB() != nil {
 				all = append(all, Unsaved(s.DB(), o))
+			}
+			if source, ok := server.Shared[JobSource](s); ok {
+				all = append(all, Jobs(s.Node(), source))
 			}
 			return register(all...)
 		},

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/observe/prom"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -25,7 +26,7 @@ func TestPart(t *testing.T) {
 	s, err := server.New(t.Context(), server.Config{
 		Offline: true, DataDir: t.TempDir(), Documents: []*orm.Type{orm.Document[struct{ N int }]("n")},
 		Kinds: []troupe.Kind{troupe.Virtual[unused]("unused")},
-		Parts: []server.Part{prom.Part(prom.Options{}, own), {Name: "gate", Setup: func(_ context.Context, s *server.Server) error {
+		Parts: []server.Part{prom.Part(prom.Options{}, own), jobs.Part(jobs.Config{}), {Name: "gate", Setup: func(_ context.Context, s *server.Server) error {
 			metrics, _ := server.Shared[interface{ Sessions(n int) }](s)
 			metrics.Sessions(7)
 			return nil
@@ -40,5 +41,6 @@ func TestPart(t *testing.T) {
 		require.Contains(t, w.Body.String(), want)
 	}
 	require.Contains(t, w.Body.String(), `troupe_panics_total{kind="unused"} 0`)
+	require.Contains(t, w.Body.String(), `troupe_jobs_open{node="node",state="paused"} 0`)
 	require.NotContains(t, w.Body.String(), "troupe_queue")
 }

@@ -14,6 +14,7 @@ tests:
       - {series: 'troupe_turn_seconds_bucket{job="g",le="0.1"}', values: 0+100x20}
       - {series: 'troupe_turn_seconds_bucket{job="g",le="+Inf"}', values: 0+100x20}
       - {series: 'troupe_orm_oldest_unsaved_seconds{job="g"}', values: 1+0x20}
+      - {series: 'troupe_jobs_open{job="g",state="running"}', values: 1+0x20}
       - {series: 'troupe_gate_requests_total{job="g",code="0"}', values: 0+100x20}
       - {series: 'troupe_gate_requests_total{job="g",code="1"}', values: 0+100x20}
     promql_expr_test:
@@ -44,12 +45,13 @@ tests:
       - {series: 'troupe_transactions_in_doubt_seconds{job="g"}', values: 0+60x20}
       - {series: 'troupe_queue_oldest_seconds{job="g"}', values: 0+60x20}
       - {series: 'troupe_queue_dead{job="g"}', values: 1+0x20}
+      - {series: 'troupe_jobs_open{job="g",state="paused"}', values: 1+0x20}
       - {series: 'troupe_gate_requests_total{job="g",code="0"}', values: 0+100x20}
       - {series: 'troupe_gate_requests_total{job="g",code="1001"}', values: 0+5x20}
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 20m
-        exp_samples: [{labels: '{}', value: 19}]
+        exp_samples: [{labels: '{}', value: 20}]
   - name: a node alerts for as long as it is down, even if it is the only one or has never run
     interval: 1m
     input_series:
