@@ -10,6 +10,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/table"
 )
@@ -30,6 +31,7 @@ func Assembly(c *content.Content, open func() (*flow.Charts, error), group strin
 		Name: "mmo", Kinds: Kinds(), Documents: Documents(),
 		Parts: []server.Part{
 			c.Part(group, append([]table.Option{validate}, options...)...),
+			jobs.Part(jobs.Config{}),
 			{Name: "charts", Setup: func(ctx context.Context, s *server.Server) error {
 				charts, err := open()
 				if err != nil {

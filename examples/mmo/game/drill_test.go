@@ -19,6 +19,7 @@ import (
 	"github.com/troupe-go/troupe/flow"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -32,7 +33,8 @@ var seeds = flag.Uint64("seeds", 1, "number of seeds for TestDrill")
 
 // TestDrill: four players in two zones walk, trade and chat during the operations drill. After each
 // operation, every mirror has the state of the server, and every node runs the tables and charts
-// that were applied last. Trades conserve gold and items. No player gets an internal error.
+// that were applied last. Trades conserve gold and items. Each compensation reaches every player once.
+// No player gets an internal error.
 func TestDrill(t *testing.T) {
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -53,11 +55,12 @@ func TestDrill(t *testing.T) {
 						all.Wait()
 						return nil
 					},
-					Actors: func() []troupe.Ref { return actors },
-					Apply:  w.apply,
-					Undo:   w.undo,
+					Actors:     func() []troupe.Ref { return actors },
+					Apply:      w.apply,
+					Undo:       w.undo,
+					Operations: []troupetest.Operation{{Name: "compensate", Do: w.compensate}},
 					Check: func(ctx context.Context) error {
-						err := errors.Join(w.checkVersions(), w.checkLedgers(ctx))
+						err := errors.Join(w.checkVersions(), w.checkLedgers(ctx), w.checkJobs(ctx))
 						for _, p := range players {
 							err = errors.Join(err, p.check(ctx))
 						}
@@ -79,6 +82,7 @@ type drillWorld struct {
 	zones    sync.Map  // zone id -> player id -> handle -> Creature; see probedZone
 	versions []version // the built-in one, then those that were applied and not undone
 	applies  int
+	paid     int64 // the sum of all compensations for one player
 	trades   int64 // in the database at the last check
 }
 
@@ -208,6 +212,23 @@ func (w *drillWorld) checkLedgers(ctx context.Context) error {
 		return fmt.Errorf("%d sides of trades have created %d gold and the items %v", sides, gold, items)
 	}
 	return nil
+}
+
+// compensate starts a job. It may still run during the next operation.
+func (w *drillWorld) compensate(ctx context.Context, node int) error {
+	w.paid += 10
+	n := w.Node(node)
+	return jobs.Start(ctx, n, fmt.Sprint("outage-", w.paid), PlayerOf(n, 0).StepCompensate(10), jobs.All())
+}
+
+func (w *drillWorld) checkJobs(ctx context.Context) error {
+	page, err := orm.Find[PlayerData](ctx, w.Server(0).DB())
+	for _, p := range page.Items {
+		if p.Data.Compensated != w.paid {
+			err = errors.Join(err, fmt.Errorf("%v has a compensation of %d, want %d", p.Ref, p.Data.Compensated, w.paid))
+		}
+	}
+	return err
 }
 
 // home returns the node on which an actor is active, without activating the actor.

@@ -877,6 +877,25 @@ func (r PlayerRef) SendSheet() error {
 	return troupe.Post(r.Handle, &playerSheet, playerSheetArgs{})
 }
 
+// Compensate calls the handler Player.Compensate and waits for its reply.
+//
+// Compensate pays gold after an outage. An operator runs it on all players as a job.
+func (r PlayerRef) Compensate(ctx context.Context, gold int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCompensate, playerCompensateArgs{Gold: gold})
+	return err
+}
+
+// SendCompensate sends a one-way message to Player.Compensate without waiting.
+func (r PlayerRef) SendCompensate(gold int64) error {
+	return troupe.Post(r.Handle, &playerCompensate, playerCompensateArgs{Gold: gold})
+}
+
+// StepCompensate returns a call of Player.Compensate as a step of a transaction. Nothing happens
+// until the step is passed to Atomically.
+func (r PlayerRef) StepCompensate(gold int64) troupe.Step {
+	return troupe.StepOf(r.Handle, &playerCompensate, playerCompensateArgs{Gold: gold})
+}
+
 // Slew calls the handler Player.Slew and waits for its reply.
 //
 // Slew hears that the player has helped to kill a monster.
@@ -1434,6 +1453,7 @@ type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Join(ctx context.Context) (Self, error)
 	Sheet(ctx context.Context) (Self, error)
+	Compensate(ctx context.Context, gold int64) error
 	Slew(ctx context.Context, monster int32) error
 	SkipTasks(ctx context.Context) error
 	Buy(ctx context.Context, item int32, count int32, number int64) (Receipt, error)
@@ -1478,7 +1498,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree}
+var playerMethods = []troupe.AnyMethod{&playerBorn, &playerSession, &playerJoin, &playerSheet, &playerSay, &playerHear, &playerFoundGuild, &playerJoinGuild, &playerLeaveGuild, &playerGuildMembers, &playerRanking, &playerWrite, &playerNotified, &playerInbox, &playerClaim, &playerBuy, &playerSell, &playerUse, &playerWares, &playerGrant, &playerTeleport, &playerMove, &playerUnknown, &playerEntered, &playerWhere, &playerAttack, &playerReward, &playerHealth, &playerPlaced, &playerUnheard, &playerCross, &playerSlew, &playerReturned, &playerSkipTasks, &playerOpenTrade, &playerOfferTrade, &playerConfirmTrade, &playerCancelTrade, &playerTradeClosed, &playerBeginTrade, &playerSetOffer, &playerAgree, &playerCompensate}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1582,6 +1602,33 @@ var playerSheet = troupe.Method[playerSheetArgs, playerSheetReply]{
 
 func playerInvokeSheet(ctx context.Context, self any, _ *playerSheetArgs, reply *playerSheetReply) (err error) {
 	reply.R0, err = self.(playerHandlers).Sheet(ctx)
+	return err
+}
+
+type playerCompensateArgs struct {
+	Gold int64 `troupe:"1"`
+}
+
+type playerCompensateReply struct {
+}
+
+var playerCompensate = troupe.Method[playerCompensateArgs, playerCompensateReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Compensate",
+		Number:   44,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"gold"},
+		Step:     true,
+	},
+	Invoke:      playerInvokeCompensate,
+	AppendArgs:  playerCompensateAppendArgs,
+	ParseArgs:   playerCompensateParseArgs,
+	AppendReply: playerCompensateAppendReply,
+	ParseReply:  playerCompensateParseReply,
+}
+
+func playerInvokeCompensate(ctx context.Context, self any, args *playerCompensateArgs, _ *playerCompensateReply) (err error) {
+	err = self.(playerHandlers).Compensate(ctx, args.Gold)
 	return err
 }
 
@@ -4161,6 +4208,57 @@ func playerSheetParseReply(b []byte, m *playerSheetReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSheetReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCompensateAppendArgs(b []byte, m *playerCompensateArgs) []byte {
+	if m.Gold != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Gold))
+	}
+	return b
+}
+
+func playerCompensateParseArgs(b []byte, m *playerCompensateArgs) error {
+	*m = playerCompensateArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Gold
+			m.Gold = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerCompensateArgs 1:Gold", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCompensateAppendReply(b []byte, _ *playerCompensateReply) []byte {
+	return b
+}
+
+func playerCompensateParseReply(b []byte, m *playerCompensateReply) error {
+	*m = playerCompensateReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCompensateReply", tag, i)
 		}
 	}
 	return nil

@@ -46,6 +46,8 @@ type PlayerData struct {
 	Trades    int64 `live:"owner"` // the number of completed trades
 	LastTrade int64 // the ID of the last completed trade
 	Ledger    Ledger
+
+	Compensated int64 // the gold from all compensations
 }
 
 // Player is a character. Clients talk to their own only.
