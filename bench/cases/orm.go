@@ -35,6 +35,7 @@ func ormCases() []compare.Case {
 	}
 	if os.Getenv(PostgresVariable) != "" {
 		all = append(all, ormServerCases("postgres")...)
+		all = append(all, jobCases()...)
 	}
 	if os.Getenv(MySQLVariable) != "" {
 		all = append(all, ormServerCases("mysql")...)
@@ -63,6 +64,21 @@ func transferCase(store string) compare.Case {
 	return ormCase("orm/transfer/"+store, "durable transfers between 1,000 accounts with 1 KiB documents, 64 clients, one node; "+
 		"ours is a transaction, twosaves is two calls in a row that each save, which is not atomic",
 		3_000, compare.Ours, "twosaves")
+}
+
+func jobCases() []compare.Case {
+	const about = "a job without a rate limit pays stored players with 2 KiB documents on PostgreSQL; " +
+		"ours is a cluster of three nodes in one process, standalone is one node"
+	all := []compare.Case{
+		ormCase("orm/job10k/postgres", about, 10_000, compare.Ours, "standalone"),
+		ormCase("orm/job100k/postgres", about, 100_000, compare.Ours),
+		ormCase("orm/joblatency/postgres", "p99 of 1,000 online players, with 1,000 calls and 100 trades a second, while a job at the default rate "+
+			"runs and pauses in turns; three nodes in one process, PostgreSQL", 20_000, compare.Ours),
+	}
+	for i := range all {
+		all[i].Long, all[i].Runs, all[i].MaxRounds, all[i].Timeout = true, 1, 3, 20*time.Minute
+	}
+	return all
 }
 
 func ormCase(name, about string, n int, contenders ...string) compare.Case {

@@ -43,6 +43,9 @@ func all() []compare.Case {
 		{Name: "orm/transfer/bolt", Contenders: transfers(openBolt)},
 		{Name: "orm/transfer/postgres", Contenders: transfers(openPostgres(postgres))},
 		{Name: "orm/transfer/mysql", Contenders: transfers(openMySQL(mysql))},
+		{Name: "orm/job10k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: jobRate(postgres, 3)}, {Name: "standalone", New: jobRate(postgres, 1)}}},
+		{Name: "orm/job100k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: jobRate(postgres, 3)}}},
+		{Name: "orm/joblatency/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: jobLatency(postgres)}}},
 		{Name: "orm/load/postgres", Contenders: loads(ormbench.PostgresLoads, postgres)},
 		{Name: "orm/load/mysql", Contenders: loads(ormbench.MySQLLoads, mysql)},
 	}
