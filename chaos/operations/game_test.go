@@ -6,7 +6,6 @@ package operations
 
 import (
 	"context"
-	"flag"
 	"log/slog"
 	"net/http"
 	"os"
@@ -27,8 +26,6 @@ import (
 // childEnv makes the test binary a node of the game.
 const childEnv = "OPERATIONS_CHILD"
 
-var noVote = flag.Bool("no-vote", false, "start a node as a non-voter, whatever the cluster's record says")
-
 func TestMain(m *testing.M) {
 	if os.Getenv(childEnv) == "" {
 		os.Exit(m.Run())
@@ -46,12 +43,6 @@ func TestMain(m *testing.M) {
 				id, err := strconv.ParseInt(r.URL.Query().Get("id"), 10, 64)
 				return gate.Identity{Player: troupe.ID("player", id)}, err
 			}}),
-			{Name: "no vote", Configure: func(_ context.Context, s *server.Server) error {
-				if c := s.Config().Node.Cluster; *noVote {
-					c.Voter, c.Bootstrap, c.DataDir = false, nil, ""
-				}
-				return nil
-			}},
 		},
 	})
 }

@@ -91,9 +91,6 @@ func TestVoters(t *testing.T) {
 
 	f.stop(3)
 	f.expect(down, 0, "TroupeVoterMissing n3")
-	f.start(3, "-no-vote")
-	f.expect(`Voter n3 runs, but does not vote.\n`, 0, "TroupeVoterMissing n3")
-	f.stop(3)
 	f.start(3)
 	f.expect("", 1)
 
@@ -117,10 +114,13 @@ func TestVoters(t *testing.T) {
 	f.expect(`The cluster has only two voters.\n`, 0, "TroupeTwoVoters")
 	f.command("voters add n6")
 	f.expect(`Voter n6 has not started.*\n`, 0, "TroupeVoterMissing n6")
-	f.start(6)
+	f.command("voters replace n6 n5")
+	f.expect(`Voter n5 runs, but does not vote.\n`, 0, "TroupeVoterMissing n5")
+	f.stop(5)
+	f.start(5)
 	f.expect("", 1)
 	f.waitPlaying()
-	f.until(func(c *assert.CollectT) { // the queue moves to n6, and logs that
+	f.until(func(c *assert.CollectT) { // the queue moves to n5, and logs that
 		f.takeLog()
 		time.Sleep(10 * time.Second)
 		assert.Empty(c, warnings(f.takeLog()))
