@@ -64,8 +64,8 @@ type Letter struct {
 	To     Ref
 	Method string // or the name of the event
 	// Args holds the handler's arguments in the wire encoding, or an event as JSON. The bytes
-	// are never modified.
-	Args []byte
+	// are never modified. They can contain secrets, so the console does not show them.
+	Args []byte `troupe:",secret"`
 	// At is the time at which the message was sent or is due, in microseconds since 1970.
 	At int64
 	// Trace is the result of TraceContext.Traceparent. It is empty unless the sender was traced.
