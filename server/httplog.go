@@ -11,7 +11,7 @@ import (
 	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
-var closedByPeer = regexp.MustCompile(`: (EOF|connection reset by peer|broken pipe)$`)
+var closedEarly = regexp.MustCompile(`: (EOF|connection reset by peer|broken pipe|use of closed network connection)$`)
 
 // httpLog receives the error log of net/http, in which any client can cause a line.
 type httpLog struct {
@@ -26,7 +26,7 @@ func (h *httpLog) Handle(_ context.Context, r slog.Record) error {
 		log.Warn(line)
 	case !handshake:
 		h.limit.Warn(log, "server: HTTP error", "err", line)
-	case closedByPeer.MatchString(cause): // a TCP health check, or a browser's spare connection
+	case closedEarly.MatchString(cause): // a TCP health check, a spare connection of a browser, or a limit of the gate
 		log.Debug("server: connection closed before the TLS handshake", "err", cause)
 	default:
 		h.limit.Warn(log, "server: TLS handshake failed", "err", cause)
