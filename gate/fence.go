@@ -3,14 +3,15 @@
 package gate
 
 import (
+	"hash/maphash"
 	"sync"
 
 	"github.com/troupe-go/troupe"
 )
 
-// fenceTableSize bounds how many pushing actors a gate remembers: two
-// generations of this many, about 20 MB at worst. An actor that more than
-// 65,536 others have pushed after is forgotten, and a zombie of it heard again.
+// fenceTableSize bounds how many pushing actors a gate remembers: two generations of this many,
+// about 7 MB. The gate may forget an actor after 65,536 others have pushed, and then accepts pushes of
+// its older activations again.
 const fenceTableSize = 1 << 16
 
 // A fenceTable remembers the highest fence of each pushing actor. The zero
@@ -19,8 +20,11 @@ const fenceTableSize = 1 << 16
 // Forgetting goes by generations: when young is full it becomes old and the
 // former old is dropped; a lookup moves an entry back to young.
 type fenceTable struct {
-	mu         sync.Mutex
-	young, old map[troupe.Ref]Fence
+	mu sync.Mutex
+	// The key is a hash of the actor's Ref, because every player who has logged in leaves an entry.
+	// The seed is random, so a new actor collides with a remembered one with a chance of 2^-47.
+	seed       maphash.Seed
+	young, old map[uint64]Fence
 }
 
 // admit reports whether a push of that activation may be heard. It is monotone:
@@ -31,9 +35,13 @@ func (t *fenceTable) admit(from troupe.Ref, f Fence) bool {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	highest, ok := t.young[from]
+	if t.young == nil {
+		t.seed, t.young = maphash.MakeSeed(), make(map[uint64]Fence)
+	}
+	key := maphash.Comparable(t.seed, from)
+	highest, ok := t.young[key]
 	if !ok {
-		highest = t.old[from]
+		highest = t.old[key]
 	}
 	if f.Before(highest) {
 		return false
@@ -41,9 +49,9 @@ func (t *fenceTable) admit(from troupe.Ref, f Fence) bool {
 	if ok && f == highest {
 		return true
 	}
-	if t.young == nil || len(t.young) >= fenceTableSize {
-		t.young, t.old = make(map[troupe.Ref]Fence), t.young
+	if len(t.young) >= fenceTableSize {
+		t.young, t.old = make(map[uint64]Fence), t.young
 	}
-	t.young[from] = f
+	t.young[key] = f
 	return true
 }
