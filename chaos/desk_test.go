@@ -138,10 +138,10 @@ func TestHeld(t *testing.T) {
 		end  testbed.Usage
 		want bool
 	}{
-		{usage(110 + moreGoroutines, 110 + moreFiles, 110e6 + moreHeapBytes), true},
-		{usage(111 + moreGoroutines, 1, 1), false},
-		{usage(1, 111 + moreFiles, 1), false},
-		{usage(1, 1, 111e6 + moreHeapBytes), false},
+		{usage(110+moreGoroutines, 110+moreFiles, 110e6+moreHeapBytes), true},
+		{usage(111+moreGoroutines, 1, 1), false},
+		{usage(1, 111+moreFiles, 1), false},
+		{usage(1, 1, 111e6+moreHeapBytes), false},
 	} {
 		if got := within(c.end, start); got != c.want {
 			t.Errorf("%v: got %v", c.end, got)

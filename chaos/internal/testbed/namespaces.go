@@ -24,6 +24,10 @@ func Isolated() bool { return os.Getenv(inside) != "" }
 // Enter runs this program again in new network and mount namespaces, and exits with its status. It
 // returns in that second process, or if the kernel allows no namespaces; Isolated tells which.
 func Enter() {
+	if delay := os.Getenv(delayVariable); delay != "" {
+		fmt.Fprintln(os.Stderr, "delay line:", runDelayLine(delay))
+		os.Exit(2)
+	}
 	if Isolated() {
 		return
 	}

@@ -57,7 +57,7 @@ func (b *Bed) Connect(ctx context.Context, p *Process, link string, n int) error
 	defer p.release.Close()
 	_ = Run(ctx, "ip link del %s", link) // a predecessor's link, which may be gone
 	inner := []string{"link set lo up", "link set eth0 up", "addr add " + NodeIP(n) + "/24 dev eth0"}
-	if b.delay != nil {
+	if b.delayed {
 		inner = append(inner, delayRoutes()...)
 	}
 	err := ipBatch(ctx, 0,

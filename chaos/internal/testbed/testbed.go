@@ -28,8 +28,8 @@ type Bed struct {
 	// Dir holds the files of the run, among them ca.pem and those of Issue.
 	Dir string
 
-	ca    *certs.CA
-	delay *delayLine // nil: none
+	ca      *certs.CA
+	delayed bool // see Delay
 
 	mu      sync.Mutex
 	running map[*Process]struct{}
@@ -70,10 +70,6 @@ func (b *Bed) Close() {
 	defer b.mu.Unlock()
 	for p := range b.running {
 		p.Kill()
-	}
-	if b.delay != nil {
-		b.delay.close()
-		b.delay = nil
 	}
 }
 

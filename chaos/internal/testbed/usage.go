@@ -18,18 +18,24 @@ type Usage struct {
 	HeapBytes  int64 `json:"heap_bytes"`
 }
 
-// ServeUsage is the handler of a node's route "GET /usage".
-func ServeUsage(w http.ResponseWriter, _ *http.Request) {
+// OwnUsage returns the usage of this process.
+func OwnUsage() (Usage, error) {
 	runtime.GC()
 	runtime.GC() // frees what the first collection has finalized, and empties the pools
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	files, err := os.ReadDir("/proc/self/fd")
+	return Usage{runtime.NumGoroutine(), len(files), int64(m.HeapAlloc)}, err
+}
+
+// ServeUsage is the handler of a node's route "GET /usage".
+func ServeUsage(w http.ResponseWriter, _ *http.Request) {
+	u, err := OwnUsage()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	_ = json.NewEncoder(w).Encode(Usage{runtime.NumGoroutine(), len(files), int64(m.HeapAlloc)}) // ReadUsage reports a failure
+	_ = json.NewEncoder(w).Encode(u) // ReadUsage reports a failure
 }
 
 // ReadUsage returns the usage of the node whose HTTP server is at addr. It leaves no connection open.

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: MIT
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/troupe-go/troupe/chaos/internal/testbed"
+)
+
+const (
+	clusterName = "soak"
+	voters      = 3
+	minNodes    = 5  // the voters, a permanent non-voter, and one to replace
+	maxNodes    = 30 // their connection pools fit into the database
+	// waitLimit bounds each wait for a node or a player.
+	waitLimit = 5 * time.Minute
+)
+
+// A node is one place in the cluster. A replacement has a new name and a new address.
+type node struct {
+	number  int // counts all nodes that the run has had
+	place   int
+	process *testbed.Process
+}
+
+func (n *node) name() string { return fmt.Sprintf("n%d", n.number) }
+
+// host alternates the addresses of a place's nodes, so that a replacement never has its predecessor's.
+func (n *node) host() int {
+	return n.place + n.number/maxNodes%(testbed.MaxNodes/maxNodes)*maxNodes
+}
+
+func (n *node) httpAddr() string { return testbed.NodeIP(n.host()) + ":8080" }
+func (n *node) peerAddr() string { return testbed.NodeIP(n.host()) + ":7400" }
+
+// cluster is the nodes and their database. Only loginAddr may be called concurrently.
+type cluster struct {
+	o        options
+	bed      *testbed.Bed
+	database *testbed.Process
+	rng      *rand.Rand
+	nodes    []*node // by place; the voters come first
+	count    operations
+	problems error // fail the run, but do not end it
+	// balancer holds the HTTP address of each place whose node is ready, like a load balancer.
+	balancer []atomic.Pointer[string]
+}
+
+func newCluster(ctx context.Context, o options, dir string) (*cluster, error) {
+	bed, err := testbed.New(ctx, dir, clusterName)
+	if err != nil {
+		return nil, err
+	}
+	c := &cluster{o: o, bed: bed, rng: rand.New(rand.NewPCG(o.seed, 0)), balancer: make([]atomic.Pointer[string], o.nodes)}
+	for place := range o.nodes {
+		c.nodes = append(c.nodes, &node{number: place, place: place})
+	}
+	if err = bed.Delay(ctx, o.delay); err == nil {
+		c.database, err = bed.StartPostgres(ctx, "postgres.log")
+	}
+	if err != nil {
+		bed.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+func (c *cluster) start(ctx context.Context) error {
+	if err := c.up(ctx, c.nodes[:voters]...); err != nil {
+		return err
+	}
+	return c.up(ctx, c.nodes[voters:]...)
+}
+
+// up starts nodes and waits until they are ready.
+func (c *cluster) up(ctx context.Context, nodes ...*node) error {
+	for _, n := range nodes {
+		if err := c.launch(ctx, n); err != nil {
+			return fmt.Errorf("start %s: %w", n.name(), err)
+		}
+	}
+	for _, n := range nodes {
+		err := c.await(ctx, n, "ready", func() error {
+			_, err := get(ctx, n.httpAddr(), "/ready")
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		c.balancer[n.place].Store(new(n.httpAddr()))
+	}
+	return nil
+}
+
+func (c *cluster) launch(ctx context.Context, n *node) error {
+	var peers, roles []string
+	for _, v := range c.nodes[:voters] {
+		peers = append(peers, v.name()+"="+v.peerAddr())
+	}
+	niceness := "7" // on a saturated machine, the voters would otherwise lose their quorum
+	if n.place < voters {
+		roles, niceness = []string{"voter"}, "0"
+	}
+	self, err := os.Executable()
+	if err := errors.Join(err, c.bed.Issue(n.name(), roles...)); err != nil {
+		return err
+	}
+	cmd := exec.Command("nice", "-n", niceness, self, nodeCommand,
+		"-name", n.name(), "-peers", strings.Join(peers, ","), "-advertise", n.peerAddr(),
+		"-certs", c.bed.Dir, "-data", filepath.Join(c.bed.Dir, n.name()), "-db", testbed.PostgresURL(),
+		"-http", n.httpAddr(), "-gate-tcp", testbed.NodeIP(n.host())+":7000", "-plain-text", "-ttl", c.o.ttl.String(),
+		"-join-timeout", waitLimit.String(), fmt.Sprintf("-break=%v", c.o.broken))
+	cmd.Env = append(os.Environ(), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/c.o.nodes)))
+	if n.process, err = c.bed.StartNode(cmd, n.name()+".log"); err != nil {
+		return err
+	}
+	return c.bed.Connect(ctx, n.process, fmt.Sprintf("v%d", n.place), n.host())
+}
+
+// await waits until check returns nil. state describes that result, for the error.
+func (c *cluster) await(ctx context.Context, n *node, state string, check func() error) error {
+	for begin := time.Now(); ctx.Err() == nil; testbed.Pause(ctx, 200*time.Millisecond) {
+		if err := n.alive(); err != nil {
+			return err
+		}
+		if err := check(); err == nil {
+			return nil
+		} else if time.Since(begin) > waitLimit {
+			return fmt.Errorf("%s is not %s after %v: %w", n.name(), state, waitLimit, err)
+		}
+	}
+	return context.Cause(ctx)
+}
+
+func (n *node) alive() error {
+	if end := n.process.State(); end != nil {
+		return fmt.Errorf("%s has ended by itself (%v); see its log", n.name(), end)
+	}
+	return nil
+}
+
+// down sends a signal to nodes and waits for their end. After SIGTERM, each must exit with status 0.
+func (c *cluster) down(s syscall.Signal, nodes ...*node) {
+	for _, n := range nodes {
+		c.problems = errors.Join(c.problems, n.alive())
+		if s == syscall.SIGTERM {
+			c.balancer[n.place].Store(nil)
+		}
+		n.process.Signal(s)
+	}
+	for _, n := range nodes {
+		if n.process.Wait(waitLimit) != nil || s == syscall.SIGTERM && !n.process.State().Success() {
+			c.problems = errors.Join(c.problems, fmt.Errorf("%s did not shut down cleanly (%v); see its log", n.name(), n.process.State()))
+		}
+		c.balancer[n.place].Store(nil)
+	}
+}
+
+// killAll ends all nodes without a last save.
+func (c *cluster) killAll() {
+	var ending sync.WaitGroup
+	for _, n := range c.nodes {
+		if n.process != nil {
+			ending.Go(n.process.Kill)
+		}
+	}
+	ending.Wait()
+}
+
+// stopDatabase stops PostgreSQL, and returns the CPU time of this process and all that have ended.
+func (c *cluster) stopDatabase() (cpu time.Duration) {
+	c.database.Signal(syscall.SIGINT) // the server waits for its children, so their time counts
+	_ = c.database.Wait(waitLimit)    // a kill only loses that time
+	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
+		var r syscall.Rusage
+		if syscall.Getrusage(who, &r) == nil {
+			cpu += time.Duration(r.Utime.Nano() + r.Stime.Nano())
+		}
+	}
+	return cpu
+}
+
+// loginAddr returns the HTTP address of a random node that was ready.
+func (c *cluster) loginAddr() string {
+	for { // the permanent nodes are never removed
+		if addr := c.balancer[rand.IntN(len(c.balancer))].Load(); addr != nil {
+			return *addr
+		}
+	}
+}
+
+// get returns the body of a response with status 200. It leaves no connection open.
+func get(ctx context.Context, addr, path string) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	client := http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if err == nil && resp.StatusCode != http.StatusOK {
+		err = fmt.Errorf("GET %s: %s: %s", path, resp.Status, body)
+	}
+	return body, err
+}
