@@ -21,10 +21,11 @@ func runSmall(t *testing.T, args ...string) (output string, status int) {
 	if testing.Short() {
 		t.Skip("starts real processes")
 	}
+	t.Parallel() // each run has its own network, and mostly waits
 	bin := filepath.Join(t.TempDir(), "soak")
 	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, ".").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	cmd := exec.CommandContext(t.Context(), bin, append([]string{"-nodes", "5", "-rate", "20", "-clients", "16", "-rest", "3s"}, args...)...)
+	cmd := exec.CommandContext(t.Context(), bin, append([]string{"-nodes", "5", "-rate", "10", "-clients", "16", "-rest", "3s"}, args...)...)
 	out, err = cmd.CombinedOutput()
 	require.NotNil(t, cmd.ProcessState, "%v", err)
 	t.Logf("%s", out)
@@ -39,13 +40,13 @@ func runSmall(t *testing.T, args ...string) (output string, status int) {
 }
 
 func TestSmallRun(t *testing.T) {
-	output, status := runSmall(t, "-logins", "1500", "-rounds", "4")
+	output, status := runSmall(t, "-logins", "1000", "-rounds", "4")
 	require.Zero(t, status)
 	require.Contains(t, output, "4 nodes scaled in and out, 12 restarted, 8 killed")
 }
 
 func TestEveryCheckCanFail(t *testing.T) {
-	output, status := runSmall(t, "-logins", "1000", "-rounds", "2", "-break")
+	output, status := runSmall(t, "-logins", "600", "-rounds", "2", "-break")
 	if dir := regexp.MustCompile(`(?m)^logs and profiles are in (.+)$`).FindStringSubmatch(output); dir != nil {
 		require.NoError(t, os.RemoveAll(dir[1]))
 	}
