@@ -95,16 +95,31 @@ func (c *cluster) up(ctx context.Context, nodes ...*node) error {
 		}
 	}
 	for _, n := range nodes {
-		err := c.await(ctx, n, "ready", func() error {
-			_, err := get(ctx, n.httpAddr(), "/ready")
-			return err
-		})
-		if err != nil {
+		if err := c.awaitReady(ctx, n); err != nil {
 			return err
 		}
 		c.balancer[n.place].Store(new(n.httpAddr()))
 	}
 	return nil
+}
+
+// awaitReady starts a node again if its startup fails, as a supervisor does. On a saturated machine,
+// a call during the startup can time out.
+func (c *cluster) awaitReady(ctx context.Context, n *node) error {
+	const tries, startFailed = 5, 1 // the exit status of server.Main; a panic is 2
+	for try := 1; ; try++ {
+		err := c.await(ctx, n, "ready", func() error {
+			_, err := get(ctx, n.httpAddr(), "/ready")
+			return err
+		})
+		if end := n.process.State(); err == nil || try == tries || end == nil || end.ExitCode() != startFailed {
+			return err
+		}
+		c.count.failedStarts++
+		if err := c.launch(ctx, n); err != nil {
+			return err
+		}
+	}
 }
 
 func (c *cluster) launch(ctx context.Context, n *node) error {

@@ -13,10 +13,10 @@ import (
 )
 
 // operations counts the nodes that each operation has affected.
-type operations struct{ scaled, restarted, killed int }
+type operations struct{ scaled, restarted, killed, failedStarts int }
 
 func (o operations) String() string {
-	return fmt.Sprintf("%d nodes scaled in and out, %d restarted, %d killed", o.scaled, o.restarted, o.killed)
+	return fmt.Sprintf("%d nodes scaled in and out, %d restarted, %d killed; %d failed starts", o.scaled, o.restarted, o.killed, o.failedStarts)
 }
 
 // calmFor is the pause between two operations.
