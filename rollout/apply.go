@@ -103,9 +103,12 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 	q.ID = idOf(packed)
 	for {
 		if q.ID != "" {
-			if err := s.offer(ctx, q, packed); err != nil {
-				return fmt.Errorf("rollout: apply %s: %w", s.name, err)
-			}
+			err = s.offer(ctx, q, packed)
+		} else {
+			err = s.checkReturn(ctx, "")
+		}
+		if err != nil {
+			return fmt.Errorf("rollout: apply %s: %w", s.name, err)
 		}
 		if err := s.change(ctx, q); !errors.Is(err, errMissing) || ctx.Err() != nil {
 			return err
@@ -115,7 +118,7 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 
 // Undo rolls back the last version on all nodes at once, so that the previous version is active
 // again. During a canary, it removes the canary version. Undo can go back at most 32 versions, and
-// then returns [ErrNothing].
+// then returns [ErrNothing]. If the set has a [Check] hook, the error may be [ErrRefused].
 func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
 	q, err := newRequest(why, options)
 	if err != nil {
@@ -123,11 +126,35 @@ func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
 	}
 	ctx, cancel := withLimit(ctx)
 	defer cancel()
-	if err := s.update(ctx); err != nil {
-		return fmt.Errorf("rollout: undo %s: %w", s.name, err)
-	}
 	q.Undo = true
-	return s.change(ctx, q)
+	for based := q.Based; ; {
+		if err := s.update(ctx); err != nil {
+			return fmt.Errorf("rollout: undo %s: %w", s.name, err)
+		}
+		o := s.plan.Load().order
+		if id, ok := o.undoTarget(); ok && s.hooks.check != nil {
+			if based && (q.Active != o.Base.ID || q.Trying != o.Next.ID) {
+				return ErrStale
+			}
+			if err := s.checkReturn(ctx, id); err != nil {
+				return fmt.Errorf("rollout: undo %s: %w", s.name, err)
+			}
+			q.Based, q.Active, q.Trying = true, o.Base.ID, o.Next.ID // or another version would become active
+		}
+		if err := s.change(ctx, q); based || !errors.Is(err, ErrStale) {
+			return err
+		}
+	}
+}
+
+func (o order) undoTarget() (id string, ok bool) {
+	switch {
+	case o.Next.ID != "":
+		return o.Base.ID, true
+	case len(o.Before) > 0:
+		return o.Before[len(o.Before)-1].ID, true
+	}
+	return "", false
 }
 
 // UndoTarget returns the ID of the version that is active after an Undo, or "" if no version is
@@ -138,11 +165,8 @@ func (s *Set) UndoTarget(ctx context.Context) (string, error) {
 	if err := s.update(ctx); err != nil {
 		return "", fmt.Errorf("rollout: %s: %w", s.name, err)
 	}
-	switch o := s.plan.Load().order; {
-	case o.Next.ID != "":
-		return o.Base.ID, nil
-	case len(o.Before) > 0:
-		return o.Before[len(o.Before)-1].ID, nil
+	if id, ok := s.plan.Load().order.undoTarget(); ok {
+		return id, nil
 	}
 	return "", ErrNothing
 }

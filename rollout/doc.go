@@ -52,6 +52,9 @@
 //     restarts without the version. A graceful Stop is not a crash, even when the whole cluster
 //     stops. Once a version has run on all nodes for 1 minute, crashes no longer count against it.
 //
+// With a [Check] hook, the nodes check the previous version before an Undo and before an automatic
+// rollback after faults or crashes. If one refuses, the version stays.
+//
 // # Persistence
 //
 // One actor in the cluster stores the last 100 versions of a set and the last 1,000 entries of its

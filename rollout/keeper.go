@@ -342,6 +342,7 @@ func (k *keeper) Tell(context.Context) (Status, error) {
 	if len(d.Reach.Nodes) > 0 {
 		s.To = strings.Join(d.Reach.Nodes, ", ")
 	}
+	s.Acts = slices.DeleteFunc(s.Acts, func(a Act) bool { return a.Do == doBaseline })
 	slices.Reverse(s.Acts)
 	for _, v := range d.Kept {
 		s.Versions = append(s.Versions, v.ID)
@@ -411,7 +412,15 @@ func (k *keeper) tick(ctx context.Context) {
 	}
 	k.prove(nodes)
 	if v, died := k.doc.Data.deadly(); v.ID != "" {
-		if err := k.Halt(ctx, harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died}); err != nil {
+		h := harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died}
+		all, _ := troupe.Service[*sets](k)
+		if s := all.of(k.Key()); s != nil && s.hooks.check != nil { // the nodes need this actor for their checks
+			select {
+			case s.deadly <- h:
+				s.look()
+			default:
+			}
+		} else if err := k.Halt(ctx, h); err != nil {
 			k.Logger().Warn("rollout: failed to roll back a version after node crashes", "version", v.ID, "err", err)
 		}
 		return
@@ -590,13 +599,20 @@ func (h *herald) Ready(ctx context.Context, set, id string) (ready, error) {
 		return ready{}, nil
 	}
 	r := ready{Joined: true, Group: s.hooks.group}
-	if _, err := s.obtain(ctx, id); err != nil {
-		var refusal *refusal
-		if !errors.As(err, &refusal) {
-			return r, err
-		}
-		r.Refused, r.Other = refusal.Error(), errors.Is(err, ErrElsewhere)
+	v, err := s.obtain(ctx, id)
+	if err == nil {
+		err = s.check(ctx, v)
 	}
+	return r.after(err)
+}
+
+// after adds a refusal to r, and returns other errors.
+func (r ready) after(err error) (ready, error) {
+	var refusal *refusal
+	if !errors.As(err, &refusal) {
+		return r, err
+	}
+	r.Refused, r.Other = refusal.Error(), errors.Is(err, ErrElsewhere)
 	return r, nil
 }
 

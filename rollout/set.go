@@ -47,7 +47,9 @@ type Set struct {
 
 	plan atomic.Pointer[plan]
 	poke chan struct{} // somebody has said that something changed
-	busy chan struct{} // held by who updates: guards the fields below
+	// deadly has a version that the keeper wants to roll back, once Check allows it.
+	deadly chan harm
+	busy   chan struct{} // held by who updates: guards the fields below
 
 	versions map[string]*Version // those at hand
 	refused  map[issue]string    // that did harm here, or could not be switched to
@@ -83,6 +85,7 @@ func (p *plan) own() (*Version, issue) {
 
 type hooks struct {
 	prepare func(context.Context, map[string][]byte) (any, error)
+	check   func(context.Context, *Version) error
 	change  func(context.Context, *Version) error
 	blame   func(troupe.Fault, *Version) bool
 	group   string
@@ -165,7 +168,7 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 		troupe.Provide(node, all)
 	}
 	s := &Set{
-		node: node, name: name, poke: make(chan struct{}, 1), busy: make(chan struct{}, 1),
+		node: node, name: name, poke: make(chan struct{}, 1), deadly: make(chan harm, 1), busy: make(chan struct{}, 1),
 		versions: make(map[string]*Version), refused: make(map[issue]string), born: rand.Text(),
 	}
 	for _, h := range hook {
@@ -284,6 +287,7 @@ func (s *Set) run(ctx context.Context) {
 			listens = true
 		}
 		s.judge(ctx)
+		s.haltDeadly(ctx)
 		pause = againAfter
 		if time.Since(last) >= lookEvery-againAfter/2 {
 			if s.update(ctx) == nil {
@@ -538,6 +542,9 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("fetch the files of version %s: %w", id, err)
 		}
+		if n == 0 {
+			packed = make([]byte, 0, min(max(p.Of, 0)*len(p.Data), MaxBytes))
+		}
 		packed, of = append(packed, p.Data...), p.Of
 	}
 	return packed, nil
@@ -592,6 +599,8 @@ type watch struct {
 	last   time.Time // of the newest fault that was judged
 	same   int       // how many had that time
 	blamed map[issue][]time.Time
+	stuck  issue     // the last version whose automatic rollback Check has refused
+	tried  time.Time // when that was
 }
 
 // judge looks at what has gone wrong since the last time, and takes a version back that does harm.
@@ -672,7 +681,7 @@ func (w *watch) count(v issue, at time.Time) bool {
 
 // halt takes a version back here, at once, and has the keeper take it back everywhere.
 func (s *Set) halt(ctx context.Context, v issue, why string) {
-	if s.lock(ctx) != nil {
+	if !s.mayHalt(ctx, v, why) || s.lock(ctx) != nil {
 		return
 	}
 	s.node.Logger().Error("rollout: version rolled back automatically", "set", s.name, "version", v.ID, "why", why)

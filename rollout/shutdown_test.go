@@ -19,10 +19,10 @@ import (
 )
 
 // startDurable starts a cluster with a database, in which crashes count against a new version.
-func startDurable(t *testing.T, disk bool) *world {
+func startDurable(t *testing.T, disk bool, more ...rollout.Hook) *world {
 	store := ormtest.NewMemory()
 	return startOn(t, disk, func(int) []rollout.Hook {
-		return []rollout.Hook{rollout.Switch(func(context.Context, *rollout.Version) error { return nil })}
+		return append([]rollout.Hook{rollout.Switch(func(context.Context, *rollout.Version) error { return nil })}, more...)
 	}, func(_ int, n *troupe.Node) {
 		db, err := orm.Open(t.Context(), store, orm.Config{Types: rollout.Documents(), Logger: slog.New(slog.DiscardHandler)})
 		require.NoError(t, err)

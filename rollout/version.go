@@ -32,27 +32,41 @@ type Version struct {
 
 // ID returns the ID of the version with these files: 16 hexadecimal digits, or "" if there are no
 // files.
-func ID(files map[string][]byte) string { return idOf(pack(files)) }
+func ID(files map[string][]byte) string {
+	if len(files) == 0 {
+		return ""
+	}
+	h := sha256.New()
+	encode(files, func(b []byte) { h.Write(b) })
+	return hex.EncodeToString(h.Sum(nil))[:idDigits]
+}
+
+const idDigits = 16
 
 func idOf(packed []byte) string {
 	if len(packed) == 0 {
 		return ""
 	}
-	const digits = 16
 	sum := sha256.Sum256(packed)
-	return hex.EncodeToString(sum[:])[:digits]
+	return hex.EncodeToString(sum[:])[:idDigits]
 }
 
 // pack writes files as one text: in order, each name and content with its length.
 func pack(files map[string][]byte) []byte {
-	var b []byte
+	size := 0
+	encode(files, func(b []byte) { size += len(b) })
+	packed := slices.Grow([]byte(nil), size)
+	encode(files, func(b []byte) { packed = append(packed, b...) })
+	return packed
+}
+
+func encode(files map[string][]byte, write func([]byte)) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		b = binary.AppendUvarint(b, uint64(len(name)))
-		b = append(b, name...)
-		b = binary.AppendUvarint(b, uint64(len(files[name])))
-		b = append(b, files[name]...)
+		for _, field := range [][]byte{[]byte(name), files[name]} {
+			write(binary.AppendUvarint(nil, uint64(len(field))))
+			write(field)
+		}
 	}
-	return b
 }
 
 // unpack reads what pack has written, and refuses anything that is not the version id.

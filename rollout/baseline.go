@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: MIT
+
+package rollout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// doBaseline marks an entry of record.Acts that Status leaves out. Baselines have no field, because
+// older nodes refuse a record with a field that they do not know.
+const doBaseline = "baseline"
+
+// AddBaseline records that the applied versions take the built-in files with this [ID] into account.
+// A later build that does not find its own ID in [Set.Baselines] has files that no operator has
+// seen. A baseline is kept as long as an entry of the history.
+func (s *Set) AddBaseline(ctx context.Context, id string) error {
+	if id == "" || len(id) > idDigits {
+		return fmt.Errorf("%w: %.40q is not the ID of a version", ErrConfig, id)
+	}
+	if err := s.ask(ctx, "AddBaseline", nil, id); !errors.Is(err, troupe.ErrUnknownMethod) { // during a rolling upgrade
+		return err
+	}
+	return nil
+}
+
+// Baselines returns the IDs of [Set.AddBaseline]. With a database, it also works before Node.Start.
+func (s *Set) Baselines(ctx context.Context) ([]string, error) {
+	var ids []string
+	err := s.ask(ctx, "Baselines", &ids)
+	if err == nil || s.db == nil && errors.Is(err, troupe.ErrUnknownMethod) {
+		return ids, nil
+	}
+	if s.db == nil {
+		return nil, err
+	}
+	page, err := orm.Find[record](ctx, s.db, orm.Where("Set", orm.Eq, s.name))
+	if err != nil || len(page.Items) == 0 {
+		return nil, err
+	}
+	return page.Items[0].Data.baselines(), nil
+}
+
+// AddBaseline serves Set.AddBaseline.
+func (k *keeper) AddBaseline(ctx context.Context, id string) error {
+	if slices.Contains(k.doc.Data.baselines(), id) {
+		return nil
+	}
+	k.doc.Data.Acts = slices.Clone(k.doc.Data.Acts)
+	if k.doc.Data.note(Act{At: time.Now(), By: "rollout", Do: doBaseline, Version: id}); k.db == nil {
+		return nil
+	}
+	return k.doc.Save(ctx)
+}
+
+// Baselines serves Set.Baselines.
+func (k *keeper) Baselines(context.Context) ([]string, error) { return k.doc.Data.baselines(), nil }
+
+func (r *record) baselines() (ids []string) {
+	for _, a := range r.Acts {
+		if a.Do == doBaseline {
+			ids = append(ids, a.Version)
+		}
+	}
+	return ids
+}

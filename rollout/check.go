@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: MIT
+
+package rollout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// Check sets the function that decides whether a prepared version may become active now. Use it for
+// rules that depend on other data, because a node keeps the result of [Prepare]. v is nil for no
+// version. Every reachable node calls fn before an Apply, an Undo, and an automatic rollback after
+// faults or crashes. An error refuses the change. fn may be called concurrently.
+func Check(fn func(ctx context.Context, v *Version) error) Hook {
+	return func(h *hooks) { h.check = fn }
+}
+
+// check returns a *refusal if the hook refuses v.
+func (s *Set) check(ctx context.Context, v *Version) error {
+	if s.hooks.check == nil {
+		return nil
+	}
+	err := s.guard("Check", func() error { return s.hooks.check(ctx, v) })
+	if err != nil && ctx.Err() == nil {
+		return &refusal{err}
+	}
+	return err
+}
+
+// Return reports whether the node can go back to a version. id is "" for no version.
+func (h *herald) Return(ctx context.Context, set, id string) (ready, error) {
+	s := h.set(set)
+	if s == nil || s.hooks.check == nil {
+		return ready{}, nil
+	}
+	var v *Version
+	var err error
+	if p := s.plan.Load(); id == p.order.Base.ID {
+		v = p.base // a canary ends; after a deployment, the node may be using an older version than id
+	} else if id != "" {
+		v, err = s.obtain(ctx, id)
+	}
+	if err == nil {
+		err = s.check(ctx, v)
+	}
+	return ready{Joined: true}.after(err)
+}
+
+// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond, and
+// those of released versions, do not hold up a rollback.
+func (s *Set) checkReturn(ctx context.Context, id string) error {
+	if s.hooks.check == nil {
+		return nil
+	}
+	refused := each(ctx, s.node, func(ctx context.Context, node string, to troupe.Ref) string {
+		var r ready
+		err := troupe.CallFrom(ctx, s.node, to, "Return", &r, s.name, id)
+		if err != nil && !errors.Is(err, troupe.ErrUnknownKind) && !errors.Is(err, troupe.ErrUnknownMethod) {
+			s.node.Logger().Warn("rollout: node did not check the previous version", "set", s.name, "node", node, "err", err)
+		}
+		if r.Refused == "" || r.Other {
+			return ""
+		}
+		return node + ": " + r.Refused
+	})
+	if refused = slices.DeleteFunc(refused, func(why string) bool { return why == "" }); len(refused) > 0 {
+		return fmt.Errorf("%w: %s", ErrRefused, strings.Join(refused, "; "))
+	}
+	return nil
+}
+
+// mayHalt reports whether v can be rolled back automatically. After a refusal, it asks the nodes at
+// most every lookEvery, and logs once. Only run calls it.
+func (s *Set) mayHalt(ctx context.Context, v issue, why string) bool {
+	if s.watch.stuck == v && time.Since(s.watch.tried) < lookEvery {
+		return false
+	}
+	o := s.plan.Load().order
+	if v == o.Base {
+		o.Next = issue{} // it ends with v
+	}
+	id, _ := o.undoTarget()
+	err := s.checkReturn(ctx, id)
+	if err == nil {
+		return true
+	}
+	if s.watch.stuck != v {
+		s.node.Logger().Error("rollout: automatic rollback refused, apply a corrected version", "set", s.name, "version", v.ID, "why", why, "err", err)
+	}
+	s.watch.stuck, s.watch.tried = v, time.Now()
+	return false
+}
+
+// haltDeadly rolls back a version that the keeper has handed over. The keeper repeats that every
+// second while the version is active.
+func (s *Set) haltDeadly(ctx context.Context) {
+	select {
+	case h := <-s.deadly:
+		err := s.update(ctx)
+		if o := s.plan.Load().order; err == nil && (h.Issue == o.Base || h.Issue == o.Next) && s.mayHalt(ctx, h.Issue, h.Why) {
+			err = s.ask(ctx, "Halt", nil, h)
+		}
+		if err != nil && ctx.Err() == nil {
+			s.node.Logger().Warn("rollout: failed to roll back a version after node crashes", "set", s.name, "version", h.Issue.ID, "err", err)
+		}
+	default:
+	}
+}
