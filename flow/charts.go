@@ -98,7 +98,9 @@ type shared struct {
 	told  sync.Map // versions and boxes whose first error was logged
 }
 
-// Open reads and checks all charts. If any chart is invalid, the error is an [Errors].
+// Open reads and checks all charts. If any chart is invalid, the error is an [Errors]. With
+// Config.Files, a chart of Config.Dir whose only errors are unknown choices of Config.Lists is left
+// out instead, and an error is logged.
 func Open(cfg Config) (*Charts, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	cfg.Zone = cmp.Or(cfg.Zone, time.Local)
@@ -109,7 +111,10 @@ func Open(cfg Config) (*Charts, error) {
 		}
 	}
 	c.entries.Store(&map[string]*entry{})
-	return c, c.Reload()
+	if err := c.Reload(); err != nil && !c.openWithoutUnlisted() {
+		return c, err
+	}
+	return c, nil
 }
 
 // Reload reads the charts again. Runs switch to the new versions at their next step. If any chart
@@ -170,12 +175,8 @@ func (c *Charts) register(programs map[string]*program) {
 
 // build makes programs of charts, in which problems were found already.
 func (c *Charts) build(sources map[string]*Source, problems []Problem) (map[string]*program, []Problem) {
-	b := newBuilder(c.cfg.Palettes, c.cfg.Lists, c.cfg.Zone, sources)
-	programs := make(map[string]*program, len(sources))
-	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		programs[name] = b.build(name)
-	}
-	return programs, append(problems, b.problems...)
+	b := c.buildWith(c.cfg.Lists, sources)
+	return b.programs, append(problems, b.problems...)
 }
 
 // parse returns the charts of files, and adds what is wrong with them as text.

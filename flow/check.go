@@ -55,6 +55,7 @@ type builder struct {
 	lists    map[string][]Choice
 	tables   map[string]*choiceSet // of lists, by their types
 	problems []Problem
+	unlisted int                  // problems with a choice of a List
 	known    map[Problem]bool     // problems
 	hints    map[[2]string]string // by the kind of name, and the misspelt name
 
@@ -528,7 +529,7 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 	default:
 		v, err := p.value(a, b.lists)
 		if err != nil {
-			b.wrong(x, field, "%s %v", p.Name, err)
+			b.wrongValue(x, field, p, err)
 		}
 		c.args[i] = v
 		return
@@ -627,7 +628,7 @@ func (b *builder) event(x *Box, o *op) {
 		f := &o.event.Fields[i]
 		v, err := f.value(w.Arg, b.lists)
 		if err != nil {
-			b.wrong(x, "where."+w.Name, "%s %v", w.Name, err)
+			b.wrongValue(x, "where."+w.Name, f, err)
 		}
 		o.where = append(o.where, match{field: i, typ: f.Type, value: v})
 	}
