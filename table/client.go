@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/table/report"
 )
 
@@ -26,7 +25,7 @@ func Client[T any](files fs.FS) (*report.Client, error) {
 	_, c.JSON = v.clientJSON()
 	for _, t := range v.schema.tables {
 		if t.row.client {
-			c.Tables = append(c.Tables, report.Field{Name: t.goName, Type: "object", List: true, Fields: clientFields(t.row)})
+			c.Tables = append(c.Tables, report.Field{Name: t.goName, Type: "object", List: t.key != nil, Fields: clientFields(t.row)})
 		}
 	}
 	return c, nil
@@ -35,20 +34,23 @@ func Client[T any](files fs.FS) (*report.Client, error) {
 // clientData is built on first use.
 type clientData struct {
 	once sync.Once
-	id   string
 	json []byte
 }
 
 func (v *version[T]) clientJSON() (id string, data []byte) {
 	v.client.once.Do(func() {
-		v.client.id = rollout.ID(v.files)
-		b := appendString([]byte(`{"version":`), v.client.id)
+		b := appendString([]byte(`{"version":`), v.id())
 		for _, t := range v.schema.tables {
 			if !t.row.client {
 				continue
 			}
-			b = append(appendString(append(b, ','), t.goName), ":["...)
+			b = append(appendString(append(b, ','), t.goName), ':')
 			rows := t.in(v.value())
+			if t.key == nil {
+				b = appendValue(b, t.row, rows.row(0))
+				continue
+			}
+			b = append(b, '[')
 			for i := range rows.Len() {
 				if i > 0 {
 					b = append(b, ',')
@@ -59,7 +61,7 @@ func (v *version[T]) clientJSON() (id string, data []byte) {
 		}
 		v.client.json = append(b, '}')
 	})
-	return v.client.id, v.client.json
+	return v.id(), v.client.json
 }
 
 func clientFields(parent *field) (fields []report.Field) {

@@ -219,9 +219,9 @@ func FuzzValue(f *testing.F) {
 	})
 }
 
-func TestShortTextInGBKOrUTF8(t *testing.T) {
+func TestValidUTF8IsUTF8(t *testing.T) {
 	for text, want := range map[string]string{
-		"\xd2\xa9\xcb\xae": "药水", "\xc4\xbe": "木", // also valid UTF-8
+		"\xc4\xbe": "ľ", "Eik į namus": "Eik į namus", "ʤ": "ʤ", // also valid GBK
 		"é": "é", "да": "да", "αβ": "αβ", "ľad": "ľad", "5°": "5°",
 	} {
 		tables, err := table.Load[one[product]](fsOf("T.csv", "ID,Name,Price,Weight\n1,"+text+",1,1\n"))

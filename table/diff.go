@@ -8,7 +8,6 @@ import (
 	"reflect"
 	"strconv"
 
-	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/table/report"
 )
 
@@ -25,7 +24,7 @@ func Check[T any](files, old fs.FS) (*report.Report, error) {
 	}
 	before := v
 	if old != nil {
-		if before, err = loadFS[T](old); err != nil {
+		if before, err = openFS[T](old); err != nil {
 			return nil, fmt.Errorf("table: the old version is invalid: %w", err)
 		}
 	}
@@ -34,7 +33,7 @@ func Check[T any](files, old fs.FS) (*report.Report, error) {
 
 // compare reports the differences from old. Keys of canary, which may be nil, also count as removed.
 func (v *version[T]) compare(old, canary *version[T]) *report.Report {
-	r := &report.Report{Version: rollout.ID(v.files), Notes: v.notes}
+	r := &report.Report{Version: v.id(), Notes: v.notes, NamedFiles: v.named}
 	for _, t := range v.schema.tables {
 		now, before := t.in(v.value()), t.in(old.value())
 		d := differ{t, report.Table{Name: t.name, Rows: now.Len()}}
@@ -58,7 +57,7 @@ type differ struct {
 	report.Table
 }
 
-func (d *differ) key(row reflect.Value) reflect.Value { return row.FieldByIndex(d.table.key.index) }
+func (d *differ) key(row reflect.Value) reflect.Value { return d.table.keyOf(row) }
 
 // removed records the rows of from that none of the other tables has.
 func (d *differ) removed(from store, others ...store) {
@@ -97,7 +96,7 @@ func (d *differ) record(kind string, count *int, old, now reflect.Value) {
 	if !row.IsValid() {
 		row = old
 	}
-	d.Changes = append(d.Changes, report.Change{Kind: kind, Key: format(d.key(row)), Cells: changedCells(d.table.row, "", old, now)})
+	d.Changes = append(d.Changes, report.Change{Kind: kind, Key: d.table.formatKey(row), Cells: changedCells(d.table.row, "", old, now)})
 }
 
 // sameStruct compares the columns of two structs, but not the fields that Check derives.

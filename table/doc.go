@@ -29,7 +29,7 @@
 // the columns Drops[1].Item, Drops[2].Item and so on; elements whose cells are all empty are left
 // out. The options of the tag `table:"..."` are separated by commas:
 //
-//	key           the row's key
+//	key           the row's key, or a part of it; see [Of]
 //	optional      the cell may be empty and the column may be missing; the value is then zero
 //	min=1, max=9  the range of a number, duration or time
 //	ref=Items     the value must be a key of that table; ref=- turns the check off
@@ -37,7 +37,21 @@
 //	string        clients get the integer as a string, because it may exceed 2^53
 //	label         the row's name in the chart editor; the default is the field Name
 //	name=Cost     the name of the column, or on a table the name of the sheet
+//	sep=;         the separator of a list, or of the fields of a struct in one cell
 //	-             the field is not a column
+//
+// # Layouts
+//
+// A list may also have several columns, and a struct a name above those of its fields. The tag of a
+// table describes other layouts, and the tag of a field _ struct{} does that for all tables:
+//
+//	header=2      the row of the column names, or several rows: 1|2
+//	data=5        the first row of data
+//	vertical      the names are in a column; header and data then take its letter. See [One]
+//	ignore=A|B*   columns that are not read; * alone means all unknown and unnamed ones
+//	sep=,         the separator of all lists
+//	from=a*       further sheets of the table; also game.xlsx or game.xlsx/a*
+//	skip=a*       only on the field _: sheets and files that are not read
 //
 // # References
 //

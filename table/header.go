@@ -3,249 +3,275 @@
 package table
 
 import (
+	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
 	"github.com/troupe-go/troupe/table/report"
 )
 
-// source is a sheet or a CSV file. Loaded rows keep it for error messages.
-type source struct {
-	file, sheet string
-	header      []string
-	keyColumn   int
-}
-
-// place adds the place of a cell to a problem.
-func (s *source) place(p report.Problem, column, row int) report.Problem {
-	p.File, p.Sheet, p.Cell = s.file, s.sheet, tablefile.CellName(column, row)
-	if column < len(s.header) {
-		p.Column = s.header[column]
-	}
-	return p
-}
-
-func (s *source) columnNamed(name string) int {
-	name = fold(name)
-	if i := slices.IndexFunc(s.header, func(h string) bool { return fold(h) == name }); i >= 0 && name != "" {
-		return i
-	}
-	return s.keyColumn
-}
-
-// binding connects a field with the columns of one sheet.
-type binding struct {
-	field  *field
-	column int // of a field that is not a struct
-	// children are the fields of a struct that have columns, or the elements of a list of structs.
-	children []*binding
-	element  int // for an element of a list, its number in the header; otherwise -1
-}
-
-func (b *binding) isList() bool { return b.field.kind == kindStruct && b.field.list && b.element < 0 }
-
-// child returns the binding of a field or an element, and adds it if there is none.
-func (b *binding) child(f *field, element int) *binding {
-	i := slices.IndexFunc(b.children, func(c *binding) bool { return c.field == f && c.element == element })
-	if i >= 0 {
-		return b.children[i]
-	}
-	c := &binding{field: f, column: -1, element: element}
-	if i = slices.IndexFunc(b.children, func(c *binding) bool { return c.element > element }); i < 0 {
-		i = len(b.children)
-	}
-	b.children = slices.Insert(b.children, i, c)
-	return c
-}
-
-// step is one part of a column name: Drops[2] or Item.
-type step struct {
-	field   *field
-	element int
-}
-
 const (
-	maxElement   = 1000
-	maxNameBytes = 256
 	headerWithin = 50 // rows that are not blank
-	noColumn     = -1
-	noElement    = -1
+	// headerDepth is the number of rows below the column names that may still belong to the header.
+	headerDepth = 16
 )
 
-// resolve returns the path to the field that a column name means, or nil.
-func resolve(row *field, name string) []step {
-	if len(name) > maxNameBytes {
-		return nil
-	}
-	var path []step
-	f := row
-	for part := range strings.SplitSeq(fold(name), ".") {
-		base, index, indexed := strings.Cut(part, "[")
-		if f = f.child(base); f == nil || indexed != (f.list && f.kind == kindStruct) {
-			return nil
-		}
-		element := noElement
-		if indexed {
-			n, err := strconv.ParseUint(strings.TrimSuffix(index, "]"), 10, 16)
-			if err != nil || n > maxElement {
-				return nil
-			}
-			element = int(n)
-		}
-		path = append(path, step{f, element})
-	}
-	if f.kind == kindStruct {
-		return nil
-	}
-	return path
+// foundHeader is the result of findHeader.
+type foundHeader struct {
+	start     tablefile.Reader // before the first row; transposed for a vertical table
+	separator byte             // of the file
+	source    *tablefile.Source
+	problem   *report.Problem // of a vertical table's file
+	row       int             // the first row of names, or 0 if there is none
+	score     int             // 2 for each column name, and 1 for each name of a struct
 }
 
-// findHeader chooses the separator and the row in which the most cells are column names. It returns
-// a reader before the first row, and the number of the header row, or 0 if there is none.
-func findHeader(t *tableType, text string) (start tablefile.Reader, row int) {
+// findHeader chooses the separator and the row in which the most cells are column names.
+func findHeader(row *field, l layout, text string) (best foundHeader) {
 	separators, text := tablefile.Separators(text)
-	start, best := tablefile.NewReader(text, separators[0]), 0
-	for _, separator := range []byte(separators) {
-		r := tablefile.NewReader(text, separator)
-		for i := 0; i < headerWithin && r.Next(); i++ {
-			names := map[string]bool{}
-			for _, cell := range r.Cells {
-				if resolve(t.row, cell) != nil {
-					names[fold(cell)] = true
-				}
-			}
-			if len(names) > best {
-				start, row, best = tablefile.NewReader(text, separator), r.Row, len(names)
-			}
+	for i, separator := range []byte(separators) {
+		h := foundHeader{start: tablefile.NewReader(text, separator), separator: separator}
+		r := h.start
+		r.Next()
+		if h.source = r.Source; l.vertical {
+			h.start, h.problem = transpose(h.start)
+		}
+		h.search(row, l)
+		if i == 0 || h.score > best.score {
+			best = h
 		}
 	}
-	return start, row
+	return best
 }
 
-// bind connects the cells of the header row with fields. It reports whether all rows can be read.
-func (s *sheet) bind() bool {
-	s.root = &binding{field: s.table.row, element: noElement}
-	s.columns = make([]*field, len(s.header))
-	suggested := map[string]bool{}
-	for column, name := range s.header {
-		if name == "" || tablefile.IsNote(name) {
-			continue
-		}
-		if p := cellError(name); p != nil {
-			s.fail(p, column, s.headerRow)
-			continue
-		}
-		path := resolve(s.table.row, name)
-		if path == nil {
-			near := nearest(name, columnNames(s.table.row, "", elementIn(name)))
-			suggested[near] = true
-			s.fail(unknownName(problemf("%s has no such column", "%s 没有这一列", s.table.name), near), column, s.headerRow)
-			continue
-		}
-		b := s.root
-		for _, step := range path {
-			if b = b.child(step.field, noElement); step.element != noElement {
-				b = b.child(step.field, step.element)
+func (h *foundHeader) search(row *field, l layout) {
+	r := h.start
+	if l.header != nil {
+		for r.Next() && r.Row <= l.header[len(l.header)-1] {
+			if slices.Contains(l.header, r.Row) {
+				h.row, h.score = cmp.Or(h.row, r.Row), h.score+scoreNames(row, r.Cells)
 			}
 		}
-		if b.column != noColumn {
-			s.fail(problemf("the column is also at %s; remove one", "该列与 %s 重复；请删除其中一列", tablefile.CellName(b.column, s.headerRow)), column, s.headerRow)
-			continue
+		if h.score == 0 {
+			h.row = 0
 		}
-		b.column, s.columns[column] = column, b.field
+		return
 	}
-	s.keyColumn = slices.Index(s.columns, s.table.key)
-	s.firstColumn = slices.IndexFunc(s.columns, func(f *field) bool { return f != nil })
-	missing := s.root.missing("")
-	for _, name := range missing {
-		if !suggested[name] {
-			s.fail(problemf("the column %s is missing; add it to this row", "缺少 %s 列；请在此行添加", name), len(s.header), s.headerRow)
-		}
-	}
-	s.incomplete = len(missing) > 0
-	return s.keyColumn != noColumn
-}
-
-// missing returns the names of the required columns that the sheet lacks.
-func (b *binding) missing(prefix string) (names []string) {
-	for _, f := range b.field.fields {
-		i := slices.IndexFunc(b.children, func(c *binding) bool { return c.field == f })
-		switch {
-		case i < 0 && f.optional, i >= 0 && f.kind != kindStruct:
-		case f.kind != kindStruct:
-			names = append(names, prefix+f.name)
-		case i < 0 && f.list:
-			names = append(names, (&binding{field: f}).missing(prefix+f.name+"[1].")...)
-		case i < 0:
-			names = append(names, (&binding{field: f}).missing(prefix+f.name+".")...)
-		case f.list:
-			for _, e := range b.children[i].children {
-				names = append(names, e.missing(prefix+f.name+"["+strconv.Itoa(e.element)+"].")...)
+	for i := 0; i < headerWithin && r.Next() && (l.data == 0 || r.Row < l.data); i++ {
+		if score := scoreNames(row, r.Cells); score > h.score {
+			if h.row, h.score = r.Row, score; isNameRow(r.Cell(0)) {
+				return
 			}
-		default:
-			names = append(names, b.children[i].missing(prefix+f.name+".")...)
 		}
 	}
-	return names
 }
 
-// columnNames returns the columns of a struct, with one element for each list of structs.
-func columnNames(parent *field, prefix, element string) (names []string) {
-	for _, f := range parent.fields {
-		switch {
-		case f.kind != kindStruct:
-			names = append(names, prefix+f.name)
-		case f.list:
-			names = append(names, columnNames(f, prefix+f.name+"["+element+"].", element)...)
-		default:
-			names = append(names, columnNames(f, prefix+f.name+".", element)...)
+func scoreNames(row *field, cells []string) (score int) {
+	seen := map[string]bool{}
+	for _, cell := range cells {
+		if path := resolve(row, cell); path != nil && !seen[fold(cell)] {
+			seen[fold(cell)] = true
+			if score++; path[len(path)-1].field.inOneCell() {
+				score++
+			}
 		}
 	}
-	return names
+	return score
 }
 
-// elementIn returns the first digits of a misspelled column name, or "1".
-func elementIn(name string) string {
-	for part := range strings.FieldsFuncSeq(name, func(r rune) bool { return r < '0' || r > '9' }) {
-		return part[:min(len(part), 3)]
+// isNameRow reports whether the first cell of a row marks it as a row of names, as Luban does.
+func isNameRow(first string) bool {
+	tags, ok := strings.CutPrefix(first, "##")
+	return ok && slices.ContainsFunc(strings.Split(tags, "#"), func(tag string) bool { return tag == "var" || tag == "+" })
+}
+
+// noHeader returns the problem of a sheet without column names, with the layout that has them.
+func (s *sheet) noHeader(text string) *report.Problem {
+	l, names := s.table.layout, strings.Join(columnNames(s.table.row, "", "1"), ", ")
+	if l.header == nil && l.data == 0 {
+		return problemf("none of the first %d rows has the column names: %s", "前 %d 行中没有列名所在的行：%s", headerWithin, names)
 	}
-	return "1"
-}
-
-// unknownName adds the remedy to a problem about a column or a sheet. near may be empty.
-func unknownName(p *report.Problem, near string) *report.Problem {
-	if near != "" {
-		p.Text, p.Chinese = p.Text+"; did you mean "+near+"?", p.Chinese+"；是否应为 "+near+"？"
-	} else {
-		p.Text, p.Chinese = p.Text+"; if it is a note, start its name with #", p.Chinese+"；如果是备注，请在名称前加 #"
+	p := problemf("the column names are not where the options header and data expect them: %s", "选项 header 和 data 指定的位置没有列名：%s", names)
+	if h := findHeader(s.table.row, layout{vertical: l.vertical}, text); h.row != 0 {
+		suggest(p, "to use the names that the sheet has", "若要使用表中现有的列名", "header="+l.rowName(h.row))
 	}
 	return p
 }
 
-// nearest returns the name with the smallest edit distance to wrong, or "" if none is similar.
-func nearest(wrong string, names []string) (near string) {
-	a, best := []rune(fold(wrong[:min(len(wrong), maxNameBytes)])), maxNameBytes
-	for _, name := range names {
-		b := []rune(fold(name))
-		row := make([]int, len(b)+1)
-		for j := range row {
-			row[j] = j
-		}
-		for i := range a {
-			diagonal := row[0]
-			row[0]++
-			for j := range b {
-				if a[i] != b[j] {
-					diagonal++
-				}
-				diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
-			}
-		}
-		if d := row[len(b)]; d < best && 2*d <= max(len(a), len(b)) {
-			near, best = name, d
+// suggestLayout adds the option that would explain the problems of the header, from index first on.
+// It reports whether the rows can still be read.
+func (s *sheet) suggestLayout(text string, h foundHeader, first int) bool {
+	t := s.table
+	if !t.vertical && findHeader(t.row, layout{vertical: true}, text).score > max(h.score, 2) {
+		s.loader.problems = s.loader.problems[:first]
+		s.failFile(suggest(problemf("the names are in a column, not in a row", "名称位于一列中，而不是一行中"), "to read the sheet as it is", "若要按原样读取", "vertical"))
+		return false
+	}
+	if !s.incomplete || t.header != nil || s.headerEnd != s.headerRow {
+		return true
+	}
+	for _, rows := range [][]int{{h.row, h.row + 1}, {h.row - 1, h.row}} {
+		if findHeader(t.row, layout{vertical: t.vertical, header: rows}, text).score > h.score {
+			suggest(&s.loader.problems[first], "if the names take two rows", "如果列名占两行", "header="+t.rowName(rows[0])+"|"+t.rowName(rows[1]))
+			break
 		}
 	}
-	return near
+	return true
+}
+
+// column is the header of one column.
+type column struct {
+	cells []string // one for each row of names, with merged cells filled in
+	name  string
+	path  []step // nil if the name means no field
+}
+
+// readHeader returns the columns, and sets headerEnd. Without the option header, the rows below the
+// names belong to the header if they name the fields of a struct.
+func (s *sheet) readHeader() (columns []column, problem *report.Problem) {
+	l, rows, levels := s.table.layout, map[int][]string{}, []int(nil)
+	last, keyColumn := s.headerRow+headerDepth, noColumn
+	if l.header != nil {
+		last = l.header[len(l.header)-1]
+	}
+	r := s.start
+	for r.Next() && r.Row <= last && len(rows) < maxHeaderRow {
+		skipped := tablefile.IsNote(r.Cell(0)) || r.Row < l.data
+		below := r.Row > s.headerRow && l.header == nil
+		if key := r.Cell(keyColumn); below && !skipped && (keyColumn == noColumn || key != "" && !strings.HasPrefix(key, tablefile.Merged)) {
+			break
+		}
+		for _, cell := range r.Cells {
+			cell = tablefile.Trim(cell)
+			rows[r.Row] = append(rows[r.Row], strings.Clone(strings.ToValidUTF8(cell[:min(len(cell), maxNameBytes+1)], "")))
+		}
+		if r.Row == s.headerRow || levels != nil && slices.Contains(l.header, r.Row) || below && levels != nil && (isNameRow(r.Cell(0)) || namesFields(columns, r.Cells)) {
+			levels, s.headerEnd = append(levels, r.Row), r.Row
+			columns = s.columnsOf(rows, levels)
+			keyColumn = slices.IndexFunc(columns, func(c column) bool { return len(c.path) == 1 && c.path[0].field == s.table.key })
+		}
+	}
+	if s.nameRow = rows[s.headerRow]; levels == nil {
+		return nil, r.Problem
+	}
+	return columns, nil
+}
+
+// namesFields reports whether a cell below the name of a struct is the name of one of its fields.
+func namesFields(columns []column, cells []string) bool {
+	for i, c := range columns[:min(len(columns), len(cells))] {
+		if c.path != nil && resolve(c.path[len(c.path)-1].field, cells[i]) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// columnsOf combines the rows of names that levels lists.
+func (s *sheet) columnsOf(rows map[int][]string, levels []int) (columns []column) {
+	at := func(column, row int) string {
+		if column < len(rows[row]) {
+			return rows[row][column]
+		}
+		return ""
+	}
+	width := 0
+	for _, row := range levels {
+		width = max(width, len(rows[row]))
+	}
+	for i := range width {
+		cells := make([]string, len(levels))
+		for level, row := range levels {
+			cells[level] = at(i, row)
+			if a, ok := s.mergedArea(cells[level]); ok {
+				if cells[level] = at(a.Left, a.Top); level > 0 && a.Top <= levels[level-1] {
+					cells[level] = ""
+				}
+			}
+		}
+		c := s.columnOf(cells)
+		if i > 0 {
+			if group := s.columnOf(inherit(cells, columns[i-1].cells)); group.path != nil {
+				c = group
+			}
+		}
+		for from := 1; c.path == nil && s.table.header != nil && from < len(cells) && !s.table.ignore.match(cells[from-1]) && !tablefile.IsNote(cells[from-1]); from++ {
+			if below := s.columnOf(cells[from:]); below.path != nil { // the upper rows are only a caption
+				c.name, c.path = below.name, below.path
+			}
+		}
+		columns = append(columns, c)
+	}
+	return columns
+}
+
+// inherit fills the empty cells above a name from the column to the left. The name of a struct
+// often stands only above its first field.
+func inherit(cells, left []string) []string {
+	cells, named := slices.Clone(cells), false
+	for level := len(cells) - 1; level >= 0; level-- {
+		if named && cells[level] == "" {
+			cells[level] = left[level]
+		} else if named && cells[level] != left[level] {
+			break
+		}
+		named = named || cells[level] != ""
+	}
+	return cells
+}
+
+// columnOf resolves the cells of a column. Cells below the name of a simple field are a caption.
+func (s *sheet) columnOf(cells []string) column {
+	for n := len(cells); n > 0; n-- {
+		name := joinNames(cells[:n])
+		if path := resolve(s.table.row, name); path != nil && (n == len(cells) || path[len(path)-1].field.kind != kindStruct) {
+			return column{cells, name, path}
+		}
+	}
+	return column{cells: cells, name: joinNames(cells)}
+}
+
+// mergedArea returns the range of a cell that is merged with another one, as the sheet is read.
+func (s *sheet) mergedArea(cell string) (tablefile.Area, bool) {
+	name, isMerged := strings.CutPrefix(cell, tablefile.Merged)
+	a, ok := tablefile.ParseArea(name)
+	if s.vertical {
+		a = tablefile.Area{Left: a.Top - 1, Top: a.Left + 1, Right: a.Bottom - 1, Bottom: a.Right + 1}
+	}
+	return a, isMerged && ok
+}
+
+// transpose returns a reader whose rows are the columns of r.
+func transpose(r tablefile.Reader) (tablefile.Reader, *report.Problem) {
+	const maxCells = 4 << 20
+	var columns [][]byte
+	var written []int // by column: the separators so far
+	for r.Next() {
+		if r.Row >= tablefile.MaxColumns || r.Row*max(len(columns), len(r.Cells)) > maxCells {
+			return tablefile.NewReader("", ','), problemf("a vertical table has at most %d rows and %d cells", "纵表最多有 %d 行、%d 个单元格", tablefile.MaxColumns-1, maxCells)
+		}
+		for i, cell := range r.Cells {
+			if i == len(columns) {
+				columns, written = append(columns, nil), append(written, 0)
+			}
+			if len(columns[i]) > 0 && written[i] >= r.Row-1 {
+				return tablefile.NewReader("", ','), outOfOrder()
+			}
+			for ; written[i] < r.Row-1; written[i]++ {
+				columns[i] = append(columns[i], ',')
+			}
+			columns[i] = append(append(append(columns[i], '"'), strings.ReplaceAll(cell, `"`, `""`)...), '"')
+		}
+	}
+	var text strings.Builder
+	for _, cells := range columns {
+		text.Write(cells)
+		text.WriteByte('\n')
+	}
+	return tablefile.NewReader(text.String(), ','), r.Problem
+}
+
+func outOfOrder() *report.Problem {
+	return problemf("the row numbers of the exported file are out of order; export it again", "导出文件中的行号顺序错误；请重新导出")
 }

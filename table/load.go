@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"reflect"
-	"slices"
+	"sync"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/table/report"
 )
 
@@ -35,13 +35,28 @@ type version[T any] struct {
 	schema *schema
 	tables *T
 	files  map[string][]byte
+	id     func() string // of files
 	notes  []report.Problem
+	named  []string // see report.Report.NamedFiles
+	// doubts are probable misreads. They refuse new files, but not the files that a server already
+	// has: an earlier release may have accepted those.
+	doubts report.Errors
 	client clientData
+	unused unusedTables
 }
 
 func (v *version[T]) value() reflect.Value { return reflect.ValueOf(v.tables).Elem() }
 
+// loadFS is openFS for new files, which must be free of doubts.
 func loadFS[T any](fsys fs.FS) (*version[T], error) {
+	v, err := openFS[T](fsys)
+	if err == nil && v.doubts != nil {
+		return nil, v.doubts
+	}
+	return v, err
+}
+
+func openFS[T any](fsys fs.FS) (*version[T], error) {
 	s, err := schemaOf[T]()
 	if err != nil {
 		return nil, err
@@ -74,16 +89,21 @@ func readFiles(fsys fs.FS) (map[string][]byte, error) {
 type checker interface{ Check() error }
 
 func load[T any](s *schema, files map[string][]byte) (*version[T], error) {
-	v := &version[T]{schema: s, tables: new(T), files: files}
+	v := &version[T]{schema: s, tables: new(T), files: s.withoutNotes(files)}
 	l := &loader{schema: s, tables: v.value(), state: map[*tableType]tableState{}, leftOut: map[rowKey]origin{}}
+	v.id = sync.OnceValue(func() string { return rollout.ID(v.files) })
+	if sizeOf(v.files) > MaxBytes {
+		return nil, report.Errors{*tablefile.TooLarge()}
+	}
 	l.load(files)
 	if c, ok := any(v.tables).(checker); ok && len(l.problems) == 0 {
 		l.problems = problemsOf(recovered(c.Check))
 	}
 	if len(l.problems) > 0 {
-		return nil, l.problems
+		all := append(l.doubts, l.problems...)
+		return nil, all[:min(len(all), report.MaxProblems)]
 	}
-	v.notes = l.notes
+	v.notes, v.named, v.doubts = l.notes, l.named, l.doubts
 	return v, nil
 }
 
@@ -117,7 +137,10 @@ type loader struct {
 	schema   *schema
 	tables   reflect.Value
 	problems report.Errors
+	doubts   report.Errors
 	notes    []report.Problem
+	named    []string
+	compared int // calls of resembles
 
 	state   map[*tableType]tableState
 	leftOut map[rowKey]origin // rows that start with #
@@ -155,10 +178,6 @@ func (l *loader) fail(p report.Problem) {
 }
 
 func (l *loader) load(files map[string][]byte) {
-	if sizeOf(files) > MaxBytes {
-		l.fail(*tablefile.TooLarge())
-		return
-	}
 	names := l.assign(files)
 	for _, t := range l.schema.tables {
 		if l.state[t] == unread && !l.full() {
@@ -170,76 +189,6 @@ func (l *loader) load(files map[string][]byte) {
 			l.refer(r)
 		}
 	}
-}
-
-// assign returns the files of each table, and reports files that belong to none.
-func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
-	var known []string
-	for _, t := range l.schema.tables {
-		known = append(known, t.name)
-	}
-	names, misnamed := map[*tableType][]string{}, map[string]bool{}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		var p *report.Problem
-		skipped := false
-		switch t := l.schema.table(tablefile.TableOf(name)); {
-		case tablefile.Ignored(name), t == nil && tablefile.Ext(name) == ".txt":
-			continue
-		case tablefile.IsWorkbook(name):
-			p = problemf("only CSV files are read here; convert the workbook with troupe tables export", "此处只读取 CSV 文件；请用 troupe tables export 转换工作簿")
-		case !tablefile.IsText(name):
-			p = problemf("the file is neither CSV nor a workbook", "文件既不是 CSV 也不是工作簿")
-		case t == nil:
-			near := nearest(tablefile.TableOf(name), known)
-			misnamed[near] = true
-			if skipped = near == "" && l.schema.isOtherSheet(files[name]); skipped {
-				p = problemf("the sheet is not a table of the game and was skipped", "该工作表不是游戏的配置表，已跳过")
-				break
-			}
-			p = unknownName(problemf("the game has no table %.60q", "游戏中没有名为 %.60q 的表", tablefile.TableOf(name)), near)
-		default:
-			names[t] = append(names[t], name)
-			continue
-		}
-		p.File = name
-		if s := tablefile.SourceOf(files[name]); s != nil {
-			p.File, p.Sheet = s.Book, s.Sheet
-		}
-		if skipped {
-			l.notes = append(l.notes, *p)
-		} else {
-			l.fail(*p)
-		}
-	}
-	for _, t := range l.schema.tables {
-		if len(names[t]) > 0 {
-			continue
-		}
-		if l.state[t] = unreadable; !misnamed[t.name] {
-			p := problemf("the table is missing; add a sheet %[1]s or a file %[1]s.csv", "缺少此表；请添加工作表 %[1]s 或文件 %[1]s.csv", t.name)
-			p.Sheet = t.name
-			l.fail(*p)
-		}
-	}
-	return names
-}
-
-// isOtherSheet reports whether a file is an exported sheet without the key column of any table,
-// such as the instructions of a workbook.
-func (s *schema) isOtherSheet(data []byte) bool {
-	if tablefile.SourceOf(data) == nil {
-		return false
-	}
-	r := tablefile.NewReader(string(data), ',')
-	for i := 0; i < headerWithin && r.Next(); i++ {
-		for _, cell := range r.Cells {
-			name := fold(cell)
-			if slices.ContainsFunc(s.tables, func(t *tableType) bool { return fold(t.key.name) == name }) {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 func (l *loader) loadTable(t *tableType, names []string, files map[string][]byte) tableState {
@@ -257,6 +206,9 @@ func (l *loader) loadTable(t *tableType, names []string, files map[string][]byte
 	rows.reserve(total)
 	for _, s := range sheets {
 		s.read(rows)
+	}
+	if t.key == nil && state == complete && rows.Len() == 0 {
+		sheets[0].failFile(problemf("the table has no values; fill in one for each name", "表中没有值；请为每个名称填写一个值"))
 	}
 	return state
 }

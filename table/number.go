@@ -135,10 +135,11 @@ func (n *notation) parseNumber(f *field, dst reflect.Value, text string, several
 	if firstMark(text) < 0 && text != "" {
 		return setNumber(dst, text, text)
 	}
+	separator, _ := firstSeparator(f.sep)
 	num, ok := splitNumber(text)
 	if !ok || !num.validWith('.') && !num.validWith(',') {
 		if f.list {
-			return problemf("%.60q is not a number; separate the values of a list by |", "%.60q 不是数字；列表的值请用 | 分隔", text)
+			return problemf("%.60q is not a number; separate the values of a list by %s", "%.60q 不是数字；列表的值请用 %s 分隔", text, separator)
 		}
 		return problemf("%.60q is not a number; write it without units or other text", "%.60q 不是数字；请勿带单位或其他文字", text)
 	}
@@ -147,7 +148,7 @@ func (n *notation) parseNumber(f *field, dst reflect.Value, text string, several
 	if f.list && !several { // in a list, 1,5 and 100 200 may be meant as two values
 		decimalComma := !whole && mark == ',' && (n.comma || n.separator == ';')
 		if strings.Contains(num.digits, " ") || strings.Contains(num.digits, ",") && !decimalComma {
-			return problemf("%.60q may be one value or several; separate the values of a list by |", "%.60q 可能是一个值，也可能是多个；列表的值请用 | 分隔", text)
+			return problemf("%.60q may be one value or several; separate the values of a list by %s", "%.60q 可能是一个值，也可能是多个；列表的值请用 %s 分隔", text, separator)
 		}
 	}
 	switch {

@@ -11,7 +11,8 @@ import (
 )
 
 // Of is a table of rows R with keys K. R is a struct with one field of type K that has the tag
-// `table:"key"`. K is an integer or string type. A table never changes after it is loaded, so
+// `table:"key"`. K is an integer or string type. For a key of several columns, K is a struct with
+// the names and types of the fields that have the tag. A table never changes after it is loaded, so
 // any goroutine may read it. Callers must not modify the slices in its rows.
 type Of[K comparable, R any] struct {
 	rows    []R
@@ -60,6 +61,11 @@ func (t *Of[K, R]) Errorf(key K, column, format string, args ...any) error {
 	}
 	return report.Errors{p}
 }
+
+// holder is an Of or a One.
+type holder interface{ store() store }
+
+func (t *Of[K, R]) store() store { return t }
 
 // store is an Of whose types are known only through reflection. Keys are values of type K.
 type store interface {

@@ -21,13 +21,11 @@ import (
 //go:embed page
 var pageFiles embed.FS
 
-// maxRequest has room for a version of rollout.MaxBytes in base64.
-const maxRequest = rollout.MaxBytes/3*4 + 1<<20
-
 // request is the body of POST check and POST apply.
 type request struct {
 	Files    map[string][]byte
 	Complete bool // Files are all tables
+	BuiltIn  bool // instead of Files
 	Undo     bool
 
 	// Only for apply. Without Only and Share, all actors get the version at once.
@@ -49,30 +47,28 @@ type status struct {
 	rollout.Status
 	Tables    []report.Table `json:"tables"`
 	Workbooks bool           `json:"workbooks"` // uploads may be workbooks
+	Unused    *unused        `json:"unused,omitempty"`
 }
 
 // Handler returns the admin page and the API of the troupe tables commands. Pass it to
 // admin.Desk.Mount under the set's name. Checking files shows the content of tables and requires the
 // permission Read. Applying and undoing require Operate. The audit log records both.
 func (s *Set[T]) Handler() http.Handler {
-	p := &page[T]{set: s, busy: make(chan struct{}, 1)}
+	p := &page[T]{set: s}
 	files, _ := fs.Sub(pageFiles, "page") // the folder is embedded
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.Handle("GET /status.json", p.endpoint(p.status))
-	mux.Handle("POST /check", p.endpoint(p.check))
-	mux.Handle("POST /apply", p.endpoint(p.apply))
+	mux.Handle("POST /check", p.action(admin.Act{Right: admin.Read, Do: "check tables"}, p.check))
+	mux.Handle("POST /apply", p.action(admin.Act{Right: admin.Operate, Do: "apply tables"}, p.apply))
 	return mux
 }
 
-type page[T any] struct {
-	set  *Set[T]
-	busy chan struct{} // one version is loaded at a time, to save memory
-}
+type page[T any] struct{ set *Set[T] }
 
 func (p *page[T]) endpoint(serve func(*admin.Desk, *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if p.set.node == nil || admin.Of(p.set.node) == nil {
+		if p.set.rollout == nil || admin.Of(p.set.node) == nil {
 			admin.WriteError(w, fmt.Errorf("%w: the tables must join a node that has an admin server", admin.ErrDenied))
 			return
 		}
@@ -92,47 +88,62 @@ func (p *page[T]) status(_ *admin.Desk, r *http.Request) (any, error) {
 	for _, t := range v.schema.tables {
 		response.Tables = append(response.Tables, report.Table{Name: t.name, Rows: t.in(v.value()).Len()})
 	}
+	if err == nil && now.Active != "" {
+		response.Unused, err = p.set.unusedBy(r.Context(), v)
+	}
 	return response, err
 }
 
-// readRequest checks the permission before it reads a large body.
-func readRequest(desk *admin.Desk, r *http.Request, act admin.Act) (q request, user string, err error) {
-	if user, err = desk.Check(r, act); err != nil {
-		return q, "", err
+// action returns a handler for a request that needs a permission. It checks the permission before it
+// reads a large body.
+func (p *page[T]) action(act admin.Act, serve func(call) (any, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		p.endpoint(func(desk *admin.Desk, r *http.Request) (_ any, err error) {
+			c := call{desk: desk, r: r, act: act, request: new(request)}
+			if c.user, err = desk.Check(r, act); err != nil {
+				return nil, err
+			}
+			release, err := p.set.turns.read(w, r, c.request)
+			if err != nil {
+				return nil, err
+			}
+			defer release()
+			switch {
+			case c.Undo && (len(c.Files) > 0 || c.BuiltIn || c.Only != nil || c.Share != nil):
+				return nil, fmt.Errorf("%w: an undo has no files, testers or share", troupe.ErrBadArguments)
+			case c.BuiltIn && len(c.Files) > 0:
+				return nil, fmt.Errorf("%w: files and the built-in tables exclude each other", troupe.ErrBadArguments)
+			}
+			return serve(c)
+		})(w, r)
 	}
-	if err := admin.ReadJSON(r, maxRequest, &q); err != nil {
-		return q, "", err
-	}
-	if q.Undo && (len(q.Files) > 0 || q.Only != nil || q.Share != nil) {
-		return q, "", fmt.Errorf("%w: an undo has no files, testers or share", troupe.ErrBadArguments)
-	}
-	return q, user, nil
+}
+
+// call is a request whose permission is checked.
+type call struct {
+	*request
+	desk *admin.Desk
+	r    *http.Request
+	act  admin.Act
+	user string
 }
 
 func (p *page[T]) plan(ctx context.Context, q *request) (*Plan, error) {
-	select {
-	case p.busy <- struct{}{}:
-		defer func() { <-p.busy }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	if q.Undo {
+	switch {
+	case q.Undo:
 		return p.set.PlanUndo(ctx)
+	case q.BuiltIn:
+		return p.set.plan(ctx, p.set.builtIn.files, true)
 	}
 	return p.set.plan(ctx, q.Files, q.Complete)
 }
 
 func reviewOf(p *Plan) review { return review{p.Report, p.status.Active + "/" + p.status.Trying} }
 
-func (p *page[T]) check(desk *admin.Desk, r *http.Request) (any, error) {
-	act := admin.Act{Right: admin.Read, Do: "check tables"}
-	q, _, err := readRequest(desk, r, act)
-	if err != nil {
-		return nil, err
-	}
+func (p *page[T]) check(q call) (any, error) {
 	var response review
-	err = desk.Do(r, act, func(ctx context.Context) (string, error) {
-		plan, err := p.plan(ctx, &q)
+	err := q.desk.Do(q.r, q.act, func(ctx context.Context) (string, error) {
+		plan, err := p.plan(ctx, q.request)
 		var problems report.Errors
 		switch {
 		case errors.As(err, &problems) && !q.Undo:
@@ -147,22 +158,17 @@ func (p *page[T]) check(desk *admin.Desk, r *http.Request) (any, error) {
 	return response, err
 }
 
-func (p *page[T]) apply(desk *admin.Desk, r *http.Request) (any, error) {
-	act := admin.Act{Right: admin.Operate, Do: "apply tables"}
-	q, user, err := readRequest(desk, r, act)
-	if err != nil {
-		return nil, err
-	}
+func (p *page[T]) apply(q call) (any, error) {
 	options, audience, err := q.audience(p.set.node)
 	if err != nil {
 		return nil, err
 	}
-	if act.Why, act.Detail = q.Why, audience; q.Undo {
-		act.Do = "undo tables"
+	if q.act.Why, q.act.Detail = q.Why, audience; q.Undo {
+		q.act.Do = "undo tables"
 	}
 	var response review
-	err = desk.Do(r, act, func(ctx context.Context) (string, error) {
-		plan, err := p.plan(ctx, &q)
+	err = q.desk.Do(q.r, q.act, func(ctx context.Context) (string, error) {
+		plan, err := p.plan(ctx, q.request)
 		if err != nil {
 			return "", err
 		}
@@ -173,7 +179,7 @@ func (p *page[T]) apply(desk *admin.Desk, r *http.Request) (any, error) {
 		if plan.ConfirmRemoval = q.Remove; plan.Report.Removed() > 0 {
 			outcome += ", removes " + removedKeys(plan.Report)
 		}
-		return outcome, plan.Apply(ctx, q.Why, append(options, rollout.By(user))...)
+		return outcome, plan.Apply(ctx, q.Why, append(options, rollout.By(q.user))...)
 	})
 	return response, err
 }

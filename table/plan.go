@@ -7,11 +7,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/table/report"
 )
@@ -27,9 +28,12 @@ type Plan struct {
 	ConfirmRemoval bool
 
 	set    *rollout.Set
+	log    *slog.Logger
 	status rollout.Status    // when the plan was made
 	files  map[string][]byte // nil for an undo
 	notes  []report.Problem  // about the versions in effect
+	// baseline is the ID of the built-in files if the version takes them into account; see unused.go.
+	baseline string
 }
 
 // Plan checks a new version on this node, and changes nothing. The version consists of files and of
@@ -37,7 +41,8 @@ type Plan struct {
 // whole table. If the table has several files, it replaces only the one with the same name. Without
 // files, the plan is to give the canary to other actors.
 //
-// For invalid files, the error is a [report.Errors].
+// For invalid files, the error is a [report.Errors]. It wraps troupe.ErrTooLarge if the node lacks
+// the memory. A node makes one plan at a time. The files must not change afterwards.
 func (s *Set[T]) Plan(ctx context.Context, files map[string][]byte) (*Plan, error) {
 	return s.plan(ctx, files, false)
 }
@@ -52,10 +57,17 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 	if err != nil {
 		return nil, err
 	}
+	if err := take(ctx, s.turns.load); err != nil {
+		return nil, err
+	}
+	defer func() { <-s.turns.load }()
 	if len(files) == 0 && p.status.Trying == "" {
 		return nil, fmt.Errorf("%w: there are no files, and no canary to extend", rollout.ErrConfig)
 	}
 	if s.convert != nil {
+		if err := checkMemory(convertCost(files)); err != nil {
+			return nil, err
+		}
 		if files, err = s.convert(files); err != nil {
 			return nil, err
 		}
@@ -66,13 +78,26 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 			return nil, err
 		}
 	}
-	p.files = tablefile.Merge(base, files)
+	files = s.builtIn.schema.merge(base, files)
+	p.files = s.builtIn.schema.withoutNotes(files)
 	if size := sizeOf(p.files); size > rollout.MaxBytes {
 		return nil, report.Errors{*problemf("the tables have %d bytes as CSV, but a cluster accepts at most %d MiB", "表格的 CSV 共 %d 字节，超过集群的 %d MiB 上限", size, rollout.MaxBytes>>20)}
 	}
-	v, err := s.load(p.files)
+	if err := checkMemory(s.builtIn.schema.loadCost(p.files)); err != nil {
+		return nil, err
+	}
+	v, err := s.load(files)
 	if err != nil {
 		return nil, err
+	}
+	if v.doubts != nil {
+		return nil, v.doubts
+	}
+	if err := s.checkCharts(v); err != nil {
+		return nil, err
+	}
+	if complete || len(s.differing(cmp.Or(canary, active))) == 0 || len(s.differing(v)) == 0 {
+		p.baseline = s.builtIn.id()
 	}
 	return p.with(v.compare(active, canary)), nil
 }
@@ -88,22 +113,30 @@ func (s *Set[T]) baseFiles(ctx context.Context, id string) (map[string][]byte, e
 	if id == "" {
 		return s.builtIn.files, nil
 	}
-	files, err := s.rollout.Files(ctx, id)
-	if err != nil {
+	var files map[string][]byte
+	v, invalid := s.rollout.Version(ctx, id)
+	if invalid == nil {
+		files = maps.Clone(v.Files)
+	} else if fetched, err := s.rollout.Files(ctx, id); err == nil {
+		files = fetched
+	} else {
 		return nil, fmt.Errorf("table: %w", err)
 	}
-	tableOf := func(name string) *tableType { return s.builtIn.schema.table(tablefile.TableOf(name)) }
+	tableOf := func(name string, data []byte) *tableType {
+		t, _ := s.builtIn.schema.tableOf(name, data)
+		return t
+	}
 	present := map[*tableType]bool{}
-	for name := range files {
-		present[tableOf(name)] = true
+	for name, data := range files {
+		present[tableOf(name, data)] = true
 	}
 	for name, data := range s.builtIn.files {
-		if t := tableOf(name); t != nil && !present[t] {
+		if t := tableOf(name, data); t != nil && !present[t] {
 			files[name] = data
 		}
 	}
-	if _, err := s.byID(ctx, id); err != nil { // a valid version must keep its ID
-		maps.DeleteFunc(files, func(name string, _ []byte) bool { return tableOf(name) == nil })
+	if invalid != nil { // a valid version must keep its ID
+		maps.DeleteFunc(files, func(name string, data []byte) bool { return tableOf(name, data) == nil })
 	}
 	return files, nil
 }
@@ -116,24 +149,27 @@ func sizeOf(files map[string][]byte) (size int) {
 }
 
 // PlanUndo plans the removal of the canary, or else the return to the previous version. The error is
-// rollout.ErrNothing if there is none, and wraps a [report.Errors] if this build cannot load it.
+// rollout.ErrNothing if there is none, and wraps a [report.Errors] if it fails the checks of a new
+// version.
 func (s *Set[T]) PlanUndo(ctx context.Context) (*Plan, error) {
 	p, active, canary, err := s.beginPlan(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if p.status.Trying != "" {
-		return p.with(active.compare(cmp.Or(canary, active), nil)), nil
+	previous, newest := active, cmp.Or(canary, active)
+	if p.status.Trying == "" {
+		id, err := s.rollout.UndoTarget(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if previous, err = s.byID(ctx, id); err != nil {
+			return nil, fmt.Errorf("table: load the previous version %s: %w", id, err)
+		}
 	}
-	id, err := s.rollout.UndoTarget(ctx)
-	if err != nil {
-		return nil, err
+	if err := s.recheck(previous); err != nil {
+		return nil, fmt.Errorf("table: the previous version is no longer valid: %w", err)
 	}
-	previous, err := s.byID(ctx, id)
-	if err != nil {
-		return nil, fmt.Errorf("table: load the previous version %s: %w", id, err)
-	}
-	return p.with(previous.compare(active, nil)), nil
+	return p.with(previous.compare(newest, nil)), nil
 }
 
 // beginPlan returns an empty plan and the versions that actors have. canary may be nil.
@@ -141,13 +177,13 @@ func (s *Set[T]) beginPlan(ctx context.Context) (p *Plan, active, canary *versio
 	if s.rollout == nil {
 		return nil, nil, nil, errNotJoined
 	}
-	p = &Plan{set: s.rollout}
+	p = &Plan{set: s.rollout, log: s.node.Logger()}
 	if p.status, err = s.rollout.Status(ctx); err != nil {
 		return nil, nil, nil, fmt.Errorf("table: %w", err)
 	}
 	// After a deployment, applied versions may be invalid. It must be possible to replace them.
 	invalid := func(id string, err error) bool {
-		if !errors.As(err, new(report.Errors)) {
+		if !errors.As(err, new(report.Errors)) && !errors.Is(err, troupe.ErrTooLarge) {
 			return false
 		}
 		p.notes = append(p.notes, *problemf("node %s cannot load version %s, so changes and removed keys may be missing from this report; review the change on a node that has the version",
@@ -194,7 +230,15 @@ func (p *Plan) Apply(ctx context.Context, why string, options ...rollout.Option)
 	if p.files == nil {
 		return p.set.Undo(ctx, why, options...)
 	}
-	return p.set.Apply(ctx, p.files, why, options...)
+	if err := p.set.Apply(ctx, p.files, why, options...); err != nil {
+		return err
+	}
+	if p.baseline != "" {
+		if err := p.set.AddBaseline(ctx, p.baseline); err != nil { // the version is applied; at worst, a warning is wrong
+			p.log.Warn("table: failed to record the built-in tables", "set", p.status.Set, "err", err)
+		}
+	}
+	return nil
 }
 
 // removedKeys returns a text such as "Items 7, 9; Zones 3".

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/internal/tablefile"
 )
@@ -21,21 +22,51 @@ var ErrSchema = errors.New("table: invalid schema")
 type schema struct {
 	tables   []*tableType
 	location *time.Location // nil: times need an offset
+	defaults layout
+	skip     patterns // sheets and files
 }
 
-// tableType describes one field of type Of.
+// tableType describes one field of type Of or One.
 type tableType struct {
 	goName, name string // name is that of the sheet
 	index        int
 	row          *field
-	key, label   *field // label may be nil
+	layout
+	from       patterns // further sheets and files
+	keyType    reflect.Type
+	keys       []*field // none for a One
+	key, label *field   // the first key; both may be nil
 	// ownsKey is set for the first table with a named key type. Fields of that type refer to it.
 	ownsKey bool
 }
 
 func (t *tableType) in(tables reflect.Value) store {
-	s, _ := reflect.TypeAssert[store](tables.Field(t.index).Addr())
-	return s
+	h, _ := reflect.TypeAssert[holder](tables.Field(t.index).Addr())
+	return h.store()
+}
+
+// keyOf returns the key of a row.
+func (t *tableType) keyOf(row reflect.Value) reflect.Value {
+	if t.keyType.Kind() != reflect.Struct {
+		return row.FieldByIndex(t.key.index)
+	}
+	key := reflect.New(t.keyType).Elem()
+	for _, f := range t.keys {
+		key.FieldByName(f.goName).Set(row.FieldByIndex(f.index))
+	}
+	return key
+}
+
+// formatKey returns the key of a row for a report. The row of a One has the name of its table.
+func (t *tableType) formatKey(row reflect.Value) string {
+	if t.key == nil {
+		return t.name
+	}
+	parts := make([]string, len(t.keys))
+	for i, f := range t.keys {
+		parts[i] = format(row.FieldByIndex(f.index))
+	}
+	return strings.Join(parts, "/")
 }
 
 // kind selects the parser of a value.
@@ -56,11 +87,13 @@ const (
 // field describes a field of a row, at any depth.
 type field struct {
 	goName, name string // name is that of the column
+	folded       string // name, as it is compared
 	index        []int
 	kind         kind
 	elem         reflect.Type // the field's type, or that of its elements
 	list         bool         // a slice or an array
 	fields       []*field     // of kindStruct
+	sep          string       // the separators in a cell, the outermost first; "" is | for a list
 
 	key, label, optional, client, asString bool
 
@@ -68,6 +101,9 @@ type field struct {
 	refName  string
 	ref      *tableType
 }
+
+// inOneCell reports whether a column can hold the whole field.
+func (f *field) inOneCell() bool { return f.kind != kindStruct || f.sep != "" }
 
 func schemaOf[T any]() (*schema, error) {
 	t := reflect.TypeFor[T]()
@@ -80,6 +116,11 @@ func schemaOf[T any]() (*schema, error) {
 	s := new(schema)
 	if l, ok := any(new(T)).(interface{ Location() *time.Location }); ok {
 		s.location = l.Location()
+	}
+	for f := range t.Fields() {
+		if err := s.setDefaults(f); err != nil {
+			return nil, fmt.Errorf("%w: %s._: %w", ErrSchema, t.Name(), err)
+		}
 	}
 	for f := range t.Fields() {
 		if err := s.addTable(f); err != nil {
@@ -106,13 +147,26 @@ func checkHooks(t reflect.Type) error {
 	return nil
 }
 
+// setDefaults reads the tag of a field _, whose layout applies to all tables.
+func (s *schema) setDefaults(f reflect.StructField) (err error) {
+	if tag := f.Tag.Get("table"); f.Name == "_" && tag != "-" {
+		s.defaults, err = s.defaults.with(tag, func(name, value string) error {
+			if s.skip = append(s.skip, patternsOf(value)...); name != "skip" {
+				return errors.New("want header=, data=, vertical, ignore=, sep= or skip=")
+			}
+			return nil
+		})
+	}
+	return err
+}
+
 func (s *schema) addTable(f reflect.StructField) error {
 	tag := f.Tag.Get("table")
-	empty, ok := reflect.TypeAssert[store](reflect.New(f.Type))
+	empty, ok := reflect.TypeAssert[holder](reflect.New(f.Type))
 	switch {
 	case tag == "-":
 		return nil
-	case f.Type.Implements(reflect.TypeFor[store]()):
+	case f.Type.Implements(reflect.TypeFor[holder]()):
 		return errors.New("a table must not be a pointer")
 	case !ok:
 		return nil // for values that Check derives
@@ -120,15 +174,25 @@ func (s *schema) addTable(f reflect.StructField) error {
 		return errors.New("a table must be exported")
 	}
 	t := &tableType{goName: f.Name, name: f.Name, index: f.Index[0]}
-	if tag != "" {
-		if t.name, ok = strings.CutPrefix(tag, "name="); !ok || t.name == "" || strings.ContainsAny(t.name, ".,") {
-			return fmt.Errorf("invalid tag %q: a table has only the option name, without dots", tag)
+	var err error
+	t.layout, err = s.defaults.with(tag, func(name, value string) error {
+		switch {
+		case name == "name" && value != "" && !strings.Contains(value, "."):
+			t.name = value
+		case name == "from" && value != "":
+			t.from = append(t.from, patternsOf(value)...)
+		default:
+			return errors.New("want name= without dots, from=, header=, data=, vertical, ignore= or sep=; skip= belongs on a field _ struct{}")
 		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	if s.table(t.name) != nil {
 		return fmt.Errorf("another table has the name %s", t.name)
 	}
-	key, row := empty.types()
+	key, row := empty.store().types()
 	if row.Kind() != reflect.Struct {
 		return fmt.Errorf("the row type %s is not a struct", row)
 	}
@@ -139,30 +203,62 @@ func (s *schema) addTable(f reflect.StructField) error {
 	if err := s.addFields(t.row, row, nil, nil); err != nil {
 		return err
 	}
+	t.row.inheritSeparator(t.sep)
 	for _, c := range t.row.fields {
-		if c.key && t.key != nil {
-			return fmt.Errorf("both %s and %s have the option key", t.key.goName, c.goName)
-		}
 		if c.key {
-			t.key = c
+			c.client, t.keys = t.row.client, append(t.keys, c)
+			t.key = t.keys[0]
 		}
 		if c.label || t.label == nil && c.goName == "Name" && c.kind != kindStruct {
 			t.label = c
 		}
 	}
-	zero := reflect.Zero(key)
-	switch {
-	case t.key == nil || t.key.list || t.key.elem != key:
-		return fmt.Errorf("%s needs a field of type %s with the tag `table:\"key\"`", row, key)
-	case !zero.CanInt() && !zero.CanUint() && key.Kind() != reflect.String || t.key.kind == kindDuration:
-		return fmt.Errorf("the key type %s is not an integer or a string", key)
-	case t.key.optional:
-		return errors.New("the key cannot be optional")
+	if t.keyType = key; key != reflect.TypeFor[struct{}]() || t.key != nil {
+		if err := t.checkKey(); err != nil {
+			return err
+		}
 	}
-	t.key.client = t.row.client
-	t.ownsKey = key.PkgPath() != "" && s.owner(key) == nil
+	t.ownsKey = key.PkgPath() != "" && key.Kind() != reflect.Struct && s.owner(key) == nil
 	s.tables = append(s.tables, t)
 	return nil
+}
+
+func (t *tableType) checkKey() error {
+	composite := t.keyType.Kind() == reflect.Struct
+	switch {
+	case composite && t.keyType.NumField() == 0:
+		return errors.New("a table.One has no key")
+	case composite && t.keyType.NumField() != len(t.keys):
+		return fmt.Errorf("%s needs a field with the tag `table:\"key\"` for each field of %s", t.row.elem, t.keyType)
+	case !composite && len(t.keys) > 1:
+		return fmt.Errorf("both %s and %s have the option key, so the key type must be a struct with these fields", t.keys[0].goName, t.keys[1].goName)
+	case !composite && (t.key == nil || t.key.list || t.key.elem != t.keyType):
+		return fmt.Errorf("%s needs a field of type %s with the tag `table:\"key\"`", t.row.elem, t.keyType)
+	}
+	for _, f := range t.keys {
+		if composite {
+			if part, ok := t.keyType.FieldByName(f.goName); !ok || part.Type != f.elem || f.list || len(part.Index) > 1 {
+				return fmt.Errorf("the key type %s has no field %s of type %s", t.keyType, f.goName, f.elem)
+			}
+		}
+		if zero := reflect.Zero(f.elem); !zero.CanInt() && !zero.CanUint() && f.elem.Kind() != reflect.String || f.kind == kindDuration {
+			return fmt.Errorf("the key type %s is not an integer or a string", f.elem)
+		}
+		if f.optional {
+			return errors.New("the key cannot be optional")
+		}
+	}
+	return nil
+}
+
+// inheritSeparator gives the separator of a table to its lists of simple values.
+func (f *field) inheritSeparator(sep string) {
+	if f.list && f.kind != kindStruct && f.sep == "" {
+		f.sep = sep
+	}
+	for _, c := range f.fields {
+		c.inheritSeparator(sep)
+	}
 }
 
 // addFields adds the fields of struct t to parent. path leads to t if it is embedded. outer has
@@ -188,7 +284,7 @@ func (s *schema) addFields(parent *field, t reflect.Type, path []int, outer []re
 		if err != nil {
 			return fmt.Errorf("field %s: %w", sf.Name, err)
 		}
-		if parent.child(f.name) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
+		if f.folded = fold(f.name); parent.child(f.folded) != nil || slices.ContainsFunc(parent.fields, func(c *field) bool { return c.goName == f.goName }) {
 			return fmt.Errorf("two fields have the name %s", f.name)
 		}
 		f.index = index
@@ -212,8 +308,8 @@ func (s *schema) newField(sf reflect.StructField, client bool, outer []reflect.T
 	if f.kind == kindStruct && (f.elem.Kind() != reflect.Struct || sf.Type.Kind() == reflect.Array) {
 		return nil, fmt.Errorf("a cell cannot hold %s; give the type an UnmarshalText method, or the field the tag `table:\"-\"`", sf.Type)
 	}
-	for option := range strings.SplitSeq(sf.Tag.Get("table"), ",") {
-		if err := s.setOption(f, strings.TrimSpace(option)); err != nil {
+	for _, option := range splitTag(sf.Tag.Get("table")) {
+		if err := s.setOption(f, option); err != nil {
 			return nil, fmt.Errorf("option %q: %w", option, err)
 		}
 	}
@@ -246,6 +342,11 @@ func (s *schema) setOption(f *field, option string) error {
 		*flags[option] = true
 	case name == "name" && fold(value) != "" && !strings.ContainsAny(value, ".[]#"):
 		f.name = value
+	case name == "sep" && f.kind != kindStruct && (!f.list || utf8.RuneCountInString(value) > 1):
+		return errors.New("it applies to lists, with one separator, and to structs")
+	case name == "sep":
+		f.sep = value
+		return checkSeparators(value)
 	case name == "ref" && value != "":
 		f.refName = value
 	case name == "min" || name == "max":
@@ -263,7 +364,7 @@ func (s *schema) setOption(f *field, option string) error {
 			f.max = bound
 		}
 	default:
-		return errors.New("want key, optional, client, string, label, min=, max=, ref= or name=")
+		return errors.New("want key, optional, client, string, label, min=, max=, ref=, sep= or name=")
 	}
 	return nil
 }
@@ -297,7 +398,7 @@ func (s *schema) link(t *tableType, f *field) error {
 		switch {
 		case c.refName == "-":
 		case c.refName != "":
-			if c.ref = s.table(c.refName); c.ref == nil || c.ref.key.elem.Kind() != c.elem.Kind() {
+			if c.ref = s.table(c.refName); c.ref == nil || c.ref.keyType.Kind() != c.elem.Kind() || c.elem.Kind() == reflect.Struct {
 				return fmt.Errorf("field %s: there is no table %s with keys of kind %s", c.goName, c.refName, c.elem.Kind())
 			}
 		case c != t.key || !t.ownsKey:
@@ -329,10 +430,9 @@ func (s *schema) table(name string) *tableType {
 	return nil
 }
 
-func (f *field) child(name string) *field {
-	name = fold(name)
+func (f *field) child(folded string) *field {
 	for _, c := range f.fields {
-		if fold(c.name) == name {
+		if c.folded == folded {
 			return c
 		}
 	}

@@ -6,9 +6,11 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/flow"
 	"github.com/troupe-go/troupe/rollout"
 )
 
@@ -18,6 +20,9 @@ type Set[T any] struct {
 	builtIn *version[T]
 	node    *troupe.Node
 	rollout *rollout.Set // nil before Join
+	turns   *turns
+	listed  atomic.Bool // Lists was called
+	warned  atomic.Bool // see warnUnused
 }
 
 // Actor is what a Set needs of an actor. Every actor and every generated reference has the method.
@@ -43,11 +48,12 @@ func Workbooks(convert func(files map[string][]byte) (map[string][]byte, error))
 }
 
 // Validate adds a check that needs more than the tables, such as the game's charts. It runs on each
-// node for each applied version, also during Join, but not for the built-in files. It may run on
-// several goroutines at once, and must not modify the tables.
+// node for each applied version, also during Join, and before a rollback for the tables that would
+// return. Only then does it run for the built-in files. It may run more than once and on several
+// goroutines at once, and must not modify the tables.
 func Validate[T any](check func(*T) error) Option { return func(o *options) { o.validate = check } }
 
-// Hooks adds hooks other than rollout.Prepare to the rollout set. [Set.Of] returns the tables of
+// Hooks adds hooks other than rollout.Prepare and rollout.Check to the rollout set. [Set.Of] returns the tables of
 // the version that a hook receives.
 func Hooks(hooks ...rollout.Hook) Option {
 	return func(o *options) { o.hooks = append(o.hooks, hooks...) }
@@ -61,14 +67,15 @@ func optionsOf(list []Option) options {
 	return o
 }
 
-// Open loads the built-in files as [Load] does. They are in effect while no version is applied.
+// Open loads the built-in files as [Load] does. They are in effect while no version is applied. A
+// probable misread, such as a row of types, is only a warning in the log of Join.
 func Open[T any](builtIn fs.FS, options ...Option) (*Set[T], error) {
 	s := &Set[T]{options: optionsOf(options)}
 	if _, ok := s.validate.(func(*T) error); !ok && s.validate != nil {
 		return nil, fmt.Errorf("%w: Validate has a %T, but the tables are a %T", ErrSchema, s.validate, new(T))
 	}
 	var err error
-	if s.builtIn, err = loadFS[T](builtIn); err != nil {
+	if s.builtIn, err = openFS[T](builtIn); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -93,20 +100,52 @@ func (s *Set[T]) Join(node *troupe.Node) error {
 	if s.rollout != nil {
 		return fmt.Errorf("%w: the tables have already joined node %s; open them once per node", rollout.ErrConfig, s.node.Name())
 	}
-	prepare := rollout.Prepare(func(_ context.Context, files map[string][]byte) (any, error) {
-		v, err := s.load(files)
-		if err != nil { // after a deployment, the node then uses older tables
-			node.Logger().Warn("table: version is invalid on this node", "set", s.name, "version", rollout.ID(files), "err", err)
-		}
-		return v, err
-	})
-	set, err := rollout.Join(node, s.name, append(s.hooks, prepare)...)
+	prepare := rollout.Prepare(func(ctx context.Context, files map[string][]byte) (any, error) { return s.prepare(ctx, node, files) })
+	check := rollout.Check(func(_ context.Context, v *rollout.Version) error { return s.recheck(s.loaded(v)) })
+	s.node, s.turns = node, turnsOf(node)
+	set, err := rollout.Join(node, s.name, append(slices.Clone(s.hooks), prepare, check)...)
 	if err != nil {
+		s.node = nil
 		return err
 	}
-	s.node, s.rollout = node, set
+	s.rollout = set
 	troupe.Provide(node, s)
+	s.logDoubts(node, s.builtIn)
+	if v := set.Active(); v != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), joinTimeout)
+		defer cancel()
+		s.warnUnused(ctx, s.loaded(v))
+	}
 	return nil
+}
+
+const joinTimeout = 15 * time.Second
+
+func (s *Set[T]) prepare(ctx context.Context, node *troupe.Node, files map[string][]byte) (v *version[T], err error) {
+	running := node.Health().State != "new"
+	if running { // a node that starts has no players to protect, and needs its tables
+		err = checkMemory(s.builtIn.schema.loadCost(files))
+	}
+	if err == nil {
+		v, err = s.load(files)
+	}
+	if err != nil { // after a deployment, the node then uses older tables
+		node.Logger().Warn("table: version is invalid on this node", "set", s.name, "version", rollout.ID(files), "err", err)
+		return nil, err
+	}
+	s.logDoubts(node, v)
+	if running && s.rollout.Active() == nil { // without a database, a node gets the active version after its start
+		if now, err := s.rollout.Status(ctx); err == nil && now.Active == rollout.ID(files) {
+			s.warnUnused(ctx, v)
+		}
+	}
+	return v, nil
+}
+
+func (s *Set[T]) logDoubts(node *troupe.Node, v *version[T]) {
+	if v.doubts != nil {
+		node.Logger().Warn("table: cells may be misread", "set", s.name, "version", v.id(), "err", v.doubts)
+	}
 }
 
 func (s *Set[T]) load(files map[string][]byte) (*version[T], error) {
@@ -114,12 +153,27 @@ func (s *Set[T]) load(files map[string][]byte) (*version[T], error) {
 	if err != nil {
 		return nil, err
 	}
-	if validate, ok := s.validate.(func(*T) error); ok {
-		if problems := problemsOf(recovered(func() error { return validate(v.tables) })); len(problems) > 0 {
-			return nil, problems
-		}
+	if err := s.runValidate(v); err != nil {
+		return nil, err
 	}
 	return v, nil
+}
+
+func (s *Set[T]) runValidate(v *version[T]) error {
+	if validate, ok := s.validate.(func(*T) error); ok {
+		if problems := problemsOf(recovered(func() error { return validate(v.tables) })); len(problems) > 0 {
+			return problems
+		}
+	}
+	return nil
+}
+
+// recheck runs the checks whose result may have changed since a version was loaded.
+func (s *Set[T]) recheck(v *version[T]) error {
+	if err := s.runValidate(v); err != nil {
+		return err
+	}
+	return s.checkCharts(v)
 }
 
 // For returns the tables that an actor must use. It costs one atomic load and does not allocate.
@@ -139,7 +193,7 @@ func (s *Set[T]) Rollout() *rollout.Set { return s.rollout }
 
 // ClientJSON returns the version ID and the client columns of an actor's tables, or for nil those
 // of [Set.Active]. The JSON is built once per version and must not be modified. It is an object with
-// the member "version" and an array of rows for each table that has client columns.
+// the member "version" and for each table that has client columns, an array of rows or the row of a [One].
 func (s *Set[T]) ClientJSON(actor Actor) (version string, data []byte) {
 	return s.versionFor(actor).clientJSON()
 }
@@ -161,40 +215,4 @@ func (s *Set[T]) loaded(v *rollout.Version) *version[T] {
 		}
 	}
 	return s.builtIn
-}
-
-// Lists returns the choices for flow.Config.Lists: for each named key type, the rows of its table in
-// [Set.Active]. Join the tables before opening the charts, so that charts can use applied rows.
-func (s *Set[T]) Lists() []flow.List {
-	var lists []flow.List
-	for _, t := range s.builtIn.schema.tables {
-		if t.ownsKey {
-			lists = append(lists, flow.List{Type: t.key.elem.String(), Choices: func() []flow.Choice {
-				return choices(t, t.in(s.versionFor(nil).value()))
-			}})
-		}
-	}
-	return lists
-}
-
-func choices(t *tableType, rows store) []flow.Choice {
-	list, uses := make([]flow.Choice, rows.Len()), map[string]int{}
-	for i := range list {
-		key := rows.row(i).FieldByIndex(t.key.index)
-		list[i] = flow.Choice{Value: formatPlain(key), Name: format(key)}
-		if t.label != nil {
-			if label := format(rows.row(i).FieldByIndex(t.label.index)); label != "" {
-				list[i].Name = label
-			}
-		}
-		if uses[list[i].Value]++; list[i].Name != list[i].Value {
-			uses[list[i].Name]++
-		}
-	}
-	for i, c := range list { // a chart may use the name, so it must identify the row
-		if uses[c.Name] > 1 && c.Name != c.Value {
-			list[i].Name += " (" + c.Value + ")"
-		}
-	}
-	return list
 }

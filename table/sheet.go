@@ -11,61 +11,102 @@ import (
 	"github.com/troupe-go/troupe/table/report"
 )
 
+// source is a sheet or a CSV file. Loaded rows keep it for error messages.
+type source struct {
+	file, sheet string
+	vertical    bool // the columns and rows of all other code are the file's rows and columns
+	header      []string
+	keyColumn   int
+}
+
+func (s *source) cellName(column, row int) string {
+	if s.vertical {
+		column, row = row-1, column+1
+	}
+	return tablefile.CellName(column, row)
+}
+
+// place adds the place of a cell to a problem.
+func (s *source) place(p report.Problem, column, row int) report.Problem {
+	p.File, p.Sheet, p.Cell = s.file, s.sheet, s.cellName(column, row)
+	if column < len(s.header) {
+		p.Column = s.header[column]
+	}
+	return p
+}
+
+func (s *source) columnNamed(name string) int {
+	name = fold(name)
+	if i := slices.IndexFunc(s.header, func(h string) bool { return fold(undecorated(h)) == name || fold(h) == name }); i >= 0 && name != "" {
+		return i
+	}
+	return s.keyColumn
+}
+
 // sheet reads one file into a table, in two passes: scan, then read.
 type sheet struct {
 	*source
 	loader *loader
 	table  *tableType
 
-	start       tablefile.Reader // before the first row
-	headerRow   int
-	root        *binding
-	columns     []*field // by column; nil for notes and unknown columns
-	firstColumn int      // the first one with a field
-	incomplete  bool     // a required column is missing
-	grouped     []string // see tablefile.Source
-	notation    notation
-	rows        int // the result of scan
+	export               *tablefile.Source // nil unless the file comes from a workbook
+	start                tablefile.Reader  // before the first row
+	headerRow, headerEnd int               // the first and the last row of names
+	nameRow              []string          // the cells of headerRow
+	root                 *binding
+	columns              []*field // by column; nil for notes, and for ignored and unknown columns
+	keyColumns           []int
+	firstColumn          int  // the first one with a field
+	incomplete           bool // a required column is missing
+	notation             notation
+	rows                 int            // the result of scan
+	longest              map[*field]int // see observeList
 }
 
 // openSheet finds and binds the header. It returns nil if the rows cannot be read.
 func (l *loader) openSheet(t *tableType, name string, data []byte) *sheet {
-	s := &sheet{source: &source{file: name, sheet: t.name}, loader: l, table: t}
+	s := &sheet{source: &source{file: name, sheet: t.name, vertical: t.vertical}, loader: l, table: t, longest: map[*field]int{}}
 	text, guessed, p := tablefile.Decode(data)
 	if p != nil {
 		s.failFile(p)
 		return nil
 	}
-	s.start, s.headerRow = findHeader(t, text)
-	r := s.start
-	for r.Next() && r.Row < s.headerRow { // moves to the header
+	h := findHeader(t.row, t.layout, text)
+	if s.start, s.headerRow, s.export, p = h.start, h.row, h.source, h.problem; s.export != nil {
+		if s.file, s.sheet = s.export.Book, s.export.Sheet; s.export.Problem != "" {
+			p = problemf("%s", "%s", s.export.Problem)
+		}
 	}
-	if r.Source != nil {
-		s.file, s.sheet, s.grouped = r.Source.Book, r.Source.Sheet, strings.Fields(r.Source.Grouped)
+	var columns []column
+	if p == nil {
+		columns, p = s.readHeader()
 	}
-	switch {
-	case r.Problem != nil:
-		s.failFile(r.Problem)
-		return nil
-	case s.headerRow == 0:
-		s.failFile(problemf("none of the first %d rows has the column names: %s", "前 %d 行中没有列名所在的行：%s", headerWithin, strings.Join(columnNames(t.row, "", "1"), ", ")))
-		return nil
+	if p == nil && columns == nil {
+		p = s.noHeader(text)
+	}
+	before := len(l.problems)
+	if p != nil {
+		s.failFile(p)
 	}
 	if guessed != "" {
 		s.note(problemf("the file is not UTF-8 and was read as %s", "文件不是 UTF-8 编码，已按 %s 读取", guessed))
 	}
-	if r.Source != nil && r.Source.Hidden > 0 {
-		s.note(problemf("hidden or filtered rows count like all others: %d", "隐藏或被筛选的行同样生效：%d 行", r.Source.Hidden))
+	if s.export != nil && s.export.Hidden > 0 {
+		s.note(problemf("hidden or filtered rows count like all others: %d", "隐藏或被筛选的行同样生效：%d 行", s.export.Hidden))
 	}
-	for _, cell := range r.Cells {
-		cell = tablefile.Trim(cell)
-		s.header = append(s.header, strings.Clone(strings.ToValidUTF8(cell[:min(len(cell), maxNameBytes+1)], "")))
-	}
-	s.notation = notation{separator: r.Separator(), exported: r.Source != nil, location: l.schema.location}
-	if !s.bind() {
+	s.notation = notation{separator: h.separator, exported: s.export != nil, location: l.schema.location}
+	ok := p == nil && s.bind(columns)
+	if len(l.problems) > before && !s.suggestLayout(text, h, before) || !ok {
 		return nil
 	}
 	return s
+}
+
+// doubt reports a probable misread; see version.doubts.
+func (s *sheet) doubt(p *report.Problem, column, row int) {
+	if len(s.loader.doubts) < report.MaxProblems {
+		s.loader.doubts = append(s.loader.doubts, s.place(*p, column, row))
+	}
 }
 
 func (s *sheet) fail(p *report.Problem, column, row int) { s.loader.fail(s.place(*p, column, row)) }
@@ -80,28 +121,41 @@ func (s *sheet) note(p *report.Problem) {
 	s.loader.notes = append(s.loader.notes, *p)
 }
 
-// isNote reports whether the current row starts with #.
+// isNote reports whether the current row starts with #, or has that mark left of its values.
 func (s *sheet) isNote(r *tablefile.Reader) bool {
-	return tablefile.IsNote(r.Cell(0)) || tablefile.IsNote(r.Cell(s.firstColumn))
+	if s.table.key == nil { // a constant may be a color
+		return r.Row != s.table.data && tablefile.IsNote(r.Cell(0))
+	}
+	for column, cell := range r.Cells[:min(len(r.Cells), s.firstColumn+1)] {
+		if tablefile.IsNote(cell) && (column == 0 || column == s.firstColumn || s.header[column] == "" || isMark(cell) && !tablefile.IsNote(s.header[column])) {
+			return true
+		}
+	}
+	return false
 }
+
+func isMark(cell string) bool { return strings.Trim(cell, "#＃ ") == "" }
 
 // scan counts the rows and learns the notation. It stops after limit rows.
 func (s *sheet) scan(limit int) bool {
 	r := s.start
 	for r.Next() {
-		if r.Row <= s.headerRow {
+		if r.Row <= s.headerEnd {
 			continue
 		}
 		if s.rows++; s.rows > limit {
 			s.failFile(tablefile.TooManyRows())
 			return false
 		}
-		if s.isNote(&r) {
+		if s.isNote(&r) || r.Row < s.table.data {
 			continue
 		}
 		for column, f := range s.columns[:min(len(s.columns), len(r.Cells))] {
-			if f != nil {
-				s.notation.observe(f, r.Cells[column])
+			if f == nil {
+				continue
+			}
+			if s.notation.observe(f, r.Cells[column]); s.mayLoseCommas(f) {
+				s.observeList(f, r.Cells[column])
 			}
 		}
 	}
@@ -113,27 +167,37 @@ func (s *sheet) scan(limit int) bool {
 
 // read adds the rows to a table that has room for them.
 func (s *sheet) read(rows store) {
-	titles, notes, below := 0, 0, false
+	titles, notes, below, first := 0, 0, false, s.firstEntry()
 	for r := s.start; !s.loader.full() && r.Next(); {
 		switch {
-		case !below && r.Row == s.headerRow:
-			below = true
+		case !below && r.Row >= s.headerRow:
+			below = r.Row >= s.headerEnd
 		case !below && s.isNote(&r):
 		case !below:
 			titles++
 			s.checkTitle(&r)
+		case r.Row <= s.headerEnd: // scan has reserved no room for it
+			s.fail(outOfOrder(), 0, max(r.Row, 1))
+		case r.Row == s.table.data-1 && !s.isNote(&r):
+			s.checkSkipped(&r)
+		case r.Row < s.table.data, s.vertical && s.table.key == nil && s.table.data != 0 && r.Row > s.table.data:
 		case s.isNote(&r):
 			notes++
 			s.leaveOut(&r)
-		case r.Row <= s.headerRow: // scan has reserved no room for it
-			s.fail(problemf("the row numbers of the exported file are out of order; export it again", "导出文件中的行号顺序错误；请重新导出"), 0, r.Row)
 		case s.repeatsHeader(&r):
 			s.fail(problemf("this row repeats the column names; remove it, or start it with #", "这一行与列名重复；请删除，或在行首加 #"), s.keyColumn, r.Row)
 		default:
+			before := len(s.loader.problems)
 			s.readRow(&r, rows)
+			switch failed := len(s.loader.problems) > before; {
+			case failed && r.Row < first:
+				s.suggestData(&s.loader.problems[before], first)
+			case !failed && s.table.data == 0 && r.Row <= s.headerEnd+headerDepth && s.isTypeRow(&r):
+				s.doubt(s.suggestData(problemf("this row has the names of types; start it with #", "这一行是类型名；请在行首加 #"), max(first, r.Row+1)), s.keyColumn, r.Row)
+			}
 		}
 	}
-	if titles > 0 {
+	if titles > 0 && s.table.header == nil {
 		s.note(problemf("rows above the column names were skipped: %d", "已跳过列名上方的 %d 行", titles))
 	}
 	if notes > 0 {
@@ -143,70 +207,85 @@ func (s *sheet) read(rows store) {
 
 // repeatsHeader reports whether the current row is a copy of the header, as in concatenated files.
 func (s *sheet) repeatsHeader(r *tablefile.Reader) bool {
-	return slices.EqualFunc(r.Cells, s.header, func(cell, name string) bool { return tablefile.Trim(cell) == name })
-}
-
-// checkGrouped refuses a list that a spreadsheet may have stored as one number: it takes the input
-// 100,200 for 100200, and gives the cell a format with thousands separators.
-func (s *sheet) checkGrouped(column int, cell string) *report.Problem {
-	if len(cell) <= 3 || firstMark(strings.TrimPrefix(cell, "-")) >= 0 || !slices.Contains(s.grouped, tablefile.ColumnName(column)) {
-		return nil
-	}
-	return problemf("%.60s has a format with thousands separators, so it may be one value or several; format the column as text, and separate the values of a list by |",
-		"%.60s 的格式带有千位分隔符，可能是一个值，也可能是多个；请将该列设为文本格式，列表的值用 | 分隔", cell)
-}
-
-// checkTitle refuses a valid row above the header, which results from sorting the whole sheet.
-func (s *sheet) checkTitle(r *tablefile.Reader) {
-	trial := *s
-	trial.loader = &loader{trial: true}
-	trial.readStruct(r, s.root, reflect.New(s.table.row.elem).Elem())
-	if len(trial.loader.problems) == 0 && !s.incomplete {
-		s.fail(problemf("this row of data is above the column names; move it below them, or start it with #", "这一行数据位于列名上方；请移到列名下方，或在行首加 #"), s.keyColumn, r.Row)
-	}
+	return slices.EqualFunc(r.Cells, s.nameRow, func(cell, name string) bool { return tablefile.Trim(cell) == name })
 }
 
 // leaveOut remembers the key of a row that starts with #, for references to it.
 func (s *sheet) leaveOut(r *tablefile.Reader) {
+	if s.table.key == nil {
+		return
+	}
 	cell := r.Cell(s.keyColumn)
 	key := reflect.New(s.table.key.elem).Elem()
 	text := tablefile.Trim(strings.TrimLeft(tablefile.Trim(cell), "#＃"))
 	if text == "" || s.notation.read(s.table.key, key, text) != nil {
 		return
 	}
-	first := s.columns[s.firstColumn]
-	if (first.kind == kindText || first.kind == kindCustom) && tablefile.IsNote(r.Cell(s.firstColumn)) && !tablefile.IsNote(cell) {
+	column, first := s.firstColumn, s.columns[s.firstColumn]
+	isValue := (first.kind == kindText || first.kind == kindCustom) && tablefile.IsNote(r.Cell(column))
+	if name := s.header[0]; column > 0 && name != "" && !tablefile.IsNote(name) && tablefile.IsNote(r.Cell(0)) && !isMark(r.Cell(0)) {
+		column, isValue = 0, true // in an ignored column
+	}
+	if isValue && !tablefile.IsNote(cell) {
 		s.fail(problemf("the # may be part of the value or mark a note; to skip the row, put # before its key too, or else move this column to the right of the key",
-			"# 可能是值的一部分，也可能表示备注；若要跳过此行，请在主键前也加 #，否则请把此列移到主键右侧"), s.firstColumn, r.Row)
+			"# 可能是值的一部分，也可能表示备注；若要跳过此行，请在主键前也加 #，否则请把此列移到主键右侧"), column, r.Row)
 	}
 	s.loader.leftOut[rowKey{s.table, formatPlain(key)}] = origin{s.source, r.Row}
 }
 
-func (s *sheet) readRow(r *tablefile.Reader, rows store) {
-	before := len(s.loader.problems)
+// checkUnnamed refuses a value in a column without a name. Beyond the last name of a CSV file, it
+// may be the rest of a value with a separator, so ignore=* does not cover it.
+func (s *sheet) checkUnnamed(r *tablefile.Reader) {
 	for column, cell := range r.Cells {
-		if (column >= len(s.header) || s.header[column] == "") && tablefile.Trim(cell) != "" {
-			s.fail(problemf("%.60q is in a column without a name; name the column, or # for notes; in CSV, put quotes around a value that contains the separator",
-				"%.60q 所在的列没有列名；请填写列名，备注列用 #；CSV 中含分隔符的值需加引号", cell), column, r.Row)
-			break
+		canIgnore := s.export != nil || s.vertical || column < len(s.header)
+		if column < len(s.header) && s.header[column] != "" || tablefile.Trim(cell) == "" || canIgnore && s.table.ignore.others() {
+			continue
+		}
+		p := problemf("%.60q is in a column without a name; name the column, or # for notes; in CSV, put quotes around a value that contains the separator",
+			"%.60q 所在的列没有列名；请填写列名，备注列用 #；CSV 中含分隔符的值需加引号", cell)
+		if canIgnore {
+			suggest(p, "if the server does not need it", "如果服务器不需要此列", "ignore=*")
+		}
+		s.fail(p, column, r.Row)
+		return
+	}
+}
+
+// readKey sets the key fields of a row, and reports whether they are valid.
+func (s *sheet) readKey(r *tablefile.Reader, row reflect.Value) bool {
+	for i, f := range s.table.keys {
+		column := s.keyColumns[i]
+		if cell := r.Cell(column); tablefile.Trim(cell) == "" {
+			s.fail(problemf("the key is empty; if the row is a note, start it with #", "主键为空；如果此行是备注，请在行首加 #"), column, r.Row)
+			return false
+		} else if p := s.notation.read(f, row.FieldByIndex(f.index), cell); p != nil {
+			extend(p, problemf("if the row is a note, start it with #", "如果此行是备注，请在行首加 #"))
+			s.fail(p, column, r.Row)
+			return false
 		}
 	}
-	if s.blank(r, s.root) { // the row has only notes
+	return true
+}
+
+func (s *sheet) readRow(r *tablefile.Reader, rows store) {
+	before := len(s.loader.problems)
+	if s.checkUnnamed(r); s.blank(r, s.root) { // the row has only notes
 		return
 	}
 	row := rows.row(rows.Len())
-	row.SetZero()
-	key := row.FieldByIndex(s.table.key.index)
-	if cell := r.Cell(s.keyColumn); tablefile.Trim(cell) == "" {
-		s.fail(problemf("the key is empty; if the row is a note, start it with #", "主键为空；如果此行是备注，请在行首加 #"), s.keyColumn, r.Row)
-		return
-	} else if p := s.notation.read(s.table.key, key, cell); p != nil {
-		p.Text, p.Chinese = p.Text+"; if the row is a note, start it with #", p.Chinese+"；如果此行是备注，请在行首加 #"
-		s.fail(p, s.keyColumn, r.Row)
+	if row.SetZero(); !s.readKey(r, row) {
 		return
 	}
+	key := s.table.keyOf(row)
 	if i, twice := rows.find(key); twice {
-		s.fail(problemf("the key %.60s is also at %s; change one", "主键 %.60s 与 %s 重复；请修改其中一个", format(key), rows.origin(i).keyPlace()), s.keyColumn, r.Row)
+		p := problemf("the key %.60s is also at %s; change one", "主键 %.60s 与 %s 重复；请修改其中一个", s.table.formatKey(row), rows.origin(i).keyPlace())
+		if s.table.key == nil {
+			p = problemf("the table has one value for each name, and they start at %s; remove these", "每个名称只能有一个值，已有的值始于 %s；请删除多余的值", rows.origin(i).keyPlace())
+			if s.vertical {
+				suggest(p, "to read only one column", "若只读取一列", "data="+s.table.rowName(max(s.firstEntry(), s.headerEnd+1)))
+			}
+		}
+		s.fail(p, s.keyColumn, r.Row)
 		return
 	}
 	rows.add(key, origin{s.source, r.Row})
@@ -228,8 +307,10 @@ func (o origin) keyPlace() string {
 
 // blank reports whether all cells of a binding are empty.
 func (s *sheet) blank(r *tablefile.Reader, b *binding) bool {
-	if b.field.kind != kindStruct {
-		return tablefile.Trim(r.Cell(b.column)) == ""
+	for _, c := range b.cells {
+		if tablefile.Trim(r.Cell(c.column)) != "" {
+			return false
+		}
 	}
 	for _, c := range b.children {
 		if !s.blank(r, c) {
@@ -244,23 +325,73 @@ func (s *sheet) readStruct(r *tablefile.Reader, parent *binding, dst reflect.Val
 		f, value := b.field, dst.FieldByIndex(b.field.index)
 		switch blank := s.blank(r, b); {
 		case blank && f.optional:
-		case b.isList():
+		case len(b.cells) == 0 && f.list:
 			s.readElements(r, b, value)
-		case f.kind == kindStruct:
+		case len(b.cells) == 0:
 			s.readStruct(r, b, value)
+		case blank && f.list && f.kind == kindStruct: // like unused elements in columns of their own
 		case blank:
-			s.fail(problemf("the cell is empty; fill it in, or a programmer marks the field optional", "单元格为空；请填写，或由程序员将该字段标为 optional"), b.column, r.Row)
+			s.fail(problemf("the cell is empty; fill it in, or a programmer marks the field optional", "单元格为空；请填写，或由程序员将该字段标为 optional"), b.cells[0].column, r.Row)
+		case len(b.cells) > 1:
+			s.readColumns(r, b, value)
 		default:
-			p := s.notation.read(f, value, r.Cells[b.column])
-			if p == nil && f.list {
-				p = s.checkGrouped(b.column, r.Cells[b.column])
-			}
-			if p != nil {
-				s.fail(p, b.column, r.Row)
-			} else if f.ref != nil {
-				s.loader.refer(reference{f, value, origin{s.source, r.Row}, b.column})
+			column := b.cells[0].column
+			if s.readCell(r, f, value, column) && s.mayLoseCommas(f) && b.cells[0].element == noElement {
+				if p := s.checkJoined(f, r.Cells[column]); p != nil {
+					s.doubt(p, column, r.Row)
+				}
 			}
 		}
+	}
+}
+
+// readCell reports whether a cell that is not blank is valid.
+func (s *sheet) readCell(r *tablefile.Reader, f *field, dst reflect.Value, column int) bool {
+	p := s.checkFormat(f, r.Cells[column], column, r.Row)
+	if p == nil {
+		p = s.notation.read(f, dst, r.Cells[column])
+	}
+	if p != nil {
+		s.fail(p, column, r.Row)
+		return false
+	}
+	s.refer(f, dst, column, r.Row)
+	return true
+}
+
+// refer checks the references in the value of a cell.
+func (s *sheet) refer(f *field, value reflect.Value, column, row int) {
+	if f.ref != nil {
+		s.loader.refer(reference{f, value, origin{s.source, row}, column})
+	}
+	for _, c := range f.fields {
+		if !f.list {
+			s.refer(c, value.FieldByIndex(c.index), column, row)
+			continue
+		}
+		for i := range value.Len() {
+			s.refer(c, value.Index(i).FieldByIndex(c.index), column, row)
+		}
+	}
+}
+
+// readColumns reads a list from several cells, without the empty ones.
+func (s *sheet) readColumns(r *tablefile.Reader, b *binding, dst reflect.Value) {
+	all, valid := reflect.Zero(reflect.SliceOf(b.field.elem)), true
+	for _, c := range b.cells {
+		if tablefile.Trim(r.Cell(c.column)) != "" {
+			part := reflect.New(all.Type()).Elem()
+			valid = s.readCell(r, b.field, part, c.column) && valid
+			all = reflect.AppendSlice(all, part)
+		}
+	}
+	switch {
+	case dst.Kind() == reflect.Slice:
+		dst.Set(all.Slice3(0, all.Len(), all.Len()))
+	case valid && all.Len() != dst.Len():
+		s.fail(problemf("the columns have %d values; fill in %d", "这些列中有 %d 个值；应为 %d 个", all.Len(), dst.Len()), b.cells[0].column, r.Row)
+	default:
+		reflect.Copy(dst, all)
 	}
 }
 

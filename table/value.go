@@ -39,7 +39,8 @@ func (n *notation) observe(f *field, cell string) {
 	switch {
 	case n.isCanonical(f, text, escaped):
 	case f.kind == kindTime:
-		for item := range strings.SplitSeq(text, "|") {
+		separator, _ := firstSeparator(f.sep)
+		for item := range strings.SplitSeq(text, separator) {
 			n.observeDate(item)
 		}
 	case f.kind >= kindInt && f.kind <= kindFloat && !f.list:
@@ -64,28 +65,17 @@ func (n *notation) read(f *field, dst reflect.Value, cell string) *report.Proble
 			return p
 		}
 	}
-	if n.isCanonical(f, text, escaped) {
-		n = &notation{separator: ',', point: true}
+	own := *n
+	if n.isCanonical(f, text, escaped) || strings.Contains(f.sep, ",") {
+		own.separator, own.point, own.comma = ',', true, false
 	}
-	if !f.list {
-		return n.readOne(f, dst, text, false)
-	}
-	items := strings.Split(strings.ReplaceAll(text, "｜", "|"), "|")
 	switch {
-	case dst.Kind() == reflect.Slice:
-		dst.Set(reflect.MakeSlice(dst.Type(), len(items), len(items)))
-	case dst.Len() != len(items):
-		return problemf("%.60q has %d values; write %d, separated by |", "%.60q 有 %d 个值；应为 %d 个，用 | 分隔", text, len(items), dst.Len())
+	case f.list:
+		return own.readList(f, dst, text, f.sep)
+	case f.kind == kindStruct:
+		return own.readPacked(f, dst, text, f.sep)
 	}
-	for i, item := range items {
-		if item = tablefile.Trim(item); item == "" {
-			return problemf("%.60q has an empty value; remove the extra |", "%.60q 中有空值；请删除多余的 |", text)
-		}
-		if p := n.readOne(f, dst.Index(i), item, len(items) > 1); p != nil {
-			return p
-		}
-	}
-	return nil
+	return own.readOne(f, dst, text, false)
 }
 
 // cellError returns a problem if the cell holds an error value.

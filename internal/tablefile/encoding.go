@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+	"unsafe"
 
 	"github.com/troupe-go/troupe/table/report"
 )
@@ -22,7 +23,8 @@ var gbkTable string
 const byteOrderMark = "\ufeff"
 
 // Decode returns the text of a file in UTF-8, UTF-16, GBK or Windows-1252. guessed names the
-// encoding if it is one of the last two, which only the content can suggest.
+// encoding if it is one of the last two, which only the content can suggest. Text in UTF-8
+// shares the memory of data, which must not change while the text is in use.
 func Decode(data []byte) (text, guessed string, problem *report.Problem) {
 	if p := Placeholder(data); p != nil {
 		return "", "", p
@@ -35,10 +37,7 @@ func Decode(data []byte) (text, guessed string, problem *report.Problem) {
 		return strings.TrimLeft(text, byteOrderMark), "", problem
 	}
 	if utf8.Valid(data) {
-		if isUTF8ByChance(data) {
-			return decodeGBK(data), "GBK", nil
-		}
-		return strings.TrimLeft(string(data), byteOrderMark), "", nil
+		return strings.TrimLeft(unsafe.String(&data[0], len(data)), byteOrderMark), "", nil //nolint:gosec // see above
 	}
 	first, damaged := damagedUTF8(data)
 	line := 1 + bytes.Count(data[:first], []byte("\n"))
@@ -53,25 +52,6 @@ func Decode(data []byte) (text, guessed string, problem *report.Problem) {
 	}
 	return "", "", Problemf(`line %d is not UTF-8, and the encoding of the file is ambiguous; save it as "CSV UTF-8"`,
 		"第 %d 行不是 UTF-8，且无法确定文件的编码；请另存为“CSV UTF-8”", line)
-}
-
-// isUTF8ByChance reports whether valid UTF-8 is a few Chinese words in GBK. Those decode to rare
-// letters outside any word: 药水 has the bytes of U+04A9 U+02EE.
-func isUTF8ByChance(data []byte) bool {
-	rare := false
-	for i := 0; i < len(data); i++ {
-		if data[i] < utf8.RuneSelf {
-			continue
-		}
-		r, size := utf8.DecodeRune(data[i:])
-		if size != 2 || data[i+1] < 0xa1 || isLetter(data, i-1) || isLetter(data, i+2) {
-			return false
-		}
-		latin1, greek, cyrillic, hebrewOrArabic := r <= 0xff, r >= 0x391 && r <= 0x3c9, r >= 0x400 && r <= 0x45f, r >= 0x5d0
-		rare = rare || !latin1 && !greek && !cyrillic && !hebrewOrArabic
-		i++
-	}
-	return rare && isGBK(data)
 }
 
 // isLetter reports whether data has an ASCII letter at index i.

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -60,8 +61,11 @@ func Placeholder(data []byte) *report.Problem {
 }
 
 // Ignored reports whether a file or folder is a note, a lock file, or hidden.
-func Ignored(name string) bool {
-	return strings.HasPrefix(name, "~$") || strings.HasPrefix(name, ".") || IsNote(name) || name == "__MACOSX"
+func Ignored(name string) bool { return Hidden(name) || IsNote(name) }
+
+// Hidden reports whether a file or folder is a lock file or hidden.
+func Hidden(name string) bool {
+	return strings.HasPrefix(name, "~$") || strings.HasPrefix(name, ".") || name == "__MACOSX"
 }
 
 // Ext returns the extension of a file name in lower case.
@@ -88,6 +92,39 @@ func TableOf(name string) string {
 	return table
 }
 
+var (
+	defaultSheet = regexp.MustCompile(`^(Sheet|Tabelle|Feuil|Feuille|Hoja|Foglio|Planilha|Blad|Лист|工作表|シート|시트) ?\d+$`)
+	notInNames   = regexp.MustCompile(`[\x00-\x1f<>:"/\\|?*.]`)
+)
+
+func stem(book string) string { return strings.TrimSuffix(book, path.Ext(book)) }
+
+// FileName returns the name of the CSV file for a sheet. only is set if the workbook has no other.
+func FileName(book, sheet string, only bool) string {
+	book, sheet = notInNames.ReplaceAllString(stem(book), "_"), notInNames.ReplaceAllString(Trim(sheet), "_")
+	switch {
+	case only && defaultSheet.MatchString(sheet):
+		return book + ".csv"
+	case strings.EqualFold(book, sheet):
+		return sheet + ".csv"
+	case IsNote(book):
+		return "#" + sheet + "." + book + ".csv"
+	}
+	return sheet + "." + book + ".csv"
+}
+
+// Title returns the name that the designer gave to the content of a file: that of its sheet, of its
+// workbook if the only sheet has a default name, or of the CSV file. source may be nil.
+func Title(name string, source *Source) string {
+	switch {
+	case source == nil:
+		return stem(path.Base(name))
+	case name == FileName(source.Book, "Sheet1", true):
+		return stem(source.Book)
+	}
+	return Trim(source.Sheet)
+}
+
 // Fold returns the form in which names are compared: without case, width, spaces, _ and -.
 func Fold(name string) string {
 	return strings.Map(func(r rune) rune {
@@ -98,46 +135,64 @@ func Fold(name string) string {
 	}, typed.Narrow(name))
 }
 
-// Merge returns base with the tables that changed has. A file replaces its whole table, or if the
-// table has several files, the one with the same name.
-func Merge(base, changed map[string][]byte) map[string][]byte {
+// Merge returns base with the tables that changed has. A file replaces its whole table. If the table
+// has several files, it replaces the one with the same name and those from the same workbook.
+// tableOf identifies the table of a file.
+func Merge(base, changed map[string][]byte, tableOf func(name string, data []byte) string) map[string][]byte {
 	all, parts := map[string][]byte{}, map[string][]string{}
 	for name, data := range base {
-		table := Fold(TableOf(name))
+		table := tableOf(name, data)
 		all[name], parts[table] = data, append(parts[table], name)
 	}
-	for name := range changed {
-		old := parts[Fold(TableOf(name))]
+	for name, data := range changed {
+		old, now := parts[tableOf(name, data)], SourceOf(data)
 		for _, part := range old {
-			if len(old) == 1 || strings.EqualFold(part, name) {
+			was := SourceOf(base[part])
+			if len(old) == 1 || strings.EqualFold(part, name) || was != nil && now != nil && strings.EqualFold(was.Book, now.Book) {
 				delete(all, part)
 			}
 		}
 	}
 	maps.Copy(all, changed)
-	maps.DeleteFunc(all, func(name string, _ []byte) bool { return Ignored(name) })
+	maps.DeleteFunc(all, func(name string, _ []byte) bool { return Hidden(name) })
 	return all
 }
 
-// ReadFS returns the CSV files and workbooks of all folders in fsys, by their base names.
+// ByName identifies the table of a file without a schema, for Merge.
+func ByName(name string, _ []byte) string { return Fold(TableOf(name)) }
+
+// ReadFS returns the CSV files and workbooks of all folders in fsys, by their base names. A file
+// whose name starts with # is usually a note, so it is empty if it is ambiguous or cannot be read.
 func ReadFS(fsys fs.FS) (map[string][]byte, error) {
 	files, room := map[string][]byte{}, int64(MaxBytes)
+	var notes []string
+	read := func(name string) error {
+		if _, twice := files[path.Base(name)]; twice {
+			return InFile(name, Problemf("another folder has a file with this name; rename one", "另一个文件夹中有同名文件；请重命名其中一个"))
+		}
+		data, err := ReadFile(fsys, name, room)
+		files[path.Base(name)], room = data, room-int64(len(data))
+		return err
+	}
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
 		case d.IsDir() && name != "." && Ignored(d.Name()):
 			return fs.SkipDir
-		case d.IsDir() || Ignored(d.Name()) || !IsText(name) && !IsWorkbook(name):
+		case d.IsDir() || Hidden(d.Name()) || !IsText(name) && !IsWorkbook(name):
+			return nil
+		case IsNote(d.Name()):
+			notes = append(notes, name)
 			return nil
 		}
-		if _, twice := files[d.Name()]; twice {
-			return InFile(name, Problemf("another folder has a file with this name; rename one", "另一个文件夹中有同名文件；请重命名其中一个"))
-		}
-		data, err := ReadFile(fsys, name, room)
-		files[d.Name()], room = data, room-int64(len(data))
-		return err
+		return read(name)
 	})
+	for _, name := range notes {
+		if read(name) != nil {
+			files[path.Base(name)] = nil
+		}
+	}
 	return files, err
 }
 

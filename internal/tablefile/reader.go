@@ -70,13 +70,7 @@ func (r *Reader) Cell(column int) string {
 func (r *Reader) directive() bool {
 	switch r.Cells[0] {
 	case sourceDirective:
-		hidden, _ := strconv.Atoi(strings.TrimPrefix(r.Cell(3), hiddenPrefix)) // 0 if there is none
-		book, _ := Unescape(r.Cell(1))
-		sheet, _ := Unescape(r.Cell(2))
-		r.Source = &Source{Book: strings.Clone(book), Sheet: strings.Clone(sheet), Hidden: hidden}
-		if columns, ok := strings.CutPrefix(r.Cells[len(r.Cells)-1], groupedPrefix); ok && len(r.Cells) > 3 {
-			r.Source.Grouped = strings.Clone(columns)
-		}
+		r.Source = r.readSource()
 		r.Row--
 	case rowDirective:
 		if row, err := strconv.Atoi(r.Cell(1)); err == nil && row > 0 && row <= MaxRows {
@@ -86,6 +80,27 @@ func (r *Reader) directive() bool {
 		return false
 	}
 	return true
+}
+
+func (r *Reader) readSource() *Source {
+	book, _ := Unescape(r.Cell(1))
+	sheet, _ := Unescape(r.Cell(2))
+	s := &Source{Book: strings.Clone(book), Sheet: strings.Clone(sheet)}
+	for _, member := range r.Cells[min(len(r.Cells), 3):] {
+		switch name, value, _ := strings.Cut(member, "="); name + "=" {
+		case hiddenPrefix:
+			s.Hidden, _ = strconv.Atoi(value) // it is only for a note
+		case problemPrefix:
+			s.Problem = strings.Clone(value)
+		case groupedPrefix:
+			if s.Formats.columns == nil {
+				s.Grouped = strings.Clone(value)
+			}
+		default:
+			s.Formats.read(member)
+		}
+	}
+	return s
 }
 
 func (r *Reader) readRow() bool {

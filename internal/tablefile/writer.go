@@ -17,6 +17,7 @@ const (
 	rowDirective    = "#troupe:row"    // after blank rows: the number of the next row
 	hiddenPrefix    = "hidden="
 	groupedPrefix   = "grouped="
+	problemPrefix   = "problem="
 )
 
 // Values that stand for cells without a usable value. They are errors in data, but not in notes.
@@ -29,8 +30,12 @@ const (
 type Source struct {
 	Book, Sheet string
 	Hidden      int // the number of hidden or filtered rows that have values
-	// Grouped lists the columns that have a number in the format #,##0, such as "C H".
+	Formats     Formats
+	// Grouped lists the columns that have a number in the format #,##0, such as "C H". It is set only
+	// for the exports of released versions, which have no Formats.
 	Grouped string
+	// Problem is the reason why a workbook whose name starts with # could not be read.
+	Problem string
 }
 
 // ColumnName returns the letters of a column that is counted from 0.
@@ -58,10 +63,10 @@ func NewWriter(s Source) *Writer {
 	if s.Hidden > 0 {
 		cells = append(cells, hiddenPrefix+strconv.Itoa(s.Hidden))
 	}
-	if s.Grouped != "" {
-		cells = append(cells, groupedPrefix+s.Grouped)
+	if s.Problem != "" {
+		cells = append(cells, problemPrefix+s.Problem)
 	}
-	w.line(cells)
+	w.line(append(cells, s.Formats.members()...))
 	return w
 }
 

@@ -72,6 +72,8 @@ type Report struct {
 	// Notes describe how files were read: their encoding, and their hidden and skipped rows.
 	Notes  []Problem `json:"notes,omitempty"`
 	Tables []Table   `json:"tables,omitempty"`
+	// NamedFiles are the files whose names start with # and that the schema reads anyway.
+	NamedFiles []string `json:"namedFiles,omitempty"`
 }
 
 // Removed returns the number of keys that the version removes.

@@ -16,20 +16,24 @@ import (
 	"github.com/troupe-go/troupe/table/report"
 )
 
-// These limits bound the memory of excelize, which decodes all parts but the sheets as a whole.
+// These limits bound the time and the memory of a conversion.
 const (
 	maxParts        = 10_000
 	maxTokenBytes   = 1 << 20 // a cell has at most 32,767 characters
 	maxDepth        = 64
-	maxListElements = 2 << 20 // shared strings, of which each needs two, or the calculation chain
+	maxListElements = 2 << 20 // shared strings, of which each needs two
 	maxElements     = 400_000 // styles and other settings
 )
 
 // archive is a workbook whose sizes are within the limits.
 type archive struct {
-	parts       map[string]*zip.File // by their names in lower case
-	sheets      []sheetPart
-	stringBytes []int32 // the length of each shared string
+	parts                 map[string]*zip.File // by their names in lower case
+	sheets                []sheetPart
+	stringPart, stylePart *zip.File // may be nil
+	date1904              bool
+	// zeroIsStale is set if the writing program asks for a recalculation, and no formula so far has
+	// another result than 0. Some libraries save 0 as the result of every formula.
+	zeroIsStale bool
 }
 
 type sheetPart struct {
@@ -69,45 +73,11 @@ func openArchive(data []byte) (*archive, error) {
 		}
 		a.parts[name] = f
 	}
-	for name, f := range a.parts {
-		if err := checkSize(f, elementLimit(name)); err != nil {
-			return nil, err
-		}
-	}
-	if err := a.findSheets(); err != nil {
-		return nil, err
-	}
-	return a, a.measureStrings()
+	return a, a.readWorkbook()
 }
 
 func notXLSX() error {
 	return refuse("the file is not in the format .xlsx; save it as an Excel workbook (.xlsx)", "文件不是 .xlsx 格式；请另存为 Excel 工作簿（.xlsx）")
-}
-
-// elementLimit returns the number of XML elements that a part may have, or 0 if it is not decoded
-// as a whole.
-func elementLimit(name string) int {
-	switch {
-	case name == "xl/sharedstrings.xml", name == "xl/calcchain.xml":
-		return maxListElements
-	case name == "xl/styles.xml", name == "[content_types].xml", strings.HasPrefix(name, "xl/theme/"), path.Ext(name) == ".rels":
-		return maxElements
-	}
-	return 0
-}
-
-// checkSize refuses a part with more than limit elements. It does nothing for the limit 0.
-func checkSize(f *zip.File, limit int) error {
-	if limit == 0 {
-		return nil
-	}
-	r, err := f.Open()
-	if err != nil {
-		return err
-	}
-	defer r.Close()
-	_, err = io.Copy(io.Discard, &meter{r: r, part: f.Name, limit: limit})
-	return err
 }
 
 // meter counts the elements of XML and measures its tokens, without decoding it.
@@ -141,14 +111,15 @@ func (m *meter) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// walk calls visit for each token of a part, and returns an error unless the XML is complete.
-func walk(f *zip.File, visit func(xml.Token) error) error {
+// walk calls visit for each token of a part, and returns an error unless the XML is complete. A
+// limit other than 0 bounds the number of elements.
+func walk(f *zip.File, limit int, visit func(xml.Token) error) error {
 	r, err := f.Open()
 	if err != nil {
 		return err
 	}
 	defer r.Close()
-	d := xml.NewDecoder(&meter{r: r, part: f.Name})
+	d := xml.NewDecoder(&meter{r: r, part: f.Name, limit: limit})
 	for depth, closed := 0, false; ; {
 		token, err := d.Token()
 		switch {
@@ -180,17 +151,14 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// elements calls visit for each element with this name in a part.
-func (a *archive) elements(part, name string, visit func(xml.StartElement) error) error {
+// elements calls visit for each element in a part.
+func (a *archive) elements(part string, visit func(xml.StartElement) error) error {
 	f := a.parts[part]
 	if f == nil {
 		return notXLSX()
 	}
-	if err := checkSize(f, maxElements); err != nil {
-		return err
-	}
-	return walk(f, func(token xml.Token) error {
-		if e, ok := token.(xml.StartElement); ok && e.Name.Local == name {
+	return walk(f, maxElements, func(token xml.Token) error {
+		if e, ok := token.(xml.StartElement); ok {
 			return visit(e)
 		}
 		return nil
@@ -206,11 +174,15 @@ func target(dir string, relationship xml.StartElement) string {
 	return path.Join(dir, name)
 }
 
-// findSheets finds the part of each worksheet, which excelize does not expose.
-func (a *archive) findSheets() error {
+func hasType(relationship xml.StartElement, name string) bool {
+	return strings.HasSuffix(attribute(relationship, "Type"), "/"+name)
+}
+
+// readWorkbook finds the parts of the workbook, and reads its settings.
+func (a *archive) readWorkbook() error {
 	workbook := ""
-	err := a.elements("_rels/.rels", "Relationship", func(e xml.StartElement) error {
-		if workbook == "" && strings.HasSuffix(attribute(e, "Type"), "/officeDocument") {
+	err := a.elements("_rels/.rels", func(e xml.StartElement) error {
+		if workbook == "" && hasType(e, "officeDocument") {
 			workbook = target("", e)
 		}
 		return nil
@@ -222,7 +194,14 @@ func (a *archive) findSheets() error {
 		return notXLSX()
 	}
 	dir, targets := path.Dir(workbook), map[string]xml.StartElement{}
-	err = a.elements(path.Join(dir, "_rels", path.Base(workbook)+".rels"), "Relationship", func(e xml.StartElement) error {
+	a.stringPart, a.stylePart = a.parts["xl/sharedstrings.xml"], a.parts["xl/styles.xml"]
+	err = a.elements(path.Join(dir, "_rels", path.Base(workbook)+".rels"), func(e xml.StartElement) error {
+		switch part := a.parts[target(dir, e)]; {
+		case part != nil && hasType(e, "sharedStrings"):
+			a.stringPart = part
+		case part != nil && hasType(e, "styles"):
+			a.stylePart = part
+		}
 		targets[attribute(e, "Id")] = e
 		return nil
 	})
@@ -230,34 +209,19 @@ func (a *archive) findSheets() error {
 		return err
 	}
 	used := map[*zip.File]bool{}
-	return a.elements(workbook, "sheet", func(e xml.StartElement) error {
-		name, relationship := attribute(e, "name"), targets[attribute(e, "id")]
-		part := a.parts[target(dir, relationship)]
-		switch {
-		case part == nil || used[part]:
-			return fmt.Errorf("the sheet %q has no data of its own", name)
-		case strings.HasSuffix(attribute(relationship, "Type"), "/worksheet"): // not a chart
-			a.sheets, used[part] = append(a.sheets, sheetPart{name, part}), true
-		}
-		return nil
-	})
-}
-
-// measureStrings lets scanSheet refuse a small file that repeats a long text very often.
-func (a *archive) measureStrings() error {
-	f := a.parts["xl/sharedstrings.xml"]
-	if f == nil {
-		return nil
-	}
-	return walk(f, func(token xml.Token) error {
-		switch t := token.(type) {
-		case xml.StartElement:
-			if t.Name.Local == "si" {
-				a.stringBytes = append(a.stringBytes, 0)
-			}
-		case xml.CharData:
-			if last := len(a.stringBytes) - 1; last >= 0 {
-				a.stringBytes[last] += int32(len(t))
+	return a.elements(workbook, func(e xml.StartElement) error {
+		switch e.Name.Local {
+		case "workbookPr": // extensions have an element of this name too
+			a.date1904 = a.date1904 || isTrue(attribute(e, "date1904"))
+		case "calcPr":
+			a.zeroIsStale = isTrue(attribute(e, "fullCalcOnLoad"))
+		case "sheet":
+			name, relationship := unescape(attribute(e, "name")), targets[attribute(e, "id")]
+			switch part := a.parts[target(dir, relationship)]; {
+			case part == nil || used[part]:
+				return fmt.Errorf("the sheet %q has no data of its own", name)
+			case hasType(relationship, "worksheet"): // not a chart
+				a.sheets, used[part] = append(a.sheets, sheetPart{name, part}), true
 			}
 		}
 		return nil

@@ -3,10 +3,10 @@
 package xlsx
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -14,141 +14,123 @@ import (
 	"github.com/troupe-go/troupe/internal/tablefile"
 )
 
-// cellKind tells how the raw value of a cell is written to CSV.
-type cellKind uint8
+// cell is the XML of one cell.
+type cell struct {
+	typ, style          string
+	value               []byte
+	values              int // the number of elements v
+	inline              richText
+	hasInline           bool
+	inValue, hasFormula bool
+}
 
-const (
-	cellEmpty cellKind = iota
-	cellText
-	cellNumber
-	cellGrouped // a number in the format that the input 1,000 gets
-	cellDate    // days since the workbook's epoch
-	cellClock   // a time of day or a duration, in days
-	cellISODate // as strict workbooks store dates
-	cellBool
-	cellError
-	cellUncalculated
-	cellZeroResult // see book.zeroIsStale
-)
+func (c *cell) start(name string) {
+	if c.inValue = name == "v"; c.inValue {
+		c.values++
+	}
+	c.inline.start(name)
+	c.hasFormula, c.hasInline = c.hasFormula || name == "f", c.hasInline || c.inline.inText
+}
 
-// numberKind returns the kind of a numeric cell with this style attribute.
-func (b *book) numberKind(style string) (cellKind, error) {
-	if style == "" {
-		return cellNumber, nil
+func (c *cell) end(name string) {
+	c.inValue = false
+	c.inline.end(name)
+}
+
+func (c *cell) add(data []byte) error {
+	if c.inValue {
+		c.value = append(c.value, data...)
+	} else if c.inline.inText {
+		c.inline.text = append(c.inline.text, data...)
 	}
-	id, err := strconv.Atoi(style)
-	if kind, ok := b.kinds[id]; ok || err != nil {
-		return kind, err
+	if len(c.value)+len(c.inline.text) > maxTokenBytes {
+		return fmt.Errorf("a cell has more than %d bytes", maxTokenBytes)
 	}
-	s, err := b.file.GetStyle(id)
+	return nil
+}
+
+func isTrue(value string) bool { return value == "1" || value == "true" }
+
+func escaped(text []byte) string { return tablefile.Escape(unescape(string(text))) }
+
+// text returns a cell for a tablefile.Writer. The error is for XML that has no clear meaning.
+func (b *book) text(c *cell) (text string, format tablefile.Format, err error) {
+	value := string(bytes.TrimSpace(c.value))
+	isText := c.typ == "str" || c.typ == "inlineStr"
+	if c.hasFormula && value != "" && value != "0" {
+		b.zeroIsStale = false
+	}
 	switch {
-	case err != nil && id == 0: // a workbook without styles
-		b.kinds[id] = cellNumber
-	case err != nil:
-		return 0, err
-	case s.CustomNumFmt == nil && s.NumFmt == 3, s.CustomNumFmt != nil && *s.CustomNumFmt == "#,##0":
-		b.kinds[id] = cellGrouped
-	case s.CustomNumFmt != nil:
-		b.kinds[id] = customKind(*s.CustomNumFmt)
+	case c.values > 1:
+		return "", 0, fmt.Errorf("it has %d values", c.values)
+	case c.hasInline && (c.typ == "inlineStr" || value == ""):
+		return escaped(c.inline.text), 0, nil
+	case c.hasFormula && value == "" && (!isText || c.values == 0):
+		return tablefile.Uncalculated, 0, nil
+	case c.hasFormula && value == "0" && c.typ != "s" && c.typ != "b" && b.zeroIsStale:
+		return zeroResult, 0, nil
+	case value == "":
+		return "", 0, nil
+	case isText:
+		return escaped(c.value), 0, nil
+	case c.typ == "s":
+		shared, err := b.sharedString(value)
+		return escaped(shared), 0, err
+	case c.typ == "b" && (isTrue(value) || value == "0" || value == "false"):
+		return strings.ToUpper(strconv.FormatBool(isTrue(value))), 0, nil
+	case c.typ == "e" && tablefile.IsError(value):
+		return value, 0, nil
+	case c.typ == "e":
+		return "#ERROR!", 0, nil
+	case c.typ == "d":
+		return formatISODate(value), 0, nil
+	case c.typ != "" && c.typ != "n":
+		return "", 0, fmt.Errorf("%.20q is not a value of the type %.20q", value, c.typ)
+	}
+	switch style, err := strconv.Atoi(cmp.Or(strings.TrimSpace(c.style), "0")); {
+	case err != nil || style < 0 || style >= max(len(b.formats), 1):
+		return "", 0, fmt.Errorf("the style %.20q is missing", c.style)
+	case len(b.formats) == 0:
+		text, format = b.number(value, numberFormat{})
 	default:
-		b.kinds[id] = builtInKind(s.NumFmt)
+		text, format = b.number(value, b.formats[style])
 	}
-	return b.kinds[id], nil
+	return text, format, nil
 }
 
-// builtInKind classifies the number formats of ECMA-376, including the East Asian and Thai ones.
-func builtInKind(id int) cellKind {
-	switch {
-	case id >= 18 && id <= 21, id >= 32 && id <= 35, id >= 45 && id <= 47, id == 55, id == 56, id == 75, id == 76, id >= 78 && id <= 80:
-		return cellClock
-	case id >= 14 && id <= 22, id >= 27 && id <= 36, id >= 50 && id <= 58, id >= 71 && id <= 81:
-		return cellDate
-	}
-	return cellNumber
-}
-
-var (
-	elapsedTime    = regexp.MustCompile(`\[(h+|m+|s+)\]`)
-	formatLiterals = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*\]|general|standard|am/pm`)
-)
-
-func customKind(code string) cellKind {
-	code = formatLiterals.ReplaceAllStringFunc(strings.ToLower(code), func(literal string) string {
-		if elapsedTime.FindString(literal) == literal {
-			return "h"
-		}
-		return ""
-	})
-	switch {
-	case strings.ContainsAny(code, "yd"):
-		return cellDate
-	case strings.ContainsAny(code, "hs"):
-		return cellClock
-	case strings.Contains(code, "m"):
-		return cellDate
-	}
-	return cellNumber
-}
-
-// formatRow returns the cells of a row for a tablefile.Writer, without blank cells at the end.
-func (b *book) formatRow(kinds []cellKind, raw []string) []string {
-	cells, filled := make([]string, len(kinds)), 0
-	for i, kind := range kinds {
-		value := ""
-		if i < len(raw) {
-			value = raw[i]
-		}
-		if cells[i] = b.formatCell(kind, value); tablefile.Trim(cells[i]) != "" {
-			filled = i + 1
-		}
-	}
-	return cells[:filled]
-}
-
-func (b *book) formatCell(kind cellKind, raw string) string {
-	switch kind {
-	case cellEmpty:
-		return ""
-	case cellText:
-		return tablefile.Escape(strings.ToValidUTF8(raw, "\ufffd"))
-	case cellUncalculated:
-		return tablefile.Uncalculated
-	case cellZeroResult:
-		if b.zeroIsStale {
-			return tablefile.Uncalculated
-		}
-		return "0"
-	case cellError:
-		if tablefile.IsError(raw) {
-			return raw
-		}
-		return "#ERROR!"
-	case cellBool:
-		return strings.ToUpper(strconv.FormatBool(raw == "1" || raw == "true"))
-	case cellISODate:
-		return formatISODate(raw)
-	}
-	x, err := strconv.ParseFloat(strings.TrimSpace(raw), 64)
-	const lastDay = 2_958_465 // 9999-12-31
-	switch {
+func (b *book) number(raw string, f numberFormat) (string, tablefile.Format) {
+	const (
+		lastDay  = 2_958_465 // 9999-12-31
+		firstDay = 367       // in the format of a time, smaller values are durations
+	)
+	switch x, err := strconv.ParseFloat(raw, 64); {
 	case err != nil || math.IsNaN(x) || math.IsInf(x, 0):
-		return tablefile.Escape(raw)
-	case kind == cellNumber || kind == cellGrouped || x < 0 || x > lastDay:
-		return formatNumber(x)
-	case kind == cellClock || x < 1 && !b.date1904:
-		return formatClock(x)
+		return tablefile.Escape(raw), 0
+	case f.kind == kindGeneral || f.kind == kindNumber:
+		plain := formatNumber(x)
+		return plain, f.of(plain)
+	case x < 0 || x > lastDay:
+		return formatNumber(x), tablefile.Styled
+	case f.kind == kindElapsed, x < 1 && (f.kind == kindClock || !b.date1904):
+		return formatClock(x), 0
+	case f.kind == kindClock && x < firstDay: // the cell does not show its days
+		return formatClock(x), tablefile.Styled
+	default:
+		return b.formatDate(x), 0
 	}
-	return b.formatDate(x)
 }
 
 // formatNumber rounds to the 15 digits that a spreadsheet shows. Longer whole numbers get an
 // exponent, by which package table recognizes that they have lost digits.
 func formatNumber(x float64) string {
+	if x == math.Trunc(x) && math.Abs(x) < 1e15 {
+		return strconv.FormatInt(int64(x), 10)
+	}
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'e', 14, 64), 64)
 	if size := math.Abs(x); size >= 1e15 || size < 1e-9 && x != 0 {
 		return strconv.FormatFloat(x, 'E', -1, 64)
 	}
-	return strconv.FormatFloat(cmp.Or(x, 0), 'f', -1, 64) // cmp.Or turns -0 into 0
+	return strconv.FormatFloat(x, 'f', -1, 64)
 }
 
 const secondsPerDay = 24 * 60 * 60

@@ -301,7 +301,7 @@ func TestBrokenFiles(t *testing.T) {
 		{": the workbook is damaged (xl/sharedStrings.xml cannot be read to its end", cut("xl/sharedStrings.xml", "Sword")},
 		{", Items: the workbook is damaged (xl/worksheets/sheet1.xml cannot be read to its end", cut(sheetPart, `<row r="3"`)},
 		{", Items: the workbook is damaged (xl/worksheets/sheet1.xml cannot be read to its end", cut(sheetPart, `<worksheet`)},
-		{", Items: the workbook is damaged (the text of cell A4 is missing", withRow(t, `<row><c t="s"><v>99</v></c></row>`)},
+		{", Items: the workbook is damaged (cell A4: the text \"99\" is missing", withRow(t, `<row><c t="s"><v>99</v></c></row>`)},
 		{", Items: the workbook is damaged (the row after row 3", withRow(t, `<row r="2"><c><v>9</v></c></row>`)},
 	} {
 		_, err := xlsx.Convert(files{"items.xlsx": c.data})

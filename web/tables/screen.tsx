@@ -21,10 +21,11 @@ interface Status {
   acts: { at: string; by: string; do: string; version: string; to?: string; why?: string }[] | null;
   tables: TableReport[];
   workbooks: boolean;
+  unused?: { tables: string[]; certain: boolean };
 }
 
 /** The part of request in table/page.go that describes the change. Files are in base64. */
-interface Request { files?: Record<string, string>; undo?: boolean }
+interface Request { files?: Record<string, string>; builtIn?: boolean; undo?: boolean }
 interface Draft { request: Request; review: Review }
 
 const MAX_BYTES = 64 << 20; // rollout.MaxBytes
@@ -62,7 +63,7 @@ type Audience = "testers" | "share" | "everybody";
 
 function Decision({ draft, set, place, ask, close }: { draft: Draft; set: string; place: Place; ask: (plan: Plan) => void; close: (message: string) => void }): JSX.Element {
   const [audience, setAudience] = useState<Audience>("testers"), [testers, setTesters] = useState(""), [percent, setPercent] = useState("10");
-  const { undo, files } = draft.request, removed = removedKeys(draft.review);
+  const { undo, files, builtIn } = draft.request, removed = removedKeys(draft.review);
   const only = actorList(testers), share = Number(percent) / 100;
   const choice = {
     testers: { ready: only.length > 0, body: { only }, flags: ["-only", only.join(",")], text: only.join(", ") },
@@ -70,7 +71,7 @@ function Decision({ draft, set, place, ask, close }: { draft: Draft; set: string
     everybody: { ready: true, body: {}, flags: [], text: t("everybody") },
   }[undo ? "everybody" : audience];
   const verb = t(undo ? "undo" : "apply");
-  const words = [undo ? "undo" : "apply", ...Object.keys(files ?? {}), ...choice.flags, ...(removed ? ["-remove-keys"] : []), ...(set === "tables" ? [] : ["-name", set])];
+  const words = [undo ? "undo" : "apply", ...Object.keys(files ?? {}), ...(builtIn ? ["-built-in"] : []), ...choice.flags, ...(removed ? ["-remove-keys"] : []), ...(set === "tables" ? [] : ["-name", set])];
   const confirm = (): void => ask({
     title: undo ? verb : `${verb}: ${choice.text}`, button: verb,
     ...(removed && { type: t("confirm"), children: <p class="bad">{t("removes")} <b>{removed}</b></p> }),
@@ -161,6 +162,12 @@ function Tables({ place }: { place: Place }): JSX.Element {
           {now.trying ? <><Version id={now.trying} /> {t("canary")} {now.to} · {t("others")} <Version id={now.active} /></>
             : now.active ? <><Version id={now.active} /> {t("active")}</> : t("builtIn")}
         </p>
+        {now.unused && (
+          <div class="unused" role="status">
+            <p>{t(now.unused.certain ? "unused" : "maybeUnused")} <b>{now.unused.tables.join(", ")}</b></p>
+            {may.includes("read") && <button disabled={busy} onClick={() => void check({ builtIn: true })}>{t("reviewBuiltIn")}</button>}
+          </div>
+        )}
         {may.includes("operate") && (now.trying || now.active) && (
           <p class="line decision">
             {now.trying && <button disabled={busy} onClick={() => void check({})}>{t("widen")}</button>}
@@ -175,7 +182,7 @@ function Tables({ place }: { place: Place }): JSX.Element {
       </Panel>
       {draft?.review.problems && <Problems list={draft.review.problems} />}
       {draft && !draft.review.problems && (
-        <Panel title={t(draft.request.undo ? "undoTitle" : "changes")} note={<>{Object.keys(draft.request.files ?? {}).join(", ")} <Version id={draft.review.version} /></>}>
+        <Panel title={t(draft.request.undo ? "undoTitle" : "changes")} note={<>{draft.request.builtIn ? t("own") : Object.keys(draft.request.files ?? {}).join(", ")} <Version id={draft.review.version} /></>}>
           <Changes review={draft.review} />
           <Decision draft={draft} set={now.set} place={place} ask={ask} close={close} />
         </Panel>

@@ -5,6 +5,8 @@ import { words } from "../kit/text";
 export const t = words(
   {
     version: "Version", builtIn: "The tables of the program are active.", active: "is active for all actors.", canary: "is a canary for", others: "Other actors:", own: "built-in tables",
+    unused: "This build has newer tables, which are not in use until they are applied. These tables differ:", reviewBuiltIn: "Review and apply the built-in tables",
+    maybeUnused: "The tables of this build may be newer, and are not in use until they are applied. These tables differ:",
     widen: "Extend the canary", undo: "Roll back", undoTitle: "Changes of the rollback",
     upload: "Upload", choose: "Choose files", drop: "or drop workbooks (.xlsx) and CSV files here. Other tables stay as they are.",
     dropCSV: "or drop CSV files here. Other tables stay as they are.", checking: "Checking…", tooLarge: "The files are larger than the limit of 64 MiB.",
@@ -21,6 +23,8 @@ export const t = words(
   },
   {
     version: "版本", builtIn: "当前使用程序内置的配置表。", active: "已对所有 actor 生效。", canary: "正在灰度，范围：", others: "其他 actor：", own: "内置配置表",
+    unused: "当前程序内置了更新的配置表，应用之前不会生效。以下表不同：", reviewBuiltIn: "查看并应用内置配置表",
+    maybeUnused: "当前程序内置的配置表可能更新，应用之前不会生效。以下表不同：",
     widen: "扩大灰度", undo: "回滚", undoTitle: "回滚带来的变更",
     upload: "上传", choose: "选择文件", drop: "或将工作簿（.xlsx）和 CSV 文件拖到这里。其他表保持不变。",
     dropCSV: "或将 CSV 文件拖到这里。其他表保持不变。", checking: "正在检查…", tooLarge: "文件超过 64 MiB 的上限。",

@@ -64,6 +64,17 @@ async function run(url, browser) {
     await confirm("Apply", "is active for all actors.");
     assert.deepEqual(new Set(await prices(...many)), new Set([9]));
   });
+  await step("newer built-in tables are named, and can be reviewed", async () => {
+    await page.route("**/status.json", async (route) => route.fulfill({ json: { ...await (await route.fetch()).json(), unused: { tables: ["Items"], certain: true } } }));
+    await page.click("text=Review and apply the built-in tables");
+    await page.waitForSelector("ins:text-is('Iron Sword')");
+    await shoot(page, "tables-unused");
+    await page.setViewportSize(phone.viewport);
+    assert.ok(await overflow(page) <= 0, "the notice scrolls sideways");
+    await shoot(page, "tables-unused-phone");
+    await page.setViewportSize(desktop.viewport);
+    await page.unrouteAll({ behavior: "wait" });
+  });
   await step("a rollback shows its changes, and needs a confirmation because it removes a key", async () => {
     await page.click("button:text-is('Roll back')");
     await page.waitForSelector("text=Changes of the rollback");

@@ -20,6 +20,7 @@ import (
 type request struct {
 	Files          map[string][]byte
 	Complete, Undo bool
+	BuiltIn        bool `json:",omitempty"` // released servers refuse it
 	Base           string
 	Remove         bool
 	Only           []string
@@ -61,7 +62,10 @@ func splitActors(list string) (actors []string) {
 }
 
 func apply(ctx context.Context, o *options, out io.Writer) (err error) {
-	q, audience := new(request), []string(nil)
+	if o.builtIn && len(o.paths) > 0 {
+		return usageError("-built-in and a path exclude each other")
+	}
+	q, audience := &request{BuiltIn: o.builtIn}, []string(nil)
 	if o.only != "" {
 		q.Only, audience = splitActors(o.only), append(audience, o.only)
 	}

@@ -3,12 +3,9 @@
 package tables
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -28,37 +25,46 @@ func export(ctx context.Context, o *options, out io.Writer) error {
 	case !namespacePattern.MatchString(o.namespace):
 		return usageError(fmt.Sprintf("-namespace %s: want names separated by dots", o.namespace))
 	}
-	files, _, err := readPaths(o.paths)
+	dir, err := openOutput(o.out)
 	if err != nil {
 		return err
 	}
-	existing, stale, err := readOutput(o.out, files)
+	files, folder, err := readSources(o.paths)
 	if err != nil {
+		return err
+	}
+	dir.dropOwnFiles(files, o.paths)
+	if files, err = convert(files, o.paths); err != nil {
 		return err
 	}
 	writes := map[string][]byte{}
-	for name, data := range files {
-		if o.out != "" && !bytes.Equal(existing[name], data) {
-			writes[filepath.Join(o.out, name)] = data
-		}
-	}
+	named := func(name string) bool { return dir.files[name] != nil } // by the schema of an earlier export
 	if o.typ != "" {
-		maps.Copy(existing, files) // what the folder will have
-		result, err := runSchema(ctx, o.typ, existing, nil, client)
+		all := dir.kept(files, folder)
+		maps.Copy(all, files) // what the folder will have
+		result, err := runSchema(ctx, o.typ, all, nil, client)
 		if err != nil {
 			return err
 		}
 		printSummary(out, result.Report)
+		named = func(name string) bool { return slices.Contains(result.Report.NamedFiles, name) }
 		if c := result.Client; c != nil {
 			writes[o.data], writes[o.ts], writes[o.cs] = append(c.JSON, '\n'), typeScript(c.Tables), cSharp(c.Tables, o.namespace)
 			delete(writes, "")
 		}
 	}
-	for _, name := range stale { // first, because a new name may differ only in case
-		if err := os.Remove(filepath.Join(o.out, name)); err != nil {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if !tablefile.IsNote(name) || named(name) {
+			continue
+		}
+		if delete(files, name); o.typ == "" {
+			printf(out, "left out %s: its name starts with #; if the schema names it, pass -type", name)
+		}
+	}
+	if o.out != "" {
+		if err := dir.update(files, folder, writes, out); err != nil {
 			return err
 		}
-		printf(out, "removed %s", filepath.Join(o.out, name))
 	}
 	for _, path := range slices.Sorted(maps.Keys(writes)) {
 		if err := writeFile(path, writes[path]); err != nil {
@@ -67,35 +73,6 @@ func export(ctx context.Context, o *options, out io.Writer) error {
 		printf(out, "wrote %s", path)
 	}
 	return nil
-}
-
-// readOutput returns the CSV files of the output folder that stay, and the names of those that were
-// exported from a sheet which its workbook no longer has.
-func readOutput(dir string, files map[string][]byte) (existing map[string][]byte, stale []string, err error) {
-	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) { // also without -out
-		return map[string][]byte{}, nil, nil
-	}
-	if existing, err = tablefile.ReadFS(os.DirFS(dir)); err != nil {
-		return nil, nil, err
-	}
-	books := map[string]bool{}
-	for _, data := range files {
-		if s := tablefile.SourceOf(data); s != nil {
-			books[s.Book] = true
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(existing)) {
-		switch was, now := tablefile.SourceOf(existing[name]), tablefile.SourceOf(files[name]); {
-		case tablefile.IsWorkbook(name):
-			delete(existing, name)
-		case was == nil && now != nil:
-			return nil, nil, fmt.Errorf("%s was not exported from a workbook; delete it if %s replaces it", filepath.Join(dir, name), now.Book)
-		case was != nil && books[was.Book] && files[name] == nil:
-			stale = append(stale, name)
-			delete(existing, name)
-		}
-	}
-	return existing, stale, nil
 }
 
 func writeFiles(dir string, files map[string][]byte) error {

@@ -40,6 +40,7 @@ type options struct {
 	namespace         string
 	why, only, share  string
 	removeKeys        bool
+	builtIn           bool
 }
 
 type command struct {
@@ -51,7 +52,7 @@ var commands = map[string]command{
 	"check":  {[]string{"type", "to", "name", "json"}, check},
 	"diff":   {[]string{"type", "old", "to", "name", "json"}, diff},
 	"export": {[]string{"type", "out", "data", "ts", "cs", "namespace"}, export},
-	"apply":  {[]string{"to", "name", "json", "why", "only", "share", "remove-keys"}, apply},
+	"apply":  {[]string{"to", "name", "json", "why", "only", "share", "remove-keys", "built-in"}, apply},
 	"undo":   {[]string{"to", "name", "json", "why", "remove-keys"}, undo},
 }
 
@@ -106,6 +107,7 @@ func parse(name string, args []string, stderr io.Writer) (*options, error) {
 	all.StringVar(&o.why, "why", "", "the `reason`, for the audit log")
 	all.StringVar(&o.only, "only", "", "apply to these `actors` only, such as player/42,player/43")
 	all.StringVar(&o.share, "share", "", "apply to this `share` of the actors, such as 10%")
+	all.BoolVar(&o.builtIn, "built-in", false, "apply the tables that are built into the server, instead of files")
 	all.BoolVar(&o.removeKeys, "remove-keys", false, "confirm that the change removes keys")
 
 	flags := flag.NewFlagSet("troupe tables "+name, flag.ContinueOnError)
@@ -136,6 +138,22 @@ func parse(name string, args []string, stderr io.Writer) (*options, error) {
 
 // readPaths returns the files of paths as CSV, and whether a path is a folder.
 func readPaths(paths []string) (files map[string][]byte, folder bool, err error) {
+	if files, folder, err = readSources(paths); err == nil {
+		files, err = convert(files, paths)
+	}
+	return files, folder, err
+}
+
+func convert(files map[string][]byte, paths []string) (map[string][]byte, error) {
+	files, err := xlsx.Convert(files)
+	if err == nil && len(files) == 0 {
+		err = fmt.Errorf("no workbook or CSV file with tables in %s", strings.Join(paths, ", "))
+	}
+	return files, err
+}
+
+// readSources is readPaths without the conversion.
+func readSources(paths []string) (files map[string][]byte, folder bool, err error) {
 	if len(paths) == 0 {
 		return nil, false, usageError("name the files, or their folder")
 	}
@@ -165,10 +183,7 @@ func readPaths(paths []string) (files map[string][]byte, folder bool, err error)
 			}
 		}
 	}
-	if files, err = xlsx.Convert(files); err == nil && len(files) == 0 {
-		err = fmt.Errorf("no workbook or CSV file with tables in %s", strings.Join(paths, ", "))
-	}
-	return files, folder, err
+	return files, folder, nil
 }
 
 func check(ctx context.Context, o *options, out io.Writer) error {
@@ -217,7 +232,7 @@ func review(ctx context.Context, o *options) (*report.Report, error) {
 		}
 	}
 	if !folder {
-		files = tablefile.Merge(old, files)
+		files = tablefile.Merge(old, files, tablefile.ByName)
 	}
 	result, err := runSchema(ctx, o.typ, files, old, false)
 	return result.Report, err

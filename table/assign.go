@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: MIT
+
+package table
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/tablefile"
+	"github.com/troupe-go/troupe/table/report"
+)
+
+// fileName has the names under which the options from and skip know a file.
+type fileName struct {
+	title string // see tablefile.Title
+	file  string // the workbook, or the CSV file
+	sheet string // "" for a CSV file
+}
+
+func nameOf(name string, data []byte) fileName {
+	source := tablefile.SourceOf(data)
+	if source == nil {
+		return fileName{title: tablefile.Title(name, nil), file: name}
+	}
+	return fileName{tablefile.Title(name, source), source.Book, tablefile.Trim(source.Sheet)}
+}
+
+// inFiles reports whether a pattern such as game.xlsx or game.xlsx/Items matches. Only a pattern
+// that starts with # matches a file that does.
+func (n fileName) inFiles(list patterns) bool {
+	return slices.ContainsFunc(list, func(pattern string) bool {
+		switch {
+		case tablefile.IsNote(n.file) != tablefile.IsNote(pattern):
+			return false
+		case strings.Contains(pattern, "/"):
+			return matches(pattern, n.file+"/"+n.sheet)
+		}
+		return (tablefile.IsWorkbook(pattern) || tablefile.IsText(pattern)) && matches(pattern, n.file)
+	})
+}
+
+// pattern returns a pattern that matches only this file.
+func (n fileName) pattern() string {
+	if n.sheet == "" || n.title != n.sheet {
+		return patternFor(n.file)
+	}
+	return patternFor(n.file + "/" + n.sheet)
+}
+
+// tableOf returns the table of a file, or nil. skipped is set if the schema leaves the file out.
+func (s *schema) tableOf(name string, data []byte) (t *tableType, skipped bool) {
+	n := nameOf(name, data)
+	if tablefile.Hidden(name) || n.inFiles(s.skip) || s.skip.match(n.title) {
+		return nil, true
+	}
+	if i := slices.IndexFunc(s.tables, func(t *tableType) bool { return n.inFiles(t.from) }); i >= 0 {
+		return s.tables[i], false
+	}
+	if tablefile.IsNote(name) {
+		return nil, true
+	}
+	if t := s.table(tablefile.TableOf(name)); t != nil {
+		return t, false
+	}
+	if t := s.table(tablefile.TableOf(n.title)); t != nil && !s.isOtherSheet(data) {
+		return t, false
+	}
+	if i := slices.IndexFunc(s.tables, func(t *tableType) bool { return t.from.match(n.title) }); i >= 0 {
+		return s.tables[i], false
+	}
+	return nil, s.skip.others()
+}
+
+// merge is tablefile.Merge for the tables of this schema.
+func (s *schema) merge(base, changed map[string][]byte) map[string][]byte {
+	return tablefile.Merge(base, changed, func(name string, data []byte) string {
+		if t, _ := s.tableOf(name, data); t != nil {
+			return t.name
+		}
+		return "/" + name
+	})
+}
+
+// withoutNotes returns files without those that start with # and belong to no table. They are not
+// part of a version.
+func (s *schema) withoutNotes(files map[string][]byte) map[string][]byte {
+	files = maps.Clone(files)
+	maps.DeleteFunc(files, func(name string, data []byte) bool {
+		t, _ := s.tableOf(name, data)
+		return t == nil && tablefile.IsNote(name)
+	})
+	return files
+}
+
+// assign returns the files of each table, and reports files that belong to none.
+func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
+	var known, unused []string
+	for _, t := range l.schema.tables {
+		known = append(known, t.name)
+	}
+	names, misnamed := map[*tableType][]string{}, map[string]bool{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		var p *report.Problem
+		t, skipped := l.schema.tableOf(name, files[name])
+		n := nameOf(name, files[name])
+		switch {
+		case tablefile.Hidden(name), t == nil && tablefile.Ext(name) == ".txt":
+			continue
+		case skipped:
+			unused = append(unused, name)
+			if p = leftOut(n.file); tablefile.IsNote(name) && !slices.Contains(l.notes, *p) {
+				l.notes = append(l.notes, *p)
+			}
+			continue
+		case tablefile.IsWorkbook(name):
+			p = problemf("only CSV files are read here; convert the workbook with troupe tables export", "此处只读取 CSV 文件；请用 troupe tables export 转换工作簿")
+		case !tablefile.IsText(name):
+			p = problemf("the file is neither CSV nor a workbook", "文件既不是 CSV 也不是工作簿")
+		case t == nil:
+			near := nearest(tablefile.TableOf(name), known)
+			if skipped = near == "" && l.schema.isOtherSheet(files[name]); skipped {
+				p, unused = problemf("the sheet is not a table of the game and was skipped", "该工作表不是游戏的配置表，已跳过"), append(unused, name)
+				break
+			}
+			p = unknownName(problemf("the game has no table %.60q", "游戏中没有名为 %.60q 的表", n.title), near)
+			if i := slices.IndexFunc(l.schema.tables, func(t *tableType) bool { return l.resembles(t, files[name]) }); i >= 0 {
+				misnamed[l.schema.tables[i].name] = true
+				suggest(p, "to read it as part of "+l.schema.tables[i].name, "若要将其作为 "+l.schema.tables[i].name+" 读取", "from="+n.pattern())
+			}
+			misnamed[near] = true
+			suggest(p, "to leave it out", "若要跳过它", "skip="+patternFor(n.title))
+		default:
+			names[t] = append(names[t], name)
+			if tablefile.IsNote(name) {
+				l.named = append(l.named, name)
+			}
+			continue
+		}
+		if p.File, p.Sheet = n.file, n.sheet; skipped {
+			l.notes = append(l.notes, *p)
+		} else {
+			l.fail(*p)
+		}
+	}
+	for _, t := range l.schema.tables {
+		if len(names[t]) > 0 {
+			continue
+		}
+		if l.state[t] = unreadable; !misnamed[t.name] {
+			l.fail(l.missingTable(t, unused, files))
+		}
+	}
+	return names
+}
+
+func leftOut(file string) *report.Problem {
+	return problemf("%s was left out, because its name starts with #", "%s 的名称以 # 开头，已被跳过", file)
+}
+
+// missingTable names the file that was probably meant, among those that were left out.
+func (l *loader) missingTable(t *tableType, unused []string, files map[string][]byte) report.Problem {
+	p := problemf("the table is missing; add a sheet %[1]s or a file %[1]s.csv", "缺少此表；请添加工作表 %[1]s 或文件 %[1]s.csv", t.name)
+	i := slices.IndexFunc(unused, func(name string) bool { return strings.Contains(fold(name), fold(t.name)) })
+	if i < 0 {
+		i = slices.IndexFunc(unused, func(name string) bool { return l.resembles(t, files[name]) })
+	}
+	if i < 0 {
+		i = slices.IndexFunc(unused, tablefile.IsNote)
+	}
+	if i >= 0 {
+		n := nameOf(unused[i], files[unused[i]])
+		if tablefile.IsNote(n.file) {
+			extend(p, leftOut(n.file))
+		}
+		suggest(p, "to read "+n.pattern(), "若要读取 "+n.pattern(), "from="+n.pattern())
+	}
+	p.Sheet = t.name
+	return *p
+}
+
+// resembles reports whether a file has most columns of a table. It is only for suggestions, and
+// returns false when it has been called too often.
+func (l *loader) resembles(t *tableType, data []byte) bool {
+	const calls, head = 1000, 16 << 10
+	if l.compared++; l.compared > calls {
+		return false
+	}
+	text := strings.TrimPrefix(string(data[:min(len(data), head)]), "\ufeff")
+	return findHeader(t.row, t.layout, text).score > len(t.row.fields)
+}
+
+// isOtherSheet reports whether a file is an exported sheet without the key column of any table,
+// such as the instructions of a workbook.
+func (s *schema) isOtherSheet(data []byte) bool {
+	if tablefile.SourceOf(data) == nil {
+		return false
+	}
+	text, _, _ := tablefile.Decode(data) // a damaged file has no key column
+	r := tablefile.NewReader(text, ',')
+	for i := 0; i < headerWithin && r.Next(); i++ {
+		for _, cell := range r.Cells {
+			name := fold(cell)
+			if slices.ContainsFunc(s.tables, func(t *tableType) bool { return t.key != nil && t.key.folded == name }) {
+				return false
+			}
+		}
+	}
+	return true
+}
