@@ -15,16 +15,17 @@ import (
 // smallCost is the memory that is used without a check, which takes a garbage collection.
 const smallCost = 16 << 20
 
-// checkMemory refuses work that needs more bytes than the process has left.
-func checkMemory(need int64) error {
+// reserve refuses work that needs more bytes than the process has left. Otherwise it bounds the
+// garbage until the caller calls done.
+func reserve(need int64) (done func(), err error) {
 	if need < smallCost {
-		return nil
+		return func() {}, nil
 	}
 	if room, limit := memlimit.Room(); need > room {
-		return fmt.Errorf("%w: the tables need about %d MiB of memory, but this node has %d MiB left below its limit of %d MiB; make the tables smaller, or raise the limit",
+		return nil, fmt.Errorf("%w: the tables need about %d MiB of memory, but this node has %d MiB left below its limit of %d MiB; make the tables smaller, or raise the limit",
 			troupe.ErrTooLarge, need>>20, max(room, 0)>>20, limit>>20)
 	}
-	return nil
+	return memlimit.Pace(max(need/16, smallCost/2)), nil
 }
 
 // loadCost estimates the memory that loading files takes: the rows with their index, their texts

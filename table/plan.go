@@ -65,9 +65,11 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 		return nil, fmt.Errorf("%w: there are no files, and no canary to extend", rollout.ErrConfig)
 	}
 	if s.convert != nil {
-		if err := checkMemory(convertCost(files)); err != nil {
+		done, err := reserve(convertCost(files))
+		if err != nil {
 			return nil, err
 		}
+		defer done()
 		if files, err = s.convert(files); err != nil {
 			return nil, err
 		}
@@ -83,9 +85,11 @@ func (s *Set[T]) plan(ctx context.Context, files map[string][]byte, complete boo
 	if size := sizeOf(p.files); size > rollout.MaxBytes {
 		return nil, report.Errors{*problemf("the tables have %d bytes as CSV, but a cluster accepts at most %d MiB", "表格的 CSV 共 %d 字节，超过集群的 %d MiB 上限", size, rollout.MaxBytes>>20)}
 	}
-	if err := checkMemory(s.builtIn.schema.loadCost(p.files)); err != nil {
+	done, err := reserve(s.builtIn.schema.loadCost(p.files))
+	if err != nil {
 		return nil, err
 	}
+	defer done()
 	v, err := s.load(files)
 	if err != nil {
 		return nil, err

@@ -123,10 +123,12 @@ const joinTimeout = 15 * time.Second
 
 func (s *Set[T]) prepare(ctx context.Context, node *troupe.Node, files map[string][]byte) (v *version[T], err error) {
 	running := node.Health().State != "new"
+	done := func() {}
 	if running { // a node that starts has no players to protect, and needs its tables
-		err = checkMemory(s.builtIn.schema.loadCost(files))
+		done, err = reserve(s.builtIn.schema.loadCost(files))
 	}
 	if err == nil {
+		defer done()
 		v, err = s.load(files)
 	}
 	if err != nil { // after a deployment, the node then uses older tables

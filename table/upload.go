@@ -73,8 +73,9 @@ func (t *turns) read(w http.ResponseWriter, r *http.Request, q *request) (releas
 	if size < 0 {
 		size = maxRequest
 	}
+	var done func()
 	if err = take(r.Context(), t.upload); err == nil {
-		if err = checkMemory(size / 4 * 3 * uploadCost); err != nil {
+		if done, err = reserve(size / 4 * 3 * uploadCost); err != nil {
 			<-t.upload
 		}
 	}
@@ -88,6 +89,7 @@ func (t *turns) read(w http.ResponseWriter, r *http.Request, q *request) (releas
 	}
 	release = func() {
 		*q = request{}
+		done()
 		debug.FreeOSMemory()
 		<-t.upload
 	}
