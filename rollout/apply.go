@@ -190,7 +190,8 @@ func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 		ready
 		err error
 	}
-	answers := each(ctx, s.node, func(ctx context.Context, node string, to troupe.Ref) said {
+	const bytesPerSecond = 2 << 20 // that a busy node fetches and prepares
+	answers := each(ctx, s.node, readyTime+time.Duration(len(packed)/bytesPerSecond)*time.Second, func(ctx context.Context, node string, to troupe.Ref) said {
 		a := said{node: node}
 		a.err = troupe.CallFrom(ctx, s.node, to, "Ready", &a.ready, s.name, q.ID)
 		return a
@@ -241,7 +242,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 		return fmt.Errorf("%w: %s", ErrConfig, done.Error)
 	}
 	var failed []string
-	for _, r := range each(ctx, s.node, func(ctx context.Context, _ string, to troupe.Ref) report {
+	for _, r := range each(ctx, s.node, readyTime, func(ctx context.Context, _ string, to troupe.Ref) report {
 		var r report
 		_ = troupe.CallFrom(ctx, s.node, to, "Follow", &r, s.name) // who is silent follows later
 		return r
@@ -262,7 +263,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 }
 
 // each calls ask for the heralds of all nodes at the same time.
-func each[T any](ctx context.Context, node *troupe.Node, ask func(ctx context.Context, node string, to troupe.Ref) T) []T {
+func each[T any](ctx context.Context, node *troupe.Node, timeout time.Duration, ask func(ctx context.Context, node string, to troupe.Ref) T) []T {
 	nodes := []string{node.Name()}
 	if members := node.Members(); len(members) > 0 {
 		nodes = nodes[:0]
@@ -271,7 +272,7 @@ func each[T any](ctx context.Context, node *troupe.Node, ask func(ctx context.Co
 		}
 		slices.Sort(nodes)
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyTime)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	answers := make([]T, len(nodes))
 	var all sync.WaitGroup

@@ -58,7 +58,7 @@ func (s *Set) checkReturn(ctx context.Context, id string) error {
 	if s.hooks.check == nil {
 		return nil
 	}
-	refused := each(ctx, s.node, func(ctx context.Context, node string, to troupe.Ref) string {
+	refused := each(ctx, s.node, readyTime, func(ctx context.Context, node string, to troupe.Ref) string {
 		var r ready
 		err := troupe.CallFrom(ctx, s.node, to, "Return", &r, s.name, id)
 		if err != nil && !errors.Is(err, troupe.ErrUnknownKind) && !errors.Is(err, troupe.ErrUnknownMethod) {

@@ -29,28 +29,40 @@ func Room() (room, limit int64) {
 	metrics.Read(samples)
 	value := func(i int) int64 { return int64(min(samples[i].Value.Uint64(), math.MaxInt64)) }
 	soft, live, used := value(0), value(1), value(2)-value(3)-value(4)
-	hard := systemLimit(os.DirFS("/"))
-	if soft <= hard {
-		return soft - used, soft
-	}
-	return hard - used - live, hard // the collector does not know this limit, and lets the heap double
-}
-
-// systemLimit returns the smallest limit that the files of Linux state.
-func systemLimit(root fs.FS) int64 {
-	limit := int64(math.MaxInt64)
-	// lower reads the number after a label. Other systems lack the file, and "max" is no number.
-	lower := func(file, label string, unit int64) {
-		data, _ := fs.ReadFile(root, file)
-		_, rest, _ := strings.Cut(string(data), label)
-		if words := strings.Fields(rest); len(words) > 0 {
-			if n, err := strconv.ParseInt(words[0], 10, 64); err == nil && n > 0 {
-				limit = min(limit, n*unit)
-			}
+	root := os.DirFS("/")
+	room, limit = soft-used, soft
+	lower := func(hard, used int64) {
+		if hard < soft { // the collector does not know this limit, and lets the heap double
+			used += live
+		}
+		if hard-used < room {
+			room, limit = hard-used, hard
 		}
 	}
-	lower("proc/meminfo", "MemTotal:", 1<<10)
-	lower("proc/self/limits", "Max data size", 1)
+	lower(systemLimit(root), used)
+	if mapped := number(root, "proc/self/status", "VmData:", 1<<10); mapped != math.MaxInt64 {
+		// This limit counts address space, of which the heap can use its idle part again.
+		lower(number(root, "proc/self/limits", "Max data size", 1), mapped-value(3)-value(4))
+	}
+	return room, limit
+}
+
+// number returns the number after a label in a file, or math.MaxInt64. Systems other than Linux lack
+// the files, and "max" is no number.
+func number(root fs.FS, file, label string, unit int64) int64 {
+	data, _ := fs.ReadFile(root, file)
+	_, rest, _ := strings.Cut(string(data), label)
+	if words := strings.Fields(rest); len(words) > 0 {
+		if n, err := strconv.ParseInt(words[0], 10, 64); err == nil && n > 0 {
+			return n * unit
+		}
+	}
+	return math.MaxInt64
+}
+
+// systemLimit returns the smallest limit of the machine and of the cgroups of the process.
+func systemLimit(root fs.FS) int64 {
+	limit := number(root, "proc/meminfo", "MemTotal:", 1<<10)
 	groups, _ := fs.ReadFile(root, "proc/self/cgroup")
 	for line := range strings.Lines(string(groups)) {
 		_, rest, _ := strings.Cut(strings.TrimSpace(line), ":")
@@ -63,7 +75,7 @@ func systemLimit(root fs.FS) int64 {
 		}
 		// A parent may have the limit, and a container sees its own group at the top.
 		for group = path.Join("/", group); ; group = path.Dir(group) {
-			if lower(path.Join(mount, group, file), "", 1); group == "/" {
+			if limit = min(limit, number(root, path.Join(mount, group, file), "", 1)); group == "/" {
 				break
 			}
 		}

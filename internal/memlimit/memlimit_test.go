@@ -14,8 +14,7 @@ func TestSystemLimit(t *testing.T) {
 	const groups, v1, v2 = "proc/self/cgroup", "sys/fs/cgroup/memory/", "sys/fs/cgroup/"
 	for want, files := range map[int64]map[string]string{
 		math.MaxInt64: {},
-		2048:          {"proc/meminfo": "MemTotal:  2 kB\nMemFree: 1 kB\n", "proc/self/limits": "Max data size  unlimited  unlimited  bytes\n"},
-		100:           {"proc/meminfo": "MemTotal:  2 kB\n", "proc/self/limits": "Max file size 1 1 bytes\nMax data size  100  unlimited  bytes\n"},
+		2048:          {"proc/meminfo": "MemTotal:  2 kB\nMemFree: 1 kB\n"},
 		200:           {groups: "0::/a/b\n", v2 + "a/b/memory.max": "max\n", v2 + "a/memory.max": "200\n"},
 		300:           {groups: "5:cpu:/a\n4:memory:/docker/abc\n", v1 + "memory.limit_in_bytes": "300\n", v2 + "a/memory.max": "1\n"},
 	} {

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
@@ -35,6 +36,9 @@ type response struct {
 
 // send returns the problems of invalid tables as its error.
 func send(ctx context.Context, o *options, action string, q *request) (*response, error) {
+	const timeout = 5 * time.Minute // a large upload may wait for another one
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	r := new(response)
 	if err := remote.Ask(ctx, o.to, "/"+url.PathEscape(o.name)+"/"+action, q, r); err != nil {
 		return r, err
