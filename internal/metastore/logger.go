@@ -57,7 +57,8 @@ var aboutPeers = map[string]bool{
 func isRoutine(msg string, args []any) bool {
 	switch msg {
 	case "peer has newer term, stopping replication", "new leader elected, stepping down", "duplicate requestVote from",
-		"appendEntries rejected, sending older logs", "failed to get previous log", "previous log term mis-match", "clearing log suffix":
+		"appendEntries rejected, sending older logs", "failed to get previous log", "previous log term mis-match", "clearing log suffix",
+		"skipping application of old log":
 		return true
 	case "heartbeat timeout reached, starting election": // a voter that has just started knows no leader
 		return len(args) > 1 && fmt.Sprint(args[1]) == ""
