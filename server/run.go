@@ -9,7 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"log"
+	"log" //nolint:depguard // Main owns the output of the default logger
 	"os"
 	"strings"
 	"text/tabwriter"

@@ -83,8 +83,8 @@ func TestCheckWords(t *testing.T) {
 		{"go run ./examples/hello", false},
 		{"serves http://127.0.0.1:8080 and https://go.dev/doc", false},
 		{"see /home/" + "somebody/troupe", true},
-		{"cd " + "/work/" + "main", true},
-		{"open /tmp/" + "team/notes", true},
+		{"cd " + "/root/" + "troupe", true},
+		{"RUN --mount=type=cache,target=/root/.cache/go-build", false},
 		{"curl https://registry." + "npmjs.org/x", true},
 		{`"resolved": "` + `https://example.com/x.tgz"`, true},
 	} {

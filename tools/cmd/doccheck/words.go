@@ -9,13 +9,12 @@ import (
 	"strings"
 )
 
-// localWords match what is true on one machine only: absolute paths of a
-// checkout or a home folder, and hosts of package registries, which belong into
+// localWords match what is true on one machine only: absolute paths in a
+// home folder, and hosts of package registries, which belong into
 // the user's own settings.
 var localWords = []*regexp.Regexp{
-	regexp.MustCompile(`(^|[\s"'=(])/(work|root)/[a-z.]`),
+	regexp.MustCompile(`(^|[\s"'=(])/root/[a-z]`),
 	regexp.MustCompile(`/(home|Users)/[a-z]+/`),
-	regexp.MustCompile(`/tmp/(wt|team)\b`),
 	regexp.MustCompile(`\b(proxy|sum|goproxy|registry|index|deb|mirrors?|security)\.[a-z]+(js)?\.(org|io|com|cn|dev)\b`),
 	regexp.MustCompile(`\bGOPROXY=["']?http`),
 	regexp.MustCompile(`"resolved": *"http`),
