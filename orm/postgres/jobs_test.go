@@ -10,7 +10,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -159,11 +158,10 @@ type processes struct {
 func startProcesses(t *testing.T, prefix string) *processes {
 	p := &processes{t: t, dir: t.TempDir(), prefix: prefix}
 	var peers []string
-	for i := range p.running {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		peers = append(peers, fmt.Sprintf("n%d=%s", i, l.Addr()))
-		require.NoError(t, l.Close())
+	free, err := jobtest.Peers(len(p.running))
+	require.NoError(t, err)
+	for _, peer := range free {
+		peers = append(peers, peer.Name+"="+peer.Addr)
 	}
 	p.peers = strings.Join(peers, ",")
 	t.Cleanup(p.killAll)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime/metrics"
@@ -45,11 +44,9 @@ func startJobGame(b *compare.B, dsn string, nodes int, cfg jobs.Config) *jobGame
 	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
 
 	var peers []troupe.Server
-	for i := 0; nodes > 1 && i < nodes; i++ {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+	if nodes > 1 {
+		peers, err = jobtest.Peers(nodes)
 		compare.Must(err)
-		peers = append(peers, troupe.Server{Name: fmt.Sprint("n", i), Addr: l.Addr().String()})
-		compare.Must(l.Close())
 	}
 	g := &jobGame{b: b}
 	for i := range nodes {
