@@ -163,6 +163,8 @@ func (l listReader) hasKind(cell string) bool {
 // cellsOf returns the cells of a row that name actors.
 func (l listReader) cellsOf(cells []string, column *listColumn) ([]string, error) {
 	switch {
+	case len(cells) == 1 && strings.HasPrefix(cells[0], "```"): // the code block of a ticket
+		return nil, nil
 	case column == nil:
 		cells = slices.DeleteFunc(cells, func(cell string) bool { return cell == "" })
 		if len(cells) > 1 && slices.ContainsFunc(cells, func(cell string) bool { return !l.hasKind(cell) }) {

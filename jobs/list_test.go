@@ -39,6 +39,7 @@ func TestListForms(t *testing.T) {
 		"\xc3\xfb\xd7\xd6,\xcd\xe6\xbc\xd2ID\n\xd5\xc5\xc8\xfd,42\n\xc0\xee\xcb\xc4,BIG", // GBK
 		"id\n42\nid\nBIG",
 		"42,,\nBIG,,",
+		"```text\n42\nBIG\n```\n",
 		"player/42, player/BIG",
 		"４２\n'BIG",
 		"42.0\n=\"BIG\"",

@@ -92,7 +92,7 @@ async function run(url, browser) {
     await assert.rejects(troupe("start", "typo", "player", "Compensate", "5000000", "-where", "XP>=0", "-f"), /job typo is paused/);
     await job("typo").getByText("The step failed 10 times in a row.").waitFor();
     await job("typo").locator("summary").click();
-    await page.waitForSelector("td:text-is('player/10')");
+    await page.waitForSelector("a:text-is('player/10')");
     await shoot(page, "jobs-paused");
     const findings = await open(browser, admin, "text=Job typo is paused.", desktop);
     await findings.context().close();
