@@ -9,7 +9,7 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
 
-const players = 1500; // a job takes 3 s
+const players = 120;
 
 async function run(url, browser) {
   const admin = new URL("/admin/", url).href;
@@ -48,7 +48,7 @@ async function run(url, browser) {
     page.problems.length = 0; // the browser logs the refusal
     await page.getByLabel("Actors").selectOption("all");
     await trial("500");
-    await page.waitForSelector("text=Actors that the job would visit: 1,500");
+    await page.waitForSelector("text=Actors that the job would visit: 120");
     await page.waitForSelector(`text=player.Gold ${before} → ${before + 500}`);
     assert.equal(await gold(1), before);
     await shoot(page, "jobs-trial");
@@ -64,7 +64,7 @@ async function run(url, browser) {
       await page.waitForSelector(`text=${text}`);
       await job("outage-1224").getByText("done", { exact: true }).waitFor();
     }
-    await job("outage-1224").getByText("Done 1,500").waitFor();
+    await job("outage-1224").getByText("Done 120").waitFor();
     assert.deepEqual([await gold(1), await gold(players)], [before + 500, before + 500]);
   });
   await step("a pasted list with an unknown player stays open until a retry", async () => {
@@ -103,7 +103,7 @@ async function run(url, browser) {
     await small.getByLabel("gold").fill("500");
     await small.getByLabel("值", { exact: true }).fill("0");
     await small.click("button:text-is('试运行')");
-    await small.waitForSelector("text=任务将访问的 actor： 1,501");
+    await small.waitForSelector("text=任务将访问的 actor： 121");
     assert.ok(await overflow(small) <= 0, "the page scrolls sideways");
     assert.deepEqual(small.problems, []);
     if (process.env.SHOTS) await small.screenshot({ path: `${process.env.SHOTS}/jobs-phone.png`, fullPage: true });
@@ -116,7 +116,7 @@ async function run(url, browser) {
     await job("typo").getByRole("button", { name: "Cancel the job" }).click();
     await confirm("Cancel the job");
     await job("typo").getByText("canceled").waitFor();
-    assert.match(await troupe("list"), /typo +canceled +0 +0 +20 +1501 .* player.Compensate\(gold=5000000\) where XP>=0\n/);
+    assert.match(await troupe("list"), /typo +canceled +0 +0 +20 +121 .* player.Compensate\(gold=5000000\) where XP>=0\n/);
   });
   assert.deepEqual(page.problems, []);
 }

@@ -4,6 +4,7 @@ package game
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/troupe-go/troupe/jobs"
 )
@@ -18,7 +19,7 @@ func (p *Player) Compensate(_ context.Context, gold int64) error {
 	d := &p.doc.Data
 	switch {
 	case gold < 1 || gold > maxCompensation:
-		return ErrCount
+		return fmt.Errorf("a compensation is 1 to %d gold", maxCompensation)
 	case d.Name == "":
 		return jobs.ErrSkip // the character was never created
 	}
