@@ -116,9 +116,14 @@ func anchors(text string) []string {
 	return all
 }
 
-// TestRecipes checks that each Go block of recipes.md is an excerpt of the tested code.
+// TestRecipes checks that each Go block of a recipe is an excerpt of the tested code.
 func TestRecipes(t *testing.T) {
-	files, err := filepath.Glob("../examples/recipes/*.go")
+	checkRecipes(t, "recipes.md", "../examples/recipes/*.go")
+	checkRecipes(t, "jobs.md", "../examples/recipes/realms/*.go")
+}
+
+func checkRecipes(t *testing.T, name, code string) {
+	files, err := filepath.Glob(code)
 	require.NoError(t, err)
 	var source strings.Builder
 	for _, file := range files {
@@ -126,9 +131,10 @@ func TestRecipes(t *testing.T) {
 		require.NoError(t, err)
 		source.Write(text)
 	}
-	page, err := os.ReadFile("recipes.md")
+	page, err := os.ReadFile(name)
 	require.NoError(t, err)
-	blocks := fencedCode.FindAllStringSubmatch(string(page), -1)
+	_, recipes, _ := strings.Cut(string(page), "# Recipes\n")
+	blocks := fencedCode.FindAllStringSubmatch(recipes, -1)
 	require.NotEmpty(t, blocks)
 	for _, block := range blocks {
 		if block[1] == "go" && !strings.Contains(source.String(), "\n"+block[2]) {

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: MIT
+
+// Package realms has the recipes of docs/jobs.md: mail to all players, and realms with their merge.
+// It is meant to be copied, not imported.
+package realms
+
+import (
+	"context"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/jobs"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+)
+
+//go:generate go run github.com/troupe-go/troupe/cmd/troupe gen
+
+// Config returns the server of one node.
+func Config() server.Config {
+	return server.Config{
+		Name:      "realms",
+		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player"), troupe.Singleton[Gifts]("gifts")},
+		Documents: []*orm.Type{orm.Document[PlayerData]("player"), orm.Document[GiftsData]("gifts")},
+		Parts:     []server.Part{jobs.Part(jobs.Config{})},
+	}
+}
+
+// PlayerData is the persistent state of a player.
+type PlayerData struct {
+	Realm     int32 `orm:"index"`
+	Gold      int64
+	GiftsSeen int
+	Outbox    orm.Outbox // needed for jobs
+}
+
+// Player is the actor of one player.
+type Player struct {
+	troupe.Actor
+	doc orm.Doc[PlayerData]
+}
+
+// OnActivate loads the player.
+func (p *Player) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
+
+// Profile is what other players may see.
+type Profile struct {
+	Realm int32
+	Gold  int64
+}
+
+// Profile returns the player's profile.
+func (p *Player) Profile(context.Context) (Profile, error) {
+	return Profile{p.doc.Data.Realm, p.doc.Data.Gold}, nil
+}

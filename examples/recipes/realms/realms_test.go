@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+
+package realms
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/troupetest"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// world is a cluster of one node, in virtual time.
+type world struct {
+	*troupetest.Cluster
+	t *testing.T
+}
+
+func run(t *testing.T, test func(t *testing.T, w world)) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := troupetest.Config{Nodes: 1, Disk: true, Store: ormtest.NewMemory(), Server: func(int) server.Config { return Config() }}
+		test(t, world{troupetest.Start(t, cfg), t})
+	})
+}
+
+func (w world) player(id int64) PlayerRef { return PlayerOf(w.Node(0), id) }
+
+func (w world) profile(id int64) Profile {
+	p, err := w.player(id).Profile(w.t.Context())
+	require.NoError(w.t, err)
+	return p
+}
+
+func (w world) crash() {
+	w.Crash(0)
+	w.Restart(0)
+	time.Sleep(10 * time.Second)
+}
+
+func TestGifts(t *testing.T) {
+	run(t, func(t *testing.T, w world) {
+		ctx := t.Context()
+		for _, gift := range []Gift{
+			{"new-year", 100, time.Now().Add(30 * time.Second)},
+			{"new-year", 100, time.Now().Add(30 * time.Second)},
+			{"launch", 5, time.Now().Add(time.Hour)},
+		} {
+			require.NoError(t, GiftsOf(w.Node(0)).Add(ctx, gift))
+		}
+		require.NoError(t, w.player(1).CollectGifts(ctx))
+		w.crash()
+		for range 2 {
+			require.NoError(t, w.player(1).CollectGifts(ctx))
+		}
+		require.Equal(t, int64(105), w.profile(1).Gold)
+
+		time.Sleep(30 * time.Second)
+		require.NoError(t, w.player(2).CollectGifts(ctx))
+		require.Equal(t, int64(5), w.profile(2).Gold)
+	})
+}
+
+func TestRealmMerge(t *testing.T) {
+	run(t, func(t *testing.T, w world) {
+		ctx := t.Context()
+		for id := range int64(100) {
+			require.NoError(t, w.player(id).JoinRealm(ctx, int32(1+id%2)))
+		}
+		require.NoError(t, MergeRealms(ctx, w.Node(0), 2, 1))
+		time.Sleep(50 * time.Millisecond)
+		require.Equal(t, []int32{1, 2}, []int32{w.profile(1).Realm, w.profile(99).Realm}, "the job is running")
+		w.crash()
+		require.NoError(t, MergeRealms(ctx, w.Node(0), 2, 1))
+		for id := range int64(100) {
+			require.Equal(t, Profile{1, id % 2 * 1000}, w.profile(id))
+		}
+	})
+}
