@@ -34,6 +34,9 @@ type Identity struct {
 	// then the gate's time that the client received last, or 1 if it received none. Such a login does not
 	// replace a session that the player has opened since. The gate sets it from the hello.
 	LastContact int64
+	// Grant names the credential of the login, so that Config.Verify can find out whether it was
+	// revoked. It has at most 64 bytes, and the client can read it. Older gates refuse such a login.
+	Grant string
 }
 
 // version returns the protocol version of one of the session's connections.

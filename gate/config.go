@@ -33,6 +33,11 @@ type Config struct {
 	// handler's error; see NewNodeBackend. The client retries after an error that has no
 	// text for it.
 	Authenticate func(ctx context.Context, r AuthRequest) (Identity, error)
+	// Verify reports whether a login with an Identity.Grant is still valid. The gate calls it before
+	// and after it opens the session, and at each resume. A *StatusError with CodeDenied refuses the
+	// login or ends the session, with its text. Any other error delays a login, but does not affect
+	// an open session. The default accepts every grant.
+	Verify func(ctx context.Context, who Identity) error
 	// Authorize is called before each request, after the gate has checked that the method
 	// is AccessClient. The default allows all requests. An error refuses the request; a
 	// *StatusError determines what the client sees.

@@ -265,6 +265,7 @@ type hasReply struct {
 	Device      string     `troupe:"4"`
 	Opened      int64      `troupe:"5"`
 	LastContact int64      `troupe:"6"`
+	Grant       string     `troupe:"7"`
 }
 
 // GateCall implements troupe.GateCall.

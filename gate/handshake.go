@@ -112,6 +112,9 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	if errors.Is(err, errOtherGate) {
 		g.explain(slog.LevelWarn, "other gate", "the token is for another gate; set -any-gate if gates share one address")
 	}
+	if err == nil {
+		err = g.verify(ctx, who)
+	}
 	if err != nil {
 		return loginError(err)
 	}
@@ -133,6 +136,7 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 		return loginError(err)
 	}
 	g.succeed(s)
+	g.endIfRevoked(ctx, s) // a revocation since the first check may have missed this session
 	if err := s.attach(l, 0, 0); err != nil {
 		return s.farewell() // a later login, or Stop, was faster
 	}
@@ -178,7 +182,7 @@ func (g *Gate) verifyLogin(_ context.Context, r AuthRequest) (Identity, error) {
 	if c.Gate != "" && c.Gate != g.cfg.Name {
 		return Identity{}, errOtherGate
 	}
-	return Identity{Player: c.Player, Device: r.Device, Level: c.Level, Issued: c.Issued}, nil
+	return Identity{Player: c.Player, Device: r.Device, Level: c.Level, Issued: c.Issued, Grant: c.Grant}, nil
 }
 
 // loginError chooses the goodbye for a failed login: denied, with its text, is

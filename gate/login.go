@@ -83,7 +83,7 @@ type loginHandler struct {
 
 // ServeHTTP implements http.Handler.
 func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	h.allowOrigin(w, r)
+	allowOrigin(h.cfg.Origins, w, r)
 	switch r.Method {
 	case http.MethodOptions:
 		w.WriteHeader(http.StatusNoContent)
@@ -130,7 +130,7 @@ func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
 	now := time.Now()
 	claims := Claims{
 		Purpose: PurposeLogin, Expires: timeAt(best, now).Add(h.cfg.TTL), Issued: timeAt(referee(gates), now).UnixMilli(),
-		Player: who.Player, Device: who.Device, Level: who.Level, Gate: best.Name,
+		Player: who.Player, Device: who.Device, Level: who.Level, Gate: best.Name, Grant: who.Grant,
 	}
 	if h.cfg.AnyGate {
 		claims.Gate = ""
@@ -183,10 +183,10 @@ func (h *loginHandler) refuse(w http.ResponseWriter, r *http.Request, err error)
 	http.Error(w, text, code)
 }
 
-func (h *loginHandler) allowOrigin(w http.ResponseWriter, r *http.Request) {
+func allowOrigin(origins []string, w http.ResponseWriter, r *http.Request) {
 	origin := r.Header.Get("Origin")
 	w.Header().Add("Vary", "Origin")
-	if origin != "" && originAllowed(h.cfg.Origins, origin) {
+	if origin != "" && originAllowed(origins, origin) {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 		w.Header().Set("Access-Control-Allow-Headers", "Content-Type, Authorization")
 		w.Header().Set("Access-Control-Expose-Headers", "Retry-After")

@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -110,14 +111,20 @@ func connectedSession(from troupe.Caller, player troupe.Ref) (session SessionRef
 // queryGates queries all gates. It waits up to answerTimeout, and ignores gates that do not respond: one
 // crashed node must not block all logins.
 func (c *Cluster) queryGates(args hasArgs) []hasReply {
+	replies, _ := c.queryAll(args)
+	return replies
+}
+
+// queryAll is queryGates, and also reports whether every member has responded.
+func (c *Cluster) queryAll(args hasArgs) (replies []hasReply, complete bool) {
 	members := c.node.Members()
-	replies := make([]hasReply, len(members))
+	replies, responded := make([]hasReply, len(members)), make([]bool, len(members))
 	var queries sync.WaitGroup
 	for i, m := range members {
-		queries.Go(func() { replies[i], _ = c.queryGate(m.Name, args) })
+		queries.Go(func() { replies[i], responded[i] = c.queryGate(m.Name, args) })
 	}
 	queries.Wait()
-	return append(replies, c.has(args)) // a standalone node has no members
+	return append(replies, c.has(args)), !slices.Contains(responded, false) // a standalone node has no members
 }
 
 func (c *Cluster) queryGate(gate string, args hasArgs) (reply hasReply, answers bool) {
@@ -140,6 +147,7 @@ func (c *Cluster) has(args hasArgs) (reply hasReply) {
 	if args.Player != (troupe.Ref{}) {
 		if s := g.current(args.Player); s != nil && (args.Offline || s.online()) {
 			reply.Session, reply.Device, reply.Opened, reply.LastContact = s.ref(), s.who.Device, s.who.Opened, s.who.LastContact
+			reply.Grant = s.who.Grant
 		}
 		return reply
 	}

@@ -24,7 +24,8 @@ import (
 type PartConfig struct {
 	// Authenticate checks a request to POST /login; see LoginConfig.Authenticate. It reaches actors
 	// through server.FromContext(ctx).Node(), and server.ClientAddr(ctx) returns the client's
-	// address. If it is nil, there is no login endpoint, and another program issues the tokens.
+	// address. It defaults to that of an Authenticator, such as package account. With neither, there
+	// is no login endpoint, and another program issues the tokens.
 	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
 	// AnyGate (-any-gate) makes tokens valid at every gate, for gates behind one shared address.
 	AnyGate bool
@@ -110,6 +111,14 @@ func (p *part) start(ctx context.Context, s *server.Server) error {
 	cfg, err := p.gateConfig(ctx, s)
 	if err != nil {
 		return err
+	}
+	if a, ok := server.Shared[Authenticator](s); ok {
+		if p.cfg.Authenticate == nil {
+			p.cfg.Authenticate = a.Authenticate
+		}
+		if cfg.Verify == nil {
+			cfg.Verify = a.Verify
+		}
 	}
 	if cfg.Lane, err = p.listenLane(s, cfg.Logger); err != nil {
 		return err

@@ -118,6 +118,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		}
 		change = Moved
 	}
+	g.endIfRevoked(ctx, s)
 	err = s.attach(l, c.Serial, hello.LastSeq)
 	if came != nil {
 		close(came.over) // no sooner: a connection that waits is the client's later one, and must replace this one

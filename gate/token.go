@@ -93,6 +93,8 @@ type Claims struct {
 	// Session and Serial identify a resume token. Each serial number is valid once.
 	Session uint64
 	Serial  uint64
+	// Grant is Identity.Grant of a login token.
+	Grant string
 }
 
 // Token text: "t1.<key id>.<payload>.<mac>", both parts in base64url without
@@ -119,6 +121,9 @@ func (k *Keys) Sign(c Claims) string {
 	p = binary.AppendUvarint(p, c.Session)
 	p = binary.AppendUvarint(p, c.Serial)
 	p = binary.AppendVarint(p, c.Issued)
+	if c.Grant != "" { // older gates refuse a token with this field
+		p = fields.AppendText(p, c.Grant)
+	}
 	signed := tokenPrefix + k.Active + "." + tokenEncoding.EncodeToString(p)
 	return signed + "." + tokenEncoding.EncodeToString(tokenMAC(k.Secrets[k.Active], signed))
 }
@@ -173,5 +178,9 @@ func parseClaims(b []byte) (c Claims, ok bool) {
 	c.Session = d.Uvarint()
 	c.Serial = d.Uvarint()
 	c.Issued = d.Varint()
+	if len(d.Rest) > 0 {
+		c.Grant = d.Text()
+		d.Bad = d.Bad || c.Grant == ""
+	}
 	return c, !d.Bad && len(d.Rest) == 0
 }

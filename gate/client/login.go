@@ -21,12 +21,13 @@ func CheckLogin(answer *http.Response) error {
 	if why == "" {
 		why = answer.Status
 	}
-	switch answer.StatusCode {
-	case http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests:
-	default:
-		if answer.StatusCode >= 400 && answer.StatusCode < 500 {
-			return fmt.Errorf("%w: %s", ErrRefused, why)
-		}
+	if isRefusal(answer.StatusCode) {
+		return fmt.Errorf("%w: %s", ErrRefused, why)
 	}
 	return fmt.Errorf("client: login: %s", why)
+}
+
+// isRefusal reports whether a request with this HTTP status would fail again.
+func isRefusal(status int) bool {
+	return status >= 400 && status < 500 && status != http.StatusRequestTimeout && status != http.StatusTooEarly && status != http.StatusTooManyRequests
 }

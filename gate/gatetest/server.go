@@ -62,28 +62,53 @@ func (c *Cluster) prepare(_ context.Context, s *server.Server) error {
 	return nil
 }
 
+// HTTPClient returns a client whose requests go to the routes of a running server, whatever their
+// host, for example for client.Account. It needs troupetest.Config.Server.
+func (c *Cluster) HTTPClient() *http.Client { return &http.Client{Transport: serverTransport{c}} }
+
+type serverTransport struct{ *Cluster }
+
+// RoundTrip implements http.RoundTripper.
+func (c serverTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Body != nil {
+		defer r.Body.Close()
+	}
+	for i := range c.Size() {
+		if s := c.Server(i); s != nil && c.Gate(i) != nil {
+			request, w := httptest.NewRequestWithContext(r.Context(), r.Method, r.URL.RequestURI(), r.Body), httptest.NewRecorder()
+			request.Header = r.Header.Clone()
+			s.Handler().ServeHTTP(w, request)
+			return w.Result(), nil
+		}
+	}
+	return nil, errors.New("gatetest: no server is running")
+}
+
 // PostLogin returns a client.Config.Login function that posts body to /login of a running server,
 // so that the test includes the game's Authenticate function. It needs troupetest.Config.Server.
 func (c *Cluster) PostLogin(body string) func(context.Context) (client.Ticket, error) {
 	return func(ctx context.Context) (client.Ticket, error) {
-		for i := range c.Size() {
-			s := c.Server(i)
-			if s == nil || c.Gate(i) == nil {
-				continue
-			}
-			r := httptest.NewRequestWithContext(ctx, http.MethodPost, "/login", strings.NewReader(body))
-			r.Header.Set("Content-Type", "application/json")
-			w := httptest.NewRecorder()
-			s.Handler().ServeHTTP(w, r)
-			response := w.Result()
-			defer response.Body.Close()
-			if err := client.CheckLogin(response); err != nil {
-				return client.Ticket{}, err
-			}
-			var reply gate.LoginReply
-			err := json.NewDecoder(response.Body).Decode(&reply)
-			return client.Ticket{Addr: reply.Gate.Name, Token: reply.Token}, err
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "/login", strings.NewReader(body))
+		if err != nil {
+			return client.Ticket{}, err
 		}
-		return client.Ticket{}, errors.New("gatetest: no server is running")
+		r.Header.Set("Content-Type", "application/json")
+		response, err := serverTransport{c}.RoundTrip(r)
+		if err != nil {
+			return client.Ticket{}, err
+		}
+		defer response.Body.Close()
+		if err := client.CheckLogin(response); err != nil {
+			return client.Ticket{}, err
+		}
+		var reply gate.LoginReply
+		err = json.NewDecoder(response.Body).Decode(&reply)
+		return client.Ticket{Addr: reply.Gate.Name, Token: reply.Token}, err
 	}
+}
+
+// Connect is a client.Config.Dial function for a test that calls client.Dial itself, such as one that
+// expects a refusal.
+func (c *Cluster) Connect(ctx context.Context, addr string) (net.Conn, error) {
+	return c.connect(ctx, addr)
 }

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: MIT
+
+// Revocable logins; see Identity.Grant.
+
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"runtime/debug"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/gate/internal/frame"
+)
+
+// An Authenticator supplies the defaults of PartConfig.Authenticate and Config.Verify. A part shares
+// it in the phase Setup; see server.Server.Share.
+type Authenticator interface {
+	Authenticate(ctx context.Context, r *http.Request) (Identity, error)
+	Verify(ctx context.Context, who Identity) error
+}
+
+// verifyTimeout bounds Config.Verify for an open session, whose client is waiting.
+const verifyTimeout = time.Second
+
+// verify runs Config.Verify and survives its panic.
+func (g *Gate) verify(ctx context.Context, who Identity) (err error) {
+	if g.cfg.Verify == nil || who.Grant == "" {
+		return nil
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			g.log.Error("gate: panic in Verify", "player", who.Player, "panic", quote(fmt.Sprint(p)), "stack", string(debug.Stack()))
+			err = errInternal
+		}
+	}()
+	return g.cfg.Verify(ctx, who)
+}
+
+// endIfRevoked ignores other errors than a refusal, so that a database outage disconnects no player.
+func (g *Gate) endIfRevoked(ctx context.Context, s *session) {
+	if s.who.Grant == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
+	defer cancel()
+	if status := (*StatusError)(nil); errors.As(g.verify(ctx, s.who), &status) && status.Code == CodeDenied {
+		s.end(frame.Goodbye{Reason: frame.ReasonKicked, Text: cut(status.Text, frame.MaxTextBytes)})
+	}
+}
+
+// Sessions returns the sessions of a player at all gates with their Identity.Grant, also those that
+// wait for a resume. It queries every node and waits up to 0.5 s. complete is false if a member has
+// not responded.
+func (c *Cluster) Sessions(player troupe.Ref) (grants map[SessionRef]string, complete bool) {
+	replies, complete := c.queryAll(hasArgs{Player: player, Offline: true})
+	grants = make(map[SessionRef]string)
+	for _, r := range replies {
+		if !r.Session.IsZero() {
+			grants[r.Session] = r.Grant
+		}
+	}
+	return grants, complete
+}
+
+// Guard gives further routes of a login the protection of /login: the pages of Config.Origins may call
+// them, and they share its limit per IP address. It responds to OPTIONS itself.
+func (g *Gate) Guard(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		allowOrigin(g.cfg.Origins, w, r)
+		if r.Method == http.MethodOptions {
+			w.WriteHeader(http.StatusNoContent)
+		} else if g.admitLogin(w, r) {
+			next.ServeHTTP(w, r)
+		}
+	})
+}
