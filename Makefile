@@ -6,7 +6,7 @@ SHELL       := bash
 MAKEFLAGS   += --no-print-directory
 
 # The modules that users install. Tests start in this order, so the slowest come first.
-LIBRARY    := . ./mq ./gate ./orm/postgres ./orm/mysql ./cmd/troupe ./console ./orm/sqlite ./table/xlsx ./flow/editor ./hotfix ./observe/prom ./observe/otel ./orm/mongo
+LIBRARY    := . ./mq ./gate ./account ./orm/postgres ./orm/mysql ./cmd/troupe ./console ./orm/sqlite ./table/xlsx ./flow/editor ./hotfix ./observe/prom ./observe/otel ./orm/mongo
 # The modules of go.work, which one go command can load together, and all the others.
 WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \

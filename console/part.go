@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/server"
 )
 
 // Part returns the server part "console", which serves the console at /admin/. Name defaults to
 // that of the server, Players to the sessions of its gateway, and Drain to a graceful shutdown
-// through Server.Quit. Find and Block reach actors through server.FromContext(ctx).Node().
+// through Server.Quit. Find and Block default to those of package account, if the server has that
+// part. Your own reach actors through server.FromContext(ctx).Node().
 func Part(cfg Config) server.Part {
 	return server.Part{Name: "console", Start: mountVoters, Setup: func(_ context.Context, s *server.Server) error {
 		page := Handler(s.Admin(), cfg.forServer(s))
@@ -44,5 +46,22 @@ func (c Config) forServer(s *server.Server) Config {
 			return 0
 		}
 	}
+	if a, ok := server.Shared[accounts](s); ok {
+		if c.Block == nil {
+			c.Block = a.BlockPlayer
+		}
+		if c.Find == nil {
+			c.Find = func(ctx context.Context, text string) (found []Found, err error) {
+				err = a.FindPlayers(ctx, text, func(player troupe.Ref, name string) { found = append(found, Found{player, name}) })
+				return found, err
+			}
+		}
+	}
 	return c
+}
+
+// accounts is what the console uses of package account.
+type accounts interface {
+	FindPlayers(ctx context.Context, text string, found func(player troupe.Ref, name string)) error
+	BlockPlayer(ctx context.Context, player troupe.Ref, why string) error
 }

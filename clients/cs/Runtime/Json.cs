@@ -19,6 +19,18 @@ namespace Troupe
             return Value(json, ref at, path, 0, 0, ref found) && Blank(json, ref at) == '\0' ? found : "";
         }
 
+        /// <summary>Returns text as a JSON string.</summary>
+        internal static string Quote(string text)
+        {
+            var quoted = new StringBuilder("\"");
+            foreach (var c in text)
+            {
+                if (c < ' ' || c == '"' || c == '\\') quoted.Append("\\u").Append(((int)c).ToString("x4", CultureInfo.InvariantCulture));
+                else quoted.Append(c);
+            }
+            return quoted.Append('"').ToString();
+        }
+
         /// <summary>Passes blanks and returns the character behind them, '\0' at the end.</summary>
         private static char Blank(string s, ref int at)
         {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 
+export { Account, AccountError } from "./account.js";
+export type { AccountInfo, AccountOptions, AccountRequest } from "./account.js";
 export { Client, InDoubtError, StatusError } from "./client.js";
 export type { Options, PushEvent, State } from "./client.js";
 export type { Link } from "./link.js";

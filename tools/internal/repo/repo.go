@@ -19,7 +19,7 @@ const RootPath = "github.com/troupe-go/troupe"
 // public lists the modules that users install with `go get`. Only these are released and
 // checked for API changes.
 var public = []string{
-	".", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq",
+	".", "account", "cmd/troupe", "console", "flow/editor", "gate", "hotfix", "mq",
 	"observe/otel", "observe/prom", "orm/mongo", "orm/mysql", "orm/postgres", "orm/sqlite", "table/xlsx",
 }
 

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+
+package account
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"runtime"
+	"time"
+
+	"github.com/troupe-go/troupe/server"
+)
+
+// Config configures Part. Give all nodes the same values. The functions may block until their context
+// ends, and reach actors through server.FromContext(ctx).Node().
+type Config struct {
+	// Kind is the virtual kind of the players. Defaults to "player". It needs the handler
+	// Erase(context.Context) error, which removes the references of other actors to the player and
+	// then deletes its documents. Erase is repeated until it succeeds, so it must be idempotent.
+	Kind string
+	// Realms maps each realm to the number of characters that an account may have there. Without
+	// realms, each account has one character.
+	Realms map[string]int
+	// NoGuests refuses new accounts without a password or provider.
+	NoGuests bool
+
+	// OIDC and Tickets are the providers, by the name that clients use. A name has up to 32 lower-case
+	// letters, digits and '-'. It is part of the stored credentials, so never change it.
+	OIDC    map[string]OIDC
+	Tickets map[string]TicketFunc
+
+	// SendReset delivers a password reset token, normally to account.Email. The token works once, within
+	// an hour. SendReset runs after the response, and an error is logged. Defaults to no password reset.
+	SendReset func(ctx context.Context, account Account, token string) error
+	// Export returns data that an export must contain in addition to the Doc fields of the characters,
+	// such as the documents of LoadKey. Optional.
+	Export func(ctx context.Context, account Account) (any, error)
+	// Forget runs before the characters are erased, for data of the whole account, such as a mailing
+	// list. It is repeated until the erasure succeeds, so it must be idempotent. Optional.
+	Forget func(ctx context.Context, account Account) error
+	// Grace is the time from a deletion request to the erasure, in which the player can cancel it.
+	// Defaults to 14 days.
+	Grace time.Duration
+
+	// Signups limits the new accounts per IP address and hour. Defaults to 600; -1 is no limit.
+	Signups int
+	// Hashes limits the concurrent password hashes of a node. Defaults to half of GOMAXPROCS.
+	Hashes int
+	// HashKiB and HashPasses are the cost of argon2id. They default to 19,456 and 2, the minimum that
+	// OWASP recommends. A stored hash with another cost is replaced at its next sign-in.
+	HashKiB, HashPasses uint32
+}
+
+// A TicketFunc verifies the ticket of a platform, and returns the platform's permanent ID of the user.
+// It returns ErrTicket for an invalid ticket. After any other error, the client is told to retry.
+type TicketFunc func(ctx context.Context, ticket string) (user string, err error)
+
+var providerName = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)
+
+func badConfig(format string, args ...any) error {
+	return fmt.Errorf("%w: account: %s", server.ErrConfig, fmt.Sprintf(format, args...))
+}
+
+// complete applies the defaults, and returns all providers.
+func (c *Config) complete() (map[string]TicketFunc, error) {
+	c.Kind, c.Grace, c.Signups = cmp.Or(c.Kind, "player"), cmp.Or(c.Grace, 14*24*time.Hour), cmp.Or(c.Signups, 600)
+	c.Hashes = cmp.Or(c.Hashes, max(1, runtime.GOMAXPROCS(0)/2))
+	c.HashKiB, c.HashPasses = cmp.Or(c.HashKiB, 19<<10), cmp.Or(c.HashPasses, 2)
+	if c.Grace < 0 || c.Hashes < 0 || c.Signups < -1 {
+		return nil, badConfig("Grace, Hashes and Signups must not be negative, except for Signups: -1")
+	}
+	if !(cost{c.HashKiB, c.HashPasses}).valid() {
+		return nil, badConfig("HashKiB must be from %d to %d, and HashPasses at most %d", minHashKiB, maxHashKiB, maxHashPasses)
+	}
+	total := 0
+	for realm, n := range c.Realms {
+		if total += n; realm == "" || n < 1 || n > maxCharacters || total > maxCharacters {
+			return nil, badConfig("Realms: each realm needs a name and at least 1 character, and all together may have %d", maxCharacters)
+		}
+	}
+	providers := make(map[string]TicketFunc)
+	for name, check := range c.Tickets {
+		providers[name] = check
+	}
+	for name, o := range c.OIDC {
+		if _, twice := providers[name]; twice {
+			return nil, badConfig("the provider %q is in both OIDC and Tickets", name)
+		}
+		v, err := newVerifier(o)
+		if err != nil {
+			return nil, badConfig("OIDC[%q]: %v", name, err)
+		}
+		providers[name] = v.verify
+	}
+	for name, check := range providers {
+		if !providerName.MatchString(name) || check == nil {
+			return nil, badConfig("the provider %q needs a function, and a name of up to 32 lower-case letters, digits and '-'", name)
+		}
+	}
+	return providers, nil
+}

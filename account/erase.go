@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: MIT
+
+// Deletion. The record has all state of a deletion, and every node sweeps for records that are due, so
+// a crash only delays an erasure.
+
+package account
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	eraseHandler = "Erase"
+	sweepEvery   = 5 * time.Second
+	sweepers     = 8 // on each node
+	// sweepTimeout bounds the work on one account. No other sweep takes the account in that time.
+	sweepTimeout = time.Minute
+	// recheckAfter lets the last requests of ended sessions finish before an erasure, and finds sessions
+	// that were moving between gateways.
+	recheckAfter = 10 * time.Second
+)
+
+// Delete ends the sessions of an account, and erases it after grace. It never postpones an earlier request.
+func (a *Accounts) Delete(ctx context.Context, id int64, grace time.Duration) error {
+	_, err := a.update(ctx, id, func(r *record) error { return r.requestDeletion(grace) })
+	return err
+}
+
+// Undelete cancels a deletion within its grace period.
+func (a *Accounts) Undelete(ctx context.Context, id int64) error {
+	_, err := a.update(ctx, id, (*record).cancelDeletion)
+	return err
+}
+
+func (r *record) requestDeletion(grace time.Duration) error {
+	if at := time.Now().Add(grace).UTC(); r.EraseAt.IsZero() || at.Before(r.EraseAt) {
+		r.EraseAt = at
+	}
+	r.revoke()
+	return nil
+}
+
+func (r *record) cancelDeletion() error {
+	if !r.EraseAt.IsZero() && !time.Now().Before(r.EraseAt) {
+		return conflict("limit", "the grace period is over")
+	}
+	r.EraseAt = time.Time{}
+	r.schedule()
+	return nil
+}
+
+func (a *Accounts) sweepUntilStop(ctx context.Context) error {
+	var running sync.WaitGroup
+	defer running.Wait()
+	slots := make(chan struct{}, sweepers)
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(sweepEvery):
+		}
+		query, cancel := context.WithTimeout(ctx, sweepEvery)
+		due, err := orm.Find[record](query, a.db, orm.Where("Due", orm.Gt, 0), orm.Where("Due", orm.Le, time.Now().Unix()), orm.OrderBy("Due"), orm.Limit(1000))
+		if err = errors.Join(err, a.findFailures(query)); err != nil && ctx.Err() == nil {
+			a.warn("account: failed to query the pending deletions", "err", err)
+		}
+		cancel()
+		for _, found := range due.Items {
+			select {
+			case slots <- struct{}{}:
+				running.Go(func() {
+					defer func() { <-slots }()
+					a.sweep(ctx, found.Data.ID)
+				})
+			case <-ctx.Done():
+			}
+		}
+	}
+}
+
+func (a *Accounts) findFailures(ctx context.Context) error {
+	failed, err := orm.Find[record](ctx, a.db, orm.Where("Failed", orm.Eq, true), orm.Limit(5))
+	var found []admin.Finding
+	for _, f := range failed.Items {
+		found = append(found, admin.Finding{
+			Rule: "accounts", Weight: 45,
+			What: fmt.Sprintf("The deletion or sign-out of account %d fails.", f.Data.ID), WhatZh: fmt.Sprintf("账号 %d 的删除或登出失败。", f.Data.ID),
+			Why: "It is retried every minute. The log has the cause.", WhyZh: "每分钟重试一次，原因见日志。",
+		})
+	}
+	a.findings.Store(&found)
+	return err
+}
+
+var errNotDue = errors.New("account: another node has taken the work")
+
+// sweep does the work that is due for an account.
+func (a *Accounts) sweep(stop context.Context, id int64) {
+	ctx, cancel := context.WithTimeout(stop, sweepTimeout)
+	defer cancel()
+	r, err := a.change(ctx, id, func(r *record) error {
+		now := time.Now()
+		if r.Due == 0 || r.Due > now.Unix() {
+			return errNotDue
+		}
+		r.Due = now.Add(sweepTimeout).Unix() + 1
+		if !r.EraseAt.IsZero() && !now.Before(r.EraseAt) {
+			r.Erasing, r.Devices, r.Resets = true, nil, nil
+		}
+		return nil
+	})
+	if err == nil {
+		err = a.endSessions(r)
+	}
+	if err == nil && r.Erasing {
+		err = a.erase(ctx, r)
+	} else if err == nil {
+		_, err = a.change(ctx, id, func(now *record) error {
+			if now.Recheck.Equal(r.Recheck) {
+				now.Recheck = time.Time{}
+			}
+			now.Failed = false
+			now.schedule()
+			return nil
+		})
+	}
+	if err == nil || errors.Is(err, errNotDue) || stop.Err() != nil {
+		return
+	}
+	ctx, cancel = context.WithTimeout(stop, sweepEvery)
+	defer cancel()
+	_, unsaved := a.change(ctx, id, func(r *record) error {
+		r.Failed = r.Due != 0
+		return nil
+	})
+	a.log.Error("account: deletion or sign-out failed, will retry", "account", id, "err", errors.Join(err, unsaved))
+}
+
+// erase removes the credentials last, so that a name stays taken while its data exists.
+func (a *Accounts) erase(ctx context.Context, r *record) error {
+	if a.cfg.Forget != nil {
+		if err := a.callGame(ctx, "Forget", func(ctx context.Context) error { return a.cfg.Forget(ctx, r.account()) }); err != nil {
+			return err
+		}
+	}
+	for _, c := range r.Characters {
+		if err := a.erasePlayer(ctx, troupe.ID(a.cfg.Kind, c.Player)); err != nil {
+			return err
+		}
+	}
+	// Before the commit, so that a crash cannot lose the line. Operators need it after a restore.
+	a.log.Info(erasedMessage, "account", r.ID)
+	_, err := a.change(ctx, r.ID, func(r *record) error {
+		*r = record{ID: r.ID, Characters: r.Characters, Erased: time.Now().Unix()}
+		return nil
+	})
+	return err
+}
+
+func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
+	if err := a.node.Call(ctx, player, eraseHandler, nil); err != nil {
+		return err
+	}
+	left, err := a.documents(ctx, player)
+	if err != nil {
+		return err
+	}
+	for field := range left {
+		return fmt.Errorf("the handler Erase of %v has not deleted the document in its field %s", player, field)
+	}
+	_, err = history.Erase(ctx, a.db, player)
+	return err
+}

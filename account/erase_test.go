@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: MIT
+
+package account_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/server"
+)
+
+func (w *world) introduce(name string) reply {
+	w.t.Helper()
+	r := w.register(name)
+	require.NoError(w.t, w.Node(0).Call(w.t.Context(), troupe.ID("player", r.Account.ID), "Introduce", nil))
+	return r
+}
+
+// stores reports whether the database has a text in an account or player.
+func (w *world) stores(text string) bool {
+	return strings.Contains(fmt.Sprint(w.store.Documents("player"), w.store.Documents("troupe_account"), w.store.Documents("troupe_account_claim")), text)
+}
+
+func TestExport(t *testing.T) {
+	extra := func(_ context.Context, a account.Account) (any, error) { return map[int64]string{a.ID: "mail"}, nil }
+	run(t, 1, account.Config{Export: extra}, func(t *testing.T, w *world) {
+		ann := w.introduce("ann")
+		w.introduce("bob")
+		export := w.must("export", fields{"token": ann.Token}).Body
+		for _, want := range []string{`"email":"ann@mail.test"`, `"Name":"ann"`, `long end"`, `"Best":"+Inf"`, fmt.Sprintf(`"game":{"%d":"mail"}`, ann.Account.ID)} {
+			require.Contains(t, export, want)
+		}
+		require.NotRegexp(t, "bob|PIN|argon2|Outbox", export)
+	})
+}
+
+func TestDeletionHasGracePeriod(t *testing.T) {
+	run(t, 1, account.Config{Grace: time.Minute}, func(t *testing.T, w *world) {
+		ann, bob := w.introduce("annabel"), w.introduce("bobby")
+		w.must("link", fields{"token": ann.Token, "password": password, "provider": "steam", "ticket": "user:7"})
+		w.must("delete", fields{"token": ann.Token, "password": password})
+		w.must("delete", fields{"token": bob.Token, "password": password})
+		time.Sleep(59 * time.Second)
+		require.True(t, w.stores(`"Name":"annabel","Story"`))
+		w.must("undelete", fields{"token": w.must("signin", fields{"name": "bobby", "password": password}).Token})
+		time.Sleep(10 * time.Second)
+		require.False(t, w.stores("annabel"))
+		require.Equal(t, "token", w.do("undelete", fields{"token": ann.Token}).Code)
+		require.Equal(t, "wrong", w.do("signin", fields{"name": "annabel", "password": password}).Code)
+		require.Equal(t, fmt.Sprintf("[%d]", ann.Account.ID), strings.TrimSpace(w.admin("GET", "erased", nil).Body))
+		require.NotEqual(t, ann.Account.ID, w.register("annabel").Account.ID)
+		require.NotEqual(t, ann.Account.ID, w.must("signin", fields{"provider": "steam", "ticket": "user:7"}).Account.ID)
+		require.True(t, w.stores(`"Name":"bobby","Story"`))
+		require.Equal(t, 1, w.earn(w.play(w.device(bob.Token))))
+	})
+}
+
+func TestErasureSurvivesCrash(t *testing.T) {
+	started := make(chan string, 10)
+	forget := func(ctx context.Context, _ account.Account) error {
+		started <- server.FromContext(ctx).Node().Name()
+		return nil
+	}
+	run(t, 3, account.Config{Forget: forget}, func(t *testing.T, w *world) {
+		ann := w.introduce("annabel")
+		w.faults.Hang.Store(ann.Account.ID)
+		require.NoError(t, w.accounts().Delete(t.Context(), ann.Account.ID, 0))
+		time.Sleep(20 * time.Second)
+		require.Len(t, started, 1, "one node does the work")
+		w.Crash(int((<-started)[1] - '0'))
+		w.faults.Hang.Store(0)
+		require.True(t, w.stores("annabel"))
+		time.Sleep(90 * time.Second)
+		require.False(t, w.stores("annabel"))
+		require.Len(t, started, 1)
+	})
+}
+
+func TestFailingErasureIsReportedAndRetried(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		fails, keeps, works := w.introduce("fails").Account.ID, w.introduce("keeps").Account.ID, w.introduce("works").Account.ID
+		w.faults.Fail.Store(fails)
+		w.faults.Keep.Store(keeps)
+		for _, id := range []int64{fails, keeps, works} {
+			require.NoError(t, w.accounts().Delete(t.Context(), id, 0))
+		}
+		time.Sleep(30 * time.Second)
+		require.False(t, w.stores("works"))
+		require.Len(t, w.Server(0).Admin().Findings(), 2)
+		require.Contains(t, w.logged(), "the guild is unreachable")
+		require.Contains(t, w.logged(), "has not deleted the document in its field doc")
+		require.Equal(t, "taken", w.do("register", fields{"name": "fails", "password": password}).Code)
+		require.Equal(t, "wrong", w.do("signin", fields{"name": "fails", "password": password}).Code)
+		w.faults.Fail.Store(0)
+		w.faults.Keep.Store(0)
+		time.Sleep(90 * time.Second)
+		require.False(t, w.stores("fails") || w.stores("keeps"))
+		require.Empty(t, w.Server(0).Admin().Findings())
+	})
+}
+
+func TestListOfErasedAccounts(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		const a, b = "4503599627370496", "4503599627370498"
+		for _, list := range []string{
+			"[" + a + "," + b + "]", "\ufeff[\r\n " + a + ",\r\n " + b + "\r\n]\r\n", a + "\r" + b + "\r" + a, `"` + a + `" ` + b,
+			`level=INFO msg="account: erased" node=n1 account=` + a + "\n" + `{"msg":"account: erased","account":` + b + "}",
+		} {
+			require.JSONEq(t, `{"deleted":0,"gone":2}`, w.admin("POST", "erase-again", fields{"list": list}).Body, "%q", list)
+		}
+		for _, list := range []string{"", "[]", "4.5036E+15", a[1:], a + b, a + "\n" + `msg="account: password reset not sent" account=` + b} {
+			require.Equal(t, 400, w.admin("POST", "erase-again", fields{"list": list}).Status, "%q", list)
+		}
+	})
+}

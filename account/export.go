@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: MIT
+
+package account
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/show"
+	"github.com/troupe-go/troupe/orm"
+)
+
+// Export returns an account and the saved documents of its characters as JSON, without secret fields.
+func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error) {
+	account, err := a.Get(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	players := make(map[string]any)
+	for _, c := range account.Characters {
+		player := troupe.ID(a.cfg.Kind, c.Player)
+		documents, err := a.documents(ctx, player)
+		if err != nil {
+			return nil, err
+		}
+		players[player.String()] = plain(reflect.ValueOf(documents))
+	}
+	out := map[string]any{"account": account, "players": players}
+	if a.cfg.Export != nil {
+		err = a.callGame(ctx, "Export", func(ctx context.Context) error {
+			data, err := a.cfg.Export(ctx, account)
+			out["game"] = plain(reflect.ValueOf(data))
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return json.Marshal(out)
+}
+
+func (a *Accounts) exportOwn(ctx context.Context, q *request) (_ any, err error) {
+	r, _, err := a.signedIn(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	attempt := a.newAttempt(ctx)
+	defer func() { attempt.settle(err == nil) }()
+	if err := attempt.take(ctx, fmt.Sprint("export ", r.ID), 5, 10*time.Minute); err != nil {
+		return nil, err
+	}
+	return a.Export(ctx, r.ID)
+}
+
+// documents returns the stored documents of a player's Doc fields, by field name.
+func (a *Accounts) documents(ctx context.Context, player troupe.Ref) (map[string]any, error) {
+	found := make(map[string]any)
+	for _, f := range a.node.Inspect().DocumentFields(player.Kind) {
+		if f.Type.PkgPath() != reflect.TypeFor[orm.DB]().PkgPath() || !strings.HasPrefix(f.Type.Name(), "Doc[") {
+			continue
+		}
+		field, _ := f.Type.FieldByName("Data")
+		data := reflect.New(field.Type).Interface()
+		if ok, err := a.db.Read(ctx, player, data); err != nil {
+			return nil, err
+		} else if ok {
+			found[f.Name] = data
+		}
+	}
+	return found, nil
+}
+
+// plain converts a value for json.Marshal. It omits secret and unsaved fields, and outboxes, whose
+// messages can have secrets. Unlike package show, it truncates nothing.
+func plain(v reflect.Value) any {
+	switch v.Kind() {
+	case reflect.Invalid:
+		return nil
+	case reflect.Pointer, reflect.Interface:
+		return plain(v.Elem())
+	case reflect.Float32, reflect.Float64:
+		if f := v.Float(); math.IsNaN(f) || math.IsInf(f, 0) {
+			return fmt.Sprint(f)
+		}
+	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[time.Time]() {
+			return v.Interface().(time.Time).Format(time.RFC3339Nano) // MarshalJSON refuses some years
+		}
+		return addFields(make(map[string]any), v)
+	case reflect.Map:
+		entries := make(map[string]any, v.Len())
+		for key, value := range v.Seq2() {
+			entries[keyText(key)] = plain(value)
+		}
+		return entries
+	case reflect.Slice, reflect.Array:
+		if v.Type().Elem().Kind() != reflect.Uint8 {
+			elements := make([]any, v.Len())
+			for i := range elements {
+				elements[i] = plain(v.Index(i))
+			}
+			return elements
+		}
+	default:
+	}
+	return v.Interface()
+}
+
+// keyText ignores a String method, which may give several keys the same text.
+func keyText(key reflect.Value) string {
+	if key.Kind() == reflect.String {
+		return key.String()
+	}
+	return fmt.Sprintf("%d", key.Interface())
+}
+
+func addFields(to map[string]any, v reflect.Value) map[string]any {
+	for f, value := range v.Fields() {
+		switch {
+		case show.Secret(f.Tag) || f.Tag.Get("orm") == "-" || f.Type == reflect.TypeFor[orm.Outbox]():
+		case f.IsExported():
+			to[f.Name] = plain(value)
+		case f.Anonymous && f.Type.Kind() == reflect.Struct:
+			addFields(to, value)
+		}
+	}
+	return to
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: MIT
+
+package account
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+const (
+	maxRequestBytes = 16 << 10 // has room for an ID token with many claims
+	requestTimeout  = 20 * time.Second
+)
+
+// request has the fields of all actions, and of /login.
+type request struct {
+	Token, Name, Email, Password, NewPassword, Provider, Ticket, Realm, Device string
+	Player                                                                     int64
+}
+
+// response is the result of every action except export.
+type response struct {
+	// Token replaces the device's token. It is empty after a sign-out.
+	Token   *string  `json:"token,omitempty"`
+	Account *Account `json:"account,omitempty"`
+}
+
+func respond(r *record, token string, err error) (any, error) {
+	if err != nil {
+		return nil, err
+	}
+	out := response{Account: new(r.account())}
+	if token != "" {
+		out.Token = &token
+	}
+	return out, nil
+}
+
+// readRequest never quotes the input in an error.
+func readRequest(body io.Reader) (*request, error) {
+	data, err := io.ReadAll(io.LimitReader(body, maxRequestBytes+1))
+	if err != nil || len(data) > maxRequestBytes {
+		return nil, invalid("the request is incomplete or too large")
+	}
+	q := new(request)
+	if data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\ufeff"))); len(data) > 0 {
+		d := json.NewDecoder(bytes.NewReader(data))
+		if d.DisallowUnknownFields(); d.Decode(q) != nil || d.InputOffset() < int64(len(data)) {
+			return nil, invalid("the request must be one JSON object with the number player and the texts token, name, email, " +
+				"password, newPassword, provider, ticket, realm and device, or with some of these")
+		}
+	}
+	if max(len(q.Password), len(q.NewPassword)) > maxPasswordBytes {
+		return nil, invalid("a password has at most 1,024 bytes")
+	}
+	if max(len(q.Name), len(q.Email)) > 2*maxEmailBytes {
+		return nil, invalid("the name or e-mail address is too long")
+	}
+	return q, nil
+}
+
+func (a *Accounts) serve(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+	defer cancel()
+	var result any
+	q, err := readRequest(r.Body)
+	if err == nil {
+		result, err = a.act(ctx, r.PathValue("action"), q)
+	}
+	status := http.StatusOK
+	if err != nil {
+		refused := a.refusalOf(ctx, err)
+		if refused.retry > 0 {
+			w.Header().Set("Retry-After", strconv.Itoa(int(refused.retry/time.Second)))
+		}
+		status, result = refused.status, map[string]string{"code": refused.code, "error": refused.text}
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(result) // the client has gone
+}
+
+func (a *Accounts) refusalOf(ctx context.Context, err error) (refused *refusal) {
+	if errors.As(err, &refused) {
+		return refused
+	}
+	if !errors.Is(ctx.Err(), context.Canceled) && !errors.Is(err, troupe.ErrBusy) {
+		a.warn("account: request failed", "err", err)
+	}
+	return errBusy
+}
+
+// warn logs at most one line in 10 s, because clients determine how often it is called.
+func (a *Accounts) warn(message string, args ...any) {
+	if last, now := a.warned.Load(), time.Now().Unix(); now-last >= 10 && a.warned.CompareAndSwap(last, now) {
+		a.log.Warn(message, args...)
+	}
+}
+
+func (a *Accounts) act(ctx context.Context, action string, q *request) (any, error) {
+	switch action {
+	case "guest":
+		return a.guest(ctx)
+	case "signin":
+		if q.Provider != "" {
+			return a.signInByTicket(ctx, q)
+		}
+		return a.signInByPassword(ctx, q)
+	case "register":
+		return a.register(ctx, q)
+	case "link":
+		return a.link(ctx, q)
+	case "unlink":
+		return a.unlink(ctx, q)
+	case "password":
+		return a.changePassword(ctx, q)
+	case "forgot":
+		return a.forgot(ctx, q)
+	case "reset":
+		return a.reset(ctx, q)
+	case "signout":
+		return a.signOut(ctx, q)
+	case "info":
+		r, _, err := a.signedIn(ctx, q)
+		return respond(r, "", err)
+	case "character":
+		r, err := a.updateOwn(ctx, q, func(r *record, _ *token) error { return a.addCharacter(r, q.Realm) })
+		return respond(r, "", err)
+	case "export":
+		return a.exportOwn(ctx, q)
+	case "delete":
+		return a.confirmed(ctx, q, func(r *record) error { return r.requestDeletion(a.cfg.Grace) })
+	case "undelete":
+		r, err := a.updateOwn(ctx, q, func(r *record, _ *token) error { return r.cancelDeletion() })
+		return respond(r, "", err)
+	}
+	return nil, &refusal{status: http.StatusNotFound, code: "invalid", text: "no such action"}
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: MIT
+
+package account
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+)
+
+// Accounts are the accounts of a game. Actors get them with troupe.Service[*account.Accounts], and other
+// code with server.Shared. Any goroutine may call the methods, which block on the database.
+type Accounts struct {
+	cfg       Config
+	server    *server.Server
+	node      *troupe.Node
+	db        *orm.DB
+	gates     *gate.Cluster
+	log       *slog.Logger
+	providers map[string]TicketFunc
+	hasher    hasher
+	resets    chan string // keys of the names for which a reset is requested
+	findings  atomic.Pointer[[]admin.Finding]
+	warned    atomic.Int64 // Unix time of the last log line about a failed request
+}
+
+// Part returns the server part "account". It needs the part "gate", and a store with transactions.
+func Part(cfg Config) server.Part {
+	a := &Accounts{cfg: cfg, resets: make(chan string, maxWaiting)}
+	// Gateway-only nodes serve the login too. An actor is needed only for a change, so it leaves soon.
+	open, idle := troupe.Callers("gate"), troupe.IdleAfter(time.Minute)
+	return server.Part{
+		Name: "account", Needs: []string{"gate"}, Before: []string{"console"}, Setup: a.setup, Start: a.start,
+		Kinds: []troupe.Kind{
+			troupe.Virtual[accountActor](kindAccount, open, idle),
+			troupe.Virtual[claimActor](kindClaim, open, idle),
+			troupe.Stub[throttleActor](kindThrottle, open, troupe.Shards(throttleShards)),
+		},
+		Documents: []*orm.Type{orm.Document[record](kindAccount), orm.Document[claim](kindClaim)},
+	}
+}
+
+func (a *Accounts) setup(_ context.Context, s *server.Server) (err error) {
+	if a.providers, err = a.cfg.complete(); err != nil {
+		return err
+	}
+	if strings.HasPrefix(s.Config().Database, "mongodb") {
+		return badConfig("MongoDB has no transactions across actors; use the embedded store, SQLite, PostgreSQL or MySQL")
+	}
+	a.server, a.node, a.db, a.log = s, s.Node(), s.DB(), s.Node().Logger()
+	a.gates, _ = server.Shared[*gate.Cluster](s) // see Needs
+	a.hasher.cost, a.hasher.slots = cost{a.cfg.HashKiB, a.cfg.HashPasses}, make(chan struct{}, a.cfg.Hashes)
+	troupe.Provide(a.node, a)
+	s.Share(a)
+	s.Admin().Mount("accounts", a.adminHandler())
+	s.Admin().Report(func() []admin.Finding {
+		if found := a.findings.Load(); found != nil {
+			return *found
+		}
+		return nil
+	})
+	return a.checkKind()
+}
+
+func (a *Accounts) checkKind() error {
+	kinds := a.node.Kinds()
+	i := slices.IndexFunc(kinds, func(k troupe.KindInfo) bool { return k.Name == a.cfg.Kind && k.Class == "virtual" })
+	if i < 0 {
+		return badConfig("the server has no virtual kind %q; set Config.Kind to the kind of the players", a.cfg.Kind)
+	}
+	if !slices.ContainsFunc(kinds[i].Methods, func(m troupe.AnyMethod) bool {
+		return m.Info().Name == eraseHandler && m.Info().Access != troupe.AccessClient && m.ArgsType().NumField() == 0
+	}) {
+		return badConfig("the kind %q needs a handler Erase(context.Context) error that deletes its documents, and that clients "+
+			"cannot call; add it, and run troupe gen", a.cfg.Kind)
+	}
+	return nil
+}
+
+func (a *Accounts) start(_ context.Context, s *server.Server) error {
+	if g, ok := server.Shared[*gate.Gate](s); ok {
+		handler := g.Guard(http.HandlerFunc(a.serve))
+		s.Handle("POST /account/{action}", handler)
+		s.Handle("OPTIONS /account/{action}", handler)
+	}
+	if a.cfg.SendReset != nil {
+		for range resetSenders {
+			s.Go(a.sendResets)
+		}
+	}
+	if c := s.Config().Node.Cluster; c == nil || !slices.Equal(c.Roles, []string{"gate"}) { // such a node may not call Erase
+		s.Go(a.sweepUntilStop)
+	}
+	return nil
+}
+
+// callGame runs a function of Config, and turns its panic into an error.
+func (a *Accounts) callGame(ctx context.Context, name string, f func(ctx context.Context) error) (err error) {
+	defer func() {
+		if p := recover(); p != nil { // the value is not logged, because it may have a secret
+			a.log.Error("account: panic in a function of the game", "function", name, "stack", string(debug.Stack()))
+			err = errors.New("panic")
+		}
+		if err != nil {
+			err = fmt.Errorf("%s: %w", name, err)
+		}
+	}()
+	return f(server.NewContext(ctx, a.server))
+}
+
+// Get returns an account, or ErrNotFound.
+func (a *Accounts) Get(ctx context.Context, id int64) (Account, error) {
+	return describe(a.read(ctx, id))
+}
+
+// ByName returns the account with a name or e-mail address, or ErrNotFound.
+func (a *Accounts) ByName(ctx context.Context, nameOrEmail string) (Account, error) {
+	return describe(a.readClaim(ctx, nameKey(nameOrEmail)))
+}
+
+// ByPlayer returns the account of a character, or ErrNotFound.
+func (a *Accounts) ByPlayer(ctx context.Context, player troupe.Ref) (Account, error) {
+	if player != troupe.ID(a.cfg.Kind, player.ID) {
+		return Account{}, ErrNotFound
+	}
+	if player.ID%2 == 0 {
+		return a.Get(ctx, player.ID)
+	}
+	return describe(a.readClaim(ctx, playerKey(player.ID)))
+}
+
+func describe(r *record, err error) (Account, error) {
+	if err != nil {
+		return Account{}, err
+	}
+	if r.Version == 0 || r.Erased != 0 {
+		return Account{}, ErrNotFound
+	}
+	return r.account(), nil
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: MIT
+
+package account
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"encoding/binary"
+	"encoding/hex"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	maxCharacters = 256
+	maxProviders  = 8
+	maxDevices    = 20
+	maxResets     = 3
+	resetLifetime = time.Hour
+	// deviceLifetime is the time without a login after which a token expires, unless it is a guest's.
+	deviceLifetime = 365 * 24 * time.Hour
+)
+
+// Account describes an account. It has no secrets.
+type Account struct {
+	// ID is random, and exact in JavaScript.
+	ID      int64     `json:"id"`
+	Name    string    `json:"name,omitempty"`
+	Email   string    `json:"email,omitempty"` // as the player has typed it, and not verified
+	Created time.Time `json:"created,omitzero"`
+	// Guest is true while the account has neither a password nor a provider.
+	Guest      bool        `json:"guest"`
+	Providers  []string    `json:"providers"`
+	Characters []Character `json:"characters"`
+	Devices    []Device    `json:"devices"`
+	// Ban is nil unless the account is banned now.
+	Ban *Ban `json:"ban,omitempty"`
+	// EraseAt is the end of the grace period, if a deletion is requested.
+	EraseAt time.Time `json:"eraseAt,omitzero"`
+}
+
+// Character is a player of an account: the actor troupe.ID(Config.Kind, Player).
+type Character struct {
+	Player int64  `json:"player"`
+	Realm  string `json:"realm,omitempty"`
+}
+
+// Device is an installation that is signed in.
+type Device struct {
+	ID string `json:"id"`
+	// Used is the time of its last login, accurate to a day.
+	Used time.Time `json:"used"`
+}
+
+// Ban keeps an account from playing.
+type Ban struct {
+	// Reason is shown to the player. It has at most 500 bytes.
+	Reason string `json:"reason"`
+	// Until is the end of the ban. The zero time is never.
+	Until time.Time `json:"until,omitzero"`
+}
+
+// record is the document of an account. Messages have its fields by position, so only append fields.
+type record struct {
+	// Version increases with each change. It is 0 if the account does not exist.
+	Version     int64
+	ID          int64
+	Name, Email string
+	Created     time.Time
+	Password    string `troupe:",secret"` // a hash in the PHC string format
+	Links       []link
+	Characters  []Character
+	Devices     []token
+	Resets      []token
+	Ban         *Ban
+
+	// Recheck is when the sessions are checked again after a revocation, or zero.
+	Recheck time.Time
+	EraseAt time.Time
+	// Erasing is true from the start of the erasure, which then cannot be canceled.
+	Erasing bool
+	// Due is the Unix time at which a sweep has work to do, or 0.
+	Due int64 `orm:"index"`
+	// Failed is true if the last sweep has failed.
+	Failed bool `orm:"index"`
+	// Erased is the Unix time of the erasure, or 0. An erased record keeps only its IDs.
+	Erased int64 `orm:"index"`
+}
+
+// link is a provider's user. Key is the key of its claim.
+type link struct{ Provider, Key string }
+
+// token is what the server keeps of a device token or reset token.
+type token struct {
+	ID   string
+	Hash string `troupe:",secret"`
+	Used time.Time
+}
+
+// newID returns a random number from 2^52 to 2^53. Accounts have even IDs, and their only character has
+// the same ID. Characters in realms have odd IDs, which do not reveal their account.
+func newID(odd int64) int64 {
+	var b [8]byte
+	_, _ = rand.Read(b[:]) // never fails
+	return int64(binary.LittleEndian.Uint64(b[:])>>12)&^1 | 1<<52 | odd
+}
+
+// digest hashes a text that is either random or not secret.
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:])
+}
+
+// newToken returns the text "ACCOUNT.SECRET", whose secret has 130 random bits.
+func newToken(account int64) (text string, stored token) {
+	text = strconv.FormatInt(account, 10) + "." + rand.Text()
+	return text, token{ID: rand.Text()[:12], Hash: digest(text), Used: time.Now().UTC()}
+}
+
+// accountOf returns the account that a token or grant names, or 0.
+func accountOf(text string) int64 {
+	number, _, _ := strings.Cut(text, ".")
+	if id, err := strconv.ParseInt(number, 10, 64); err == nil && id > 0 {
+		return id
+	}
+	return 0
+}
+
+func findToken(tokens []token, text string) int {
+	hash := []byte(digest(text))
+	return slices.IndexFunc(tokens, func(t token) bool { return subtle.ConstantTimeCompare([]byte(t.Hash), hash) == 1 })
+}
+
+func (r *record) live() bool  { return r.Version > 0 && r.Erased == 0 && !r.Erasing }
+func (r *record) guest() bool { return r.Password == "" && len(r.Links) == 0 }
+
+// device returns the device of a valid token, or nil.
+func (r *record) device(text string) *token {
+	if i := findToken(r.Devices, text); i >= 0 && (r.guest() || time.Since(r.Devices[i].Used) < deviceLifetime) {
+		return &r.Devices[i]
+	}
+	return nil
+}
+
+// addDevice returns the token of a new device. It replaces the least recently used one of too many.
+func (r *record) addDevice() string {
+	text, stored := newToken(r.ID)
+	slices.SortStableFunc(r.Devices, func(a, b token) int { return a.Used.Compare(b.Used) })
+	r.Devices = append(r.Devices[max(0, len(r.Devices)-maxDevices+1):], stored)
+	return text
+}
+
+func (r *record) grant(device *token) string { return strconv.FormatInt(r.ID, 10) + "." + device.ID }
+
+func (r *record) banned() bool {
+	return r.Ban != nil && (r.Ban.Until.IsZero() || time.Now().Before(r.Ban.Until))
+}
+
+// mayPlay returns why the login with a grant is not valid, or nil. An empty grant is that of a login
+// that the game has authenticated itself.
+func (r *record) mayPlay(grant string) error {
+	const layout = "2006-01-02 15:04 UTC"
+	refuse := func(text string) error { return &refusal{status: http.StatusForbidden, code: "refused", text: text} }
+	switch {
+	case !r.live(), grant != "" && !slices.ContainsFunc(r.Devices, func(d token) bool { return r.grant(&d) == grant }):
+		return errToken
+	case r.banned() && r.Ban.Until.IsZero():
+		return refuse("this account is banned: " + r.Ban.Reason)
+	case r.banned():
+		return refuse("this account is banned until " + r.Ban.Until.UTC().Format(layout) + ": " + r.Ban.Reason)
+	case !r.EraseAt.IsZero():
+		return refuse("this account will be deleted on " + r.EraseAt.UTC().Format(layout))
+	}
+	return nil
+}
+
+// claims returns the keys of the claims that the record's credentials need.
+func (r *record) claims() (keys []string) {
+	for _, name := range []string{r.Name, r.Email} {
+		if name != "" {
+			keys = append(keys, nameKey(name))
+		}
+	}
+	for _, l := range r.Links {
+		keys = append(keys, l.Key)
+	}
+	return keys
+}
+
+// revoke makes the change that it is part of end the sessions that may not play any more.
+func (r *record) revoke() { r.Recheck = time.Now().Add(recheckAfter).UTC() }
+
+// schedule sets Due.
+func (r *record) schedule() {
+	switch {
+	case !r.Recheck.IsZero():
+		r.Due = r.Recheck.Unix() + 1
+	case !r.EraseAt.IsZero():
+		r.Due = r.EraseAt.Unix() + 1
+	default:
+		r.Due, r.Failed = 0, false
+	}
+}
+
+func (r *record) account() Account {
+	a := Account{
+		ID: r.ID, Name: r.Name, Email: r.Email, Created: r.Created, Guest: r.guest(), EraseAt: r.EraseAt,
+		Providers: []string{}, Characters: append([]Character{}, r.Characters...), Devices: []Device{},
+	}
+	for _, l := range r.Links {
+		a.Providers = append(a.Providers, l.Provider)
+	}
+	for _, d := range r.Devices {
+		a.Devices = append(a.Devices, Device{d.ID, d.Used})
+	}
+	if r.banned() {
+		a.Ban = new(*r.Ban)
+	}
+	return a
+}

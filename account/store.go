@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: MIT
+
+// Reads go to the database, so that a request without valid credentials activates no actor and creates
+// no row. Every change is one transaction, which replaces the account's record if its version is the
+// one that was read, and moves the claims of its credentials.
+//
+//	AC1  A claim names an account if and only if the account's record has that credential.
+//	AC2  No document key has a name or address, because a deleted document leaves its key behind.
+
+package account
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	kindAccount = "troupe_account"
+	kindClaim   = "troupe_account_claim"
+	// maxAttempts bounds the repetitions of a change that collides with others.
+	maxAttempts = 30
+)
+
+var (
+	errChanged = &troupe.UserError{Code: 1_800_001, Text: "account: the account has changed"}
+	errClaimed = &troupe.UserError{Code: 1_800_002, Text: "account: the credential belongs to another account"}
+)
+
+func playerKey(player int64) string           { return "p" + strconv.FormatInt(player, 10) }
+func linkKey(provider, user string) string    { return digest("provider " + provider + " " + user) }
+func nameKey(nameOrEmail string) (key string) { return digest("name " + fold(nameOrEmail)) }
+
+// accountActor owns the record of an account.
+type accountActor struct {
+	troupe.Actor
+	doc orm.Doc[record]
+}
+
+// OnActivate implements troupe.Activator.
+func (a *accountActor) OnActivate(ctx context.Context) error { return a.doc.Load(ctx, a) }
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*accountActor) TroupeMethods() []troupe.AnyMethod { return accountMethods }
+
+type replaceArgs struct {
+	Next record `troupe:",secret"`
+}
+
+var replaceMethod = &troupe.Method[replaceArgs, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Replace", Number: 1, Step: true, ArgNames: []string{"next"}, Secret: []string{"next"}},
+	Invoke: func(_ context.Context, self any, args *replaceArgs, _ *struct{}) error {
+		data := &self.(*accountActor).doc.Data
+		if args.Next.Version != data.Version+1 {
+			return errChanged
+		}
+		*data = args.Next
+		return nil
+	},
+}
+
+var accountMethods = []troupe.AnyMethod{replaceMethod}
+
+// claim is the document that gives a credential, or a character in a realm, to one account.
+type claim struct{ Account int64 }
+
+type claimActor struct {
+	troupe.Actor
+	doc orm.Doc[claim]
+}
+
+// OnActivate implements troupe.Activator.
+func (c *claimActor) OnActivate(ctx context.Context) error { return c.doc.Load(ctx, c) }
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*claimActor) TroupeMethods() []troupe.AnyMethod { return claimMethods }
+
+type moveArgs struct{ From, To int64 }
+
+var moveMethod = &troupe.Method[moveArgs, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Move", Number: 1, Step: true, ArgNames: []string{"from", "to"}},
+	Invoke: func(_ context.Context, self any, args *moveArgs, _ *struct{}) error {
+		data := &self.(*claimActor).doc.Data
+		if data.Account == args.From {
+			data.Account = args.To
+		} else if args.To != 0 && data.Account != args.To {
+			return errClaimed
+		}
+		return nil
+	},
+}
+
+var claimMethods = []troupe.AnyMethod{moveMethod}
+
+// read returns a record, whose Version is 0 if it does not exist.
+func (a *Accounts) read(ctx context.Context, id int64) (*record, error) {
+	r := new(record)
+	_, err := a.db.Read(ctx, troupe.ID(kindAccount, id), r)
+	if errors.Is(err, orm.ErrData) {
+		err = errors.Join(orm.ErrData, errors.New("account "+strconv.FormatInt(id, 10))) // the error may quote a hash
+	}
+	return r, err
+}
+
+// readClaim returns the record of the account that has a claim. It takes as long if there is none.
+func (a *Accounts) readClaim(ctx context.Context, key string) (*record, error) {
+	var c claim
+	if _, err := a.db.Read(ctx, troupe.Name(kindClaim, key), &c); err != nil {
+		return nil, err
+	}
+	return a.read(ctx, c.Account)
+}
+
+// create stores a new account that init has filled.
+func (a *Accounts) create(ctx context.Context, init func(r *record) error) (*record, error) {
+	id := newID(0)
+	return a.change(ctx, id, func(r *record) error {
+		if r.Version != 0 {
+			return errBusy // the ID is taken
+		}
+		r.ID, r.Created = id, time.Now().UTC()
+		if len(a.cfg.Realms) == 0 {
+			r.Characters = []Character{{Player: id}}
+		}
+		return init(r)
+	})
+}
+
+// update changes an account that is not being erased. If edit calls revoke, update also ends sessions.
+func (a *Accounts) update(ctx context.Context, id int64, edit func(r *record) error) (*record, error) {
+	revoked := false
+	r, err := a.change(ctx, id, func(r *record) error {
+		if !r.live() {
+			return ErrNotFound
+		}
+		before := r.Recheck
+		err := edit(r)
+		if revoked = !r.Recheck.Equal(before); revoked {
+			r.schedule()
+		}
+		return err
+	})
+	if err == nil && revoked {
+		_ = a.endSessions(r) // the sweep repeats it, and reports a failure
+	}
+	return r, err
+}
+
+// change applies edit to the newest record, and stores the result. It calls edit again after a collision.
+func (a *Accounts) change(ctx context.Context, id int64, edit func(r *record) error) (*record, error) {
+	for attempt := range maxAttempts {
+		r, err := a.read(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		version, before, characters := r.Version, r.claims(), len(r.Characters)
+		if err := edit(r); err != nil {
+			return nil, err
+		}
+		r.Version = version + 1
+		after := r.claims()
+		for _, c := range r.Characters[characters:] {
+			if c.Player != id {
+				after = append(after, playerKey(c.Player))
+			}
+		}
+		steps := []troupe.Step{troupe.StepOf(troupe.HandleOf(a.node, troupe.ID(kindAccount, id)), replaceMethod, replaceArgs{*r})}
+		steps = append(append(steps, a.moves(before, after, moveArgs{From: id})...), a.moves(after, before, moveArgs{To: id})...)
+		if err = troupe.Atomically(ctx, a.node, steps...); !errors.Is(err, errChanged) && !errors.Is(err, troupe.ErrConflict) {
+			return r, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(rand.N(time.Duration(attempt+1) * 5 * time.Millisecond)):
+		}
+	}
+	return nil, errBusy
+}
+
+// moves returns a step for each key that is not in except.
+func (a *Accounts) moves(keys, except []string, move moveArgs) (steps []troupe.Step) {
+	for _, key := range keys {
+		if !slices.Contains(except, key) {
+			steps = append(steps, troupe.StepOf(troupe.HandleOf(a.node, troupe.Name(kindClaim, key)), moveMethod, move))
+		}
+	}
+	return steps
+}

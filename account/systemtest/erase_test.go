@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: MIT
+
+package systemtest
+
+import (
+	"bytes"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm/postgres"
+	"github.com/troupe-go/troupe/server"
+)
+
+func command(t *testing.T, input string, name string, args ...string) string {
+	t.Helper()
+	var errs bytes.Buffer
+	cmd := exec.Command(name, args...)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(input), &errs
+	out, err := cmd.Output()
+	require.NoError(t, err, "%s\n%s%s", name, out, &errs)
+	return string(out)
+}
+
+// need skips a test that cannot run, except in CI.
+func need(t *testing.T, what string, have bool) {
+	t.Helper()
+	if testing.Short() || !have && os.Getenv("CI") != "true" {
+		t.Skip("a long test that needs " + what)
+	}
+	require.True(t, have, "the test needs %s", what)
+}
+
+func filesIn(t *testing.T, dir string) string {
+	t.Helper()
+	var all strings.Builder
+	require.NoError(t, filepath.WalkDir(dir, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(name)
+		all.Write(data)
+		return err
+	}))
+	return all.String()
+}
+
+// TestDumpAfterDeletion searches a dump of PostgreSQL and the queue's files, also after a restore.
+func TestDumpAfterDeletion(t *testing.T) {
+	admin := os.Getenv("TROUPE_TEST_POSTGRES")
+	need(t, "TROUPE_TEST_POSTGRES", admin != "")
+	name := fmt.Sprint("accounts_", time.Now().UnixNano())
+	address, query, _ := strings.Cut(admin, "?")
+	database, dir := address[:strings.LastIndex(address, "/")+1]+name+"?"+query, t.TempDir()
+	psql := func(url, sql string) { command(t, sql, "psql", "-q", "-v", "ON_ERROR_STOP=1", url) }
+	psql(admin, "CREATE DATABASE "+name)
+	t.Cleanup(func() { psql(admin, "DROP DATABASE "+name+" WITH (FORCE)") })
+	run := func() *game {
+		return start(t, account.Config{Grace: time.Second}, func(cfg *server.Config) {
+			cfg.Database, cfg.DataDir = database, dir
+			cfg.Parts = append(cfg.Parts, postgres.Part(postgres.Options{}), mq.Part(mq.Config{MaxBytes: 64 << 20}), history.Part(history.Config{}))
+		})
+	}
+	dump := func() string { return strings.ToLower(command(t, "", "pg_dump", "--clean", database)) }
+	erased := func(g *game) {
+		until(t, "the erasure", func() bool { return g.admin("GET", "accounts/erased", nil) != "[]" })
+		g.stop()
+		queue := filesIn(t, filepath.Join(dir, "queue"))
+		require.True(t, strings.Contains(queue, "long long end"), "the search sees messages")
+		require.Contains(t, dump(), "bystander")
+		for where, text := range map[string]string{"database": dump(), "queue": queue, "log": g.out.String()} {
+			for _, personal := range []string{"zebulon", "quagga", "mail.test"} {
+				require.False(t, strings.Contains(strings.ToLower(text), personal), "the %s has %q", where, personal)
+			}
+		}
+	}
+
+	g := run()
+	device := g.device()
+	id := g.do(device, "register", request{Name: "Zebulon", Email: "quagga@mail.test", Password: password}).ID
+	g.introduce(id)
+	g.introduce(g.do(g.device(), "register", request{Name: "Bystander", Password: password}).ID)
+	until(t, "the queue", func() bool { return strings.Contains(filesIn(t, filepath.Join(dir, "queue")), "long long end") })
+	require.GreaterOrEqual(t, strings.Count(dump(), "zebulon"), 3, "the account, the player and the history")
+	backup := command(t, "", "pg_dump", "--clean", database)
+	session := g.play(device)
+	g.do(device, "delete", request{Password: password})
+	<-session.Done()
+	erased(g)
+
+	var lines string
+	for line := range strings.Lines(g.out.String()) {
+		if strings.Contains(line, "account: erased") {
+			lines += line
+		}
+	}
+	psql(database, backup)
+	g = run()
+	g.do(g.device(), "signin", request{Name: "zebulon", Password: password})
+	require.JSONEq(t, `{"deleted":1,"gone":0}`, g.admin("POST", "accounts/erase-again", fields{"list": lines}))
+	erased(g)
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: MIT
+
+package systemtest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/console"
+	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/mq"
+	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
+)
+
+// tracer writes every span to a transcript.
+type tracer struct{ out *transcript }
+
+func (tracer) Sample(troupe.SpanInfo) bool { return true }
+
+func (tracer) Current(context.Context) (troupe.TraceContext, bool) { return everyTrace, true }
+
+func (t tracer) Begin(s troupe.SpanInfo) (context.Context, troupe.TraceContext, func(error)) {
+	return context.Background(), everyTrace, func(err error) { fmt.Fprintf(t.out, "span %+v %v\n", s, err) }
+}
+
+var everyTrace = troupe.TraceContext{TraceID: [16]byte{1}, SpanID: [8]byte{1}, Flags: 1}
+
+// TestSecretsAppearInNoOutput is the test of that name in examples/mmo for accounts. Besides a marker in
+// passwords and tickets, it searches for all issued tokens and all stored hashes.
+func TestSecretsAppearInNoOutput(t *testing.T) {
+	const marker = "480913557"
+	store, resets, spans := ormtest.NewMemory(), make(chan string, 1), new(transcript)
+	g := start(t, account.Config{
+		Tickets: map[string]account.TicketFunc{
+			"works": func(context.Context, string) (string, error) { return "7", nil },
+			"fails": func(_ context.Context, ticket string) (string, error) {
+				return "", errors.New("cannot check " + ticket)
+			},
+		},
+		SendReset: func(_ context.Context, _ account.Account, token string) error {
+			resets <- token
+			return errors.New("cannot send " + token)
+		},
+	}, func(cfg *server.Config) {
+		cfg.Store, cfg.Node.Tracer = store, tracer{spans}
+		cfg.Parts = append(cfg.Parts, console.Part(console.Config{}), mq.Part(mq.Config{MaxBytes: 64 << 20}), history.Part(history.Config{}))
+	})
+	ctx, device, secrets := t.Context(), g.device(), []string{marker, "$argon2"}
+	g.play(device)
+	id := g.do(device, "info", request{}).ID
+	own, player := fmt.Sprint("troupe_account/", id), fmt.Sprint("player/", id)
+	look := func() {
+		for _, ref := range []string{own, player} {
+			g.admin("GET", "api/actor/"+ref, nil)
+			g.admin("GET", "api/messages/"+ref, nil)
+		}
+	}
+	act := func(action string, r request) {
+		look()
+		var reply map[string]any
+		err := device.Do(ctx, action, r, &reply)
+		delete(reply, "token") // for this client only
+		fmt.Fprintln(g.out, action, reply, err)
+		var stored struct {
+			Password        string
+			Devices, Resets []struct{ Hash string }
+		}
+		require.NoError(t, json.Unmarshal([]byte(store.Documents("troupe_account")[own]), &stored))
+		secrets = append(secrets, device.Token[17:], stored.Password[strings.LastIndex(stored.Password, "$")+1:])
+		for _, token := range append(stored.Devices, stored.Resets...) {
+			secrets = append(secrets, token.Hash)
+		}
+		look()
+	}
+	act("register", request{Name: "ann", Password: marker})
+	g.introduce(id)
+	act("signin", request{Name: marker, Password: "ann"}) // the fields are swapped
+	act("signin", request{Name: "ann", Password: marker + "x"})
+	act("signin", request{Name: "ann", Password: marker})
+	act("link", request{Provider: "works", Ticket: marker, Password: marker})
+	act("link", request{Provider: "fails", Ticket: marker, Password: marker})
+	act("password", request{Password: marker, NewPassword: marker + "2"})
+	act("forgot", request{Name: "ann"})
+	reset := <-resets
+	secrets = append(secrets, reset[17:])
+	until(t, "the log line", func() bool { return strings.Contains(g.out.String(), "reset not sent") })
+	act("export", request{})
+	act("reset", request{Ticket: reset, NewPassword: marker + "3"})
+	g.play(device)
+	for _, do := range []string{"ban", "export", "delete"} {
+		require.NotContains(t, g.admin("POST", "accounts/act", fields{"do": do, "id": id, "reason": "spam"}), `"error"`)
+	}
+	require.Contains(t, g.admin("POST", "accounts/find", fields{"text": "ann"}), "spam")
+	require.Contains(t, g.admin("GET", "api/find?q=ANN", nil), player)
+	require.Contains(t, g.admin("GET", "history/entries?ref="+player, nil), "ann")
+	for _, path := range []string{"api/cluster", "api/calls", "api/faults", "api/documents", "queue/dead", "api/field/" + own + "?field=Password"} {
+		g.admin("GET", path, nil)
+	}
+	g.stop()
+
+	all := g.out.String() + spans.String()
+	for _, present := range []string{"admin: action completed", "Collection:troupe_account", `"Devices":[{`, "cannot check (secret)"} {
+		require.True(t, strings.Contains(all, present), "the transcript lacks %s", present)
+	}
+	for line := range strings.Lines(all) {
+		for _, secret := range secrets {
+			require.NotContains(t, line, secret)
+		}
+	}
+	require.NotContains(t, fmt.Sprint(store.Documents("troupe_account")), device.Token[17:])
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: MIT
+
+package account
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/server"
+)
+
+const (
+	kindThrottle   = "troupe_account_throttle"
+	throttleShards = 8
+	// maxBuckets bounds the memory of a shard to about 10 MB.
+	maxBuckets = 1 << 16
+)
+
+// A bucket allows Burst attempts at once, and one more after each Every.
+type bucket struct {
+	Key   string `troupe:",secret"`
+	Burst int64
+	Every time.Duration
+}
+
+// throttleActor is a shard of the buckets of the cluster. They are in memory only.
+type throttleActor struct {
+	troupe.Actor
+	full map[string]time.Time // when each bucket is full again
+}
+
+// Take takes an attempt, or returns the time until there is one.
+func (t *throttleActor) Take(_ context.Context, b bucket) (wait time.Duration, _ error) {
+	now := time.Now()
+	full, known := t.full[b.Key]
+	if full.Before(now) {
+		full = now
+	}
+	if wait = full.Sub(now) - time.Duration(b.Burst-1)*b.Every; wait > 0 {
+		return wait, nil
+	}
+	if !known {
+		t.makeRoom(now)
+	}
+	t.full[b.Key] = full.Add(b.Every)
+	return 0, nil
+}
+
+// Refund gives an attempt back.
+func (t *throttleActor) Refund(_ context.Context, b bucket) error {
+	if full, ok := t.full[b.Key]; ok {
+		if t.full[b.Key] = full.Add(-b.Every); !t.full[b.Key].After(time.Now()) {
+			delete(t.full, b.Key)
+		}
+	}
+	return nil
+}
+
+// makeRoom drops the fullest buckets first, so that a flood of new names does not reset an empty one.
+func (t *throttleActor) makeRoom(now time.Time) {
+	if t.full == nil {
+		t.full = make(map[string]time.Time)
+	}
+	if len(t.full) < maxBuckets {
+		return
+	}
+	for within := time.Second; len(t.full) > maxBuckets*3/4; within *= 2 {
+		maps.DeleteFunc(t.full, func(_ string, full time.Time) bool { return full.Sub(now) < within })
+	}
+}
+
+// attempt is what one request has taken from buckets. It takes before the work, so that concurrent
+// requests cannot exceed a limit.
+type attempt struct {
+	node  *troupe.Node
+	addr  netip.Addr
+	known bool
+	taken []bucket
+}
+
+func (a *Accounts) newAttempt(ctx context.Context) *attempt {
+	addr, known := server.ClientAddr(ctx)
+	return &attempt{node: a.node, addr: addr, known: known}
+}
+
+// network returns an IPv4 address, or that many bits of an IPv6 address.
+func network(addr netip.Addr, bits int) netip.Prefix {
+	addr = addr.Unmap()
+	prefix, _ := addr.Prefix(min(bits, addr.BitLen())) // the length is valid
+	return prefix
+}
+
+func (t *attempt) shard(b bucket) troupe.Ref {
+	return troupe.StubFor(t.node, kindThrottle, int64(crc32.ChecksumIEEE([]byte(b.Key)))).Ref()
+}
+
+func (t *attempt) take(ctx context.Context, key string, burst int, every time.Duration) error {
+	var wait time.Duration
+	b := bucket{digest(key)[:32], int64(burst), every}
+	if err := t.node.Call(ctx, t.shard(b), "Take", &wait, b); err != nil {
+		return err
+	}
+	if wait > 0 {
+		wait = (wait + time.Second - 1).Truncate(time.Second)
+		return &refusal{http.StatusTooManyRequests, "throttled", fmt.Sprintf("too many attempts; try again in %v", wait), wait}
+	}
+	t.taken = append(t.taken, b)
+	return nil
+}
+
+// fromAddress limits a kind of request per address, unless the address may be that of a proxy.
+func (t *attempt) fromAddress(ctx context.Context, what string, perHour int) error {
+	if !t.known || perHour < 0 {
+		return nil
+	}
+	return t.take(ctx, what+" "+network(t.addr, 64).String(), perHour, time.Hour/time.Duration(perHour))
+}
+
+// guess admits a password for a name, whether an account has that name or not.
+func (t *attempt) guess(ctx context.Context, name string) error {
+	if err := t.fromAddress(ctx, "guess", 300); err != nil {
+		return err
+	}
+	if err := t.take(ctx, "pair "+name+network(t.addr, 64).String(), 5, 5*time.Minute); err != nil {
+		return err
+	}
+	err := t.take(ctx, "name "+name, 20, 3*time.Minute)
+	if throttled := (*refusal)(nil); errors.As(err, &throttled) {
+		// Strangers have used up the name's attempts. Each network, also the owner's, keeps a few.
+		err = t.take(ctx, "reserve "+name+network(t.addr, 48).String(), 3, time.Hour)
+	}
+	return err
+}
+
+// settle refunds the attempt unless it counts.
+func (t *attempt) settle(counts bool) {
+	if !counts {
+		for _, b := range t.taken {
+			_ = t.node.Send(t.shard(b), "Refund", b) // the bucket refills anyway
+		}
+	}
+}

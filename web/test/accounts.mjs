@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: MIT
+
+// The page of accounts in a real browser, served by account/systemtest/demo.
+//
+//	node test/accounts.mjs
+
+import assert from "node:assert/strict";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { desktop, open, overflow, phone, shoot, step, withServer } from "./browser.mjs";
+
+const data = await mkdtemp(join(tmpdir(), "accounts-"));
+const name = "<b>Zoë</b>", email = "a.rather.long.address.of.a.player@mail.test";
+
+await withServer("../account/systemtest", ["./demo", "-http", "127.0.0.1:0", "-admin", "127.0.0.1:0", "-data", data], async (url, browser) => {
+  const post = (path, body) => fetch(new URL(path, url), { method: "POST", body: JSON.stringify(body) });
+  const { token, account } = await (await post("/account/register", { name, email, password: "correct horse" })).json();
+  const page = await open(browser, url, "nav a:has-text('Accounts')", desktop);
+  const find = async (on, text) => {
+    await on.fill("main form.line input", text);
+    await on.click("main form.line button");
+  };
+  const act = async (button) => {
+    await page.click(`.panel button:text-is("${button}")`);
+    await page.click("dialog button.main");
+    await page.waitForSelector("dialog", { state: "detached" });
+  };
+
+  await step("find and ban", async () => {
+    await page.click("nav a:has-text('Accounts')");
+    await find(page, "zoe");
+    await page.waitForSelector("text=No account matches");
+    await find(page, " <B>ZOË</b>");
+    await page.getByRole("heading", { name }).waitFor();
+    await page.click(".panel button:text-is('Ban')");
+    await page.fill("dialog input[name=reason]", "<i>spam</i> in the chat");
+    await page.selectOption("dialog select", "168");
+    await shoot(page, "accounts-ban");
+    await page.click("dialog button.main");
+    await page.waitForSelector("tr.bad:has-text('<i>spam</i>')");
+    assert.match(await (await post("/login", { token })).text(), /banned until .* UTC: <i>spam/);
+    await shoot(page, "accounts");
+  });
+  await step("the page fits a phone, and works without the console", async () => {
+    const small = await open(browser, `${url}accounts/`, "form.line", { ...phone, locale: "zh-CN" });
+    await find(small, `player/${account.id}`);
+    await small.waitForSelector("tr.bad");
+    assert.equal(await overflow(small), 0);
+    await shoot(small, "accounts-phone");
+  });
+  await step("unban, export, delete and cancel", async () => {
+    await act("Unban");
+    assert.equal((await post("/login", { token })).status, 200);
+    const [file] = await Promise.all([page.waitForEvent("download"), act("Export")]);
+    assert.equal(JSON.parse(await readFile(await file.path(), "utf8")).account.email, email);
+    await act("Delete");
+    assert.equal((await post("/login", { token })).status, 403);
+    await act("Cancel deletion");
+    assert.equal((await post("/login", { token })).status, 200);
+  });
+  await step("erase again", async () => {
+    await page.fill("textarea", `[${account.id}]`);
+    await act("Erase again");
+    await page.waitForSelector("text=Accounts being erased: 1");
+    assert.deepEqual(page.problems, []);
+  });
+}).finally(() => rm(data, { recursive: true, force: true, maxRetries: 5 }));
