@@ -242,6 +242,7 @@ func TestBanReachesGatewayAfterPartition(t *testing.T) {
 		var ann reply
 		var session *client.Client
 		for w.Gate(2).Sessions() == 0 {
+			time.Sleep(time.Second) // for the gateways' announcements
 			ann = w.must("guest", nil)
 			session = w.play(w.device(ann.Token))
 		}
