@@ -259,6 +259,22 @@ func TestBanReachesGatewayAfterPartition(t *testing.T) {
 	})
 }
 
+func TestRevocationFollowsMovedSession(t *testing.T) {
+	run(t, 3, account.Config{}, func(t *testing.T, w *world) {
+		var ann reply
+		var session *client.Client
+		for i := 0; w.Gate(2).Sessions() == 0; i++ {
+			time.Sleep(time.Second) // for the gateways' announcements
+			ann = w.register(fmt.Sprint("ann", i))
+			session = w.play(w.device(ann.Token))
+		}
+		w.Stop(2)
+		require.Equal(t, 1, w.earn(session))
+		w.must("signout", fields{"token": ann.Token})
+		w.ends(session, time.Second, "signed out")
+	})
+}
+
 func TestPasswordReset(t *testing.T) {
 	mails := make(chan string, 10)
 	send := func(_ context.Context, a account.Account, token string) error {

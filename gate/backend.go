@@ -36,7 +36,8 @@ type Identity struct {
 	LastContact int64
 	// Grant names the credential of the login, so that Config.Verify can find out whether it was
 	// revoked. It has at most 64 bytes, and the client can read it. Older gates refuse such a login.
-	Grant string
+	// It is not serialized, so an actor on another node does not see it.
+	Grant string `troupe:"-"`
 }
 
 // version returns the protocol version of one of the session's connections.

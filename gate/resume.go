@@ -57,6 +57,8 @@ type SessionState struct {
 	EndText string `troupe:"14"`
 	// Missed is true if the player's actor must be told that the client lost pushes.
 	Missed bool `troupe:"15"`
+	// Grant is Identity.Grant.
+	Grant string `troupe:"16"`
 }
 
 // StateFrame is one frame of a SessionState. Window frames are consecutive up
@@ -317,7 +319,7 @@ func (s *session) stateLocked() SessionState {
 	st := SessionState{
 		ID: s.id, Identity: s.who, Fence: s.fence, Issued: s.issued, Serial: s.serial,
 		Next: s.out.next, Acked: s.out.acked, LastRequest: s.lastRequest, Lost: s.out.lost,
-		Ended: uint32(s.bye.Reason), EndText: s.bye.Text, Missed: s.missed,
+		Ended: uint32(s.bye.Reason), EndText: s.bye.Text, Missed: s.missed, Grant: s.who.Grant,
 	}
 	for _, e := range s.out.window {
 		st.Window = append(st.Window, StateFrame{Kind: int32(e.kind), Body: e.body})
@@ -334,6 +336,7 @@ func restore(g *Gate, st SessionState) (*session, error) {
 	if st.ID == 0 || st.Next != st.Acked+1+uint64(len(st.Window)) || st.Identity.Player.IsZero() {
 		return nil, ErrReload
 	}
+	st.Identity.Grant = st.Grant
 	s := newSession(g, st.ID, st.Identity)
 	s.fence, s.lastRequest = st.Fence, st.LastRequest
 	s.issued, s.serial, s.missed = st.Issued, st.Serial, st.Missed

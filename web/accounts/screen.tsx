@@ -37,7 +37,7 @@ const t = words(
   {
     query: "名称、邮箱、玩家或账号 ID", find: "查找", none: "没有匹配的账号。请输入完整的名称或邮箱。",
     mayNot: "查看账号需要 read 权限。", guest: "游客", account: "账号", email: "邮箱", providers: "第三方登录", characters: "角色",
-    devices: "设备", created: "创建时间", used: "最近登录", banned: "已封禁", until: "至", forever: "永久", deletion: "删除时间",
+    devices: "设备", created: "创建于", used: "最近登录", banned: "已封禁", until: "至", forever: "永久", deletion: "删除时间",
     ban: "封禁", unban: "解封", export: "导出", delete: "删除", undelete: "取消删除",
     reason: "原因（玩家可见）", length: "时长", days: "天", day: "1 天", hour: "1 小时",
     unbanNote: "玩家可以重新登录。", exportNote: "下载账号及其角色的文档。",
