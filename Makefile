@@ -196,6 +196,10 @@ mutants: ## break one rule at a time and expect a check to fail (MUTANTS=-fast: 
 prove: ## all proofs: model, simulation, real faults, mutants, with a report
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; go run ./chaos/prove $(PROVE)
 
+.PHONY: soak
+soak: ## 500,000 logins on 20 real processes that scale, restart and crash (SOAK passes flags)
+	@go run ./chaos/soak $(SOAK)
+
 .PHONY: stress
 stress: ## repeat the race tests with several values of GOMAXPROCS
 	@go test -race -count 5 -cpu 1,2,4,16 -timeout 20m ./...
