@@ -149,7 +149,7 @@ func TestTransactions(t *testing.T) {
 		w.run(1, earn(10))
 		require.ErrorIs(t, troupe.Atomically(t.Context(), w.node(), w.step(1, earn(-3)), w.step(2, earn(3)), w.step(3, refuse)), troupe.ErrNotCommitted)
 		require.NoError(t, troupe.Atomically(t.Context(), w.node(), w.step(1, earn(-2)), w.step(2, earn(1)), w.step(3, earn(1))))
-		require.Len(t, w.store.Documents("player_history"), 4, "H4: the entries commit with the transaction")
+		require.Len(t, w.store.Documents("player_history"), 4, "H1: exactly the committed entries are stored when Atomically returns")
 		w.run(1, func(ctx context.Context, p *player) error {
 			p.doc.Because("sale")
 			p.tick(ctx)
@@ -225,7 +225,7 @@ func TestEntryIsStoredOnce(t *testing.T) {
 		require.Greater(t, w.store.Tokens("player")["player/1"].Seq&0xffff, uint64(1), "no write has overtaken another")
 		w.after.Store(nil)
 		time.Sleep(10 * time.Second)
-		require.Len(t, w.lines(1), 5, "H2")
+		require.Len(t, w.lines(1), 5, "H2: an entry is stored twice")
 	})
 }
 

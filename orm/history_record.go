@@ -14,6 +14,7 @@
 package orm
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -190,8 +191,11 @@ func (r *recorder) entryOf(rec *journal.Record, count uint64, at time.Time) entr
 		e.writes = append(e.writes, Write{Table: table, Key: key, Schema: r.typ.version, Data: data, Index: index, Mode: Insert})
 		e.bytes += len(key) + len(data) + writeOverheadBytes
 	}
-	data, _ := json.Marshal(rec) // its times are in range, and an encoder wrote its values
-	insert(r.typ.records, journal.Prefix(r.key)+id, data)
+	var data bytes.Buffer
+	out := json.NewEncoder(&data)
+	out.SetEscapeHTML(false) // people read and search the values
+	_ = out.Encode(rec)      // its times are in range, and an encoder wrote its values
+	insert(r.typ.records, journal.Prefix(r.key)+id, bytes.TrimSpace(data.Bytes()))
 	if len(rec.Items) == 0 && r.owner == "" {
 		return e
 	}
@@ -207,15 +211,15 @@ func (r *recorder) entryOf(rec *journal.Record, count uint64, at time.Time) entr
 
 // appendInserts appends all pending entries to a group whose write of the document has the given
 // token. Readers compare that token with the document's.
-func (r *recorder) appendInserts(group Group, token Token) (_ Group, bytes int) {
+func (r *recorder) appendInserts(group Group, token Token) (_ Group, size int) {
 	for _, e := range r.pending {
 		for _, w := range e.writes {
 			w.Token = token
 			group = append(group, w)
 		}
-		bytes += e.bytes
+		size += e.bytes
 	}
-	return group, bytes
+	return group, size
 }
 
 // hasUnsent reports whether the document needs a write, even if a later turn has undone its change.
@@ -227,11 +231,11 @@ func (r *recorder) setSent(n int) {
 	r.sent, r.bytes = n, sizeOf(r.pending[n:])
 }
 
-func sizeOf(entries []entry) (bytes int) {
+func sizeOf(entries []entry) (size int) {
 	for i := range entries {
-		bytes += entries[i].bytes
+		size += entries[i].bytes
 	}
-	return bytes
+	return size
 }
 
 // confirm removes the first n pending entries, which are stored.

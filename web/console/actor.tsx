@@ -46,7 +46,9 @@ function Target({ nodes, into }: { nodes: string[]; into: { node: string } }): J
   return <label>{t("to")}<select value={node} onChange={(e) => setNode(into.node = e.currentTarget.value)}>{nodes.map((n) => <option key={n} value={n}>{n}</option>)}</select></label>;
 }
 
-export function ActorScreen({ of, about, all, place }: { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor"> }): JSX.Element {
+interface Props { of: string; about: About; all: Cluster | undefined; place: Pick<Place, "actor">; history: JSX.Element | false }
+
+export function ActorScreen({ of, about, all, place, history }: Props): JSX.Element {
   const [actor, trouble] = useWatched<Actor>(here, `api/actor/${encodeURIComponent(of)}`);
   const [dialogue, ask] = useAsk(about);
   const [calling, setCalling] = useState(false);
@@ -113,6 +115,7 @@ export function ActorScreen({ of, about, all, place }: { of: string; about: Abou
       {actor?.active && may("read") && <Messages of={of} place={place} />}
       {actor && <div>{actor.documents.map((d) => <Panel key={d.field} title={`${t("document")}: ${d.field}`} note={<code>{d.type}</code>}><Fields data={d.data} source={{ actor: of, document: d.field }} edit={actor.active && may("change") ? edit(d.field) : undefined} /></Panel>)}
         {actor.documents.length === 0 && (actor.active || actor.personal) && <Panel title={t("document")}><p class="empty">{actor.personal ? t("personal") : t("noState")}</p></Panel>}</div>}
+      {may("read") && history}
     </div>
   );
 }

@@ -82,7 +82,10 @@ function App(): JSX.Element {
   );
   const body = (): JSX.Element | null => {
     if (!about) return null;
-    if (screen === "actor") return <ActorScreen key={of} of={of} about={about} all={all} place={links} />;
+    if (screen === "actor") {
+      const history = about.pages.includes("history") && <Module name="history" path={`actor/${of}`} about={about} lang={lang} />;
+      return <ActorScreen key={of} of={of} about={about} all={all} place={links} history={history} />;
+    }
     if (screen === "faults") return <FaultsScreen place={links} />;
     if (screen === "calls") return <CallsScreen place={links} />;
     if (screen === "documents") return <DocumentsScreen place={links} />;

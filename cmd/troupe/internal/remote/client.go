@@ -39,13 +39,19 @@ type options struct {
 	to, why string
 	json    bool
 	follow  bool
-	rest    []string // all else
+	own     map[string]string // the command's own flags that were given
+	rest    []string          // all else
 }
+
+// ownFlag is a flag of one command. It takes a value unless example is empty.
+type ownFlag struct{ name, example, help string }
 
 // parse reads flags among words: what begins with a minus and a digit is a word, and
 // everything behind "--".
-func parse(args []string) (o options, err error) {
-	o.to = os.Getenv("TROUPE_TO")
+func parse(args []string, own ...ownFlag) (o options, err error) {
+	if o.to = os.Getenv("TROUPE_TO"); len(own) > 0 {
+		o.own = make(map[string]string)
+	}
 	if i := slices.IndexFunc(args, func(a string) bool { return !utf8.ValidString(a) }); i >= 0 {
 		return o, fmt.Errorf("argument %d is not UTF-8; check the encoding of the terminal or script", i+1)
 	}
@@ -85,7 +91,18 @@ func parse(args []string) (o options, err error) {
 			continue
 		case "to", "why":
 		default:
-			return o, fmt.Errorf("unknown flag %s; put -- before arguments that begin with a minus sign", word)
+			i := slices.IndexFunc(own, func(f ownFlag) bool { return f.name == name })
+			switch _, repeated := o.own[name]; {
+			case i < 0:
+				return o, fmt.Errorf("unknown flag %s; put -- before arguments that begin with a minus sign", word)
+			case repeated:
+				return o, fmt.Errorf("-%s is given twice", name)
+			case own[i].example == "" && given:
+				return o, fmt.Errorf("-%s takes no value", name)
+			case own[i].example == "":
+				o.own[name] = ""
+				continue
+			}
 		}
 		if !given {
 			if len(args) == 0 {
@@ -93,10 +110,13 @@ func parse(args []string) (o options, err error) {
 			}
 			value, args = args[0], args[1:]
 		}
-		if name == "to" {
+		switch name {
+		case "to":
 			o.to = value
-		} else {
+		case "why":
 			o.why = value
+		default:
+			o.own[name] = value
 		}
 	}
 	return o, nil

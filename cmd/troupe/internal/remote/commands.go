@@ -34,6 +34,7 @@ var commands = map[string]command{
 	"actor":   {"troupe actor player/42 [-f]", "show an actor's node and state", 1, 1, true, actor},
 	"call":    {`troupe call player/42 [Grant 100 0 0 -why "ticket 5512"]`, "call a handler, or list the handlers", 1, math.MaxInt, false, call},
 	"edit":    {`troupe edit player/42 Gold=500 -why "ticket 5512"`, "change a field of a document", 2, math.MaxInt, false, edit},
+	"history": {"troupe history [player/42] [flags]", "show, export or erase recorded changes", 0, 1, false, history},
 	"tap":     {"troupe tap player/42", "print the messages that an actor handles", 1, 1, true, tap},
 	"faults":  {"troupe faults [-f]", "show recent warnings and errors", 0, 0, true, faults},
 	"calls":   {"troupe calls [-f]", "show failed calls and dead letters", 0, 0, true, calls},
@@ -44,6 +45,9 @@ var commands = map[string]command{
 	"block":   {`troupe block player/42 -why "..."`, "ban a player", 1, 1, false, act},
 	"drain":   {`troupe drain n3 -why "..."`, "shut a node down gracefully", 1, 1, false, act},
 }
+
+// ownFlags has the flags that only one command takes.
+var ownFlags = map[string][]ownFlag{"history": historyFlags}
 
 // check refuses words and flags that the command would ignore or misread.
 func (c command) check(o options) error {
@@ -94,9 +98,12 @@ func (c command) help() string {
 // a failure, 2 for wrong usage.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	cmd := commands[args[0]]
-	o, err := parse(args[1:])
+	o, err := parse(args[1:], ownFlags[args[0]]...)
 	if errors.Is(err, flag.ErrHelp) {
 		fmt.Fprint(stderr, cmd.help())
+		for _, f := range ownFlags[args[0]] {
+			fmt.Fprintf(stderr, "  -%-18s %s\n", f.name+" "+f.example, f.help)
+		}
 		return 0
 	}
 	if err == nil {

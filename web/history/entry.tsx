@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: MIT
+
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { get } from "../kit/desk";
+import { clock } from "../kit/format";
+import { Ref, Sign, type Place } from "../kit/screen";
+import { t } from "./words";
+
+/** The values are JSON texts, because JavaScript would round large integers. */
+export interface Change { path: string; before?: string; after?: string; unpaired?: boolean }
+
+export interface Message { to: string; handler: string }
+
+/** history.Entry in Go. */
+export interface Entry {
+  actor: string;
+  document: string;
+  key: string;
+  id: string;
+  time: string;
+  cause: "handler" | "gap" | "merged" | "step" | "job" | "durable" | "timer" | "activate" | "deactivate" | "edit" | "panic" | "background";
+  handler?: string;
+  reason?: string;
+  from?: string;
+  with?: string[];
+  sent?: Message[];
+  skipped?: string[];
+  merged?: number;
+  since?: string;
+  deleted?: boolean;
+  changes?: Change[];
+  items?: { item: string }[];
+}
+
+export interface Page { entries: Entry[]; next?: string }
+
+export const keyOf = (e: Entry): string => `${e.document} ${e.key} ${e.id} ${e.cause}`;
+
+/** Returns the address of a route with the parameters that are not empty. */
+export const address = (place: Place, route: string, params: Record<string, string>): string =>
+  `${place.base}${route}?quoted&${new URLSearchParams(Object.entries(params).filter(([, value]) => value)).toString()}`;
+
+/** Requests an address once, and again when it or `round` changes. The last value stays meanwhile. */
+export function useFetched<T>(from: string, round = 0): [value: T | undefined, trouble: Error | undefined] {
+  const [state, setState] = useState<[T | undefined, Error | undefined]>([undefined, undefined]);
+  useEffect(() => {
+    const ended = new AbortController();
+    get<T>(from, ended.signal).then((value) => setState([value, undefined]), (why: Error) => ended.signal.aborted || setState([undefined, why]));
+    return () => ended.abort();
+  }, [from, round]);
+  return state;
+}
+
+/** The reader's date and time, "2026-12-24 18:00:05". */
+export const moment = (at: string | number): string => `${new Date(at).toLocaleDateString("sv")} ${clock(at, true)}`;
+
+const FOLD = 160, SHOWN = 8;
+
+/** A JSON text, folded if it is long. */
+export const Value = ({ of }: { of: string }): JSX.Element =>
+  of.length < FOLD ? <code>{of}</code> : <details><summary><code>{of.slice(0, FOLD - 20)}…</code></summary><code>{of}</code></details>;
+
+function delta({ before = "", after = "" }: Change): string {
+  if (!/^-?\d+$/.test(before) || !/^-?\d+$/.test(after)) return "";
+  const d = BigInt(after) - BigInt(before);
+  return d > 0n ? `+${d}` : `−${-d}`;
+}
+
+function Line({ of }: { of: Change }): JSX.Element {
+  const { before, after } = of;
+  return (
+    <li><code class="path">{of.path}</code>{" "}
+      {before !== undefined && after !== undefined
+        ? <><Value of={before} /> → <Value of={after} /> <b>{delta(of)}</b></>
+        : <><b>{t(before === undefined ? "added" : "removed")}</b> <Value of={before ?? after ?? ""} /></>}
+      {of.unpaired && <span class="bad"> {t("unpaired")}</span>}
+    </li>
+  );
+}
+
+function Cause({ of }: { of: Entry }): JSX.Element {
+  if (of.cause === "merged") return <span class="bad">{of.merged} {t("merged")} {moment(of.since ?? of.time)}</span>;
+  return <>{of.handler && <b>{of.handler}</b>} {of.cause !== "handler" && <span class="dim">{t(of.cause)}</span>}
+    {of.skipped && <span class="dim"> {t("skipped")} {of.skipped.join(", ")}</span>}</>;
+}
+
+interface Props { of: Entry; place: Place; lead?: ComponentChildren; except?: string; children?: ComponentChildren }
+
+/** One entry of a list. `lead` precedes its cause; `except` is an item that needs no link. */
+export function Row({ of, place, lead, except, children }: Props): JSX.Element {
+  if (of.cause === "gap") return <li class="gap trouble"><Sign /><span>{t("gap")} {moment(of.time)}</span></li>;
+  const changes = of.changes ?? [];
+  const party = (word: "from" | "with" | "sent", name: string): JSX.Element => (
+    <span key={word + name}><span class="dim">{t(word)}</span> {name.includes("/") ? <Ref of={name} place={place} /> : <code>{name}</code>}</span>
+  );
+  return (
+    <li class="entry">
+      <time dateTime={of.time}>{moment(of.time)}</time>
+      <div>
+        <p class="facets">{lead}<span><Cause of={of} /></span>{of.reason && <q>{of.reason}</q>}
+          {of.from && party("from", of.from)}{of.with?.map((name) => party("with", name))}{of.sent?.map((m) => party("sent", m.to))}</p>
+        {of.deleted && <p><b>{t("deleted")}</b></p>}
+        <ul>{changes.slice(0, SHOWN).map((c, i) => <Line key={i} of={c} />)}</ul>
+        {changes.length > SHOWN && <details><summary>{changes.length - SHOWN} {t("moreChanges")}</summary><ul>{changes.slice(SHOWN).map((c, i) => <Line key={i} of={c} />)}</ul></details>}
+        <p class="facets">{of.items?.map(({ item }) => item !== except && <button key={item} class="plain link" onClick={() => place.go(`item/${item}`)}>{t("trail")} #{item}</button>)}</p>
+      </div>
+      {children}
+    </li>
+  );
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MIT
+
+import { words } from "../kit/text";
+
+export const t = words(
+  {
+    history: "History", field: "Field", allFields: "all fields", text: "Text", textHint: "handler, reason, actor or value", since: "From", until: "To",
+    none: "No entries match.", earlier: "Show earlier entries", refresh: "Refresh", stateAt: "State at", stateBefore: "State before", close: "Close",
+    gap: "Gap: the document was changed without history, by SQL, an upgrade or an older version, after", deleted: "The document was deleted.",
+    from: "from", with: "with", sent: "durable message to", merged: "entries were merged while the database was behind, since", skipped: "or one of",
+    unpaired: "zero or repeated item id", added: "added", removed: "removed", moreChanges: "more changes",
+    step: "transaction", job: "job", durable: "durable message", timer: "timer", activate: "activation", deactivate: "deactivation", edit: "edited by an operator",
+    panic: "a handler that panicked", background: "background work",
+    number: "Number to chart", overTime: "in the listed entries", then: "Then", now: "Now", same: "unchanged", earliest: "The earliest available time is",
+    unavailable: "This state is not available:", exchanges: "Exchanges with other actors since then",
+    exchangesNote: "Restoring these would duplicate goods. Correct a player with one of the game's handlers.", noExchanges: "None.", notAll: "Only the latest 1,000 entries were searched.",
+    item: "Item", itemHint: "the id of a unique item", findItem: "Show trail", trail: "Trail", holds: "Held now by", duplicated: "This item is duplicated. Copies:",
+    unheld: "None of these actors holds the item now.", inFlight: "It left in a durable message, which may be pending or a dead letter:", unknown: "No entry names this item.",
+    omitted: "earlier entries are omitted", in: "got it", out: "gave it up", changed: "changed it",
+    growth: "Daily growth", day: "Day (UTC)", entries: "Entries", size: "Estimated size", kept: "kept for", forever: "kept forever",
+    noTypes: "No field is tagged orm:\"history\".", findActor: "An actor's history is on its page; search for it above.",
+    export: "Export", format: "Format", lines: "JSON lines", exportNote: "The file contains personal data. For large exports, use the command.",
+    erase: "Erase", eraseNote: "All saved entries of this actor are deleted permanently. Its documents stay.",
+    paused: "Expiry is paused, because the clock has jumped forward.", resume: "Resume expiry", resumeNote: "Entries that are too old by the present clock are deleted permanently.",
+  },
+  {
+    history: "历史记录", field: "字段", allFields: "全部字段", text: "文本", textHint: "处理函数、原因、actor 或值", since: "从", until: "至",
+    none: "没有符合条件的记录。", earlier: "显示更早的记录", refresh: "刷新", stateAt: "某时刻的状态", stateBefore: "此前的状态", close: "关闭",
+    gap: "记录中断：文档被 SQL、升级或旧版本修改而未留下记录，时间晚于", deleted: "文档已删除。",
+    from: "来自", with: "对方", sent: "持久消息发往", merged: "条记录因数据库滞后而合并，始于", skipped: "或以下之一",
+    unpaired: "物品 ID 为零或重复", added: "新增", removed: "移除", moreChanges: "项其他变更",
+    step: "事务", job: "批量任务", durable: "持久消息", timer: "定时器", activate: "激活", deactivate: "停用", edit: "运维人员编辑",
+    panic: "发生 panic 的处理函数", background: "后台工作",
+    number: "图表中的数值", overTime: "基于所列记录", then: "当时", now: "现在", same: "未变", earliest: "最早可用的时间为",
+    unavailable: "无法得到该状态：", exchanges: "此后与其他 actor 的往来",
+    exchangesNote: "恢复这些变更会复制物品。请通过游戏的处理函数修正玩家数据。", noExchanges: "无。", notAll: "仅搜索了最近 1,000 条记录。",
+    item: "物品", itemHint: "唯一物品的 ID", findItem: "查看流转", trail: "流转记录", holds: "当前持有者", duplicated: "该物品已被复制。份数：",
+    unheld: "这些 actor 目前均未持有该物品。", inFlight: "物品已随持久消息发出，消息可能尚未送达或已成为死信：", unknown: "没有涉及该物品的记录。",
+    omitted: "更早的记录已省略", in: "获得", out: "交出", changed: "修改",
+    growth: "每日增长", day: "日期（UTC）", entries: "记录数", size: "估计大小", kept: "保留", forever: "永久保留",
+    noTypes: "没有带 orm:\"history\" 标签的字段。", findActor: "Actor 的历史记录在其页面上，请在上方搜索。",
+    export: "导出", format: "格式", lines: "JSON lines", exportNote: "文件包含个人数据。大量导出请使用命令。",
+    erase: "清除", eraseNote: "将永久删除该 actor 所有已保存的记录，其文档保留。",
+    paused: "时钟向前跳变，已暂停过期。", resume: "恢复过期", resumeNote: "按当前时钟已过期的记录将被永久删除。",
+  },
+);
