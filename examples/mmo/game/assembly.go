@@ -6,10 +6,12 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/flow"
+	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/table"
@@ -32,6 +34,7 @@ func Assembly(c *content.Content, open func() (*flow.Charts, error), group strin
 		Parts: []server.Part{
 			c.Part(group, append([]table.Option{validate}, options...)...),
 			jobs.Part(jobs.Config{}),
+			history.Part(history.Config{Keep: 7 * 24 * time.Hour}),
 			{Name: "charts", Setup: func(ctx context.Context, s *server.Server) error {
 				charts, err := open()
 				if err != nil {

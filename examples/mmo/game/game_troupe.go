@@ -2427,11 +2427,12 @@ type playerMoveReply struct {
 
 var playerMove = troupe.Method[playerMoveArgs, playerMoveReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Move",
-		Number:   23,
-		Access:   troupe.AccessClient,
-		MaxBytes: 64,
-		ArgNames: []string{"x", "y", "seq"},
+		Name:      "Move",
+		Number:    23,
+		Access:    troupe.AccessClient,
+		MaxBytes:  64,
+		ArgNames:  []string{"x", "y", "seq"},
+		NoHistory: true,
 	},
 	Invoke:      playerInvokeMove,
 	AppendArgs:  playerMoveAppendArgs,

@@ -19,12 +19,12 @@ import (
 type PlayerData struct {
 	Name      string
 	Look      int32
-	Gold      int64 `live:"owner"`
+	Gold      int64 `live:"owner" orm:"history"`
 	XP        int64 `live:"owner" orm:"index"`
 	HP        int32 `live:"owner"`
 	Zone      int64
 	X, Y      float32
-	Bag       map[int32]int32 `live:"owner"`
+	Bag       map[int32]int32 `live:"owner" orm:"history"`
 	Purchases []Receipt       // the last keepPurchases, oldest first
 	Bought    int64           // all purchases ever
 	Claimed   []int64         // letters that the mailbox may still have (G4)

@@ -4,6 +4,7 @@ package game
 
 import (
 	"context"
+	"fmt"
 	"sort"
 	"time"
 )
@@ -49,6 +50,7 @@ func (p *Player) buy(item, count int32, number int64) (Receipt, error) {
 		case d.Bag[item]+count > maxStack:
 			return Receipt{}, ErrFull
 		}
+		p.doc.Because(fmt.Sprint("purchase ", number))
 		d.book(-cost, item, count)
 		d.Bought++
 		r := Receipt{Number: number, Item: item, Count: count, Price: cost, Gold: d.Gold, At: time.Now().UTC()}

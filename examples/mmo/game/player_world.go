@@ -13,6 +13,7 @@ import (
 //
 //troupe:client
 //troupe:max 64
+//troupe:nohistory
 func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 	if !p.joined {
 		return ErrNotThere
