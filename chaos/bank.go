@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -45,11 +46,13 @@ type BankCounts struct {
 	Pushes int `json:"pushes"`
 	// Totals counts the sums over all accounts that PostgreSQL returned during the run.
 	Totals int `json:"totals"`
+	// Replayed counts the history entries that were compared with the accounts.
+	Replayed int `json:"replayed"`
 }
 
 // missing reports checks that had nothing to check.
 func (c BankCounts) missing(db string) (found []error) {
-	if c.Committed == 0 || c.NotCommitted == 0 || c.Peeks == 0 || c.Pushes == 0 || db == "postgres" && c.Totals == 0 {
+	if c.Committed == 0 || c.NotCommitted == 0 || c.Peeks == 0 || c.Pushes == 0 || c.Replayed == 0 || db == "postgres" && c.Totals == 0 {
 		found = append(found, errorf("a part of the bank was not tested: %+v", c))
 	}
 	return found
@@ -59,12 +62,12 @@ func (c BankCounts) missing(db string) (found []error) {
 type bankLog struct {
 	BankCounts
 	rounds, transfers int64
-	closed            map[int64]bank.Balance
+	closed            map[int64]bank.Closing
 }
 
 // runBank makes rounds until ctx ends, and audits the last round before last ends.
 func (w *workload) runBank(ctx, last context.Context) {
-	w.bank.closed = make(map[int64]bank.Balance)
+	w.bank.closed = make(map[int64]bank.Closing)
 	for ctx.Err() == nil {
 		w.bank.rounds++
 		base := accountBase + w.bank.rounds*accounts
@@ -89,7 +92,7 @@ func (w *workload) runBank(ctx, last context.Context) {
 			w.violate(err)
 		}
 		for id, c := range closings {
-			w.bank.closed[id] = c.Balance
+			w.bank.closed[id] = c
 		}
 	}
 }
@@ -185,7 +188,8 @@ func (w *workload) askAccount(ctx context.Context, rng *rand.Rand, request strin
 	return ok
 }
 
-// verifyBank checks that no late write has changed an account since its audit.
+// verifyBank checks that no late write has changed an account since its audit, and that the
+// account's history has exactly the transfers of its statement.
 func (w *workload) verifyBank(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, verifyFor)
 	defer cancel()
@@ -195,9 +199,17 @@ func (w *workload) verifyBank(ctx context.Context) {
 		if !w.askAccount(ctx, rng, "peek", id, &got) {
 			return
 		}
-		if got != want {
-			w.violate(errorf("X2: account %d was closed with %+v, and has %+v at the end", id, want, got))
+		if got != want.Balance {
+			w.violate(errorf("X2: account %d was closed with %+v, and has %+v at the end", id, want.Balance, got))
 		}
+		var replayed bank.Replayed
+		if !w.askAccount(ctx, rng, "replay", id, &replayed) {
+			return
+		}
+		if replayed.Problem != "" || replayed.Balance != got || !slices.Equal(replayed.Entries, want.Entries) {
+			w.violate(errorf("H1/H2: account %d has %+v, but its history gives %+v", id, want, replayed))
+		}
+		w.bank.Replayed += len(replayed.Entries)
 	}
 }
 

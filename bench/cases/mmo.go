@@ -21,6 +21,8 @@ const (
 	mmoLoad = "examples/mmo/internal/load"
 	// mmoBaseline is the environment variable that names a commit to compare with.
 	mmoBaseline = "TROUPE_BENCH_BASELINE"
+	// mmoNoHistory, in place of a commit, is the working tree without the game's history tags.
+	mmoNoHistory = "nohistory"
 	// mmoSmokeBots is the size of a smoke run, which also measures for a shorter time.
 	mmoSmokeBots = 20
 	// mmoLatency is the limit for the p99 of the time until another player sees a move, in ms.
@@ -52,6 +54,9 @@ func mmoCases() (all []compare.Case) {
 				}}
 			}
 			who := []compare.Contender{contender(compare.Ours, "")}
+			if transport == "tcp" && c.name == "move" {
+				who = append(who, contender(mmoNoHistory, mmoNoHistory))
+			}
 			if commit := os.Getenv(mmoBaseline); commit != "" && transport == "tcp" {
 				who = append(who, contender(commit, commit))
 			}
@@ -134,8 +139,11 @@ func buildMMO(b *compare.B, commit string) (program string) {
 	dir, err := os.MkdirTemp("", "bench-mmo")
 	compare.Must(err)
 	b.Cleanup(func() { compare.Must(os.RemoveAll(dir)) })
-	tree := root
-	if commit != "" {
+	program = filepath.Join(dir, "load")
+	tree, build := root, []string{"go", "build", "-trimpath", "-o", program}
+	if commit == mmoNoHistory {
+		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/mmo/game/player.go"), dir))
+	} else if commit != "" {
 		tree = filepath.Join(dir, "tree")
 		output(b, root, "git", "archive", "--prefix=tree/", "-o", tree+".tar", commit)
 		output(b, dir, "tar", "xf", "tree.tar")
@@ -146,9 +154,22 @@ func buildMMO(b *compare.B, commit string) (program string) {
 			compare.Must(os.WriteFile(filepath.Join(load, "current.go"), []byte(mmoReleased), 0o600))
 		}
 	}
-	program = filepath.Join(dir, "load")
-	output(b, tree, "go", "build", "-trimpath", "-o", program, "./"+mmoLoad)
+	output(b, tree, append(build, "./"+mmoLoad)...)
 	return program
+}
+
+// withoutHistory writes an overlay for the compiler into dir, in which a file has no history tags.
+func withoutHistory(file, dir string) (overlay string) {
+	source, err := os.ReadFile(file)
+	compare.Must(err)
+	plain := strings.ReplaceAll(string(source), ` orm:"history"`, "")
+	compare.Check("the game has history tags", plain != string(source), true)
+	edited, overlay := filepath.Join(dir, "plain.go"), filepath.Join(dir, "overlay.json")
+	list, err := json.Marshal(map[string]any{"Replace": map[string]string{file: edited}})
+	compare.Must(err)
+	compare.Must(os.WriteFile(edited, []byte(plain), 0o600))
+	compare.Must(os.WriteFile(overlay, list, 0o600))
+	return overlay
 }
 
 // output runs a command in dir and returns what it has printed.

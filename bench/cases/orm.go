@@ -36,6 +36,7 @@ func ormCases() []compare.Case {
 	if os.Getenv(PostgresVariable) != "" {
 		all = append(all, ormServerCases("postgres")...)
 		all = append(all, jobCases()...)
+		all = append(all, historyCases()...)
 	}
 	if os.Getenv(MySQLVariable) != "" {
 		all = append(all, ormServerCases("mysql")...)
@@ -79,6 +80,15 @@ func jobCases() []compare.Case {
 		all[i].Long, all[i].Runs, all[i].MaxRounds, all[i].Timeout = true, 1, 3, 20*time.Minute
 	}
 	return all
+}
+
+func historyCases() []compare.Case {
+	save := ormCase("orm/history/postgres", "as orm/save/postgres, with one history entry in each save; nohistory is the same game without the tag",
+		20_000, compare.Ours, "nohistory")
+	read := ormCase("orm/historyread/postgres", "reading the last 100 history entries of one of 4,000 players; ours has 5 million stored entries, "+
+		"tenth has 500,000; they are loaded by SQL and need 2 GB of disk", 500, compare.Ours, "tenth")
+	read.Long, read.SmokeN, read.MaxRounds, read.Timeout = true, 2, 1, 20*time.Minute
+	return []compare.Case{save, read}
 }
 
 func ormCase(name, about string, n int, contenders ...string) compare.Case {

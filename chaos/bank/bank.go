@@ -22,8 +22,8 @@ import (
 //
 //troupe:live 1
 type Balance struct {
-	Gold int64 `live:"owner"`
-	Last int64 `live:"owner"` // the number of the latest transfer
+	Gold int64 `live:"owner" orm:"history"`
+	Last int64 `live:"owner" orm:"history"` // the number of the latest transfer
 }
 
 // Entry is the part of one transfer that an account has booked.

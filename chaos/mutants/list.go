@@ -111,6 +111,12 @@ var extra = []mutant{
 	{name: "tx-watcher-in-prepare", layer: "L2", edits: []edit{
 		{"orm/transaction.go", "u.checkSize(b, len(w.Data))", "if b.watcher != nil {\n\t\t\tb.watcher.Look()\n\t\t}"},
 	}, check: bank(), anyFailure: true},
+	{name: "history-keeps-rollback", layer: "L0", edits: []edit{
+		{"orm/history_turn.go", "\t\tr.pending = slices.Delete(r.pending, was.entries, len(r.pending))\n", ""},
+	}, check: []string{"./history", "-run", "TestTransactions"}},
+	{name: "history-key-of-write", layer: "L0", edits: []edit{
+		{"orm/history_record.go", "w.Token = token", "w.Token, w.Key = token, w.Key+token.String()"},
+	}, check: []string{"./history", "-run", "TestEntryIsStoredOnce"}},
 	{name: "tx-outbox-not-restored", layer: "L2", edits: []edit{
 		{"orm/transaction.go", "\t\tm.box = p.outbox\n", ""},
 	}, check: bank(), anyFailure: true},

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	history "github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 )
@@ -50,9 +51,15 @@ type (
 		Token  orm.Token
 		Schema int
 		Data   []byte
+		Mode   orm.WriteMode
+	}
+	findRequest struct {
+		Table string
+		Query orm.Query
 	}
 	answer struct {
 		Row      orm.Row
+		Rows     []orm.Row
 		Outcomes []int
 		Fenced   bool
 		Error    string
@@ -65,16 +72,21 @@ func runDB(ctx context.Context, o options) error {
 		return err
 	}
 	s := &dbServer{store: store, tables: make(map[string]*orm.Table), last: make(map[string]orm.Token)}
-	for _, t := range tables() {
+	all := tables()
+	for _, name := range []string{history.LinksTable, history.Table("balance")} {
+		all = append(all, &orm.Table{Name: name}) // without the index by time, which the replay does not need
+	}
+	for _, t := range all {
 		s.tables[t.Name] = t
 	}
-	if err := store.Migrate(ctx, tables()); err != nil {
+	if err := store.Migrate(ctx, all); err != nil {
 		return err
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /load", s.load)
 	mux.HandleFunc("POST /save", s.save)
 	mux.HandleFunc("POST /swap", s.swap)
+	mux.HandleFunc("POST /find", s.find)
 	mux.HandleFunc("GET /stats", func(w http.ResponseWriter, _ *http.Request) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -107,7 +119,7 @@ func (s *dbServer) save(w http.ResponseWriter, r *http.Request) {
 	for i, g := range q {
 		for _, x := range g {
 			t := s.tables[x.Table]
-			groups[i] = append(groups[i], orm.Write{Table: t, Key: x.Key, Token: x.Token, Schema: x.Schema, Data: x.Data, Index: t.ZeroIndex()})
+			groups[i] = append(groups[i], orm.Write{Table: t, Key: x.Key, Token: x.Token, Schema: x.Schema, Data: x.Data, Index: t.ZeroIndex(), Mode: x.Mode})
 		}
 	}
 	s.mu.Lock()
@@ -118,7 +130,7 @@ func (s *dbServer) save(w http.ResponseWriter, r *http.Request) {
 			continue
 		}
 		for _, x := range q[i] {
-			if row := x.Table + " " + x.Key; s.last[row] != x.Token { // not a repetition
+			if row := x.Table + " " + x.Key; x.Mode == orm.Update && s.last[row] != x.Token { // not a repetition
 				s.stats.Writes++
 				s.acceptedLocked(row, x.Token)
 			}
@@ -140,6 +152,17 @@ func (s *dbServer) swap(w http.ResponseWriter, r *http.Request) {
 	}
 	s.mu.Unlock()
 	_ = json.NewEncoder(w).Encode(answerOf(orm.Row{Token: now}, nil, err))
+}
+
+func (s *dbServer) find(w http.ResponseWriter, r *http.Request) {
+	var q findRequest
+	if json.NewDecoder(r.Body).Decode(&q) != nil {
+		return
+	}
+	rows, err := s.store.Find(r.Context(), s.tables[q.Table], q.Query)
+	a := answerOf(orm.Row{}, nil, err)
+	a.Rows = rows
+	_ = json.NewEncoder(w).Encode(a)
 }
 
 // acceptedLocked checks that tokens only grow.
@@ -173,14 +196,17 @@ var _ orm.TokenSwapper = (*remoteDB)(nil)
 
 // Capabilities implements orm.Store.
 func (*remoteDB) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Writers: 2}
+	return orm.Capabilities{AtomicGroups: true, Writers: 2, Inserts: true}
 }
 
 // Migrate implements orm.Store; the database process has done it.
 func (*remoteDB) Migrate(context.Context, []*orm.Table) error { return nil }
 
-// Find implements orm.Store.
-func (*remoteDB) Find(context.Context, *orm.Table, orm.Query) ([]orm.Row, error) { return nil, nil }
+// Find implements orm.Store, for queries by key.
+func (d *remoteDB) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	a, err := d.ask(ctx, "/find", findRequest{t.Name, q})
+	return a.Rows, err
+}
 
 // Close implements orm.Store.
 func (*remoteDB) Close() error { return nil }
@@ -225,7 +251,7 @@ func (d *remoteDB) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome,
 	q := make([][]saveWrite, len(groups))
 	for i, g := range groups {
 		for _, w := range g {
-			q[i] = append(q[i], saveWrite{w.Table.Name, w.Key, w.Token, w.Schema, w.Data})
+			q[i] = append(q[i], saveWrite{w.Table.Name, w.Key, w.Token, w.Schema, w.Data, w.Mode})
 		}
 	}
 	a, err := d.ask(ctx, "/save", q)

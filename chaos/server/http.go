@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/chaos/bank"
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/orm"
 )
 
 // routes is what clients and the driver may ask for.
@@ -61,6 +62,11 @@ func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
 	mux.HandleFunc("POST /close/{id}", func(w http.ResponseWriter, r *http.Request) {
 		var out bank.Closing
 		err := call(n, r, troupe.ID("account", number(r, "id")), "Close", &out)
+		reply(w, out, err)
+	})
+	mux.HandleFunc("POST /replay/{id}", func(w http.ResponseWriter, r *http.Request) {
+		db, _ := troupe.Service[*orm.DB](n)
+		out, err := bank.Replay(r.Context(), db, number(r, "id"))
 		reply(w, out, err)
 	})
 	mux.HandleFunc("POST /desk/{id}", func(w http.ResponseWriter, r *http.Request) {

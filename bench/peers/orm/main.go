@@ -46,6 +46,12 @@ func all() []compare.Case {
 		{Name: "orm/job10k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: jobRate(postgres, 3)}, {Name: "standalone", New: jobRate(postgres, 1)}}},
 		{Name: "orm/job100k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: jobRate(postgres, 3)}}},
 		{Name: "orm/joblatency/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: jobLatency(postgres)}}},
+		{Name: "orm/history/postgres", Contenders: []compare.Contender{
+			{Name: compare.Ours, New: historySaves[recordedData](postgres)}, {Name: "nohistory", New: historySaves[plainData](postgres)},
+		}},
+		{Name: "orm/historyread/postgres", Contenders: []compare.Contender{
+			{Name: compare.Ours, New: historyReads(postgres, 5_000_000)}, {Name: "tenth", New: historyReads(postgres, 500_000)},
+		}},
 		{Name: "orm/load/postgres", Contenders: loads(ormbench.PostgresLoads, postgres)},
 		{Name: "orm/load/mysql", Contenders: loads(ormbench.MySQLLoads, mysql)},
 	}
