@@ -33,6 +33,8 @@ type Change struct {
 // assignments may form one Change. Changes in the last turn before deactivation are
 // reported too. fn must return quickly, and may send messages.
 //
+// Audit is a debugging aid: it may report changes that are never saved. Package history keeps a record.
+//
 // Call Audit after Show. A second call replaces fn, and nil stops auditing.
 func (v *View) Audit(fn func(Change)) {
 	if v.subject.Live == nil {
