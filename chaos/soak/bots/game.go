@@ -45,6 +45,13 @@ type playerBuyArgs struct {
 type playerBuyReply struct {
 }
 
+// PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
+type PlayerDataState struct {
+	Gold int64 `troupe:"1" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*PlayerDataState) LiveView() int32 { return 1 }
 func playerBuyAppendArgs(b []byte, m *playerBuyArgs) []byte {
 	if m.Receipt != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Receipt))

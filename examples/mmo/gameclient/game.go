@@ -590,6 +590,63 @@ type Ware struct {
 	Sold    bool   `troupe:"8"`
 }
 
+// CreatureState is what clients see of Creature. Receive it with a live.SpaceMirror[CreatureState].
+type CreatureState struct {
+	Pos   [2]float32 `troupe:"1" live:"all,step=1/32,pack=16"`
+	HP    int32      `troupe:"2" live:"all"`
+	MaxHP int32      `troupe:"3" live:"all"`
+	Kind  uint32     `troupe:"4" live:"all"`
+	Look  int32      `troupe:"5" live:"all"`
+	Level int32      `troupe:"6" live:"all"`
+	Name  string     `troupe:"7" live:"all"`
+	ID    int64      `troupe:"8" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*CreatureState) LiveView() int32 { return 2 }
+
+// PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
+type PlayerDataState struct {
+	Gold   int64           `troupe:"3" live:"all"`
+	XP     int64           `troupe:"4" live:"all"`
+	HP     int32           `troupe:"5" live:"all"`
+	Bag    map[int32]int32 `troupe:"9" live:"all"`
+	Guild  string          `troupe:"14" live:"all"`
+	Level  int32           `troupe:"18" live:"all"`
+	NextXP int64           `troupe:"19" live:"all"`
+	MaxHP  int32           `troupe:"20" live:"all"`
+	Tasks  []struct {
+		Deed string `troupe:"1"`
+		Text string `troupe:"2"`
+		Done bool   `troupe:"3"`
+	} `troupe:"22" live:"all"`
+	Trade struct {
+		ID          int64  `troupe:"1" live:"all"`
+		Partner     int64  `troupe:"2" live:"all"`
+		PartnerName string `troupe:"3" live:"all"`
+		Revision    int32  `troupe:"4" live:"all"`
+		Give        struct {
+			Gold  int64 `troupe:"1" live:"all"`
+			Items []struct {
+				Item  int32 `troupe:"1"`
+				Count int32 `troupe:"2"`
+			} `troupe:"2" live:"all"`
+		} `troupe:"5" live:"all"`
+		Get struct {
+			Gold  int64 `troupe:"1" live:"all"`
+			Items []struct {
+				Item  int32 `troupe:"1"`
+				Count int32 `troupe:"2"`
+			} `troupe:"2" live:"all"`
+		} `troupe:"6" live:"all"`
+		Confirmed        bool `troupe:"7" live:"all"`
+		PartnerConfirmed bool `troupe:"8" live:"all"`
+	} `troupe:"23" live:"all"`
+	Trades int64 `troupe:"24" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*PlayerDataState) LiveView() int32 { return 1 }
 func playerJoinAppendArgs(b []byte, _ *playerJoinArgs) []byte {
 	return b
 }

@@ -162,6 +162,48 @@ type Standing struct {
 	Games  int32  `troupe:"4"`
 }
 
+// LobbyDataState is what clients see of LobbyData. Receive it with a live.Mirror[LobbyDataState].
+type LobbyDataState struct {
+	Names []string `troupe:"1" live:"all"`
+	Left  int32    `troupe:"2" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*LobbyDataState) LiveView() int32 { return 3 }
+
+// PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
+type PlayerDataState struct {
+	Name    string `troupe:"1" live:"all"`
+	Points  int64  `troupe:"2" live:"all"`
+	Games   int32  `troupe:"3" live:"all"`
+	Waiting bool   `troupe:"4" live:"all"`
+	Room    string `troupe:"5" live:"all"`
+	Seat    int32  `troupe:"6" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*PlayerDataState) LiveView() int32 { return 1 }
+
+// RoomDataState is what clients see of RoomData. Receive it with a live.Mirror[RoomDataState].
+type RoomDataState struct {
+	Board struct {
+		Colours []byte `troupe:"1" live:"all"`
+		Owners  []byte `troupe:"2" live:"all"`
+	} `troupe:"1" live:"all"`
+	Seats []struct {
+		Name   string `troupe:"1"`
+		Fields int32  `troupe:"2"`
+		Points int32  `troupe:"3"`
+		Missed int32  `troupe:"4"`
+	} `troupe:"2" live:"all"`
+	Turn  int32 `troupe:"3" live:"all"`
+	Moves int32 `troupe:"4" live:"all"`
+	Over  bool  `troupe:"5" live:"all"`
+	Left  int32 `troupe:"6" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*RoomDataState) LiveView() int32 { return 2 }
 func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
 	if m.Name != "" {
 		b = wire.PutString(b, 0xa, m.Name)

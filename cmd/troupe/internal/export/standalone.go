@@ -13,7 +13,7 @@ import (
 // server's: its messages are types of its own, and named numbers and texts are
 // plain ones.
 func (s *Surface) Standalone(name string) *model.Package {
-	p := &model.Package{Name: name, Path: name, Types: types.NewPackage(name, name)}
+	p := &model.Package{Name: name, Path: name, Types: types.NewPackage(name, name), Views: s.Views}
 	c := copier{names: &names{}, made: make(map[string]*model.Message)}
 	for _, m := range s.Messages {
 		obj := types.NewTypeName(token.NoPos, p.Types, m.Name, nil)

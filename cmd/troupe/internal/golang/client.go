@@ -48,6 +48,9 @@ func Client(p *model.Package) ([]byte, error) {
 		fmt.Fprintf(&body, "\n// %s %s\ntype %s struct {\n%s}\n\n", m.Name, what, m.Name, e.structBody(m))
 		e.nested(m)
 	}
+	for _, v := range p.Views {
+		writeView(&body, im, v)
+	}
 	var file bytes.Buffer
 	fmt.Fprintf(&file, "%s\n\n// Package %s is a typed Go client of the game. It uses a session of package gate/client.\npackage %s\n\n%s\n",
 		load.Header, p.Name, p.Name, im.block())
