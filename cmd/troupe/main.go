@@ -10,6 +10,10 @@
 //
 // writes a small working game into a new or empty folder. See docs/codegen.md.
 //
+//	troupe dev [PACKAGE] [flags of the server]
+//
+// generates, builds and restarts the game whenever a source file changes.
+//
 // # Code generation
 //
 //	troupe gen [flags] [packages]
@@ -102,6 +106,7 @@ import (
 	"os/signal"
 	"slices"
 
+	"github.com/troupe-go/troupe/cmd/troupe/internal/dev"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/fix"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/gen"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/job"
@@ -113,6 +118,7 @@ import (
 
 const usage = `usage: troupe gen [flags] [packages]  generate code for actors and clients
        troupe new FOLDER              write a small working game
+       troupe dev [PACKAGE] [flags]   run the game, and restart it when a file changes
        troupe fix COMMAND             build, sign, apply or roll back a hot fix
        troupe tables COMMAND          check, export, compare or apply game tables
        troupe job COMMAND             run a step once on every stored actor that matches
@@ -143,6 +149,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	if len(args) > 0 && args[0] == "new" {
 		return scaffold.Run(ctx, args[1:], stdout, stderr)
+	}
+	if len(args) > 0 && args[0] == "dev" {
+		return dev.Run(ctx, ".", args[1:], stdout, stderr)
 	}
 	if len(args) > 0 && args[0] == "fix" {
 		return fix.Run(ctx, args[1:], stdout, stderr)

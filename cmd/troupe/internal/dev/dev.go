@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: MIT
+
+// Package dev is the command "troupe dev", which generates, builds and restarts a server when its
+// sources change.
+package dev
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const usage = `usage: troupe dev [PACKAGE] [flags of the server]
+
+Runs "go generate ./...", builds PACKAGE (default "."), and runs it. When a source file or an embedded
+file below the working directory changes, it does so again. After an error, the old server keeps running.
+`
+
+const (
+	pollEvery = 100 * time.Millisecond
+	// stopTimeout is longer than a server's default shutdown, which saves the actors.
+	stopTimeout = time.Minute
+	// maxRepeats bounds the builds after one change, for generators whose output differs each time.
+	maxRepeats = 2
+)
+
+// Run executes the command until ctx ends or a signal arrives, and returns its exit code. The writers
+// must be safe for concurrent use.
+func Run(ctx context.Context, dir string, args []string, stdout, stderr io.Writer) int {
+	d := &session{pkg: ".", args: args, sources: sources{dir: dir}, stdout: stdout, stderr: stderr}
+	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		d.pkg, d.args = args[0], args[1:]
+	}
+	if len(args) == 1 && (args[0] == "-h" || args[0] == "-help" || args[0] == "--help") {
+		fmt.Fprint(stderr, usage)
+		return 0
+	}
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
+	// With -e, an error in the code does not end the command.
+	if name, err := d.goCommand(ctx, "list", "-e", "-find", "-f", "{{.Name}}", d.pkg); err != nil || name != "main" {
+		fmt.Fprintf(stderr, "troupe dev: %q is not a main package; run the command in the game's folder, or name the server's package\n", d.pkg)
+		if err != nil {
+			fmt.Fprintln(stderr, name)
+		}
+		return 2
+	}
+	var err error
+	if d.temp, err = os.MkdirTemp("", "troupe-dev-"); err != nil {
+		fmt.Fprintln(stderr, "troupe dev:", err)
+		return 1
+	}
+	defer os.RemoveAll(d.temp)
+	defer d.stopServer()
+	d.watch(ctx)
+	return 0
+}
+
+type session struct {
+	pkg            string
+	args           []string
+	sources        sources
+	temp           string
+	stdout, stderr io.Writer
+
+	builds int
+	server *exec.Cmd // nil if none runs
+	exited chan error
+	sum    [sha256.Size]byte // of the server's program
+}
+
+func (d *session) say(format string, args ...any) {
+	fmt.Fprintf(d.stderr, "troupe dev: "+format+"\n", args...)
+}
+
+func (d *session) watch(ctx context.Context) {
+	var built, previous snapshot
+	for {
+		// Two equal scans in a row, because an editor may save several files, each in several steps.
+		now := d.sources.scan()
+		if maps.Equal(now, previous) && !maps.Equal(now, built) {
+			built = d.update(ctx, now)
+		}
+		previous = now
+		select {
+		case <-ctx.Done():
+			return
+		case <-d.exited:
+			state := d.server.ProcessState
+			if d.forgetServer(); ctx.Err() == nil { // the terminal sends Ctrl-C to the server too
+				d.say("the server has stopped (%v); it starts again after the next change", state)
+			}
+		case <-time.After(pollEvery):
+		}
+	}
+}
+
+// update brings the server up to date, and returns the sources that it has used.
+func (d *session) update(ctx context.Context, before snapshot) snapshot {
+	for repeat := 0; ; repeat++ {
+		began := time.Now()
+		output, err := d.goCommand(ctx, "generate", "./...")
+		generated := d.sources.scan()
+		d.builds++
+		program := filepath.Join(d.temp, fmt.Sprintf("server%d.exe", d.builds)) // Windows needs the suffix
+		if err == nil {
+			output, err = d.goCommand(ctx, "build", "-buildvcs=false", "-ldflags=-w", "-o", program, d.pkg)
+		}
+		if err == nil {
+			err = d.restart(program, began, repeat > 0)
+		}
+		if err != nil && ctx.Err() == nil {
+			next := "waiting for a change"
+			if d.server != nil {
+				next = "the old server keeps running"
+			}
+			d.say("the build has failed (%v); %s\n%s", err, next, output)
+		}
+		// A file that has changed during the generation can be its output, or an edit that it has missed.
+		if maps.Equal(before, generated) || repeat == maxRepeats || ctx.Err() != nil {
+			return generated
+		}
+		before = generated
+	}
+}
+
+func (d *session) goCommand(ctx context.Context, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir, cmd.WaitDelay = d.sources.dir, time.Second
+	var problems strings.Builder
+	cmd.Stderr = &problems
+	output, err := cmd.Output()
+	if err != nil {
+		return strings.TrimSpace(string(output) + problems.String()), fmt.Errorf("go %s: %w", args[0], err)
+	}
+	return strings.TrimSpace(string(output)), nil
+}
+
+// restart replaces the server, unless its program is the same.
+func (d *session) restart(program string, began time.Time, repeated bool) error {
+	data, err := os.ReadFile(program)
+	if err != nil {
+		return err
+	}
+	sum := sha256.Sum256(data)
+	if sum == d.sum && d.server != nil {
+		if !repeated {
+			d.say("the program is unchanged")
+		}
+		return os.Remove(program)
+	}
+	d.stopServer()
+	server := exec.Command(program, d.args...) //nolint:noctx // stopServer ends it gracefully
+	server.Dir, server.Stdout, server.Stderr, server.WaitDelay = d.sources.dir, d.stdout, d.stderr, time.Second
+	if err := server.Start(); err != nil {
+		return err
+	}
+	exited := make(chan error, 1)
+	go func() { exited <- server.Wait() }()
+	d.server, d.exited, d.sum = server, exited, sum
+	d.say("started after %.1f s", time.Since(began).Seconds())
+	return nil
+}
+
+func (d *session) stopServer() {
+	if d.server == nil {
+		return
+	}
+	kill := func() { _ = d.server.Process.Kill() }    // it fails only if the process has ended
+	if d.server.Process.Signal(os.Interrupt) != nil { // as on Windows
+		kill()
+	}
+	select {
+	case err := <-d.exited:
+		if err != nil {
+			d.say("the old server has stopped with an error: %v", err)
+		}
+	case <-time.After(stopTimeout):
+		d.say("the old server has not stopped within %v, and is killed", stopTimeout)
+		kill()
+		<-d.exited
+	}
+	d.forgetServer()
+}
+
+func (d *session) forgetServer() {
+	_ = os.Remove(d.server.Path) // Run removes the whole folder
+	d.server, d.exited = nil, nil
+}
