@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package recipes has the code of docs/recipes.md: daily reset, leaderboard, matchmaking, mail
-// with attachments, and trading. It is meant to be copied, not imported.
+// with attachments, trading, friends and payments. It is meant to be copied, not imported.
 package recipes
 
 import (
@@ -31,6 +31,7 @@ func Kinds() []troupe.Kind {
 		troupe.Singleton[Matchmaker]("matchmaker"),
 		troupe.Virtual[Match]("match"),
 		troupe.Virtual[Inbox]("inbox"),
+		troupe.Stub[Online]("online", troupe.Shards(8)),
 	}
 }
 
@@ -54,6 +55,9 @@ type PlayerData struct {
 	Match     int64            // matchmaking
 	Trades    int64            // trading
 	Offer     Offer            // trading
+	Added     map[int64]bool   // friends
+	AddedBy   map[int64]bool   // friends
+	Orders    map[string]bool  // payments
 	Outbox    orm.Outbox       // needed to send and receive durable messages
 }
 
@@ -94,6 +98,7 @@ type Player struct {
 	doc   orm.Doc[PlayerData]
 	db    *orm.DB
 	reset troupe.CronSchedule
+	beat  troupe.Timer
 }
 
 // OnActivate loads the player.
@@ -107,6 +112,9 @@ func (p *Player) OnActivate(ctx context.Context) error {
 	}
 	if p.doc.Data.Items == nil {
 		p.doc.Data.Items = map[string]int64{}
+	}
+	if p.doc.Data.Added == nil {
+		p.doc.Data.Added, p.doc.Data.AddedBy = map[int64]bool{}, map[int64]bool{}
 	}
 	return p.startDailyReset()
 }

@@ -607,6 +607,155 @@ func matchmakerInvokeLeave(ctx context.Context, self any, args *matchmakerLeaveA
 	return err
 }
 
+// OnlineRef is a typed reference to one actor of kind "online".
+type OnlineRef struct {
+	troupe.Handle
+}
+
+// OnlineAt returns a typed reference to the actor that ref identifies.
+func OnlineAt(from troupe.Caller, ref troupe.Ref) OnlineRef {
+	return OnlineRef{troupe.HandleOf(from, ref)}
+}
+
+// OnlineFor returns a reference to the shard that is responsible for key.
+func OnlineFor(from troupe.Caller, key int64) OnlineRef {
+	return OnlineRef{troupe.StubFor(from, "online", key)}
+}
+
+// OnlineForName is like OnlineFor, with a string key.
+func OnlineForName(from troupe.Caller, key string) OnlineRef {
+	return OnlineRef{troupe.StubForName(from, "online", key)}
+}
+
+// OnlineShard returns a reference to one shard, counted from 0.
+func OnlineShard(from troupe.Caller, shard int) OnlineRef {
+	return OnlineRef{troupe.HandleOf(from, troupe.ID("online", int64(shard)))}
+}
+
+// OnlineBroadcast sends to all actors of kind "online": every shard of a
+// stub, or every member of this node's pool.
+type OnlineBroadcast struct {
+	from troupe.Caller
+}
+
+// OnlineAll returns a reference to all actors of the kind.
+func OnlineAll(from troupe.Caller) OnlineBroadcast {
+	return OnlineBroadcast{from}
+}
+
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r OnlineRef) With(ctx context.Context) OnlineRef {
+	return OnlineRef{r.Handle.With(ctx)}
+}
+
+// Set calls the handler Online.Set and waits for its reply.
+//
+// Set records a heartbeat or a logout.
+func (r OnlineRef) Set(ctx context.Context, player int64, online bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &onlineSet, onlineSetArgs{Player: player, Online: online})
+	return err
+}
+
+// SendSet sends a one-way message to Online.Set without waiting.
+func (r OnlineRef) SendSet(player int64, online bool) error {
+	return troupe.Post(r.Handle, &onlineSet, onlineSetArgs{Player: player, Online: online})
+}
+
+// SendSet sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r OnlineBroadcast) SendSet(player int64, online bool) error {
+	return troupe.Broadcast(r.from, "online", &onlineSet, onlineSetArgs{Player: player, Online: online})
+}
+
+// Has calls the handler Online.Has and waits for its reply.
+//
+// Has reports whether a player is online.
+func (r OnlineRef) Has(ctx context.Context, player int64) (bool, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &onlineHas, onlineHasArgs{Player: player})
+	return reply.R0, err
+}
+
+// SendHas sends a one-way message to Online.Has without waiting.
+func (r OnlineRef) SendHas(player int64) error {
+	return troupe.Post(r.Handle, &onlineHas, onlineHasArgs{Player: player})
+}
+
+// SendHas sends to all actors of the kind without waiting. It tries every
+// actor and returns the first error.
+func (r OnlineBroadcast) SendHas(player int64) error {
+	return troupe.Broadcast(r.from, "online", &onlineHas, onlineHasArgs{Player: player})
+}
+
+// onlineHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type onlineHandlers interface {
+	Set(ctx context.Context, player int64, online bool) error
+	Has(ctx context.Context, player int64) (bool, error)
+}
+
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ onlineHandlers = (*Online)(nil)
+
+// onlineMethods lists the handlers in order of their numbers.
+var onlineMethods = []troupe.AnyMethod{&onlineSet, &onlineHas}
+
+// TroupeMethods implements troupe.Dispatcher.
+func (*Online) TroupeMethods() []troupe.AnyMethod { return onlineMethods }
+
+type onlineSetArgs struct {
+	Player int64 `troupe:"1"`
+	Online bool  `troupe:"2"`
+}
+
+type onlineSetReply struct {
+}
+
+var onlineSet = troupe.Method[onlineSetArgs, onlineSetReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Set",
+		Number:   1,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"player", "online"},
+	},
+	Invoke:      onlineInvokeSet,
+	AppendArgs:  onlineSetAppendArgs,
+	ParseArgs:   onlineSetParseArgs,
+	AppendReply: onlineSetAppendReply,
+	ParseReply:  onlineSetParseReply,
+}
+
+func onlineInvokeSet(ctx context.Context, self any, args *onlineSetArgs, _ *onlineSetReply) (err error) {
+	err = self.(onlineHandlers).Set(ctx, args.Player, args.Online)
+	return err
+}
+
+type onlineHasArgs struct {
+	Player int64 `troupe:"1"`
+}
+
+type onlineHasReply struct {
+	R0 bool `troupe:"1"`
+}
+
+var onlineHas = troupe.Method[onlineHasArgs, onlineHasReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Has",
+		Number:   2,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"player"},
+	},
+	Invoke:      onlineInvokeHas,
+	AppendArgs:  onlineHasAppendArgs,
+	ParseArgs:   onlineHasParseArgs,
+	AppendReply: onlineHasAppendReply,
+	ParseReply:  onlineHasParseReply,
+}
+
+func onlineInvokeHas(ctx context.Context, self any, args *onlineHasArgs, reply *onlineHasReply) (err error) {
+	reply.R0, err = self.(onlineHandlers).Has(ctx, args.Player)
+	return err
+}
+
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
 	troupe.Handle
@@ -643,6 +792,76 @@ func (r PlayerRef) ClaimDaily(ctx context.Context) error {
 // SendClaimDaily sends a one-way message to Player.ClaimDaily without waiting.
 func (r PlayerRef) SendClaimDaily() error {
 	return troupe.Post(r.Handle, &playerClaimDaily, playerClaimDailyArgs{})
+}
+
+// SetFriend calls the handler Player.SetFriend and waits for its reply.
+//
+// SetFriend adds or removes a player. Two players are friends while each has added the other.
+func (r PlayerRef) SetFriend(ctx context.Context, other int64, add bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSetFriend, playerSetFriendArgs{Other: other, Add: add})
+	return err
+}
+
+// SendSetFriend sends a one-way message to Player.SetFriend without waiting.
+func (r PlayerRef) SendSetFriend(other int64, add bool) error {
+	return troupe.Post(r.Handle, &playerSetFriend, playerSetFriendArgs{Other: other, Add: add})
+}
+
+// FriendChanged calls the handler Player.FriendChanged and waits for its reply.
+//
+// FriendChanged records that another player has added or removed this one.
+func (r PlayerRef) FriendChanged(ctx context.Context, other int64, added bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFriendChanged, playerFriendChangedArgs{Other: other, Added: added})
+	return err
+}
+
+// SendFriendChanged sends a one-way message to Player.FriendChanged without waiting.
+func (r PlayerRef) SendFriendChanged(other int64, added bool) error {
+	return troupe.Post(r.Handle, &playerFriendChanged, playerFriendChangedArgs{Other: other, Added: added})
+}
+
+// DurableFriendChanged sends a durable message to Player.FriendChanged. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r PlayerRef) DurableFriendChanged(other int64, added bool) error {
+	return troupe.PostDurable(r.Handle, &playerFriendChanged, time.Time{}, playerFriendChangedArgs{Other: other, Added: added})
+}
+
+// DurableFriendChanged is like PlayerRef.DurableFriendChanged, but sends at the scheduled time.
+func (r PlayerLater) DurableFriendChanged(other int64, added bool) error {
+	return troupe.PostDurable(r.handle, &playerFriendChanged, r.at, playerFriendChangedArgs{Other: other, Added: added})
+}
+
+// WithdrawFriendChanged cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r PlayerRef) WithdrawFriendChanged(other int64, added bool) int {
+	return troupe.WithdrawDurable(r.Handle, &playerFriendChanged, playerFriendChangedArgs{Other: other, Added: added})
+}
+
+// Friends calls the handler Player.Friends and waits for its reply.
+//
+// Friends returns the list. It does not activate the friends.
+func (r PlayerRef) Friends(ctx context.Context) ([]Friend, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &playerFriends, playerFriendsArgs{})
+	return reply.List, err
+}
+
+// SendFriends sends a one-way message to Player.Friends without waiting.
+func (r PlayerRef) SendFriends() error {
+	return troupe.Post(r.Handle, &playerFriends, playerFriendsArgs{})
+}
+
+// SetOnline calls the handler Player.SetOnline and waits for its reply.
+//
+// SetOnline starts or stops the heartbeat. In a game, the handler Session calls it with Presence.Online.
+func (r PlayerRef) SetOnline(ctx context.Context, online bool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerSetOnline, playerSetOnlineArgs{Online: online})
+	return err
+}
+
+// SendSetOnline sends a one-way message to Player.SetOnline without waiting.
+func (r PlayerRef) SendSetOnline(online bool) error {
+	return troupe.Post(r.Handle, &playerSetOnline, playerSetOnlineArgs{Online: online})
 }
 
 // AddScore calls the handler Player.AddScore and waits for its reply.
@@ -770,6 +989,19 @@ func (r PlayerLater) DurableSearchEnded(match int64) error {
 // returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawSearchEnded(match int64) int {
 	return troupe.WithdrawDurable(r.Handle, &playerSearchEnded, playerSearchEndedArgs{Match: match})
+}
+
+// Fulfill calls the handler Player.Fulfill and waits for its reply.
+//
+// Fulfill grants the goods of an order once. The order and the goods are saved together.
+func (r PlayerRef) Fulfill(ctx context.Context, order string, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
+	return err
+}
+
+// SendFulfill sends a one-way message to Player.Fulfill without waiting.
+func (r PlayerRef) SendFulfill(order string, g Goods) error {
+	return troupe.Post(r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
 }
 
 // Grant calls the handler Player.Grant and waits for its reply.
@@ -909,6 +1141,10 @@ func (r PlayerRef) At(at time.Time) PlayerLater {
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	ClaimDaily(ctx context.Context) error
+	SetFriend(ctx context.Context, other int64, add bool) error
+	FriendChanged(ctx context.Context, other int64, added bool) error
+	Friends(ctx context.Context) ([]Friend, error)
+	SetOnline(ctx context.Context, online bool) error
 	AddScore(ctx context.Context, points int64) error
 	Rank(ctx context.Context) (int64, error)
 	WriteMail(ctx context.Context, to int64, text string, attachment Goods) error
@@ -916,6 +1152,7 @@ type playerHandlers interface {
 	Search(ctx context.Context) error
 	CancelSearch(ctx context.Context) error
 	SearchEnded(ctx context.Context, match int64) error
+	Fulfill(ctx context.Context, order string, g Goods) error
 	Grant(ctx context.Context, g Goods) error
 	Status(ctx context.Context) (Status, error)
 	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error)
@@ -929,7 +1166,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerAddScore, &playerRank, &playerWriteMail, &playerClaimMail, &playerSearch, &playerCancelSearch, &playerSearchEnded, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerAddScore, &playerRank, &playerWriteMail, &playerClaimMail, &playerSearch, &playerCancelSearch, &playerSearchEnded, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -955,6 +1192,112 @@ var playerClaimDaily = troupe.Method[playerClaimDailyArgs, playerClaimDailyReply
 
 func playerInvokeClaimDaily(ctx context.Context, self any, _ *playerClaimDailyArgs, _ *playerClaimDailyReply) (err error) {
 	err = self.(playerHandlers).ClaimDaily(ctx)
+	return err
+}
+
+type playerSetFriendArgs struct {
+	Other int64 `troupe:"1"`
+	Add   bool  `troupe:"2"`
+}
+
+type playerSetFriendReply struct {
+}
+
+var playerSetFriend = troupe.Method[playerSetFriendArgs, playerSetFriendReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "SetFriend",
+		Number:   16,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"other", "add"},
+	},
+	Invoke:      playerInvokeSetFriend,
+	AppendArgs:  playerSetFriendAppendArgs,
+	ParseArgs:   playerSetFriendParseArgs,
+	AppendReply: playerSetFriendAppendReply,
+	ParseReply:  playerSetFriendParseReply,
+}
+
+func playerInvokeSetFriend(ctx context.Context, self any, args *playerSetFriendArgs, _ *playerSetFriendReply) (err error) {
+	err = self.(playerHandlers).SetFriend(ctx, args.Other, args.Add)
+	return err
+}
+
+type playerFriendChangedArgs struct {
+	Other int64 `troupe:"1"`
+	Added bool  `troupe:"2"`
+}
+
+type playerFriendChangedReply struct {
+}
+
+var playerFriendChanged = troupe.Method[playerFriendChangedArgs, playerFriendChangedReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "FriendChanged",
+		Number:   17,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"other", "added"},
+		Durable:  true,
+	},
+	Invoke:      playerInvokeFriendChanged,
+	AppendArgs:  playerFriendChangedAppendArgs,
+	ParseArgs:   playerFriendChangedParseArgs,
+	AppendReply: playerFriendChangedAppendReply,
+	ParseReply:  playerFriendChangedParseReply,
+}
+
+func playerInvokeFriendChanged(ctx context.Context, self any, args *playerFriendChangedArgs, _ *playerFriendChangedReply) (err error) {
+	err = self.(playerHandlers).FriendChanged(ctx, args.Other, args.Added)
+	return err
+}
+
+type playerFriendsArgs struct {
+}
+
+type playerFriendsReply struct {
+	List []Friend `troupe:"1"`
+}
+
+var playerFriends = troupe.Method[playerFriendsArgs, playerFriendsReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Friends",
+		Number: 18,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeFriends,
+	AppendArgs:  playerFriendsAppendArgs,
+	ParseArgs:   playerFriendsParseArgs,
+	AppendReply: playerFriendsAppendReply,
+	ParseReply:  playerFriendsParseReply,
+}
+
+func playerInvokeFriends(ctx context.Context, self any, _ *playerFriendsArgs, reply *playerFriendsReply) (err error) {
+	reply.List, err = self.(playerHandlers).Friends(ctx)
+	return err
+}
+
+type playerSetOnlineArgs struct {
+	Online bool `troupe:"1"`
+}
+
+type playerSetOnlineReply struct {
+}
+
+var playerSetOnline = troupe.Method[playerSetOnlineArgs, playerSetOnlineReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "SetOnline",
+		Number:   19,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"online"},
+	},
+	Invoke:      playerInvokeSetOnline,
+	AppendArgs:  playerSetOnlineAppendArgs,
+	ParseArgs:   playerSetOnlineParseArgs,
+	AppendReply: playerSetOnlineAppendReply,
+	ParseReply:  playerSetOnlineParseReply,
+}
+
+func playerInvokeSetOnline(ctx context.Context, self any, args *playerSetOnlineArgs, _ *playerSetOnlineReply) (err error) {
+	err = self.(playerHandlers).SetOnline(ctx, args.Online)
 	return err
 }
 
@@ -1136,6 +1479,33 @@ var playerSearchEnded = troupe.Method[playerSearchEndedArgs, playerSearchEndedRe
 
 func playerInvokeSearchEnded(ctx context.Context, self any, args *playerSearchEndedArgs, _ *playerSearchEndedReply) (err error) {
 	err = self.(playerHandlers).SearchEnded(ctx, args.Match)
+	return err
+}
+
+type playerFulfillArgs struct {
+	Order string `troupe:"1"`
+	G     Goods  `troupe:"2"`
+}
+
+type playerFulfillReply struct {
+}
+
+var playerFulfill = troupe.Method[playerFulfillArgs, playerFulfillReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Fulfill",
+		Number:   20,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"order", "g"},
+	},
+	Invoke:      playerInvokeFulfill,
+	AppendArgs:  playerFulfillAppendArgs,
+	ParseArgs:   playerFulfillParseArgs,
+	AppendReply: playerFulfillAppendReply,
+	ParseReply:  playerFulfillParseReply,
+}
+
+func playerInvokeFulfill(ctx context.Context, self any, args *playerFulfillArgs, _ *playerFulfillReply) (err error) {
+	err = self.(playerHandlers).Fulfill(ctx, args.Order, args.G)
 	return err
 }
 
@@ -1813,6 +2183,118 @@ func matchmakerLeaveParseReply(b []byte, m *matchmakerLeaveReply) error {
 	return nil
 }
 
+func onlineSetAppendArgs(b []byte, m *onlineSetArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
+	}
+	if m.Online {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func onlineSetParseArgs(b []byte, m *onlineSetArgs) error {
+	*m = onlineSetArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Player
+			m.Player = int64(v)
+		case 0x10: // Online
+			m.Online = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("onlineSetArgs 1:Player 2:Online", tag, i)
+		}
+	}
+	return nil
+}
+
+func onlineSetAppendReply(b []byte, _ *onlineSetReply) []byte {
+	return b
+}
+
+func onlineSetParseReply(b []byte, m *onlineSetReply) error {
+	*m = onlineSetReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("onlineSetReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func onlineHasAppendArgs(b []byte, m *onlineHasArgs) []byte {
+	if m.Player != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Player))
+	}
+	return b
+}
+
+func onlineHasParseArgs(b []byte, m *onlineHasArgs) error {
+	*m = onlineHasArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Player
+			m.Player = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("onlineHasArgs 1:Player", tag, i)
+		}
+	}
+	return nil
+}
+
+func onlineHasAppendReply(b []byte, m *onlineHasReply) []byte {
+	if m.R0 {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func onlineHasParseReply(b []byte, m *onlineHasReply) error {
+	*m = onlineHasReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("onlineHasReply 1:R0", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerClaimDailyAppendArgs(b []byte, _ *playerClaimDailyArgs) []byte {
 	return b
 }
@@ -1854,6 +2336,233 @@ func playerClaimDailyParseReply(b []byte, m *playerClaimDailyReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerClaimDailyReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetFriendAppendArgs(b []byte, m *playerSetFriendArgs) []byte {
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Other))
+	}
+	if m.Add {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func playerSetFriendParseArgs(b []byte, m *playerSetFriendArgs) error {
+	*m = playerSetFriendArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Other
+			m.Other = int64(v)
+		case 0x10: // Add
+			m.Add = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerSetFriendArgs 1:Other 2:Add", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetFriendAppendReply(b []byte, _ *playerSetFriendReply) []byte {
+	return b
+}
+
+func playerSetFriendParseReply(b []byte, m *playerSetFriendReply) error {
+	*m = playerSetFriendReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSetFriendReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendChangedAppendArgs(b []byte, m *playerFriendChangedArgs) []byte {
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Other))
+	}
+	if m.Added {
+		b = append(b, 0x10, 1)
+	}
+	return b
+}
+
+func playerFriendChangedParseArgs(b []byte, m *playerFriendChangedArgs) error {
+	*m = playerFriendChangedArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Other
+			m.Other = int64(v)
+		case 0x10: // Added
+			m.Added = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendChangedArgs 1:Other 2:Added", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendChangedAppendReply(b []byte, _ *playerFriendChangedReply) []byte {
+	return b
+}
+
+func playerFriendChangedParseReply(b []byte, m *playerFriendChangedReply) error {
+	*m = playerFriendChangedReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendChangedReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendsAppendArgs(b []byte, _ *playerFriendsArgs) []byte {
+	return b
+}
+
+func playerFriendsParseArgs(b []byte, m *playerFriendsArgs) error {
+	*m = playerFriendsArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendsArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendsAppendReply(b []byte, m *playerFriendsReply) []byte {
+	for i := range m.List {
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendFriend(b, &m.List[i], 2)
+		b = wire.Close(b, start)
+	}
+	return b
+}
+
+func playerFriendsParseReply(b []byte, m *playerFriendsReply) error {
+	*m = playerFriendsReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // List
+			n := len(m.List)
+			if n == cap(m.List) {
+				m.List = append(m.List, make([]Friend, wire.CountAt(b, i, tag))...)
+			}
+			m.List = m.List[:n+1]
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseFriend(content, &m.List[n], 2); err != nil {
+					return wire.InField("playerFriendsReply.List", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendsReply 1:List", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetOnlineAppendArgs(b []byte, m *playerSetOnlineArgs) []byte {
+	if m.Online {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func playerSetOnlineParseArgs(b []byte, m *playerSetOnlineArgs) error {
+	*m = playerSetOnlineArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Online
+			m.Online = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerSetOnlineArgs 1:Online", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerSetOnlineAppendReply(b []byte, _ *playerSetOnlineReply) []byte {
+	return b
+}
+
+func playerSetOnlineParseReply(b []byte, m *playerSetOnlineReply) error {
+	*m = playerSetOnlineReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerSetOnlineReply", tag, i)
 		}
 	}
 	return nil
@@ -2219,6 +2928,70 @@ func playerSearchEndedParseReply(b []byte, m *playerSearchEndedReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSearchEndedReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFulfillAppendArgs(b []byte, m *playerFulfillArgs) []byte {
+	if m.Order != "" {
+		b = wire.PutString(b, 0xa, m.Order)
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerFulfillParseArgs(b []byte, m *playerFulfillArgs) error {
+	*m = playerFulfillArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Order
+			m.Order, i = wire.StringAt(b, i)
+		case 0x12: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerFulfillArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerFulfillArgs 1:Order 2:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFulfillAppendReply(b []byte, _ *playerFulfillReply) []byte {
+	return b
+}
+
+func playerFulfillParseReply(b []byte, m *playerFulfillReply) error {
+	*m = playerFulfillReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFulfillReply", tag, i)
 		}
 	}
 	return nil
@@ -2695,6 +3468,43 @@ func troupeParseEntry(b []byte, m *Entry, depth int) error {
 		}
 		if i < 0 {
 			return wire.Refused("Entry 1:Player 2:Score", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendFriend(b []byte, m *Friend, _ int) []byte {
+	if m.ID != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.ID))
+	}
+	if m.Accepted {
+		b = append(b, 0x10, 1)
+	}
+	if m.Online {
+		b = append(b, 0x18, 1)
+	}
+	return b
+}
+
+func troupeParseFriend(b []byte, m *Friend, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // ID
+			m.ID = int64(v)
+		case 0x10: // Accepted
+			m.Accepted = v != 0
+		case 0x18: // Online
+			m.Online = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 3)
+		}
+		if i < 0 {
+			return wire.Refused("Friend 1:ID 2:Accepted 3:Online", tag, i)
 		}
 	}
 	return nil

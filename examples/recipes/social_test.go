@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MIT
+
+package recipes
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe/orm"
+)
+
+func TestFriends(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx := t.Context()
+		sees := func(id int64, want ...Friend) {
+			t.Helper()
+			settle()
+			got, err := w.player(id).Friends(ctx)
+			require.NoError(t, err)
+			require.Equal(t, want, got)
+		}
+		require.ErrorIs(t, w.player(1).SetFriend(ctx, 1, true), ErrInvalid)
+		require.NoError(t, w.player(1).SetFriend(ctx, 2, true))
+		w.outage(time.Second)
+		require.NoError(t, w.player(1).SetOnline(ctx, true))
+		sees(1)
+		sees(2, Friend{ID: 1}) // a request does not show the status
+		require.NoError(t, w.player(2).SetFriend(ctx, 1, true))
+		sees(1, Friend{2, true, false})
+		time.Sleep(5 * time.Minute)
+		sees(2, Friend{1, true, true})
+		require.NoError(t, w.player(1).SetOnline(ctx, false))
+		sees(2, Friend{1, true, false})
+
+		require.NoError(t, w.player(1).SetOnline(ctx, true))
+		require.NoError(t, w.node.Inspect().Panic(ctx, w.player(1).Ref())) // no logout is reported
+		time.Sleep(2 * beatEvery)
+		sees(2, Friend{1, true, false})
+
+		require.NoError(t, w.player(2).SetFriend(ctx, 1, false))
+		sees(1)
+		sees(2)
+	})
+}
+
+func TestPayment(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		var down atomic.Bool
+		w.store.Before = func(context.Context, []orm.Group) error {
+			if down.Load() {
+				return errors.New("the database is down")
+			}
+			return nil
+		}
+		pay := func(key, body string) int {
+			mac := hmac.New(sha256.New, []byte(key))
+			mac.Write([]byte(body))
+			r, response := httptest.NewRequest("POST", "/paid", strings.NewReader(body)), httptest.NewRecorder()
+			r.Header.Set("Signature", hex.EncodeToString(mac.Sum(nil)))
+			PaymentCallback(w.node, []byte("key"))(response, r)
+			return response.Code
+		}
+		const order = `{"order": "A-1", "player": 1, "goods": {"item": "gold", "count": 500}}`
+		require.Equal(t, 403, pay("other", order))
+		require.Equal(t, 400, pay("key", strings.Replace(order, "500", "-5", 1)))
+		w.owns(1, 0, 0)
+
+		down.Store(true)
+		require.Equal(t, 503, pay("key", order))
+		require.Equal(t, 503, pay("key", order), "a duplicate of an order that is not saved")
+		w.crash()
+		down.Store(false)
+		w.start()
+		require.Equal(t, 200, pay("key", order))
+		w.outage(time.Hour) // longer than the queue detects duplicates
+		w.owns(1, 500, 0)
+		require.Equal(t, 200, pay("key", order))
+		require.Equal(t, 200, pay("key", strings.Replace(order, "A-1", "A-2", 1)))
+		w.owns(1, 1000, 0)
+	})
+}
