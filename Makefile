@@ -12,7 +12,7 @@ WORKSPACE  := $(shell sed -n 's/^\t\(\.[^ ]*\)$$/\1/p' go.work)
 SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell find . -name go.mod \
 	-not -path '*/node_modules/*' -not -path '*/testdata/*' -not -path './tmp/*'))))
 # The packages of the game that `troupe new` writes. Patterns with ... skip their folder.
-STARTER    := ./cmd/troupe/internal/scaffold/_game ./cmd/troupe/internal/scaffold/_game/bots
+STARTER    := $(addprefix ./cmd/troupe/internal/scaffold/,_game _game/game _game/bots _game/cmd/bots)
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
 

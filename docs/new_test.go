@@ -27,7 +27,7 @@ func newGameCommands(t *testing.T) (inClone, installed string) {
 func (s *shell) requireVersion(clone string) {
 	s.t.Helper()
 	head := strings.TrimSpace(s.run("git -C " + clone + " rev-parse --short=12 HEAD"))
-	for _, module := range []string{"", "/gate", "/console", "/cmd/troupe"} {
+	for _, module := range []string{"", "/account", "/gate", "/console", "/cmd/troupe"} {
 		require.Contains(s.t, s.run("go list -m github.com/troupe-go/troupe"+module), head)
 	}
 }
@@ -45,10 +45,16 @@ func TestNewFromClone(t *testing.T) {
 	readme, err := os.ReadFile(filepath.Join(s.dir, "README.md"))
 	require.NoError(t, err)
 	s.write("handler.txt", goBlock.FindStringSubmatch(string(readme))[1])
-	s.run("cat handler.txt >>player.go && go generate")
 	address := freeAddress(t)
-	require.Contains(t, s.beside("go run . -admin off -http "+address, `for i in {1..600}; do sleep 0.2; grep -q HTTP: beside.log && break; done
-		node -e 'fetch("http://`+address+`/game.js").then((r) => r.text()).then(console.log)'`), "fire(")
+	printed := s.beside("go tool troupe dev -admin off -http "+address, `started() { for i in {1..3000}; do [ "$(grep -c HTTP: beside.log)" = $1 ] && break; sleep 0.2; done; }
+		started 1
+		cat handler.txt >>game/player.go
+		started 2
+		node -e 'fetch("http://`+address+`/game.js").then((r) => r.text()).then(console.log)'
+		go run ./cmd/bots -n 5 -for 3s -url http://`+address)
+	require.Contains(t, printed, "fire(")
+	require.Regexp(t, `(?m)^login +5 `, printed)
+	require.Regexp(t, `(?m)^dig +[1-9]`, printed)
 }
 
 // TestNewFromPackage installs the command from the folder of `make package`. The game has an
@@ -63,7 +69,7 @@ func TestNewFromPackage(t *testing.T) {
 	s.run("cd .. && go work init")
 	_, commands := newGameCommands(t)
 	printed := s.run(strings.Replace(commands, "mygame", `"Ann's Game"`, 1))
-	cd, _, ok := strings.Cut(printed[strings.Index(printed, "\t")+1:], "\n\tgo run .\n")
+	cd, _, ok := strings.Cut(printed[strings.Index(printed, "\t")+1:], "\n\tgo tool troupe dev\n")
 	require.True(t, ok, printed)
 	s.run(cd + "\ngo test ./...")
 	s.requireVersion(clone)

@@ -10,7 +10,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -26,12 +25,9 @@ var (
 	// part is what a reader of the tutorial does next: write a file of a step, or type
 	// commands. Files stay for the steps that follow, until they are replaced.
 	part = regexp.MustCompile("(?s)<!-- not compiled: step (\\d+), (\\S+); [^\n]*-->\n```\\w+\n(.*?)```|```sh\n(.*?)```")
-	// output is what the tutorial shows of a run.
-	output = regexp.MustCompile("(?s)^\\$ (go run [^\n]*)\n(.*)$")
 )
 
-// TestTutorial does what a reader of tutorial.md does: it writes the files, types the
-// commands, and compares what is printed.
+// TestTutorial does what a reader of tutorial.md does: it writes the files and types the commands.
 func TestTutorial(t *testing.T) {
 	s := newShell(t)
 	text, err := os.ReadFile("tutorial.md")
@@ -40,52 +36,34 @@ func TestTutorial(t *testing.T) {
 	require.Greater(t, len(steps), 6)
 	for i, step := range steps[1:] {
 		for _, p := range part.FindAllStringSubmatch(step, -1) {
-			name, code, commands := p[2], p[3], p[4]
-			switch run := output.FindStringSubmatch(commands); {
+			switch name, code, commands := p[2], p[3], p[4]; {
 			case name != "":
 				require.Equal(t, fmt.Sprint(i+1), p[1], "the number of the step of %s", name)
 				s.write(name, code)
-			case run != nil:
-				s.run("go generate") // a later step says so in its text
-				require.Equal(t, run[2], s.run(run[1]), "step %d", i+1)
-			case commands == "go run .\n":
-				s.follow(t)
-			case strings.Contains(commands, "go run ./examples/room"):
-				game := strings.Replace(commands, "/room", "/room -admin off -http "+freeAddress(t)+" -db "+filepath.Join(t.TempDir(), "room.db"), 1)
-				require.Contains(t, s.beside(game, `for i in {1..600}; do sleep 0.2; grep -q Play: beside.log && break; done
-					node -e 'fetch(process.argv[1]).then((r) => r.text()).then(console.log)' "$(sed -n 's/^Play: *//p' beside.log)"`), "<title>")
-			case strings.Contains(commands, "kill"): // one voter on a free port, instead of three on fixed ports
-				build, _, _ := strings.Cut(commands, "\n")
-				s.run(build + "\ngo test .")
-				peers := "./counter -peers n1=" + freeAddress(t) + " -name n1"
-				require.Contains(t, s.beside(peers, `for i in {1..600}; do sleep 0.2; grep -q "apples 2" beside.log && break; done; cat beside.log`), "apples 2, counted on n1")
+			case commands == "go tool troupe dev\n": // TestNewFromClone runs it; here, go generate follows each step
+			case strings.Contains(commands, "page/main.js"):
+				s.run(commands + "node --input-type=module --check <page/main.js && grep -q 'donate(' page/game.js")
+			case strings.Contains(commands, "kill"):
+				s.runCluster(commands)
 			default:
 				s.run(commands)
 			}
 		}
-		if i < 7 { // the last step is in the clone
-			require.Empty(t, s.run("gofmt -l *.go"), "step %d", i+1)
-		}
+		require.Empty(t, s.run("go generate && gofmt -l ."), "step %d", i+1)
 	}
 }
 
-// follow starts the program of the page, clicks, and waits until the page has moved.
-func (s *shell) follow(t *testing.T) {
-	address := freeAddress(t)
-	s.write("reader.mjs", `// A browser for one page: it has elements, and an address.
-const shown = {}, ask = fetch;
-globalThis.document = { querySelector: (name) => shown[name] ??= {} };
-globalThis.fetch = (path, init) => ask(new URL(path, "http://`+address+`"), init);
-await import("./page/page.js");
-await shown.button.onclick();
-for (let i = 0; i < 100 && !(shown["#seconds"].textContent > 2 && shown["#clicks"].textContent > 0); i++) {
-  await new Promise((resolve) => setTimeout(resolve, 100));
-}
-console.log(shown["#clicks"].textContent, "clicks,", shown["#seconds"].textContent, "seconds");
-process.exit();
-`)
-	require.Equal(t, "1 clicks, 3 seconds\n", s.beside("go run . -admin off -http "+address, `for i in {1..600}; do sleep 0.2; (: </dev/tcp/`+strings.Replace(address, ":", "/", 1)+`) 2>/dev/null && break; done
-		node --experimental-websocket --no-warnings reader.mjs`))
+// runCluster runs the commands of the cluster on free ports, and waits for the nodes instead of 10 s.
+func (s *shell) runCluster(commands string) {
+	s.t.Helper()
+	http := []string{freeAddress(s.t), freeAddress(s.t), freeAddress(s.t)}
+	commands = strings.NewReplacer(
+		"127.0.0.1:7001", freeAddress(s.t), "127.0.0.1:7002", freeAddress(s.t), "127.0.0.1:7003", freeAddress(s.t),
+		"127.0.0.1:808$i", "${http[i]} -admin off -join-timeout 2m >n$i.log", "127.0.0.1:8081", http[0],
+		"sleep 10", `for try in {1..600}; do sleep 0.2; [ "$(cat n?.log | grep -c HTTP:)" = 3 ] && break; done`,
+	).Replace(commands)
+	printed := s.run("http=(- " + strings.Join(http, " ") + ")\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n" + commands)
+	require.Regexp(s.t, `(?m)^login +50 `, printed)
 }
 
 // beside runs lines while a program runs whose output is in beside.log, and ends that.

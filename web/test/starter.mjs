@@ -15,7 +15,7 @@ const shows = (page, id, text) => page.waitForSelector(`#${id}:text-is("${text}"
 
 await withServer("../cmd/troupe/internal/scaffold/_game", [".", "-http", "127.0.0.1:0", "-admin", "off", "-data", data], async (url, browser) => {
   for (const [name, size] of Object.entries({ desktop, phone })) {
-    await step(`dig, hire and reload on a ${name}`, async () => {
+    await step(`dig, hire, reload, register and sign in on a ${name}`, async () => {
       const page = await open(browser, url, "#dig:enabled", size);
       await shows(page, "price", 10);
       assert.ok(await page.isDisabled("#hire"), "a new player has no gold");
@@ -27,6 +27,26 @@ await withServer("../cmd/troupe/internal/scaffold/_game", [".", "-http", "127.0.
       await shoot(page, `starter-${name}`);
       await page.reload();
       await shows(page, "miners", 1);
+
+      const submit = async (on, action, password) => {
+        await on.fill("[name=name]", `<i>${name}</i>`);
+        await on.fill("[name=password]", password);
+        await on.click(`[value=${action}]`);
+      };
+      await page.click("summary");
+      await submit(page, "register", "correct horse");
+      await shows(page, "name", `<i>${name}</i>`);
+      const other = await open(browser, url, "#dig:enabled", size);
+      await other.click("summary");
+      await submit(other, "signin", "wrong horse");
+      await shows(other, "problem", "wrong name or password");
+      await shoot(other, `starter-form-${name}`);
+      await submit(other, "signin", "correct horse");
+      await shows(other, "miners", 1);
+      await shoot(other, `starter-member-${name}`);
+      await other.click("#signout");
+      await other.waitForSelector("summary");
+      await shows(other, "miners", 0);
       assert.ok(await overflow(page) <= 0);
       assert.deepEqual(page.problems, []);
     });

@@ -22,7 +22,7 @@ import (
 	"time"
 )
 
-//go:embed _game/*.go _game/*.json _game/README.md _game/.gitignore _game/Dockerfile _game/.dockerignore _game/bots _game/page
+//go:embed _game/*.go _game/README.md _game/.gitignore _game/Dockerfile _game/.dockerignore _game/bots _game/cmd _game/game _game/page
 var template embed.FS
 
 const (
@@ -43,6 +43,7 @@ go ` + goVersion + `
 require (
 	github.com/evanw/esbuild v0.25.12
 	github.com/troupe-go/troupe %[2]s
+	github.com/troupe-go/troupe/account %[2]s
 	github.com/troupe-go/troupe/cmd/troupe %[2]s
 	github.com/troupe-go/troupe/console %[2]s
 	github.com/troupe-go/troupe/gate %[2]s
@@ -98,7 +99,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if g.dir != "." {
 		fmt.Fprintf(stdout, "\tcd %s\n", shellWord(g.dir))
 	}
-	fmt.Fprint(stdout, "\tgo run .\n\nREADME.md describes the files and the next steps.\n")
+	fmt.Fprint(stdout, "\tgo tool troupe dev\n\nREADME.md describes the files and the next steps.\n")
 	return 0
 }
 

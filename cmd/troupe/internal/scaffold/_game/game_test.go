@@ -11,6 +11,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold/_game/bots"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold/_game/game"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
@@ -25,12 +26,12 @@ func TestHire(t *testing.T) {
 			Server: func(int) server.Config { return assembly() },
 			Disk:   true, // for RestartAll
 		})
-		ann := connect(t, cluster, "the-secret-of-player-ann")
-		bob := connect(t, cluster, "the-secret-of-player-bob")
+		phone := newDevice(cluster)
+		ann, bob := connect(t, cluster, phone), connect(t, cluster, newDevice(cluster))
 
 		var refused *client.StatusError
-		if err := ann.Hire(t.Context()); !errors.As(err, &refused) || refused.User != ErrNotEnoughGold.Code {
-			t.Fatalf("hiring without gold: got %v, want %v", err, ErrNotEnoughGold)
+		if err := ann.Hire(t.Context()); !errors.As(err, &refused) || refused.User != game.ErrNotEnoughGold.Code {
+			t.Fatalf("hiring without gold: got %v, want %v", err, game.ErrNotEnoughGold)
 		}
 		for range 10 {
 			if err := ann.Dig(t.Context()); err != nil {
@@ -45,7 +46,7 @@ func TestHire(t *testing.T) {
 		if got := ann.sees(); got.Miners != 1 || got.Gold < 59 || got.Gold > 61 {
 			t.Errorf("after a minute: ann sees %+v, want 1 miner and about 60 gold", got)
 		}
-		if got, want := bob.sees(), (PlayerData{Price: 10}); got != want {
+		if got, want := bob.sees(), (bots.PlayerDataState{Price: 10}); got != want {
 			t.Errorf("bob sees %+v, want %+v", got, want)
 		}
 
@@ -54,6 +55,16 @@ func TestHire(t *testing.T) {
 		if got := ann.sees(); got.Miners != 1 || got.Gold < 70 {
 			t.Errorf("after a restart: ann sees %+v, want 1 miner and more gold", got)
 		}
+
+		laptop, login := newDevice(cluster), client.AccountRequest{Name: "Ann", Password: "correct horse"}
+		if err := errors.Join(phone.Do(t.Context(), "register", login, nil), laptop.Do(t.Context(), "signin", login, nil)); err != nil {
+			t.Fatal(err)
+		}
+		ann = connect(t, cluster, laptop)
+		time.Sleep(time.Second)
+		if got := ann.sees(); got.Miners != 1 {
+			t.Errorf("on another device: ann sees %+v, want 1 miner", got)
+		}
 	})
 }
 
@@ -61,15 +72,19 @@ func TestHire(t *testing.T) {
 type bot struct {
 	bots.PlayerClient
 	mu     sync.Mutex
-	mirror live.Mirror[PlayerData]
+	mirror live.Mirror[bots.PlayerDataState]
 }
 
-// connect logs in through the game's /login endpoint.
-func connect(t *testing.T, cluster *gatetest.Cluster, secret string) *bot {
+func newDevice(cluster *gatetest.Cluster) *client.Account {
+	return &client.Account{HTTP: cluster.HTTPClient()}
+}
+
+// connect logs a device in. A new device gets a guest account.
+func connect(t *testing.T, cluster *gatetest.Cluster, device *client.Account) *bot {
 	t.Helper()
 	b := &bot{}
 	b.PlayerClient = bots.NewPlayerClient(cluster.Dial(troupe.Ref{}, client.Config{
-		Login: cluster.PostLogin(`{"secret": "` + secret + `"}`),
+		Login: device.Login,
 		OnPush: func(push client.Push) {
 			b.mu.Lock()
 			defer b.mu.Unlock()
@@ -82,7 +97,7 @@ func connect(t *testing.T, cluster *gatetest.Cluster, secret string) *bot {
 }
 
 // sees returns the state that the client has received.
-func (b *bot) sees() PlayerData {
+func (b *bot) sees() bots.PlayerDataState {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.mirror.State

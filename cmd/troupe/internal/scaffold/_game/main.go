@@ -9,14 +9,14 @@ import (
 	"log"
 	"net/http"
 
-	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/scaffold/_game/game"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
 
-//go:generate go tool troupe gen -ts page/game.ts -go bots/game.go
+//go:generate go tool troupe gen -ts page/game.ts -go bots/game.go ./game
 //go:generate go tool esbuild page/game.ts --outfile=page/game.js --log-level=warning
 
 //go:embed page
@@ -36,10 +36,11 @@ func main() {
 func assembly() server.Config {
 	return server.Config{
 		Name:      "mygame",
-		Kinds:     []troupe.Kind{troupe.Virtual[Player]("player")},
-		Documents: []*orm.Type{orm.Document[PlayerData]("player")},
+		Kinds:     game.Kinds(),
+		Documents: game.Documents(),
 		Parts: []server.Part{
-			gate.Part(gate.PartConfig{Authenticate: login}), // serves /login and /gate
+			gate.Part(gate.PartConfig{}),   // serves /login and /gate
+			account.Part(account.Config{}), // guests, passwords, bans and deletion
 			console.Part(console.Config{}),
 		},
 	}

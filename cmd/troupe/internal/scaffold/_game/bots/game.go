@@ -63,6 +63,15 @@ type playerHireArgs struct {
 type playerHireReply struct {
 }
 
+// PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
+type PlayerDataState struct {
+	Gold   int64 `troupe:"1" live:"all"`
+	Miners int64 `troupe:"2" live:"all"`
+	Price  int64 `troupe:"3" live:"all"`
+}
+
+// LiveView returns the number that identifies the view.
+func (*PlayerDataState) LiveView() int32 { return 1 }
 func playerDigAppendArgs(b []byte, _ *playerDigArgs) []byte {
 	return b
 }

@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: MIT
 
 import { Client, Views } from "@troupe/client";
+import { account, showAccount } from "./account.js";
 import { PlayerClient, PlayerDataView } from "./game.js";
 
 const $ = (id) => document.getElementById(id);
-
-// The secret identifies this browser's player; see login.go.
-localStorage.secret ??= crypto.getRandomValues(new Uint32Array(6)).join("-");
 
 const data = new PlayerDataView(); // mirrors PlayerData of the server
 const views = new Views(data);
 let online = false;
 
 const player = new PlayerClient(new Client({
-  login: () => fetch("login", { method: "POST", body: JSON.stringify({ secret: localStorage.secret }) }),
+  login: account.login,
   onPush: (push) => views.take(push),
   onState: ({ state, why }) => {
     online = state !== "disconnected" && state !== "ended";
     $("status").textContent = online ? "" : state === "ended" ? `Session ended (${why}). Reload to play here.` : "Reconnecting…";
+    if (state === "connected" || state === "ended") showAccount();
     draw();
   },
 }));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package main
+package game
 
 import (
 	"context"
@@ -74,6 +74,9 @@ func (p *Player) Hire(ctx context.Context) error {
 	d.Price = price(d.Miners)
 	return p.doc.Save(ctx)
 }
+
+// Erase is called when the player's account is deleted. Also remove the player from other actors here.
+func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
 
 // mine earns 1 gold per miner every second. It ends when the player is offline, so that the actor
 // can leave memory.
