@@ -46,7 +46,7 @@ func main() {
 // play is one bot. It digs about five times a second, and hires a miner when it has the gold.
 func play(ctx context.Context, url string, duration time.Duration, r *results) {
 	var mirror live.Mirror[bots.PlayerDataState]
-	var canHire atomic.Bool
+	var canHire, leaving atomic.Bool
 	var session *client.Client
 	cfg := client.Config{
 		Login: (&client.Account{URL: url}).Login,
@@ -56,7 +56,7 @@ func play(ctx context.Context, url string, duration time.Duration, r *results) {
 			canHire.Store(mirror.Shown() && mirror.State.Gold >= mirror.State.Price)
 		},
 		OnState: func(e client.Event) {
-			if e.State == client.Disconnected && !errors.As(e.Err, new(*client.GoodbyeError)) { // a goodbye is a move or a wait
+			if e.State == client.Disconnected && !leaving.Load() && !errors.As(e.Err, new(*client.GoodbyeError)) { // a goodbye is a move or a wait
 				r.fail("connection", e.Err)
 			}
 		},
@@ -68,6 +68,7 @@ func play(ctx context.Context, url string, duration time.Duration, r *results) {
 		return
 	}
 	defer session.Close()
+	defer leaving.Store(true)
 	player := bots.NewPlayerClient(session)
 	for end := time.Now().Add(duration); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(100*time.Millisecond + rand.N(200*time.Millisecond)) {
 		if canHire.Swap(false) {
