@@ -42,6 +42,7 @@
 //	//troupe:level 3           with client: only clients of this level or higher
 //	//troupe:system            only gm and system nodes may call it
 //	//troupe:durable           it also accepts durable messages
+//	//troupe:nohistory         it changes no field that is tagged `orm:"history"`
 //	//troupe:max 4096          the maximum size of the encoded arguments in bytes
 //	//troupe:secret token      parameters to omit from pages, logs and the audit log; for
 //	                           a struct field, use the tag `troupe:",secret"`
@@ -58,6 +59,7 @@
 //	troupe top                       show problems, nodes and the busiest actors
 //	troupe actor player/42           show an actor's node and state
 //	troupe tap player/42             print the messages that an actor handles
+//	troupe history player/42         show, export or erase recorded changes
 //	troupe faults                    show recent warnings and errors
 //	troupe calls                     show failed calls and dead letters
 //	troupe unsaved                   show documents that are not saved yet
