@@ -91,7 +91,10 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
 		for _, same := range [][]string{
 			{"Zoë Ray", "zoe\u0308 ray", " ZOË  RAY\n", "\ufeffＺｏë\u3000Ｒａｙ", "Zoë\u00a0Ray\u200b"},
-			{"Straße", "STRASSE"}, {"ΟΔΟΣ", "οδος", "οδοσ"}, {"한글", "\u1112\u1161\u11ab\u1100\u1173\u11af"}, {"ｶﾞﾝ", "ガン"},
+			{"Straße", "STRASSE"},
+			{"ΟΔΟΣ", "οδος", "οδοσ"},
+			{"한글", "\u1112\u1161\u11ab\u1100\u1173\u11af"},
+			{"ｶﾞﾝ", "ガン"},
 			{"Jörg@Mail.Test", " jo\u0308rg＠mail.test "},
 		} {
 			field := map[bool]string{false: "name", true: "email"}[strings.Contains(same[0], "@")]

@@ -44,7 +44,7 @@ type verifier struct {
 func newVerifier(o OIDC) (*verifier, error) {
 	u, err := url.Parse(o.Issuer)
 	if err != nil || u.Host == "" {
-		return nil, errors.New("Issuer is not a URL") //nolint:staticcheck // the name of a field
+		return nil, errors.New("Issuer is not a URL")
 	}
 	if addr, _ := netip.ParseAddr(u.Hostname()); u.Scheme != "https" && (u.Scheme != "http" || !addr.IsLoopback() && u.Hostname() != "localhost") {
 		return nil, errors.New("an Issuer that is not on loopback needs https")
