@@ -64,7 +64,7 @@ func quorum(c *Cluster) []Finding {
 			},
 		}}
 	case c.Quorum != nil && c.Quorum.Spare < 0:
-		return quorumLost(c, without)
+		return quorumLost(without)
 	case len(without) == 0:
 		return nil
 	case majorityResponds(c) && longest < election:
@@ -77,10 +77,10 @@ func quorum(c *Cluster) []Finding {
 			},
 		}}
 	}
-	return quorumLost(c, without)
+	return quorumLost(without)
 }
 
-func quorumLost(c *Cluster, without []string) []Finding {
+func quorumLost(without []string) []Finding {
 	f := Finding{
 		Rule: "quorum", Weight: 100,
 		What: Text{"Quorum lost: no majority of the voters is reachable.", "已失去法定人数：无法联系到多数投票节点。"},

@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/lane"
 	"github.com/troupe-go/troupe/internal/forwarded"
+	"github.com/troupe-go/troupe/internal/loglimit"
 )
 
 // A Gate is a client gateway: it serves sessions between clients and the cluster. Create
@@ -50,6 +51,7 @@ type Gate struct {
 	logins    ipTable // requests to the login of Part
 	httpConns ipTable // connections to the HTTP listener of Part's server
 	refusals  refusalLog
+	failures  loglimit.Limiter // in an outage, every request fails
 	later     appointments
 	ceiling   ceiling
 	fences    fenceTable

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"runtime/debug"
 	"time"
 
@@ -190,7 +191,8 @@ func (s *session) execute(r frame.Request, here *errand) []byte {
 	}
 	status := s.g.statusOf(err)
 	if status == errInternal || status == errNotDone && !errors.Is(err, troupe.ErrConflict) { // conflicts are routine
-		s.g.log.Warn("gate: request failed", "player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
+		s.g.failures.Log(s.g.log, slog.LevelWarn, fmt.Sprint(target.Kind, r.Method), "gate: request failed",
+			"player", s.who.Player, "target", target, "method", r.Method, "error", quote(err.Error()))
 	}
 	took := time.Since(s.g.begun) - start
 	if here != nil {
