@@ -17,16 +17,7 @@ require (
 	go.uber.org/goleak v1.3.0
 )
 
-require (
-	github.com/pires/go-proxyproto v0.15.0 // indirect
-	github.com/richardlehane/mscfb v1.0.9 // indirect
-	github.com/richardlehane/msoleps v1.0.6 // indirect
-	github.com/tiendc/go-deepcopy v1.7.2 // indirect
-	github.com/xuri/efp v0.0.3-0.20260924042702-217b81952dec // indirect
-	github.com/xuri/excelize/v2 v2.11.1 // indirect
-	github.com/xuri/nfp v0.0.2-0.20250530014748-2ddeb826f9a9 // indirect
-	golang.org/x/net v0.62.0 // indirect
-)
+require github.com/pires/go-proxyproto v0.15.0 // indirect
 
 require (
 	filippo.io/edwards25519 v1.2.0 // indirect
