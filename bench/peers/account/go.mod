@@ -4,10 +4,10 @@ go 1.26.0
 
 require (
 	github.com/coreos/go-oidc/v3 v3.22.0
-	github.com/troupe-go/troupe v0.0.0-20261227050005-f36b5edabf92
-	github.com/troupe-go/troupe/account v0.0.0-20261227050005-f36b5edabf92
-	github.com/troupe-go/troupe/bench v0.0.0-20261227050005-f36b5edabf92
-	github.com/troupe-go/troupe/gate v0.0.0-20261227050005-f36b5edabf92
+	github.com/troupe-go/troupe v0.0.0-20261227071415-d24fcbb1272e
+	github.com/troupe-go/troupe/account v0.0.0-20261227071415-d24fcbb1272e
+	github.com/troupe-go/troupe/bench v0.0.0-20261227071415-d24fcbb1272e
+	github.com/troupe-go/troupe/gate v0.0.0-20261227071415-d24fcbb1272e
 )
 
 require (
