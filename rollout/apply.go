@@ -81,8 +81,9 @@ const readyTime = 10 * time.Second
 // Unreachable nodes follow later. If ctx has no deadline, the timeout is 1 minute.
 //
 // The errors [ErrRefused], [ErrStale], [ErrConfig] and [troupe.ErrTooLarge] mean that the version
-// is not applied. Other errors come from the call to the actor that stores the set, or from its
-// database. The outcome is then unknown, and it is safe to repeat Apply.
+// is not applied. Other errors come from the call to the actor that stores the set, from its
+// database, or from a failed [Switch] whose rollback [Check] refuses. The version may then be
+// applied, and it is safe to repeat Apply.
 func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, options ...Option) error {
 	q, err := newRequest(why, options)
 	if err == nil {
@@ -254,12 +255,19 @@ func (s *Set) change(ctx context.Context, q *request) error {
 	if len(failed) > 0 && q.Undo {
 		return fmt.Errorf("rollout: %s: rolled back, but some nodes keep the version until they restart: %s", s.name, strings.Join(failed, "; "))
 	}
-	if len(failed) > 0 {
-		why := strings.Join(failed, "; ")
-		return errors.Join(fmt.Errorf("%w: %s", ErrRefused, why),
-			s.ask(ctx, "Halt", nil, harm{issue{q.ID, done.Seq}, s.node.Name(), why}))
+	if len(failed) == 0 {
+		return nil
 	}
-	return nil
+	h := harm{issue{q.ID, done.Seq}, s.node.Name(), strings.Join(failed, "; ")}
+	if o := s.plan.Load().order; h.Issue == o.Base || h.Issue == o.Next { // or the keeper has rolled it back
+		if err := s.checkHalt(ctx, h.Issue); err != nil {
+			s.node.Logger().Error(haltRefused, "set", s.name, "version", q.ID, "why", h.Why, "err", err)
+			// The version is applied, so the error must not wrap ErrRefused.
+			return fmt.Errorf("rollout: %s: some nodes failed to switch (%s), and the others keep the version, because its rollback failed (%s); apply a corrected version",
+				s.name, h.Why, err.Error())
+		}
+	}
+	return errors.Join(fmt.Errorf("%w: %s", ErrRefused, h.Why), s.ask(ctx, "Halt", nil, h))
 }
 
 // each calls ask for the heralds of all nodes at the same time.

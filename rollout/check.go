@@ -15,8 +15,8 @@ import (
 
 // Check sets the function that decides whether a prepared version may become active now. Use it for
 // rules that depend on other data, because a node keeps the result of [Prepare]. v is nil for no
-// version. Every reachable node calls fn before an Apply, an Undo, and an automatic rollback after
-// faults or crashes. An error refuses the change. fn may be called concurrently.
+// version. Every reachable node calls fn before an Apply, an Undo, and an automatic rollback. An
+// error refuses the change. fn may be called concurrently.
 func Check(fn func(ctx context.Context, v *Version) error) Hook {
 	return func(h *hooks) { h.check = fn }
 }
@@ -75,26 +75,48 @@ func (s *Set) checkReturn(ctx context.Context, id string) error {
 	return nil
 }
 
+const haltRefused = "rollout: automatic rollback refused, apply a corrected version"
+
+// checkHalt is checkReturn for the version that a rollback of v makes active.
+func (s *Set) checkHalt(ctx context.Context, v issue) error {
+	o := s.plan.Load().order
+	if v == o.Base {
+		o.Next = issue{} // it ends with v
+	}
+	id, _ := o.undoTarget()
+	return s.checkReturn(ctx, id)
+}
+
 // mayHalt reports whether v can be rolled back automatically. After a refusal, it asks the nodes at
 // most every lookEvery, and logs once. Only run calls it.
 func (s *Set) mayHalt(ctx context.Context, v issue, why string) bool {
 	if s.watch.stuck == v && time.Since(s.watch.tried) < lookEvery {
 		return false
 	}
-	o := s.plan.Load().order
-	if v == o.Base {
-		o.Next = issue{} // it ends with v
-	}
-	id, _ := o.undoTarget()
-	err := s.checkReturn(ctx, id)
+	err := s.checkHalt(ctx, v)
 	if err == nil {
 		return true
 	}
 	if s.watch.stuck != v {
-		s.node.Logger().Error("rollout: automatic rollback refused, apply a corrected version", "set", s.name, "version", v.ID, "why", why, "err", err)
+		s.node.Logger().Error(haltRefused, "set", s.name, "version", v.ID, "why", why, "err", err)
 	}
 	s.watch.stuck, s.watch.tried = v, time.Now()
 	return false
+}
+
+// haltChecked rolls a version back. If the set has a Check hook, the node's Set does that, because the
+// nodes call the keeper during their checks.
+func (k *keeper) haltChecked(ctx context.Context, h harm) {
+	all, _ := troupe.Service[*sets](k)
+	if s := all.of(k.Key()); s != nil && s.hooks.check != nil {
+		select {
+		case s.deadly <- h:
+			s.look()
+		default:
+		}
+	} else if err := k.Halt(ctx, h); err != nil {
+		k.Logger().Warn("rollout: failed to roll back a version", "version", h.Issue.ID, "why", h.Why, "err", err)
+	}
 }
 
 // haltDeadly rolls back a version that the keeper has handed over. The keeper repeats that every
@@ -107,7 +129,7 @@ func (s *Set) haltDeadly(ctx context.Context) {
 			err = s.ask(ctx, "Halt", nil, h)
 		}
 		if err != nil && ctx.Err() == nil {
-			s.node.Logger().Warn("rollout: failed to roll back a version after node crashes", "set", s.name, "version", h.Issue.ID, "err", err)
+			s.node.Logger().Warn("rollout: failed to roll back a version", "set", s.name, "version", h.Issue.ID, "why", h.Why, "err", err)
 		}
 	default:
 	}

@@ -106,3 +106,45 @@ func TestRollbackAfterCrashesIsChecked(t *testing.T) {
 		require.Equal(t, "- - -", w.active())
 	})
 }
+
+func TestRollbackAfterFailedSwitchIsChecked(t *testing.T) {
+	// The hook of node 0 stands for a quest that an operator saves as soon as the node has the version.
+	startWith := func(t *testing.T, needed *atomic.Value) *world {
+		w := start(t, func(node int) []rollout.Hook {
+			return []rollout.Hook{needs(needed), rollout.Switch(func(_ context.Context, v *rollout.Version) error {
+				switch {
+				case v == nil || string(v.Files["rules.txt"]) != "b":
+				case node == 0:
+					needed.Store("b")
+				case node == 1:
+					return errors.New("cannot switch")
+				}
+				return nil
+			})}
+		}, nil)
+		require.NoError(t, w.set(0).Apply(t.Context(), rules("a"), "", rollout.AtOnce()))
+		return w
+	}
+	synctest.Test(t, func(t *testing.T) {
+		var needed atomic.Value
+		w := startWith(t, &needed)
+		err := w.set(0).Apply(t.Context(), rules("b"), "", rollout.AtOnce())
+		require.ErrorContains(t, err, "cannot switch")
+		require.ErrorContains(t, err, "a quest needs b")
+		require.NotErrorIs(t, err, rollout.ErrRefused)
+		time.Sleep(15 * time.Second)
+		require.Equal(t, "b a b", w.active())
+		require.Equal(t, 1, w.refusals())
+	})
+	synctest.Test(t, func(t *testing.T) {
+		var needed atomic.Value
+		w := startWith(t, &needed)
+		require.NoError(t, w.set(0).Apply(t.Context(), rules("b"), "", rollout.First(w.Name(0))))
+		time.Sleep(time.Minute)
+		require.Equal(t, "b a a", w.active())
+		require.Equal(t, 1, w.refusals())
+		needed.Store("")
+		time.Sleep(15 * time.Second)
+		require.Equal(t, "a a a", w.active())
+	})
+}

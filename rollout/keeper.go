@@ -412,25 +412,13 @@ func (k *keeper) tick(ctx context.Context) {
 	}
 	k.prove(nodes)
 	if v, died := k.doc.Data.deadly(); v.ID != "" {
-		h := harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died}
-		all, _ := troupe.Service[*sets](k)
-		if s := all.of(k.Key()); s != nil && s.hooks.check != nil { // the nodes need this actor for their checks
-			select {
-			case s.deadly <- h:
-				s.look()
-			default:
-			}
-		} else if err := k.Halt(ctx, h); err != nil {
-			k.Logger().Warn("rollout: failed to roll back a version after node crashes", "version", v.ID, "err", err)
-		}
+		k.haltChecked(ctx, harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died})
 		return
 	}
 	target := k.doc.Data.Next
 	for _, n := range nodes {
 		if h := k.heard[n.Node]; h.Failed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) && h.Seq == k.doc.Data.Seq {
-			if err := k.Halt(ctx, harm{target, n.Node, h.Missing}); err != nil {
-				k.Logger().Warn("rollout: failed to roll back a version after a failed switch", "version", target.ID, "err", err)
-			}
+			k.haltChecked(ctx, harm{target, n.Node, h.Missing})
 			return
 		}
 	}
