@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -80,6 +81,12 @@ func (d deployment) unused() string {
 	return string(status.Unused)
 }
 
+// findings returns what the console shows once the part has had the time to look.
+func (d deployment) findings() []admin.Finding {
+	time.Sleep(6 * time.Second)
+	return d.Admin().Findings()
+}
+
 func (d deployment) logged(text string) bool {
 	return slices.ContainsFunc(d.Node().Inspect().Faults(), func(f troupe.Fault) bool { return strings.Contains(f.Text, text) })
 }
@@ -95,10 +102,12 @@ func TestNewerBuiltInTablesAreReported(t *testing.T) {
 		d = deploy(t, store, game(), fsOf(), "")
 		require.Empty(t, d.unused(), "the applied version is newer")
 		require.False(t, d.logged(warning))
+		require.Empty(t, d.findings())
 		d.stop()
 
 		d = deploy(t, store, game("Items.csv", strings.Replace(items, "120", "130.0", 1)), fsOf(), "")
 		require.Empty(t, d.unused(), "the build has the applied rows")
+		require.Empty(t, d.findings())
 		d.stop()
 
 		d = deploy(t, store, newer, fsOf("gift.json", gift("8")), "") // the chart needs the new row
@@ -106,6 +115,9 @@ func TestNewerBuiltInTablesAreReported(t *testing.T) {
 		require.True(t, d.logged(warning))
 		require.NoError(t, apply(t, d.set, map[string][]byte{"Shop.csv": []byte("Item\n7\n3")}, rollout.AtOnce()))
 		require.JSONEq(t, `{"tables": ["Items", "Shop"], "certain": true}`, d.unused(), "a change of another table does not hide it")
+		findings := d.findings()
+		require.Len(t, findings, 1)
+		require.Regexp(t, "differs in Items, Shop.* troupe tables apply -built-in$", findings[0].Why)
 
 		status, err := d.set.Rollout().Status(t.Context())
 		require.NoError(t, err)
@@ -113,8 +125,10 @@ func TestNewerBuiltInTablesAreReported(t *testing.T) {
 		w := d.serve(httptest.NewRequest(http.MethodPost, "/tables/apply", strings.NewReader(`{"builtIn": true, "why": "test", "base": "`+status.Active+`/"}`)))
 		require.Equal(t, http.StatusOK, w.Code, w.Body.String())
 		require.Equal(t, 4, d.set.Active().Items.Len())
+		require.Empty(t, d.Admin().Findings())
 		require.NoError(t, apply(t, d.set, itemsWith("120,rare\n", "99,rare\n8,Axe,1\n"), rollout.AtOnce()))
 		require.Empty(t, d.unused())
+		require.Empty(t, d.findings())
 	})
 }
 

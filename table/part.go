@@ -34,8 +34,8 @@ func Part[T any](builtIn fs.FS, options ...Option) server.Part {
 }
 
 // Part returns the server part "tables" for a set that is already open, such as one whose Lists the
-// charts need. The part calls Join before the charts are opened, mounts the admin page, and shares
-// the set; see server.Shared.
+// charts need. The part calls Join before the charts are opened, mounts the admin page, reports
+// unused built-in tables to the console, and shares the set; see server.Shared.
 func (s *Set[T]) Part() server.Part { return newPart(s.name, s.setUp) }
 
 func newPart(name string, setUp func(context.Context, *server.Server) error) server.Part {
@@ -48,5 +48,6 @@ func (s *Set[T]) setUp(_ context.Context, srv *server.Server) error {
 	}
 	srv.Share(s)
 	srv.Admin().Mount(s.name, s.Handler())
+	s.reportUnused(srv)
 	return nil
 }
