@@ -48,10 +48,13 @@ func (n fileName) pattern() string {
 	return patternFor(n.file + "/" + n.sheet)
 }
 
+// skips reports whether a pattern of the option skip, other than a lone *, matches a file.
+func (s *schema) skips(n fileName) bool { return n.inFiles(s.skip) || s.skip.match(n.title) }
+
 // tableOf returns the table of a file, or nil. skipped is set if the schema leaves the file out.
 func (s *schema) tableOf(name string, data []byte) (t *tableType, skipped bool) {
 	n := nameOf(name, data)
-	if tablefile.Hidden(name) || n.inFiles(s.skip) || s.skip.match(n.title) {
+	if tablefile.Hidden(name) || s.skips(n) {
 		return nil, true
 	}
 	if i := slices.IndexFunc(s.tables, func(t *tableType) bool { return n.inFiles(t.from) }); i >= 0 {
@@ -95,7 +98,7 @@ func (s *schema) withoutNotes(files map[string][]byte) map[string][]byte {
 
 // assign returns the files of each table, and reports files that belong to none.
 func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
-	var known, unused []string
+	var known, unused, unknown []string
 	for _, t := range l.schema.tables {
 		known = append(known, t.name)
 	}
@@ -111,6 +114,9 @@ func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
 			unused = append(unused, name)
 			if p = leftOut(n.file); tablefile.IsNote(name) && !slices.Contains(l.notes, *p) {
 				l.notes = append(l.notes, *p)
+			}
+			if !tablefile.IsNote(name) && !l.schema.skips(n) {
+				unknown = append(unknown, name)
 			}
 			continue
 		case tablefile.IsWorkbook(name):
@@ -151,7 +157,23 @@ func (l *loader) assign(files map[string][]byte) map[*tableType][]string {
 			l.fail(l.missingTable(t, unused, files))
 		}
 	}
+	l.noteSkipped(unknown, files)
 	return names
+}
+
+// noteSkipped names the files that only skip=* leaves out although they have the columns of a table.
+// A misspelled sheet would otherwise lose its rows without a word.
+func (l *loader) noteSkipped(names []string, files map[string][]byte) {
+	for _, name := range names {
+		i := slices.IndexFunc(l.schema.tables, func(t *tableType) bool { return l.resembles(t, files[name]) })
+		if i < 0 {
+			continue
+		}
+		n := nameOf(name, files[name])
+		p := problemf("skip=* has left this out, but it has columns of %s; check its name", "已按 skip=* 跳过，但其中有 %s 的列；请检查名称", l.schema.tables[i].name)
+		p.File, p.Sheet = n.file, n.sheet
+		l.notes = append(l.notes, *suggest(p, "to read it", "若要读取它", "from="+n.pattern()))
+	}
 }
 
 func leftOut(file string) *report.Problem {

@@ -62,10 +62,20 @@ func (l layout) with(tag string, other func(name, value string) error) (layout, 
 	if slices.Contains(options, "vertical") && !l.vertical {
 		l.vertical, l.header, l.data = true, nil, 0 // the rows of other tables do not apply
 	}
+	seen := map[string]bool{}
 	for _, option := range options {
 		var err error
-		switch name, value, _ := strings.Cut(option, "="); {
+		name, value, _ := strings.Cut(option, "=")
+		switch isList := name == "ignore" || name == "from" || name == "skip"; {
 		case option == "vertical", option == "":
+		case seen[name] && name == "header":
+			err = errors.New("the tag has it twice; list several rows as in header=1|2")
+		case seen[name] && !isList:
+			err = errors.New("the tag has it twice")
+		case isList && patternsOf(value) == nil:
+			err = errors.New("it needs a name or a pattern")
+		case name == "from" && patternsOf(value).others():
+			err = errors.New("a lone * names no file; write a pattern such as items_* or *.xlsx")
 		case name == "header":
 			l.header = nil
 			for word := range strings.SplitSeq(value, "|") {
@@ -85,7 +95,7 @@ func (l layout) with(tag string, other func(name, value string) error) (layout, 
 		default:
 			err = other(name, value)
 		}
-		if err != nil {
+		if seen[name] = true; err != nil {
 			return l, fmt.Errorf("option %q: %w", option, err)
 		}
 	}

@@ -92,10 +92,35 @@ func TestLayoutProblems(t *testing.T) {
 	}
 }
 
+func TestSkippedFileThatResemblesATableIsNoted(t *testing.T) {
+	type tables struct {
+		_     struct{}               `table:"skip=*|old_*"`
+		Items table.Of[ItemID, Item] `table:"from=weapons_*"`
+	}
+	r, err := table.Check[tables](fsOf("Items.csv", items, "waepons_2.csv", items, "old_items.csv", items, "Sounds.csv", "ID,Path"), nil)
+	require.NoError(t, err)
+	require.Empty(t, r.Problems)
+	require.Len(t, r.Notes, 1)
+	require.Equal(t, "waepons_2.csv", r.Notes[0].File)
+	require.Contains(t, r.Notes[0].Text, "it has columns of Items")
+}
+
 func TestInvalidLayouts(t *testing.T) {
 	for want, err := range map[string]error{
 		"must be after the option header": schemaError[struct {
 			T table.Of[ItemID, Item] `table:"header=2,data=2"`
+		}](),
+		"list several rows as in header=1|2": schemaError[struct {
+			T table.Of[ItemID, Item] `table:"header=1,header=2"`
+		}](),
+		`"data=5": the tag has it twice`: schemaError[struct {
+			T table.Of[ItemID, Item] `table:"ignore=a,ignore=b,data=3,data=5"`
+		}](),
+		"it needs a name or a pattern": schemaError[struct {
+			T table.Of[ItemID, Item] `table:"ignore="`
+		}](),
+		"a lone * names no file": schemaError[struct {
+			T table.Of[ItemID, Item] `table:"from=*"`
 		}](),
 		"needs the letter of a column": schemaError[struct {
 			T table.One[rules] `table:"vertical,data=2"`

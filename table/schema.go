@@ -179,7 +179,7 @@ func (s *schema) addTable(f reflect.StructField) error {
 		switch {
 		case name == "name" && value != "" && !strings.Contains(value, "."):
 			t.name = value
-		case name == "from" && value != "":
+		case name == "from":
 			t.from = append(t.from, patternsOf(value)...)
 		default:
 			return errors.New("want name= without dots, from=, header=, data=, vertical, ignore= or sep=; skip= belongs on a field _ struct{}")
