@@ -213,7 +213,7 @@ func (s *sheet) checkIgnored(columns []int, explained map[string]bool) {
 	missing := s.root.missing("", true)
 	for _, i := range columns {
 		name := s.header[i]
-		if near, distance := closest(name, missing); near != "" && 3*distance <= len([]rune(near)) {
+		if near, distance := closest(name, missing); near != "" && 3*distance <= max(len([]rune(near)), len([]rune(name))) {
 			explained[near] = true
 			s.fail(s.unknownColumn(name, near), i, s.headerRow)
 		}

@@ -78,6 +78,8 @@ func TestLayoutProblems(t *testing.T) {
 		u + "!G4 (Needs2): Items has no row 8":                upgrades(upgradeHeader + "7,1,,,,3,8"),
 		u + `!I4: "x" is in a column without a name`:          upgrades(upgradeHeader + "7,1,,,,,,a,x"),
 		u + "!A3 (Item): this row looks like data":            upgrades("x\nItem,Level,Cost\n7,1\n7,2"),
+		r + ": the table has no values; fill in one for each name; if the first value starts with #, a programmer adds the option data=B": studioFiles("Rules.csv", "BagSize,#1\nGift,7"),
+
 		u + "!D2 (Wieght): Upgrades has no such column; did":  upgrades("x\nItem,Level,Cost,Wieght\nint\n7,1,,2"),
 		u + "!E2 (Needs): the column is also at D2":           upgrades("x\nItem,Level,Cost,Needs[1],Needs\nint\n7,1"),
 		u + ": the column names are not where":                upgrades("Item,Level,Cost\n7,1"),
@@ -90,6 +92,33 @@ func TestLayoutProblems(t *testing.T) {
 			requireProblems(t, err, want)
 		})
 	}
+}
+
+func TestEntryAboveTheOptionDataIsRefused(t *testing.T) {
+	type tables struct {
+		T table.Of[int, valueRow[int]] `table:"data=4"`
+	}
+	for _, between := range []string{"", "#6,1"} {
+		_, err := table.Load[tables](fsOf("T.csv", "ID,V\n5,1\n"+between+"\n7,1"))
+		requireProblems(t, err, "T.csv, T!A2 (ID): this row looks like data")
+	}
+}
+
+func TestIgnoredColumnsDoNotHideAnOptionalOne(t *testing.T) {
+	type tables struct {
+		T table.Of[int, struct {
+			ID int `table:"key"`
+			HP int `table:"optional"`
+		}] `table:"ignore=*"`
+	}
+	_, err := table.Load[tables](fsOf("T.csv", "ID,HPP\n1,5"))
+	requireProblems(t, err, "T.csv, T!B1 (HPP): T has no such column; did you mean HP?")
+
+	r, err := table.Check[tables](fsOf("T.csv", "ID,,MP\n1,5,6\n2,5,6"), nil)
+	require.NoError(t, err)
+	require.Empty(t, r.Problems)
+	require.Len(t, r.Notes, 2)
+	require.Equal(t, "values in columns without a name were ignored, first at B2", r.Notes[1].Text)
 }
 
 func TestSkippedFileThatResemblesATableIsNoted(t *testing.T) {

@@ -208,7 +208,11 @@ func (l *loader) loadTable(t *tableType, names []string, files map[string][]byte
 		s.read(rows)
 	}
 	if t.key == nil && state == complete && rows.Len() == 0 {
-		sheets[0].failFile(problemf("the table has no values; fill in one for each name", "表中没有值；请为每个名称填写一个值"))
+		p := problemf("the table has no values; fill in one for each name", "表中没有值；请为每个名称填写一个值")
+		if row := sheets[0].lastNote; row != 0 {
+			suggest(p, "if the first value starts with #", "如果第一个值以 # 开头", "data="+t.rowName(row))
+		}
+		sheets[0].failFile(p)
 	}
 	return state
 }

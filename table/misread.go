@@ -147,7 +147,7 @@ func (s *sheet) checkTitle(r *tablefile.Reader) {
 	}
 }
 
-// checkSkipped refuses an entry right above the row of the option data, which results from deleting
+// checkSkipped refuses an entry that is the last row above the option data, which results from deleting
 // a row of the header. Rows of defaults and of column numbers are no entries.
 func (s *sheet) checkSkipped(r *tablefile.Reader) {
 	key, numeric := s.numericKey(r)

@@ -60,6 +60,9 @@ type sheet struct {
 	incomplete           bool // a required column is missing
 	notation             notation
 	rows                 int            // the result of scan
+	lastSkipped          int            // the last row above the option data that is not a note
+	lastNote             int            // the last row of data that starts with #
+	unnamedNoted         bool           // see checkUnnamed
 	longest              map[*field]int // see observeList
 }
 
@@ -147,7 +150,11 @@ func (s *sheet) scan(limit int) bool {
 			s.failFile(tablefile.TooManyRows())
 			return false
 		}
-		if s.isNote(&r) || r.Row < s.table.data {
+		if s.isNote(&r) {
+			continue
+		}
+		if r.Row < s.table.data {
+			s.lastSkipped = r.Row
 			continue
 		}
 		for column, f := range s.columns[:min(len(s.columns), len(r.Cells))] {
@@ -178,11 +185,11 @@ func (s *sheet) read(rows store) {
 			s.checkTitle(&r)
 		case r.Row <= s.headerEnd: // scan has reserved no room for it
 			s.fail(outOfOrder(), 0, max(r.Row, 1))
-		case r.Row == s.table.data-1 && !s.isNote(&r):
+		case r.Row == s.lastSkipped:
 			s.checkSkipped(&r)
 		case r.Row < s.table.data, s.vertical && s.table.key == nil && s.table.data != 0 && r.Row > s.table.data:
 		case s.isNote(&r):
-			notes++
+			notes, s.lastNote = notes+1, r.Row
 			s.leaveOut(&r)
 		case s.repeatsHeader(&r):
 			s.fail(problemf("this row repeats the column names; remove it, or start it with #", "这一行与列名重复；请删除，或在行首加 #"), s.keyColumn, r.Row)
@@ -238,7 +245,14 @@ func (s *sheet) leaveOut(r *tablefile.Reader) {
 func (s *sheet) checkUnnamed(r *tablefile.Reader) {
 	for column, cell := range r.Cells {
 		canIgnore := s.export != nil || s.vertical || column < len(s.header)
-		if column < len(s.header) && s.header[column] != "" || tablefile.Trim(cell) == "" || canIgnore && s.table.ignore.others() {
+		if column < len(s.header) && s.header[column] != "" || tablefile.Trim(cell) == "" {
+			continue
+		}
+		if canIgnore && s.table.ignore.others() {
+			if !s.unnamedNoted { // its name may have been deleted by mistake
+				s.note(problemf("values in columns without a name were ignored, first at %s", "已忽略没有列名的列中的值，第一处在 %s", s.cellName(column, r.Row)))
+			}
+			s.unnamedNoted = true
 			continue
 		}
 		p := problemf("%.60q is in a column without a name; name the column, or # for notes; in CSV, put quotes around a value that contains the separator",

@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	clockDuration = regexp.MustCompile(`^(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)$`)
+	clockDuration = regexp.MustCompile(`^(-?\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)$`)
 
 	// Each pattern for a date has three parts and the rest of the text.
 	yearFirst      = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d\d?) ?[-/.月] ?(\d\d?)(?: ?日|\.)?(.*)$`)

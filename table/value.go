@@ -94,7 +94,7 @@ func cellError(cell string) *report.Problem {
 }
 
 var (
-	exportedDate = regexp.MustCompile(`^(\d{4}-\d\d-\d\d ?)?(\d+:\d\d:\d\d(\.\d+)?)?$`)
+	exportedDate = regexp.MustCompile(`^(\d{4}-\d\d-\d\d ?)?(-?\d+:\d\d:\d\d(\.\d+)?)?$`)
 	roundedID    = regexp.MustCompile(`^-?\d([.,]\d+)?E\+(1[1-9]|[2-9]\d)$`)
 )
 

@@ -109,6 +109,8 @@ func (b *book) number(raw string, f numberFormat) (string, tablefile.Format) {
 	case f.kind == kindGeneral || f.kind == kindNumber:
 		plain := formatNumber(x)
 		return plain, f.of(plain)
+	case x < 0 && (f.kind == kindElapsed && x >= -lastDay || f.kind == kindClock && x > -1):
+		return "-" + formatClock(-x), 0
 	case x < 0 || x > lastDay:
 		return formatNumber(x), tablefile.Styled
 	case f.kind == kindElapsed, x < 1 && (f.kind == kindClock || !b.date1904):

@@ -62,6 +62,9 @@ var formatted = []struct {
 	{valueOf[string], 1.5, 12, ""},
 	{valueOf[string], 5, `"$"0`, ""},
 	{valueOf[string], -5, "0;(0)", ""},
+	{valueOf[float64], -0.0625, 46, ""},
+	{valueOf[int], -1, 46, ""},
+	{valueOf[string], -0.0625, 46, ""},
 	{valueOf[time.Duration], 1.5, 20, ""},
 	{valueOf[time.Duration], 46053.5, 20, ""},
 
@@ -74,6 +77,7 @@ var formatted = []struct {
 	{valueOf[string], 1001, 49, "1001"},
 	{valueOf[string], 1.25, 2, "1.25"},
 	{valueOf[time.Duration], 0.5, 34, "12h0m0s"},
+	{valueOf[time.Duration], -0.0625, 46, "-1h30m0s"},
 	{valueOf[time.Duration], 400, 46, "9600h0m0s"},
 	{valueOf[time.Time], 46053, 34, "2026-01-31 00:00:00 +0000 UTC"},
 	{valueOf[time.Time], 46053, 56, "2026-01-31 00:00:00 +0000 UTC"},
