@@ -64,8 +64,8 @@ func funcName(fn func(context.Context)) string {
 }
 
 // historyTerm begins the terms of a member that can commit history entries in a transaction: holdHash
-// and the value 2. A protocol version would say the same, but would rule out a rollback.
-const historyTerm = "\x00\x00\x00\x00\x02"
+// and the value 4 (1 to 3 have other meanings). A protocol version would rule out a rollback.
+const historyTerm = "\x00\x00\x00\x00\x04"
 
 // OlderMembers implements cause.Source.
 func (c *causes) OlderMembers() bool {
