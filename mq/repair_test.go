@@ -145,7 +145,7 @@ func TestOldBackup(t *testing.T) {
 				dead[d.From+" to "+d.Actor] = d
 			}
 			require.Len(t, dead, 2, "%v", dead)
-			require.Contains(t, dead, "ledger/@a to ledger/done")
+			require.Contains(t, dead, "ledger/a to ledger/done")
 			require.NoError(t, w.queue.SendAgain(t.Context(), dead["shop/@after to ledger/buyer"].Number))
 			time.Sleep(time.Second)
 			require.Equal(t, []string{"5"}, w.saved()["buyer"])

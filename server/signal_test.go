@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"testing"
 
@@ -16,6 +17,10 @@ import (
 
 // TestProcessSavesBeforeItEnds changes a document that only the shutdown saves.
 func TestProcessSavesBeforeItEnds(t *testing.T) {
+	// If the tests run under nohup, the children would inherit that. A handled signal is not inherited.
+	handled := make(chan os.Signal, 1)
+	signal.Notify(handled, syscall.SIGHUP)
+	t.Cleanup(func() { signal.Stop(handled) })
 	send := func(t *testing.T, p *child, signals ...syscall.Signal) {
 		for _, sig := range signals {
 			require.NoError(t, p.Process.Signal(sig))
