@@ -110,11 +110,18 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 			require.Equal(t, "wrong", w.do("signin", fields{"name": fmt.Sprint("p", i), "password": p[0] + " "}).Code)
 		}
 		for _, bad := range []any{
-			fields{"password": password}, fields{"name": " \u200b", "password": password}, fields{"name": "a\u202eb", "password": password},
-			fields{"name": "a\x00b", "password": password}, fields{"name": "a＠b.test", "password": password},
-			fields{"name": strings.Repeat("n", 41), "password": password}, fields{"email": "a@b.test\r\nBcc: c", "password": password},
-			fields{"email": "a", "password": password}, fields{"name": "x", "password": "seven77"},
-			fields{"name": "x", "password": strings.Repeat("p", 1025)}, fields{"name": "x", "pasword": password}, fields{"name": 7},
+			fields{"password": password},
+			fields{"name": " \u200b", "password": password},
+			fields{"name": "a\u202eb", "password": password},
+			fields{"name": "a\x00b", "password": password},
+			fields{"name": "a＠b.test", "password": password},
+			fields{"name": strings.Repeat("n", 41), "password": password},
+			fields{"email": "a@b.test\r\nBcc: c", "password": password},
+			fields{"email": "a", "password": password},
+			fields{"name": "x", "password": "seven77"},
+			fields{"name": "x", "password": strings.Repeat("p", 1025)},
+			fields{"name": "x", "pasword": password},
+			fields{"name": 7},
 			[]byte(`{"name": "x", "password": "12345678"} {}`), []byte("[]"), []byte(strings.Repeat(" ", 1<<20)),
 		} {
 			require.Equal(t, "invalid", w.do("register", bad).Code, "%.80q", bad)

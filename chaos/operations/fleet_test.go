@@ -72,7 +72,9 @@ func newFleet(t *testing.T, size int) *fleet {
 	}
 	ca, err := certs.NewCA("game", 365*24*time.Hour)
 	require.NoError(t, err)
-	write := func(name string, data []byte) { require.NoError(t, os.WriteFile(filepath.Join(f.dir, name), data, 0o600)) }
+	write := func(name string, data []byte) {
+		require.NoError(t, os.WriteFile(filepath.Join(f.dir, name), data, 0o600))
+	}
 	root, _, err := ca.PEM()
 	require.NoError(t, err)
 	write("ca.pem", root)

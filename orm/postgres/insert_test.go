@@ -36,7 +36,8 @@ func TestFullDiskNamesTheTableOfAnInsert(t *testing.T) {
 	row.Token.Seq++
 	data := []byte("{}")
 	_, err = s.Save(ctx, []orm.Group{{
-		{Table: log, Key: "a", Data: data, Mode: orm.Insert}, {Table: links, Key: "a", Data: data, Mode: orm.Insert},
+		{Table: log, Key: "a", Data: data, Mode: orm.Insert},
+		{Table: links, Key: "a", Data: data, Mode: orm.Insert},
 		{Table: docs, Key: "a", Data: data, Token: row.Token},
 	}})
 	if err == nil || errors.Is(err, orm.ErrRefused) || !strings.Contains(err.Error(), "table "+s.opts.Prefix+"player_history: ") {
