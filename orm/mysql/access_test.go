@@ -24,7 +24,7 @@ func TestAccess(t *testing.T) {
 	srv.exec("CREATE DATABASE game")
 	for user, tls := range map[string]string{"ann": "SSL", "bob": "X509"} {
 		srv.exec("CREATE USER " + user + "@localhost IDENTIFIED BY 'p@ss/w?rd#' REQUIRE " + tls)
-		srv.exec("GRANT SELECT, INSERT, UPDATE, CREATE, ALTER, INDEX ON game.* TO " + user + "@localhost")
+		srv.exec("GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, INDEX ON game.* TO " + user + "@localhost")
 	}
 	connect := func(t *testing.T, user, host, query string) orm.Store {
 		s, err := Open(fmt.Sprintf("mysql://%s:p@ss/w?rd#@%s:%d/game?%s", user, host, srv.port, query), Options{})
