@@ -504,6 +504,9 @@ func (t *tap) run(c *cell) {
 			defer t.book.mu.Unlock()
 			delete(t.book.taps, c)
 			c.extra().inspectors.Add(-1)
+			if stop := c.extra().stopping; stop != nil {
+				stop.idle = false // the tap has kept the run from ending, so its messages are old
+			}
 		}
 	}()
 	c.markInspected()

@@ -313,7 +313,7 @@ func (c *cell) finishStop(worked bool) bool {
 			c.startRelease()
 			return true
 		}
-		return c.leave()
+		return c.leaveOrRetry()
 	}
 	if x.pending > 0 {
 		return false
@@ -342,8 +342,18 @@ func (c *cell) finishStop(worked bool) bool {
 		c.startRelease()
 		return true
 	}
-	c.leave()
+	c.leaveOrRetry()
 	return true
+}
+
+// leaveOrRetry is leave. If a system entry, such as an inspection, is in the way, the cell tries again
+// after it: a cell without an instance is not swept, and would stay in the registry.
+func (c *cell) leaveOrRetry() bool {
+	left := c.leave()
+	if !left && c.sys.Load() != nil {
+		c.extra().stopping = &stopRequest{passive: true, idle: true}
+	}
+	return left
 }
 
 // leave takes a fresh cell out of the registry if no message has come; a

@@ -542,3 +542,41 @@ func TestMessagesDisturbNobody(t *testing.T) {
 		})
 	}
 }
+
+type lingerer struct{ troupe.Actor }
+
+func (*lingerer) Work(context.Context) error {
+	time.Sleep(time.Second)
+	return nil
+}
+
+func (*lingerer) OnDeactivate(context.Context) error {
+	time.Sleep(time.Second)
+	return nil
+}
+
+// TestInspectionDoesNotDelayPassivation taps an actor during its last message, and inspects it
+// during its deactivation.
+func TestInspectionDoesNotDelayPassivation(t *testing.T) {
+	for _, tap := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			n, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+			require.NoError(t, err)
+			require.NoError(t, n.Register(troupe.Virtual[lingerer]("lingerer", troupe.IdleAfter(8*time.Second))))
+			require.NoError(t, n.Start(bg))
+			defer func() { require.NoError(t, n.Stop(bg)) }()
+			ref := troupe.ID("lingerer", 1)
+			require.NoError(t, n.Send(ref, "Work"))
+			for end := time.Now().Add(14 * time.Second); err == nil && time.Now().Before(end); {
+				time.Sleep(300 * time.Millisecond)
+				if tap {
+					_, err = n.Inspect().Messages(bg, ref, 0)
+				} else {
+					_, err = n.Inspect().Status(bg, ref)
+				}
+			}
+			require.ErrorIs(t, err, troupe.ErrNoActor, "tap: %t", tap)
+			require.Zero(t, n.Active("lingerer"))
+		})
+	}
+}
