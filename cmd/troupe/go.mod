@@ -26,8 +26,8 @@ require (
 )
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261227071415-d24fcbb1272e
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261227071415-d24fcbb1272e
+	github.com/troupe-go/troupe v0.0.0-20261227075230-a9e7956a0927
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261227075230-a9e7956a0927
 	golang.org/x/mod v0.41.0
 )
 
