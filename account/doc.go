@@ -11,4 +11,10 @@
 //	func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
 //
 // docs/accounts.md is the guide.
+//
+// # Design
+//
+// No actor waits for a password hash. Due deletions are found by an indexed column instead of a
+// reminder, so accounts need no queue. The player's own handler deletes its documents, because only
+// their owner may write them.
 package account

@@ -30,4 +30,17 @@
 // On Linux, an idle session of ServeTCP or ServeWebSocket needs no goroutine, with or
 // without TLS. Other sessions need one goroutine each. Writer and worker goroutines run
 // only while there is work. docs/BENCHMARKS.md lists the memory per session.
+//
+// # Design
+//
+// Clients connect over TLS or on loopback. A nonce and a MAC on plain TCP would leave all traffic
+// readable, and every client would have to implement a custom security protocol.
+//
+// Limits per address restrict connections that have not logged in, because many players can share an
+// address. The gate applies them and the PROXY protocol also to the server's HTTP listener, so that the
+// root module does not need go-proxyproto. It uses only that library's parser, whose listener would
+// hide the socket from the epoll reader.
+//
+// Version 3 of the client protocol extends version 1, and version 4 extends version 2, because a C#
+// client with old generated code lacks list edits, and released gates reject a hello with a new field.
 package gate

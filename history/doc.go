@@ -19,4 +19,11 @@
 // [At], [All] and [Erase] use only the database. Any goroutine may call them, and they block.
 //
 // docs/history.md is the guide.
+//
+// # Design
+//
+// Entries are inserts in the group of their document, keyed by the token of the load and a counter.
+// Each has checksums of all marked fields, so a reader detects a gap even in a field that no entry
+// touches. Members announce support in their terms, because a new protocol version would rule out a
+// rollback.
 package history

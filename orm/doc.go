@@ -53,4 +53,7 @@
 //   - O6: A deleted document keeps its token, so a stale owner cannot restore it.
 //   - O7: A value that cannot be stored unchanged is refused with the path of its field. It is
 //     never altered silently. Stored members that the type has no field for are written back.
+//
+// Change detection uses a plan that is compiled at startup, so any struct works without generated
+// code, and adjacent plain fields cost one memory comparison.
 package orm

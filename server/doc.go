@@ -24,4 +24,10 @@
 // [Main] owns the process: flags, signals and the exit status. [Run] runs a server until its
 // context ends. [New], [Server.Start] and [Server.Stop] are the single steps. docs/server.md is the
 // guide.
+//
+// # Design
+//
+// A part is a struct of optional functions, so that it can gain fields without breaking parts.
+// Shutdown is the startup in reverse, and the same stack of cleanups undoes a failed startup. Parts
+// find each other by interface, so observe/prom and console import neither gate nor mq.
 package server

@@ -19,4 +19,8 @@
 //	    They have a rate limit.
 //	LN5 Datagrams are encrypted and authenticated, and each is accepted at most once.
 //	LN6 An unverified address receives no more bytes than it has sent.
+//
+// A reliable UDP transport such as KCP or QUIC would still pay a round trip for each loss, and need its
+// own handshake and a fallback. Positions in a lane count from the connection's first byte, so the
+// offer need not be synchronized with either stream.
 package lane

@@ -8,6 +8,9 @@
 //
 // provider is the game's own TracerProvider with its exporter. The package imports only the
 // OpenTelemetry API, and sets no global state.
+//
+// Sampling is decided before any span exists, because even an unsampled span of the SDK costs more
+// than a send.
 package otel
 
 import (

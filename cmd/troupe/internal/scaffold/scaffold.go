@@ -4,6 +4,7 @@
 //
 // The template in _game is a real program. The underscore keeps its imports out of this module's
 // requirements, so the Makefile names it for tests and lint. "make starter" updates its generated files.
+// The game runs esbuild as a Go tool, so that go generate updates the page without npm.
 package scaffold
 
 import (
