@@ -189,7 +189,7 @@ type ClusterConfig struct {
 	// MiB, but at most 1/8 of the volume; -1 disables the check.
 	//
 	// Ballast is the size of a ballast file in DataDir. The voter deletes the file when the
-	// free space falls to 1/8 of that size, so that it can compact the log and continue.
+	// free space falls to 1/8 of LowDisk, so that it can compact the log and continue.
 	// Defaults to DefaultBallast, 64 MiB, but at most 1/16 of the volume; -1 creates no file.
 	// Both fields work on Linux only.
 	LowDisk, Ballast int64
