@@ -225,6 +225,7 @@ func (c *cell) run(t *runner) {
 		}
 		switch {
 		case c.state == stateGone:
+			c.turn = nil // a runner's slab refers to earlier cells, so the cells would keep each other alive
 			c.endRun(turns, &sampled)
 			return
 		case c.state == stateRemote && c.extra().pausing():

@@ -371,3 +371,22 @@ func TestDiscardEmptiesEnvelope(t *testing.T) {
 type quietActor struct{ Actor }
 
 func (*quietActor) Nothing(context.Context) error { return nil }
+
+// TestEndedCellForgetsItsWorker: a worker's slab of contexts refers to the cells that it has run. If
+// those referred to their last workers, the garbage collector could free none of the chain.
+func TestEndedCellForgetsItsWorker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Virtual[probe]("probe"))
+		for id, end := range []func(*probe){(*probe).Passivate, (*probe).Stop} {
+			var c *cell
+			require.NoError(t, do(t, n, ID("probe", int64(id)), func(_ context.Context, p *probe) error {
+				c = p.cell
+				end(p)
+				return nil
+			}))
+			synctest.Wait()
+			require.Equal(t, stateGone, c.state)
+			require.True(t, c.turn == nil, "the cell still refers to its worker")
+		}
+	})
+}
