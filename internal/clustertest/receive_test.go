@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -114,6 +115,7 @@ func TestClusterBackpressure(t *testing.T) {
 		ref := troupe.ID("remote", 1)
 		_, err := Where(c.Node(0), ref)
 		require.NoError(t, err)
+		synctest.Wait() // until the worker that forwarded the call is done, messages go to the mailbox
 		c.Network().CutBoth("n0", "n1")
 		text := string(make([]byte, 512<<10))
 		refused := error(nil)
