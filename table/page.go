@@ -59,8 +59,8 @@ func (s *Set[T]) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.Handle("GET /status.json", p.endpoint(p.status))
-	mux.Handle("POST /check", p.action(admin.Act{Right: admin.Read, Do: "check tables"}, p.check))
-	mux.Handle("POST /apply", p.action(admin.Act{Right: admin.Operate, Do: "apply tables"}, p.apply))
+	mux.Handle("POST /check", p.action(admin.Act{Right: admin.Read, Do: "check tables"}, checkCost, p.check))
+	mux.Handle("POST /apply", p.action(admin.Act{Right: admin.Operate, Do: "apply tables"}, applyCost, p.apply))
 	return mux
 }
 
@@ -95,15 +95,15 @@ func (p *page[T]) status(_ *admin.Desk, r *http.Request) (any, error) {
 }
 
 // action returns a handler for a request that needs a permission. It checks the permission before it
-// reads a large body.
-func (p *page[T]) action(act admin.Act, serve func(call) (any, error)) http.HandlerFunc {
+// reads a large body. cost is checkCost or applyCost.
+func (p *page[T]) action(act admin.Act, cost int64, serve func(call) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		p.endpoint(func(desk *admin.Desk, r *http.Request) (_ any, err error) {
 			c := call{desk: desk, r: r, act: act, request: new(request)}
 			if c.user, err = desk.Check(r, act); err != nil {
 				return nil, err
 			}
-			release, err := p.set.turns.read(w, r, c.request)
+			release, err := p.set.turns.read(w, r, c.request, cost)
 			if err != nil {
 				return nil, err
 			}

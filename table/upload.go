@@ -22,8 +22,8 @@ const (
 	maxRequest = rollout.MaxBytes/3*4 + largeRequest
 	// A larger request waits for the node's turn, and is checked against the memory limit.
 	largeRequest = 1 << 20
-	// uploadCost is the memory that a check takes, as a multiple of the uploaded files.
-	uploadCost = 8
+	// The memory that a request takes, as a multiple of the uploaded files. An apply also stores them.
+	checkCost, applyCost = 8, 16
 
 	turnTimeout   = 30 * time.Second
 	uploadTimeout = 2 * time.Minute
@@ -57,8 +57,9 @@ func take(ctx context.Context, turn chan struct{}) error {
 	}
 }
 
-// read decodes a request. After a nil error, the caller calls release when it is done with q.
-func (t *turns) read(w http.ResponseWriter, r *http.Request, q *request) (release func(), err error) {
+// read decodes a request, unless cost times the size of its files exceeds the free memory. After a nil
+// error, the caller calls release when it is done with q.
+func (t *turns) read(w http.ResponseWriter, r *http.Request, q *request, cost int64) (release func(), err error) {
 	if r.ContentLength > maxRequest || r.ContentLength >= 0 && r.ContentLength <= largeRequest {
 		return func() {}, admin.ReadJSON(r, maxRequest, q)
 	}
@@ -75,7 +76,7 @@ func (t *turns) read(w http.ResponseWriter, r *http.Request, q *request) (releas
 	}
 	var done func()
 	if err = take(r.Context(), t.upload); err == nil {
-		if done, err = reserve(size / 4 * 3 * uploadCost); err != nil {
+		if done, err = reserve(size / 4 * 3 * cost); err != nil {
 			<-t.upload
 		}
 	}

@@ -68,6 +68,10 @@ func TestUploadBeyondTheMemoryLimit(t *testing.T) {
 	w := d.check(bytes.NewReader(body[:len(body)-1])) // the damage shows whether it is parsed
 	require.Equal(t, http.StatusRequestEntityTooLarge, w.Code)
 	require.Contains(t, w.Body.String(), "the tables need about 64 MiB of memory")
+	smaller := largeBody(t, 3, "") // there is memory to check it, but not to apply it
+	w = d.serve(httptest.NewRequest(http.MethodPost, "/tables/apply", bytes.NewReader(smaller[:len(smaller)-1])))
+	require.Equal(t, http.StatusRequestEntityTooLarge, w.Code)
+	require.Contains(t, w.Body.String(), "the tables need about 48 MiB of memory")
 
 	_, err := d.set.Plan(t.Context(), itemsWith("common\n", "common\n"+strings.Repeat("1\n", 1<<20)))
 	require.ErrorIs(t, err, troupe.ErrTooLarge, "the file is small, but its rows are not")
