@@ -3,8 +3,8 @@
 // Command prove runs every layer of the proofs and writes what came of it to
 // tmp/prove.md. It must be run in the root of the repository.
 //
-//	go run ./chaos/prove                  everything, about an hour
-//	go run ./chaos/prove -only L3         real processes, 25 minutes
+//	go run ./chaos/prove                  everything, about 90 minutes
+//	go run ./chaos/prove -only L3         real processes, 26 minutes
 package main
 
 import (

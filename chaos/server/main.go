@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Command server is the process that chaos torments: a node of a cluster, or
+// Command server is the process that chaos tests: a node of a cluster, or
 // the database that the nodes share.
 package main
 
