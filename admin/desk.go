@@ -359,7 +359,11 @@ func WriteError(w http.ResponseWriter, err error) {
 	if status == http.StatusUnauthorized {
 		w.Header().Set("WWW-Authenticate", `Basic realm="admin", charset="UTF-8"`)
 	}
-	b, _ := json.Marshal(Refusal{err.Error()}) // a string
+	text := err.Error()
+	if errors.Is(err, ErrReason) { // its own text is released, and does not name the remedy
+		text = "admin: a reason is needed for the audit log; on the command line, add -why"
+	}
+	b, _ := json.Marshal(Refusal{text}) // a string
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	_, _ = w.Write(append(b, '\n'))

@@ -227,7 +227,7 @@ func TestActor(t *testing.T) {
 			`{"ref":"players/42","method":"Grant","args":["1"],"why":"x"}`:          "unknown kind",
 			`{"ref":"player","method":"Grant","args":["1"],"why":"x"}`:              "kind/key",
 			`{"ref":"player/42","method":"Grant","args":["-1"],"why":"x"}`:          "not enough gold",
-			`{"ref":"player/42","method":"Grant","args":["1"]}`:                     "a reason is needed",
+			`{"ref":"player/42","method":"Grant","args":["1"]}`:                     "add -why",
 			`{"ref":"player/42","method":"Grant","arguments":["1"],"why":"ticket"}`: "unknown field",
 		} {
 			require.GreaterOrEqual(t, ask.send("change", "POST", "/api/call", body, &refused), 400, body)

@@ -16,6 +16,18 @@ import (
 // ErrTry means that a chart did not behave as its test expects.
 var ErrTry = errors.New("flow: a chart does something else than its try says")
 
+// failedTest is an ErrTry in the terms of the manual. The text of ErrTry itself is released.
+type failedTest struct {
+	line       int
+	difference string
+}
+
+func (e failedTest) Error() string {
+	return fmt.Sprintf("flow: chart test failed: line %d: %s", e.line, e.difference)
+}
+
+func (failedTest) Unwrap() error { return ErrTry }
+
 const (
 	stepPause = 100    // ms between steps of a chart that wants to go on at once
 	maxSteps  = 1e5    // between two entries of a try
@@ -470,7 +482,7 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 		if slices.Equal(got, want) {
 			return nil
 		}
-		return fmt.Errorf("%w: line %d: %s [%s], expected [%s]", ErrTry, line, what, strings.Join(got, ", "), strings.Join(want, ", "))
+		return failedTest{line, fmt.Sprintf("%s [%s], expected [%s]", what, strings.Join(got, ", "), strings.Join(want, ", "))}
 	}
 	if did != nil {
 		got := t.did
@@ -485,7 +497,7 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 		}
 	}
 	if ended != "" && ended != t.ended.String() {
-		return fmt.Errorf("%w: line %d: status is %v, expected %s", ErrTry, line, t.ended, ended)
+		return failedTest{line, fmt.Sprintf("status is %v, expected %s", t.ended, ended)}
 	}
 	return nil
 }

@@ -53,7 +53,9 @@ func TestWrongTries(t *testing.T) {
 	} {
 		require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf", "course": [`+x.course+`]}`)), x.want)
 	}
-	require.ErrorIs(t, c.Try([]byte(`{"chart": "wolf", "course": [{"did": []}]}`)), ErrTry)
+	failed := c.Try([]byte(`{"chart": "wolf", "course": [{"did": []}]}`))
+	require.ErrorIs(t, failed, ErrTry)
+	require.ErrorContains(t, failed, "flow: chart test failed: line 1: started actions are")
 	require.ErrorIs(t, c.Try([]byte(`{"chart": "wulf", "course": []}`)), ErrNoChart)
 	require.ErrorContains(t, c.Try([]byte(`{"chart": "wolf"}`)), "a chart test needs a course")
 	require.ErrorContains(t, c.Try([]byte(`{"chart": "busy", "course": [{"wait": "7d"}]}`)), "the wait needs more than")
