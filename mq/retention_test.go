@@ -161,7 +161,8 @@ func TestMoreReceiversThanPlaces(t *testing.T) {
 		w.send("a", "chest", "delete") // it will be redelivered, so the chest must keep its offset
 		time.Sleep(63 * time.Second)
 		require.Equal(t, receivers, w.queue.Status(t.Context()).Parked)
-		require.Contains(t, w.saved(), "chest")
+		chest, kept := w.outbox("chest")
+		require.True(t, kept && chest.Deleted && chest.In.Seq > receivers, "%+v", chest)
 		w.crash()
 		w.faults.Clear()
 		w.start()
@@ -170,7 +171,8 @@ func TestMoreReceiversThanPlaces(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		saved := w.saved()
 		require.EqualValues(t, 1, w.deletions.Load())
-		require.NotContains(t, saved, "chest")
+		_, kept = w.outbox("chest")
+		require.False(t, kept)
 		for i := range receivers {
 			require.Equal(t, []string{"gift"}, saved[fmt.Sprint(i)])
 		}

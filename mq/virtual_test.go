@@ -254,6 +254,13 @@ func (w *world) saved() map[string][]string {
 	}
 }
 
+// outbox returns the stored outbox of a ledger. Unlike saved, it finds the row of a deleted document.
+func (w *world) outbox(key string) (orm.Outbox, bool) {
+	box, found, err := w.db.StoredOutbox(w.t.Context(), troupe.Name(w.kind, key))
+	require.NoError(w.t, err)
+	return box, found
+}
+
 func (w *world) dead() []DeadLetter {
 	dead, err := w.queue.DeadLetters(w.t.Context(), 0, 5000)
 	require.NoError(w.t, err)
