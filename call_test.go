@@ -59,15 +59,6 @@ func TestCallCycleThroughSpawn(t *testing.T) {
 	})
 }
 
-// lateContext has a deadline that its Done notices late, as happens when the
-// machine is busy.
-type lateContext struct {
-	context.Context
-	at time.Time
-}
-
-func (l lateContext) Deadline() (time.Time, bool) { return l.at, true }
-
 // Retries counts for calls that run inline, too.
 func TestRetriesOfInlineCalls(t *testing.T) {
 	n := startNode(t, Config{}, Virtual[probe]("probe", Inline(), Retries(2), Supervise(Supervision{Backoff: time.Millisecond})))

@@ -5,6 +5,7 @@ package troupe
 import (
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -290,3 +291,14 @@ func SendFrame(n *Node, node string, b []byte) error {
 
 // TopicTargets returns how many other nodes n knows to have subscribers of a topic.
 func TopicTargets(n *Node, topic string) int { return len(n.cluster.topics.targets(topic)) }
+
+// ActorTopicEntries counts the entries of a node's tables of actor topics.
+func ActorTopicEntries(n *Node) (count int) {
+	t := &n.actorTopics
+	for _, table := range []*sync.Map{&t.audiences, &t.interests, &t.resuming} {
+		for range table.Range {
+			count++
+		}
+	}
+	return count
+}

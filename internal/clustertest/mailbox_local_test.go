@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
 
-package troupe
+// Mailboxes of a standalone node.
+
+package clustertest
 
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -13,15 +16,44 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
 )
+
+// probe records notes, and runs the functions of a test on its turn.
+type probe struct {
+	troupe.Actor
+	log []int64
+}
+
+func (p *probe) Run(_ context.Context, f func() error) error { return f() }
+
+func (p *probe) Note(_ context.Context, v int64) error {
+	p.log = append(p.log, v)
+	return nil
+}
+
+func (p *probe) Log(context.Context) ([]int64, error) { return p.log, nil }
+
+// startStandalone returns a running node that stops at the end of the test.
+func startStandalone(t *testing.T, cfg troupe.Config, kinds ...troupe.Kind) *troupe.Node {
+	t.Helper()
+	cfg.Logger = slog.New(slog.DiscardHandler)
+	n, err := troupe.New(cfg)
+	require.NoError(t, err)
+	require.NoError(t, n.Register(kinds...))
+	require.NoError(t, n.Start(bg))
+	t.Cleanup(func() { require.NoError(t, n.Stop(bg)) })
+	return n
+}
 
 // A call that waits for room ends with Config.CallTimeout too.
 func TestCallThatWaitsForRoomTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{CallTimeout: time.Second}, Virtual[probe]("probe", MailboxLimit(1), OnFull(Wait)))
+		n := startStandalone(t, troupe.Config{CallTimeout: time.Second}, troupe.Virtual[probe]("probe", troupe.MailboxLimit(1), troupe.OnFull(troupe.Wait)))
 		gate := make(chan struct{})
-		ref := ID("probe", 1)
-		require.NoError(t, n.Send(ref, "Run", func(context.Context, *probe) error { <-gate; return nil }))
+		ref := troupe.ID("probe", 1)
+		require.NoError(t, n.Send(ref, "Run", func() error { <-gate; return nil }))
 		synctest.Wait()
 		require.NoError(t, n.Send(ref, "Note", 1))
 		var ended atomic.Bool
@@ -38,13 +70,22 @@ func TestCallThatWaitsForRoomTimesOut(t *testing.T) {
 	})
 }
 
+// lateContext has a deadline that its Done notices late, as happens when the
+// machine is busy.
+type lateContext struct {
+	context.Context
+	at time.Time
+}
+
+func (l lateContext) Deadline() (time.Time, bool) { return l.at, true }
+
 // A call that the sweeper has ended while it waited for room is not used again.
 func TestCallEndedWhileItWaitsForRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Virtual[probe]("probe", MailboxLimit(1), OnFull(Wait)), Virtual[probe]("other"))
+		n := startStandalone(t, troupe.Config{}, troupe.Virtual[probe]("probe", troupe.MailboxLimit(1), troupe.OnFull(troupe.Wait)), troupe.Virtual[probe]("other"))
 		gate := make(chan struct{})
-		ref := ID("probe", 1)
-		require.NoError(t, n.Send(ref, "Run", func(context.Context, *probe) error { <-gate; return nil }))
+		ref := troupe.ID("probe", 1)
+		require.NoError(t, n.Send(ref, "Run", func() error { <-gate; return nil }))
 		synctest.Wait()
 		require.NoError(t, n.Send(ref, "Note", 1))
 		// The sweeper looks every 10 ms, this context's end is noticed later.
@@ -58,7 +99,7 @@ func TestCallEndedWhileItWaitsForRoom(t *testing.T) {
 		close(gate)
 		for i := range 20 {
 			ran := false
-			require.NoError(t, do(t, n, ID("other", int64(i)), func(context.Context, *probe) error {
+			require.NoError(t, n.Call(bg, troupe.ID("other", int64(i)), "Run", nil, func() error {
 				time.Sleep(time.Millisecond)
 				ran = true
 				return nil
@@ -69,32 +110,37 @@ func TestCallEndedWhileItWaitsForRoom(t *testing.T) {
 }
 
 func TestOrderFromOneSender(t *testing.T) {
-	n := startNode(t, Config{}, Virtual[probe]("probe"))
+	n := startStandalone(t, troupe.Config{}, troupe.Virtual[probe]("probe"))
 	const count = 20000
 	for i := range count {
-		require.NoError(t, n.Send(ID("probe", 1), "Note", int64(i)))
+		require.NoError(t, n.Send(troupe.ID("probe", 1), "Note", int64(i)))
 		if i%1000 == 0 {
 			runtime.Gosched()
 		}
 	}
 	var log []int64
-	require.NoError(t, n.Call(bg, ID("probe", 1), "Log", &log))
+	require.NoError(t, n.Call(bg, troupe.ID("probe", 1), "Log", &log))
 	for i, v := range log[:len(log)-1] {
 		require.Equal(t, v+1, log[i+1])
 	}
 }
 
 func TestMailboxBounds(t *testing.T) {
-	for _, policy := range []Overflow{Refuse, DropOldest, Wait} {
+	for _, policy := range []troupe.Overflow{troupe.Refuse, troupe.DropOldest, troupe.Wait} {
 		t.Run(fmt.Sprint(policy), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var mu sync.Mutex
-				var dead []DeadLetter
-				n := startNode(t, Config{DeadLetter: letters(&dead, &mu), CallTimeout: 300 * time.Millisecond},
-					Virtual[probe]("probe", MailboxLimit(10), OnFull(policy)))
-				ref := ID("probe", 1)
+				var dead []troupe.DeadLetter
+				record := func(d troupe.DeadLetter) {
+					mu.Lock()
+					defer mu.Unlock()
+					dead = append(dead, d)
+				}
+				n := startStandalone(t, troupe.Config{DeadLetter: record, CallTimeout: 300 * time.Millisecond},
+					troupe.Virtual[probe]("probe", troupe.MailboxLimit(10), troupe.OnFull(policy)))
+				ref := troupe.ID("probe", 1)
 				started, release := make(chan struct{}), make(chan struct{})
-				require.NoError(t, n.Send(ref, "Run", func(context.Context, *probe) error {
+				require.NoError(t, n.Send(ref, "Run", func() error {
 					close(started)
 					<-release
 					return nil
@@ -105,40 +151,42 @@ func TestMailboxBounds(t *testing.T) {
 				}
 				var want []int64
 				switch policy {
-				case Refuse:
-					require.ErrorIs(t, n.Send(ref, "Note", 10), ErrMailboxFull)
-					require.ErrorIs(t, n.Call(bg, ref, "Note", nil, 10), ErrMailboxFull)
+				case troupe.Refuse:
+					require.ErrorIs(t, n.Send(ref, "Note", 10), troupe.ErrMailboxFull)
+					require.ErrorIs(t, n.Call(bg, ref, "Note", nil, 10), troupe.ErrMailboxFull)
 					want = []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}
-				case DropOldest:
+				case troupe.DropOldest:
 					require.NoError(t, n.Send(ref, "Note", 10))
 					want = []int64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}
-				case Wait:
-					require.ErrorIs(t, n.Send(ref, "Note", 99), ErrMailboxFull, "after CallTimeout")
+				case troupe.Wait:
+					require.ErrorIs(t, n.Send(ref, "Note", 99), troupe.ErrMailboxFull, "after CallTimeout")
 					sent := make(chan error)
 					go func() { sent <- n.Send(ref, "Note", 10) }()
 					want = []int64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}
 					close(release)
 					require.NoError(t, <-sent)
 				}
-				if policy != Wait {
+				if policy != troupe.Wait {
 					close(release)
 				}
 				synctest.Wait()
-				require.Zero(t, n.kindOf("probe").registry.get(1, "").depth())
+				status, err := n.Inspect().Status(bg, ref)
+				require.NoError(t, err)
+				require.Zero(t, status.Queued)
 				var log []int64
 				require.NoError(t, n.Call(bg, ref, "Log", &log))
 				require.Equal(t, want, log)
 				mu.Lock()
 				defer mu.Unlock()
 				require.NotEmpty(t, dead)
-				require.ErrorIs(t, dead[0].Reason, ErrMailboxFull)
+				require.ErrorIs(t, dead[0].Reason, troupe.ErrMailboxFull)
 			})
 		})
 	}
 }
 
 type blob struct {
-	Actor
+	troupe.Actor
 	hold chan struct{}
 }
 
@@ -149,9 +197,9 @@ func (b *blob) Put(_ context.Context, data []byte) error {
 
 func TestMailboxBoundByBytes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{}, Local[blob]("blob", MailboxBytes(1000)))
+		n := startStandalone(t, troupe.Config{}, troupe.Local[blob]("blob", troupe.MailboxBytes(1000)))
 		hold := make(chan struct{})
-		ref, err := Spawn(n, "blob", func(b *blob) { b.hold = hold })
+		ref, err := troupe.Spawn(n, "blob", func(b *blob) { b.hold = hold })
 		require.NoError(t, err)
 		require.NoError(t, n.Send(ref, "Put", make([]byte, 600)))
 		synctest.Wait() // what is being handled does not count
@@ -159,8 +207,8 @@ func TestMailboxBoundByBytes(t *testing.T) {
 		for sent = 0; n.Send(ref, "Put", make([]byte, 300)) == nil; sent++ {
 		}
 		require.Equal(t, 3, sent)
-		require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 600)), ErrMailboxFull)
-		require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 2000)), ErrTooLarge)
+		require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 600)), troupe.ErrMailboxFull)
+		require.ErrorIs(t, n.Send(ref, "Put", make([]byte, 2000)), troupe.ErrTooLarge)
 		close(hold)
 		synctest.Wait()
 		require.NoError(t, n.Send(ref, "Put", make([]byte, 900)))
@@ -171,14 +219,14 @@ func TestMailboxBoundByBytes(t *testing.T) {
 // rather full.
 func TestWaitForRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{CallTimeout: time.Second}, Virtual[probe]("probe", MailboxLimit(100), OnFull(Wait)))
-		slow := func(context.Context, *probe) error {
+		n := startStandalone(t, troupe.Config{CallTimeout: time.Second}, troupe.Virtual[probe]("probe", troupe.MailboxLimit(100), troupe.OnFull(troupe.Wait)))
+		slow := func() error {
 			time.Sleep(100 * time.Millisecond)
 			return nil
 		}
 		for range 110 {
 			start := time.Now()
-			require.NoError(t, n.Send(ID("probe", 1), "Run", slow))
+			require.NoError(t, n.Send(troupe.ID("probe", 1), "Run", slow))
 			require.LessOrEqual(t, time.Since(start), 130*time.Millisecond)
 		}
 	})
@@ -188,14 +236,14 @@ func TestWaitForRoom(t *testing.T) {
 // and looks seldom who waits.
 func TestWaitForRoomOfOneThatSlowsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := startNode(t, Config{CallTimeout: time.Second}, Virtual[probe]("probe", MailboxLimit(100), OnFull(Wait)))
-		turn := func(d time.Duration) func(context.Context, *probe) error {
-			return func(context.Context, *probe) error {
+		n := startStandalone(t, troupe.Config{CallTimeout: time.Second}, troupe.Virtual[probe]("probe", troupe.MailboxLimit(100), troupe.OnFull(troupe.Wait)))
+		turn := func(d time.Duration) func() error {
+			return func() error {
 				time.Sleep(d)
 				return nil
 			}
 		}
-		ref, start := ID("probe", 1), time.Now()
+		ref, start := troupe.ID("probe", 1), time.Now()
 		require.NoError(t, n.Send(ref, "Run", turn(100*time.Millisecond)))
 		synctest.Wait()
 		for i := range 100 {
