@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/ballast"
+	"github.com/troupe-go/troupe/internal/enum"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
@@ -56,13 +57,7 @@ var counterNames = [numCounters]string{
 func (c Counter) String() string { return counterNames[c] }
 
 // Counters lists all counters, for adapters.
-func Counters() []Counter {
-	all := make([]Counter, numCounters)
-	for i := range all {
-		all[i] = Counter(i)
-	}
-	return all
-}
+func Counters() []Counter { return enum.Below(numCounters) }
 
 // Sample names a distribution.
 type Sample uint8
@@ -86,13 +81,7 @@ var sampleNames = [numSamples]string{"turn_seconds", "mailbox_depth", "mailbox_a
 func (s Sample) String() string { return sampleNames[s] }
 
 // Samples lists all samples, for adapters.
-func Samples() []Sample {
-	all := make([]Sample, numSamples)
-	for i := range all {
-		all[i] = Sample(i)
-	}
-	return all
-}
+func Samples() []Sample { return enum.Below(numSamples) }
 
 // Metrics receives measurements. Methods are called from any goroutine, on hot
 // paths: they must be quick and must not block. observe/prom adapts it to

@@ -2,6 +2,8 @@
 
 package orm
 
+import "github.com/troupe-go/troupe/internal/enum"
+
 // Counter identifies a monotonic counter.
 type Counter uint8
 
@@ -29,13 +31,7 @@ var counterNames = [numCounters]string{"flushes", "documents", "bytes", "retries
 func (c Counter) String() string { return counterNames[c] }
 
 // Counters lists all counters, for adapters.
-func Counters() []Counter {
-	all := make([]Counter, numCounters)
-	for i := range all {
-		all[i] = Counter(i)
-	}
-	return all
-}
+func Counters() []Counter { return enum.Below(numCounters) }
 
 // Sample names a distribution.
 type Sample uint8
@@ -58,13 +54,7 @@ var sampleNames = [numSamples]string{"flush_seconds", "queue_seconds", "load_sec
 func (s Sample) String() string { return sampleNames[s] }
 
 // Samples lists all samples, for adapters.
-func Samples() []Sample {
-	all := make([]Sample, numSamples)
-	for i := range all {
-		all[i] = Sample(i)
-	}
-	return all
-}
+func Samples() []Sample { return enum.Below(numSamples) }
 
 // Metrics receives measurements. Its methods are called from any goroutine, once per transaction,
 // group or load. They must be fast and must not block. Gauges, such as the age of the oldest

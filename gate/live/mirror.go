@@ -4,10 +4,7 @@ package live
 
 import (
 	"fmt"
-	"reflect"
 	"unsafe"
-
-	"github.com/troupe-go/troupe/gate"
 )
 
 // A Mirror is a client's copy of a synchronized T, for bots and tests. Pass it all pushes,
@@ -19,10 +16,7 @@ type Mirror[T any] struct {
 	// Slot selects the view that was given gate.Viewer.InSlot. Set it before the first push.
 	Slot uint8
 
-	typ   *shown
-	now   head // of the last push that counted; fence and number: of the last everything
-	shown bool
-	parts whole
+	inflow[T]
 }
 
 // Shown reports whether the server currently synchronizes a view to this mirror.
@@ -34,26 +28,12 @@ func (m *Mirror[T]) Shown() bool { return m.shown }
 // An error means that the push does not match the type, and State may be partly updated.
 // Log in again to receive a full snapshot.
 func (m *Mirror[T]) Take(event int32, data []byte) (changed bool, err error) {
-	if event != Event {
-		return false, nil
-	}
-	if m.typ == nil {
-		typ, err := typeOf(reflect.TypeFor[T]())
-		if err != nil {
-			return false, err
-		}
-		m.typ = typ
-	}
 	var h head
-	fields, ok, err := m.parts.open(&h, inSlot(m.typ.number, m.Slot), data)
+	fields, ok, err := m.open(&h, m.Slot, event, data)
 	if !ok {
 		return false, err
 	}
 	if h.what == sayEverything {
-		older := gate.Viewer{Fence: h.fence, Number: h.number}.Before(gate.Viewer{Fence: m.now.fence, Number: m.now.number})
-		if older {
-			return false, nil
-		}
 		var zero T
 		m.State, m.now, m.shown = zero, h, true
 	} else if !m.shown || h.source != m.now.source || h.seq <= m.now.seq {

@@ -5,10 +5,8 @@ package live
 import (
 	"fmt"
 	"iter"
-	"reflect"
 	"unsafe"
 
-	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/internal/shadow/space"
 )
 
@@ -46,10 +44,7 @@ type SpaceMirror[T any] struct {
 	// Slot selects the space that was given gate.Viewer.InSlot. Set it before the first push.
 	Slot uint8
 
-	typ    *shown
-	now    head // of the last push that counted; fence and number: of the last everything
-	shown  bool
-	parts  whole
+	inflow[T]
 	side   uint64 // cells in a row
 	reach  uint64 // cells seen to each side
 	centre uint64
@@ -103,26 +98,13 @@ func (m *SpaceMirror[T]) All() iter.Seq[*Seen[T]] {
 // An error means that the push does not match the type and may be partly applied. Log in
 // again to receive a full snapshot.
 func (m *SpaceMirror[T]) Take(event int32, data []byte) (counted bool, err error) {
-	if event != Event {
-		return false, nil
-	}
-	if m.typ == nil {
-		typ, err := typeOf(reflect.TypeFor[T]())
-		if err != nil {
-			return false, err
-		}
-		m.typ = typ
-	}
 	var h head
-	frame, ok, err := m.parts.open(&h, inSlot(m.typ.number, m.Slot), data)
+	frame, ok, err := m.open(&h, m.Slot, event, data)
 	if !ok {
 		return false, err
 	}
 	switch {
 	case h.what == sayEverything:
-		if (gate.Viewer{Fence: h.fence, Number: h.number}).Before(gate.Viewer{Fence: m.now.fence, Number: m.now.number}) {
-			return false, nil
-		}
 		if h.source != m.now.source { // handles mean others now
 			m.clear()
 			m.tell()
