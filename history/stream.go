@@ -66,9 +66,11 @@ func (s *stream) peek(ctx context.Context) (*Entry, error) {
 			break
 		}
 		row := s.rows[0]
-		if s.rows = s.rows[1:]; s.saved != (orm.Token{}) && row.Token.Compare(s.saved) > 0 {
+		// Entries from before a dev-copy have greater tokens too, but of another generation.
+		if s.rows = s.rows[1:]; s.saved != (orm.Token{}) && row.Token.Generation == s.saved.Generation && row.Token.Compare(s.saved) > 0 {
 			continue
 		}
+		s.saved = orm.Token{}
 		e, err := s.book.entryOf(s.typ, row)
 		if err != nil {
 			return nil, err

@@ -56,6 +56,8 @@ type DB struct {
 	hasUnknown sync.Map
 	// links is the table of links of history. It is nil unless a type has marked fields.
 	links *Table
+	// era counts the calls of ClearFences on this database before Open, if it has history.
+	era uint64
 	// historyWarned holds the warnings of history that have been logged, with their types.
 	historyWarned sync.Map
 
@@ -85,6 +87,9 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	}
 	if err := store.Migrate(ctx, tables); err != nil {
 		return nil, fmt.Errorf("orm: create tables: %w", err)
+	}
+	if db.era, err = db.storedEra(ctx); err != nil {
+		return nil, err
 	}
 	db.swapper, _ = Swapper(store)
 	db.queue.init(cfg)

@@ -5,8 +5,11 @@ package orm
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/journal"
 )
 
 // TokenStore is a Store whose fencing tokens can be listed and cleared, for the commands that move
@@ -54,16 +57,47 @@ func (db *DB) Fences(ctx context.Context) (f Fences, err error) {
 }
 
 // ClearFences removes the fences of clusters from all documents of the DB's types, so that a
-// standalone node can load them. Use it only on a copy that no process uses. It blocks, and can be
-// repeated after a failure.
+// standalone node can load them. Use it only on a copy that no process uses, and close db afterward.
+// It blocks, and can be repeated after a failure.
 func (db *DB) ClearFences(ctx context.Context) error {
 	store, ok := db.store.(TokenStore)
 	if !ok {
 		return fmt.Errorf("%w: the store is not a TokenStore", ErrConfig)
 	}
+	if err := db.beginEra(ctx); err != nil {
+		return err
+	}
 	return db.eachTokenPage(ctx, func(t *Table, rows []Row) error {
 		return store.ClearTokens(ctx, t, rows[0].Key, rows[len(rows)-1].Key)
 	})
+}
+
+// beginEra makes the history entries after the next Open sort behind the stored ones, although their
+// tokens are smaller (H2).
+func (db *DB) beginEra(ctx context.Context) error {
+	if db.links == nil {
+		return nil
+	}
+	mark := Write{Table: db.links, Key: journal.EraKey(db.era + 1), Data: []byte("{}"), Index: []any{int64(math.MaxInt64)}, Mode: Insert}
+	if _, err := db.store.Save(ctx, []Group{{mark}}); err != nil {
+		return fmt.Errorf("orm: write %s: %w", db.links.Name, err)
+	}
+	return nil
+}
+
+// storedEra returns the last era that beginEra has marked, or 0.
+func (db *DB) storedEra(ctx context.Context) (era uint64, err error) {
+	if db.links == nil {
+		return 0, nil
+	}
+	rows, err := db.store.Find(ctx, db.links, Query{Desc: true, After: &Position{Key: journal.EraPrefix + journal.End}, Limit: 1})
+	if err == nil && len(rows) > 0 {
+		era, err = journal.EraOf(rows[0].Key)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("orm: read %s: %w", db.links.Name, err)
+	}
+	return era, nil
 }
 
 // generationKey is the row of NoteGeneration. The key of an actor has a slash.

@@ -34,10 +34,10 @@ type recorder struct {
 	shadow unsafe.Pointer
 	// sums has the checksum of each field of shadow. It is nil until a change needs it.
 	sums []uint64
-	// load and count make the id of an entry. The token of a write would not do: overtake can send
-	// an entry under two tokens (H2).
-	load  Token
-	count uint64
+	// era, load and count make the id of an entry. The token of a write would not do: overtake can
+	// send an entry under two tokens (H2).
+	load       Token
+	era, count uint64
 	// pending are the entries that the store has not confirmed. The first sent of them have been in a
 	// write that may have been applied, so they must not change.
 	pending []entry
@@ -57,7 +57,7 @@ type entry struct {
 }
 
 func (db *DB) newRecorder(b *binding, owner string) *recorder {
-	r := &recorder{typ: b.typ, key: b.key, links: db.links, shadow: b.typ.newShadow(), load: b.token}
+	r := &recorder{typ: b.typ, key: b.key, links: db.links, shadow: b.typ.newShadow(), load: b.token, era: db.era}
 	if owner != b.key {
 		r.owner = owner
 	}
@@ -186,7 +186,7 @@ func (r *recorder) entryOf(rec *journal.Record, count uint64, at time.Time) entr
 		rec.Time = time.Date(maxYear, 1, 1, 0, 0, 0, 0, time.UTC)
 	}
 	rec.Owner = r.owner
-	id, index := journal.ID(r.load.Generation, r.load.Epoch, r.load.Seq>>loadBit, count), []any{rec.Time.UnixMicro()}
+	id, index := journal.ID(r.era, r.load.Generation, r.load.Epoch, r.load.Seq>>loadBit, count), []any{rec.Time.UnixMicro()}
 	insert := func(table *Table, key string, data []byte) {
 		e.writes = append(e.writes, Write{Table: table, Key: key, Schema: r.typ.version, Data: data, Index: index, Mode: Insert})
 		e.bytes += len(key) + len(data) + writeOverheadBytes

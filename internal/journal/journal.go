@@ -10,9 +10,11 @@
 //	links    i<item> <time><hash of record>    a Link, for each item that a record names
 //	         o<owner> <hash of document><id>   a Link, if the document has a key of its own
 //	         e<hash of owner> <time>           {}, when the owner's history was erased
+//	         r<era>                            {}, for each reset of the fencing tokens; never expires
 //
 // An id is the token of the document's load and a counter. The records of a document therefore sort
-// in the order of their changes, whatever the clocks say (H2).
+// in the order of their changes, whatever the clocks say (H2). A reset of the tokens begins an era,
+// whose ids sort behind all earlier ones.
 package journal
 
 import (
@@ -37,6 +39,8 @@ const (
 	MaxReasonBytes = 128
 	// End sorts behind every suffix of a prefix of keys.
 	End = "~"
+	// EraPrefix begins the keys that mark eras.
+	EraPrefix = "r"
 )
 
 // Record holds the changes of one turn to one document. docs/history.md describes the fields.
@@ -132,12 +136,27 @@ func appendSortable(b []byte, n uint64) []byte {
 }
 
 // ID returns the id of the count-th record since a load.
-func ID(generation, epoch, load, count uint64) string {
-	b := make([]byte, 0, 72)
+func ID(era, generation, epoch, load, count uint64) string {
+	b := make([]byte, 0, 80)
+	if era > 0 {
+		b = append(appendSortable(append(b, 'r'), era), '.')
+	}
 	for _, n := range [...]uint64{generation, epoch, load, count} {
 		b = append(appendSortable(b, n), '.')
 	}
 	return string(b[:len(b)-1])
+}
+
+// EraKey returns the key that marks the beginning of an era.
+func EraKey(era uint64) string { return string(appendSortable([]byte(EraPrefix), era)) }
+
+// EraOf returns the era in a result of EraKey, and 0 for the key of another link.
+func EraOf(key string) (uint64, error) {
+	digits, ok := strings.CutPrefix(key, EraPrefix)
+	if !ok {
+		return 0, nil
+	}
+	return strconv.ParseUint(digits[min(1, len(digits)):], 16, 64)
 }
 
 // Prefix returns the beginning of the keys of a document's records. With the length in front, no
