@@ -388,7 +388,7 @@ type Message struct {
 	// actors, and for a one-way message that does not carry its sender.
 	From string `json:"from,omitempty"`
 	// Via is "durable" for a durable message, and "client" for a message without a sending actor to
-	// a handler that clients may call. Otherwise it is empty.
+	// a handler that clients may call, even if server code has sent it. Otherwise it is empty.
 	Via    string `json:"via,omitempty"`
 	Method string `json:"method"`
 	// Args holds the arguments as received. Secret values are omitted.
