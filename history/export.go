@@ -4,6 +4,7 @@ package history
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/csv"
 	"encoding/json"
@@ -96,8 +97,11 @@ func textCell(text string) string {
 	if text == "" {
 		return ""
 	}
-	quoted, _ := json.Marshal(text) // a string
-	return valueCell(quoted)
+	var quoted bytes.Buffer
+	out := json.NewEncoder(&quoted)
+	out.SetEscapeHTML(false) // people read and search the cells
+	_ = out.Encode(text)     // a string
+	return valueCell(bytes.TrimSpace(quoted.Bytes()))
 }
 
 // valueCell returns a JSON value for a cell. Spreadsheets keep only 15 digits of a number, so a longer

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/typed"
+	"github.com/troupe-go/troupe/orm"
 )
 
 //go:embed page
@@ -29,7 +31,7 @@ const (
 	readTimeout = 30 * time.Second
 )
 
-// handler returns the admin page. docs/history.md lists its routes.
+// handler returns the admin page.
 func (s *service) handler() http.Handler {
 	mux := http.NewServeMux()
 	files, _ := fs.Sub(pageFiles, "page") // the folder is embedded
@@ -150,7 +152,29 @@ func (s *service) entries(ctx context.Context, p params) (any, error) {
 	for i := range page.Entries {
 		p.present(page.Entries[i].Changes)
 	}
+	found := slices.ContainsFunc(page.Entries, func(e Entry) bool { return e.Cause != CauseGap })
+	if err == nil && q.Field != "" && !found && q.After+page.Next == "" { // old entries may have a field that is gone
+		err = s.book.checkField(q.Field)
+	}
 	return page, err
+}
+
+// checkField refuses a path without history, since a typo would look like a field that never changed.
+func (b *book) checkField(path string) error {
+	var marked []string
+	for _, t := range b.Types {
+		state, err := t.State(orm.Row{})
+		if err != nil {
+			return err
+		}
+		for _, f := range state.Fields() {
+			if marked = append(marked, f.Path); within(path, f.Path) || within(f.Path, path) {
+				return nil
+			}
+		}
+	}
+	slices.Sort(marked)
+	return fmt.Errorf("%w: the field %.64q has no history; the fields are %s", troupe.ErrBadArguments, path, strings.Join(slices.Compact(marked), ", "))
 }
 
 // present turns values into strings with their JSON if the request has the parameter "quoted". A

@@ -176,13 +176,15 @@ func (t *timeline) newest(ctx context.Context) (found *stream, err error) {
 	return found, nil
 }
 
+// within reports whether a path is field, or a part of it.
+func within(path, field string) bool {
+	rest, ok := strings.CutPrefix(path, field)
+	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
+}
+
 // matches applies Field and Text, which is in lower case.
 func (q *Query) matches(e *Entry) bool {
-	inField := func(c Change) bool {
-		rest, ok := strings.CutPrefix(c.Path, q.Field)
-		return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
-	}
-	if q.Field != "" && !slices.ContainsFunc(e.Changes, inField) {
+	if q.Field != "" && !slices.ContainsFunc(e.Changes, func(c Change) bool { return within(c.Path, q.Field) }) {
 		return false
 	}
 	if q.Text == "" {

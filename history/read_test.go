@@ -92,6 +92,49 @@ func TestDuplicateOfAnOwnerWithoutEntries(t *testing.T) {
 	})
 }
 
+func TestTrailOfOneItemAmongMany(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.start()
+		w.run(1, edit(func(d *Data) {
+			for uid := range int64(1000) {
+				d.Bag = append(d.Bag, Card{UID: uid + 1})
+			}
+			d.Wallet.Gems = -5
+		}))
+		step := w.trail("500").Steps[0]
+		require.Equal(t, []string{`handler Run Bag[#500]:>{"UID":500,"Power":0} Wallet.Gems:0>-5`}, describe([]history.Entry{step.Entry}))
+		require.Equal(t, []history.Move{{Item: "500", Move: "in", Path: "Bag[#500]"}}, step.Items)
+		require.Equal(t, 999, step.Omitted)
+	})
+}
+
+func TestTrailEndsInAGap(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.start()
+		w.run(1, give(7), takeAll, give(8))
+		w.passivate(1)
+		require.Empty(t, w.trail("8").Gap)
+		w.overwrite(1, `"UID":8`, `"UID":9`)
+		require.Empty(t, w.trail("7").Gap)
+		require.Equal(t, "player/1", w.trail("8").Gap)
+	})
+}
+
+func TestTrailPastAnUnreadableDocument(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.start()
+		w.run(1, give(7), takeAll)
+		w.run(2, give(7))
+		w.passivate(1)
+		w.overwrite(1, `"Gold":0`, `"Gold":"none"`)
+		trail := w.trail("7")
+		require.Len(t, trail.Steps, 3)
+		require.Equal(t, []history.Holder{{Actor: "player/2", Document: "player", Field: "Bag"}}, trail.Holders)
+		require.Len(t, trail.Unreadable, 1)
+		require.Regexp(t, "^player/1: .*Gold", trail.Unreadable[0])
+	})
+}
+
 func TestPagesAndFilters(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		w.start()
@@ -277,7 +320,7 @@ func TestExport(t *testing.T) {
 		w.run(2, earn(1))
 		time.Sleep(time.Second)
 		since := time.Now()
-		texts := []string{`=HYPERLINK("x")`, "+1", "-1+1", "@SUM(1)", "\t=1", "a;=1+1", "007", "Dec 1", "two\nlines, \"quoted\"", "剑"}
+		texts := []string{`=HYPERLINK("x")`, "+1", "-1+1", "@SUM(1)", "\t=1", "a;=1+1", "007", "Dec 1", "two\nlines, \"quoted\"", "<剑>"}
 		for _, text := range texts {
 			w.run(1, func(_ context.Context, p *player) error {
 				p.doc.Because(text)
@@ -306,6 +349,7 @@ func TestExport(t *testing.T) {
 
 		_, sheet := export(operator, map[string]any{"format": "csv", "ref": "player/1"})
 		require.NotContains(t, sheet, ";")
+		require.Contains(t, sheet, `,"""<剑>""",`)
 		rows, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(sheet, "\ufeff"))).ReadAll()
 		require.NoError(t, err)
 		require.Len(t, rows, 3*len(texts))
@@ -330,7 +374,10 @@ func TestExport(t *testing.T) {
 func TestRequests(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		w.start()
-		for _, path := range []string{"entries?ref=player/1", "trail?item=1", "state?ref=player/1&at=2000-01-01T00:00:00Z"} {
+		for _, path := range []string{
+			"entries?ref=player/1", "entries?ref=player/1&field=Wallet", "entries?ref=player/1&field=Bag[3].Power",
+			"trail?item=1", "state?ref=player/1&at=2000-01-01T00:00:00Z",
+		} {
 			status, _ := w.request(looker, path, nil)
 			require.Equal(t, http.StatusForbidden, status, path)
 			status, _ = w.request(reader, path, nil)
@@ -340,6 +387,7 @@ func TestRequests(t *testing.T) {
 			"entries": "ref is missing", "entries?ref=plyer/1": "the kinds are", "entries?ref=player/007": "ambiguous",
 			"entries?ref=player/1&since=monday": "is not a time", "entries?ref=player/1&limit=x": "want a number",
 			"entries?ref=player/1&limit=100000": "want 1 to 1000", "trail": "empty", "state?ref=player/1": "required",
+			"entries?ref=player/1&field=bag": "the fields are Bag, Cards, Counts, Gold, Wallet.Gems", "entries?ref=player/1&field=Name": "has no history",
 		} {
 			status, text := w.request(reader, path, nil)
 			require.GreaterOrEqual(t, status, http.StatusBadRequest, path)

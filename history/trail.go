@@ -13,8 +13,11 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// maxSteps bounds ItemTrail.Steps.
-const maxSteps = 200
+// maxSteps bounds ItemTrail.Steps, and maxStepChanges the changes of each.
+const (
+	maxSteps       = 200
+	maxStepChanges = 20
+)
 
 // ItemTrail is the way of a unique item through its owners.
 type ItemTrail struct {
@@ -28,13 +31,45 @@ type ItemTrail struct {
 	// InFlight is set if the item has no holder, and the turn in which it left has sent these durable
 	// messages. One of them may be pending, or a dead letter.
 	InFlight []Message `json:"in_flight,omitempty"`
+	// Gap is set if the item has no holder although no entry removes it. It is the last known holder,
+	// whose document was changed without history.
+	Gap string `json:"gap,omitempty"`
+	// Unreadable has an error for each possible holder whose document cannot be decoded.
+	Unreadable []string `json:"unreadable,omitempty"`
 }
 
 // Step is an entry that names an item.
 type Step struct {
 	// Move is "in", "out" or "changed".
 	Move string `json:"move"`
+	// Omitted counts the changes that are left out of an entry with more than 20.
+	Omitted int `json:"omitted,omitempty"`
 	Entry
+}
+
+// stepOf returns the step of an entry's move. Of a large entry it keeps the change that has the move,
+// and the first changes that move no other item, such as the price.
+func stepOf(e Entry, move Move) Step {
+	step := Step{Move: move.Move, Entry: e}
+	if len(e.Changes) <= maxStepChanges {
+		return step
+	}
+	moving := make(map[string]bool, len(e.Items))
+	for _, m := range e.Items {
+		moving[m.Path] = true
+	}
+	var own, others []Change
+	for _, c := range e.Changes {
+		if c.Path == move.Path {
+			own = append(own, c)
+		} else if !moving[c.Path] {
+			others = append(others, c)
+		}
+	}
+	kept := slices.Concat(own, others)
+	step.Changes, step.Items = slices.Clone(kept[:min(len(kept), maxStepChanges)]), []Move{move}
+	step.Omitted = len(e.Changes) - len(step.Changes)
+	return step
 }
 
 // Holder is a marked field that contains an item.
@@ -66,15 +101,20 @@ func Trail(ctx context.Context, db *orm.DB, item string) (ItemTrail, error) {
 			return trail, err
 		}
 		if i := slices.IndexFunc(e.Items, func(m Move) bool { return m.Item == item }); i >= 0 {
-			trail.Steps = append(trail.Steps, Step{e.Items[i].Move, e})
+			trail.Steps = append(trail.Steps, stepOf(e, e.Items[i]))
 		}
 	}
 	orderSteps(trail.Steps)
 	if err := b.findHolders(ctx, &trail); err != nil {
 		return trail, err
 	}
-	if n := len(trail.Steps); len(trail.Holders) == 0 && n > 0 && trail.Steps[n-1].Move == journal.Out {
-		trail.InFlight = trail.Steps[n-1].Sent
+	if len(trail.Holders) > 0 || len(trail.Steps) == 0 {
+		return trail, nil
+	}
+	if last := &trail.Steps[len(trail.Steps)-1]; last.Move == journal.Out {
+		trail.InFlight = last.Sent
+	} else if len(trail.Unreadable) == 0 {
+		trail.Gap = last.Actor
 	}
 	return trail, nil
 }
@@ -128,7 +168,8 @@ func (b *book) findHolders(ctx context.Context, trail *ItemTrail) error {
 			}
 			state, err := c.typ.State(row)
 			if err != nil {
-				return fmt.Errorf("history: %s: %w", c.name(), err)
+				trail.Unreadable = append(trail.Unreadable, fmt.Sprintf("%s: %v", c.actor, err))
+				continue
 			}
 			fields := state.Find(trail.Item)
 			if len(fields) > 0 {

@@ -30,7 +30,9 @@ export interface Entry {
   since?: string;
   deleted?: boolean;
   changes?: Change[];
-  items?: { item: string }[];
+  items?: { item: string; path: string }[];
+  /** Only in a step of a trail. */
+  omitted?: number;
 }
 
 export interface Page { entries: Entry[]; next?: string }
@@ -67,7 +69,7 @@ function delta({ before = "", after = "" }: Change): string {
   return d > 0n ? `+${d}` : `−${-d}`;
 }
 
-function Line({ of }: { of: Change }): JSX.Element {
+function Line({ of, items = [], place }: { of: Change; items?: string[]; place: Place }): JSX.Element {
   const { before, after } = of;
   return (
     <li><code class="path">{of.path}</code>{" "}
@@ -75,7 +77,25 @@ function Line({ of }: { of: Change }): JSX.Element {
         ? <><Value of={before} /> → <Value of={after} /> <b>{delta(of)}</b></>
         : <><b>{t(before === undefined ? "added" : "removed")}</b> <Value of={before ?? after ?? ""} /></>}
       {of.unpaired && <span class="bad"> {t("unpaired")}</span>}
+      {items.map((item) => <span key={item}> <button class="plain link" onClick={() => place.go(`item/${item}`)}>{t("trail")} #{item}</button></span>)}
     </li>
+  );
+}
+
+/** The changes of an entry, with links to their items. There can be thousands, so most are rendered on demand. */
+function Changes({ of, place, except }: { of: Entry; place: Place; except?: string }): JSX.Element {
+  const [open, setOpen] = useState(false), changes = of.changes ?? [], items = new Map<string, string[]>();
+  for (const { item, path } of of.items ?? []) {
+    if (item !== except) items.set(path, [...items.get(path) ?? [], item].slice(0, SHOWN));
+  }
+  const list = (some: Change[]): JSX.Element => <ul>{some.map((c, i) => <Line key={i} of={c} items={items.get(c.path)} place={place} />)}</ul>;
+  return (
+    <>{list(changes.slice(0, SHOWN))}
+      {changes.length > SHOWN && (
+        <details onToggle={(e) => setOpen(e.currentTarget.open)}><summary>{changes.length - SHOWN} {t("moreChanges")}</summary>{open && list(changes.slice(SHOWN))}</details>
+      )}
+      {of.omitted && <p class="dim">{of.omitted} {t("moreChanges")}</p>}
+    </>
   );
 }
 
@@ -90,7 +110,6 @@ interface Props { of: Entry; place: Place; lead?: ComponentChildren; except?: st
 /** One entry of a list. `lead` precedes its cause; `except` is an item that needs no link. */
 export function Row({ of, place, lead, except, children }: Props): JSX.Element {
   if (of.cause === "gap") return <li class="gap trouble"><Sign /><span>{t("gap")} {moment(of.time)}</span></li>;
-  const changes = of.changes ?? [];
   const party = (word: "from" | "with" | "sent", name: string): JSX.Element => (
     <span key={word + name}><span class="dim">{t(word)}</span> {name.includes("/") ? <Ref of={name} place={place} /> : <code>{name}</code>}</span>
   );
@@ -101,9 +120,7 @@ export function Row({ of, place, lead, except, children }: Props): JSX.Element {
         <p class="facets">{lead}<span><Cause of={of} /></span>{of.reason && <q>{of.reason}</q>}
           {of.from && party("from", of.from)}{of.with?.map((name) => party("with", name))}{of.sent?.map((m) => party("sent", m.to))}</p>
         {of.deleted && <p><b>{t("deleted")}</b></p>}
-        <ul>{changes.slice(0, SHOWN).map((c, i) => <Line key={i} of={c} />)}</ul>
-        {changes.length > SHOWN && <details><summary>{changes.length - SHOWN} {t("moreChanges")}</summary><ul>{changes.slice(SHOWN).map((c, i) => <Line key={i} of={c} />)}</ul></details>}
-        <p class="facets">{of.items?.map(({ item }) => item !== except && <button key={item} class="plain link" onClick={() => place.go(`item/${item}`)}>{t("trail")} #{item}</button>)}</p>
+        <Changes of={of} place={place} except={except} />
       </div>
       {children}
     </li>

@@ -20,6 +20,8 @@ interface ItemTrail {
   more?: boolean;
   holders: { actor: string; document: string; field: string }[];
   in_flight?: Message[];
+  gap?: string;
+  unreadable?: string[];
 }
 
 function FindItem({ place }: { place: Place }): JSX.Element {
@@ -61,7 +63,9 @@ function Whereabouts({ of, place }: { of: ItemTrail; place: Place }): JSX.Elemen
     <div class="whereabouts">
       {of.holders.length > 1 && <p class="trouble bad" role="alert"><Sign /><span>{t("duplicated")} {of.holders.length}</span></p>}
       {of.holders.map((h, i) => <p key={i}>{t("holds")} <b><Ref of={h.actor} place={place} /></b> <small>{h.document}.{h.field}</small></p>)}
-      {of.holders.length === 0 && <p>{t("unheld")}</p>}
+      {of.holders.length === 0 && !of.unreadable && <p>{t("unheld")}</p>}
+      {of.gap && <p class="trouble"><Sign /><span>{t("unrecorded")} <Ref of={of.gap} place={place} /></span></p>}
+      {of.unreadable?.map((why) => <p key={why} class="trouble"><Sign /><span>{t("unreadable")} {why}</span></p>)}
       {of.in_flight?.map((m, i) => <p key={i}>{t("inFlight")} <Ref of={m.to} place={place} /> {m.handler}</p>)}
     </div>
   );

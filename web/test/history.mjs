@@ -92,6 +92,16 @@ async function run(url, browser) {
     await shoot(small, "history-phone-trail");
     assert.deepEqual(small.problems, []);
   });
+  await step("a large entry is rendered on demand", async () => {
+    const uids = Array.from({ length: 2000 }, (_, i) => i + 1);
+    const changes = uids.map((uid) => ({ path: `Cards[#${uid}]`, after: `{"UID":${uid}}` })), items = uids.map((uid) => ({ item: `${uid}`, path: `Cards[#${uid}]` }));
+    await page.route("**/entries?*player%2F9*", (route) => route.fulfill({ json: { entries: [{ time: "2026-01-01T00:00:00Z", cause: "handler", changes, items }] } }));
+    await page.goto(`${url}#/actor/player%2F9`);
+    await entries(page, 1);
+    assert.equal(await page.locator(".entry .link").count(), 8);
+    await page.click("text=1992 more changes");
+    await page.waitForSelector(".entry details li:has-text('Trail #2000')");
+  });
   await step("erasure needs the actor's name", async () => {
     await page.goto(`${url}#/actor/player%2F7`);
     await entries(page, 3);

@@ -20,7 +20,7 @@ type historyEntry struct {
 	Cause, Handler, Reason, From string
 	With, Skipped                []string
 	Sent                         []historyMessage
-	Merged                       int
+	Merged, Omitted              int
 	Deleted                      bool
 	Changes                      []historyChange
 }
@@ -76,6 +76,9 @@ func (e *historyEntry) rows(head ...string) (rows [][]string) {
 		}
 		changes = append(changes, text)
 	}
+	if e.Omitted > 0 {
+		changes = append(changes, fmt.Sprintf("and %d more changes", e.Omitted))
+	}
 	if len(changes) == 0 {
 		changes = []string{""}
 	}
@@ -128,11 +131,12 @@ func (h *historyCommand) timeline(ctx context.Context) error {
 
 func (h *historyCommand) trail(ctx context.Context) error {
 	var trail struct {
-		Item     string
-		Steps    []historyEntry
-		More     bool
-		Holders  []struct{ Actor, Document, Field string }
-		InFlight []historyMessage `json:"in_flight"`
+		Item, Gap  string
+		Steps      []historyEntry
+		More       bool
+		Holders    []struct{ Actor, Document, Field string }
+		InFlight   []historyMessage `json:"in_flight"`
+		Unreadable []string
 	}
 	if ok, err := h.get(ctx, "trail", url.Values{"item": {h.own["item"]}}, &trail); !ok {
 		return err
@@ -152,11 +156,17 @@ func (h *historyCommand) trail(ctx context.Context) error {
 	}
 	if len(trail.Holders) > 1 {
 		fmt.Fprintf(h.out, "▲ the item is duplicated: there are %d copies\n", len(trail.Holders))
-	} else if len(trail.Holders) == 0 {
+	} else if len(trail.Holders)+len(trail.Unreadable) == 0 {
 		fmt.Fprintln(h.out, "none of these actors holds the item now")
 	}
 	for _, holder := range trail.Holders {
 		fmt.Fprintln(h.out, clean(fmt.Sprintf("%s holds it now, in %s.%s", holder.Actor, holder.Document, holder.Field)))
+	}
+	if trail.Gap != "" {
+		fmt.Fprintln(h.out, clean("▲ gap: it was removed without history from "+trail.Gap))
+	}
+	for _, why := range trail.Unreadable {
+		fmt.Fprintln(h.out, clean("▲ a document that may hold it cannot be read: "+why))
 	}
 	for _, m := range trail.InFlight {
 		fmt.Fprintln(h.out, clean(fmt.Sprintf("it left with the durable message %s to %s, which may be pending or a dead letter", m.Handler, m.To)))
