@@ -265,7 +265,7 @@ const (
 func (o *options) await(ctx context.Context, s *status, out, text io.Writer) error {
 	draw := func(line string) {
 		if o.terminal {
-			fmt.Fprint(text, "\r\x1b[K"+line)
+			fmt.Fprint(text, "\r\x1b[K\x1b[?7l"+line+"\x1b[?7h") // without wrapping, which would leave a line per redraw
 		}
 	}
 	defer draw("")

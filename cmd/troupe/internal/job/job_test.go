@@ -104,7 +104,7 @@ func TestFollowOnTerminal(t *testing.T) {
 	if err := control(t.Context(), "resume", o, &out); err == nil || err.Error() != "job pay is incomplete" {
 		t.Errorf("got %v", err)
 	}
-	for _, want := range []string{"\r\x1b[K[#####---------------]  25%  running  250 of 1000, 1m30s left\r", "(no response)", "100%  incomplete", "player/7: full"} {
+	for _, want := range []string{"\r\x1b[K\x1b[?7l[#####---------------]  25%  running  250 of 1000, 1m30s left\x1b[?7h\r", "(no response)", "100%  incomplete", "player/7: full"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the output lacks %q: %q", want, &out)
 		}

@@ -106,7 +106,7 @@ func (s *status) printHead(out io.Writer) {
 
 const barWidth = 20
 
-// progress fits into 80 columns, so that a terminal can redraw it.
+// progress returns the state and the counts on one line.
 func (s *status) progress(bar bool) string {
 	visited := s.Done + s.Skipped + s.Failed
 	text := fmt.Sprintf("%s  %d", adminclient.Clean(s.State), visited)
