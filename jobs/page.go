@@ -238,7 +238,10 @@ func (j *Jobs) parse(ctx context.Context, f *form) (spec, error) {
 
 var (
 	filterForm = regexp.MustCompile(`^([^=!<>＝！＜＞≠≤≥]+)([=!<>＝！＜＞≠≤≥]+)(.+)$`)
-	operators  = map[string]orm.Op{
+	// likeSQL matches a value in single quotes, or one that a second comparison follows. Compared as
+	// text, it would select no actor or all.
+	likeSQL   = regexp.MustCompile(`(?i)^'.*'$|(\s(and|or)\s|[,;&|])\s*\pL[\pL\pN_.]*\s*(!?=|[<>])`)
+	operators = map[string]orm.Op{
 		"=": orm.Eq, "==": orm.Eq, "!=": orm.Ne, "<>": orm.Ne, "≠": orm.Ne,
 		"<": orm.Lt, "<=": orm.Le, "≤": orm.Le, ">": orm.Gt, ">=": orm.Ge, "≥": orm.Ge,
 	}
@@ -254,6 +257,8 @@ func parseFilter(text string) (orm.FindOption, error) {
 	value := typed.Trim(m[3])
 	if unquoted, err := strconv.Unquote(value); err == nil && value[0] == '"' {
 		value = unquoted
+	} else if likeSQL.MatchString(typed.Narrow(value)) {
+		return nil, invalid(`the filter %.80q is ambiguous: give each comparison as a filter of its own, and use only double quotes around a text`, text)
 	}
 	return orm.Where(typed.Trim(m[1]), operators[typed.Narrow(m[2])], troupe.Text(value)), nil
 }

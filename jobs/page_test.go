@@ -140,6 +140,9 @@ func TestFormRefusals(t *testing.T) {
 			{where("Realm=>1"), "is invalid"},
 			{where("Name="), "is invalid"},
 			{where("Name=="), "is invalid"},
+			{where("Name!=ann AND Realm=1"), "is ambiguous"},
+			{where(`Name!="ann", Realm>0`), "is ambiguous"},
+			{where("Name!='ann'"), "is ambiguous"},
 		} {
 			code, text := w.http(admin.Operate, "start", compensation(c.changes))
 			var refusal admin.Refusal
@@ -167,7 +170,7 @@ func TestTypedFiltersAndLists(t *testing.T) {
 		}
 		for filters, want := range map[string]int64{
 			"Realm＝７": 1, "Realm != 0": 3, "Realm>=1;Realm<7": 2, "Seen>2026-01-31 18:00": 1, "Seen>2026-02-01": 0,
-			"Name=a = b": 1, `Name="a = b"`: 1, `Name=""`: 4, "Name=x' OR 1=1": 0,
+			"Name=a = b": 1, `Name="a = b"`: 1, `Name=""`: 4, "Name=x' OR 1=1": 0, `Name="'a' and b=c"`: 0,
 		} {
 			require.Equal(t, want, count(form{"where": strings.Split(filters, ";")}), filters)
 		}
