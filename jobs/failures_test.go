@@ -36,6 +36,10 @@ func TestBusyActorIsRepeatedAndThenListed(t *testing.T) {
 		require.NoError(t, w.pay("pay", 5, jobs.All()))
 		s := w.until("pay", func(s jobs.Status) bool { return s.Done == 29 })
 		require.Zero(t, s.Failed, "the others have not waited for the last try")
+		s = w.await("pay", jobs.Waiting)
+		require.Equal(t, jobs.CauseActors, s.Cause)
+		require.Regexp(t, `^player/1?0: .`, s.Error)
+		require.Equal(t, []string{"Job pay is waiting."}, w.findings())
 		s = w.await("pay", jobs.Incomplete)
 		require.Greater(t, time.Since(began), time.Minute)
 		require.Len(t, s.Failures, 2)
@@ -46,6 +50,17 @@ func TestBusyActorIsRepeatedAndThenListed(t *testing.T) {
 		require.NoError(t, jobs.Retry(t.Context(), w.node(), "pay"))
 		w.until("pay", func(s jobs.Status) bool { return s.Done == 30 })
 		require.Equal(t, map[int64]int{5: 30}, w.paid())
+	})
+}
+
+func TestCancelListsUnknownOutcomes(t *testing.T) {
+	simulate(t, options{players: 3}, func(t *testing.T, w *world) {
+		w.put(map[string]string{"player/0": `{"Gold":"damaged"}`})
+		require.NoError(t, w.pay("pay", 5, jobs.All()))
+		w.until("pay", func(s jobs.Status) bool { return s.Done == 3 })
+		require.NoError(t, jobs.Cancel(t.Context(), w.node(), "pay"))
+		s := w.until("pay", func(s jobs.Status) bool { return !s.Ended.IsZero() })
+		require.Equal(t, []jobs.Failure{{Actor: "player/0", Error: "the job was canceled before the outcome was known"}}, s.Failures)
 	})
 }
 
@@ -78,6 +93,35 @@ func TestErrorsInARowPause(t *testing.T) {
 		w.await("pay", jobs.Done)
 		require.Equal(t, map[int64]int{5: 50}, w.paid())
 		require.Empty(t, w.findings())
+	})
+}
+
+func TestRetryPassesActorsThatStillFail(t *testing.T) {
+	simulate(t, options{players: 60}, func(t *testing.T, w *world) {
+		var even []int64
+		for id := int64(2); id <= 60; id += 2 {
+			even = append(even, id)
+		}
+		w.failFor(even...)
+		require.NoError(t, w.pay("pay", 5, jobs.All()))
+		require.Equal(t, int64(30), w.await("pay", jobs.Incomplete).Failed)
+		w.failFor(even[:29]...)
+		require.NoError(t, jobs.Retry(t.Context(), w.node(), "pay"))
+		require.Equal(t, [4]int64{60, 31, 0, 29}, counts(w.await("pay", jobs.Incomplete)))
+	})
+}
+
+func TestListWithManyMissingActors(t *testing.T) {
+	simulate(t, options{players: 9, jobs: jobs.Config{Rate: -1}}, func(t *testing.T, w *world) {
+		ids := []int64{9} // the last in the order of keys
+		for id := range int64(jobs.MaxFailures + 1) {
+			ids = append(ids, 1000+id)
+		}
+		require.NoError(t, w.pay("pay", 5, only(ids...)))
+		require.Equal(t, jobs.CauseLimit, w.await("pay", jobs.Paused).Cause)
+		require.NoError(t, jobs.Resume(t.Context(), w.node(), "pay"))
+		require.Equal(t, [4]int64{1002, 1, 1000, 1}, counts(w.await("pay", jobs.Incomplete)))
+		require.Equal(t, map[int64]int{0: 8, 5: 1}, w.paid())
 	})
 }
 

@@ -43,6 +43,8 @@ type pending struct {
 	// Tries counts the visits without an outcome. Due is the earliest next one, in milliseconds since 1970.
 	Tries int
 	Due   int64
+	// Retried is set if the actor has failed before. Another error is then no sign of a faulty step.
+	Retried bool `json:",omitempty"`
 }
 
 type failure struct{ Key, Error string }
@@ -86,9 +88,11 @@ func (j *job) apply(r *round, now time.Time) {
 		case failed:
 			j.Failures = append(j.Failures, failure{p.Key, v.err})
 		case outdated:
-			rest = append(rest, pending{p.Key, p.Tries, now.Add(upgradeRetry).UnixMilli()})
+			p.Due = now.Add(upgradeRetry).UnixMilli()
+			rest = append(rest, p)
 		case unknown:
-			rest = append(rest, pending{p.Key, p.Tries + 1, now.Add(time.Second << p.Tries).UnixMilli()})
+			p.Tries, p.Due = p.Tries+1, now.Add(time.Second<<p.Tries).UnixMilli()
+			rest = append(rest, p)
 		}
 	}
 	j.Pending, j.InRow = rest, r.inRow
@@ -113,9 +117,27 @@ func (j *job) apply(r *round, now time.Time) {
 func (j *job) retry() {
 	var again []pending
 	for _, f := range j.Failures {
-		again = append(again, pending{Key: f.Key})
+		again = append(again, pending{Key: f.Key, Retried: true})
 	}
 	j.Pending, j.Failures = slices.Concat(again, j.Pending), nil
+}
+
+// skipMissing counts the failed actors without a document as skipped. No fix lets them succeed, so
+// MaxFailures of them would keep the job from the rest of its list.
+func (j *job) skipMissing() {
+	before := len(j.Failures)
+	j.Failures = slices.DeleteFunc(j.Failures, func(f failure) bool { return f.Error == errMissing })
+	j.Skipped += int64(before - len(j.Failures))
+}
+
+// end ends the job. The pending actors of a canceled job are dropped, unless a visit may have changed them.
+func (j *job) end(now time.Time) {
+	for _, p := range j.Pending {
+		if p.Tries > 0 || p.Retried {
+			j.Failures = append(j.Failures, failure{p.Key, "the job was canceled before the outcome was known"})
+		}
+	}
+	j.Ended, j.Pending, j.Spec.Args = now, nil, nil
 }
 
 // status returns the stored part of the status. An open job that could run is Queued.

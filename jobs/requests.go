@@ -142,7 +142,10 @@ func (r *runner) control(ctx context.Context, do, name string) error {
 	case d.isVisited():
 		return fmt.Errorf("%w: job %q has visited all actors, and %d have failed; retry or cancel it", ErrState, name, len(d.Failures))
 	case do == doResume && len(d.Failures) >= MaxFailures:
-		return fmt.Errorf("%w: %d actors of job %q have failed; retry or cancel it", ErrState, len(d.Failures), name)
+		if d.skipMissing(); len(d.Failures) >= MaxFailures {
+			return fmt.Errorf("%w: %d actors of job %q have failed; retry or cancel it", ErrState, len(d.Failures), name)
+		}
+		e.resume()
 	case do == doResume:
 		e.resume()
 	case d.Paused == "":
@@ -156,6 +159,6 @@ func (r *runner) control(ctx context.Context, do, name string) error {
 
 func (e *entry) resume() {
 	if d := &e.doc.Data; d.Paused != "" || d.Scanned {
-		d.Paused, d.InRow, e.pace = "", 0, pace{window: 1}
+		d.Paused, d.InRow, e.pace, e.waiting = "", 0, pace{window: 1}, ""
 	}
 }

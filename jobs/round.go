@@ -178,7 +178,7 @@ func (r *round) note(v report) {
 	case failed:
 		r.room--
 	}
-	if v.err == nil && v.Outcome == txn.Failed {
+	if v.err == nil && v.Outcome == txn.Failed && !v.Retried {
 		r.inRow++
 	}
 	switch {

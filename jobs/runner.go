@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -63,6 +64,7 @@ type entry struct {
 	pace    pace
 	waiting Cause
 	err     string    // behind waiting
+	repeat  string    // the last actor without an outcome, and its error
 	rate    float64   // actors per second, smoothed
 	since   time.Time // the end of the last round; zero if the job has been idle
 }
@@ -152,6 +154,8 @@ func (r *runner) advance(ctx context.Context) {
 		e.wait(CauseDatabase, "")
 	case r.begin(e):
 		return
+	case e.waiting != CauseUpgrade:
+		e.wait(CauseActors, e.repeat)
 	}
 	if e != nil || err != nil {
 		r.poll = r.After(pollEvery, r.advance)
@@ -195,7 +199,7 @@ func (r *runner) save(ctx context.Context) error {
 }
 
 func (r *runner) close(j *job) {
-	j.Ended, j.Pending, j.Spec.Args = time.Now(), nil, nil
+	j.end(time.Now())
 	d := &r.index.Data
 	d.Open = slices.DeleteFunc(d.Open, func(name string) bool { return name == j.Name })
 	d.Recent = slices.Insert(d.Recent[:min(len(d.Recent), maxRecent-1)], 0, j.status(false))
@@ -275,10 +279,11 @@ func (r *runner) finish(ctx context.Context) {
 	if e.waiting != CauseUpgrade || !slices.ContainsFunc(d.Pending, func(p pending) bool { return p.Due != 0 }) {
 		e.waiting, e.err = "", ""
 	}
-	for _, v := range ended.results {
+	for key, v := range ended.results {
 		if v.outcome == outdated {
 			e.wait(CauseUpgrade, v.err)
-			break
+		} else if v.outcome == unknown {
+			e.repeat = admin.FormatRef(refOf(d.Spec.Selection.Kind, key)) + ": " + v.err
 		}
 	}
 	if err := ended.readErr; err != nil && !errors.Is(err, context.Canceled) {

@@ -34,17 +34,19 @@ const (
 const (
 	CauseDatabase Cause = "database" // the database is behind or fails
 	CauseUpgrade  Cause = "upgrade"  // a node lacks the step, the kind or support for jobs
+	CauseActors   Cause = "actors"   // the job can only wait to repeat visits that had no outcome
 )
 
 // explanations has the English and Chinese text of each cause.
 var explanations = map[Cause][2]string{
 	CauseOperator: {"An operator has paused the job.", "操作者已暂停任务。"},
-	CausePanic:    {"The step panicked. Fix it, then retry the job.", "步骤发生 panic。请修复后重试任务。"},
+	CausePanic:    {"The step panicked. Fix it and retry the job, or resume it with the other actors.", "步骤发生 panic。请修复后重试任务，或继续处理其余 actor。"},
 	CauseErrors:   {"The step failed 10 times in a row. Fix it and retry the job, or resume it.", "步骤连续失败 10 次。请修复后重试任务，或继续任务。"},
-	CauseLimit:    {"1,000 actors have failed. Fix the cause and retry the job, or cancel it.", "已有 1,000 个 actor 失败。请排除原因后重试任务，或取消任务。"},
+	CauseLimit:    {"1,000 actors have failed. Fix the cause and retry the job, or cancel it. Resuming skips those without a stored document.", "已有 1,000 个 actor 失败。请排除原因后重试任务，或取消任务。继续任务会跳过其中没有文档的 actor。"},
 	CauseRestored: {"The cluster was recovered. Check that the job is still wanted, then resume it.", "集群已恢复。请确认仍需要此任务，然后继续。"},
 	CauseDatabase: {"The database is behind or does not respond. The job continues when it recovers.", "数据库写入滞后或没有回应。恢复后任务会自动继续。"},
 	CauseUpgrade:  {"A node runs a version without this step or without jobs. The job continues after the upgrade.", "有节点的版本没有此步骤或不支持任务。升级完成后任务会自动继续。"},
+	CauseActors:   {"Some actors are busy, unreachable or fail to activate. The job repeats them for a minute, and then lists them as failed.", "部分 actor 繁忙、无法访问或激活失败。任务会重试一分钟，之后将其列为失败。"},
 }
 
 // Status describes a job.

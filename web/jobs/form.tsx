@@ -134,9 +134,10 @@ function Inputs({ step, place, tried }: { step: Step; place: Place; tried: (resu
 
 function Samples({ trial, place }: { trial: Trial; place: Place }): JSX.Element {
   const value = (text: string): JSX.Element => (text ? <code>{text}</code> : <i>{t("none")}</i>);
+  const failuresFirst = [...(trial.samples ?? [])].sort((a, b) => Number(!a.error) - Number(!b.error)); // the table scrolls
   return (
     <Table head={[t("actor"), t("changes")]}>
-      {trial.samples?.map((s) => (
+      {failuresFirst.map((s) => (
         <tr key={s.actor}>
           <td><Ref of={s.actor} place={place} /></td>
           <td class="changes">

@@ -62,7 +62,7 @@ function Failures({ job, place }: { job: Job; place: Place }): JSX.Element | nul
 }
 
 function actionsOf(job: Job): Action[] {
-  const actions: Action[] = job.state === "incomplete" || job.cause === "limit" ? [] : [job.state === "paused" ? "resume" : "pause"];
+  const actions: Action[] = job.state === "incomplete" ? [] : [job.state === "paused" ? "resume" : "pause"];
   return job.failed > 0 ? [...actions, "retry", "cancel"] : [...actions, "cancel"];
 }
 
