@@ -28,10 +28,14 @@ func (db *DB) runCommitter() {
 			}
 			continue
 		}
+		next := time.Now().Add(db.cfg.CommitInterval)
 		if current := dropSuperseded(jobs); len(current) > 0 {
 			db.commit(current)
 		}
 		db.releaseDone(jobs)
+		if pause := time.Until(next); pause > 0 && db.queue.docs() < db.cfg.MaxBatchDocs {
+			db.sleep(pause)
+		}
 	}
 }
 

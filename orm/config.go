@@ -28,6 +28,11 @@ type Config struct {
 	// after the turn that made it, if the database keeps up. Defaults to 1 s.
 	FlushEvery time.Duration
 
+	// CommitInterval is the least time between the transactions of one writer, unless a full batch
+	// waits. Saves then share transactions on a fast database too, which uses less CPU. A Save waits up to
+	// that much longer. It must not exceed 1/4 of FlushEvery. Defaults to 0.
+	CommitInterval time.Duration
+
 	// FenceDelay is how long the fence of a load waits to be written in a batch with other fences,
 	// if the store implements FenceLater. A Save that needs the fence ends the wait. Defaults to 2
 	// ms.
@@ -98,6 +103,7 @@ func (c Config) withDefaults(can Capabilities) (Config, error) {
 		def  time.Duration
 	}{
 		{"FlushEvery", &c.FlushEvery, time.Second},
+		{"CommitInterval", &c.CommitInterval, 0},
 		{"FenceDelay", &c.FenceDelay, 2 * time.Millisecond},
 		{"SaveTimeout", &c.SaveTimeout, 15 * time.Second},
 		{"RetryMin", &c.RetryMin, 50 * time.Millisecond},
@@ -132,6 +138,9 @@ func (c Config) withDefaults(can Capabilities) (Config, error) {
 	}
 	if can.MaxBatchBytes > 0 {
 		c.MaxBatchBytes = min(c.MaxBatchBytes, can.MaxBatchBytes)
+	}
+	if c.CommitInterval > c.FlushEvery/4 {
+		return c, fmt.Errorf("%w: Config.CommitInterval is %v, more than 1/4 of FlushEvery, %v", ErrConfig, c.CommitInterval, c.FlushEvery)
 	}
 	if c.MaxUnsavedAge == 0 {
 		c.MaxUnsavedAge = c.FlushEvery + 30*time.Second
