@@ -52,7 +52,8 @@ type View struct {
 	group  audience     // the other guests
 
 	pace   pace
-	traced *trace // nil: nobody looks, and there is no audit
+	turns  *turnLog // nil until the first call of Unchanged
+	traced *trace   // nil: nobody looks, and there is no audit
 	stats  Stats
 	warned bool // there was too much to show
 	taken  bool // Add has logged ErrSlotTaken
@@ -193,11 +194,15 @@ func (v *View) TurnEnd() {
 	if !v.watched() {
 		return
 	}
-	now := time.Now()
+	mayDiffer := v.turns.take()
 	if len(v.fresh) > 0 || v.isNew() {
-		v.run(now)
+		v.run(time.Now())
 		return
 	}
+	if !mayDiffer {
+		return
+	}
+	now := time.Now()
 	if wait := v.pace.wait(now); wait > 0 {
 		if v.pace.arm() {
 			v.actor.After(wait, func(context.Context) { v.pace.fire() })
