@@ -5,6 +5,7 @@ import { defineConfig } from "vite";
 const local = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 export default defineConfig({
+  base: "./", // the page also works behind a path prefix
   plugins: [preact()],
   resolve: { alias: { "@troupe/client": local("../../../clients/ts/src/index.ts") } },
   // The policy of the page allows no data: scripts or styles.

@@ -96,7 +96,7 @@ export class World {
   async enter(name: string): Promise<void> {
     const secret = secretOf(name);
     const ticket = async () => {
-      const answer = await fetch("/login", {
+      const answer = await fetch("login", {
         method: "POST", body: JSON.stringify({ name, secret }), headers: { "Content-Type": "application/json" },
         signal: AbortSignal.timeout(LOGIN_TIME),
       });
@@ -251,7 +251,7 @@ export class World {
   }
 
   private follow(): EventSource {
-    const source = new EventSource("/api/live");
+    const source = new EventSource("api/live");
     source.onmessage = (e) => {
       const live = JSON.parse(e.data) as Live;
       const old = this.live;
@@ -274,7 +274,7 @@ export class World {
   }
 
   async kill(node: string): Promise<void> {
-    const answer = await fetch(`/api/kill?node=${encodeURIComponent(node)}`, { method: "POST" });
+    const answer = await fetch(`api/kill?node=${encodeURIComponent(node)}`, { method: "POST" });
     this.notice(answer.ok ? `${node} was killed. It comes back in a moment.` : (await answer.text()).trim());
   }
 

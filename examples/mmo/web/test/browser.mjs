@@ -10,6 +10,8 @@
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer, request } from "node:http";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 
@@ -33,6 +35,22 @@ async function start() {
       if (!ending) console.error(`FAIL the game ended by itself: ${code ?? signal}\n${text}`);
     });
   });
+}
+
+// behindPrefix returns the URL of a proxy that serves the game only below a path.
+async function behindPrefix(url) {
+  const prefix = "/worlds/one";
+  const proxy = createServer((r, w) => {
+    if (!r.url.startsWith(`${prefix}/`)) return void w.writeHead(404).end();
+    const onward = request(new URL(url).origin + r.url.slice(prefix.length), { method: r.method, headers: r.headers }, (answer) => {
+      answer.pipe(w.writeHead(answer.statusCode, answer.headers));
+    });
+    onward.on("error", (err) => w.destroy(err));
+    w.on("close", () => onward.destroy());
+    r.pipe(onward);
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  return `http://127.0.0.1:${proxy.address().port}${prefix}/`;
 }
 
 const state = (page) => page.evaluate(() => {
@@ -67,8 +85,8 @@ async function step(name, fn) {
 async function run(url, browser) {
   const suffix = Math.floor(Math.random() * 36 ** 4).toString(36);
   let ann, bob;
-  await step("log in, two pages, one of them a phone", async () => {
-    ann = await enter(browser, url, `Ann-${suffix}`, { width: 1280, height: 800 }, false);
+  await step("log in, two pages, one behind a path prefix and one on a phone", async () => {
+    ann = await enter(browser, await behindPrefix(url), `Ann-${suffix}`, { width: 1280, height: 800 }, false);
     bob = await enter(browser, url, `Bob-${suffix}`, { width: 390, height: 844 }, true);
   });
 
@@ -153,6 +171,7 @@ async function run(url, browser) {
   });
 
   const { nodes, node: owner } = await state(ann);
+  assert.ok(nodes > 0, "the page has no state of the cluster");
   if (nodes > 1) {
     await step("kill the owner, still there with the same gold", async () => {
       await ann.click(`[data-kill='${owner}']`);
