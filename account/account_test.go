@@ -369,8 +369,11 @@ func TestFailingPlatform(t *testing.T) {
 		"empty":  func(context.Context, string) (string, error) { return "", nil },
 	}}, func(t *testing.T, w *world) {
 		for _, provider := range []string{"down", "panics", "empty"} {
-			require.Equal(t, 503, w.do("signin", fields{"provider": provider, "ticket": "TICKET"}).Status)
+			for range 3 {
+				require.Equal(t, 503, w.do("signin", fields{"provider": provider, "ticket": "TICKET"}).Status)
+			}
 		}
+		require.Equal(t, 1, strings.Count(w.logged(), "account: panic"), "clients must not fill the log")
 		require.Equal(t, "invalid", w.do("signin", fields{"provider": "other", "ticket": "TICKET"}).Code)
 		require.Contains(t, w.logged(), "refused (secret)")
 		require.NotRegexp(t, "TICKET|APIKEY", w.logged())

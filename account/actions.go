@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -187,12 +186,11 @@ func (a *Accounts) checkTicket(ctx context.Context, q *request) (_ link, err err
 	if err := attempt.fromAddress(ctx, "ticket", 300); err != nil {
 		return link{}, err
 	}
-	var user string
-	err = a.callGame(ctx, q.Provider, func(ctx context.Context) (err error) {
+	user, err := callGame(ctx, a, q.Provider, func(ctx context.Context) (user string, err error) {
 		if user, err = check(ctx, ticket); err == nil && user == "" {
 			err = errors.New("the function has returned neither a user nor an error")
 		}
-		return err
+		return user, err
 	})
 	if errors.Is(err, ErrTicket) {
 		return link{}, ErrTicket
@@ -201,16 +199,6 @@ func (a *Accounts) checkTicket(ctx context.Context, q *request) (_ link, err err
 		return link{}, errDown
 	}
 	return link{q.Provider, linkKey(q.Provider, user)}, nil
-}
-
-// redact returns the text of a game's error without a secret, and without the URL of a failed request,
-// which often has an API key.
-func redact(err error, secret string) string {
-	text := err.Error()
-	if request := (*url.Error)(nil); errors.As(err, &request) {
-		text = request.Op + ": " + request.Err.Error()
-	}
-	return strings.NewReplacer(secret, "(secret)", url.QueryEscape(secret), "(secret)").Replace(text)
 }
 
 // signInByTicket creates the account of a user who has none.

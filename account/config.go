@@ -14,7 +14,8 @@ import (
 )
 
 // Config configures Part. Give all nodes the same values. The functions may block until their context
-// ends, and reach actors through server.FromContext(ctx).Node().
+// ends, and reach actors through server.FromContext(ctx).Node(). A function that blocks longer, or
+// panics, has failed.
 type Config struct {
 	// Kind is the virtual kind of the players. Defaults to "player". It needs the handler
 	// Erase(context.Context) error, which removes the references of other actors to the player and

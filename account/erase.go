@@ -148,7 +148,7 @@ func (a *Accounts) sweep(stop context.Context, id int64) {
 // erase removes the credentials last, so that a name stays taken while its data exists.
 func (a *Accounts) erase(ctx context.Context, r *record) error {
 	if a.cfg.Forget != nil {
-		if err := a.callGame(ctx, "Forget", func(ctx context.Context) error { return a.cfg.Forget(ctx, r.account()) }); err != nil {
+		if _, err := callGame(ctx, a, "Forget", func(ctx context.Context) (any, error) { return nil, a.cfg.Forget(ctx, r.account()) }); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -103,6 +104,45 @@ func TestFailingErasureIsReportedAndRetried(t *testing.T) {
 		time.Sleep(90 * time.Second)
 		require.False(t, w.stores("fails") || w.stores("keeps"))
 		require.Empty(t, w.Server(0).Admin().Findings())
+	})
+}
+
+func TestStuckFunctionStopsNoOtherAccount(t *testing.T) {
+	var stuck chan struct{}
+	var sent atomic.Int64
+	block := func(a account.Account) {
+		if a.Name != "works" {
+			<-stuck
+		}
+	}
+	run(t, 1, account.Config{
+		Forget: func(_ context.Context, a account.Account) error {
+			block(a)
+			return nil
+		},
+		SendReset: func(_ context.Context, a account.Account, _ string) error {
+			block(a)
+			sent.Add(1)
+			return nil
+		},
+	}, func(t *testing.T, w *world) {
+		stuck = make(chan struct{})
+		defer close(stuck)
+		for i := range 4 { // as many as there are senders
+			name := fmt.Sprint("stuck", i)
+			id := w.register(name).Account.ID
+			w.must("forgot", fields{"name": name})
+			require.NoError(t, w.accounts().Delete(t.Context(), id, 0))
+		}
+		time.Sleep(3 * time.Minute)
+		require.Len(t, w.Server(0).Admin().Findings(), 4)
+		require.Contains(t, w.logged(), "Forget has not returned")
+		id := w.introduce("works").Account.ID
+		w.must("forgot", fields{"name": "works"})
+		require.NoError(t, w.accounts().Delete(t.Context(), id, 0))
+		time.Sleep(80 * time.Second)
+		require.EqualValues(t, 1, sent.Load())
+		require.False(t, w.stores("works"))
 	})
 }
 

@@ -33,10 +33,9 @@ func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error
 	}
 	out := map[string]any{"account": account, "players": players}
 	if a.cfg.Export != nil {
-		err = a.callGame(ctx, "Export", func(ctx context.Context) error {
+		out["game"], err = callGame(ctx, a, "Export", func(ctx context.Context) (any, error) {
 			data, err := a.cfg.Export(ctx, account)
-			out["game"] = plain(reflect.ValueOf(data))
-			return err
+			return plain(reflect.ValueOf(data)), err
 		})
 		if err != nil {
 			return nil, err

@@ -100,9 +100,15 @@ func (a *Accounts) refusalOf(ctx context.Context, err error) (refused *refusal) 
 	return errBusy
 }
 
-// warn logs at most one line in 10 s, because clients determine how often it is called.
+// mayLog allows one line in 10 s for each topic, because clients determine how often most failures occur.
+func (a *Accounts) mayLog(topic string) bool {
+	now := time.Now()
+	last, known := a.logged.LoadOrStore(topic, now)
+	return !known || now.Sub(last.(time.Time)) >= 10*time.Second && a.logged.CompareAndSwap(topic, last, now)
+}
+
 func (a *Accounts) warn(message string, args ...any) {
-	if last, now := a.warned.Load(), time.Now().Unix(); now-last >= 10 && a.warned.CompareAndSwap(last, now) {
+	if a.mayLog(message) {
 		a.log.Warn(message, args...)
 	}
 }

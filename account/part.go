@@ -4,13 +4,11 @@ package account
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
-	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -34,7 +32,7 @@ type Accounts struct {
 	hasher    hasher
 	resets    chan string // keys of the names for which a reset is requested
 	findings  atomic.Pointer[[]admin.Finding]
-	warned    atomic.Int64 // Unix time of the last log line about a failed request
+	logged    sync.Map // the time of the last log line, by topic; see mayLog
 }
 
 // Part returns the server part "account". It needs the part "gate", and a store with transactions.
@@ -105,20 +103,6 @@ func (a *Accounts) start(_ context.Context, s *server.Server) error {
 		s.Go(a.sweepUntilStop)
 	}
 	return nil
-}
-
-// callGame runs a function of Config, and turns its panic into an error.
-func (a *Accounts) callGame(ctx context.Context, name string, f func(ctx context.Context) error) (err error) {
-	defer func() {
-		if p := recover(); p != nil { // the value is not logged, because it may have a secret
-			a.log.Error("account: panic in a function of the game", "function", name, "stack", string(debug.Stack()))
-			err = errors.New("panic")
-		}
-		if err != nil {
-			err = fmt.Errorf("%s: %w", name, err)
-		}
-	}()
-	return f(server.NewContext(ctx, a.server))
 }
 
 // Get returns an account, or ErrNotFound.

@@ -68,7 +68,7 @@ func (a *Accounts) sendReset(ctx context.Context, key string) {
 		})
 	}
 	if err == nil {
-		err = a.callGame(ctx, "SendReset", func(ctx context.Context) error { return a.cfg.SendReset(ctx, r.account(), text) })
+		_, err = callGame(ctx, a, "SendReset", func(ctx context.Context) (any, error) { return nil, a.cfg.SendReset(ctx, r.account(), text) })
 	}
 	if err != nil {
 		a.log.Error("account: password reset not sent", "account", id, "err", redact(err, text))
