@@ -122,10 +122,13 @@ func TestNamesAndPasswordsAsTyped(t *testing.T) {
 			fields{"name": "x", "password": strings.Repeat("p", 1025)},
 			fields{"name": "x", "pasword": password},
 			fields{"name": 7},
+			[]byte(`{"name": "x", "password": "` + "\xef\xe0\xf0\xee\xeb\xfc\xf7\xe8\xea" + `"}`), // Windows-1251
+			[]byte(`{"name": "x", "password": "1234567\ud800"}`),
 			[]byte(`{"name": "x", "password": "12345678"} {}`), []byte("[]"), []byte(strings.Repeat(" ", 1<<20)),
 		} {
 			require.Equal(t, "invalid", w.do("register", bad).Code, "%.80q", bad)
 		}
+		require.Equal(t, "invalid", w.do("signin", fields{"name": " ", "ticket": "user:7"}).Code)
 		w.must("register", []byte("\ufeff{\"name\": \"x\", \"password\": \"12345678\"}\r\n"))
 	})
 }
@@ -204,6 +207,7 @@ func TestRevocationEndsSessions(t *testing.T) {
 			w.must("password", fields{"token": other.Token, "password": password, "newPassword": "another one"})
 		},
 		"sign in again": func(w *world, played, other reply) {
+			require.Equal(w.t, "invalid", w.do("signout", fields{"token": other.Token, "device": "misspelt"}).Code)
 			w.must("signout", fields{"token": other.Token, "device": played.Account.Devices[0].ID})
 		},
 	} {
@@ -266,6 +270,30 @@ func TestBanReachesGatewayAfterPartition(t *testing.T) {
 		require.Equal(t, "spam", w.must("info", fields{"token": ann.Token}).Account.Ban.Reason)
 		time.Sleep(time.Minute)
 		require.Equal(t, 1, w.earn(w.play(w.device(ann.Token))), "the ban has ended")
+	})
+}
+
+func TestBannedAccountKeepsItsProviders(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		steam := fields{"provider": "steam", "ticket": "user:7"}
+		ann := w.must("signin", steam)
+		require.NoError(t, w.accounts().Ban(t.Context(), ann.Account.ID, account.Ban{Reason: "cheating"}))
+		w.must("register", fields{"token": ann.Token, "name": "ann", "password": password})
+		require.Equal(t, "limit", w.do("unlink", fields{"token": ann.Token, "provider": "steam", "password": password}).Code)
+		require.Contains(t, w.login(fields{"token": w.must("signin", steam).Token}).Body, "cheating")
+	})
+}
+
+func TestLoginDuringDatabaseOutage(t *testing.T) {
+	run(t, 1, account.Config{}, func(t *testing.T, w *world) {
+		ann := fields{"token": w.must("guest", nil).Token}
+		w.store.down.Store(true)
+		for range 5 {
+			require.Equal(t, 503, w.login(ann).Status)
+		}
+		w.store.down.Store(false)
+		require.Equal(t, 1, strings.Count(w.logged(), "account: request failed"))
+		require.Equal(t, 200, w.login(ann).Status)
 	})
 }
 

@@ -103,7 +103,7 @@ func (a *Accounts) register(ctx context.Context, q *request) (result any, err er
 		return nil, err
 	}
 	if name == "" && email == "" {
-		return nil, invalid("enter a name or an e-mail address")
+		return nil, errNoName
 	}
 	if q.Token != "" {
 		if _, _, err := a.signedIn(ctx, q); err != nil {
@@ -136,7 +136,10 @@ func (a *Accounts) register(ctx context.Context, q *request) (result any, err er
 }
 
 func (a *Accounts) signInByPassword(ctx context.Context, q *request) (_ any, err error) {
-	key := nameKey(cmp.Or(q.Name, q.Email))
+	key, err := q.nameKey()
+	if err != nil {
+		return nil, err
+	}
 	attempt := a.newAttempt(ctx)
 	defer func() { attempt.settle(errors.Is(err, errWrong)) }()
 	if err := attempt.guess(ctx, key); err != nil {
@@ -264,6 +267,9 @@ func (a *Accounts) unlink(ctx context.Context, q *request) (any, error) {
 		if i < 0 {
 			return invalid("this account is not linked to that provider")
 		}
+		if r.banned() { // the provider's user would get a new account
+			return conflict("limit", "a banned account cannot remove a provider")
+		}
 		if r.Links = slices.Delete(r.Links, i, i+1); r.guest() {
 			return conflict("limit", "add a password or another provider first")
 		}
@@ -308,7 +314,11 @@ func (a *Accounts) signOut(ctx context.Context, q *request) (any, error) {
 		}
 		id := cmp.Or(q.Device, device.ID)
 		self = id == device.ID
-		r.Devices = slices.DeleteFunc(r.Devices, func(d token) bool { return d.ID == id })
+		i := slices.IndexFunc(r.Devices, func(d token) bool { return d.ID == id })
+		if i < 0 {
+			return invalid("the account has no such device")
+		}
+		r.Devices = slices.Delete(r.Devices, i, i+1)
 		r.revoke()
 		return nil
 	})

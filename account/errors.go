@@ -31,8 +31,9 @@ var (
 	// ErrTicket is the error of a TicketFunc for a ticket that the platform rejects.
 	ErrTicket error = &refusal{status: http.StatusForbidden, code: "ticket", text: "the ticket is invalid or has expired"}
 
-	errToken = &refusal{status: http.StatusForbidden, code: "token", text: "this device is signed out; sign in again"}
-	errWrong = &refusal{status: http.StatusForbidden, code: "wrong", text: "wrong name or password"}
-	errBusy  = &refusal{status: http.StatusServiceUnavailable, code: "busy", text: "the server is busy; try again", retry: 2 * time.Second}
-	errDown  = &refusal{status: http.StatusServiceUnavailable, code: "busy", text: "the provider is unavailable; try again later", retry: 5 * time.Second}
+	errNoName = invalid("enter a name or an e-mail address")
+	errToken  = &refusal{status: http.StatusForbidden, code: "token", text: "this device is signed out; sign in again"}
+	errWrong  = &refusal{status: http.StatusForbidden, code: "wrong", text: "wrong name or password"}
+	errBusy   = &refusal{status: http.StatusServiceUnavailable, code: "busy", text: "the server is busy; try again", retry: 2 * time.Second}
+	errDown   = &refusal{status: http.StatusServiceUnavailable, code: "busy", text: "the provider is unavailable; try again later", retry: 5 * time.Second}
 )

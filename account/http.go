@@ -4,15 +4,19 @@ package account
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/typed"
 )
 
 const (
@@ -24,6 +28,15 @@ const (
 type request struct {
 	Token, Name, Email, Password, NewPassword, Provider, Ticket, Realm, Device string
 	Player                                                                     int64
+}
+
+// nameKey returns the key of the claim of the name or address.
+func (q *request) nameKey() (string, error) {
+	name := cmp.Or(typed.Trim(q.Name), typed.Trim(q.Email))
+	if name == "" {
+		return "", errNoName
+	}
+	return nameKey(name), nil
 }
 
 // response is the result of every action except export.
@@ -60,6 +73,9 @@ func readRequest(body io.Reader) (*request, error) {
 	}
 	if max(len(q.Password), len(q.NewPassword)) > maxPasswordBytes {
 		return nil, invalid("a password has at most 1,024 bytes")
+	}
+	if strings.ContainsRune(q.Password+q.NewPassword, utf8.RuneError) { // it replaces all invalid text alike, so different passwords would match
+		return nil, invalid("the password is not valid UTF-8")
 	}
 	if max(len(q.Name), len(q.Email)) > 2*maxEmailBytes {
 		return nil, invalid("the name or e-mail address is too long")

@@ -25,7 +25,10 @@ func (a *Accounts) Authenticate(ctx context.Context, r *http.Request) (gate.Iden
 		return gate.Identity{}, statusOf(err)
 	}
 	who, err := a.login(ctx, q)
-	return who, statusOf(err)
+	if err != nil {
+		return gate.Identity{}, statusOf(a.refusalOf(ctx, err))
+	}
+	return who, nil
 }
 
 func (a *Accounts) login(ctx context.Context, q *request) (who gate.Identity, err error) {

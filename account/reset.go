@@ -3,7 +3,6 @@
 package account
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -17,7 +16,10 @@ func (a *Accounts) forgot(ctx context.Context, q *request) (_ any, err error) {
 	if a.cfg.SendReset == nil {
 		return nil, invalid("this game has no password reset")
 	}
-	key := nameKey(cmp.Or(q.Name, q.Email))
+	key, err := q.nameKey()
+	if err != nil {
+		return nil, err
+	}
 	attempt := a.newAttempt(ctx)
 	defer func() { attempt.settle(err == nil) }()
 	if err := attempt.fromAddress(ctx, "forgot", 30); err != nil {

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +27,7 @@ import (
 	"github.com/troupe-go/troupe/account/internal/testgame"
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -40,11 +43,24 @@ type fields = map[string]any
 type world struct {
 	*gatetest.Cluster
 	t      *testing.T
-	store  *ormtest.Memory
+	store  *store
 	faults testgame.Faults
 
 	mu  sync.Mutex
 	log strings.Builder
+}
+
+// store fails its queries while it is down.
+type store struct {
+	*ormtest.Memory
+	down atomic.Bool
+}
+
+func (s *store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
+	if s.down.Load() {
+		return nil, errors.New("the database is down")
+	}
+	return s.Memory.Find(ctx, t, q)
 }
 
 // platform accepts the tickets "user:NAME".
@@ -62,7 +78,7 @@ func run(t *testing.T, nodes int, cfg account.Config, test func(t *testing.T, w 
 		cfg.Tickets = map[string]account.TicketFunc{"steam": platform}
 	}
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, store: ormtest.NewMemory()}
+		w := &world{t: t, store: &store{Memory: ormtest.NewMemory()}}
 		w.Cluster = gatetest.Start(t, troupetest.Config{
 			Nodes: nodes, Store: w.store, Logger: slog.New(slog.NewTextHandler(w, nil)),
 			Roles: func(node int) []string { return map[int][]string{3: {"gate"}}[node] },
