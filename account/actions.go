@@ -190,12 +190,15 @@ func (a *Accounts) checkTicket(ctx context.Context, q *request) (_ link, err err
 		return link{}, err
 	}
 	user, err := callGame(ctx, a, q.Provider, func(ctx context.Context) (user string, err error) {
-		if user, err = check(ctx, ticket); err == nil && user == "" {
+		if user, err = check(ctx, ticket, q.Nonce); err == nil && user == "" {
 			err = errors.New("the function has returned neither a user nor an error")
 		}
 		return user, err
 	})
 	if errors.Is(err, ErrTicket) {
+		if errors.Unwrap(err) != ErrTicket { //nolint:errorlint // the provider has added a cause, which often is a wrong setting
+			a.warn("account: ticket refused", "err", redact(err, ticket))
+		}
 		return link{}, ErrTicket
 	} else if err != nil {
 		a.warn("account: provider unavailable", "provider", q.Provider, "err", redact(err, ticket))

@@ -55,8 +55,12 @@ type Config struct {
 }
 
 // A TicketFunc verifies the ticket of a platform, and returns the platform's permanent ID of the user.
-// It returns ErrTicket for an invalid ticket. After any other error, the client is told to retry.
+// It returns ErrTicket for an invalid ticket, and may wrap it to log the cause. After any other error,
+// the client is told to retry.
 type TicketFunc func(ctx context.Context, ticket string) (user string, err error)
+
+// A provider is a TicketFunc that also gets the request's nonce.
+type provider func(ctx context.Context, ticket, nonce string) (user string, err error)
 
 var providerName = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)
 
@@ -65,7 +69,7 @@ func badConfig(format string, args ...any) error {
 }
 
 // complete applies the defaults, and returns all providers.
-func (c *Config) complete() (map[string]TicketFunc, error) {
+func (c *Config) complete() (map[string]provider, error) {
 	c.Kind, c.Grace, c.Signups = cmp.Or(c.Kind, "player"), cmp.Or(c.Grace, 14*24*time.Hour), cmp.Or(c.Signups, 600)
 	c.Hashes = cmp.Or(c.Hashes, max(1, runtime.GOMAXPROCS(0)/2))
 	c.HashKiB, c.HashPasses = cmp.Or(c.HashKiB, 19<<10), cmp.Or(c.HashPasses, 2)
@@ -81,9 +85,12 @@ func (c *Config) complete() (map[string]TicketFunc, error) {
 			return nil, badConfig("Realms: each realm needs a name and at least 1 character, and all together may have %d", maxCharacters)
 		}
 	}
-	providers := make(map[string]TicketFunc)
+	providers := make(map[string]provider)
 	for name, check := range c.Tickets {
-		providers[name] = check
+		if check == nil {
+			return nil, badConfig("Tickets[%q] is nil", name)
+		}
+		providers[name] = func(ctx context.Context, ticket, _ string) (string, error) { return check(ctx, ticket) }
 	}
 	for name, o := range c.OIDC {
 		if _, twice := providers[name]; twice {
@@ -95,9 +102,9 @@ func (c *Config) complete() (map[string]TicketFunc, error) {
 		}
 		providers[name] = v.verify
 	}
-	for name, check := range providers {
-		if !providerName.MatchString(name) || check == nil {
-			return nil, badConfig("the provider %q needs a function, and a name of up to 32 lower-case letters, digits and '-'", name)
+	for name := range providers {
+		if !providerName.MatchString(name) {
+			return nil, badConfig("the provider %q needs a name of up to 32 lower-case letters, digits and '-'", name)
 		}
 	}
 	return providers, nil

@@ -26,8 +26,8 @@ const (
 
 // request has the fields of all actions, and of /login.
 type request struct {
-	Token, Name, Email, Password, NewPassword, Provider, Ticket, Realm, Device string
-	Player                                                                     int64
+	Token, Name, Email, Password, NewPassword, Provider, Ticket, Nonce, Realm, Device string
+	Player                                                                            int64
 }
 
 // nameKey returns the key of the claim of the name or address.
@@ -68,7 +68,7 @@ func readRequest(body io.Reader) (*request, error) {
 		d := json.NewDecoder(bytes.NewReader(data))
 		if d.DisallowUnknownFields(); d.Decode(q) != nil || d.InputOffset() < int64(len(data)) {
 			return nil, invalid("the request must be one JSON object with the number player and the texts token, name, email, " +
-				"password, newPassword, provider, ticket, realm and device, or with some of these")
+				"password, newPassword, provider, ticket, nonce, realm and device, or with some of these")
 		}
 	}
 	if max(len(q.Password), len(q.NewPassword)) > maxPasswordBytes {

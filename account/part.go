@@ -28,7 +28,7 @@ type Accounts struct {
 	db        *orm.DB
 	gates     *gate.Cluster
 	log       *slog.Logger
-	providers map[string]TicketFunc
+	providers map[string]provider
 	hasher    hasher
 	resets    chan string // keys of the names for which a reset is requested
 	findings  atomic.Pointer[[]admin.Finding]

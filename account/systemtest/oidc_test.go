@@ -3,8 +3,10 @@
 package systemtest
 
 import (
+	"crypto/sha256"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/url"
@@ -84,16 +86,20 @@ func TestOIDC(t *testing.T) {
 	p := startProvider(t)
 	ann, bob := p.signIn(t, "ann"), p.signIn(t, "bob")
 	p.down.Store(true)
-	g := start(t, account.Config{OIDC: map[string]account.OIDC{"studio": {Issuer: p.Issuer(), ClientIDs: []string{"ios", p.ClientID}}}}, nil)
-	code := func(ticket string) string {
+	g := start(t, account.Config{OIDC: map[string]account.OIDC{
+		"studio": {Issuer: p.Issuer(), ClientIDs: []string{"ios", p.ClientID}},
+		"strict": {Issuer: p.Issuer(), ClientIDs: []string{"ios"}, RequireNonce: true},
+	}}, nil)
+	codeOf := func(r request) string {
 		var refused *client.AccountError
-		if err := g.device().Do(t.Context(), "signin", request{Provider: "studio", Ticket: ticket}, nil); errors.As(err, &refused) {
+		if err := g.device().Do(t.Context(), "signin", r, nil); errors.As(err, &refused) {
 			return refused.Code
 		} else {
 			require.NoError(t, err)
 		}
 		return "ok"
 	}
+	code := func(ticket string) string { return codeOf(request{Provider: "studio", Ticket: ticket}) }
 	id := func(ticket string) int64 {
 		return g.do(g.device(), "signin", request{Provider: "studio", Ticket: ticket}).ID
 	}
@@ -136,6 +142,15 @@ func TestOIDC(t *testing.T) {
 		"no token":      "fetching keys",
 	} {
 		require.Equal(t, "ticket", code(ticket), what)
+	}
+	require.Contains(t, g.out.String(), "is not in ClientIDs")
+
+	hash := fmt.Sprintf("%x", sha256.Sum256([]byte("random")))
+	require.Equal(t, "ok", codeOf(request{Provider: "strict", Ticket: sign(rs256, key, "nonce", hash), Nonce: "random"}))
+	for _, claim := range []any{hash, nil, fmt.Sprintf("%x", sha256.Sum256(nil))} {
+		for _, nonce := range []string{"", hash} { // all that a reader of the token knows
+			require.Equal(t, "ticket", codeOf(request{Provider: "strict", Ticket: sign(rs256, key, "nonce", claim), Nonce: nonce}))
+		}
 	}
 
 	p.rotate(t)

@@ -38,6 +38,7 @@ type AccountRequest struct {
 	NewPassword string `json:"newPassword,omitempty"`
 	Provider    string `json:"provider,omitempty"`
 	Ticket      string `json:"ticket,omitempty"`
+	Nonce       string `json:"nonce,omitempty"`
 	Realm       string `json:"realm,omitempty"`
 	Device      string `json:"device,omitempty"`
 }

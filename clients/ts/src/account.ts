@@ -14,7 +14,7 @@ export interface AccountOptions {
 }
 
 /** The fields of all actions; docs/accounts.md lists those of each action. */
-export type AccountRequest = Partial<Record<"name" | "email" | "password" | "newPassword" | "provider" | "ticket" | "realm" | "device", string>>;
+export type AccountRequest = Partial<Record<"name" | "email" | "password" | "newPassword" | "provider" | "ticket" | "nonce" | "realm" | "device", string>>;
 
 /** Times are in the format of RFC 3339. */
 export interface AccountInfo {
