@@ -5,6 +5,8 @@ package account_test
 import (
 	"context"
 	"fmt"
+	"math/big"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -39,6 +41,27 @@ func TestExport(t *testing.T) {
 			require.Contains(t, export, want)
 		}
 		require.NotRegexp(t, "bob|PIN|argon2|Outbox", export)
+	})
+}
+
+func TestExportOfForeignTypes(t *testing.T) {
+	type customer struct {
+		Balance  *big.Int
+		Address  netip.Addr
+		Card     string `json:"-"`
+		Referrer *customer
+	}
+	extra := func(_ context.Context, a account.Account) (any, error) {
+		c := &customer{Balance: big.NewInt(12), Address: netip.MustParseAddr("127.0.0.7"), Card: "hidden"}
+		if a.Name == "cycle" {
+			c.Referrer = c
+		}
+		return c, nil
+	}
+	run(t, 1, account.Config{Export: extra}, func(t *testing.T, w *world) {
+		require.Equal(t, 503, w.do("export", fields{"token": w.register("cycle").Token}).Status)
+		require.Contains(t, w.logged(), "Export: the data has a cycle")
+		require.Contains(t, w.must("export", fields{"token": w.register("ann").Token}).Body, `"game":{"Address":"127.0.0.7","Balance":12,"Referrer":null}`)
 	})
 }
 

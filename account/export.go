@@ -5,9 +5,11 @@ package account
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,13 +31,18 @@ func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error
 		if err != nil {
 			return nil, err
 		}
-		players[player.String()] = plain(reflect.ValueOf(documents))
+		if players[player.String()], err = exportable(documents); err != nil {
+			return nil, err
+		}
 	}
 	out := map[string]any{"account": account, "players": players}
 	if a.cfg.Export != nil {
 		out["game"], err = callGame(ctx, a, "Export", func(ctx context.Context) (any, error) {
 			data, err := a.cfg.Export(ctx, account)
-			return plain(reflect.ValueOf(data)), err
+			if err != nil {
+				return nil, err
+			}
+			return exportable(data)
 		})
 		if err != nil {
 			return nil, err
@@ -75,14 +82,36 @@ func (a *Accounts) documents(ctx context.Context, player troupe.Ref) (map[string
 	return found, nil
 }
 
+// maxExportDepth is above the depth of any document.
+const maxExportDepth = 10_000
+
+// A converter stops at a cycle, which would overflow the stack and so end the process.
+type converter struct {
+	depth   int
+	tooDeep bool
+}
+
+func exportable(value any) (any, error) {
+	var c converter
+	if value = c.plain(reflect.ValueOf(value)); c.tooDeep {
+		return nil, errors.New("the data has a cycle")
+	}
+	return value, nil
+}
+
 // plain converts a value for json.Marshal. It omits secret and unsaved fields, and outboxes, whose
 // messages can have secrets. Unlike package show, it truncates nothing.
-func plain(v reflect.Value) any {
+func (c *converter) plain(v reflect.Value) any {
+	if c.tooDeep = c.tooDeep || c.depth == maxExportDepth; c.tooDeep {
+		return nil
+	}
+	c.depth++
+	defer func() { c.depth-- }()
 	switch v.Kind() {
 	case reflect.Invalid:
 		return nil
 	case reflect.Pointer, reflect.Interface:
-		return plain(v.Elem())
+		return c.plain(v.Elem())
 	case reflect.Float32, reflect.Float64:
 		if f := v.Float(); math.IsNaN(f) || math.IsInf(f, 0) {
 			return fmt.Sprint(f)
@@ -91,24 +120,34 @@ func plain(v reflect.Value) any {
 		if v.Type() == reflect.TypeFor[time.Time]() {
 			return v.Interface().(time.Time).Format(time.RFC3339Nano) // MarshalJSON refuses some years
 		}
-		return addFields(make(map[string]any), v)
+		if opaque(v.Type()) {
+			pointer := reflect.New(v.Type()) // has all methods
+			pointer.Elem().Set(v)
+			return pointer.Interface()
+		}
+		return c.addFields(make(map[string]any), v)
 	case reflect.Map:
 		entries := make(map[string]any, v.Len())
 		for key, value := range v.Seq2() {
-			entries[keyText(key)] = plain(value)
+			entries[keyText(key)] = c.plain(value)
 		}
 		return entries
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() != reflect.Uint8 {
 			elements := make([]any, v.Len())
 			for i := range elements {
-				elements[i] = plain(v.Index(i))
+				elements[i] = c.plain(v.Index(i))
 			}
 			return elements
 		}
 	default:
 	}
 	return v.Interface()
+}
+
+// opaque reports whether only its own methods can marshal a struct, as with big.Int.
+func opaque(t reflect.Type) bool {
+	return !slices.ContainsFunc(reflect.VisibleFields(t), reflect.StructField.IsExported) && !show.HasSecrets(t)
 }
 
 // keyText ignores a String method, which may give several keys the same text.
@@ -119,14 +158,14 @@ func keyText(key reflect.Value) string {
 	return fmt.Sprintf("%d", key.Interface())
 }
 
-func addFields(to map[string]any, v reflect.Value) map[string]any {
+func (c *converter) addFields(to map[string]any, v reflect.Value) map[string]any {
 	for f, value := range v.Fields() {
 		switch {
-		case show.Secret(f.Tag) || f.Tag.Get("orm") == "-" || f.Type == reflect.TypeFor[orm.Outbox]():
+		case show.Secret(f.Tag) || f.Tag.Get("orm") == "-" || f.Tag.Get("json") == "-" || f.Type == reflect.TypeFor[orm.Outbox]():
 		case f.IsExported():
-			to[f.Name] = plain(value)
+			to[f.Name] = c.plain(value)
 		case f.Anonymous && f.Type.Kind() == reflect.Struct:
-			addFields(to, value)
+			c.addFields(to, value)
 		}
 	}
 	return to
