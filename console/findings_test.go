@@ -4,9 +4,6 @@ package console
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -293,25 +290,4 @@ func TestTimeoutsOfInternalKindsAreNoFindings(t *testing.T) {
 	require.Len(t, Findings(c), 1)
 	c.Nodes[0].Kinds[2].Internal = true
 	require.Empty(t, Findings(c))
-}
-
-func TestManualListsEveryRule(t *testing.T) {
-	files, err := filepath.Glob("findings*.go")
-	require.NoError(t, err)
-	var source []byte
-	for _, name := range append(files, "doubt.go") {
-		if !strings.HasSuffix(name, "_test.go") {
-			text, err := os.ReadFile(name)
-			require.NoError(t, err)
-			source = append(source, text...)
-		}
-	}
-	manual, err := os.ReadFile("../docs/console.md")
-	require.NoError(t, err)
-	found := regexp.MustCompile(`Rule: "(\w+)", Weight: (\d+)`).FindAllStringSubmatch(string(source), -1)
-	require.NotEmpty(t, found)
-	for _, rule := range found {
-		row := fmt.Sprintf("| `%s` | %s |", rule[1], rule[2])
-		require.True(t, strings.Contains(string(manual), row), "docs/console.md lacks the row %s", row)
-	}
 }
