@@ -34,11 +34,6 @@ func simulation() []string {
 	return []string{"./internal/coresim", "-run", "TestSeeds", "-seeds", "20", "-shrink", "0"}
 }
 
-// hosts leaves a rule of the simulated hosts out.
-func hosts(rule string) []string {
-	return []string{"./internal/coresim", "-run", "TestRulesLeftOut/^" + rule + "$"}
-}
-
 // nodes is the simulation of whole nodes.
 func nodes() []string {
 	return []string{"./internal/sim", "-run", "TestSeeds", "-failfast", "-shrink", "0", "-timeout", "90s", "-seeds", "40"}
@@ -56,7 +51,9 @@ func bank() []string {
 
 // listed are 17 rules without which an invariant of docs/reliability.md breaks.
 var listed = []mutant{
-	{name: "no-fence-on-load", layer: "L2", ablation: true, check: hosts("no_fence_on_load")},
+	{name: "no-fence-on-load", layer: "L2", edits: []edit{
+		{"orm/token.go", "\t}\n\treturn first\n", "\t}\n\treturn row\n"},
+	}, check: nodes()},
 	{name: "no-flush-seq", layer: "L2", edits: []edit{
 		{"orm/token.go", "row.Seq>>loadBit == t.Seq>>loadBit && row.Seq < t.Seq", "row != t"},
 	}, check: simulation(), fast: true},
@@ -89,7 +86,9 @@ var listed = []mutant{
 		{"gate/push.go", "if !g.fences.admit(p.From, p.Fence) {", "if false {"},
 		{"gate/push.go", "if p.Fence.Before(s.fence) {", "if false {"},
 	}, check: []string{"./gate", "-run", "TestZombiePushesAreRefused"}, anyFailure: true},
-	{name: "retry-as-new", layer: "L2", ablation: true, check: hosts("retry_as_new")},
+	{name: "retry-as-new", layer: "L0", edits: []edit{
+		{"gate/request.go", "return nil // sent again after a resume", "s.lastRequest = r.Seq - 1 //"},
+	}, check: []string{"./gate", "-run", "TestResumeSendsWhatWasMissed"}, anyFailure: true},
 }
 
 // extra are further ones.
@@ -98,7 +97,9 @@ var extra = []mutant{
 	{name: "pause-detector", layer: "L0", ablation: true, check: coreTest("pause-hold")},
 	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/model", "-run", "TestFenceAblations"}},
 	{name: "core-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/coresim", "-run", "TestCoreMutants"}},
-	{name: "hosts-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/coresim", "-run", "TestRulesLeftOut"}},
+	{name: "turn-without-lease", layer: "L2", edits: []edit{
+		{"directory.go", "\tif gate == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
+	}, check: nodes()},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},
