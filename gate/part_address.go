@@ -91,6 +91,9 @@ func (p *part) chooser(g *Gate, s *server.Server) gateChooser {
 func (c gateChooser) choose(r *http.Request, gates []Info) (Info, bool) {
 	secure := c.secure || c.overTLS(r)
 	best, ok := spread(gates, "")
+	if own := c.g.Info(); c.g.cfg.KeepLogins && !own.Draining {
+		best, ok = own, true
+	}
 	if ok && c.byHost && r.Host != "" && r.Context().Value(http.LocalAddrContextKey) != nil {
 		if best.WebSocket = "ws://" + r.Host + "/gate"; secure {
 			best.WebSocket = "wss://" + r.Host + "/gate"
