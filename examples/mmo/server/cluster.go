@@ -24,7 +24,7 @@ const clusterName = "mmo"
 const maxVoters = 3
 
 // batchDelay is how long a move waits for others to the same node. A zone shows moves only
-// every 100 ms, so players do not notice it.
+// every 50 ms, or 100 ms in a crowd, so players do not notice it.
 const batchDelay = 5 * time.Millisecond
 
 // roles are those of every node: each has players and a gate, and the console

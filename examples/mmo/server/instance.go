@@ -14,7 +14,6 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/mq"
-	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/table"
 	"github.com/troupe-go/troupe/table/xlsx"
@@ -32,6 +31,8 @@ type Instance struct {
 }
 
 const (
+	// commitInterval lets purchases share database transactions. It is half a tick of a zone.
+	commitInterval = 25 * time.Millisecond
 	// drainTime bounds how long a node waits for clients to move away.
 	drainTime = 2 * time.Second
 	// farewellTime is for clients that have just closed: a gate that has not read that
@@ -42,7 +43,7 @@ const (
 // start starts the node with that index.
 func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 	i := &Instance{Name: s.name(index), plug: &plug{}, Pushes: &gate.Counters{}}
-	cfg, err := s.assembly(ctx, i, index)
+	cfg, err := s.assembly(i, index)
 	if err != nil {
 		return nil, err
 	}
@@ -59,23 +60,15 @@ func (s *Server) start(ctx context.Context, index int) (*Instance, error) {
 }
 
 // assembly returns the configuration of a node. The nodes of this process share one HTTP server,
-// and each has a plug through which Kill cuts its network and its database.
-func (s *Server) assembly(ctx context.Context, i *Instance, index int) (server.Config, error) {
+// and each has a plug through which Kill cuts its network.
+func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 	cfg := game.Assembly(s.content, s.charts, s.dataDir, index, table.Workbooks(xlsx.Convert))
 	fixes, err := fixParts(s.cfg.FixKey)
 	if err != nil {
 		return cfg, err
 	}
-	store, err := s.database.open(ctx)
-	if err != nil {
-		return cfg, err
-	}
-	swapper, ok := orm.Swapper(store)
-	if !ok {
-		return cfg, errors.Join(errors.New("the database does not support transactions"), store.Close())
-	}
+	cfg.DB.CommitInterval = commitInterval
 	cfg.HTTP, cfg.AdminHTTP = server.Off, server.Off
-	cfg.Store = &pluggedStore{swapper, i.plug}
 	cfg.Node = troupe.Config{Name: i.Name, Logger: s.log, FullAt: s.cfg.FullAt, Cluster: s.clusterConfig(index, i.plug)}
 	// Dev gives local users every permission. A game that others can reach has an Allow instead.
 	cfg.Admin = admin.Config{Label: "example", Dev: true}
@@ -83,31 +76,23 @@ func (s *Server) assembly(ctx context.Context, i *Instance, index int) (server.C
 		// SyncLater: all copies are on this machine's disk, whose syncs hold up the cluster's own log.
 		// What was written survives the death of a process without them.
 		mq.Part(mq.Config{DataDir: filepath.Join(s.dataDir, "queue", i.Name), SyncLater: true}),
-		{Name: "keys", Before: []string{"gate"}, Start: s.shareKeys},
-		gate.Part(gate.PartConfig{TCP: "127.0.0.1:0", WebSocket: "127.0.0.1:0", DrainTimeout: drainTime, Gate: gate.Config{
-			Metrics: i.Pushes, TLS: s.cfg.GateTLS,
-			Limits: gate.Limits{
-				ConnsPerIP: -1, HandshakesPerIP: 2000, HandshakeBurst: 4000, // all clients come from this machine
-				Pending: 4096,
+		{Name: "keys", Before: []string{"gate"}, Start: shareKeys},
+		gate.Part(gate.PartConfig{
+			Authenticate: s.authenticate, AnyGate: true,
+			TCP: "127.0.0.1:0", WebSocket: "127.0.0.1:0", DrainTimeout: drainTime,
+			Gate: gate.Config{
+				Metrics: i.Pushes, TLS: s.cfg.GateTLS,
+				KeepLogins: s.cfg.Node == 0, // serveLogin has chosen the node, and the login activates the player there
+				Limits: gate.Limits{
+					ConnsPerIP: -1, HandshakesPerIP: 2000, HandshakeBurst: 4000, // all clients come from this machine
+					Pending: 4096,
+				},
+				Timeouts: gate.Timeouts{Announce: time.Second, Call: s.cfg.CallTimeout, Linger: 300 * time.Millisecond},
 			},
-			Timeouts: gate.Timeouts{Announce: time.Second, Call: s.cfg.CallTimeout, Linger: 300 * time.Millisecond},
-		}}),
+		}),
 	})
-	return cfg, nil
-}
-
-// shareKeys gives a gate the keys that the login of this process signs with. In a cluster of
-// processes, the first start loads them from the vault.
-func (s *Server) shareKeys(ctx context.Context, node *server.Server) error {
-	if s.keys == nil {
-		secret, err := game.VaultOf(node.Node()).Secret(ctx)
-		if err != nil {
-			return err
-		}
-		s.keys = &gate.Keys{Active: clusterName, Secrets: map[string][]byte{clusterName: secret}}
-	}
-	node.Share(s.keys)
-	return nil
+	err = s.useDatabase(&cfg)
+	return cfg, err
 }
 
 // stop shuts the node down gracefully. With elsewhere, its clients move to another gate first.

@@ -3,17 +3,12 @@
 package server
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
 	"strings"
 	"time"
-
-	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/gate"
 )
 
 // contentPolicy lets the page load its own files and open WebSockets to gates
@@ -21,15 +16,9 @@ import (
 const contentPolicy = "default-src 'self'; connect-src 'self' ws://127.0.0.1:* ws://localhost:*; " +
 	"img-src 'self' data:; style-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-func (s *Server) handler() (http.Handler, error) {
-	login, err := gate.LoginHandler(gate.LoginConfig{
-		Keys: s.keys, AnyGate: true, Logger: s.log, Gates: s.gates, Authenticate: s.loginRequest,
-	})
-	if err != nil {
-		return nil, err
-	}
+func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("POST /login", login)
+	mux.HandleFunc("POST /login", s.serveLogin)
 	mux.HandleFunc("GET /api/live", s.live)
 	mux.HandleFunc("POST /api/kill", s.killRequest)
 	mux.Handle("POST /api/gm", s.gmRoute(gmRequest))
@@ -40,7 +29,7 @@ func (s *Server) handler() (http.Handler, error) {
 	if s.cfg.Page != nil {
 		mux.Handle("GET /", cached(s.cfg.Page))
 	}
-	return sameSite(mux), nil
+	return sameSite(mux)
 }
 
 // cached serves the built page. File names under assets carry a hash.
@@ -68,48 +57,6 @@ func sameSite(next http.Handler) http.Handler {
 		h.Set("Referrer-Policy", "no-referrer")
 		guarded.ServeHTTP(w, r)
 	})
-}
-
-// gates lists the gates that some node of this process has heard of.
-func (s *Server) gates(ctx context.Context) ([]gate.Info, error) {
-	i, err := s.node()
-	if err != nil {
-		return nil, &gate.StatusError{Code: gate.CodeBusy, Text: err.Error()}
-	}
-	heard, err := i.Cluster.Gates(ctx)
-	if err != nil || s.cfg.Node > 0 {
-		return heard, err
-	}
-	// A gate that died a moment ago is still heard of; in one process we know
-	// better.
-	var gates []gate.Info
-	for _, i := range s.Instances() {
-		for _, g := range heard {
-			if g.Name == i.Name {
-				g.Sessions = int32(i.Gate.Sessions()) // newer than what was heard
-				gates = append(gates, g)
-			}
-		}
-	}
-	return gates, nil
-}
-
-// loginRequest authenticates {"name": ..., "secret": ...}.
-func (s *Server) loginRequest(ctx context.Context, r *http.Request) (gate.Identity, error) {
-	var body struct{ Name, Secret string }
-	if err := json.NewDecoder(r.Body).Decode(&body); err != nil {
-		return gate.Identity{}, &gate.StatusError{Code: gate.CodeDenied, Text: "want a JSON object with name and secret"}
-	}
-	player, err := s.authenticate(ctx, "", body.Name, body.Secret)
-	var known *troupe.UserError
-	switch {
-	case err == nil:
-		return gate.Identity{Player: player}, nil
-	case errors.As(err, &known):
-		return gate.Identity{}, &gate.StatusError{Code: uint32(troupe.CodeUser), User: known.Code, Text: known.Text}
-	}
-	s.log.Debug("login", "error", err)
-	return gate.Identity{}, &gate.StatusError{Code: gate.CodeBusy, Text: "busy, try again"}
 }
 
 // live streams the state of the world once a second.

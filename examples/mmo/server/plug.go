@@ -8,15 +8,13 @@ import (
 	"net"
 	"slices"
 	"sync"
-
-	"github.com/troupe-go/troupe/orm"
 )
 
 // errUnplugged is what everything says after a kill.
 var errUnplugged = errors.New("this node was killed")
 
-// plug holds a node's connections to the other nodes and to the database. To the others, pulling
-// it looks like a crash: the connections are reset, and nothing more is written.
+// plug holds a node's connections to the other nodes. To them, pulling it looks like a crash: the
+// connections are reset.
 //
 // It does not wrap connections, because the transport is faster with a plain *net.TCPConn.
 type plug struct {
@@ -95,26 +93,4 @@ func (l *pluggedListener) Accept() (net.Conn, error) {
 			return c, err
 		}
 	}
-}
-
-// pluggedStore is the node's way to the database.
-type pluggedStore struct {
-	orm.TokenSwapper
-	plug *plug
-}
-
-// Save implements orm.Store.
-func (s *pluggedStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	if s.plug.isPulled() {
-		return nil, errUnplugged
-	}
-	return s.TokenSwapper.Save(ctx, groups)
-}
-
-// SwapToken implements orm.TokenSwapper, which transactions need.
-func (s *pluggedStore) SwapToken(ctx context.Context, table *orm.Table, key string, was, next orm.Token) (now orm.Token, err error) {
-	if s.plug.isPulled() {
-		return now, errUnplugged
-	}
-	return s.TokenSwapper.SwapToken(ctx, table, key, was, next)
 }

@@ -23,8 +23,6 @@ import (
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/flow"
-	"github.com/troupe-go/troupe/gate"
-	"github.com/troupe-go/troupe/orm"
 )
 
 // Config configures a Server.
@@ -48,8 +46,8 @@ type Config struct {
 	TTL time.Duration
 	// CallTimeout bounds one request of a client. Defaults to 2 s.
 	CallTimeout time.Duration
-	// Database is a file, or "memory:" for one that is removed at the end,
-	// which is the default.
+	// Database is a postgres:// or mysql:// URL, a file, or "memory:" for a file that is removed at
+	// the end, which is the default.
 	Database string
 	// ContentDir overrides embedded tables and charts; see content.Open. Defaults to none.
 	ContentDir string
@@ -73,8 +71,7 @@ type Server struct {
 	log      *slog.Logger
 	content  *content.Content
 	charts   func() (*flow.Charts, error)
-	keys     *gate.Keys
-	database *database
+	file     *sharedFile // nil: the database is a URL
 	begun    time.Time
 	gmToken  string
 	ctx      context.Context // ends with Stop
@@ -82,6 +79,7 @@ type Server struct {
 	page     *http.Server
 	url      string
 	pageDone chan error
+	logins   http.Transport // the connections of Login
 
 	mu        sync.Mutex
 	instances []*Instance // nil while a node is down
@@ -93,7 +91,7 @@ type Server struct {
 	background sync.WaitGroup // restarts
 	addresses  []string
 	dataDir    string
-	tempDir    string // dataDir, if it is to be removed
+	tempDir    string // empty: none
 }
 
 // ErrDown: no node of this process is up.
@@ -109,8 +107,6 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	s.cfg.Nodes = max(s.cfg.Nodes, 1)
 	if s.cfg.Node > 0 {
 		s.cfg.Nodes = 1
-	} else {
-		s.keys = gate.NewKeys()
 	}
 	if s.cfg.CallTimeout == 0 {
 		s.cfg.CallTimeout = 2 * time.Second
@@ -119,7 +115,7 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 		s.cfg.TTL = 3 * time.Second
 	}
 	if s.cfg.Database == "" {
-		s.cfg.Database = "memory:"
+		s.cfg.Database = temporary
 	}
 	if s.cfg.HTTP == "" {
 		s.cfg.HTTP = "127.0.0.1:8080"
@@ -135,10 +131,7 @@ func (s *Server) open(ctx context.Context) (err error) {
 		return err
 	}
 	s.charts = game.LazyCharts(s.content)
-	if s.database, err = openDatabase(s.cfg.Database); err != nil {
-		return err
-	}
-	if err := s.chooseDataDir(); err != nil {
+	if err := s.chooseFiles(); err != nil {
 		return err
 	}
 	if err := s.chooseAddresses(); err != nil {
@@ -149,24 +142,6 @@ func (s *Server) open(ctx context.Context) (err error) {
 		return err
 	}
 	return s.startPage()
-}
-
-// ErrDataDir: a cluster's log must stay as long as its database.
-var ErrDataDir = errors.New("a cluster on a database server needs -data, a persistent directory")
-
-func (s *Server) chooseDataDir() (err error) {
-	switch {
-	case s.cfg.DataDir != "":
-		s.dataDir = s.cfg.DataDir
-	case s.database.server == "" && !s.database.remove:
-		s.dataDir = s.database.path + ".cluster"
-	case s.database.server != "" && (s.cfg.Nodes > 1 || s.cfg.Node > 0):
-		return ErrDataDir
-	default:
-		s.tempDir, err = os.MkdirTemp("", "mmo-log-")
-		s.dataDir = s.tempDir
-	}
-	return err
 }
 
 func (s *Server) startNodes(ctx context.Context) error {
@@ -195,12 +170,8 @@ func (s *Server) startPage() error {
 	if err != nil {
 		return fmt.Errorf("page: %w", err)
 	}
-	handler, err := s.handler()
-	if err != nil {
-		return errors.Join(err, l.Close())
-	}
 	s.url = "http://" + l.Addr().String()
-	s.page = &http.Server{Handler: handler, ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute}
+	s.page = &http.Server{Handler: s.handler(), ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute}
 	s.pageDone = make(chan error, 1)
 	go func() { s.pageDone <- s.page.Serve(l) }()
 	return nil
@@ -234,74 +205,6 @@ func (s *Server) node() (*Instance, error) {
 	return up[int(time.Now().UnixNano()/1000)%len(up)], nil
 }
 
-// nodeNear returns the node of that name, or another one if it is not up here.
-func (s *Server) nodeNear(name string) (*Instance, error) {
-	for _, i := range s.Instances() {
-		if i.Name == name {
-			return i, nil
-		}
-	}
-	return s.node()
-}
-
-// Login reserves a name, makes the character if it is new, and returns a gate
-// and a token.
-func (s *Server) Login(ctx context.Context, name, secret string) (gate.Info, string, error) {
-	gates, err := s.gates(ctx)
-	if err != nil {
-		return gate.Info{}, "", err
-	}
-	best, ok := gate.LeastLoaded(gates, "")
-	if !ok {
-		return gate.Info{}, "", ErrDown
-	}
-	player, err := s.authenticate(ctx, best.Name, name, secret)
-	if err != nil {
-		return gate.Info{}, "", err
-	}
-	now := time.Now()
-	claims := gate.Claims{Purpose: gate.PurposeLogin, Expires: now.Add(time.Minute), Issued: now.UnixMilli(), Player: player}
-	return best, s.keys.Sign(claims), nil
-}
-
-// While owners that have just died are replaced, a login waits: it tries for
-// loginTime, each time for loginTry at most. All that it does may be repeated.
-const (
-	loginTime  = 8 * time.Second
-	loginTry   = time.Second
-	loginPause = 100 * time.Millisecond
-)
-
-func (s *Server) authenticate(ctx context.Context, near, name, secret string) (player troupe.Ref, err error) {
-	for begun := time.Now(); ; {
-		player, err = s.tryAuthenticate(ctx, near, name, secret)
-		var no *troupe.UserError
-		if err == nil || errors.As(err, &no) || ctx.Err() != nil || s.isClosing() || time.Since(begun) > loginTime {
-			return player, err
-		}
-		s.pause(loginPause)
-	}
-}
-
-// tryAuthenticate works from the node near, if it is up: a new character comes
-// to life there, beside its gate.
-func (s *Server) tryAuthenticate(ctx context.Context, near, name, secret string) (troupe.Ref, error) {
-	i, err := s.nodeNear(near)
-	if err != nil {
-		return troupe.Ref{}, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, loginTry)
-	defer cancel()
-	id, err := game.ReserveName(ctx, i.Node, name, secret)
-	if err != nil {
-		return troupe.Ref{}, err
-	}
-	if err := game.PlayerOf(i.Node, id).Born(ctx, name); err != nil {
-		return troupe.Ref{}, err
-	}
-	return troupe.ID(game.KindPlayer, id), nil
-}
-
 // Stop ends everything in order: the page, then the nodes. What was
 // acknowledged is in the database afterwards. Clients of a process that has others
 // beside it move to their gates first.
@@ -310,6 +213,7 @@ func (s *Server) Stop(ctx context.Context) error {
 	if s.page != nil {
 		_ = s.page.Close() // streams of the console do not end by themselves
 		<-s.pageDone
+		s.logins.CloseIdleConnections()
 	}
 	s.mu.Lock()
 	s.closing = true
@@ -337,28 +241,7 @@ func (s *Server) Stop(ctx context.Context) error {
 // Close removes what is temporary: the database, the cluster's log. Audit works
 // until then.
 func (s *Server) Close() error {
-	var err error
-	if s.database != nil {
-		err = s.database.close()
-	}
-	if s.tempDir != "" {
-		err = errors.Join(err, os.RemoveAll(s.tempDir))
-	}
-	return err
-}
-
-// Audit reads every character from the database, after Stop.
-func (s *Server) Audit(ctx context.Context, each func(id string, d *game.PlayerData)) error {
-	store, err := s.database.open(ctx)
-	if err != nil {
-		return err
-	}
-	db, err := orm.Open(ctx, store, orm.Config{Types: game.Documents()})
-	if err != nil {
-		return errors.Join(err, store.Close())
-	}
-	err = find(ctx, db, func(f orm.Found[game.PlayerData]) { each(f.Key, &f.Data) })
-	return errors.Join(err, db.Close(ctx))
+	return os.RemoveAll(s.tempDir)
 }
 
 // Tables are the game's tables.

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,112 +12,120 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/examples/mmo/game"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/orm/mysql"
 	"github.com/troupe-go/troupe/orm/postgres"
+	"github.com/troupe-go/troupe/server"
 )
 
-// ErrDatabase: the -db flag names a database that this program cannot open.
-var ErrDatabase = errors.New("unknown database: want a file, memory: for a file that is deleted at the end, postgres://... or mysql://user:password@tcp(host:port)/name")
+// ErrDatabase is in the error of Start if the -db flag names a database that this program cannot open.
+var ErrDatabase = server.ErrConfig
 
-// database opens stores for the nodes of a process. The embedded store is one
-// file with one handle, which the nodes share; servers give each node its own
-// connections.
-type database struct {
-	server string // postgres:// or mysql://
-	path   string
-	remove bool
+// temporary is the value of -db for a file that is removed at the end.
+const temporary = "memory:"
+
+// useDatabase gives cfg the game's database. Package server opens a URL with one of the parts.
+func (s *Server) useDatabase(cfg *server.Config) (err error) {
+	cfg.Parts = append(cfg.Parts, postgres.Part(postgres.Options{}), mysql.Part(mysql.Options{}))
+	if s.file == nil {
+		cfg.Database = s.cfg.Database
+	} else {
+		cfg.Store, err = s.file.open()
+	}
+	return err
+}
+
+// ErrDataDir: a cluster's log must stay as long as its database.
+var ErrDataDir = errors.New("a cluster on a database server needs -data, a persistent directory")
+
+// chooseFiles sets the data directory, and the database file unless the database is a URL.
+func (s *Server) chooseFiles() (err error) {
+	c := &s.cfg
+	isURL := strings.Contains(c.Database, "://")
+	if isURL && c.DataDir == "" && (c.Nodes > 1 || c.Node > 0) {
+		return ErrDataDir
+	}
+	if !isURL && c.Database != temporary {
+		s.file, s.dataDir = &sharedFile{path: c.Database}, cmp.Or(c.DataDir, c.Database+".cluster")
+		return nil
+	}
+	if s.tempDir, err = os.MkdirTemp("", "mmo-"); err != nil {
+		return err
+	}
+	s.dataDir = cmp.Or(c.DataDir, s.tempDir)
+	if !isURL {
+		s.file = &sharedFile{path: filepath.Join(s.tempDir, "mmo.db")}
+	}
+	return nil
+}
+
+// sharedFile is the embedded store. Its file can be open only once, so the nodes of this process
+// share one handle.
+type sharedFile struct {
+	path string
 
 	mu    sync.Mutex
 	store *bolt.Store
 	users int
 }
 
-func openDatabase(dsn string) (*database, error) {
-	switch {
-	case dsn == "memory:":
-		dir, err := os.MkdirTemp("", "mmo-")
-		if err != nil {
-			return nil, fmt.Errorf("database: %w", err)
-		}
-		return &database{path: filepath.Join(dir, "mmo.db"), remove: true}, nil
-	case strings.HasPrefix(dsn, "postgres://"), strings.HasPrefix(dsn, "mysql://"):
-		return &database{server: dsn}, nil
-	case strings.Contains(dsn, "://") || dsn == "":
-		return nil, fmt.Errorf("%w: %q", ErrDatabase, dsn)
-	}
-	return &database{path: dsn}, nil
-}
-
 // open returns a store for one orm.DB, which closes it.
-func (d *database) open(ctx context.Context) (orm.Store, error) {
-	if dsn, ok := strings.CutPrefix(d.server, "mysql://"); ok {
-		return mysql.Open(dsn, mysql.Options{})
-	}
-	if d.server != "" {
-		return postgres.Open(ctx, d.server, postgres.Options{})
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.store == nil {
-		s, err := bolt.Open(d.path, bolt.Options{})
-		if err != nil {
+func (f *sharedFile) open() (_ orm.Store, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.users == 0 {
+		if f.store, err = bolt.Open(f.path, bolt.Options{}); err != nil {
 			return nil, fmt.Errorf("database: %w", err)
 		}
-		d.store = s
 	}
-	d.users++
-	return &sharedStore{TokenSwapper: d.store, database: d}, nil
+	f.users++
+	return &sharedStore{f.store, sync.OnceValue(f.release)}, nil
 }
 
 // release closes the file with its last user.
-func (d *database) release() error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.users--; d.users > 0 {
+func (f *sharedFile) release() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.users--; f.users > 0 {
 		return nil
 	}
-	s := d.store
-	d.store = nil
-	return s.Close()
+	return f.store.Close()
 }
 
-// close removes a file that was to be temporary.
-func (d *database) close() error {
-	if d.remove {
-		return os.RemoveAll(filepath.Dir(d.path))
-	}
-	return nil
-}
-
-// sharedStore is one user's view of the store.
+// sharedStore is one user's view of a sharedFile.
 type sharedStore struct {
 	orm.TokenSwapper
-	database *database
-	once     sync.Once
+	release func() error
 }
 
-// Close gives the share back.
-func (s *sharedStore) Close() (err error) {
-	s.once.Do(func() { err = s.database.release() })
-	return err
-}
+// Close implements orm.Store.
+func (s *sharedStore) Close() error { return s.release() }
 
-// find reads all documents of a type in pages, for the audit at the end.
-func find[T any](ctx context.Context, db *orm.DB, each func(orm.Found[T])) error {
+// Audit reads every character from the database, after Stop.
+func (s *Server) Audit(ctx context.Context, each func(id string, d *game.PlayerData)) (err error) {
+	cfg := server.Config{Documents: game.Documents(), Node: troupe.Config{Logger: s.log}, Offline: true}
+	if err := s.useDatabase(&cfg); err != nil {
+		return err
+	}
+	reader, err := server.New(ctx, cfg) // opens the database; the node never starts
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, reader.Stop(ctx)) }()
 	var after *orm.Position
 	for {
-		page, err := orm.Find[T](ctx, db, orm.Limit(500), orm.After(after))
+		page, err := orm.Find[game.PlayerData](ctx, reader.DB(), orm.Limit(500), orm.After(after))
 		if err != nil {
 			return err
 		}
 		for _, f := range page.Items {
-			each(f)
+			each(f.Key, &f.Data)
 		}
-		if page.Next == nil {
+		if after = page.Next; after == nil {
 			return nil
 		}
-		after = page.Next
 	}
 }

@@ -97,9 +97,9 @@ func (o *operator) upload(file, from, to string) object {
 }
 
 func (o *operator) player(name string) game.PlayerRef {
-	ref, err := o.authenticate(o.t.Context(), "", name, "secret")
+	id, err := character(o.t.Context(), o.Instances()[0].Node, credentials{name, "secret"})
 	require.NoError(o.t, err)
-	return game.PlayerOf(o.Instances()[0].Node, ref.ID)
+	return game.PlayerOf(o.Instances()[0].Node, id)
 }
 
 // price returns what a player pays for a potion.
