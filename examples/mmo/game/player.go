@@ -62,6 +62,7 @@ type Player struct {
 	x, y     float32     // where the client says it is; the document follows
 	joined   bool        // the client has asked to be in the world
 	viewer   gate.Viewer // what the zone is shown to
+	zone     ZoneRef     // that the player has entered; keeping it saves a lookup for each move
 	zoneNode string
 	told     int64 // experience that the rank list knows
 	strides  uint8 // since it came to life, until it is known to walk

@@ -29,8 +29,10 @@ func (p *Player) Move(_ context.Context, x, y int32, seq int32) error {
 		if p.strides++; p.strides == aWalk {
 			p.quests.Tell(Did{Walk})
 		}
+	} else {
+		p.view.Unchanged() // the place reaches the document in keepPlace
 	}
-	return ZoneOf(p, p.doc.Data.Zone).SendMove(p.ID(), x, y, seq)
+	return p.zone.SendMove(p.ID(), x, y, seq)
 }
 
 // Cross is a zone's word that the player stands at its border. Clients go on with
@@ -70,7 +72,8 @@ func (p *Player) present() {
 	}
 	level, _ := levelOf(d.XP)
 	p.attack, p.defense = p.gear()
-	_ = ZoneOf(p, d.Zone).SendEnter(Visitor{
+	p.zone = ZoneOf(p, d.Zone)
+	_ = p.zone.SendEnter(Visitor{
 		ID: p.ID(), Name: d.Name, Look: d.Look, Level: level, HP: d.HP, MaxHP: p.maxHP(),
 		Attack: p.attack, Defense: p.defense, X: p.x, Y: p.y, Viewer: p.viewer,
 	})
