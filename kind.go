@@ -371,7 +371,7 @@ func (k *kind) configure() error {
 	k.kindConfig = c
 	k.direct = c.overflow != DropOldest
 	k.near = k.direct
-	k.plain = k.direct && !c.reentrant && c.retries == 0
+	k.plain = k.direct && !c.reentrant && c.retries == 0 && !c.stepsLast
 	if c.maxBytes > 0 {
 		if _, ok := k.create().(stateSizer); !ok {
 			return fmt.Errorf("%w: kind %q: MaxActiveBytes needs a method StateBytes() int64 on %v", ErrBadConfig, k.name, k.typ)

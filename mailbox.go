@@ -652,6 +652,8 @@ func (b *mailbox) tryClose() bool {
 	x := b.ext.Load()
 	switch {
 	case x == nil:
+	case x.backlog.Load().len() > 0:
+		return false
 	case x.ring != nil:
 		return x.ring.TryClose()
 	case x.line.Load() != nil:
@@ -664,6 +666,9 @@ func (b *mailbox) pop(e *envelope) mpsc.PopResult {
 	x := b.ext.Load()
 	if x == nil {
 		return b.queue.Pop(e)
+	}
+	if b.kind.stepsLast {
+		return backlogOf(b).pop(e)
 	}
 	return x.pop(b, e)
 }
@@ -718,12 +723,11 @@ func (b *mailbox) depth() int {
 	x := b.ext.Load()
 	switch {
 	case x == nil:
+		return b.queue.Len()
 	case x.ring != nil:
-		return x.ring.Len()
-	case x.crowded():
-		return b.queue.Len() + int(x.inLine.Load())
+		return x.ring.Len() + x.backlog.Load().len()
 	}
-	return b.queue.Len()
+	return b.queue.Len() + int(x.inLine.Load()) + x.backlog.Load().len()
 }
 
 // pop is mailbox.pop for one with an ext.
@@ -829,6 +833,8 @@ type mailboxExt struct {
 	// actor on another one; nil until they are needed. See remote.go.
 	line atomic.Pointer[line]
 	lead atomic.Pointer[lead]
+	// backlog is nil unless the kind has StepsLast.
+	backlog atomic.Pointer[txBacklog]
 	// gathered says that again has what was in the mailbox. So there is room in that, but
 	// none for those who ask: they would fill it once more.
 	gathered atomic.Bool

@@ -8,15 +8,12 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/cause"
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
-	"github.com/troupe-go/troupe/internal/txn"
 )
 
 // txRequest is the call from one participant to the next.
@@ -25,6 +22,22 @@ type txRequest struct {
 	Prepared [][]byte // the writes of each earlier participant
 	Done     []Ref    // the earlier participants, for history; older nodes drop them
 	visitor  *visitor // nil unless the transaction is a job's visit; not sent
+	// batchLimit, if above 0, limits the batch that this request leads, after a larger one has failed. Not sent.
+	batchLimit int
+}
+
+// endsHere reports whether the receiver is the last participant.
+func (r *txRequest) endsHere() bool {
+	_, rest := splitSteps(r.Steps)
+	return len(rest) == 0
+}
+
+// withReserve applies the function withReserve if the receiver is the first participant.
+func (r *txRequest) withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
+	if len(r.Prepared) > 0 {
+		return ctx, func() {}
+	}
+	return withReserve(ctx)
 }
 
 // txResult is the final outcome of a transaction (X2). An unknown outcome is an error instead.
@@ -79,18 +92,30 @@ type txServer interface {
 
 // serveSteps handles the call of the previous participant.
 func (c *cell) serveSteps(ctx context.Context, request txRequest) (txResult, error) {
-	// A node must not reach a kind through another participant if it may not call that kind itself.
-	if m := c.turn.meta; m != nil {
-		if from, ok := m.remote.(*remoteReply); ok {
-			peer := from.link.Peer()
-			for _, s := range request.Steps {
-				if k := c.kind.node.kindOf(s.to.Kind); k != nil && !k.trusts(peer.Granted) {
-					return s.refuse(fmt.Errorf("%w: from node %q with roles %q", ErrAccess, peer.NodeID, peer.Granted)), nil
-				}
+	if s, err := c.kind.node.checkTrust(c.turn.meta, request.Steps); err != nil {
+		return s.refuse(err), nil
+	}
+	if c.kind.stepsLast && request.endsHere() {
+		return commitWithWaiting(ctx, c, &request)
+	}
+	return c.participate(ctx, request, txWait{node: c.kind.node, holder: c})
+}
+
+// checkTrust returns the first step that the sender of m may not call, and the reason. A node must not
+// reach a kind through another participant if it may not call that kind itself.
+func (n *Node) checkTrust(m *meta, steps []Step) (Step, error) {
+	if m == nil {
+		return Step{}, nil
+	}
+	if from, ok := m.remote.(*remoteReply); ok {
+		peer := from.link.Peer()
+		for _, s := range steps {
+			if k := n.kindOf(s.to.Kind); k != nil && !k.trusts(peer.Granted) {
+				return s, fmt.Errorf("%w: from node %q with roles %q", ErrAccess, peer.NodeID, peer.Granted)
 			}
 		}
 	}
-	return c.participate(ctx, request, txWait{node: c.kind.node, holder: c})
+	return Step{}, nil
 }
 
 // splitSteps separates the steps of the first actor from the others.
@@ -118,125 +143,29 @@ func withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
 // transaction. It returns only when c knows the outcome (X3). After an error, c does not know it and
 // its activation ends. w is its wait for the others.
 func (c *cell) participate(ctx context.Context, request txRequest, w txWait) (txResult, error) {
-	n := c.kind.node
-	if len(request.Prepared) == 0 { // the first participant
-		var cancel context.CancelFunc
-		ctx, cancel = withReserve(ctx)
-		defer cancel()
+	ctx, cancel := request.withReserve(ctx)
+	defer cancel()
+	p := participation{cell: c}
+	defer p.end() // also after a panic
+	if s, err := p.begin(ctx, &request); err != nil {
+		return s.refuse(err), nil
+	}
+	if s, err := p.runSteps(ctx, &request); err != nil {
+		return s.refuse(err), nil
 	}
 	own, rest := splitSteps(request.Steps)
-	for _, s := range own {
-		if err := c.kind.checkStep(s.method); err != nil {
-			return s.refuse(err), nil
-		}
-	}
-	p, err := c.participant()
+	writes, err := p.docs.Prepare(ctx)
+	next := txRequest{Steps: rest, Prepared: append(slices.Clip(request.Prepared), writes), Done: append(slices.Clip(request.Done), c.ref())}
 	if err == nil {
-		p = request.visitor.wrap(p)
-		err = p.Begin(ctx)
+		err = c.kind.node.checkTransactionSize(next)
 	}
-	if err != nil {
-		return own[0].refuse(err), nil
-	}
-	result, doubt := txResult{}, error(nil)
-	defer func() { // also after a panic
-		if doubt != nil {
-			p.Abandon(doubt)
-		} else {
-			p.End(result.Committed)
-		}
-	}()
-	received := request
-	for _, s := range own {
-		if err := c.runStep(ctx, s, func() cause.Cause { return stepCause(&received, s.method) }); err != nil {
-			return s.refuse(err), nil
-		}
-	}
-	writes, err := p.Prepare(ctx)
-	request = txRequest{Steps: rest, Prepared: append(slices.Clip(request.Prepared), writes), Done: append(slices.Clip(request.Done), c.ref())}
-	if err == nil {
-		err = n.checkTransactionSize(request)
-	}
-	if err != nil {
-		return own[0].refuse(err), nil
-	}
-	doubt = ErrPanic // from here on, a rollback needs a final outcome (X2)
-	var known bool
-	if len(rest) > 0 {
-		result, err = forwardSteps(ctx, c.actor.actorBase(), request, w)
-		known = err == nil
-	} else {
-		sent, err := p.Commit(ctx, request.Prepared)
-		result, known = own[0].refuse(err), err == nil || !sent
-		result.Committed = err == nil
-	}
-	if known {
-		doubt = nil
-	} else {
-		result.Committed, doubt = c.resolve(p)
-	}
-	if doubt != nil {
-		// Only text is passed on: the cause must not look like a refusal of this call.
-		return txResult{}, fmt.Errorf("%w: outcome of the transaction is unknown to %v: %s", ErrFenced, c.ref(), doubt.Error())
-	}
-	return result, nil
-}
-
-// checkStep refuses a method that is not a step.
-func (k *kind) checkStep(method string) error {
-	m, ok := k.byName[method]
 	switch {
-	case !ok:
-		return k.unknownMethod(method) // this node may be older than the caller's
-	case !m.Info().Step:
-		return fmt.Errorf("%w: %s.%s is not a step: mark it //troupe:step", ErrAccess, k.name, method)
+	case err != nil:
+		return own[0].refuse(err), nil
+	case len(rest) > 0:
+		return p.forward(ctx, next, w)
 	}
-	return nil
-}
-
-// participant returns the documents of the actor.
-func (c *cell) participant() (found txn.Participant, err error) {
-	for _, a := range c.extra().attachments {
-		provider, ok := a.(txn.Provider)
-		if !ok {
-			continue
-		}
-		if p := provider.Participant(); p != nil && found != nil {
-			return nil, fmt.Errorf("%w: %v has documents in two databases, a transaction needs them in one", ErrBadConfig, c.ref())
-		} else if p != nil {
-			found = p
-		}
-	}
-	if found == nil {
-		return nil, fmt.Errorf("%w: %v has no document, a transaction needs one: load an orm.Doc in OnActivate", ErrBadConfig, c.ref())
-	}
-	return found, nil
-}
-
-// runStep calls the handler of a step. A panic becomes an error, so that the caller and the other
-// participants learn of the rollback. The supervisor gets the panic after the turn.
-func (c *cell) runStep(ctx context.Context, s Step, describe func() cause.Cause) (err error) {
-	m := c.kind.byName[s.method]
-	e, err := m.decodeArgs(slices.Clone(s.args)) // the handler may keep or change what refers to them
-	if err != nil {
-		return err
-	}
-	x := c.extra()
-	x.inStep.Store(true)
-	defer func() {
-		x.inStep.Store(false)
-		if v := recover(); v != nil {
-			p := newPanicError(c, s.method, v)
-			c.pushSystem(func(c *cell) { c.fail(p) })
-			err = p
-		}
-	}()
-	defer attribute(c, attribute(c, doing{describe: describe}))
-	reply, err := m.invoke(ctx, c.actor, &e, nil)
-	if m.putReply(reply); err == nil {
-		observe(c, cause.StepEnd)
-	}
-	return err
+	return p.commit(ctx, own[0], p.docs, next.Prepared)
 }
 
 // checkTransactionSize applies the limit of messages on every node, so that the result does not
@@ -274,20 +203,6 @@ func forwardSteps(ctx context.Context, from Caller, request txRequest, w txWait)
 		}
 		return result, err
 	})
-}
-
-// resolve asks the database for the outcome. The deadline of the transaction does not apply (X3).
-func (c *cell) resolve(p txn.Participant) (committed bool, err error) {
-	n := c.kind.node
-	ctx, cancel := context.WithCancel(n.base)
-	defer cancel()
-	n.transactions.beginDoubt(c, cancel)
-	defer func() { n.transactions.endDoubt(c, err == nil) }()
-	if committed, err = p.Resolve(ctx); err != nil && n.base.Err() != nil {
-		// Stop reports it. The claim ends with the node lease, so the next activation fences at once.
-		n.unsaved.add(c, errors.New("the outcome of a transaction is unknown"))
-	}
-	return committed, err
 }
 
 // Decoders of requests and results ignore trailing bytes, so that later versions can append fields.

@@ -30,8 +30,11 @@ import (
 // hold them only for the commit. A transaction that such an actor begins takes precedence over the
 // transactions of other kinds that wait for it.
 //
-// The option applies to the whole cluster while any member has it, so a rolling upgrade can add or
-// remove it.
+// Such an actor commits the transactions that wait for it in batches. Its other messages can overtake
+// those transactions, and a step runs again if its batch fails because of another transaction.
+//
+// The order applies to the whole cluster while any member has the option, so a rolling upgrade can add
+// or remove it.
 func StepsLast() Option {
 	return option("StepsLast", func(c *kindConfig) error { c.stepsLast = true; return nil })
 }

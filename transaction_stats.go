@@ -20,6 +20,9 @@ type TransactionStats struct {
 	// Resolved counts how often an actor of this node has learned an outcome from the database,
 	// because no reply told it. Abandoned counts activations that ended without learning it.
 	Resolved, Abandoned int64
+	// Batched counts the transactions that an actor of this node with StepsLast has committed
+	// together with others.
+	Batched int64
 	// InDoubt lists the actors that are asking the database for an outcome, oldest first. They
 	// handle no messages until the database answers.
 	InDoubt []InDoubt
@@ -77,6 +80,12 @@ func (t *transactionTable) count(result txResult, err error) {
 	}
 }
 
+func (t *transactionTable) countBatch(transactions int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.counters.Batched += int64(transactions)
+}
+
 func (t *transactionTable) beginDoubt(c *cell, cancel context.CancelFunc) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -129,4 +138,19 @@ func stepsOf(e *envelope) []Argument {
 		list = append(list, Argument{Name: s.method, Value: show.JSON(s.to.String(), argumentRoom)})
 	}
 	return list
+}
+
+// tapFollower shows a transaction that a batch has taken past the tap. Its time counts as the leader's.
+func tapFollower(t *tap, e *envelope, reply pointer, err error) {
+	note := Message{At: time.Now(), Method: e.m.Info().Name, From: senderName(e.meta)}
+	if !t.wants(note.At) {
+		return
+	}
+	var result any
+	if note.Args = stepsOf(e); err != nil {
+		note.Error = clipError(err.Error())
+	} else if e.m.getReply(reply, &result) == nil {
+		note.Result = show.JSON(result, resultRoom)
+	}
+	t.keep(&note)
 }

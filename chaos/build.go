@@ -44,7 +44,7 @@ var broken = map[string][]edit{
 	},
 	// A participant takes a timeout for a rollback, and its view looks before the commit: the bank.
 	"transactions": {
-		{"github.com/troupe-go/troupe", "transaction_chain.go", "result.Committed, doubt = c.resolve(p)", "result.Committed, doubt = false, nil"},
+		{"github.com/troupe-go/troupe", "transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
 		{"github.com/troupe-go/troupe/orm", "transaction.go", "u.checkSize(b, len(w.Data))", "if b.watcher != nil {\n\t\t\tb.watcher.Look()\n\t\t}"},
 	},
 	// The voters that a recovery gave up know the recovered one: lose-quorum.

@@ -90,9 +90,15 @@ func (db *DB) admitTransaction(ctx context.Context) error {
 		return err
 	}
 	if deadline, ok := ctx.Deadline(); ok {
-		if left, needed := time.Until(deadline), db.txQueue.latency(); left < needed {
-			return fmt.Errorf("%w: %v left, but commits take %v", troupe.ErrTimeout, left, needed)
-		}
+		return db.checkTimeLeft(time.Until(deadline))
+	}
+	return nil
+}
+
+// checkTimeLeft refuses a transaction that has less time for its commit than commits take.
+func (db *DB) checkTimeLeft(left time.Duration) error {
+	if needed := db.txQueue.latency(); left < needed {
+		return fmt.Errorf("%w: %v left, but commits take %v", troupe.ErrTimeout, max(left, 0), needed)
 	}
 	return nil
 }

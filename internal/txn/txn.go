@@ -39,9 +39,7 @@ type Participant interface {
 	Begin(ctx context.Context) error
 	// Prepare returns the encoded writes of the actor. It shows nothing to anybody.
 	Prepare(ctx context.Context) ([]byte, error)
-	// Commit sends the writes of all participants to the database. After an error the outcome is
-	// unknown, unless sent is false.
-	Commit(ctx context.Context, prepared [][]byte) (sent bool, err error)
+	Committer
 	// Resolve determines the outcome of a prepared transaction from the database, and makes it
 	// final. It retries until ctx ends. After an error, the caller must call Abandon.
 	Resolve(ctx context.Context) (committed bool, err error)
@@ -49,4 +47,11 @@ type Participant interface {
 	End(committed bool)
 	// Abandon ends the activation, because it cannot learn the outcome.
 	Abandon(cause error)
+}
+
+// Committer is the database, as the last participant uses it.
+type Committer interface {
+	// Commit sends the writes of all participants to the database. After an error the outcome is
+	// unknown, unless sent is false.
+	Commit(ctx context.Context, prepared [][]byte) (sent bool, err error)
 }

@@ -25,7 +25,7 @@ import (
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
-var seeds = flag.Int("seeds", 2, "number of seeds of TestBank per store")
+var seeds = flag.Int("seeds", 2, "number of seeds of TestGuildBank, and of TestBank per store")
 
 const bankAccounts = 12
 

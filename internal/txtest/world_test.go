@@ -56,6 +56,7 @@ type world struct {
 type options struct {
 	store orm.Store // defaults to a Memory with FenceLater
 	kind  []troupe.Option
+	guild []troupe.Option
 	node  func(i int, cfg *troupe.Config)
 	roles func(i int) []string
 	// stepsLast selects the nodes that register "a-guild" with StepsLast. Defaults to all.
@@ -103,7 +104,7 @@ func newWorld(t *testing.T, o options) *world {
 		Nodes: 4, Disk: o.disk, Node: o.node, Roles: o.roles,
 		Kinds: func(i int) []troupe.Kind {
 			common := []troupe.Option{troupe.Role("game"), troupe.PlaceBy(placeByID), troupe.Supervise(troupe.Supervision{MaxRestarts: -1, MaxBackoff: 100 * time.Millisecond})}
-			guild := slices.Clip(common)
+			guild := slices.Concat(common, o.guild)
 			if o.stepsLast == nil || o.stepsLast(i) {
 				guild = append(guild, troupe.StepsLast())
 			}

@@ -12,13 +12,13 @@ import (
 
 // transactions reads Node.Transactions at each scrape.
 type transactions struct {
-	node                                                      *troupe.Node
-	results, conflicts, resolved, abandoned, inDoubt, longest *prometheus.Desc
+	node                                                               *troupe.Node
+	results, conflicts, batched, resolved, abandoned, inDoubt, longest *prometheus.Desc
 }
 
 // Transactions returns a collector of a node's transactions, with the label node:
 // troupe_transactions_total by result (committed, not_committed, unknown),
-// troupe_transaction_conflicts_total, troupe_transactions_resolved_total,
+// troupe_transaction_conflicts_total, troupe_transactions_batched_total, troupe_transactions_resolved_total,
 // troupe_transactions_abandoned_total, and the gauges troupe_transactions_in_doubt and
 // troupe_transactions_in_doubt_seconds.
 func Transactions(node *troupe.Node) prometheus.Collector {
@@ -29,6 +29,7 @@ func Transactions(node *troupe.Node) prometheus.Collector {
 		node:      node,
 		results:   desc("transactions_total", "Transactions begun on this node, by result.", "result"),
 		conflicts: desc("transaction_conflicts_total", "Transactions rolled back after the deadlock timeout."),
+		batched:   desc("transactions_batched_total", "Transactions that an actor with StepsLast has committed together with others."),
 		resolved:  desc("transactions_resolved_total", "Outcomes that an actor had to learn from the database."),
 		abandoned: desc("transactions_abandoned_total", "Activations that ended without learning an outcome."),
 		inDoubt:   desc("transactions_in_doubt", "Actors that are blocked until the database tells an outcome."),
@@ -49,6 +50,7 @@ func (t transactions) Collect(ch chan<- prometheus.Metric) {
 	counter(t.results, s.NotCommitted, "not_committed")
 	counter(t.results, s.Unknown, "unknown")
 	counter(t.conflicts, s.Conflicts)
+	counter(t.batched, s.Batched)
 	counter(t.resolved, s.Resolved)
 	counter(t.abandoned, s.Abandoned)
 	var longest time.Duration

@@ -86,7 +86,7 @@ func TestTransactions(t *testing.T) {
 		require.Equal(t, map[string]float64{
 			"troupe_transactions_total committed": 3, "troupe_transactions_total not_committed": 2, "troupe_transactions_total unknown": 1,
 			"troupe_transaction_conflicts_total": 0, "troupe_transactions_resolved_total": 0, "troupe_transactions_abandoned_total": 0,
-			"troupe_transactions_in_doubt": 1, "troupe_transactions_in_doubt_seconds": 4,
+			"troupe_transactions_in_doubt": 1, "troupe_transactions_in_doubt_seconds": 4, "troupe_transactions_batched_total": 0,
 		}, got)
 		time.Sleep(2 * time.Second)
 		require.Subset(t, scrape(), map[string]float64{"troupe_transactions_resolved_total": 1, "troupe_transactions_in_doubt": 0})

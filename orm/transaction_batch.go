@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: MIT
+
+// The documents of an actor that commits many transactions together. Package troupe forms the batches.
+
+package orm
+
+import (
+	"context"
+	"time"
+
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// txBatch implements txn.Batch. It belongs to the owner's turn.
+type txBatch struct {
+	*participant
+	// joined counts the transactions. rows and bytes are the size of their earlier participants' writes.
+	joined, rows, bytes int
+}
+
+// Batch implements txn.Batcher.
+func (p *participant) Batch() txn.Batch { return &txBatch{participant: p} }
+
+// Join implements txn.Batch.
+func (b *txBatch) Join(prepared [][]byte, left time.Duration) (rollBack func(), err error) {
+	db := b.unit.db
+	if err := db.checkTimeLeft(left); err != nil {
+		return nil, err
+	}
+	group, err := db.parseGroup(prepared)
+	if err != nil {
+		return nil, err
+	}
+	b.joined++
+	b.rows += len(group)
+	for i := range group {
+		b.bytes += len(group[i].Data) + writeOverheadBytes
+	}
+	switch {
+	case b.joined == 1:
+		return nil, nil
+	case b.rows+len(b.unit.docs) > db.cfg.MaxBatchDocs || b.bytes > db.cfg.MaxBatchBytes || b.outboxHalfFull():
+		return nil, txn.ErrBatchFull
+	}
+	return b.savepoint()
+}
+
+// outboxHalfFull reports whether further steps might find the outbox full only because of the batch:
+// its durable messages leave after the commit.
+func (b *txBatch) outboxHalfFull() bool {
+	m := b.unit.mail
+	if m == nil {
+		return false
+	}
+	immediate, _ := usageOf(m.box.Out)
+	return immediate.count >= MaxLetters/2 || immediate.bytes >= MaxLetterBytes/2
+}
+
+// savepoint takes a before-image within the transaction, and returns the function that restores it.
+func (b *txBatch) savepoint() (rollBack func(), err error) {
+	u := b.unit
+	if u.history != nil {
+		u.history.turnNotes = turnNotes{} // of the previous transaction
+	}
+	inner, loaded, mail := &participant{unit: u}, len(b.before), u.mail
+	for _, doc := range u.docs {
+		if inner.capture(doc) != nil {
+			return nil, txn.ErrBatchFull // an earlier step is at fault, and Prepare will fail
+		}
+	}
+	return func() {
+		inner.before = append(inner.before, b.before[loaded:]...) // the documents that the steps have loaded
+		if u.mail != mail {
+			inner.outbox = b.outbox
+		}
+		inner.rollBack()
+	}, nil
+}
+
+// Commit implements txn.Batch.
+func (b *txBatch) Commit(ctx context.Context, prepared [][]byte) (sent bool, err error) {
+	db := b.unit.db
+	group, err := db.parseGroup(prepared)
+	if err == nil {
+		err = ctx.Err()
+	}
+	if err != nil {
+		return false, err
+	}
+	sent, err = db.queueTransaction(ctx, group, &db.txQueue.jobs)
+	return sent && !locked(err), err
+}

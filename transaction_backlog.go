@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: MIT
+
+// The order in which an actor with StepsLast takes its messages, so that transactions form batches.
+
+package troupe
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/troupe-go/troupe/internal/mpsc"
+)
+
+// txBacklog is the last stage of the mailbox of an actor with StepsLast. It holds back the transactions
+// that end at the actor, and lets the other messages pass. The transactions are due when the messages
+// that were in the queue at the end of the last batch are handled. So those messages wait for one batch
+// at most, and cannot starve the transactions.
+//
+// No step overtakes an earlier message. A message overtakes a transaction only if its sender cannot
+// notice that; see mayBeOvertaken (P1).
+//
+// The backlog is part of the mailbox: mailbox.pop returns its messages, so a move, a restart or a stop
+// treats them like all others. It belongs to the consumer, except for len.
+type txBacklog struct {
+	box     *mailbox
+	waiting []envelope
+	// ahead is how many more messages to take from the queue before waiting is due.
+	ahead int
+	// ordered: nothing may overtake waiting, until it is empty. Its last entry may be any message.
+	ordered bool
+	length  atomic.Int64 // of waiting
+}
+
+// backlogOf returns the backlog of a mailbox, and makes it on first use. Only the consumer calls it.
+func backlogOf(b *mailbox) *txBacklog {
+	x := b.extra()
+	if x.backlog.Load() == nil {
+		x.backlog.Store(&txBacklog{box: b})
+	}
+	return x.backlog.Load()
+}
+
+// len may be called on any goroutine, and with a nil backlog.
+func (q *txBacklog) len() int {
+	if q == nil {
+		return 0
+	}
+	return int(q.length.Load())
+}
+
+// lastStepsIn returns the request of a transaction that ends at the receiver of e, or nil.
+func lastStepsIn(e *envelope) *txRequest {
+	if e.m != erased(&txMethod.core) || e.meta == nil {
+		return nil
+	}
+	if request := (*txRequest)(e.ptr); request.endsHere() {
+		return request
+	}
+	return nil
+}
+
+// mayBeOvertaken reports whether e is a transaction that later messages may pass. Its sender sends
+// nothing until it has the reply or has given up. By then an earlier participant has made the outcome
+// final, and a local call is dropped. But another node's transaction of one actor could still commit.
+func mayBeOvertaken(e *envelope) bool {
+	request := lastStepsIn(e)
+	return request != nil && (len(request.Prepared) > 0 || e.meta.call != nil)
+}
+
+// pop is mailbox.pop.
+func (q *txBacklog) pop(e *envelope) mpsc.PopResult {
+	active := q.box.cell().state == stateActive
+	for len(q.waiting) == 0 || active && q.ahead > 0 && len(q.waiting) != q.box.kind.limit {
+		r := q.box.extra().pop(q.box, e)
+		if r == mpsc.Empty && len(q.waiting) > 0 {
+			q.ahead = 0
+			break
+		}
+		if r != mpsc.Popped || !active || !q.holdBack(e) {
+			return r
+		}
+	}
+	*e = shift(&q.waiting)
+	q.length.Store(int64(len(q.waiting)))
+	return mpsc.Popped
+}
+
+// holdBack takes over a message that has left the queue, or reports false if it is to be handled now.
+func (q *txBacklog) holdBack(e *envelope) bool {
+	q.ahead--
+	switch ends := lastStepsIn(e) != nil; {
+	case ends && len(q.waiting) == 0:
+		q.ahead, q.ordered = q.box.depth(), !mayBeOvertaken(e)
+	case ends:
+		q.ordered = q.ordered || !mayBeOvertaken(e)
+	case q.ordered && len(q.waiting) > 0:
+		q.ahead = 0
+	default:
+		return false
+	}
+	q.waiting, *e = append(q.waiting, *e), envelope{}
+	q.length.Store(int64(len(q.waiting)))
+	return true
+}
+
+// following returns the messages that are due after the running one, for a batch to take its
+// transactions from the front. Call endBatch afterward.
+func (q *txBacklog) following() *[]envelope {
+	rest := &q.box.extra().rest
+	if len(*rest) == 0 {
+		return &q.waiting
+	}
+	// These have waited for the activation, and do not pass through pop.
+	slices.SortStableFunc(*rest, func(a, b envelope) int { return compareBools(mayBeOvertaken(&a), mayBeOvertaken(&b)) })
+	return rest
+}
+
+// endBatch lets the messages that have waited for a commit pass the remaining transactions.
+func (q *txBacklog) endBatch(sent bool) {
+	q.length.Store(int64(len(q.waiting)))
+	if sent && !q.ordered {
+		q.ahead = q.box.depth() - len(q.waiting)
+	}
+}
+
+// shift removes the first message of a list, and returns it.
+func shift(list *[]envelope) envelope {
+	e := (*list)[0]
+	(*list)[0] = envelope{}
+	*list = (*list)[1:]
+	return e
+}
