@@ -14,7 +14,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/chaos/bank"
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
 	"github.com/troupe-go/troupe/gate/client"
@@ -25,10 +24,12 @@ import (
 // answer can be compared with the accounts. After a round the accounts are closed and audited, and
 // the next round has new accounts.
 const (
-	accounts    = 16
-	viewed      = 4 // accounts of a round that have a client at a gate
+	accounts    = bank.GuildEvery // the first of a round is a guild
+	viewed      = 4               // accounts of a round that have a client at a gate
 	tellers     = 6
-	perTeller   = 80 // transfers in a round
+	perTeller   = 80 // turns in a round
+	rushEvery   = 10 // turns
+	rushSize    = 8  // transfers with the guild that a teller makes at once, so that they form batches
 	tellerPause = 80 * time.Millisecond
 )
 
@@ -41,6 +42,8 @@ type BankCounts struct {
 	UnknownBooked int `json:"unknown_committed"`
 	// Resolved counts the participants that had to ask the database for an outcome.
 	Resolved int `json:"resolved"`
+	// Batched counts the transfers that a guild has committed together with others.
+	Batched int `json:"batched"`
 	// Peeks and Pushes count the balances that clients saw, by calls and by state synchronization.
 	Peeks  int `json:"peeks"`
 	Pushes int `json:"pushes"`
@@ -52,7 +55,7 @@ type BankCounts struct {
 
 // missing reports checks that had nothing to check.
 func (c BankCounts) missing(db string) (found []error) {
-	if c.Committed == 0 || c.NotCommitted == 0 || c.Peeks == 0 || c.Pushes == 0 || c.Replayed == 0 || db == "postgres" && c.Totals == 0 {
+	if c.Committed == 0 || c.NotCommitted == 0 || c.Batched == 0 || c.Peeks == 0 || c.Pushes == 0 || c.Replayed == 0 || db == "postgres" && c.Totals == 0 {
 		found = append(found, errorf("a part of the bank was not tested: %+v", c))
 	}
 	return found
@@ -101,20 +104,18 @@ func (w *workload) runBank(ctx, last context.Context) {
 func (w *workload) teller(ctx context.Context, r *round, base, number int64) {
 	rng := rand.New(rand.NewPCG(w.seed, uint64(base+number)))
 	for n := int64(1); n <= perTeller && ctx.Err() == nil; n++ {
-		o := order{Transfer: randomTransfer(rng, base, number*perTeller+n)}
-		body, err := json.Marshal(o.Transfer)
-		w.violate(err)
-		limited, cancel := context.WithTimeout(ctx, laterTry)
-		if o.answered = w.post(limited, w.pick(rng, -1), "/transfer", bytes.NewReader(body), &o.committed) == nil; o.answered {
-			w.answered.Add(1)
-			w.tally.add("transfer", Outcome{OK: 1})
-		} else {
-			w.tally.add("transfer", Outcome{Unknown: 1})
+		first, count := (number*perTeller+n)*rushSize, int64(1)
+		if n%rushEvery == 0 {
+			count = rushSize
 		}
-		cancel()
-		r.order(o)
+		var rush sync.WaitGroup
+		for i := range count {
+			t, node := randomTransfer(rng, base, first+i, count > 1), w.pick(rng, -1)
+			rush.Go(func() { r.order(w.transfer(ctx, node, t)) })
+		}
+		rush.Wait()
 		s := sighting{account: base + rng.Int64N(accounts)}
-		limited, cancel = context.WithTimeout(ctx, firstTry)
+		limited, cancel := context.WithTimeout(ctx, firstTry)
 		if w.post(limited, w.pick(rng, -1), fmt.Sprint("/peek/", s.account), nil, &s.balance) == nil {
 			r.see(s)
 		}
@@ -123,10 +124,30 @@ func (w *workload) teller(ctx context.Context, r *round, base, number int64) {
 	}
 }
 
-// randomTransfer has one payer, and one or two receivers.
-func randomTransfer(rng *rand.Rand, base, number int64) bank.Transfer {
+// transfer sends a transfer to a node, once.
+func (w *workload) transfer(ctx context.Context, node int, t bank.Transfer) order {
+	o := order{Transfer: t}
+	body, err := json.Marshal(t)
+	w.violate(err)
+	ctx, cancel := context.WithTimeout(ctx, laterTry)
+	defer cancel()
+	if o.answered = w.post(ctx, node, "/transfer", bytes.NewReader(body), &o.committed) == nil; o.answered {
+		w.answered.Add(1)
+		w.tally.add("transfer", Outcome{OK: 1})
+	} else {
+		w.tally.add("transfer", Outcome{Unknown: 1})
+	}
+	return o
+}
+
+// randomTransfer has one payer, and one or two receivers. With guild, one of them is the round's guild.
+func randomTransfer(rng *rand.Rand, base, number int64, guild bool) bank.Transfer {
 	t := bank.Transfer{Number: number, InHandler: rng.IntN(2) == 0}
-	for i, account := range rng.Perm(accounts)[:2+rng.IntN(2)] {
+	parties := rng.Perm(accounts)[:2+rng.IntN(2)]
+	if guild && !slices.Contains(parties, 0) {
+		parties[rng.IntN(2)] = 0
+	}
+	for i, account := range parties {
 		t.Legs = append(t.Legs, bank.Leg{Account: base + int64(account)})
 		if i > 0 {
 			t.Legs[i].Amount = 1 + rng.Int64N(9)
@@ -141,7 +162,7 @@ func (w *workload) viewAccount(ctx context.Context, r *round, account int64) {
 	for n := uint64(0); ctx.Err() == nil; n++ {
 		var mirror live.Mirror[bank.Balance]
 		c, err := client.Dial(ctx, client.Config{
-			Login:      w.login(rand.New(rand.NewPCG(w.seed+n, uint64(account))), troupe.ID("account", account)),
+			Login:      w.login(rand.New(rand.NewPCG(w.seed+n, uint64(account))), bank.Ref(account)),
 			BackoffMax: 500 * time.Millisecond,
 			OnPush: func(p client.Push) {
 				changed, err := mirror.Take(p.Event, p.Data)

@@ -141,7 +141,7 @@ func (w *workload) add(s *Summary) {
 	counts := w.notes()
 	s.Notes, s.Fences, s.FencesRefused = counts["notes"], counts["fences"], counts["fences-refused"]
 	s.Bank = w.bank.BankCounts
-	s.Bank.Resolved = counts["resolved"]
+	s.Bank.Resolved, s.Bank.Batched = counts["resolved"], counts["batched"]
 	for _, err := range s.Bank.missing(w.o.db) {
 		w.violate(err)
 	}

@@ -70,6 +70,22 @@ func Kind(idle time.Duration) troupe.Kind {
 	return troupe.Virtual[Account]("account", troupe.IdleAfter(idle))
 }
 
+// GuildKind is Kind for the accounts that commit transactions in batches.
+func GuildKind(idle time.Duration) troupe.Kind {
+	return troupe.Virtual[Account]("guild", troupe.IdleAfter(idle), troupe.StepsLast())
+}
+
+// GuildEvery is the distance between the numbers of guilds.
+const GuildEvery = 16
+
+// Ref returns the actor of an account.
+func Ref(account int64) troupe.Ref {
+	if account%GuildEvery == 0 {
+		return troupe.ID("guild", account)
+	}
+	return troupe.ID("account", account)
+}
+
 // Account changes its balance only in transactions.
 type Account struct {
 	troupe.Actor
@@ -122,7 +138,7 @@ func (a *Account) Close(ctx context.Context) (Closing, error) {
 // Run makes the transfer once. After an error its outcome is unknown.
 func (t Transfer) Run(ctx context.Context, n *troupe.Node) (committed bool, err error) {
 	if t.InHandler && len(t.Legs) > 0 {
-		return AccountOf(n, t.Legs[0].Account).Pay(ctx, t)
+		return AccountAt(n, Ref(t.Legs[0].Account)).Pay(ctx, t)
 	}
 	return transact(ctx, n, t)
 }
@@ -130,7 +146,7 @@ func (t Transfer) Run(ctx context.Context, n *troupe.Node) (committed bool, err 
 func transact(ctx context.Context, from troupe.Caller, t Transfer) (committed bool, err error) {
 	var steps []troupe.Step
 	for _, leg := range t.Legs {
-		steps = append(steps, AccountOf(from, leg.Account).StepBook(Entry{t.Number, leg.Amount}))
+		steps = append(steps, AccountAt(from, Ref(leg.Account)).StepBook(Entry{t.Number, leg.Amount}))
 	}
 	if err = troupe.Atomically(ctx, from, steps...); errors.Is(err, troupe.ErrNotCommitted) {
 		return false, nil

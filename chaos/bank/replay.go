@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -23,7 +22,7 @@ type Replayed struct {
 
 // Replay applies the history of an account to a zero balance.
 func Replay(ctx context.Context, db *orm.DB, account int64) (r Replayed, err error) {
-	page, err := history.Read(ctx, db, troupe.ID("account", account), history.Query{Limit: history.MaxLimit})
+	page, err := history.Read(ctx, db, Ref(account), history.Query{Limit: history.MaxLimit})
 	if err != nil {
 		return r, err
 	}

@@ -52,16 +52,18 @@ func routes(n *troupe.Node, ids *troupe.IDSource) http.Handler {
 		if err == nil {
 			committed, err = t.Run(ctx, n)
 		}
+		notes, _ := troupe.Service[*record](n)
+		notes.batched(n.Transactions().Batched)
 		reply(w, committed, err)
 	})
 	mux.HandleFunc("POST /peek/{id}", func(w http.ResponseWriter, r *http.Request) {
 		var out bank.Balance
-		err := call(n, r, troupe.ID("account", number(r, "id")), "Peek", &out)
+		err := call(n, r, bank.Ref(number(r, "id")), "Peek", &out)
 		reply(w, out, err)
 	})
 	mux.HandleFunc("POST /close/{id}", func(w http.ResponseWriter, r *http.Request) {
 		var out bank.Closing
-		err := call(n, r, troupe.ID("account", number(r, "id")), "Close", &out)
+		err := call(n, r, bank.Ref(number(r, "id")), "Close", &out)
 		reply(w, out, err)
 	})
 	mux.HandleFunc("POST /replay/{id}", func(w http.ResponseWriter, r *http.Request) {

@@ -58,7 +58,7 @@ func runNode(ctx context.Context, o options) error {
 		troupe.Virtual[entity]("entity", troupe.IdleAfter(idle)),
 		troupe.Virtual[shelf]("shelf", troupe.IdleAfter(idle)),
 		troupe.Virtual[guest]("guest", troupe.IdleAfter(idle)),
-		bank.Kind(idle),
+		bank.Kind(idle), bank.GuildKind(idle),
 		troupe.Stub[desk]("desk", troupe.Shards(desks)),
 	)
 	if err != nil {

@@ -24,7 +24,8 @@ import (
 type record struct {
 	file, finds, tallies, asks *os.File
 
-	notes atomic.Int64 // heard since the last tally
+	notes     atomic.Int64 // heard since the last tally
+	inBatches atomic.Int64 // as of the last tally
 }
 
 func openRecord(path string) (r *record, err error) {
@@ -88,5 +89,12 @@ func uptime() int64 {
 func (r *record) swapped(now, next orm.Token) {
 	if now == next {
 		r.tally("resolved", 1)
+	}
+}
+
+// batched counts the transactions that this process has committed in batches, of which there are total.
+func (r *record) batched(total int64) {
+	if last := r.inBatches.Load(); total > last && r.inBatches.CompareAndSwap(last, total) {
+		r.tally("batched", int(total-last))
 	}
 }
