@@ -144,14 +144,9 @@ func buildMMO(b *compare.B, commit string) (program string) {
 	if commit == mmoNoHistory {
 		build = append(build, "-overlay", withoutHistory(filepath.Join(root, "examples/mmo/game/player.go"), dir))
 	} else if commit != "" {
-		tree = filepath.Join(dir, "tree")
-		output(b, root, "git", "archive", "--prefix=tree/", "-o", tree+".tar", commit)
-		output(b, dir, "tar", "xf", "tree.tar")
-		load := filepath.Join(tree, mmoLoad)
-		compare.Must(os.RemoveAll(load))
-		compare.Must(os.CopyFS(load, os.DirFS(filepath.Join(root, mmoLoad))))
+		tree = checkOut(b, root, commit, mmoLoad)
 		if !strings.Contains(output(b, tree, "cat", "examples/mmo/server/server.go"), "GateTLS") {
-			compare.Must(os.WriteFile(filepath.Join(load, "current.go"), []byte(mmoReleased), 0o600))
+			compare.Must(os.WriteFile(filepath.Join(tree, mmoLoad, "current.go"), []byte(mmoReleased), 0o600))
 		}
 	}
 	output(b, tree, append(build, "./"+mmoLoad)...)

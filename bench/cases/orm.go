@@ -35,6 +35,7 @@ func ormCases() []compare.Case {
 	}
 	if os.Getenv(PostgresVariable) != "" {
 		all = append(all, ormServerCases("postgres")...)
+		all = append(all, guildCases()...)
 		all = append(all, jobCases()...)
 		all = append(all, historyCases()...)
 	}
