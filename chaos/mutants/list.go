@@ -49,6 +49,11 @@ func bank() []string {
 	return []string{"./internal/txtest", "-run", "TestBank/memory", "-failfast", "-timeout", "120s", "-seeds", "10"}
 }
 
+// guildBank is the simulation of batches of transactions.
+func guildBank() []string {
+	return []string{"./internal/txtest", "-run", "TestGuildBank", "-failfast", "-timeout", "120s", "-seeds", "10"}
+}
+
 // listed are 17 rules without which an invariant of docs/reliability.md breaks.
 var listed = []mutant{
 	{name: "no-fence-on-load", layer: "L2", edits: []edit{
@@ -104,7 +109,7 @@ var extra = []mutant{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},
 	{name: "tx-timeout-as-no", layer: "L2", edits: []edit{
-		{"transaction_chain.go", "result.Committed, doubt = c.resolve(p)", "result.Committed, doubt = false, nil"},
+		{"transaction_participant.go", "result.Committed, p.unresolved = p.resolve()", "result.Committed = false"},
 	}, check: bank(), anyFailure: true},
 	{name: "tx-read-instead-of-swap", layer: "L2", edits: []edit{
 		{"orm/transaction.go", "case now == no, prepared.CanWrite(now):", "case prepared.CanWrite(now):\n\t\t\treturn false, nil\n\t\tcase now == no:"},
@@ -112,6 +117,15 @@ var extra = []mutant{
 	{name: "tx-watcher-in-prepare", layer: "L2", edits: []edit{
 		{"orm/transaction.go", "u.checkSize(b, len(w.Data))", "if b.watcher != nil {\n\t\t\tb.watcher.Look()\n\t\t}"},
 	}, check: bank(), anyFailure: true},
+	{name: "tx-batch-keeps-refused", layer: "L2", edits: []edit{
+		{"transaction_batch.go", "\t\trollBack()\n", "\t\t_ = rollBack\n"},
+	}, check: guildBank()},
+	{name: "tx-batch-early-refusal", layer: "L2", edits: []edit{
+		{"transaction_batch.go", "b.phase == phaseCommitted || f.panicked:", "b.phase == phaseCommitted || !f.result.Committed:"},
+	}, check: guildBank()},
+	{name: "tx-batch-doubt-as-no", layer: "L0", edits: []edit{
+		{"transaction_batch.go", "b.phase == phaseInDoubt && f.result.Committed:", "false:"},
+	}, check: []string{"./internal/txtest", "-run", "TestBatchOfAFencedActor"}, anyFailure: true},
 	{name: "history-keeps-rollback", layer: "L0", edits: []edit{
 		{"orm/history_turn.go", "\t\tr.pending = slices.Delete(r.pending, was.entries, len(r.pending))\n", ""},
 	}, check: []string{"./history", "-run", "TestTransactions"}},
