@@ -66,8 +66,8 @@ type ipTable struct {
 type ipEntry struct {
 	conns, pending int
 	handshakes     bucket
-	computing      sync.Mutex // see handshakeTurn
-	silent         list.List  // of silentConn, the oldest first
+	computing      handshakeLock
+	silent         list.List // of silentConn, the oldest first
 }
 
 type silentConn struct {
@@ -219,7 +219,7 @@ func (g *Gate) enterAddress(table *ipTable, addr net.Addr) (slot *ipSlot, ok boo
 	}
 	ip := remoteIP(addr)
 	if slot, ok = table.enter(ip, time.Now()); !ok {
-		g.refused("address", "too many connections or logins from one address; add a proxy to -proxies, or see Limits.ConnsPerIP and HandshakesPerIP", "address", ip)
+		g.refused("address", "too many connections or logins from one address; add a proxy to -proxies, or see -no-ip-limits, Limits.ConnsPerIP and HandshakesPerIP", "address", ip)
 	}
 	return slot, ok
 }
