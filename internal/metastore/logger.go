@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 
 	"github.com/troupe-go/troupe/internal/loglimit"
 )
@@ -53,13 +55,15 @@ var aboutPeers = map[string]bool{
 }
 
 // isRoutine reports whether a warning of raft is a normal step of a leader change or of a voter
-// that catches up. Both are part of a graceful restart.
+// that catches up. Both are part of a graceful restart, and of the replacement of a voter.
 func isRoutine(msg string, args []any) bool {
 	switch msg {
 	case "peer has newer term, stopping replication", "new leader elected, stepping down", "duplicate requestVote from",
 		"appendEntries rejected, sending older logs", "failed to get previous log", "previous log term mis-match", "clearing log suffix",
-		"skipping application of old log":
+		"skipping application of old log", "no known peers, aborting election", "not part of stable configuration, aborting election":
 		return true
+	case "failed to get log": // the entry is compacted, so the leader sends a snapshot
+		return slices.Contains(args, any(raft.ErrLogNotFound))
 	case "heartbeat timeout reached, starting election": // a voter that has just started knows no leader
 		return len(args) > 1 && fmt.Sprint(args[1]) == ""
 	}

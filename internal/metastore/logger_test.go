@@ -31,3 +31,13 @@ func TestOnlyALostLeaderIsAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestCatchingUpFromASnapshotIsNoError(t *testing.T) {
+	b := newLogBridge(slog.New(slog.NewTextHandler(io.Discard, nil)))
+	for err, want := range map[error]slog.Level{raft.ErrLogNotFound: slog.LevelInfo, io.ErrUnexpectedEOF: slog.LevelError} {
+		b.hclogger().Error("failed to get log", "index", 1, "error", err)
+		if got := (<-b.lines).level; got != want {
+			t.Errorf("%v: got %v, want %v", err, got, want)
+		}
+	}
+}
