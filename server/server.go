@@ -194,16 +194,16 @@ func (s *Server) Start(ctx context.Context) error {
 }
 
 func (s *Server) start(ctx context.Context) error {
-	s.serveSite(&s.private)() // probes get an answer while the node joins
-	if err := s.node.Start(ctx); err != nil {
-		return withRemedy(err, &s.cfg)
-	}
-	s.pushNode()
+	s.serveSite(&s.private)() // probes and operators get an answer while the node joins
 	if path := s.cfg.AdminSocket; path != "" && !s.cfg.Offline {
 		if err := s.desk.ServeUnix(path); err != nil {
 			return fmt.Errorf("%w; check -admin-socket", err)
 		}
 	}
+	if err := s.node.Start(ctx); err != nil {
+		return withRemedy(err, &s.cfg)
+	}
+	s.pushNode()
 	// Players are served last, but until the gateway has drained: its clients log in again.
 	begin := s.serveSite(&s.public)
 	if err := s.runPhase(ctx, func(p Part) phase { return p.Start }); err != nil {
