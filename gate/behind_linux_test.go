@@ -348,6 +348,18 @@ func TestProxyIsNotLimited(t *testing.T) {
 	}
 }
 
+// TestNoIPLimits: a load balancer passes TLS through, and reports no addresses.
+func TestNoIPLimits(t *testing.T) {
+	for _, listener := range []string{"http", "gate-ws"} {
+		s := startSite(t, route{tls: true}, listener, Limits{ConnsPerIP: 1, HandshakesPerIP: 0.0001, HandshakeBurst: 1}, "-no-ip-limits")
+		for range 10 {
+			require.NoError(t, s.play(1))
+		}
+		seen, _ := s.logins.Load(troupe.ID("player", 1))
+		require.Equal(t, "127.0.0.1 false 127.0.0.1", seen)
+	}
+}
+
 // TestHTTPConnectionsPerAddress, which never send a request.
 func TestHTTPConnectionsPerAddress(t *testing.T) {
 	if testing.Short() {

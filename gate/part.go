@@ -40,6 +40,10 @@ type PartConfig struct {
 	// Lane configures the lanes. Its Addr (-gate-udp-addr) defaults to the port of UDP at the host of
 	// the server's URL.
 	Lane lane.Config
+	// TokenKeys (-token-keys) is a file with a line "ID SECRET" for each key that verifies tokens. The
+	// first line's key signs. The line "cluster" stands for the key that is stored in the database.
+	// The file is read at startup. It cannot be combined with Gate.Keys.
+	TokenKeys string
 	// DrainTimeout bounds the wait for clients to move to other gates at shutdown. Defaults to 5 s.
 	DrainTimeout time.Duration
 	// Gate holds the other settings. The server supplies the defaults of TLS, PlainText, Logger,
@@ -48,7 +52,7 @@ type PartConfig struct {
 	// the scheme tls://. Proxies must be empty: the part uses those of the server. ProxyProtocol
 	// (-proxy-protocol) and the limits per IP address also apply to the server's HTTP listener.
 	//
-	// Without Keys, the nodes of a cluster share a random key, which is stored in the database.
+	// Without Keys and TokenKeys, the nodes of a cluster share a random key, which is stored in the database.
 	Gate Config
 }
 
@@ -72,6 +76,7 @@ type part struct {
 	cfg     PartConfig
 	cluster *Cluster
 	tcp, ws net.Listener // nil: none
+	keys    *Keys        // from TokenKeys; see readKeys
 }
 
 func (p *part) flags(fs *flag.FlagSet) {
@@ -83,6 +88,7 @@ func (p *part) flags(fs *flag.FlagSet) {
 	fs.StringVar(&c.Gate.TCPAddr, "gate-tcp-addr", c.Gate.TCPAddr, "`address` under which clients reach -gate-tcp")
 	fs.StringVar(&c.Gate.WebSocketURL, "gate-ws-url", c.Gate.WebSocketURL, "`URL` under which clients reach the WebSocket listener")
 	fs.BoolVar(&c.Gate.ProxyProtocol, "proxy-protocol", c.Gate.ProxyProtocol, "read the client's address from the PROXY protocol header of connections from -proxies")
+	fs.StringVar(&c.TokenKeys, "token-keys", c.TokenKeys, "`file` with a line ID SECRET for each key of login tokens; the first one signs (default: a key in the database)")
 	fs.BoolVar(&c.AnyGate, "any-gate", c.AnyGate, "make login tokens valid at every gateway, for gateways behind one address")
 }
 
@@ -92,6 +98,12 @@ func (p *part) setup(ctx context.Context, s *server.Server) (err error) {
 		return fmt.Errorf("%w: set server.Config.Proxies instead of PartConfig.Gate.Proxies", server.ErrConfig)
 	case p.cfg.Gate.ProxyProtocol && len(s.Config().Proxies) == 0:
 		return fmt.Errorf("%w: -proxy-protocol needs -proxies, the addresses of the proxies that send the header", server.ErrConfig)
+	case p.cfg.TokenKeys != "" && p.cfg.Gate.Keys != nil:
+		return fmt.Errorf("%w: -token-keys cannot be used, because the program sets Gate.Keys", server.ErrConfig)
+	case p.cfg.TokenKeys != "":
+		if p.keys, err = readKeys(p.cfg.TokenKeys); err != nil {
+			return fmt.Errorf("%w: -token-keys: %w", server.ErrConfig, err)
+		}
 	}
 	if p.cluster, err = Join(s.Node()); err != nil {
 		return err
@@ -216,6 +228,9 @@ func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, er
 	cfg.TLS = cmp.Or(cfg.TLS, s.TLS())
 	cfg.PlainText = cfg.PlainText || s.Config().PlainText
 	cfg.Proxies = s.Config().Proxies
+	if s.Config().NoIPLimits {
+		cfg.Limits.ConnsPerIP, cfg.Limits.HandshakesPerIP = -1, -1
+	}
 	cfg.Logger = cmp.Or(cfg.Logger, s.Config().Node.Logger)
 	if cfg.Metrics == nil {
 		cfg.Metrics, _ = server.Shared[Metrics](s)
@@ -229,7 +244,7 @@ func (p *part) gateConfig(ctx context.Context, s *server.Server) (cfg Config, er
 		return cfg, err
 	}
 	if cfg.Keys == nil {
-		cfg.Keys, err = serverKeys(ctx, s)
+		cfg.Keys, err = completeKeys(ctx, s, p.keys)
 	}
 	return cfg, err
 }

@@ -10,6 +10,8 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -127,6 +129,36 @@ func TestPartBadFlags(t *testing.T) {
 		require.ErrorContains(t, err, `part "gate"`)
 		require.ErrorContains(t, err, want)
 	}
+}
+
+func TestPartTokenKeys(t *testing.T) {
+	const secret = "0123456789abcdef0123456789abcdef"
+	file := filepath.Join(t.TempDir(), "keys")
+	require.ErrorIs(t, server.Run(t.Context(), partConfig(t, "-token-keys "+file)), os.ErrNotExist)
+	for text, want := range map[string]string{
+		"# none\n":                        "has no key",
+		"k1 short":                        "keys:1: want an ID",
+		"k1":                              "keys:1: want an ID",
+		"cluster " + secret:               "keys:1: want an ID",
+		"cluster\n" + secret + " k1":      "keys:2: want an ID",
+		"k1 " + secret + "\nk1 " + secret: "keys:2: an earlier line",
+		strings.Repeat("#", 1<<20):        "large",
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		err := server.Run(t.Context(), partConfig(t, "-token-keys "+file))
+		require.ErrorIs(t, err, server.ErrConfig)
+		require.ErrorContains(t, err, want)
+		require.NotContains(t, err.Error(), secret)
+	}
+
+	require.NoError(t, os.WriteFile(file, []byte("\ufeffk2 "+secret+" \r\n\r\ncluster\r\n"), 0o600))
+	other := gate.Keys{Secrets: map[string][]byte{"k2": []byte(secret)}}
+	_, err := other.Verify(partLogin(t, "-token-keys "+file).Token, gate.PurposeLogin, time.Now())
+	require.NoError(t, err, "another program with the same secret")
+
+	cfg := partConfig(t, "")
+	cfg.Parts = []server.Part{gate.Part(gate.PartConfig{TokenKeys: file, Gate: gate.Config{Keys: gate.NewKeys()}})}
+	require.ErrorContains(t, server.Run(t.Context(), cfg), "the program sets Gate.Keys")
 }
 
 func TestPartLane(t *testing.T) {

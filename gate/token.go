@@ -37,12 +37,14 @@ func NewKeys() *Keys {
 	return &Keys{Active: "local", Secrets: map[string][]byte{"local": secret}}
 }
 
+const minSecretBytes = 32
+
 func (k *Keys) validate() error {
 	if _, ok := k.Secrets[k.Active]; !ok {
 		return fmt.Errorf("%w: Keys.Active %q has no secret", ErrConfig, k.Active)
 	}
 	for id, secret := range k.Secrets {
-		if len(secret) < 32 {
+		if len(secret) < minSecretBytes {
 			return fmt.Errorf("%w: Keys: secret %q is shorter than 32 bytes", ErrConfig, id)
 		}
 		if !validKeyID(id) {

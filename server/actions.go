@@ -73,6 +73,9 @@ func (s *Server) mountCommands() {
 		}
 		return "The indexed fields of all documents are current.", s.db.Reindex(ctx)
 	})
+	s.HandleCommand("stub enable", func(ctx context.Context, c Command) (string, error) {
+		return fmt.Sprintf("%s hosts %s.", s.node.Name(), c.Args[0]), s.node.Enable(ctx, c.Args[0])
+	})
 	for _, name := range []string{"voters add", "voters remove", "voters replace", "upgrade hold", "upgrade confirm"} {
 		s.HandleCommand(name, func(ctx context.Context, c Command) (string, error) {
 			return s.onVoter(ctx, commands.Request{Command: name, Args: c.Args})

@@ -9,18 +9,26 @@ import (
 	"encoding/pem"
 	"errors"
 	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
+	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/transport"
+	"github.com/troupe-go/troupe/troupetest"
 )
 
 // typed runs the game's program to its end, and returns its exit status and its output.
@@ -64,6 +72,22 @@ func TestCommandLine(t *testing.T) {
 		requireTyped(t, dir, c.words, c.status, c.want)
 	}
 	require.NoDirExists(t, filepath.Join(dir, "data"))
+}
+
+// TestVotersWhileJoining: after a restart without a quorum, the node never gets further.
+func TestVotersWhileJoining(t *testing.T) {
+	dir, peers := t.TempDir(), ""
+	for _, name := range []string{"n1", "n2", "n3"} {
+		silent, err := net.Listen("tcp", "127.0.0.1:0")
+		require.NoError(t, err)
+		defer silent.Close()
+		peers += name + "=" + silent.Addr().String() + ","
+	}
+	launch(t, dir, "-name", "n1", "-peers", peers, "-listen", "127.0.0.1:0", "-db", "file://game.db", "-admin-socket", "admin.sock", "-join-timeout", "1h")
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		_, output := typed(t, dir, "voters -to admin.sock")
+		assert.Contains(c, output, "Voting: 1, needed: 2. The quorum is lost")
+	}, 45*time.Second, 200*time.Millisecond)
 }
 
 func TestCertsCommands(t *testing.T) {
@@ -127,6 +151,37 @@ func TestBackupCommand(t *testing.T) {
 	require.NoError(t, s.Stop(t.Context()))
 	require.Equal(t, []string{"bob backup ", "bob backup sent"}, audit[:2])
 	require.EqualValues(t, 8, add(t, start(t, game(dir)).Node(), 1))
+}
+
+type festival struct{ troupe.Actor }
+
+func (f *festival) Host(context.Context) (string, error) { return f.Node().Name(), nil }
+
+func TestStubEnableCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const token = "0123456789abcdef"
+		c := troupetest.Start(t, troupetest.Config{Server: func(int) server.Config {
+			return server.Config{
+				Kinds: []troupe.Kind{troupe.Stub[festival]("festival", troupe.Shards(1), troupe.Disabled())},
+				Admin: admin.Config{Allow: admin.Token(admin.Holder{User: "ann", Most: admin.Operate, Token: token})},
+			}
+		}})
+		enable := func(kind string) string {
+			body := `{"command": "stub enable", "args": ["` + kind + `"], "why": "test"}`
+			r, w := httptest.NewRequest(http.MethodPost, "/admin/_commands/run", strings.NewReader(body)), httptest.NewRecorder()
+			r.Header.Set("Authorization", "Bearer "+token)
+			r.Header.Set("Content-Type", "application/json")
+			c.Server(1).AdminHandler().ServeHTTP(w, r)
+			return w.Body.String()
+		}
+		var host string
+		require.Contains(t, enable("festivl"), "unknown kind")
+		require.ErrorIs(t, c.Node(0).Call(t.Context(), troupe.ID("festival", 0), "Host", &host), troupe.ErrNoHost)
+		require.Contains(t, enable("festival"), "n1 hosts festival.")
+		time.Sleep(time.Second) // virtual: the other nodes see the change
+		require.NoError(t, c.Node(0).Call(t.Context(), troupe.ID("festival", 0), "Host", &host))
+		require.Equal(t, "n1", host)
+	})
 }
 
 // failingBackup is a store whose backup breaks off.

@@ -70,6 +70,9 @@ type Config struct {
 	// they may report a client's address; see ClientAddr. Each must set X-Forwarded-For or send a
 	// header of the PROXY protocol, or else its clients can claim any address. Defaults to none.
 	Proxies []netip.Prefix
+	// NoIPLimits (-no-ip-limits) turns off all limits per IP address, and ClientAddr reports no
+	// address as known. Use it behind a load balancer that hides the clients' addresses.
+	NoIPLimits bool
 
 	// AdminHTTP (-admin) is the address for operators: /health, /ready, /admin/ and the routes of
 	// Server.HandleAdmin. It defaults to loopback, with the port of HTTP plus 100.

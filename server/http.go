@@ -54,7 +54,8 @@ func (s *Server) handlerOf(t *site) http.Handler {
 // the request's RemoteAddr.
 //
 // known is false if addr may belong to a proxy, which all players share: do not limit such an address.
-// That is the case with neither TLS nor Config.Proxies, and if a named proxy reports no address.
+// That is the case with neither TLS nor Config.Proxies, if a named proxy reports no address, and with
+// Config.NoIPLimits.
 func ClientAddr(ctx context.Context) (addr netip.Addr, known bool) {
 	c, _ := forwarded.FromContext(ctx)
 	return c.Addr, c.Known
@@ -127,7 +128,7 @@ func (s *Server) openSites(ctx context.Context) error {
 		return err
 	}
 	s.public.open(l, s.tls)
-	s.public.clients = &forwarded.Resolver{Proxies: s.cfg.Proxies, Log: s.cfg.Node.Logger}
+	s.public.clients = &forwarded.Resolver{Proxies: s.cfg.Proxies, Hidden: s.cfg.NoIPLimits, Log: s.cfg.Node.Logger}
 	if l, err = s.Listen(ctx, "admin", s.cfg.AdminHTTP); err != nil {
 		return err
 	}

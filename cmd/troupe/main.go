@@ -72,9 +72,9 @@
 //	troupe drain n3                  shut a node down gracefully
 //	troupe profile n3 > n3.pb.gz     write a cpu, heap or goroutine profile for go tool pprof
 //
-// See docs/console.md. The commands "troupe voters", "upgrade", "backup", "reindex", "charts" and
-// "queue" need package server instead of the console. The game's own program has them too, and the
-// commands for stopped nodes and certificates. See docs/server.md.
+// See docs/console.md. The commands "troupe voters", "upgrade", "backup", "reindex", "stub",
+// "charts" and "queue" need package server instead of the console. The game's own program has them too,
+// and the commands for stopped nodes and certificates. See docs/server.md.
 //
 // # Hot fixes
 //

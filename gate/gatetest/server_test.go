@@ -5,9 +5,13 @@ package gatetest_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -82,6 +86,68 @@ func TestServerDrains(t *testing.T) {
 		_, err = player.Add(t.Context(), 1)
 		require.NoError(t, err)
 		require.Greater(t, logins.Load(), int32(1))
+	})
+}
+
+// TestServerRotatesKeys follows "Rotating the token key" in docs/security.md.
+func TestServerRotatesKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var args []string
+		c := gatetest.Start(t, troupetest.Config{Disk: true, Server: func(node int) server.Config {
+			cfg, fs := assembly(node), flag.NewFlagSet("", flag.ContinueOnError)
+			cfg.RegisterFlags(fs)
+			require.NoError(t, fs.Parse(args))
+			return cfg
+		}})
+		old, _ := server.Shared[*gate.Keys](c.Server(0))
+		var logins atomic.Int32
+		player := bots.NewPlayerClient(c.Dial(ann, client.Config{Login: func(ctx context.Context) (client.Ticket, error) {
+			logins.Add(1)
+			return c.PostLogin("ann")(ctx)
+		}}))
+		const added = "k1 0123456789abcdef0123456789abcdef\n"
+		args = []string{"-token-keys", filepath.Join(t.TempDir(), "keys")}
+		for _, text := range []string{"cluster\n" + added, added + "cluster\n", added} {
+			require.NoError(t, os.WriteFile(args[1], []byte(text), 0o600))
+			for i := range c.Size() {
+				time.Sleep(3 * time.Second) // virtual: the gates hear of each other
+				c.Stop(i)
+				c.Restart(i)
+				_, err := player.Add(t.Context(), 1)
+				require.NoError(t, err)
+			}
+		}
+		require.EqualValues(t, 1, logins.Load(), "the session has survived")
+		token := old.Sign(gate.Claims{Purpose: gate.PurposeLogin, Player: ann, Expires: time.Now().Add(time.Hour)})
+		for i := range c.Size() {
+			keys, _ := server.Shared[*gate.Keys](c.Server(i))
+			_, err := keys.Verify(token, gate.PurposeLogin, time.Now())
+			require.ErrorIs(t, err, gate.ErrToken)
+		}
+	})
+}
+
+// TestServerWaitsForTheKey: a gateway-only node starts long before the node that hosts the key.
+func TestServerWaitsForTheKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := gatetest.Start(t, troupetest.Config{Nodes: 3, Voters: 1, Server: func(node int) server.Config {
+			cfg := assembly(node)
+			cfg.Cluster.Roles = []string{[]string{"batch", "gate", "game"}[node]}
+			if node == 0 {
+				cfg.Parts, cfg.Kinds = nil, nil
+			}
+			return cfg
+		}})
+		c.Stop(1)
+		c.Stop(2)
+		var later sync.WaitGroup
+		later.Go(func() {
+			time.Sleep(5 * time.Minute)
+			c.Restart(2)
+		})
+		defer later.Wait()
+		c.Restart(1)
+		require.NotNil(t, c.Gate(1))
 	})
 }
 

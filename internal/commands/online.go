@@ -71,6 +71,7 @@ func Online() []Command {
 		action("upgrade confirm", "", "activate the new protocol version, and end the hold"),
 		{"backup", "FILE", "copy the embedded store to a new file", online(backup)},
 		action("reindex", "", "recompute the indexed fields of all documents"),
+		action("stub enable", "KIND", "make this node host a stub that it has registered as Disabled, until it restarts"),
 		action("charts apply", "", "apply this node's chart files, replacing the active version"),
 		action("charts add-new", "", "add the charts of this build that the active version lacks"),
 		action("queue remove-group", "GROUP EVENT", "delete a consumer group's subscription and its waiting events"),

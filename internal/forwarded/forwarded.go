@@ -106,11 +106,13 @@ func (p Proxies) client(r *http.Request) Client {
 }
 
 // Resolver finds the clients of requests, and logs headers that contradict the configuration. It is
-// safe for concurrent use once Proxies and Log are set.
+// safe for concurrent use once its exported fields are set.
 type Resolver struct {
 	Proxies Proxies
-	Log     *slog.Logger
-	limit   loglimit.Limiter
+	// Hidden makes no client Known.
+	Hidden bool
+	Log    *slog.Logger
+	limit  loglimit.Limiter
 }
 
 type contextKey struct{}
@@ -128,6 +130,7 @@ func (x *Resolver) Resolve(r *http.Request) (*http.Request, Client) {
 		return r, c
 	}
 	c := x.Proxies.client(r)
+	c.Known = c.Known && !x.Hidden
 	r = r.WithContext(context.WithValue(r.Context(), contextKey{}, c))
 	switch {
 	case c.Forwarded:
