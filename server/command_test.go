@@ -90,6 +90,15 @@ func TestVotersWhileJoining(t *testing.T) {
 	}, 45*time.Second, 200*time.Millisecond)
 }
 
+// TestActionOnAnOlderServer: there the path belongs to the console's files, which accept only GET.
+func TestActionOnAnOlderServer(t *testing.T) {
+	files := http.NewServeMux()
+	files.Handle("GET /", http.NotFoundHandler())
+	older := httptest.NewServer(files)
+	defer older.Close()
+	requireTyped(t, t.TempDir(), "voters add n4 -why test -to "+older.URL, 1, "a current version")
+}
+
 func TestCertsCommands(t *testing.T) {
 	dir := t.TempDir()
 	read := func(file string) []byte {

@@ -110,7 +110,7 @@ func withRemedy(err error) error {
 	var refused *adminclient.RefusedError
 	var network *url.Error
 	switch {
-	case errors.Is(err, adminclient.ErrNotFound):
+	case errors.Is(err, adminclient.ErrNotFound), errors.As(err, &refused) && refused.Status == http.StatusMethodNotAllowed:
 		return fmt.Errorf("%w; -to needs the socket, or the URL that ends in /admin, of a current version of package server", err)
 	case errors.As(err, &refused) && refused.Status == http.StatusForbidden:
 		return fmt.Errorf("%w; use the node's -admin-socket, or a token of -admin-tokens with the permission operate", err)
