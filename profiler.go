@@ -72,6 +72,9 @@ const (
 	lookoutBefore = 5 * time.Second       // in which the walks count for an actor that they did not find
 	lookoutForget = 30 * time.Second      // after which what was before counts half
 	listLeast     = time.Second           // between lists
+	// pauseMost limits both pauses. They are multiples of a measured time, which includes preemption,
+	// and an old list misses new actors and keeps ended ones in memory.
+	pauseMost = 20 * time.Second
 )
 
 // Lookout returns a new actor profiler without samples.
@@ -122,12 +125,12 @@ func (l *Lookout) Look(ctx context.Context, d time.Duration) {
 		}
 		if begun := l.now(); begun >= l.next {
 			l.gather()
-			l.next = begun + max(listLeast, 8*lookoutShare*(l.now()-begun))
+			l.next = begun + min(max(listLeast, 8*lookoutShare*(l.now()-begun)), pauseMost)
 		}
 		before := l.until
 		l.count()
 		l.walk(l.until - before)
-		every = max(lookoutPause, lookoutShare*(l.now()-l.until))
+		every = min(max(lookoutPause, lookoutShare*(l.now()-l.until)), pauseMost)
 	}
 }
 
