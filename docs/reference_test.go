@@ -45,6 +45,7 @@ var settingTables = []struct {
 	{page: "accounts.md", heading: "Setup", dir: "account", typ: "Config"},
 	{page: "clients.md", heading: "Rate limits", dir: "gate", typ: "Limits", partial: true},
 	{page: "console.md", heading: "Setting up the console", dir: "console", typ: "Config"},
+	{page: "queue.md", heading: "Setup", dir: "mq", typ: "Config"},
 	{page: "tracing.md", heading: "Sampling", dir: "observe/otel", typ: "Options"},
 }
 
@@ -102,6 +103,7 @@ var flagDefinition = regexp.MustCompile(`\b(?:(?:fs|set|flags)\.\w+|text|list)\(
 
 func TestFlags(t *testing.T) {
 	for _, s := range []struct{ page, heading, files string }{
+		{"server.md", "Flags", `^server/flags\.go$|/part\.go$`},
 		{"codegen.md", "Flags", `^cmd/troupe/internal/gen/gen\.go$`},
 		{"security.md", "Creating certificates", `^server/certs\.go$`},
 	} {
