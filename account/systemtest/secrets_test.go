@@ -7,14 +7,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/console"
+	"github.com/troupe-go/troupe/gate/live"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -38,10 +43,14 @@ var everyTrace = troupe.TraceContext{TraceID: [16]byte{1}, SpanID: [8]byte{1}, F
 // passwords and tickets, it searches for all issued tokens and all stored hashes.
 func TestSecretsAppearInNoOutput(t *testing.T) {
 	const marker = "480913557"
-	store, resets, spans := ormtest.NewMemory(), make(chan string, 1), new(transcript)
+	store, dir, resets, spans := ormtest.NewMemory(), t.TempDir(), make(chan string, 1), new(transcript)
 	g := start(t, account.Config{
 		Tickets: map[string]account.TicketFunc{
-			"works": func(context.Context, string) (string, error) { return "7", nil },
+			"works":  func(context.Context, string) (string, error) { return "7", nil },
+			"panics": func(_ context.Context, ticket string) (string, error) { panic(ticket) },
+			"refuses": func(_ context.Context, ticket string) (string, error) {
+				return "", fmt.Errorf("%w: %s", account.ErrTicket, ticket)
+			},
 			"fails": func(_ context.Context, ticket string) (string, error) {
 				return "", errors.New("cannot check " + ticket)
 			},
@@ -51,18 +60,29 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 			return errors.New("cannot send " + token)
 		},
 	}, func(cfg *server.Config) {
-		cfg.Store, cfg.Node.Tracer = store, tracer{spans}
+		cfg.Store, cfg.DataDir, cfg.Node.Tracer = store, dir, tracer{spans}
+		cfg.Node.DeadLetter = func(d troupe.DeadLetter) { fmt.Fprintf(spans, "dead letter %+v\n", d) }
 		cfg.Parts = append(cfg.Parts, console.Part(console.Config{}), mq.Part(mq.Config{MaxBytes: 64 << 20}), history.Part(history.Config{}))
 	})
-	ctx, device, secrets := t.Context(), g.device(), []string{marker, "$argon2"}
+	g.Admin().Mount("live", live.Handler(g.Node()))
+	ctx, began, device, secrets := t.Context(), time.Now().Add(-time.Minute), g.device(), []string{marker, "$argon2"}
 	g.play(device)
 	id := g.do(device, "info", request{}).ID
 	own, player := fmt.Sprint("troupe_account/", id), fmt.Sprint("player/", id)
-	look := func() {
-		for _, ref := range []string{own, player} {
-			g.admin("GET", "api/actor/"+ref, nil)
-			g.admin("GET", "api/messages/"+ref, nil)
+	get := func(paths ...string) { // a refusal would prove nothing
+		for _, path := range paths {
+			assert.NotRegexp(t, `^(\{"error"|404)`, g.admin("GET", path, nil), path)
 		}
+	}
+	look := func() {
+		refs := append(slices.Collect(maps.Keys(store.Documents("troupe_account_claim"))), own, player)
+		for shard := range 8 {
+			refs = append(refs, fmt.Sprint("troupe_account_throttle/", shard))
+		}
+		for _, ref := range refs {
+			get("api/actor/" + strings.Replace(ref, "@", "", 1))
+		}
+		get("api/messages/" + player)
 	}
 	act := func(action string, r request) {
 		look()
@@ -86,8 +106,10 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 	act("signin", request{Name: marker, Password: "ann"}) // the fields are swapped
 	act("signin", request{Name: "ann", Password: marker + "x"})
 	act("signin", request{Name: "ann", Password: marker})
-	act("link", request{Provider: "works", Ticket: marker, Password: marker})
-	act("link", request{Provider: "fails", Ticket: marker, Password: marker})
+	for _, provider := range []string{"works", "fails", "refuses", "panics"} {
+		act("link", request{Provider: provider, Ticket: marker, Nonce: marker, Password: marker})
+	}
+	require.Error(t, g.device().Do(ctx, "register", request{Name: "ann", Password: marker}, nil), "a transaction that fails")
 	act("password", request{Password: marker, NewPassword: marker + "2"})
 	act("forgot", request{Name: "ann"})
 	reset := <-resets
@@ -102,13 +124,24 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 	require.Contains(t, g.admin("POST", "accounts/find", fields{"text": "ann"}), "spam")
 	require.Contains(t, g.admin("GET", "api/find?q=ANN", nil), player)
 	require.Contains(t, g.admin("GET", "history/entries?ref="+player, nil), "ann")
-	for _, path := range []string{"api/cluster", "api/calls", "api/faults", "api/documents", "queue/dead", "api/field/" + own + "?field=Password"} {
-		g.admin("GET", path, nil)
+	get("api/cluster", "api/calls", "api/faults", "api/documents", "api/stack/"+own,
+		"accounts/erased", "queue/overview", "queue/dead", "live/views?actor="+player, "history/overview", "history/entries?ref="+own,
+		"history/state?ref="+player+"&at="+time.Now().UTC().Format(time.RFC3339Nano))
+	for _, format := range []string{"jsonl", "csv"} {
+		assert.Contains(t, g.admin("POST", "history/export", fields{"format": format, "since": began}), "ann")
+	}
+	for _, response := range []string{ // these would show or accept hashes
+		g.admin("GET", "api/messages/"+own, nil),
+		g.admin("GET", "api/field/"+own+"?field=Password", nil),
+		g.admin("POST", "api/edit", fields{"ref": own, "field": "Password", "old": marker, "new": marker}),
+		g.admin("POST", "api/call", fields{"ref": own, "method": "Replace", "args": []string{`{"Password":"` + marker + `"}`}}),
+	} {
+		assert.Contains(t, response, "internal kind")
 	}
 	g.stop()
 
-	all := g.out.String() + spans.String()
-	for _, present := range []string{"admin: action completed", "Collection:troupe_account", `"Devices":[{`, "cannot check (secret)"} {
+	all := g.out.String() + spans.String() + filesIn(t, dir)
+	for _, present := range []string{"admin: action completed", "Collection:troupe_account", `"Devices":[{`, "cannot check (secret)", "account: ticket refused", "account: panic"} {
 		require.True(t, strings.Contains(all, present), "the transcript lacks %s", present)
 	}
 	for line := range strings.Lines(all) {
@@ -116,5 +149,7 @@ func TestSecretsAppearInNoOutput(t *testing.T) {
 			require.NotContains(t, line, secret)
 		}
 	}
-	require.NotContains(t, fmt.Sprint(store.Documents("troupe_account")), device.Token[17:])
+	for _, secret := range []string{marker, device.Token[17:], reset[17:]} {
+		require.NotContains(t, fmt.Sprint(store.Documents("troupe_account"), store.Documents("troupe_account_claim")), secret)
+	}
 }
