@@ -82,10 +82,6 @@ type Config struct {
 	// and the login endpoint give to clients. Both default to unknown. With TLS, write
 	// TCPAddr as "tls://host:port": clients take "host:port" for plain TCP.
 	TCPAddr, WebSocketURL string
-	// KeepLogins makes the login endpoint of Part send clients to this gate, unless it is draining. An
-	// actor that the login activates with troupe.PlaceLocal then runs on the node of its gate. Set it
-	// only if a load balancer spreads the logins. By default the endpoint spreads clients over all gates.
-	KeepLogins bool
 	// Logger defaults to slog.Default at New.
 	Logger *slog.Logger
 	// Metrics defaults to none; see Counters.

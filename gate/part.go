@@ -29,6 +29,10 @@ type PartConfig struct {
 	Authenticate func(ctx context.Context, r *http.Request) (Identity, error)
 	// AnyGate (-any-gate) makes tokens valid at every gate, for gates behind one shared address.
 	AnyGate bool
+	// KeepLogins makes the login endpoint send clients to this node's gate, unless it is draining. An
+	// actor that the login activates with troupe.PlaceLocal then runs on the node of its gate. Set it
+	// only if a load balancer spreads the logins. By default the endpoint spreads clients over all gates.
+	KeepLogins bool
 	// TCP (-gate-tcp) is the address of a listener for TCP clients. Defaults to none.
 	TCP string
 	// WebSocket (-gate-ws) is the address of a listener for WebSocket clients. By default they

@@ -81,17 +81,18 @@ type gateChooser struct {
 	// byHost is set on a standalone node without a configured address, whose gate is /gate of the
 	// host that the client has asked.
 	byHost bool
+	keep   bool // PartConfig.KeepLogins
 }
 
 func (p *part) chooser(g *Gate, s *server.Server) gateChooser {
 	c := s.Config()
-	return gateChooser{g, servesTLS(s), c.URL == "" && c.Node.Cluster == nil && p.ws == nil && p.cfg.Gate.WebSocketURL == ""}
+	return gateChooser{g, servesTLS(s), c.URL == "" && c.Node.Cluster == nil && p.ws == nil && p.cfg.Gate.WebSocketURL == "", p.cfg.KeepLogins}
 }
 
 func (c gateChooser) choose(r *http.Request, gates []Info) (Info, bool) {
 	secure := c.secure || c.overTLS(r)
 	best, ok := spread(gates, "")
-	if own := c.g.Info(); c.g.cfg.KeepLogins && !own.Draining {
+	if own := c.g.Info(); c.keep && !own.Draining {
 		best, ok = own, true
 	}
 	if ok && c.byHost && r.Host != "" && r.Context().Value(http.LocalAddrContextKey) != nil {

@@ -14,8 +14,7 @@ func TestKeepLogins(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), nil)
 	gates := []Info{{Name: "empty"}, {Name: g.Info().Name, Sessions: 1000}}
 	chosen := func(keep bool) string {
-		g.cfg.KeepLogins = keep
-		best, ok := gateChooser{g: g}.choose(httptest.NewRequest(http.MethodPost, "/login", nil), gates)
+		best, ok := gateChooser{g: g, keep: keep}.choose(httptest.NewRequest(http.MethodPost, "/login", nil), gates)
 		require.True(t, ok)
 		return best.Name
 	}

@@ -79,10 +79,10 @@ func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 		{Name: "keys", Before: []string{"gate"}, Start: shareKeys},
 		gate.Part(gate.PartConfig{
 			Authenticate: s.authenticate, AnyGate: true,
-			TCP: "127.0.0.1:0", WebSocket: "127.0.0.1:0", DrainTimeout: drainTime,
+			KeepLogins: s.cfg.Node == 0, // serveLogin has chosen the node, and the login activates the player there
+			TCP:        "127.0.0.1:0", WebSocket: "127.0.0.1:0", DrainTimeout: drainTime,
 			Gate: gate.Config{
 				Metrics: i.Pushes, TLS: s.cfg.GateTLS,
-				KeepLogins: s.cfg.Node == 0, // serveLogin has chosen the node, and the login activates the player there
 				Limits: gate.Limits{
 					ConnsPerIP: -1, HandshakesPerIP: 2000, HandshakeBurst: 4000, // all clients come from this machine
 					Pending: 4096,
