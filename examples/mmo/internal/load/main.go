@@ -107,7 +107,8 @@ func measure(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, n := range fleet.Report(r.Seconds, r.Players).Errors {
+	for cause, n := range fleet.Report(r.Seconds, r.Players).Errors {
+		fmt.Fprintf(os.Stderr, "load: %d failed calls: %s\n", n, cause)
 		r.Errors += n
 	}
 	return json.NewEncoder(os.Stdout).Encode(r)
