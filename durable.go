@@ -108,6 +108,9 @@ type Arrival struct {
 	Self bool `troupe:"7"`
 	// Trace is Letter.Trace.
 	Trace string `troupe:"8"`
+	// Partitions is 0 if At is an offset in the broker's main stream. Otherwise At is an offset in the
+	// receiver's partition, which is one of so many. It is the same for all arrivals of a batch.
+	Partitions uint32 `troupe:"9"`
 }
 
 // Taken is the result of delivering a batch of arrivals.
@@ -278,7 +281,11 @@ func postboxOf(c *cell) Postbox {
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
 func DeliverLetters(ctx context.Context, from Caller, to Ref, letters []Arrival) (Taken, error) {
-	return Invoke(ctx, HandleOf(from, to), takeMethod, takeArgs{letters})
+	m := takeMethod
+	if len(letters) > 0 && letters[0].Partitions != 0 {
+		m = takePartitionMethod
+	}
+	return Invoke(ctx, HandleOf(from, to), m, takeArgs{letters})
 }
 
 type takeArgs struct {
@@ -289,6 +296,13 @@ type takeArgs struct {
 // gives and those that are made from names.
 var takeMethod = &Method[takeArgs, Taken]{
 	MethodInfo: MethodInfo{Name: "durable", Number: 1<<16 - 1},
+	Invoke:     takeIn,
+}
+
+// takePartitionMethod is takeMethod for the messages of a partition. Older versions refuse its number.
+// They would take the offsets for those of the main stream, and then skip its messages.
+var takePartitionMethod = &Method[takeArgs, Taken]{
+	MethodInfo: MethodInfo{Name: "durable", Number: -7},
 	Invoke:     takeIn,
 }
 

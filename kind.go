@@ -306,6 +306,7 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 		}
 	}
 	kd.byNumber[takeMethod.Number] = takeMethod.untyped()
+	kd.byNumber[takePartitionMethod.Number] = takePartitionMethod.untyped()
 	if err := kd.registerSteps(); err != nil {
 		return nil, err
 	}

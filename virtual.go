@@ -196,7 +196,7 @@ func (c *cell) runActivate() (err error) {
 	ctx, cancel := c.hookContext()
 	defer cancel()
 	switch t.env.m {
-	case &takeMethod.core:
+	case &takeMethod.core, &takePartitionMethod.core:
 		ctx = wakeup.Mark(ctx)
 	case &visitMethod.core:
 		ctx = wakeup.MarkVisit(ctx)

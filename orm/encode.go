@@ -103,7 +103,7 @@ func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 		if i == len(p.Fields)-1 && f.Plan.Type == receiptsType && (*Receipts)(unsafe.Add(ptr, f.Offset)).Done == nil {
 			break // a document without receipts stays as earlier releases wrote it
 		}
-		if f.Secret && e.public {
+		if f.Secret && e.public || f.OmitZero && isZeroMemory(unsafe.Add(ptr, f.Offset), f.Plan.Size) {
 			continue
 		}
 		if len(e.buf) > start {
@@ -116,6 +116,15 @@ func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	}
 	e.buf = append(e.buf, '}')
 	return nil
+}
+
+func isZeroMemory(ptr unsafe.Pointer, size uintptr) bool {
+	for _, b := range unsafe.Slice((*byte)(ptr), size) {
+		if b != 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func (e *encoder) elems(p *shadow.Plan, base unsafe.Pointer, n int) *valueError {

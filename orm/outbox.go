@@ -36,6 +36,10 @@ type Outbox struct {
 	Last troupe.Mark
 	// In is the broker offset of the last message that the actor has processed.
 	In troupe.Mark
+	// InPartition is In for the messages that came through a partition of the broker, and Partitions is
+	// how many partitions there were. Neither is stored before the first such message.
+	Partitions  uint32      `orm:"omitzero"`
+	InPartition troupe.Mark `orm:"omitzero"`
 	// Out holds the messages that the broker has not confirmed. Reminders that are not due yet have
 	// no sequence number.
 	Out []troupe.Letter
@@ -43,6 +47,27 @@ type Outbox struct {
 	Deleted bool
 	// Jobs has the receipts of jobs. It is stored only if it is not empty, and must remain the last field.
 	Jobs Receipts
+}
+
+// isNew reports whether a message lies beyond the offset of its stream. A broker delivers from more
+// partitions only when the actor has nothing left in the fewer ones.
+func (o *Outbox) isNew(l *troupe.Arrival) bool {
+	switch l.Partitions {
+	case 0:
+		return o.In.Less(l.At)
+	case o.Partitions:
+		return o.InPartition.Less(l.At)
+	}
+	return o.Partitions < l.Partitions
+}
+
+// advance moves the offset of a message's stream to that message.
+func (o *Outbox) advance(l *troupe.Arrival) {
+	if l.Partitions == 0 {
+		o.In = l.At
+	} else {
+		o.Partitions, o.InPartition = l.Partitions, l.At
+	}
 }
 
 // The limits of an Outbox.
@@ -81,6 +106,11 @@ func (t *Type) outbox() (offset uintptr, column string, ok bool) {
 // Message brokers use it, and activate the actors with troupe.DeliverLetters. It reads only the
 // database, and blocks.
 func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
+	return db.DueAmong(ctx, t, limit, func(troupe.Ref) bool { return true })
+}
+
+// DueAmong is Due for the actors that match. It also reads the due rows of the others.
+func (db *DB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
 	var refs []troupe.Ref
 	for _, typ := range db.types {
 		_, column, ok := typ.outbox()
@@ -97,7 +127,7 @@ func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, er
 				return refs, fmt.Errorf("due messages of %s: %w", typ.name, err)
 			}
 			for _, row := range rows {
-				if ref, ok := db.RefOf(row.Key); ok && ref.Node == "" && found < limit {
+				if ref, ok := db.RefOf(row.Key); ok && ref.Node == "" && found < limit && match(ref) {
 					refs, found = append(refs, ref), found+1
 				}
 			}

@@ -67,7 +67,7 @@ func (u *unit) openOutbox(b *binding) error {
 	u.mail = m
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.keepUntil = int64(m.box.Due)
-	} else if m.box.In != (troupe.Mark{}) {
+	} else if m.box.In != (troupe.Mark{}) || m.box.Partitions != 0 {
 		m.expectDelivery()
 	}
 	if len(m.box.Out) > 0 || m.box.Deleted {
@@ -166,9 +166,9 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	for i := range letters {
 		l := &letters[i]
 		if l.Self && m.box.Deleted && m.isEmpty() { // a reminder that had left before Delete
-			l = &troupe.Arrival{At: l.At, Skip: true}
+			l = &troupe.Arrival{At: l.At, Partitions: l.Partitions, Skip: true}
 		}
-		if m.box.In.Less(l.At) {
+		if m.box.isNew(l) {
 			if err := m.handle(l, handle); err != nil {
 				taken.Failed, taken.Hopeless = err.Error(), troupe.Hopeless(err)
 				break
@@ -186,7 +186,7 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 // it moves back if that fails, with what the handler has sent.
 func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
 	before, saves := m.box, m.saves
-	m.box.In = l.At
+	m.box.advance(l)
 	m.show()
 	err := handle(l)
 	if err == nil {
@@ -199,7 +199,7 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 			"actor", m.unit.key, "method", l.Method, "from", l.From, "err", err)
 		return nil
 	}
-	m.box.In = before.In
+	m.box.In, m.box.Partitions, m.box.InPartition = before.In, before.Partitions, before.InPartition
 	if m.packed <= before.Sent {
 		m.box.Sent, m.box.SentAt = before.Sent, before.SentAt
 		m.put(before.Out)

@@ -227,7 +227,7 @@ func (p *Postman) bury(l *line, head Letter, why string, tries int, pause time.D
 	}
 	ctx, cancel := context.WithTimeout(p.ctx, callLimit)
 	defer cancel()
-	skip := troupe.Arrival{At: head.At, From: head.From, Method: head.Method, Skip: true}
+	skip := troupe.Arrival{At: head.At, Partitions: head.Partitions, From: head.From, Method: head.Method, Skip: true}
 	if _, err := p.cfg.HandOver(ctx, l.to, []troupe.Arrival{skip}); err != nil {
 		p.cfg.Logger.Info("troupe: failed to move the receiver's offset past a dead letter", "to", l.to, "err", err)
 	}

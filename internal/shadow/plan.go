@@ -81,8 +81,8 @@ type Field struct {
 	Offset uintptr
 	Index  bool
 	Plan   *Plan
-	// History is the option of the orm tag. Secret is that of the troupe tag.
-	History, Secret bool
+	// History and OmitZero are options of the orm tag. Secret is that of the troupe tag.
+	History, OmitZero, Secret bool
 }
 
 // leaf is a stretch of a struct that is copied in one way. Neighbouring flat
@@ -290,7 +290,7 @@ func (c *compiler) structFields(p *Plan, path string) error {
 		p.ByName[name] = len(p.Fields)
 		p.Fields = append(p.Fields, Field{
 			Name: name, Prefix: c.prefix(name), Offset: sf.Offset, Index: opt.index, Plan: fp,
-			History: opt.history, Secret: show.Secret(sf.Tag),
+			History: opt.history, OmitZero: opt.omitZero, Secret: show.Secret(sf.Tag),
 		})
 		switch {
 		case !opt.item:

@@ -17,10 +17,12 @@ import (
 //     index       the field becomes a column that Find can use
 //     history     changes of the field are recorded
 //     item        the field identifies its struct as a unique item, for history
+//     omitzero    the field is not stored while it is zero; only for the documents of the library
 //     name=gold   the field's name in the stored document
 type tagOptions struct {
 	skip, index   bool
 	history, item bool
+	omitZero      bool
 	name          string
 }
 
@@ -41,6 +43,8 @@ func parseTag(tag string) (tagOptions, error) {
 			opt.history = true
 		case part == "item":
 			opt.item = true
+		case part == "omitzero":
+			opt.omitZero = true
 		case isName && name != "":
 			opt.name = name
 		default:
