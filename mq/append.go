@@ -41,30 +41,29 @@ func (s *stream) awaitSender(ctx context.Context) error {
 
 // Carry implements troupe.Carrier.
 func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (number uint64, at troupe.Mark, err error) {
-	s, err := q.openForSenders(ctx)
+	raised, err := q.raises(ctx)
+	if err == nil && raised.isUnderWay() {
+		err = errRaising
+	}
 	if err != nil {
 		return 0, last, err
 	}
-	if err := s.awaitSender(ctx); err != nil {
+	stored := 0
+	if at = last; len(raised) == 0 {
+		a := appending{q: q, part: mainStream, at: last, letters: letters}
+		err = a.carry(ctx, from)
+		stored, number, at = len(letters)-len(a.letters), a.last.Number, a.at
+	} else if stored, err = q.carryToPartitions(ctx, raised, from, letters); stored > 0 {
+		number = letters[stored-1].Number
+	}
+	if stored == 0 {
 		return 0, last, err
 	}
-	defer func() { <-s.senders }()
-	a := appending{q: q, s: s, sender: senderAddress(from), at: last, letters: letters}
-	if last.Era != s.era && last.Era != 0 {
-		a.at.Seq = 0 // what the sender knows is of a stream that is lost
+	if stale := q.checkRaises(ctx, len(raised)); stale != nil { // the messages may lie beyond an end (M12)
+		return 0, last, stale
 	}
-	if _, former := s.kindNames(from.Kind); former != from.Kind {
-		from.Kind = former
-		a.former = senderAddress(from)
-	}
-	err = a.run(ctx, time.Now().Add(-q.cfg.Keep/2).UnixMicro())
-	if n := len(letters) - len(a.letters); n > 0 {
-		q.cfg.Metrics.Sent(n, time.Since(time.UnixMicro(letters[0].At)))
-	}
-	if err != nil {
-		err = q.sendFailed(ctx, s, err)
-	}
-	return a.number, a.at, err
+	q.cfg.Metrics.Sent(stored, time.Since(time.UnixMicro(letters[0].At)))
+	return number, at, err
 }
 
 // sendFailed reports why a message was not stored, and returns the error for its sender.
@@ -82,27 +81,68 @@ func (q *Queue) sendFailed(ctx context.Context, s *stream, err error) error {
 	return fmt.Errorf("%w: %w", ErrNotReady, err)
 }
 
-// appending is one call of Carry.
+// sender is an actor's address, and its address before its kind was renamed, or "".
+type sender struct{ address, former string }
+
+func (s *stream) senderFor(from troupe.Ref) sender {
+	is := sender{address: senderAddress(from)}
+	if _, former := s.kindNames(from.Kind); former != from.Kind {
+		from.Kind = former
+		is.former = senderAddress(from)
+	}
+	return is
+}
+
+// appending is the part of one call of Carry that goes to one stream.
 type appending struct {
+	sender
 	q       *Queue
+	part    partition
 	s       *stream
-	sender  string // its address
-	former  string // its address before its kind was renamed, or ""
+	raised  int // how many raises there were when the stream was chosen
 	letters []troupe.Letter
-	number  uint64      // of the last one that is stored
+	last    stamp       // the last one that is stored
 	at      troupe.Mark // where that lies
 	// forgotten is until when the stream has purged messages, and absent when the first of letters was
 	// last known not to be stored. Both are microseconds since 1970.
 	forgotten, absent int64
 }
 
+// carry stores the messages in a stream.
+func (a *appending) carry(ctx context.Context, from troupe.Ref) (err error) {
+	if a.s, err = a.q.openForSenders(ctx, a.part); err != nil {
+		return err
+	}
+	if err := a.s.awaitSender(ctx); err != nil {
+		return err
+	}
+	defer func() { <-a.s.senders }()
+	a.sender = a.s.senderFor(from)
+	if a.at.Era != a.s.era && a.at.Era != 0 {
+		a.at.Seq = 0 // what the sender knows is of a stream that is lost
+	}
+	if a.raised > 0 {
+		a.resume()
+		defer a.remember()
+	}
+	if len(a.letters) == 0 {
+		return nil
+	}
+	err = a.run(ctx, time.Now().Add(-a.q.cfg.Keep/2).UnixMicro())
+	if err != nil && !errors.Is(err, ErrNotReady) {
+		err = a.q.sendFailed(ctx, a.s, err)
+	}
+	return err
+}
+
 // run stores the messages. Those from before old may have been stored and purged (M8).
 func (a *appending) run(ctx context.Context, old int64) (err error) {
 	if a.letters[0].At < old {
-		if _, a.forgotten, err = a.s.state(ctx); err != nil {
+		_, forgotten, err := a.s.state(ctx)
+		if err != nil {
 			return err
 		}
-		a.absent = a.q.refused.absent(a.sender, &a.letters[0])
+		a.forgotten, a.absent = max(a.forgotten, forgotten), a.q.refused.absent(chain{a.address, a.s.part}, &a.letters[0])
 	}
 	if a.former != "" && a.at.Seq == 0 { // no conflict would reveal a message under the former name
 		if err := a.recall(ctx); err != nil {
@@ -110,6 +150,9 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 		}
 	}
 	for conflicts := 0; len(a.letters) > 0 && err == nil; {
+		if err := a.q.checkRaises(ctx, a.raised); err != nil {
+			return err
+		}
 		l := &a.letters[0]
 		if invalid := a.s.checkMessage(l.To, l.Method, len(l.Args)); invalid != nil { // an older version has accepted it
 			err = a.bury(ctx, deadLetter{why: fmt.Sprintf("%v; for %.60q", invalid, l.Method)})
@@ -144,7 +187,7 @@ func (a *appending) mayBeForgotten(l *troupe.Letter) bool {
 func (a *appending) noteAbsent(ctx context.Context) {
 	now := time.Now()
 	if a.recall(ctx) == nil && len(a.letters) > 0 && !a.mayBeForgotten(&a.letters[0]) {
-		a.q.refused.add(a.sender, &a.letters[0], now)
+		a.q.refused.add(chain{a.address, a.s.part}, &a.letters[0], now)
 	}
 }
 
@@ -158,19 +201,19 @@ func (a *appending) next(ctx context.Context) (n int, seq uint64, err error) {
 		n++
 	}
 	if n > 1 && a.s.together {
-		seq, err = a.s.appendAll(ctx, a.sender, a.letters[:n], a.at.Seq)
+		seq, err = a.s.appendAll(ctx, a.address, a.letters[:n], a.at.Seq)
 		if err == nil || !isNoBatch(err) {
 			return n, seq, err
 		}
 	}
-	seq, err = a.s.append(ctx, a.sender, &a.letters[0], a.at.Seq)
+	seq, err = a.s.append(ctx, a.address, &a.letters[0], a.at.Seq)
 	return 1, seq, err
 }
 
 // stored notes that the first n letters are there, the last one at seq.
 func (a *appending) stored(n int, seq uint64) {
 	if n > 0 {
-		a.number = a.letters[n-1].Number
+		a.last = stamp{a.letters[n-1].Number, a.letters[n-1].At}
 		a.letters = a.letters[n:]
 	}
 	a.at = troupe.Mark{Era: a.s.era, Seq: seq}
@@ -178,7 +221,7 @@ func (a *appending) stored(n int, seq uint64) {
 
 // recall asks the stream for the sender's last letter: what the sender knows is old.
 func (a *appending) recall(ctx context.Context) error {
-	last, seq, err := a.s.last(ctx, a.sender, a.at.Seq)
+	last, seq, err := a.s.last(ctx, a.address, a.at.Seq)
 	if err == nil && last.Number == 0 && a.former != "" {
 		last, _, err = a.s.last(ctx, a.former, a.at.Seq)
 	}
@@ -191,7 +234,9 @@ func (a *appending) recall(ctx context.Context) error {
 	}
 	a.stored(n, seq)
 	if n > 0 {
-		a.number = last.Number // a successor may have sent more: letters behind these that the sender still has
+		a.last = stamp{last.Number, last.At} // a successor may have sent more: letters behind these that the sender still has
+	} else if a.raised > 0 {
+		a.last = stamp{} // a.at is no longer its position, see remember
 	}
 	return nil
 }
@@ -211,7 +256,7 @@ func (a *appending) examine(ctx context.Context, l *troupe.Letter) error {
 // bury dead-letters the first message instead of storing it.
 func (a *appending) bury(ctx context.Context, d deadLetter) error {
 	l := &a.letters[0]
-	d.args, d.from, d.id = l.Args, a.sender, fmt.Sprint(a.sender, " ", l.Number, " ", l.At)
+	d.args, d.from, d.id = l.Args, a.address, fmt.Sprint(a.address, " ", l.Number, " ", l.At)
 	if err := a.q.bury(ctx, a.s, d); err != nil {
 		return err
 	}
@@ -223,7 +268,7 @@ func (a *appending) bury(ctx context.Context, d deadLetter) error {
 // refusals remembers the senders that a full stream has refused. Any goroutine may call its methods.
 type refusals struct {
 	mu       sync.Mutex
-	bySender map[string]refusal
+	bySender map[chain]refusal
 }
 
 // refusal says that a message, and so all later ones of its sender, were not stored at a time.
@@ -233,17 +278,17 @@ type refusal struct {
 	when   time.Time
 }
 
-func (r *refusals) add(sender string, l *troupe.Letter, when time.Time) {
+func (r *refusals) add(sender chain, l *troupe.Letter, when time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.bySender == nil {
-		r.bySender = make(map[string]refusal)
+		r.bySender = make(map[chain]refusal)
 	}
 	r.bySender[sender] = refusal{l.Number, l.At, when}
 }
 
 // absent returns when l was last known not to be stored, in microseconds since 1970, or 0.
-func (r *refusals) absent(sender string, l *troupe.Letter) int64 {
+func (r *refusals) absent(sender chain, l *troupe.Letter) int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if known, ok := r.bySender[sender]; ok && known.number <= l.Number && known.at <= l.At {
@@ -256,5 +301,5 @@ func (r *refusals) absent(sender string, l *troupe.Letter) int64 {
 func (r *refusals) expire(before time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	maps.DeleteFunc(r.bySender, func(_ string, known refusal) bool { return known.when.Before(before) })
+	maps.DeleteFunc(r.bySender, func(_ chain, known refusal) bool { return known.when.Before(before) })
 }

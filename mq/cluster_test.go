@@ -12,9 +12,11 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
@@ -105,16 +107,21 @@ func (m *member) crash() {
 
 // TestThreeServers: while letters are written, one server becomes three, and then each node
 // crashes once and comes back. All arrive, once and in order, also from and to a node without a
-// server.
+// server. With partitions, there are two before the servers grow, and they are raised again before the crashes.
 func TestThreeServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("three real nodes")
 	}
+	t.Run("one stream", func(t *testing.T) { threeServers(t, 1, 1) })
+	t.Run("partitions", func(t *testing.T) { threeServers(t, 2, 4) })
+}
+
+func threeServers(t *testing.T, first, then int) {
 	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 4)
 	members := make([]*member, len(ports))
 	var starting sync.WaitGroup
 	start := func(i int) {
-		members[i] = startMemberNode(t, store, dir, ports, i, Config{})
+		members[i] = startMemberNode(t, store, dir, ports, i, Config{MaxBytes: 16 << 20})
 		starting.Go(func() {
 			if err := members[i].node.Start(context.Background()); err != nil {
 				t.Errorf("start: %v", err)
@@ -134,10 +141,21 @@ func TestThreeServers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	require.NoError(t, members[3].queue.Wait(ctx))
+	require.NoError(t, members[0].node.HoldUpgrade(ctx))
+	require.Eventually(t, members[3].node.UpgradeHeld, patience, poll)
+	require.ErrorContains(t, members[3].queue.RaisePartitions(ctx, 2), "upgrade confirm")
+	require.NoError(t, members[0].node.ConfirmUpgrade(ctx))
+	raise := func(count int) {
+		require.EventuallyWithT(t, func(t *assert.CollectT) {
+			assert.NoError(t, members[3].queue.RaisePartitions(ctx, count))
+		}, time.Minute, 100*time.Millisecond)
+	}
+	raise(first)
 
 	// Each writer has a receiver of its own, so that order can be seen.
 	const writers, letters = 4, 60
 	var writing sync.WaitGroup
+	var raised atomic.Bool
 	caller := members[3].node
 	for w := range int64(writers) {
 		writing.Go(func() {
@@ -153,6 +171,9 @@ func TestThreeServers(t *testing.T) {
 					text = fmt.Sprint(n, " again") // the first may be on its way
 				}
 				time.Sleep(100 * time.Millisecond)
+				if first > 1 && !raised.Load() { // so that some are left for the second raise
+					time.Sleep(500 * time.Millisecond)
+				}
 			}
 		})
 	}
@@ -165,6 +186,8 @@ func TestThreeServers(t *testing.T) {
 		return err == nil && len(servers) == 3 && !slices.ContainsFunc(servers, func(s Server) bool { return !s.Current })
 	}
 	require.Eventually(t, three, time.Minute, 100*time.Millisecond)
+	raise(then)
+	raised.Store(true)
 	for i := range 3 {
 		time.Sleep(time.Second)
 		members[i].crash()

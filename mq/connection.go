@@ -61,7 +61,8 @@ func (q *Queue) connect(next site) (err error) {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.site, q.stream = next, nil
+	q.site = next
+	clear(q.streams[:])
 	return nil
 }
 

@@ -54,7 +54,7 @@ func (s *stream) bury(ctx context.Context, d deadLetter) error {
 	defer cancel()
 	why := headerText(d.why)
 	m := &nats.Msg{
-		Subject: s.name + "_dead." + address(d.to) + "." + part(d.method),
+		Subject: s.cfg.Name + "_dead." + address(d.to) + "." + part(d.method),
 		Data:    d.args,
 		Header:  nats.Header{headerReason: {why}, headerTries: {strconv.Itoa(d.tries)}, headerFrom: {headerText(d.from)}},
 	}
@@ -64,7 +64,7 @@ func (s *stream) bury(ctx context.Context, d deadLetter) error {
 	if d.consumer != "" {
 		m.Header.Set(headerConsumer, d.consumer)
 	}
-	_, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID(part(d.id)))
+	_, err := s.js.PublishMsg(ctx, m, jetstream.WithMsgID(s.part.idPrefix()+part(d.id)))
 	if errors.Is(err, nats.ErrMaxPayload) { // programs may send letters beside which nothing else fits
 		m.Header = nats.Header{}
 		if d.json {
@@ -163,7 +163,7 @@ func (s *stream) deadSince(ctx context.Context, data *ReaderData) (map[uint64]bo
 		since := time.Unix(0, data.ReadAt).Add(-time.Minute)
 		c.OptStartTime = &since
 	}
-	dead, prefix := make(map[uint64]bool), fmt.Sprint(s.era, "-")
+	dead, prefix := make(map[uint64]bool), s.part.idPrefix()+fmt.Sprint(s.era, "-")
 	err = s.scan(ctx, s.dead, c, info.State.LastSeq, func(m *jetstream.RawStreamMsg) error {
 		if rest, ok := strings.CutPrefix(m.Header.Get(jetstream.MsgIDHeader), prefix); ok {
 			if seq, err := strconv.ParseUint(rest, 10, 64); err == nil {

@@ -32,6 +32,8 @@ type delivery struct {
 	indexed chan struct{}
 	// head is the last message that is either done or in pending.
 	head atomic.Uint64
+	// seen is head, or a later internal message.
+	seen atomic.Uint64
 	// parked is the parked stream, once a message is parked.
 	parked atomic.Pointer[jetstream.Stream]
 }
@@ -92,9 +94,13 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 		places = append(places, postman.Place{To: to, Next: next})
 	}
 	d.head.Store(max(saved.floor, max(state.FirstSeq, 1)-1))
+	d.seen.Store(d.head.Load())
 	q := r.q
 	d.worker = postman.New(postman.Config{
 		HandOver: func(ctx context.Context, to troupe.Ref, letters []troupe.Arrival) (troupe.Taken, error) {
+			if r.earlier.Load().holds(to) {
+				return troupe.Taken{}, errHeld
+			}
 			return troupe.DeliverLetters(ctx, q.node, to, letters)
 		},
 		Fetch: d.fetch, Bury: d.bury, Taken: d.taken, Logger: q.log,
@@ -124,7 +130,7 @@ func (d *delivery) index(ctx context.Context, saved offsets) bool {
 		if !sleep(ctx, nil, readLater) {
 			return false
 		}
-		d.r.q.problems.report(faultRead, err)
+		d.r.q.problems.report(faultRead.in(d.s.part), err)
 	}
 }
 
@@ -146,7 +152,7 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 		return err
 	}
 	defer cur.close()
-	d.r.q.problems.set(faultRead, nil)
+	d.r.q.problems.set(faultRead.in(d.s.part), nil)
 	for {
 		m, err := cur.next(*wait)
 		if errors.Is(err, nats.ErrTimeout) {
@@ -167,6 +173,7 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 		if err := d.accept(ctx, m); err != nil {
 			return err
 		}
+		d.seen.Store(m.Sequence)
 		*next, *wait = m.Sequence+1, idleAfter
 	}
 }
@@ -179,7 +186,11 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 	case classEvent:
 		d.worker.Skip(m.Sequence)
 	case classLetter:
-		l := d.s.letterOf(recordOf(m))
+		r := recordOf(m)
+		if err := d.awaitEnd(ctx, r); err != nil {
+			return err
+		}
+		l := d.s.letterOf(r)
 		l.Skip = d.dead[m.Sequence]
 		if l.Skip && l.Invalid != "" {
 			d.worker.Skip(m.Sequence)
@@ -192,6 +203,23 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 	}
 	d.head.Store(m.Sequence)
 	d.r.saw(m.Sequence, m.Time)
+	return nil
+}
+
+// awaitEnd returns when it is known whether a message lies beyond the stream's end (M12).
+func (d *delivery) awaitEnd(ctx context.Context, r *record) error {
+	for r.Number != 0 {
+		raised, err := d.r.q.raises(ctx)
+		if err != nil {
+			return err
+		}
+		if raise, end := raised.endOf(d.s.part); raise == nil || raise.isComplete() || !end.Less(troupe.Mark{Era: d.s.era, Seq: r.Seq}) {
+			break
+		}
+		if !sleep(ctx, nil, readAgain) {
+			return ctx.Err()
+		}
+	}
 	return nil
 }
 

@@ -29,4 +29,33 @@
 //     were pending at the backup are made pending again, and those sent later become dead letters.
 //   - M11: purging does not wait for any receiver. A pending message is copied to the parked stream,
 //     and the reader's index points there, before the main stream loses it.
+//
+// # Partitions
+//
+// After a raise, the messages of actors go to one of K partitions, by a hash of the receiver's key. A
+// partition is a copy of the design above: a stream with its parked stream, history, era and reader.
+// Events and the messages of programs, As and SendAgain stay in the main stream, for which a receiver
+// has a separate offset. No message is ever moved. The raises are listed in the main reader's document.
+//
+//   - M12: a raise gives each stream in use an end, and an actor's message beyond it is invalid. A node
+//     relies on a reading of the list for a limited time, and the ends are taken after that time. So no
+//     sender counts a message beyond an end as stored, and no reader delivers one.
+//   - M13: before a sender appends a message, it looks for that message up to the ends of the receiver's
+//     earlier streams. M8 applies if those have purged it.
+//   - M14: a partition delivers to a receiver only when that receiver has no message pending up to
+//     those ends. Other receivers do not wait.
+//   - M15: if the database is older than any stream, all streams are repaired before any sender goes on.
+//
+// A raise creates the streams and saves itself as under way, which stops the senders. Then the main reader,
+// or its successor, takes the ends and saves the raise as complete. These failures are possible:
+//
+//   - A crash or a refusal before the first save leaves empty streams. The next raise deletes them.
+//   - After a crash between the saves, senders wait, and the successor takes the ends again.
+//   - After the second save, M13 and M14 need no stored state, so a crash only repeats their queries.
+//   - A sender that crashes or stays inactive has its messages in its document, and M13 finds those that were stored.
+//   - A paused node may append beyond an end. That copy becomes a dead letter that cannot be retried (M12).
+//   - A stream that loses its files begins an era beyond its end (M9), and so has no valid message of an actor.
+//   - A database that is restored to before a raise leaves streams with only rolled-back messages. The next
+//     raise deletes them.
+//   - A version without partitions refuses the main stream and the partitions' deliveries, which wait.
 package mq

@@ -64,6 +64,7 @@ func (q *Queue) host() {
 		}
 		q.problems.set(faultHosting, err)
 		q.refused.expire(time.Now().Add(-q.cfg.Keep))
+		q.positions.expire(q.cfg.Keep)
 		pause := beginEvery
 		switch {
 		case err != nil:
@@ -211,10 +212,10 @@ func (q *Queue) ask() (Layout, error) {
 
 // tell sends this node's report to the reader.
 func (q *Queue) tell(self report) (Layout, error) {
-	self.Node, self.KnowsParked = q.node.Name(), true
+	self.Node, self.KnowsParked, self.KnowsPartitions = q.node.Name(), true, true
 	ctx, cancel := context.WithTimeout(q.ctx, askTime)
 	defer cancel()
-	return troupe.Invoke(ctx, troupe.HandleOf(q.node, troupe.ID(kindName, 0)), whereMethod, self)
+	return troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), whereMethod, self)
 }
 
 // tend is what a node does while nothing changes for it.
@@ -253,7 +254,8 @@ func (q *Queue) here() site {
 func (q *Queue) leave() {
 	q.mu.Lock()
 	old := q.site
-	q.site, q.stream = site{}, nil
+	q.site = site{}
+	clear(q.streams[:])
 	q.mu.Unlock()
 	if old.nc != nil {
 		old.nc.Close()

@@ -34,6 +34,8 @@ type report struct {
 	Copied uint64 `troupe:"4"`
 	// KnowsParked: its version reads the parked stream.
 	KnowsParked bool `troupe:"5"`
+	// KnowsPartitions: its version sends to partitions, and receives from them.
+	KnowsPartitions bool `troupe:"6"`
 }
 
 // census is what the reader has heard lately.

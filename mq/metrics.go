@@ -14,13 +14,13 @@ type Metrics interface {
 	// time since the first of them was sent.
 	Sent(n int, after time.Duration)
 	// Taken reports that an actor has processed n messages. after is the time since the first of them
-	// was stored. Only the reader's node calls it.
+	// was stored. Only nodes with a reader call it.
 	Taken(n int, after time.Duration)
 	// GivenUp reports a new dead letter.
 	GivenUp()
-	// State is called every 5 s on the reader's node with the number of pending messages, the age of
-	// the oldest, the number of delayed receivers and the number of dead letters. When the reader
-	// leaves the node, it is called with zeros.
+	// State is called every 5 s on each node with readers, with the number of their pending messages, the
+	// age of the oldest and the number of delayed receivers. Only the node of the main stream's reader
+	// gives the number of dead letters. When the last reader leaves the node, it is called with zeros.
 	State(waiting int, oldest time.Duration, troubles int, dead uint64)
 }
 
@@ -38,14 +38,26 @@ const tellEvery = 5 * time.Second
 // tell tells how the queue is until the reading ends.
 func (r *reading) tell() {
 	m := r.q.cfg.Metrics
-	defer m.State(0, 0, 0, 0)
+	defer func() {
+		if len(r.q.readings()) == 0 {
+			m.State(0, 0, 0, 0)
+		}
+	}()
 	if m == (noMetrics{}) {
 		return
 	}
 	var dead uint64
 	for sleep(r.ctx, nil, tellEvery) {
+		if all := r.q.readings(); len(all) == 0 || all[0] != r { // the first tells for all
+			continue
+		}
 		ctx, cancel := context.WithTimeout(r.ctx, apiTime)
-		o := r.q.figures(ctx)
+		var o Overview
+		if r.part == mainStream {
+			o = r.q.figures(ctx)
+		} else {
+			o.Status = r.q.Status(ctx)
+		}
 		cancel()
 		age := time.Duration(0)
 		if !o.Oldest.IsZero() {

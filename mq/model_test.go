@@ -24,20 +24,29 @@ var modelSeeds = flag.Uint64("model.seeds", 3, "how many seeds TestModel runs; o
 // TestModel runs one seeded workload against an embedded server and against troupetest.Queue. Healthy
 // traffic, three times what the stream holds, is mixed with failing handlers, actors that cannot be
 // activated, odd names, a slow consumer group, lost connections, restarts and crashes. Every message has
-// its effect once and in order, healthy ones within a bound, and the stream never fills up.
+// its effect once and in order, healthy ones within a bound, and the stream never fills up. The server
+// runs it with one partition, with several, and with raises at random moments that crashes interrupt.
 func TestModel(t *testing.T) {
 	for seed := range *modelSeeds {
 		if seed > 0 && testing.Short() {
 			break
 		}
-		for _, backend := range []string{"nats", "troupetest"} {
+		for _, backend := range []string{"nats", "partitions", "raises", "troupetest"} {
+			if (backend == "partitions" || backend == "raises") && testing.Short() {
+				continue
+			}
 			t.Run(fmt.Sprint(backend, "/", seed), func(t *testing.T) {
 				inVirtualTime(t, func(t *testing.T) {
 					w := newWorld(t, Config{MaxBytes: modelBytes, Keep: time.Minute})
-					if backend == "troupetest" {
-						w.fake = troupetest.NewQueue(t)
-					}
 					m := &model{world: w, random: rand.New(rand.NewPCG(seed, 32)), want: make(map[string][]string)}
+					switch backend {
+					case "troupetest":
+						w.fake = troupetest.NewQueue(t)
+					case "partitions":
+						m.raises = map[int]int{0: 2 << (seed % 3)}
+					case "raises":
+						m.raises = map[int]int{20 + m.random.IntN(200): 2, 250 + m.random.IntN(300): 4 << (seed % 2)}
+					}
 					m.run()
 				})
 			})
@@ -59,7 +68,11 @@ type model struct {
 	due    []promise
 	events []string
 	sent   int
-	stored int // invalid messages that were stored without validation
+	stored int         // invalid messages that were stored without validation
+	raises map[int]int // the number of partitions, by the second of its raise
+
+	raising sync.WaitGroup
+	cancel  context.CancelFunc // of the raise
 
 	handled sync.Map // "group event"
 }
@@ -84,10 +97,18 @@ func (m *model) run() {
 		m.setup = m.joinGroups
 	}
 	m.start()
+	defer m.endRaise()
 	require.NoError(t, m.try("a", entry{To: "poisoned"}))
 	pick := func(from ...string) string { return from[m.random.IntN(len(from))] }
 	restart := 130 + m.random.IntN(60)
+	partitions := 1
 	for second := range modelSeconds {
+		if count, ok := m.raises[second]; ok {
+			if partitions = count; m.random.IntN(3) > 0 {
+				restart = second + m.random.IntN(6) // at some stage of the raise
+			}
+			m.beginRaise(count)
+		}
 		for range 2 {
 			m.post(pick(senders...), pick(receivers...), true)
 		}
@@ -103,14 +124,21 @@ func (m *model) run() {
 			m.storeInvalid(refused[0])
 		case n < 41 && m.fake == nil: // the server closes the connection, and the client gives up
 			_ = m.queue.here().nc.Publish(strings.Repeat("x", 5000), nil)
+		case n < 48:
+			m.remind(fmt.Sprint("sleeper", m.random.IntN(40)), pick(receivers...), time.Duration(1+m.random.IntN(150))*time.Second)
+		case n < 58 && m.fake == nil:
+			m.postExternal(pick("x", "y", "damaged"))
 		}
 		if second == restart {
+			m.endRaise()
 			if restart += 130 + m.random.IntN(60); m.random.IntN(2) == 0 {
 				m.stop()
 			} else {
 				m.crash()
 			}
-			m.start()
+			if m.start(); partitions > 1 {
+				m.beginRaise(partitions) // the operator repeats the command
+			}
 			for i := range m.due {
 				m.due[i].by = time.Now().Add(modelBound)
 			}
@@ -122,7 +150,48 @@ func (m *model) run() {
 		m.faults.Store(key, healthy)
 	}
 	time.Sleep(20 * time.Minute) // the poisoned message uses up its tries
+	m.endRaise()
 	m.checkEnd()
+	if m.fake == nil {
+		require.Equal(t, partitions, m.queue.view.known().count())
+	}
+}
+
+// beginRaise repeats a raise in the background until it succeeds, or until endRaise.
+func (m *model) beginRaise(count int) {
+	m.endRaise()
+	ctx, cancel := context.WithCancel(m.t.Context())
+	queue := m.queue
+	m.cancel = cancel
+	m.raising.Go(func() {
+		for queue.RaisePartitions(ctx, count) != nil && sleep(ctx, nil, time.Second) {
+		}
+	})
+}
+
+func (m *model) endRaise() {
+	if m.cancel != nil {
+		m.cancel()
+	}
+	m.raising.Wait()
+}
+
+// remind sends a message for later. Its sender is passivated in the meantime if the delay is long.
+func (m *model) remind(from, to string, delay time.Duration) {
+	m.sent++
+	text := fmt.Sprintf("reminder%d 0", m.sent)
+	require.NoError(m.t, m.try(from, entry{To: to, Text: text, Delay: delay}))
+	m.want[to] = append(m.want[to], text)
+}
+
+// postExternal sends a message as a program does, and repeats it until it is acknowledged.
+func (m *model) postExternal(to string) {
+	m.sent++
+	text := fmt.Sprint("shop ", m.sent)
+	for begin := time.Now(); m.as("shop", text, to, entry{Text: text}) != nil; time.Sleep(100 * time.Millisecond) {
+		require.Less(m.t, time.Since(begin), modelBound)
+	}
+	m.want[to] = append(m.want[to], text)
 }
 
 func (m *model) joinGroups() {
@@ -167,9 +236,14 @@ func (m *model) checkProgress() {
 	if len(m.due) > 0 && time.Now().After(m.due[0].by) {
 		m.t.Fatalf("message %s to the healthy receiver %q has not arrived within %v; the log:\n%s", m.due[0].text, m.due[0].to, modelBound, &m.log)
 	}
-	if m.fake == nil {
-		if state, _, err := m.stream().state(m.t.Context()); err == nil { // else the connection was just closed
-			require.Less(m.t, state.Bytes, uint64(modelBytes)*9/10, "the stream fills up")
+	if m.fake != nil {
+		return
+	}
+	m.stream()
+	for _, p := range m.queue.view.known().partitions() {
+		if s, err := m.queue.openPartition(m.t.Context(), p); err == nil { // else the connection was just closed
+			state, _, _ := s.state(m.t.Context())
+			require.Less(m.t, state.Bytes, uint64(modelBytes)*9/10, "the stream %s fills up", s.name)
 		}
 	}
 }

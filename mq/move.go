@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -44,8 +45,16 @@ func (q *Queue) move(l Layout) error {
 		return err
 	}
 	var names []string
-	for _, suffix := range suffixes() {
-		names = append(names, q.cfg.Name+suffix)
+	raised, err := q.raises(ctx)
+	if err != nil {
+		return err
+	}
+	for _, p := range append(raised.partitions(), partitionsOf(raised.target())...) {
+		for _, suffix := range p.suffixes() {
+			if name := p.name(q.cfg.Name) + suffix; !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
 	}
 	for _, name := range names {
 		source, err := lookFor(ctx, js, name)

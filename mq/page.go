@@ -29,6 +29,14 @@ type Overview struct {
 	Servers []Server `json:"servers"`
 	// Dead is the number of dead letters.
 	Dead uint64 `json:"dead"`
+	// Partitions is the number of partitions.
+	Partitions int `json:"partitions"`
+}
+
+// nodeStatus is a node's response to the query "queue". Older versions have one reader, and omit Readers.
+type nodeStatus struct {
+	Status
+	Readers int `json:"readers"`
 }
 
 // maxShown bounds the lists of the page.
@@ -43,7 +51,9 @@ const maxShown = 100
 // away, with the dead letter's number and a reason, need admin.Change.
 func Handler(q *Queue) http.Handler {
 	if d := admin.Of(q.node); d != nil {
-		d.Answer("queue", func(ctx context.Context, _ admin.Question) (any, error) { return q.Status(ctx), nil })
+		d.Answer("queue", func(ctx context.Context, _ admin.Question) (any, error) {
+			return nodeStatus{q.Status(ctx), len(q.readings())}, nil
+		})
 	}
 	mux := http.NewServeMux()
 	files, _ := fs.Sub(pageFiles, "page") // the folder is there, or this does not compile
@@ -69,27 +79,29 @@ func (q *Queue) figures(ctx context.Context) Overview {
 	if err != nil {
 		o.Trouble = err.Error()
 	}
-	o.Status = q.Status(ctx)
+	o.Status, o.Partitions = q.Status(ctx), q.view.known().count()
 	return o
 }
 
-// overview asks the node whose reader it is, too.
+// overview adds up the nodes that have readers.
 func (q *Queue) overview(ctx context.Context) Overview {
 	o := q.figures(ctx)
-	if o.Reader != "" {
+	missing := len(q.view.known().partitions())
+	if o.Reader != "" && len(q.readings()) == missing {
 		return o
 	}
+	o.Status = Status{}
 	d := admin.Of(q.node)
 	answers, err := d.AskAll(ctx, "queue", nil)
 	for _, a := range answers {
-		var there Status
+		var there nodeStatus
 		if a.Read(&there) == nil && there.Reader != "" {
-			o.Status = there
-			return o
+			o.add(there.Status)
+			missing -= max(there.Readers, 1)
 		}
 	}
-	if o.Trouble == "" {
-		o.Trouble = fmt.Sprintf("no node reports a running reader; nodes that did not respond: %q", admin.Silent(answers))
+	if o.Trouble == "" && missing > 0 {
+		o.Trouble = fmt.Sprintf("no node reports a running reader for %d of the streams; nodes that did not respond: %q", missing, admin.Silent(answers))
 		if err != nil {
 			o.Trouble = err.Error()
 		}

@@ -69,6 +69,7 @@ func setUp(s *server.Server, cfg Config) error {
 	s.HandleCommand("queue remove-group", func(ctx context.Context, c server.Command) (string, error) {
 		return fmt.Sprintf("The group %s has no subscription to %s.", c.Args[0], c.Args[1]), q.RemoveGroup(ctx, c.Args[0], c.Args[1])
 	})
+	s.HandleCommand("queue partitions", q.raiseCommand)
 	s.Admin().Mount("queue", Handler(q))
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,7 +24,7 @@ import (
 
 func TestPart(t *testing.T) {
 	dir := t.TempDir()
-	s, err := server.New(t.Context(), server.Config{Offline: true, DataDir: dir, Parts: []server.Part{mq.Part(mq.Config{})}})
+	s, err := server.New(t.Context(), server.Config{Offline: true, DataDir: dir, Parts: []server.Part{mq.Part(mq.Config{MaxBytes: 16 << 20})}})
 	require.NoError(t, err)
 	require.NoError(t, s.Start(t.Context()))
 	defer func() { require.NoError(t, s.Stop(t.Context())) }()
@@ -33,10 +34,34 @@ func TestPart(t *testing.T) {
 	require.NoError(t, queue.Wait(ctx))
 	require.DirExists(t, filepath.Join(dir, "queue"))
 
-	r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/admin/queue/overview", nil), httptest.NewRecorder()
-	r.RemoteAddr = "127.0.0.1:1"
-	s.AdminHandler().ServeHTTP(w, r)
-	require.Contains(t, w.Body.String(), `"ready":true`)
+	ask := func(method, path, body string) (int, string) {
+		r, w := httptest.NewRequestWithContext(ctx, method, "http://localhost/admin/"+path, strings.NewReader(body)), httptest.NewRecorder()
+		r.RemoteAddr = "127.0.0.1:1"
+		r.Header.Set("Content-Type", "application/json")
+		s.AdminHandler().ServeHTTP(w, r)
+		return w.Code, w.Body.String()
+	}
+	_, overview := ask(http.MethodGet, "queue/overview", "")
+	require.Contains(t, overview, `"ready":true`)
+
+	for _, c := range []struct {
+		count  string
+		status int
+		want   string
+	}{
+		{"many", http.StatusBadRequest, "want 2, 4, 8, 16 or 32"},
+		{"3", http.StatusBadRequest, "want 2, 4, 8, 16 or 32"},
+		{"2", http.StatusOK, "Partitions: 2. All streams together can take up to 128 MiB"},
+		{"1", http.StatusBadRequest, "cannot be lowered"},
+	} {
+		status, body := ask(http.MethodPost, "_commands/run", `{"command": "queue partitions", "args": ["`+c.count+`"], "why": "test"}`)
+		require.Equal(t, c.status, status, body)
+		require.Contains(t, body, c.want)
+	}
+	require.Eventually(t, func() bool {
+		_, overview := ask(http.MethodGet, "queue/overview", "")
+		return strings.Contains(overview, `"partitions":2`) && !strings.Contains(overview, `"trouble"`)
+	}, time.Minute, 10*time.Millisecond)
 }
 
 // TestPartInTroupetest: only a server that names the part has a queue, as in production.

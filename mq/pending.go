@@ -111,6 +111,18 @@ func (p *pending) totals() (count, parked int, oldest location) {
 	return p.count, p.parked, oldest
 }
 
+// receivers returns the receivers that have a message up to the number last.
+func (p *pending) receivers(last uint64) (list []troupe.Ref) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for to, at := range p.byRef {
+		if at[0].seq <= last && !to.IsZero() {
+			list = append(list, to)
+		}
+	}
+	return list
+}
+
 // firstParked returns, for each receiver that has parked messages, the lowest sequence number that it
 // needs in the parked stream.
 func (p *pending) firstParked() map[troupe.Ref]uint64 {

@@ -30,6 +30,13 @@ type fault struct {
 	// after is how long the fault must last to be a problem. The problem ends when the fault was
 	// not reported for lasts; 0 is faultLasts.
 	after, lasts time.Duration
+	// part keeps the faults of the readers on one node apart.
+	part partition
+}
+
+func (f fault) in(p partition) fault {
+	f.part = p
+	return f
 }
 
 const (
@@ -57,6 +64,8 @@ var (
 	faultProgram     = fault{what: "program has no consumer", remedy: "correct the cause and restart the node", lasts: 24 * time.Hour}
 	faultBehind      = fault{what: "consumer is too far behind", remedy: "start or speed up its workers, or remove it with the command \"queue remove-group\"", lasts: time.Hour}
 	faultDropped     = fault{what: "messages dropped", remedy: "discard dead letters, or " + raiseLimit, lasts: time.Hour}
+	faultRaise       = fault{what: "partitions cannot be raised", remedy: checkServer + "; messages wait in their senders' outboxes", after: 20 * time.Second}
+	faultPartition   = fault{what: "reader of a partition cannot start", remedy: "correct the cause; all nodes need a version with partitions", after: 30 * time.Second}
 	faultRestore     = fault{
 		what: "messages lost by a database restore", lasts: 24 * time.Hour,
 		remedy: "ask external programs to send that period again; raise mq.Config.KeepHistory and MaxBytes to cover the age of your backups",
@@ -88,7 +97,7 @@ func remedyFor(err error) string {
 	case strings.Contains(text, "authorization"), strings.Contains(text, "authentication"):
 		return "put a valid user and password into the addresses of mq.Config.Servers, or check the certificates"
 	case errors.Is(err, nats.ErrPermissionViolation):
-		return "let the NATS user publish to NAME.>, NAME_dead.>, NAME_parked.>, NAME_history.> and $JS.>, and subscribe to _INBOX.>"
+		return "let the NATS user publish to NAME.>, NAME_dead.>, NAME_parked.>, NAME_history.>, the subjects of the partitions and $JS.>, and subscribe to _INBOX.>"
 	case strings.Contains(text, "control line"):
 		return "set max_control_line of the NATS servers to 4096 or more"
 	case errors.Is(err, nats.ErrMaxPayload):
@@ -120,7 +129,10 @@ type problems struct {
 }
 
 // problemKey has the remedy, so that each new reason for a fault is logged.
-type problemKey struct{ what, remedy string }
+type problemKey struct {
+	what, remedy string
+	part         partition
+}
 
 type problem struct {
 	Problem
@@ -130,7 +142,7 @@ type problem struct {
 
 // report records that a fault has occurred, or still lasts.
 func (p *problems) report(f fault, err error) {
-	now, key := time.Now(), problemKey{f.what, cmp.Or(remedyFor(err), f.remedy)}
+	now, key := time.Now(), problemKey{f.what, cmp.Or(remedyFor(err), f.remedy), f.part}
 	p.mu.Lock()
 	known := p.open[key]
 	if known == nil || now.After(known.until) {
@@ -155,7 +167,7 @@ func (p *problems) set(f fault, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for key := range p.open {
-		if key.what == f.what {
+		if key.what == f.what && key.part == f.part {
 			delete(p.open, key)
 		}
 	}

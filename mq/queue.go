@@ -38,20 +38,26 @@ type Queue struct {
 	cancel context.CancelFunc
 	done   sync.WaitGroup // of host, readers and workers
 
-	opening chan struct{} // held by who opens or compares the stream
-	disk    disk          // host's
-	copied  uint64        // host's: the cluster to which it has copied what an only server had
-	wake    chan struct{} // holds a token when host should look now
+	opening [2 * maxPartitions]chan struct{} // by partition; held by who opens or compares its stream
+	disk    disk                             // host's
+	copied  uint64                           // host's: the cluster to which it has copied what an only server had
+	wake    chan struct{}                    // holds a token when host should look now
 	joined  time.Time
+
+	view      view
+	positions positions
+	// agreed: this node has found the database as new as all partitions (M15).
+	agreed    atomic.Bool
+	comparing chan struct{} // held by who finds that out
 
 	problems  problems
 	refused   refusals
 	dialError atomic.Pointer[error] // of the last attempt to connect that failed
 
-	mu     sync.Mutex
-	site   site
-	stream *stream // nil: to be opened
-	reader *reading
+	mu      sync.Mutex
+	site    site
+	streams [2 * maxPartitions]*stream  // by partition; nil: to be opened
+	readers [2 * maxPartitions]*reading // by partition; the last that has run on this node
 }
 
 // Join adds the queue to a node, so that its actors can send and receive durable messages. Call it on
@@ -70,11 +76,16 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 			return nil, fmt.Errorf("%w: Config.DataDir: %w", ErrConfig, err)
 		}
 	}
-	q := &Queue{node: node, log: node.Logger(), cfg: cfg, opening: make(chan struct{}, 1), disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
+	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
 	q.wake, q.joined = make(chan struct{}, 1), time.Now()
+	q.view.reading, q.comparing = make(chan struct{}, 1), make(chan struct{}, 1)
+	for p := range q.opening {
+		q.opening[p] = make(chan struct{}, 1)
+	}
 	q.problems.log, q.problems.open = q.log, make(map[problemKey]*problem)
 	q.ctx, q.cancel = context.WithCancel(context.Background())
-	if err := node.Register(troupe.Singleton[reader](kindName)); err != nil {
+	partitions := troupe.Virtual[reader](partitionKind, troupe.IdleAfter(-1), troupe.PlaceBy(placeReader))
+	if err := node.Register(troupe.Singleton[reader](kindName), partitions); err != nil {
 		q.cancel()
 		return nil, err
 	}
@@ -142,23 +153,36 @@ func (q *Queue) Wait(ctx context.Context) error {
 // apiTime bounds one request to the servers. Tests can set Config.requestTimeout instead.
 const apiTime = 2 * time.Second
 
-// open returns the stream, which it makes if there is none. It fails while the servers have no
-// majority.
+// acquire takes the only token of a channel.
+func acquire(ctx context.Context, lock chan struct{}) error {
+	select {
+	case lock <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
+	}
+}
+
+// open is openPartition for the main stream.
 func (q *Queue) open(ctx context.Context) (*stream, error) {
+	return q.openPartition(ctx, mainStream)
+}
+
+// openPartition returns a stream, which it makes if there is none. It fails while the servers have no
+// majority.
+func (q *Queue) openPartition(ctx context.Context, p partition) (*stream, error) {
 	q.mu.Lock()
-	s := q.stream
+	s := q.streams[p]
 	q.mu.Unlock()
 	if s != nil {
 		return s, nil
 	}
-	select {
-	case q.opening <- struct{}{}:
-		defer func() { <-q.opening }()
-	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
+	if err := acquire(ctx, q.opening[p]); err != nil {
+		return nil, err
 	}
+	defer func() { <-q.opening[p] }()
 	q.mu.Lock()
-	s, at := q.stream, q.site
+	s, at := q.streams[p], q.site
 	q.mu.Unlock()
 	if s != nil {
 		return s, nil
@@ -174,31 +198,39 @@ func (q *Queue) open(ctx context.Context) (*stream, error) {
 			return nil, err
 		}
 	}
-	s, err := q.openStream(ctx, at.js, at.replicas)
+	if p != mainStream { // any node may create a partition, with as many replicas as the main stream
+		main, err := q.open(ctx)
+		if err != nil {
+			return nil, err
+		}
+		at.replicas = max(main.letters.CachedInfo().Config.Replicas, 1)
+	}
+	s, err := q.openStream(ctx, at.js, p, at.replicas)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.site.nc == at.nc { // else the servers are elsewhere by now
-		q.stream = s
+		q.streams[p] = s
 	}
 	return s, nil
 }
 
 // openForSenders is open for those who append letters. It fails while the database may be older
 // than the stream: what the stream has of its senders has to be examined first, see restored.go.
-func (q *Queue) openForSenders(ctx context.Context) (*stream, error) {
-	s, err := q.open(ctx)
+func (q *Queue) openForSenders(ctx context.Context, p partition) (*stream, error) {
+	if err := q.compareAll(ctx); err != nil {
+		return nil, err
+	}
+	s, err := q.openPartition(ctx, p)
 	if err != nil || s.agrees.Load() {
 		return s, err
 	}
-	select {
-	case q.opening <- struct{}{}:
-		defer func() { <-q.opening }()
-	case <-ctx.Done():
-		return nil, fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
+	if err := acquire(ctx, q.opening[p]); err != nil {
+		return nil, err
 	}
+	defer func() { <-q.opening[p] }()
 	if s.agrees.Load() { // another sender has asked meanwhile
 		return s, nil
 	}
@@ -213,8 +245,8 @@ func (q *Queue) openForSenders(ctx context.Context) (*stream, error) {
 func (q *Queue) lost(s *stream) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.stream == s {
-		q.stream = nil
+	if q.streams[s.part] == s {
+		q.streams[s.part] = nil
 	}
 }
 

@@ -29,15 +29,18 @@ type ReaderData struct {
 	Late []postman.Place
 	// Layout lists the nodes that run the servers.
 	Layout Layout
+	// Raises lists the raises of the number of partitions. Only the main stream's reader has them.
+	Raises []Raise `orm:"omitzero"`
 }
 
-// reader is one actor in the cluster. It reads the stream in order and has each letter handed
-// over to its target.
+// reader is one actor in the cluster for each stream. It reads the stream in order and has each letter
+// handed over to its target. The main stream's reader also decides the layout and the raises.
 type reader struct {
 	troupe.Actor
 	doc     orm.Doc[ReaderData]
 	reading *reading
 	heard   map[string]heard // by node
+	seat    seat
 }
 
 // heard is the last report of a node.
@@ -56,7 +59,9 @@ var whereMethod = &troupe.Method[report, Layout]{
 }
 
 // TroupeMethods implements troupe.Dispatcher.
-func (*reader) TroupeMethods() []troupe.AnyMethod { return []troupe.AnyMethod{whereMethod} }
+func (*reader) TroupeMethods() []troupe.AnyMethod {
+	return []troupe.AnyMethod{whereMethod, raiseMethod, completeMethod, backlogMethod}
+}
 
 // where notes what a node says and returns the layout, which is saved before anybody hears of it.
 func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
@@ -99,6 +104,16 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	if !ok {
 		return fmt.Errorf("%w: the node has no queue: use Join", ErrConfig)
 	}
+	p := partition(r.ID())
+	if r.Ref().Kind == partitionKind {
+		raised, err := q.raises(ctx)
+		if err != nil {
+			return err
+		}
+		if p == mainStream || !slices.Contains(raised.partitions(), p) {
+			return fmt.Errorf("%w: the queue has no such partition", troupe.ErrNoActor)
+		}
+	}
 	if err := r.doc.Load(ctx, r); err != nil {
 		return err
 	}
@@ -106,12 +121,16 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	if r.Node().Health().Lease == "" { // a node by itself has its own server
 		r.doc.Data.Layout.Servers, r.doc.Data.Layout.From = nil, ""
 	}
-	r.reading = newReading(q, r.doc.Data)
+	r.reading = newReading(q, p, r.doc.Data)
+	r.reading.raising.Store(len(r.doc.Data.Raises) > 0)
 	r.Attach(readingEnds{r.reading})
 	q.done.Go(r.reading.run)
 	_, err := r.Every(noteEvery, func(context.Context) {
 		r.reading.note(&r.doc.Data)
-		r.reading.mayPark.Store(r.allKnowParked())
+		r.reading.mayPark.Store(p != mainStream || r.allKnowParked())
+		if p != mainStream && r.seat.shouldMove(p, r.Node().Name(), readerHosts(r.Node())) {
+			r.Passivate()
+		}
 	})
 	return err
 }

@@ -21,12 +21,17 @@ import (
 // letters nobody sends, and forgets what is done.
 type reading struct {
 	q     *Queue
+	part  partition
 	ctx   context.Context
 	stop  context.CancelFunc
 	ended chan struct{}
 	// mayPark: every node that could become the reader knows the parked stream.
 	mayPark atomic.Bool
 	past    memory // of delivery.retain, which runs once at a time
+	// raising: the main reader's document lists a raise.
+	raising atomic.Bool
+	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
+	earlier atomic.Pointer[earlier]
 
 	mu       sync.Mutex
 	data     ReaderData // where it began, and then as the delivery worker says
@@ -35,12 +40,12 @@ type reading struct {
 	checkpoint moment
 }
 
-func newReading(q *Queue, data ReaderData) *reading {
-	r := &reading{q: q, data: data, ended: make(chan struct{})}
+func newReading(q *Queue, p partition, data ReaderData) *reading {
+	r := &reading{q: q, part: p, data: data, ended: make(chan struct{})}
 	r.ctx, r.stop = context.WithCancel(q.ctx)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.reader = r
+	q.readers[p] = r
 	return r
 }
 
@@ -54,9 +59,9 @@ func (r *reading) note(data *ReaderData) {
 			r.checkpoint = moment{time.Now(), r.data.Read}
 		}
 	}
-	layout := data.Layout // not ours
+	layout, raised := data.Layout, data.Raises // not ours
 	*data = r.data
-	data.Late, data.Layout = slices.Clone(r.data.Late), layout
+	data.Late, data.Layout, data.Raises = slices.Clone(r.data.Late), layout, raised
 }
 
 // The pauses after something went wrong.
@@ -75,13 +80,20 @@ func (r *reading) run() {
 	defer sweep.Wait()
 	sweep.Go(r.sweep)
 	sweep.Go(r.tell)
+	if r.part == mainStream {
+		sweep.Go(r.tendPartitions)
+	} else {
+		sweep.Go(r.watchEarlier)
+	}
+	for r.part != mainStream && r.earlier.Load() == nil && sleep(r.ctx, nil, beginEvery) { // M14, M15
+	}
 	for logged := (time.Time{}); r.ctx.Err() == nil; {
-		s, err := r.q.open(r.ctx)
+		s, err := r.q.openPartition(r.ctx, r.part)
 		if err == nil {
 			err = r.follow(s)
 			r.q.lost(s)
 			if r.ctx.Err() == nil {
-				r.q.problems.report(faultRead, err)
+				r.q.problems.report(faultRead.in(r.part), err)
 			}
 		}
 		if r.ctx.Err() != nil {
@@ -95,31 +107,48 @@ func (r *reading) run() {
 	}
 }
 
-// sweep wakes senders (M3).
+// sweep wakes the senders of this partition (M3), until the next raise.
 func (r *reading) sweep() {
 	db, ok := troupe.Service[*orm.DB](r.q.node)
 	if !ok {
 		return // nobody has a document
 	}
-	sweeper := postman.Sweeper{Due: db.Due, Logger: r.q.log, Wake: r.wake}
+	due := func(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
+		if r.q.view.known().count() != r.part.among() {
+			return nil, nil
+		}
+		return db.DueAmong(ctx, t, limit, r.part.has)
+	}
+	sweeper := postman.Sweeper{Due: due, Logger: r.q.log, Wake: r.wake}
 	sweeper.Run(r.ctx)
 }
 
 // wake activates an actor that is due. It waits while many senders of this node wait for the server,
 // so that other messages do not queue behind all reminders.
 func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
-	r.mu.Lock()
-	d, saved := r.delivery, r.checkpoint
-	r.mu.Unlock()
-	for d != nil && d.s.waiting.Load() > maxSenders && sleep(ctx, nil, 20*time.Millisecond) {
+	for d := r.current(); d != nil && d.s.waiting.Load() > maxSenders && sleep(ctx, nil, 20*time.Millisecond); {
 	}
 	var letters []troupe.Arrival
-	if d == nil || time.Since(d.began) < redeliveryTime || time.Since(saved.at) > redeliveryTime {
+	if !r.isSettled() || r.part != mainStream && !r.earlier.Load().isSettled() {
 		// Old messages may still be redelivered. An empty delivery makes a deleted document keep its offset.
 		letters = []troupe.Arrival{{Skip: true}}
 	}
 	_, err := troupe.DeliverLetters(ctx, r.q.node, ref, letters)
 	return err
+}
+
+// isSettled reports whether the reader's successor would deliver only recent messages again.
+func (r *reading) isSettled() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.delivery != nil && time.Since(r.delivery.began) >= redeliveryTime && time.Since(r.checkpoint.at) <= redeliveryTime
+}
+
+// current returns the delivery, or nil while there is none.
+func (r *reading) current() *delivery {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.delivery
 }
 
 // redeliveryTime is how far the reader's floor may lag behind when deleted documents are removed. It is
@@ -129,7 +158,7 @@ const redeliveryTime = 20 * time.Second
 // applySettings updates the streams from Config. A refusal does not stop delivery.
 func (r *reading) applySettings(ctx context.Context, s *stream) {
 	if err := s.applySettings(ctx); ctx.Err() == nil {
-		f := faultLimits
+		f := faultLimits.in(r.part)
 		if isRefused(err) || errors.Is(err, ErrConfig) {
 			f.after = 0
 		}
@@ -139,8 +168,14 @@ func (r *reading) applySettings(ctx context.Context, s *stream) {
 
 // follow delivers the messages of one era until something is wrong with the stream.
 func (r *reading) follow(s *stream) error {
+	if _, err := r.q.raises(r.ctx); err != nil { // for s.raises
+		return err
+	}
 	r.applySettings(r.ctx, s)
 	if err := r.begin(s); err != nil {
+		return err
+	}
+	if err := r.spreadRestore(s); err != nil {
 		return err
 	}
 	if err := r.examine(s); err != nil {
@@ -163,7 +198,9 @@ func (r *reading) follow(s *stream) error {
 		r.setDelivery(nil)
 	}()
 	tasks.Go(func() { r.witness(ctx, s) })
-	tasks.Go(func() { r.q.guardEvents(ctx, s) })
+	if s.events != nil {
+		tasks.Go(func() { r.q.guardEvents(ctx, s) })
+	}
 	tasks.Go(func() {
 		if d.index(ctx, saved) {
 			d.retain(ctx)
@@ -183,7 +220,7 @@ func (r *reading) follow(s *stream) error {
 		case s.js.Conn().IsClosed():
 			return errMoved
 		}
-		r.q.problems.report(faultRead, err)
+		r.q.problems.report(faultRead.in(r.part), err)
 		if err.Error() != logged {
 			logged = err.Error()
 			r.q.log.Info("mq: reader resumes after an error", "at", next, "err", err)

@@ -5,6 +5,7 @@
 package mq
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -73,6 +74,21 @@ func (s *stream) checkMessage(to troupe.Ref, method string, size int) error {
 	return nil
 }
 
+// errAfterEnd: see M12.
+var errAfterEnd = errors.New("an actor's message reached this stream after the partitions were raised; " +
+	"the actor sends it again to its partition, so discard this copy. Programs must not set the header " + headerNumber)
+
+// checkPlace returns why a message does not belong in this stream, or nil.
+func (s *stream) checkPlace(r *record, to troupe.Ref) error {
+	if s.part != mainStream && (r.Number == 0 || !s.part.has(to)) {
+		return fmt.Errorf("the stream %s is only for messages from actors to the receivers of that partition; publish to %s", s.name, s.cfg.Name)
+	}
+	if raise, end := s.raises().endOf(s.part); raise.isComplete() && r.Number != 0 && end.Less(troupe.Mark{Era: s.era, Seq: r.Seq}) {
+		return errAfterEnd
+	}
+	return nil
+}
+
 // letterOf returns a record as a message to deliver, under the current name of the receiver's kind.
 func (s *stream) letterOf(r *record) postman.Letter {
 	from, to, method, err := parseLetter(r.Subject)
@@ -82,6 +98,9 @@ func (s *stream) letterOf(r *record) postman.Letter {
 	if err == nil {
 		err = s.checkMessage(to, method, max(r.size, len(r.Data)))
 	}
+	if err == nil {
+		err = s.checkPlace(r, to)
+	}
 	if sender, bad := senderOf(r.Subject); bad == nil && r.Number != 0 { // only actors number their messages
 		sender.Kind, _ = s.kindNames(sender.Kind)
 		from = sender.String()
@@ -89,6 +108,9 @@ func (s *stream) letterOf(r *record) postman.Letter {
 	l := postman.Letter{Stored: time.Unix(0, r.Stored), Arrival: troupe.Arrival{
 		At: troupe.Mark{Era: s.era, Seq: r.Seq}, From: from, Args: r.Data, JSON: r.JSON, Trace: r.Trace,
 	}}
+	if s.part != mainStream {
+		l.Partitions = uint32(s.part.among())
+	}
 	if err != nil {
 		l.Invalid = err.Error()
 		return l

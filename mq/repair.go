@@ -82,7 +82,7 @@ func (r *reading) examine(s *stream) error {
 	if err := p.run(r.ctx); err != nil {
 		return fmt.Errorf("repair after a database restore: %w", err)
 	}
-	r.q.log.Error("mq: database was restored from a backup, queue repaired", "known", p.pending, "letters", p.external+p.rolledBack,
+	r.q.log.Error("mq: database was restored from a backup, queue repaired", "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
 		"from_programs", p.external, "rolled_back", p.rolledBack, "remedy", "review the dead letters of programs and send them again")
 	return s.testify(r.ctx, data.place())
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -71,17 +72,15 @@ func (s *stream) barrier(ctx context.Context, subject string) error {
 // place returns how far the reader had come.
 func (d *ReaderData) place() troupe.Mark { return troupe.Mark{Era: d.Era, Seq: d.Read} }
 
-// readerInDatabase returns how far the database knows of the reader.
-func readerInDatabase(ctx context.Context, node *troupe.Node) (at troupe.Mark, err error) {
+// readerInDatabase returns the saved document of a reader, which is zero if there is none.
+func readerInDatabase(ctx context.Context, node *troupe.Node, p partition) (*ReaderData, error) {
+	data := new(ReaderData)
 	db, ok := troupe.Service[*orm.DB](node)
 	if !ok {
-		return at, ErrNotReady
+		return data, ErrNotReady
 	}
-	page, err := orm.Find[ReaderData](ctx, db)
-	for i := range page.Items {
-		at = page.Items[i].Data.place()
-	}
-	return at, err
+	_, err := db.Read(ctx, p.reader(), data)
+	return data, err
 }
 
 // compare fails while the database is older than the stream.
@@ -93,11 +92,86 @@ func (q *Queue) compare(ctx context.Context, s *stream) error {
 	if err != nil || was == (troupe.Mark{}) {
 		return err
 	}
-	is, err := readerInDatabase(ctx, q.node)
-	if err == nil && is.Less(was) {
+	is, err := readerInDatabase(ctx, q.node, s.part)
+	switch {
+	case err == nil && was == toRepair:
+		err = errToRepair
+	case err == nil && is.place().Less(was):
 		err = errRestored
 	}
 	return err
+}
+
+// toRepair is a witness that every database is older than.
+var toRepair = troupe.Mark{Era: math.MaxUint64}
+
+// errToRepair: the witness is toRepair.
+var errToRepair = errors.New("senders wait until all partitions are repaired after a database restore")
+
+// compareAll fails until the database has once been as new as all partitions (M15). A sender that went on
+// earlier would change the outbox by which the repair of another partition tells what it has sent.
+func (q *Queue) compareAll(ctx context.Context) error {
+	if q.agreed.Load() {
+		return nil
+	}
+	raised, err := q.raises(ctx)
+	if err != nil {
+		return err
+	}
+	if raised.count() == 1 { // openForSenders compares the main stream
+		q.agreed.Store(true)
+		return nil
+	}
+	if err := acquire(ctx, q.comparing); err != nil {
+		return err
+	}
+	defer func() { <-q.comparing }()
+	if q.agreed.Load() {
+		return nil
+	}
+	for _, p := range raised.partitions() {
+		s, err := q.openPartition(ctx, p)
+		if err != nil {
+			return err
+		}
+		if err := q.compare(ctx, s); err != nil {
+			q.lost(s)
+			return fmt.Errorf("%w: %w", ErrNotReady, err)
+		}
+	}
+	q.agreed.Store(true)
+	return nil
+}
+
+// spreadRestore makes all streams repair themselves if the database is older than one of them (M15): the
+// witness of a quiet stream may not have moved since the backup. The main reader calls it before its own
+// repair, and the other readers begin after that.
+func (r *reading) spreadRestore(main *stream) error {
+	all := main.raises().partitions()
+	if r.part != mainStream || len(all) == 1 {
+		return nil
+	}
+	streams, restored := make([]*stream, len(all)), false
+	for i, p := range all {
+		s, err := r.q.openPartition(r.ctx, p)
+		if err != nil {
+			return err
+		}
+		switch err := r.q.compare(r.ctx, s); {
+		case errors.Is(err, errRestored), errors.Is(err, errToRepair) && p == mainStream: // the latter after a crash in the loop below
+			restored = true
+		case err != nil && !errors.Is(err, errToRepair):
+			r.q.lost(s)
+			return err
+		}
+		streams[i] = s
+	}
+	for i := 0; restored && i < len(streams); i++ {
+		if err := streams[i].testify(r.ctx, toRepair); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // witness keeps the stream's witness up to date.
@@ -110,8 +184,8 @@ func (r *reading) witness(ctx context.Context, s *stream) {
 		if now == told {
 			continue
 		}
-		at, err := readerInDatabase(ctx, r.q.node)
-		if err == nil && told.Less(at) && s.testify(ctx, at) == nil { // else again later
+		saved, err := readerInDatabase(ctx, r.q.node, r.part)
+		if at := saved.place(); err == nil && told.Less(at) && s.testify(ctx, at) == nil { // else again later
 			told = at
 		}
 	}

@@ -65,6 +65,7 @@ func (d *delivery) retain(ctx context.Context) {
 		*past = memory{keep: q.cfg.Keep, era: d.s.era}
 	}
 	var failed, noHistory error
+	raised := 0
 	for applied := time.Now(); sleep(ctx, nil, lookEvery); {
 		state, _, err := d.s.state(ctx)
 		if err != nil {
@@ -72,8 +73,8 @@ func (d *delivery) retain(ctx context.Context) {
 		}
 		now := time.Now()
 		past.reach(now)
-		if now.Sub(applied) >= applyEvery {
-			applied = now
+		if now.Sub(applied) >= applyEvery || raised != len(d.s.raises()) {
+			applied, raised = now, len(d.s.raises())
 			d.r.applySettings(ctx, d.s)
 		}
 		if past.isDue(now) {
@@ -92,9 +93,9 @@ func (d *delivery) retain(ctx context.Context) {
 			past.reached = time.Now() // a long purge is no outage
 		}
 		if ctx.Err() == nil {
-			q.problems.set(faultPurge, failed)
-			q.problems.set(faultHistory, noHistory)
-			q.problems.set(faultReceivers, d.failing())
+			q.problems.set(faultPurge.in(d.s.part), failed)
+			q.problems.set(faultHistory.in(d.s.part), noHistory)
+			q.problems.set(faultReceivers.in(d.s.part), d.failing())
 		}
 	}
 }
@@ -234,6 +235,9 @@ func (p *purge) remove(ctx context.Context) error {
 
 // copiedEvents returns a function that reports whether the events stream has copied an event.
 func (s *stream) copiedEvents(ctx context.Context) (func(*jetstream.RawStreamMsg) bool, error) {
+	if s.events == nil {
+		return func(*jetstream.RawStreamMsg) bool { return true }, nil
+	}
 	info, err := s.events.Info(ctx)
 	if err != nil {
 		return nil, err

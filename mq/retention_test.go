@@ -224,7 +224,7 @@ func TestLimitsFollowConfig(t *testing.T) {
 		for _, suffix := range []string{"", deadSuffix, eventsSuffix} {
 			found, err := s.js.Stream(t.Context(), s.name+suffix)
 			require.NoError(t, err)
-			is, want := found.CachedInfo().Config, w.queue.cfg.streamConfig(suffix)
+			is, want := found.CachedInfo().Config, w.queue.cfg.streamConfig(mainStream, suffix)
 			require.Equal(t, []any{want.MaxBytes, want.MaxAge}, []any{is.MaxBytes, is.MaxAge}, suffix)
 			require.True(t, suffix != "" || is.Duplicates == 2*time.Minute)
 		}
@@ -258,7 +258,7 @@ func TestSendersAreLimited(t *testing.T) {
 		time.Sleep(time.Second)
 		require.EqualValues(t, senders, s.waiting.Load())
 		woken := make(chan error, 1)
-		go func() { woken <- w.queue.reader.wake(t.Context(), troupe.Name("ledger", "c")) }()
+		go func() { woken <- w.queue.readers[mainStream].wake(t.Context(), troupe.Name("ledger", "c")) }()
 		time.Sleep(time.Second)
 		require.Empty(t, woken)
 		for range cap(s.senders) {

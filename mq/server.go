@@ -146,7 +146,7 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 	o.JetStream, o.NoSigs, o.NoLog, o.SyncAlways = true, true, true, !cfg.SyncLater
 	// Each stream has a limit of its own. This one must never apply: a server does not load streams whose
 	// limits exceed it, as after Config.MaxBytes was lowered.
-	o.JetStreamMaxStore = max(32*cfg.MaxBytes, 1<<46)
+	o.JetStreamMaxStore = max(256*cfg.MaxBytes, 1<<46)
 	o.MaxPayload = 1 << 20
 	o.JetStreamLimits.MaxBatchInflightPerStream, o.JetStreamLimits.MaxBatchInflightTotal = maxBatches, maxBatches
 	d := &door{credentials: cfg.Credentials, programs: cfg.Programs}

@@ -24,12 +24,26 @@ const (
 	historySuffix = "_history"
 )
 
-// suffixes lists all streams. The last two are created when the first message is purged.
-func suffixes() []string { return []string{"", deadSuffix, eventsSuffix, parkedSuffix, historySuffix} }
+// suffixes lists the streams of a partition. The last two are created when the first message is purged.
+func (p partition) suffixes() []string {
+	if p != mainStream {
+		return []string{"", parkedSuffix, historySuffix}
+	}
+	return []string{"", deadSuffix, eventsSuffix, parkedSuffix, historySuffix}
+}
+
+// subjects returns the subjects of the stream. After a raise, the main stream has a second one that is
+// never used: versions without partitions then refuse the queue, and their messages wait in the outboxes.
+func (s *stream) subjects(raised bool) []string {
+	if raised && s.part == mainStream {
+		return []string{s.name + ".>", s.name + "_needs_partitions"}
+	}
+	return []string{s.name + ".>"}
+}
 
 // streamConfig returns the settings of a stream, without its replicas.
-func (c *Config) streamConfig(suffix string) jetstream.StreamConfig {
-	name := c.Name + suffix
+func (c *Config) streamConfig(p partition, suffix string) jetstream.StreamConfig {
+	name := p.name(c.Name) + suffix
 	s := jetstream.StreamConfig{Name: name, Subjects: []string{name + ".>"}, Discard: jetstream.DiscardNew, MaxBytes: c.MaxBytes}
 	switch suffix {
 	case "":
@@ -92,7 +106,7 @@ func (s *stream) auxiliary(ctx context.Context, suffix string, create bool) (jet
 	if create {
 		replicas = max(s.letters.CachedInfo().Config.Replicas, 1)
 	}
-	found, err := openOrCreate(ctx, s.js, s.cfg.streamConfig(suffix), replicas)
+	found, err := openOrCreate(ctx, s.js, s.cfg.streamConfig(s.part, suffix), replicas)
 	if !create && errors.Is(err, jetstream.ErrStreamNotFound) {
 		return nil, nil
 	}
@@ -103,8 +117,8 @@ func (s *stream) auxiliary(ctx context.Context, suffix string, create bool) (jet
 // calls it: an update replaces the whole configuration, including the metadata.
 func (s *stream) applySettings(ctx context.Context) error {
 	var errs []error
-	for _, suffix := range suffixes() {
-		if err := s.update(ctx, s.cfg.streamConfig(suffix)); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
+	for _, suffix := range s.part.suffixes() {
+		if err := s.update(ctx, s.cfg.streamConfig(s.part, suffix)); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
 			errs = append(errs, fmt.Errorf("stream %s%s: %w", s.name, suffix, err))
 		}
 	}
@@ -120,7 +134,9 @@ func (s *stream) update(ctx context.Context, want jetstream.StreamConfig) error 
 	}
 	info := found.CachedInfo()
 	old, next := info.Config, info.Config
-	next.MaxAge = want.MaxAge
+	if next.MaxAge = want.MaxAge; want.Name == s.name {
+		next.Subjects = s.subjects(len(s.raises()) > 0)
+	}
 	if next.Duplicates = cmp.Or(want.Duplicates, old.Duplicates); next.MaxAge > 0 {
 		next.Duplicates = min(next.Duplicates, next.MaxAge) // the server requires that
 	}
@@ -133,7 +149,7 @@ func (s *stream) update(ctx context.Context, want jetstream.StreamConfig) error 
 		postponed = fmt.Errorf("%w: Config.MaxBytes: the stream has %d bytes, and keeps its limit of %d until they are under 3/4 of %d",
 			ErrConfig, info.State.Bytes, old.MaxBytes, want.MaxBytes)
 	}
-	if next.MaxBytes != old.MaxBytes || next.MaxAge != old.MaxAge || next.Duplicates != old.Duplicates {
+	if next.MaxBytes != old.MaxBytes || next.MaxAge != old.MaxAge || next.Duplicates != old.Duplicates || len(next.Subjects) != len(old.Subjects) {
 		if _, err := s.js.UpdateStream(ctx, next); err != nil {
 			return err
 		}

@@ -17,9 +17,10 @@ import (
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
-// Status describes the cluster's pending messages. Only the node that runs the reader knows them.
+// Status describes the pending messages of the readers on one node. With one partition, the node that
+// runs the reader knows all of the cluster. The queue's page adds up the nodes.
 type Status struct {
-	// Reader is the name of this node if it runs the reader. Otherwise all fields are zero.
+	// Reader is the name of this node if it runs a reader. Otherwise all fields are zero.
 	Reader string `json:"reader"`
 	// Waiting is how many messages are read and not done. Oldest is when the first of them was stored.
 	// Parked is how many of them have waited so long that they were moved out of the main stream.
@@ -47,16 +48,45 @@ const (
 
 // Status returns the pending messages. It queries the servers for the oldest one, and blocks.
 func (q *Queue) Status(ctx context.Context) Status {
-	q.mu.Lock()
-	r := q.reader
-	q.mu.Unlock()
-	if r == nil || r.ctx.Err() != nil {
-		return Status{}
+	var sum Status
+	for _, r := range q.readings() {
+		sum.add(r.status(ctx))
 	}
-	r.mu.Lock()
-	d := r.delivery
-	r.mu.Unlock()
-	out := Status{Reader: q.node.Name()}
+	return sum
+}
+
+// readings returns the readers that run on this node, ordered by partition.
+func (q *Queue) readings() (list []*reading) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, r := range &q.readers {
+		if r != nil && r.ctx.Err() == nil {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+// add adds the messages of other readers.
+func (s *Status) add(o Status) {
+	if s.Reader == "" {
+		*s = o
+		return
+	}
+	if o.Reader != s.Reader {
+		s.Reader += ", " + o.Reader
+	}
+	s.Waiting, s.Parked, s.InTrouble = s.Waiting+o.Waiting, s.Parked+o.Parked, s.InTrouble+o.InTrouble
+	if s.Oldest.IsZero() || !o.Oldest.IsZero() && o.Oldest.Before(s.Oldest) {
+		s.Oldest = o.Oldest
+	}
+	s.Troubles = append(s.Troubles, o.Troubles...)
+	slices.SortStableFunc(s.Troubles, func(a, b Trouble) int { return a.Since.Compare(b.Since) })
+	s.Troubles = s.Troubles[:min(len(s.Troubles), maxTroubles)]
+}
+
+func (r *reading) status(ctx context.Context) Status {
+	d, out := r.current(), Status{Reader: r.q.node.Name()}
 	if d == nil {
 		return out
 	}
@@ -103,10 +133,20 @@ func (q *Queue) Servers(ctx context.Context) ([]Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	raised, err := q.raises(ctx)
+	if err != nil { // the servers matter also while the database is down
+		raised = q.view.known()
+	}
+	var names []string
+	for _, p := range raised.partitions() {
+		for _, suffix := range p.suffixes() {
+			names = append(names, p.name(s.name)+suffix)
+		}
+	}
 	var list []Server
-	for _, suffix := range suffixes() {
-		stream, err := s.js.Stream(ctx, s.name+suffix)
-		if errors.Is(err, jetstream.ErrStreamNotFound) && (suffix == parkedSuffix || suffix == historySuffix) {
+	for _, name := range names {
+		stream, err := s.js.Stream(ctx, name)
+		if errors.Is(err, jetstream.ErrStreamNotFound) && name != s.name && (strings.HasSuffix(name, parkedSuffix) || strings.HasSuffix(name, historySuffix)) {
 			continue
 		}
 		if err != nil {

@@ -23,11 +23,12 @@ import (
 // stream is the letters in the queue's servers, as a node has found them.
 type stream struct {
 	cfg     *Config
+	part    partition
 	name    string
 	js      jetstream.JetStream
 	letters jetstream.Stream
 	dead    jetstream.Stream
-	events  jetstream.Stream
+	events  jetstream.Stream // nil for a partition
 	// era is when it began, in microseconds since 1970, behind letter number begin (M9).
 	era, begin uint64
 	// agrees: the database is not older than the stream.
@@ -45,6 +46,10 @@ type stream struct {
 	maxData int
 	// kindNames is orm.DB.KindNames.
 	kindNames func(kind string) (current, former string)
+	// raises is view.known.
+	raises func() raises
+	// purged is set when a stream that has an end has no message for an actor up to it, see lookUp.
+	purged atomic.Pointer[position]
 }
 
 // The keys of the stream's metadata.
@@ -70,12 +75,12 @@ const (
 )
 
 // openStream opens the streams that senders and workers need. replicas is as in openOrCreate.
-func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, replicas int) (*stream, error) {
+func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partition, replicas int) (*stream, error) {
 	cfg := &q.cfg
 	ctx, cancel := context.WithTimeout(ctx, 2*cfg.requestTimeout)
 	defer cancel()
 	s := &stream{
-		cfg: cfg, name: cfg.Name, js: js, timeout: cfg.requestTimeout, maxData: int(js.Conn().MaxPayload()) - headerRoom,
+		cfg: cfg, part: p, name: p.name(cfg.Name), raises: q.view.known, js: js, timeout: cfg.requestTimeout, maxData: int(js.Conn().MaxPayload()) - headerRoom,
 		kindNames: func(kind string) (string, string) { return kind, kind },
 	}
 	if db, ok := troupe.Service[*orm.DB](q.node); ok {
@@ -85,20 +90,22 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, replicas
 		return nil, fmt.Errorf("%w: the server's limit is %d bytes", nats.ErrMaxPayload, js.Conn().MaxPayload())
 	}
 	var err error
-	if s.letters, err = openOrCreate(ctx, js, cfg.streamConfig(""), replicas); err != nil {
+	if s.letters, err = openOrCreate(ctx, js, cfg.streamConfig(p, ""), replicas); err != nil {
 		return nil, err
 	}
 	info := s.letters.CachedInfo()
-	if !slices.Equal(info.Config.Subjects, []string{cfg.Name + ".>"}) {
-		return nil, fmt.Errorf("%w: Config.Name: there is another stream of the name %s", ErrConfig, cfg.Name)
+	if is := info.Config.Subjects; !slices.Equal(is, s.subjects(false)) && !slices.Equal(is, s.subjects(true)) {
+		return nil, fmt.Errorf("%w: Config.Name: there is another stream of the name %s", ErrConfig, s.name)
 	}
-	if s.dead, err = openOrCreate(ctx, js, cfg.streamConfig(deadSuffix), replicas); err != nil {
+	if s.dead, err = openOrCreate(ctx, js, cfg.streamConfig(mainStream, deadSuffix), replicas); err != nil {
 		return nil, err
 	}
-	if s.events, err = openOrCreate(ctx, js, cfg.streamConfig(eventsSuffix), replicas); err != nil {
-		return nil, err
+	if p == mainStream {
+		if s.events, err = openOrCreate(ctx, js, cfg.streamConfig(p, eventsSuffix), replicas); err != nil {
+			return nil, err
+		}
 	}
-	if replicas != replicasNone {
+	if p == mainStream && replicas != replicasNone {
 		if err := q.servePrograms(ctx, s); err != nil {
 			return nil, err
 		}
@@ -131,8 +138,12 @@ func (s *stream) state(ctx context.Context) (jetstream.StreamState, int64, error
 	if eraOf(info) != s.era {
 		return info.State, 0, errEra
 	}
-	forgotten, _ := strconv.ParseInt(info.Config.Metadata[metaForgotten], 10, 64)
-	return info.State, forgotten, nil
+	return info.State, forgottenOf(info), nil
+}
+
+func forgottenOf(info *jetstream.StreamInfo) int64 {
+	forgotten, _ := strconv.ParseInt(info.Config.Metadata[metaForgotten], 10, 64) // 0 if it is missing
+	return forgotten
 }
 
 // errEra: a new one has begun.

@@ -67,6 +67,7 @@ type entry struct {
 	To, Text string
 	Padding  []byte
 	Event    bool
+	Delay    time.Duration // of a reminder
 }
 
 var ledgerSend = &troupe.Method[entry, nothing]{
@@ -76,7 +77,7 @@ var ledgerSend = &troupe.Method[entry, nothing]{
 		if e.Event {
 			err = troupe.PublishDurable(l, e.To, e)
 		} else {
-			err = troupe.PostDurable(troupe.HandleOf(l, troupe.Name(l.Ref().Kind, e.To)), ledgerRecord, time.Time{}, entry{Text: e.Text, Padding: e.Padding})
+			err = troupe.PostDurable(troupe.HandleOf(l, troupe.Name(l.Ref().Kind, e.To)), ledgerRecord, time.Now().Add(e.Delay), entry{Text: e.Text, Padding: e.Padding})
 		}
 		if err != nil {
 			return err
@@ -86,10 +87,10 @@ var ledgerSend = &troupe.Method[entry, nothing]{
 }
 
 var ledgerRecord = &troupe.Method[entry, nothing]{
-	MethodInfo: troupe.MethodInfo{Name: "Record", Number: 2, Durable: true, ArgNames: []string{"to", "text", "padding", "event"}},
+	MethodInfo: troupe.MethodInfo{Name: "Record", Number: 2, Durable: true, ArgNames: []string{"to", "text", "padding", "event", "delay"}},
 	Invoke: func(ctx context.Context, self any, e *entry, _ *nothing) error {
 		l := self.(*ledger)
-		switch l.world.faultOf(l.Key()) {
+		switch max(l.world.faultOf(l.Key()), l.world.faultOf(l.Key()+": "+e.Text)) {
 		case handlerFails:
 			return errors.New("the handler has a bug")
 		case handlerIsSlow:
@@ -128,7 +129,7 @@ type world struct {
 	former map[string]string
 	fake   *troupetest.Queue // nil: the real one
 	setup  func()            // called before each Start
-	faults sync.Map
+	faults sync.Map          // by a ledger's key, or for one message by "key: text"
 	log    logText
 	// deletions counts the messages "delete" that were processed.
 	deletions atomic.Int32
@@ -222,6 +223,16 @@ func (w *world) stream() *stream {
 	s, err := w.queue.open(ctx)
 	require.NoError(w.t, err)
 	return s
+}
+
+// raise raises the partitions.
+func (w *world) raise(count int) *world {
+	w.t.Helper()
+	w.stream()
+	ctx, cancel := context.WithTimeout(w.t.Context(), patience)
+	defer cancel()
+	require.NoError(w.t, w.queue.RaisePartitions(ctx, count), "%s", &w.log)
+	return w
 }
 
 func (w *world) try(from string, e entry) error {

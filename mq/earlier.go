@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: MIT
+
+// The order across a raise: a partition holds back the receivers that earlier streams still serve (M14).
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// earlier is what the readers of a partition's earlier streams have answered. It is constant.
+type earlier struct {
+	// pending has the hashes of the receivers with messages there. A stale set only has too many.
+	pending map[uint64]bool
+	// settled is when the readers were asked, if all were settled; see reading.isSettled.
+	settled time.Time
+}
+
+// errHeld delays a receiver like a failed activation.
+var errHeld = errors.New("messages from before the partitions were raised are still pending")
+
+func (e *earlier) holds(to troupe.Ref) bool {
+	return e != nil && len(e.pending) > 0 && e.pending[hashOf(to)]
+}
+
+func (e *earlier) isSettled() bool { return e != nil && time.Since(e.settled) < 5*noteEvery }
+
+func hashOf(to troupe.Ref) uint64 {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(address(to))) // a hash does not fail
+	return h.Sum64()
+}
+
+type backlogQuery struct {
+	Partition int         `troupe:"1"`
+	End       troupe.Mark `troupe:"2"`
+}
+
+type backlogResponse struct {
+	// Complete reports that the reader has read up to the end, so that Receivers has all.
+	Complete  bool     `troupe:"1"`
+	Receivers []uint64 `troupe:"2"`
+	Settled   bool     `troupe:"3"`
+}
+
+// backlogMethod returns the receivers of a later partition that have pending messages up to the stream's end.
+var backlogMethod = &troupe.Method[backlogQuery, backlogResponse]{
+	MethodInfo: troupe.MethodInfo{Name: "Backlog", Number: 4},
+	Invoke: func(_ context.Context, self any, query *backlogQuery, response *backlogResponse) error {
+		*response = self.(*reader).reading.backlog(query)
+		return nil
+	},
+}
+
+func (r *reading) backlog(query *backlogQuery) backlogResponse {
+	d := r.current()
+	if d == nil || (troupe.Mark{Era: d.s.era, Seq: d.seen.Load()}).Less(query.End) {
+		return backlogResponse{}
+	}
+	select {
+	case <-d.indexed:
+	default:
+		return backlogResponse{}
+	}
+	response := backlogResponse{Complete: true, Settled: r.isSettled()}
+	if d.s.era == query.End.Era {
+		for _, to := range d.pending.receivers(query.End.Seq) {
+			if partition(query.Partition).has(to) {
+				response.Receivers = append(response.Receivers, hashOf(to))
+			}
+		}
+	}
+	return response
+}
+
+// watchEarlier keeps r.earlier up to date until the reading ends. It goes on when nothing is pending,
+// because the main stream can always deliver a message again to a deleted document.
+func (r *reading) watchEarlier() {
+	for pause := time.Duration(0); r.ctx.Err() == nil; sleep(r.ctx, nil, pause) {
+		now, err := r.askEarlier()
+		was := r.earlier.Load()
+		switch pause = noteEvery; {
+		case err == nil && was != nil && len(was.pending) == 0:
+			now.pending = nil // a restarted reader lists processed messages again
+			fallthrough
+		case err == nil:
+			r.earlier.Store(now)
+		case was == nil && r.ctx.Err() == nil:
+			r.q.problems.report(faultRead.in(r.part), err)
+			pause = readAgain
+		}
+	}
+}
+
+func (r *reading) askEarlier() (*earlier, error) {
+	ctx, cancel := context.WithTimeout(r.ctx, 2*askTime)
+	defer cancel()
+	raised, err := r.q.raises(ctx)
+	if err != nil {
+		return nil, err
+	}
+	e := &earlier{pending: make(map[uint64]bool), settled: time.Now()}
+	for _, p := range raised.earlier(r.part) {
+		_, end := raised.endOf(p)
+		response, err := troupe.Invoke(ctx, troupe.HandleOf(r.q.node, p.reader()), backlogMethod, backlogQuery{int(r.part), end})
+		if err == nil && !response.Complete {
+			err = errors.New("it has not read all messages from before the raise")
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s waits for the reader of %s: %w", r.part.name(r.q.cfg.Name), p.name(r.q.cfg.Name), err)
+		}
+		for _, hash := range response.Receivers {
+			e.pending[hash] = true
+		}
+		if !response.Settled {
+			e.settled = time.Time{}
+		}
+	}
+	return e, nil
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: MIT
+
+// Raising the number of partitions, and keeping their readers active.
+
+package mq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/server"
+)
+
+// raiseTime bounds the command that raises the partitions.
+const raiseTime = 2 * time.Minute
+
+// RaisePartitions spreads the messages of actors over count streams, each with its own reader. count is
+// 2, 4, 8, 16 or 32. It cannot be lowered again, and versions without partitions can no longer use the
+// queue. Messages wait in their outboxes for a few seconds. Operators use the command "queue partitions".
+//
+// It fails with ErrConfig for another count, and with troupe.ErrVersion while an upgrade is held or a
+// node runs a version without partitions. It blocks until the raise is complete, and does nothing if
+// there are count partitions. After other errors the raise may still complete; call it again.
+func (q *Queue) RaisePartitions(ctx context.Context, count int) error {
+	if count < 1 || count > maxPartitions || count&(count-1) != 0 {
+		return fmt.Errorf("%w: %d partitions: want 2, 4, 8, 16 or 32", ErrConfig, count)
+	}
+	if why := olderVersion(false, q.node.Members(), nil); why != "" { // the reader may run there
+		return fmt.Errorf("%w: %s", troupe.ErrVersion, why)
+	}
+	refusal, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), raiseMethod, Raise{To: count})
+	switch {
+	case err != nil:
+		return err
+	case refusal.Config != "":
+		return fmt.Errorf("%w: %s", ErrConfig, refusal.Config)
+	case refusal.Version != "":
+		return fmt.Errorf("%w: %s", troupe.ErrVersion, refusal.Version)
+	}
+	for {
+		if raised, err := q.raises(ctx); err == nil && raised.count() >= count {
+			return nil
+		}
+		if !sleep(ctx, q.ctx, readAgain) {
+			return fmt.Errorf("%w: the raise has begun, and completes when the queue and the database are available", ErrNotReady)
+		}
+	}
+}
+
+// raiseCommand implements the command "queue partitions".
+func (q *Queue) raiseCommand(ctx context.Context, c server.Command) (string, error) {
+	count, err := strconv.Atoi(c.Args[0])
+	if err != nil {
+		return "", fmt.Errorf("%w: %.40q partitions: want 2, 4, 8, 16 or 32", troupe.ErrBadArguments, c.Args[0])
+	}
+	ctx, cancel := context.WithTimeout(ctx, raiseTime)
+	defer cancel()
+	if err := q.RaisePartitions(ctx, count); errors.Is(err, ErrConfig) {
+		return "", fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
+	} else if err != nil {
+		return "", err
+	}
+	var limit int64
+	for _, p := range q.view.known().partitions() {
+		for _, suffix := range p.suffixes() {
+			limit += q.cfg.streamConfig(p, suffix).MaxBytes
+		}
+	}
+	return fmt.Sprintf("Partitions: %d. All streams together can take up to %d MiB on each server.", count, limit>>20), nil
+}
+
+// raiseRefusal says why a raise has not begun. Errors of this package do not keep their identity between nodes.
+type raiseRefusal struct {
+	Config  string `troupe:"1"`
+	Version string `troupe:"2"`
+}
+
+// raiseMethod begins a raise.
+var raiseMethod = &troupe.Method[Raise, raiseRefusal]{
+	MethodInfo: troupe.MethodInfo{Name: "Raise", Number: 2},
+	Invoke: func(ctx context.Context, self any, raise *Raise, refusal *raiseRefusal) (err error) {
+		*refusal, err = self.(*reader).raise(ctx, raise.To)
+		return err
+	},
+}
+
+// completeMethod saves the final ends of the raise that is under way.
+var completeMethod = &troupe.Method[Raise, struct{}]{
+	MethodInfo: troupe.MethodInfo{Name: "Complete", Number: 3},
+	Invoke: func(ctx context.Context, self any, raise *Raise, _ *struct{}) error {
+		r := self.(*reader)
+		if raised := raises(r.doc.Data.Raises); raised.isUnderWay() && raised.target() == raise.To && len(raise.Ends) == raised.count() {
+			raised[len(raised)-1] = Raise{raise.To, slices.Clone(raise.Ends), time.Now().UnixMicro()}
+			r.Node().Logger().Info("mq: partitions raised", "partitions", raise.To)
+		}
+		return r.doc.Save(ctx)
+	},
+}
+
+// raise creates the new streams, so that a server's refusal changes nothing, and saves the raise.
+func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
+	q, raised := r.reading.q, raises(r.doc.Data.Raises)
+	switch {
+	case r.reading.part != mainStream:
+		return raiseRefusal{Config: "only the main stream's reader raises the partitions"}, nil
+	case count == raised.target():
+		return raiseRefusal{}, r.doc.Save(ctx)
+	case count < raised.target():
+		return raiseRefusal{Config: fmt.Sprintf("the queue has %d partitions, and that number cannot be lowered", raised.target())}, nil
+	case raised.isUnderWay():
+		return raiseRefusal{Config: fmt.Sprintf("the raise to %d partitions is not complete", raised.target())}, nil
+	}
+	if why := olderVersion(r.Node().UpgradeHeld(), r.Node().Members(), r.heard); why != "" {
+		return raiseRefusal{Version: why}, nil
+	}
+	ends, err := q.takeEnds(ctx, raised.count())
+	if err == nil {
+		err = q.createPartitions(ctx, raised.count(), count)
+	}
+	if err != nil {
+		if remedy := remedyFor(err); remedy != "" {
+			err = fmt.Errorf("%w; %s", err, remedy)
+		}
+		return raiseRefusal{}, fmt.Errorf("the partitions were not raised: %w", err)
+	}
+	// A failed save may have reached the database, where nodes read it. So it is never taken back.
+	r.doc.Data.Raises = append(r.doc.Data.Raises, Raise{To: count, Ends: ends})
+	r.reading.raising.Store(true)
+	return raiseRefusal{}, r.doc.Save(ctx)
+}
+
+// olderVersion returns why the cluster may still run a version without partitions, or "".
+func olderVersion(held bool, members []troupe.Member, reports map[string]heard) string {
+	for _, m := range members {
+		h, told := reports[m.Name]
+		if told && !h.KnowsPartitions || slices.Contains(m.Kinds, kindName) && !slices.Contains(m.Kinds, partitionKind) {
+			return fmt.Sprintf("node %s runs a version without partitions; upgrade it first", m.Name)
+		}
+	}
+	if held {
+		return `the upgrade is held, and a raise prevents a rollback; run "upgrade confirm" first`
+	}
+	return ""
+}
+
+// takeEnds returns offsets behind all messages that the partitions of count have.
+func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) {
+	var ends []troupe.Mark
+	for _, p := range partitionsOf(count) {
+		s, err := q.openPartition(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		request, cancel := context.WithTimeout(ctx, s.timeout)
+		ack, err := s.js.Publish(request, s.name+barrierSubject, nil)
+		if err == nil {
+			_, _, err = s.state(request) // for the era
+		}
+		cancel()
+		if noRoom(err) {
+			return nil, fmt.Errorf("the stream %s is full until its next purge: %w", s.name, err)
+		}
+		if err != nil {
+			q.lost(s)
+			return nil, fmt.Errorf("stream %s: %w", s.name, err)
+		}
+		ends = append(ends, troupe.Mark{Era: s.era, Seq: ack.Sequence})
+	}
+	return ends, nil
+}
+
+// createPartitions deletes the streams of all counts above the current one, and creates those of count.
+// A failed raise leaves such streams, and so does a database that is restored to before a raise.
+func (q *Queue) createPartitions(ctx context.Context, current, count int) error {
+	main, err := q.open(ctx)
+	if err != nil {
+		return err
+	}
+	exists, names := make(map[string]bool), main.js.StreamNames(ctx)
+	for name := range names.Name() {
+		exists[name] = true
+	}
+	if err := names.Err(); err != nil {
+		return err
+	}
+	for p := partition(2 * current); p < 2*maxPartitions; p++ {
+		for _, suffix := range p.suffixes() {
+			if name := p.name(q.cfg.Name) + suffix; exists[name] {
+				if err := main.js.DeleteStream(ctx, name); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
+					return fmt.Errorf("delete the unused stream %s: %w", name, err)
+				}
+			}
+		}
+	}
+	return eachAtOnce(partitionsOf(count), func(p partition) error {
+		s, err := q.openPartition(ctx, p)
+		if err == nil {
+			q.lost(s) // the next attempt may delete it
+		}
+		return err
+	})
+}
+
+// tendPartitions completes a raise, and activates the partitions' readers, until the main reading ends.
+func (r *reading) tendPartitions() {
+	q := r.q
+	for pause := beginEvery; sleep(r.ctx, nil, pause); {
+		if pause = noteEvery; !r.raising.Load() {
+			continue
+		}
+		raised, err := q.raises(r.ctx)
+		if err != nil {
+			continue // package orm reports the database
+		}
+		err = eachAtOnce(raised.partitions()[1:], func(p partition) error {
+			ctx, cancel := context.WithTimeout(r.ctx, askTime)
+			defer cancel()
+			_, err := troupe.DeliverLetters(ctx, q.node, p.reader(), nil)
+			return err
+		})
+		if r.ctx.Err() == nil {
+			q.problems.set(faultPartition, err)
+		}
+		if raised.isUnderWay() && sleep(r.ctx, nil, 2*trustFor) { // the database has the raise, so all nodes will see it (M12)
+			if err := r.complete(raised); r.ctx.Err() == nil {
+				q.problems.set(faultRaise, err)
+			}
+			pause = trustFor / 5
+		}
+	}
+}
+
+func (r *reading) complete(raised raises) error {
+	ends, err := r.q.takeEnds(r.ctx, raised.count())
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(r.ctx, 5*askTime)
+	defer cancel()
+	_, err = troupe.Invoke(ctx, troupe.HandleOf(r.q.node, mainStream.reader()), completeMethod, Raise{To: raised.target(), Ends: ends})
+	return err
+}

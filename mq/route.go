@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: MIT
+
+// Sending after a raise: each message goes to its partition, unless an earlier stream has it (M13).
+
+package mq
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/postman"
+)
+
+// carryToPartitions appends to all streams at once, and returns how many of the first letters are
+// stored. Later ones may be stored too; the next call finds them.
+func (q *Queue) carryToPartitions(ctx context.Context, raised raises, from troupe.Ref, letters []troupe.Letter) (int, error) {
+	left, forgotten, err := q.withoutStored(ctx, raised, from, letters)
+	if err != nil {
+		return 0, err
+	}
+	var parts []*appending
+	var byPartition [2 * maxPartitions]*appending
+	for _, l := range left {
+		p := streamFor(&l, raised.count())
+		if byPartition[p] == nil {
+			a := &appending{q: q, part: p, raised: len(raised)}
+			for _, old := range raised.earlier(p) {
+				a.forgotten = max(a.forgotten, forgotten[old])
+			}
+			byPartition[p], parts = a, append(parts, a)
+		}
+		byPartition[p].letters = append(byPartition[p].letters, l)
+	}
+	errs := make([]error, len(parts))
+	var others sync.WaitGroup
+	for i := len(parts) - 1; i > 0; i-- {
+		others.Go(func() { errs[i] = parts[i].carry(ctx, from) })
+	}
+	if len(parts) > 0 {
+		errs[0] = parts[0].carry(ctx, from)
+	}
+	others.Wait()
+	stored := len(letters)
+	for _, a := range parts {
+		if len(a.letters) > 0 {
+			stored = min(stored, slices.IndexFunc(letters, func(l troupe.Letter) bool { return l.Number == a.letters[0].Number }))
+		}
+	}
+	return stored, cmp.Or(errs...)
+}
+
+// streamFor returns the stream for a message or an event at a number of partitions.
+func streamFor(l *troupe.Letter, count int) partition {
+	if l.To.IsZero() {
+		return mainStream
+	}
+	return partitionOf(l.To, count)
+}
+
+// withoutStored returns the letters that no earlier stream has. forgotten says for those streams until
+// when they may have had and purged some of the letters (M8).
+func (q *Queue) withoutStored(ctx context.Context, raised raises, from troupe.Ref, letters []troupe.Letter) (left []troupe.Letter, forgotten map[partition]int64, err error) {
+	left = letters
+	for i := range raised {
+		count := len(raised[i].Ends)
+		for _, p := range partitionsOf(count) {
+			belongs := func(l troupe.Letter) bool { return streamFor(&l, count) == p && (count == 1 || !l.To.IsZero()) }
+			if !slices.ContainsFunc(left, belongs) {
+				continue
+			}
+			s, err := q.openForSenders(ctx, p)
+			if err != nil {
+				return nil, nil, err
+			}
+			who := s.senderFor(from)
+			found, err := q.lookUp(ctx, s, who, &raised[i])
+			if err != nil {
+				return nil, nil, q.sendFailed(ctx, s, err)
+			}
+			if found.last.Number != 0 {
+				its := slices.DeleteFunc(slices.Clone(letters), func(l troupe.Letter) bool { return !belongs(l) })
+				if n := postman.Arrived(its, found.last.letter()); n > 0 {
+					left = slices.DeleteFunc(slices.Clone(left), func(l troupe.Letter) bool { return belongs(l) && l.Number <= its[n-1].Number })
+				}
+			}
+			first := slices.IndexFunc(left, belongs)
+			if first >= 0 && left[first].At <= found.forgotten && q.refused.absent(chain{who.address, p}, &left[first]) <= found.forgotten {
+				if forgotten == nil {
+					forgotten = make(map[partition]int64)
+				}
+				forgotten[p] = found.forgotten
+			}
+		}
+	}
+	return left, forgotten, nil
+}
+
+// lookUp returns a sender's last message up to the end that a raise has given to s. That never changes.
+func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *Raise) (position, error) {
+	key := positionKey{chain{who.address, s.part}, true}
+	if found, ok := q.positions.get(key); ok {
+		return found, nil
+	}
+	if none := s.purged.Load(); none != nil {
+		return *none, nil
+	}
+	if err := s.awaitSender(ctx); err != nil {
+		return position{}, err
+	}
+	defer func() { <-s.senders }()
+	end := raise.Ends[s.part.index()]
+	if end.Era != s.era { // an old copy of the files has at most the messages before the new era
+		end.Seq = min(end.Seq, s.begin)
+	}
+	// No append follows that a stale response would fail, so the leader must have applied the end.
+	leader, err := leaderOf(ctx, s.letters, end.Seq)
+	if errors.Is(err, errLags) {
+		err = cmp.Or(s.catchUp(ctx), err) // an old copy may lack only internal messages, and never get further
+	}
+	if err != nil {
+		return position{}, err
+	}
+	var found position
+	if found.last, err = s.lastUpTo(ctx, who.address, end.Seq); err == nil && found.last.Number == 0 && who.former != "" {
+		found.last, err = s.lastUpTo(ctx, who.former, end.Seq)
+	}
+	if err != nil {
+		return position{}, err
+	}
+	first, err := s.nextIn(ctx, s.letters, s.name+".*.*.to.>", 1)
+	if err != nil {
+		return position{}, err
+	}
+	info, err := s.letters.Info(ctx)
+	switch {
+	case err != nil:
+		return position{}, err
+	case eraOf(info) != s.era:
+		return position{}, errEra
+	case info.Cluster != nil && info.Cluster.Leader != leader:
+		return position{}, errLags
+	}
+	// The main stream goes on purging other messages. The margin is for senders' clocks, as in purge.
+	found.forgotten = min(forgottenOf(info), raise.At+(q.cfg.Keep/10).Microseconds())
+	if first == nil || first.Sequence > end.Seq {
+		s.purged.Store(&position{forgotten: found.forgotten})
+	}
+	q.positions.put(key, found)
+	return found, nil
+}
+
+// lastUpTo returns a sender's last message up to a sequence number, or zero.
+func (s *stream) lastUpTo(ctx context.Context, sender string, end uint64) (last stamp, err error) {
+	newest, seq, err := s.last(ctx, sender, 0)
+	if err != nil || seq <= end {
+		return stamp{newest.Number, newest.At}, err
+	}
+	subject := s.name + "." + sender + ".>"
+	for end > 0 {
+		var newest *record
+		for from, low, high := uint64(1), uint64(1), end; low <= high; from = low + (high-low)/2 { // the server searches only forward
+			m, err := s.nextIn(ctx, s.letters, subject, from)
+			switch {
+			case err != nil:
+				return last, err
+			case m == nil || m.Sequence > high:
+				high = from - 1
+			default:
+				newest, low = recordOf(m), m.Sequence+1
+			}
+		}
+		if newest == nil {
+			break
+		}
+		if newest.Number != 0 {
+			return stamp{newest.Number, newest.At}, nil
+		}
+		end = newest.Seq - 1 // a program, or a role of Queue.As, has the same name as the actor
+	}
+	return last, nil
+}
+
+// resume continues where this node last knew the sender in the stream. The stream checks that (M2).
+func (a *appending) resume() {
+	if known, ok := a.q.positions.get(positionKey{chain: chain{a.address, a.part}}); ok && known.at.Era == a.s.era {
+		a.stored(postman.Arrived(a.letters, known.last.letter()), known.at.Seq)
+		a.last = known.last
+	}
+}
+
+// remember is the reverse of resume.
+func (a *appending) remember() {
+	if a.last.Number != 0 {
+		a.q.positions.put(positionKey{chain: chain{a.address, a.part}}, position{last: a.last, at: a.at})
+	}
+}
+
+// stamp identifies a message among those of its sender; see troupe.Letter.
+type stamp struct {
+	Number uint64
+	At     int64
+}
+
+func (s stamp) letter() troupe.Letter { return troupe.Letter{Number: s.Number, At: s.At} }
+
+// chain identifies the messages of a sender in a stream.
+type chain struct {
+	sender string
+	part   partition
+}
+
+type positionKey struct {
+	chain
+	atEnd bool // the result of lookUp
+}
+
+// position is a sender's last message in a stream.
+type position struct {
+	last      stamp
+	at        troupe.Mark // not from lookUp
+	forgotten int64       // only from lookUp
+}
+
+// maxPositions bounds each of the two maps of positions, at about 15 MB.
+const maxPositions = 100_000
+
+// positions caches the positions of this node's senders, so that their documents need none for the
+// partitions. A miss costs requests to the server. Any goroutine may call its methods.
+type positions struct {
+	mu          sync.Mutex
+	recent, old map[positionKey]position
+	since       time.Time // of recent
+}
+
+func (p *positions) get(key positionKey) (position, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	found, ok := p.recent[key]
+	if !ok {
+		if found, ok = p.old[key]; ok {
+			p.putLocked(key, found)
+		}
+	}
+	return found, ok
+}
+
+func (p *positions) put(key positionKey, at position) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.putLocked(key, at)
+}
+
+func (p *positions) putLocked(key positionKey, at position) {
+	if len(p.recent) >= maxPositions {
+		p.old, p.recent, p.since = p.recent, nil, time.Now()
+	}
+	if p.recent == nil {
+		p.recent = make(map[positionKey]position)
+	}
+	p.recent[key] = at
+}
+
+// expire forgets the positions that were not used for one to two times keep.
+func (p *positions) expire(keep time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.since) >= keep {
+		p.old, p.recent, p.since = p.recent, nil, time.Now()
+	}
+}
