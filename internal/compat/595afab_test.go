@@ -51,23 +51,33 @@ func TestStored595afab(t *testing.T) {
 	var all sync.WaitGroup // the subtests mostly wait for timers
 	for _, dir := range versions {
 		for _, d := range databases {
-			all.Go(func() {
-				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
-					s := site{database: d, dir: t.TempDir()}
-					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-					s.address, s.tables = d.restore(t, dir, types)
-					resumeServer(t, s)
-					reopenServer(t, s)
+			for variant, r := range d.variants() {
+				all.Go(func() {
+					t.Run(filepath.Base(dir)+"/"+d.name+variant, func(t *testing.T) {
+						s := site{database: d, dir: t.TempDir()}
+						unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
+						s.address, s.tables = d.restore(t, dir, types)
+						resumeServer(t, s, r)
+						reopenServer(t, s)
+					})
 				})
-			})
+			}
 		}
 	}
 	all.Wait()
 }
 
-func resumeServer(t *testing.T, s site) {
-	w := s.serve(t, nil)
+func resumeServer(t *testing.T, s site, r *raise) {
+	w := s.assembleServer(t, nil)
 	defer w.close()
+	if r != nil {
+		r.install(w.Node(), shared[*mq.Queue](w))
+		troupe.Provide(w.Node(), game.Policy(func(string) error { return r.accept() }))
+	}
+	w.check(w.Start(w.ctx))
+	if r != nil {
+		r.run(w.harness)
+	}
 
 	// Ann is not called before her mail arrives: the queue must activate her.
 	w.expectMail("bob", "processed", "in stream", "in outbox")
@@ -161,6 +171,13 @@ type running struct {
 
 func (s site) serve(t *testing.T, accept game.Policy) running {
 	t.Helper()
+	w := s.assembleServer(t, accept)
+	w.check(w.Start(w.ctx))
+	return w
+}
+
+func (s site) assembleServer(t *testing.T, accept game.Policy) running {
+	t.Helper()
 	w := running{harness: newHarness(t)}
 	store, err := s.open(w.ctx, s.address, s.tables)
 	w.check(err)
@@ -168,7 +185,6 @@ func (s site) serve(t *testing.T, accept game.Policy) running {
 	w.check(err)
 	w.Server, err = server.New(w.ctx, cfg)
 	w.check(err)
-	w.check(w.Start(w.ctx))
 	return w
 }
 

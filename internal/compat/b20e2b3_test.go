@@ -77,25 +77,33 @@ func TestStoredB20e2b3(t *testing.T) {
 	var all sync.WaitGroup
 	for _, dir := range versions {
 		for _, d := range databases {
-			all.Go(func() {
-				t.Run(filepath.Base(dir)+"/"+d.name, func(t *testing.T) {
-					s := site{database: d, dir: t.TempDir()}
-					unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
-					s.address, s.tables = d.restore(t, dir, game.Types())
-					gifts := resume(t, s)
-					reopen(t, s, gifts)
+			for variant, r := range d.variants() {
+				all.Go(func() {
+					t.Run(filepath.Base(dir)+"/"+d.name+variant, func(t *testing.T) {
+						s := site{database: d, dir: t.TempDir()}
+						unpack(t, filepath.Join(dir, d.name+".node.tar.gz"), s.dir)
+						s.address, s.tables = d.restore(t, dir, game.Types())
+						gifts := resume(t, s, r)
+						reopen(t, s, gifts)
+					})
 				})
-			})
+			}
 		}
 	}
 	all.Wait()
 }
 
 // resume opens the stored world. It returns the gifts that the players have afterwards.
-func resume(t *testing.T, s site) inboxes {
+func resume(t *testing.T, s site, r *raise) inboxes {
 	w := s.assemble(t, 0)
 	defer w.close()
-	w.start()
+	if r != nil {
+		r.install(w.Node, w.Queue)
+		troupe.Provide(w.Node, game.Policy(func(int64, game.Gift) error { return r.accept() }))
+	}
+	if w.start(); r != nil {
+		r.run(w.harness)
+	}
 	ledger := w.listen(ledgerGroup)
 
 	// No sender is called before its messages arrive: the queue must activate the senders.
