@@ -3,6 +3,7 @@
 package cases
 
 import (
+	"os"
 	"time"
 
 	"github.com/troupe-go/troupe/bench/compare"
@@ -16,7 +17,20 @@ func mqCases() []compare.Case {
 		}
 		return all
 	}
+	spread := func(name, servers string) compare.Case {
+		who := program(compare.Ours, "one")
+		if commit := os.Getenv(mmoBaseline); commit != "" {
+			who = append(who, program(commit)...)
+		}
+		return compare.Case{
+			Name: "mq/spread/" + name, N: 7200, Runs: 1, MaxRounds: 5, Long: true, Timeout: 5 * time.Minute, Contenders: who,
+			About: "CPU time of all processes for each of 2,000 durable messages a second between 3,600 actors on nine nodes, with " + servers +
+				": 8 partitions, and one. node_us, node_messages, server_us and server_messages are the work of the busiest process for each message",
+		}
+	}
 	return []compare.Case{
+		spread("separate", "nine separate NATS servers"),
+		spread("embedded", "a server in each of three voters"),
 		{
 			Name: "mq/send", N: 10_000, SmokeN: 256, Runs: 3, MaxRounds: 5, Long: true, Timeout: 2 * time.Minute, Contenders: program(compare.Ours, "event", "publish"),
 			About: "durable messages of 256 actors to 256 others, from the call until the servers have them: three nodes in one process, each with a server, all synced; " +

@@ -29,7 +29,12 @@ func main() {
 	n := flag.Int("n", 0, "operations per run")
 	runs := flag.Int("runs", 0, "runs; 0: as many as fit")
 	profile := flag.String("profile", "", "write a profile of the processor to this file")
+	process := flag.Bool("process", false, "run a node or a server of the cases mq/spread")
 	flag.Parse()
+	if *process {
+		runProcess()
+		return
+	}
 	if *profile != "" {
 		f, err := os.Create(*profile)
 		compare.Must(err)
@@ -55,6 +60,8 @@ func all() []compare.Case {
 			{Name: "spread", New: beside("spread")},
 		}},
 		{Name: "mq/idle", Contenders: []compare.Contender{{Name: compare.Ours, New: idle(true)}, {Name: "without", New: idle(false)}}},
+		spreadCase("mq/spread/separate", true),
+		spreadCase("mq/spread/embedded", false),
 	}
 }
 

@@ -55,8 +55,7 @@ func start(b *compare.B, count int) *world {
 		log := slog.New(slog.DiscardHandler)
 		node, err := troupe.New(troupe.Config{Name: s.Name, Logger: log, Cluster: cluster, Late: -1})
 		compare.Must(err)
-		db, err := orm.Open(b.Context, store, orm.Config{Logger: log, Types: append(mq.Documents(),
-			orm.Document[senderData]("sender"), orm.Document[receiverData]("receiver"), orm.Document[brokenData]("broken"))})
+		db, err := orm.Open(b.Context, store, orm.Config{Logger: log, Types: documents()})
 		compare.Must(err)
 		troupe.Provide(node, db)
 		troupe.Provide(node, w.tally)
@@ -84,6 +83,10 @@ func start(b *compare.B, count int) *world {
 		}
 	}
 	return w
+}
+
+func documents() []*orm.Type {
+	return append(mq.Documents(), orm.Document[senderData]("sender"), orm.Document[receiverData]("receiver"), orm.Document[brokenData]("broken"))
 }
 
 // freePorts returns ports that are free along with those 100 and 200 above.
