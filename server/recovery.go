@@ -228,7 +228,7 @@ func planDevCopy(ctx context.Context, s *Server, _ bool) (plan, error) {
 	case s.db == nil:
 		return plan{}, errNoDatabase
 	case fences.Clustered == 0:
-		return plan{text: fmt.Sprintf("No document in %s belongs to a cluster. A standalone node can use the database as it is.", s.database)}, nil
+		return plan{text: fmt.Sprintf("No document in %s belongs to a cluster. A standalone node can use the database as it is. If you expected such documents, check -db.", s.database)}, nil
 	}
 	text := fmt.Sprintf(`This removes the fencing tokens from %d documents in the database %s.
 A standalone node can then load them. The content of the documents is not changed.

@@ -16,8 +16,8 @@ import (
 )
 
 // SignalContext returns a context that ends when the process is asked to end, so that a program
-// that calls Run saves its actors first. Main uses it. It takes over every signal that would end or
-// suspend the process, except SIGKILL and SIGSTOP, which cannot be caught:
+// that calls Run saves its actors first. Main uses it. It takes over the signals with which a terminal,
+// a pipe or a process manager ends or suspends a process, except SIGKILL and SIGSTOP, which cannot be caught:
 //
 //   - SIGINT, SIGTERM, SIGHUP, SIGQUIT and SIGABRT end the context. The last two first log all
 //     goroutines. SIGHUP stays ignored under nohup. Further signals are only logged.
