@@ -348,6 +348,7 @@ func (c *cell) finishStop(worked bool) bool {
 
 // leaveOrRetry is leave. If a system entry, such as an inspection, is in the way, the cell tries again
 // after it: a cell without an instance is not swept, and would stay in the registry.
+// It is a method of cell because it is a transition of the cell's own state.
 func (c *cell) leaveOrRetry() bool {
 	left := c.leave()
 	if !left && c.sys.Load() != nil {

@@ -105,7 +105,8 @@ type visitServer interface {
 }
 
 // onlyVisited reports whether a job has activated the actor, which has handled only visits since (J6).
-// Its messages then take the slow path, through cell.handle.
+// Its messages then take the slow path, through cell.handle. It is a method of cell because the
+// turn loop asks it, together with plain and settled.
 func (c *cell) onlyVisited() bool {
 	if !c.kind.hasSteps {
 		return false
