@@ -16,17 +16,17 @@ import (
 // ErrTry means that a chart did not behave as its test expects.
 var ErrTry = errors.New("flow: a chart does something else than its try says")
 
-// failedTest is an ErrTry in the terms of the manual. The text of ErrTry itself is released.
-type failedTest struct {
+// failedTestError is an ErrTry in the terms of the manual. The text of ErrTry itself is released.
+type failedTestError struct {
 	line       int
 	difference string
 }
 
-func (e failedTest) Error() string {
+func (e failedTestError) Error() string {
 	return fmt.Sprintf("flow: chart test failed: line %d: %s", e.line, e.difference)
 }
 
-func (failedTest) Unwrap() error { return ErrTry }
+func (failedTestError) Unwrap() error { return ErrTry }
 
 const (
 	stepPause = 100    // ms between steps of a chart that wants to go on at once
@@ -482,7 +482,7 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 		if slices.Equal(got, want) {
 			return nil
 		}
-		return failedTest{line, fmt.Sprintf("%s [%s], expected [%s]", what, strings.Join(got, ", "), strings.Join(want, ", "))}
+		return failedTestError{line, fmt.Sprintf("%s [%s], expected [%s]", what, strings.Join(got, ", "), strings.Join(want, ", "))}
 	}
 	if did != nil {
 		got := t.did
@@ -497,7 +497,7 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 		}
 	}
 	if ended != "" && ended != t.ended.String() {
-		return failedTest{line, fmt.Sprintf("status is %v, expected %s", t.ended, ended)}
+		return failedTestError{line, fmt.Sprintf("status is %v, expected %s", t.ended, ended)}
 	}
 	return nil
 }
