@@ -7,6 +7,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -200,4 +201,27 @@ systemctl start mygame # on n3`)
 	f.awaitVoters("n2 voting, n3 voting")
 	t.Log("calls that failed without a cluster:", players.settle() != nil)
 	f.awaitQueue()
+}
+
+// TestRotatingTheTokenKey gives the nodes the files of the table in security.md.
+func TestRotatingTheTokenKey(t *testing.T) {
+	f, players := startGame(t, "n1", "n2", "n3")
+	guide, err := os.ReadFile(filepath.Join("..", "..", "docs", "security.md"))
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(guide), "## Rotating the token key\n")
+	steps := regexp.MustCompile(`(?m)^\| \d \|(.*)\|$`).FindAllStringSubmatch(section, -1)
+	require.Len(t, steps, 3)
+	toFile := strings.NewReplacer("`", "", "|", "\n", "SECRET", strings.TrimSpace(f.run("openssl rand -hex 32")))
+	for _, step := range steps {
+		require.NoError(t, os.WriteFile(filepath.Join(f.dir, "keys"), []byte(toFile.Replace(step[1])), 0o600))
+		for _, name := range f.names {
+			f.signal(syscall.SIGTERM, name)
+			require.NoError(t, f.launch(name, "-token-keys", "keys"))
+			require.NoError(t, f.ready(name))
+			f.awaitVoters(allVoting)
+		}
+		require.NoError(t, players.settle())
+	}
+	_, err = f.dial("late").Earn(t.Context())
+	require.NoError(t, err)
 }
