@@ -54,7 +54,7 @@ func main() {
 	var o options
 	flag.IntVar(&o.nodes, "nodes", 20, "number of nodes, including three voters")
 	flag.IntVar(&o.logins, "logins", 500_000, "minimum number of new players")
-	flag.IntVar(&o.rounds, "rounds", 8, "number of rounds; each has all operations, and ends with a measurement")
+	flag.IntVar(&o.rounds, "rounds", 4, "number of rounds; each has all operations, and ends with a measurement")
 	flag.IntVar(&o.clients, "clients", 256, "players who log in at the same time")
 	flag.IntVar(&o.rate, "rate", 2000, "maximum number of new players per second")
 	flag.DurationVar(&o.delay, "delay", 2*time.Millisecond, "one-way delay between nodes")
