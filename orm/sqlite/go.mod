@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261227075230-a9e7956a0927
+	github.com/troupe-go/troupe v0.0.0-20261227114433-65cfb9d1ff31
 	go.uber.org/goleak v1.3.0
 	modernc.org/sqlite v1.60.1
 )

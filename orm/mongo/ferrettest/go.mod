@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/FerretDB/FerretDB v1.24.2
-	github.com/troupe-go/troupe v0.0.0-20261227075230-a9e7956a0927
-	github.com/troupe-go/troupe/orm/mongo v0.0.0-20261227075230-a9e7956a0927
+	github.com/troupe-go/troupe v0.0.0-20261227114433-65cfb9d1ff31
+	github.com/troupe-go/troupe/orm/mongo v0.0.0-20261227114433-65cfb9d1ff31
 )
 
 require (
