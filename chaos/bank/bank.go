@@ -87,6 +87,8 @@ func Ref(account int64) troupe.Ref {
 }
 
 // Account changes its balance only in transactions.
+//
+//troupe:kind account
 type Account struct {
 	troupe.Actor
 	balance   orm.Doc[Balance]
