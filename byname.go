@@ -162,7 +162,7 @@ func (n *Node) sendEncoded(trace *TraceContext, ref Ref, number int32, args []by
 		return &CallError{To: ref, Method: fmt.Sprint(number), Err: err}
 	}
 	if trace != nil {
-		e.meta = &meta{trace: trace, queued: n.now()}
+		e.meta = &meta{trace: trace, queued: n.now(), client: h.client}
 	}
 	return h.sendSlow(e)
 }
@@ -211,6 +211,9 @@ func (n *Node) prepareEncoded(ref Ref, number int32, args []byte, access Access)
 		return h, envelope{}, fmt.Errorf("%w: arguments of %d bytes, the limit is %d", ErrTooLarge, len(args), limit)
 	}
 	e, err := m.decodeArgs(args)
+	if h.client = access == AccessClient; h.client {
+		e.meta = &n.clientMeta // a call replaces it with its own
+	}
 	return h, e, err
 }
 

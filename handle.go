@@ -38,6 +38,8 @@ type Handle struct {
 	whileDraining bool
 	// here: the caller's goroutine may run the turn, see Node.CallEncodedHere.
 	here bool
+	// client: the caller passes on a client's message.
+	client bool
 }
 
 // HandleOf returns a handle to ref. It never fails: an unknown kind is reported
@@ -335,6 +337,7 @@ func (h *Handle) alone(ctx context.Context) bool {
 func (h *Handle) begin(m erased) *call {
 	c := h.node.calls.begin(shardHint(nil), 0)
 	c.m, c.target = m, h.to // for those who answer from another node, or claim to
+	c.meta.client = h.client
 	return c
 }
 
@@ -397,7 +400,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 		}
 	}
 	cl := n.calls.begin(shardHint(from.cell), from.deadline)
-	cl.meta.chain = chain
+	cl.meta.chain, cl.meta.client = chain, h.client
 	cl.meta.deadline = from.deadline
 	if from.trace != nil {
 		cl.meta.trace, cl.meta.queued = h.traceCall(c, e.m, from.trace, w), n.now()

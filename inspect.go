@@ -387,8 +387,8 @@ type Message struct {
 	// From is the sending actor, such as player/42. It is empty for a client, for code outside of
 	// actors, and for a one-way message that does not carry its sender.
 	From string `json:"from,omitempty"`
-	// Via is "durable" for a durable message, and "client" for a message without a sending actor to
-	// a handler that clients may call, even if server code has sent it. Otherwise it is empty.
+	// Via is "durable" for a durable message, and "client" for a message that a client has sent
+	// through a gate. Otherwise it is empty.
 	Via    string `json:"via,omitempty"`
 	Method string `json:"method"`
 	// Args holds the arguments as received. Secret values are omitted.
@@ -611,7 +611,7 @@ func (m *tapped) invoke(ctx context.Context, self any, e *envelope, room *scratc
 	}
 	if e.meta != nil && !e.meta.from.IsZero() {
 		note.From = e.meta.from.String()
-	} else if m.Info().Access == AccessClient {
+	} else if e.meta != nil && e.meta.client {
 		note.Via = "client"
 	}
 	defer func() { // the handler may panic

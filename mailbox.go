@@ -581,6 +581,8 @@ type meta struct {
 	queued int64
 	// tries counts the deliveries that ended in a panic.
 	tries int
+	// client reports that the message entered the cluster with AccessClient.
+	client bool
 }
 
 // replier sends the outcome of a call back to another node. It takes over the

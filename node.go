@@ -52,6 +52,8 @@ type Node struct {
 	ids      idPools
 	unsaved  unsaved // while it stops
 
+	clientMeta meta // shared by the one-way messages of clients; constant
+
 	transactions transactionTable
 	actorTopics  actorTopics
 
@@ -90,8 +92,8 @@ func New(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{
-		lifecycle: make(chan struct{}, 1),
-		cfg:       cfg, name: cfg.Name, metrics: cfg.Metrics,
+		lifecycle: make(chan struct{}, 1), clientMeta: meta{client: true},
+		cfg: cfg, name: cfg.Name, metrics: cfg.Metrics,
 		log:      recorded(cfg.Logger).With("node", cfg.Name),
 		begin:    time.Now(),
 		wall:     time.Now,

@@ -371,7 +371,7 @@ type incoming struct {
 func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *meta {
 	head := meta{
 		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), way: msg.Way, path: msg.Path,
-		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch,
+		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch, client: msg.Client,
 	}
 	if head.trace != nil {
 		head.queued = cl.node.now()

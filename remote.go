@@ -235,7 +235,7 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 			m.Via = cl.session.Load().Epoch()
 			m.Way, m.Path = meta.way, meta.onWay(m.Way)
 		}
-		m.Trace = (*frame.Trace)(meta.trace)
+		m.Trace, m.Client = (*frame.Trace)(meta.trace), meta.client
 		if !meta.from.IsZero() {
 			from, fromEpoch = meta.from, meta.fromEpoch
 			m.FromSession = meta.fromSession

@@ -510,7 +510,7 @@ func (c *cell) serve(t *runner, e *envelope) {
 			e.m.putReply(reply)
 		}
 		if err != nil {
-			c.kind.node.log.Debug("troupe: one-way message failed", "to", c.ref(), "method", e.m.Info().Name, "err", err)
+			logOneWayFailure(c, e, err)
 		}
 		return
 	}
@@ -539,9 +539,17 @@ func (c *cell) serve(t *runner, e *envelope) {
 	t.meta, t.at, e.meta = nil, nil, nil
 	t.endSpan(err)
 	t.endContext()
-	if m.call != nil || m.remote != nil || reply != nil {
+	waits := m.call != nil || m.remote != nil
+	if err != nil && !waits {
+		logOneWayFailure(c, e, err)
+	}
+	if waits || reply != nil {
 		answer(e.m, m, reply, err)
 	}
+}
+
+func logOneWayFailure(c *cell, e *envelope, err error) {
+	c.kind.node.log.Debug("troupe: one-way message failed", "to", c.ref(), "method", e.m.Info().Name, "err", err)
 }
 
 // count runs a turn that begins while a hot fix is applied. A message that another turn waits

@@ -61,8 +61,19 @@ func TestTapNamesSenders(t *testing.T) {
 		_, err := home.Inspect().Messages(ctx, ref, 0)
 		require.NoError(t, err)
 
-		_, err = other.CallEncoded(ctx, ref, waveMethod.Number, nil, troupe.AccessClient)
-		require.NoError(t, err)
+		var want []string
+		for _, n := range []*troupe.Node{home, other} {
+			for via, access := range map[string]troupe.Access{"client": troupe.AccessClient, "": troupe.AccessServer} {
+				_, err = n.CallEncoded(ctx, ref, waveMethod.Number, nil, access)
+				require.NoError(t, err)
+				require.NoError(t, n.SendEncoded(ref, waveMethod.Number, nil, access))
+				turn, err := n.SendEncodedHere(ref, waveMethod.Number, nil, access)
+				require.NoError(t, err)
+				require.Nil(t, turn, "the tap has the turn")
+				require.NoError(t, n.Call(ctx, ref, "Wave", nil)) // reuses the record of the call above
+				want = append(want, via+"||Wave[]||", via+"||Wave[]||", via+"||Wave[]||", "||Wave[]||")
+			}
+		}
 		require.NoError(t, other.Call(ctx, ref, "Pay", nil, int64(2)))
 		var batch []troupe.Arrival
 		for i, gold := range []int{3, 4, -5, 6} {
@@ -77,9 +88,9 @@ func TestTapNamesSenders(t *testing.T) {
 		for _, m := range messages {
 			got = append(got, fmt.Sprintf("%s|%s|%s%s|%s|%s", m.Via, m.From, m.Method, m.Args, m.Result, m.Error))
 		}
-		require.Equal(t, []string{
-			"client||Wave[]||", "||Pay[{gold 2}]||",
+		require.Equal(t, append(want,
+			"||Pay[{gold 2}]||",
 			"durable|auction/0|Pay[{gold 3}]||", "durable|auction/1|Pay[{gold 4}]||", "durable|auction/2|Pay[{gold -5}]||negative",
-		}, got)
+		), got)
 	})
 }

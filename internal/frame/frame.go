@@ -41,6 +41,10 @@ const (
 	flagTrace                     // trace context
 	flagFromName                  // the sender has a string key
 	flagSession                   // the message was passed on: its sender's session
+
+	// flagClient marks a client's message, which has no flagFrom. It shares a bit that older versions
+	// ignore without flagFrom, so it may be sent to any member.
+	flagClient = flagFromName
 )
 
 // Statuses of a reply frame.
@@ -78,6 +82,8 @@ type Message struct {
 	Chain       []Ref
 	Trace       *Trace
 	Args        []byte
+	// Client reports that a game client has sent the message. It is not encoded if From is set.
+	Client bool
 }
 
 // Ref names an actor; its kind is a hash.
@@ -106,6 +112,7 @@ func (m *Message) AppendHead(b []byte) []byte {
 	set(m.Call != 0, flagCall)
 	set(m.From.Kind != 0, flagFrom)
 	set(m.From.Name != "", flagFromName)
+	set(m.Client && m.From.Kind == 0, flagClient)
 	set(len(m.Chain) > 0, flagChain)
 	set(m.Trace != nil, flagTrace)
 	set(m.From.Kind != 0 && m.FromSession != 0, flagSession)
@@ -204,6 +211,7 @@ func ParseMessage(b []byte, m *Message) error {
 		m.Budget = r.Uvarint()
 		r.Require(m.Call != 0)
 	}
+	m.Client = flags&(flagFrom|flagClient) == flagClient
 	if flags&flagFrom != 0 {
 		m.From.Kind = r.Uint32()
 		r.Require(m.From.Kind != 0)

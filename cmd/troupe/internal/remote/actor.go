@@ -154,7 +154,7 @@ func (m *message) String() string {
 	case m.Via == "durable":
 		b.WriteString("  durable, from " + m.From)
 	case m.Via == "client":
-		b.WriteString("  from a client or server code")
+		b.WriteString("  from a client")
 	case m.From != "":
 		b.WriteString("  from " + m.From)
 	}

@@ -28,9 +28,8 @@ func TestInactiveActor(t *testing.T) {
 	}
 }
 
-// A node cannot tell a client's message from one that server code sends to the same handler.
-func TestMessageDoesNotBlameAClient(t *testing.T) {
-	if got := (&message{Method: "Buy", Via: "client"}).String(); !strings.HasSuffix(got, "from a client or server code") {
+func TestMessageNamesAClient(t *testing.T) {
+	if got := (&message{Method: "Buy", Via: "client"}).String(); !strings.HasSuffix(got, "from a client") {
 		t.Errorf("got %s", got)
 	}
 }
