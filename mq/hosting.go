@@ -176,12 +176,14 @@ func (q *Queue) follow(full bool) (bool, error) {
 		q.mu.Unlock()
 		return true, q.tend(l)
 	}
-	if len(hosts) < len(l.Servers) && self >= 0 || len(hosts) == 0 {
+	// A server with files knows its group, and starts without the address of a voter that was removed.
+	enough := len(hosts) == len(l.Servers) || len(hosts) > 1 && hasFiles(q.cfg.folderOf(l.Cluster))
+	if !enough && self >= 0 || len(hosts) == 0 {
 		return false, nil // it is not known yet where the others are
 	}
 	q.leave()
 	if self >= 0 {
-		if next.server, err = startMember(&q.cfg, hosts[self], q.node.ListenAddr(), hosts, l.Cluster, q.log); err != nil {
+		if next.server, err = startMember(&q.cfg, hosts[self], q.node.ListenAddr(), hosts, l, q.log); err != nil {
 			return false, err
 		}
 		addresses = nil

@@ -17,6 +17,8 @@ type Layout struct {
 	// From is the node that ran the single server before the cluster grew. The three servers are not
 	// used until that node has copied its streams to them.
 	From string `troupe:"3"`
+	// Used reports that the queue has had streams, so that a server may have files. It is not stored.
+	Used bool `troupe:"4" orm:"-"`
 }
 
 // maxServers is how many voters have a server if there are so many: an odd number, so that one

@@ -53,7 +53,9 @@ type heard struct {
 var whereMethod = &troupe.Method[report, Layout]{
 	MethodInfo: troupe.MethodInfo{Name: "Where", Number: 1},
 	Invoke: func(ctx context.Context, self any, from *report, l *Layout) (err error) {
-		*l, err = self.(*reader).where(ctx, from)
+		r := self.(*reader)
+		*l, err = r.where(ctx, from)
+		l.Used = r.doc.Data.Era != 0
 		return err
 	},
 }

@@ -84,8 +84,11 @@ func hostsOf(node *troupe.Node, names []string) ([]host, error) {
 func (c *Config) onlyFolder() string { return filepath.Join(c.DataDir, "alone") }
 
 // hasOnly reports whether there are files of an only server.
-func (c *Config) hasOnly() bool {
-	_, err := os.Stat(filepath.Join(c.onlyFolder(), "jetstream"))
+func (c *Config) hasOnly() bool { return hasFiles(c.onlyFolder()) }
+
+// hasFiles reports whether a server has run in a folder.
+func hasFiles(folder string) bool {
+	_, err := os.Stat(filepath.Join(folder, "jetstream"))
 	return err == nil
 }
 
@@ -101,7 +104,7 @@ func startOnly(cfg *Config, log *slog.Logger) (*server.Server, error) {
 
 // startMember starts this node's server in a cluster. hosts are those of all servers, and listen is
 // the node's ClusterConfig.Listen.
-func startMember(cfg *Config, self host, listen string, hosts []host, cluster uint64, log *slog.Logger) (*server.Server, error) {
+func startMember(cfg *Config, self host, listen string, hosts []host, l Layout, log *slog.Logger) (*server.Server, error) {
 	if ip := net.ParseIP(self.ip); cfg.Credentials == nil && self.ip != "localhost" && (ip == nil || !ip.IsLoopback()) {
 		return nil, errPlain
 	}
@@ -117,7 +120,7 @@ func startMember(cfg *Config, self host, listen string, hosts []host, cluster ui
 		o.TLSConfig, o.TLSVerify, o.TLSTimeout = forClients(cfg.Credentials), true, tlsSeconds
 	}
 	if len(hosts) > 1 {
-		o.StoreDir = cfg.folderOf(cluster)
+		o.StoreDir = cfg.folderOf(l.Cluster)
 		// By default, a silent route stays open for 90 s, and requests are sent into it.
 		o.Cluster = server.ClusterOpts{Name: cfg.Name, Host: bind.ip, Port: bind.port + cfg.RoutePort, PingInterval: 2 * pingEvery, MaxPingsOut: maxPingsOut}
 		if bind != self {
@@ -126,8 +129,12 @@ func startMember(cfg *Config, self host, listen string, hosts []host, cluster ui
 		if cfg.Credentials != nil {
 			o.Cluster.TLSConfig, o.Cluster.TLSTimeout = forServer(cfg.Credentials), tlsSeconds
 		}
+		// A server without files takes the number of its routes for the size of its group. With two, two such
+		// servers elect a leader, which lets a new cluster start while a voter is late. That group would not
+		// know the streams of the third server, so once there are streams, the server counts itself too.
+		needsAll := l.Used && !hasFiles(o.StoreDir)
 		for _, h := range hosts {
-			if h != self {
+			if h != self || needsAll {
 				o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: h.at(cfg.RoutePort)})
 			}
 		}
