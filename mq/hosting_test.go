@@ -6,8 +6,10 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,20 +22,40 @@ import (
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
+// eraStore can save a reader's document as it is before the reader has found its stream.
+type eraStore struct {
+	orm.Store
+	loseEra atomic.Bool
+}
+
+var readerOffsets = regexp.MustCompile(`"Era":\d+,"Floor":\d+,"Read":\d+,"ReadAt":\d+`)
+
+func (s *eraStore) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	for _, g := range groups {
+		for i := range g {
+			if s.loseEra.Load() && readerOffsets.Match(g[i].Data) {
+				g[i].Data = readerOffsets.ReplaceAll(g[i].Data, []byte(`"Era":0`))
+			}
+		}
+	}
+	return s.Store.Save(ctx, groups)
+}
+
 // voters is a cluster of three nodes that each run a server.
 type voters struct {
 	t       *testing.T
-	store   orm.Store
+	store   *eraStore
 	dir     string
 	ports   []int
 	members [maxServers]*member
 }
 
-func startVoters(t *testing.T) *voters {
+func startVoters(t *testing.T, loseEra bool) *voters {
 	if testing.Short() {
 		t.Skip("three real nodes")
 	}
-	v := &voters{t: t, store: ormtest.NewMemory(), dir: t.TempDir(), ports: freePorts(t, maxServers)}
+	v := &voters{t: t, store: &eraStore{Store: ormtest.NewMemory()}, dir: t.TempDir(), ports: freePorts(t, maxServers)}
+	v.store.loseEra.Store(loseEra)
 	t.Cleanup(func() { v.crash(0, 1, 2) })
 	v.start(0)
 	v.start(1, 2)
@@ -66,7 +88,7 @@ func (v *voters) awaitServers() {
 	}, time.Minute, 100*time.Millisecond)
 }
 
-// deliver sends a durable message and returns the era that the reader has saved since.
+// deliver sends a durable message and returns the era of the stream.
 func (v *voters) deliver(text string) uint64 {
 	m := v.members[0]
 	require.EventuallyWithT(v.t, func(t *assert.CollectT) {
@@ -76,19 +98,16 @@ func (v *voters) deliver(text string) uint64 {
 	require.Eventually(v.t, func() bool { return slices.Contains(textsOf(v.t, m.db, 2), text) }, time.Minute, 100*time.Millisecond)
 	s, err := m.queue.open(v.t.Context())
 	require.NoError(v.t, err)
-	require.Eventually(v.t, func() bool {
-		saved, err := readerInDatabase(v.t.Context(), m.node, mainStream)
-		return err == nil && saved.Era == s.era
-	}, time.Minute, 100*time.Millisecond)
 	return s.era
 }
 
 // TestEmptyServersWaitForTheThird: two servers without files must not form a group of their own, which
-// would not know the streams of the third.
+// would not know the streams of the third. That holds also if the reader has not yet saved its era.
 func TestEmptyServersWaitForTheThird(t *testing.T) {
-	v := startVoters(t)
+	v := startVoters(t, true)
 	era := v.deliver("before")
 	v.crash(0, 1, 2)
+	v.store.loseEra.Store(false)
 	for _, name := range []string{"n1", "n2"} {
 		require.NoError(t, os.RemoveAll(filepath.Join(v.dir, "queue", name)))
 	}
@@ -106,7 +125,7 @@ func TestEmptyServersWaitForTheThird(t *testing.T) {
 
 // TestServerRestartsAfterAVoterIsRemoved: no voter replaces the third, so its address is no longer known.
 func TestServerRestartsAfterAVoterIsRemoved(t *testing.T) {
-	v := startVoters(t)
+	v := startVoters(t, false)
 	era := v.deliver("before")
 	v.crash(2)
 	require.EventuallyWithT(t, func(c *assert.CollectT) {

@@ -17,7 +17,7 @@ type Layout struct {
 	// From is the node that ran the single server before the cluster grew. The three servers are not
 	// used until that node has copied its streams to them.
 	From string `troupe:"3"`
-	// Used reports that the queue has had streams, so that a server may have files. It is not stored.
+	// Used reports that a server may have streams. It is false only at a queue's first start, and is not stored.
 	Used bool `troupe:"4" orm:"-"`
 }
 

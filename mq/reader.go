@@ -41,6 +41,8 @@ type reader struct {
 	reading *reading
 	heard   map[string]heard // by node
 	seat    seat
+	// firstLayout reports that this activation has decided the queue's first layout.
+	firstLayout bool
 }
 
 // heard is the last report of a node.
@@ -55,7 +57,7 @@ var whereMethod = &troupe.Method[report, Layout]{
 	Invoke: func(ctx context.Context, self any, from *report, l *Layout) (err error) {
 		r := self.(*reader)
 		*l, err = r.where(ctx, from)
-		l.Used = r.doc.Data.Era != 0
+		l.Used = r.doc.Data.Era != 0 || !r.firstLayout // streams can exist before the era is saved
 		return err
 	},
 }
@@ -92,6 +94,7 @@ func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
 		r.doc.Data.Layout = old
 		return Layout{}, err
 	}
+	r.firstLayout = r.firstLayout || old.Cluster == 0
 	r.Node().Logger().Info("mq: server layout changed", "cluster", next.Cluster, "at", next.Servers, "copied from", next.From)
 	return next, nil
 }

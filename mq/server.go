@@ -131,7 +131,7 @@ func startMember(cfg *Config, self host, listen string, hosts []host, l Layout, 
 		}
 		// A server without files takes the number of its routes for the size of its group. With two, two such
 		// servers elect a leader, which lets a new cluster start while a voter is late. That group would not
-		// know the streams of the third server, so once there are streams, the server counts itself too.
+		// know the streams of the third server, so after the first start, the server counts itself too.
 		needsAll := l.Used && !hasFiles(o.StoreDir)
 		for _, h := range hosts {
 			if h != self || needsAll {
