@@ -165,7 +165,7 @@ func (n *Node) attempt(ctx context.Context, from Caller, waiting *cell, steps []
 		return refused, nil
 	}
 	if own {
-		result, err := c.participate(ctx, request, w)
+		result, err := c.participate(ctx, new(request), w)
 		if err != nil {
 			err = &CallError{To: c.ref(), Method: first.method, Sent: true, Err: err}
 		}

@@ -46,7 +46,7 @@ func commitWithWaiting(ctx context.Context, c *cell, leader *txRequest) (txResul
 	backlog := backlogOf(&c.mailbox)
 	waiting := backlog.following()
 	if leader.batchLimit == 0 && (len(*waiting) == 0 || lastStepsIn(&(*waiting)[0]) == nil) {
-		return c.participate(ctx, *leader, txWait{})
+		return c.participate(ctx, leader, txWait{})
 	}
 	ctx, cancel := leader.withReserve(ctx)
 	defer cancel()

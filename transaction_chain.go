@@ -78,7 +78,7 @@ func (*notCommittedError) RolledBack() bool { return true }
 var txMethod = &Method[txRequest, txResult]{
 	MethodInfo: MethodInfo{Name: "transaction", Number: 1<<16 - 2},
 	Invoke: func(ctx context.Context, self any, request *txRequest, result *txResult) (err error) {
-		*result, err = txServer(self.(ActorHolder).actorBase().cell).serveSteps(ctx, *request)
+		*result, err = txServer(self.(ActorHolder).actorBase().cell).serveSteps(ctx, request)
 		return err
 	},
 	AppendArgs: appendTxRequest, ParseArgs: parseTxRequest,
@@ -87,16 +87,16 @@ var txMethod = &Method[txRequest, txResult]{
 
 // txServer is a *cell. The interface avoids an initialization cycle of txMethod.
 type txServer interface {
-	serveSteps(ctx context.Context, request txRequest) (txResult, error)
+	serveSteps(ctx context.Context, request *txRequest) (txResult, error)
 }
 
 // serveSteps handles the call of the previous participant.
-func (c *cell) serveSteps(ctx context.Context, request txRequest) (txResult, error) {
+func (c *cell) serveSteps(ctx context.Context, request *txRequest) (txResult, error) {
 	if s, err := c.kind.node.checkTrust(c.turn.meta, request.Steps); err != nil {
 		return s.refuse(err), nil
 	}
 	if c.kind.stepsLast && request.endsHere() {
-		return commitWithWaiting(ctx, c, &request)
+		return commitWithWaiting(ctx, c, request)
 	}
 	return c.participate(ctx, request, txWait{node: c.kind.node, holder: c})
 }
@@ -142,15 +142,15 @@ func withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
 // participate runs the first steps of the request, which are those of c, and then the rest of the
 // transaction. It returns only when c knows the outcome (X3). After an error, c does not know it and
 // its activation ends. w is its wait for the others.
-func (c *cell) participate(ctx context.Context, request txRequest, w txWait) (txResult, error) {
+func (c *cell) participate(ctx context.Context, request *txRequest, w txWait) (txResult, error) {
 	ctx, cancel := request.withReserve(ctx)
 	defer cancel()
 	p := participation{cell: c}
 	defer p.end() // also after a panic
-	if s, err := p.begin(ctx, &request); err != nil {
+	if s, err := p.begin(ctx, request); err != nil {
 		return s.refuse(err), nil
 	}
-	if s, err := p.runSteps(ctx, &request); err != nil {
+	if s, err := p.runSteps(ctx, request); err != nil {
 		return s.refuse(err), nil
 	}
 	own, rest := splitSteps(request.Steps)

@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/fields"
@@ -126,8 +127,16 @@ type txWait struct {
 	// urgent: the holder probes at once, and also makes limited waits yield.
 	urgent bool
 	// final: the holder has sent its steps and cannot resolve their outcome, so it does not yield.
-	final  bool
-	cancel context.CancelCauseFunc
+	final bool
+}
+
+// watchedWait is a txWait of an actor while it runs. Probes can see it, and it sends its own.
+type watchedWait struct {
+	txWait
+	ctx     context.Context // of the wait
+	cancel  context.CancelCauseFunc
+	began   time.Time
+	probing sync.WaitGroup
 }
 
 // Probes are timed in fractions of Config.DeadlockTimeout.
@@ -151,8 +160,8 @@ func (w txWait) run(ctx context.Context, wait func(context.Context) (txResult, e
 		bounded, stop = context.WithTimeout(bounded, w.limit)
 		defer stop()
 	}
-	w.cancel = cancel
-	defer w.watch()()
+	watched := &watchedWait{txWait: w, ctx: bounded, cancel: cancel, began: time.Now()}
+	defer watched.stop(watched.start())
 	result, err := wait(bounded)
 	switch cause := context.Cause(bounded); {
 	case result.Committed || ctx.Err() != nil:
@@ -170,28 +179,29 @@ func (w txWait) run(ctx context.Context, wait func(context.Context) (txResult, e
 // errOlderNodeStuck is the only reason for which a final wait ends early. Other waits resolve.
 var errOlderNodeStuck = fmt.Errorf("%w: possible deadlock, an actor on a node of an older version was blocked for Config.DeadlockTimeout", ErrTimeout)
 
-// watch makes the wait visible to probes and sends its own, until stop is called.
-func (w *txWait) watch() (stop func()) {
-	n := w.node
-	n.transactions.addWait(w)
-	ctx, cancel := context.WithCancel(n.base)
-	began, done := time.Now(), make(chan struct{})
-	first := time.AfterFunc(w.pause(0), func() {
-		defer close(done)
-		for {
-			w.probe(ctx)
-			select {
-			case <-time.After(w.pause(time.Since(began))):
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-	return func() {
-		n.transactions.removeWait(w)
-		cancel()
-		if !first.Stop() {
-			<-done
+// start makes the wait visible to probes. It returns the timer of its own first probes, for stop.
+func (w *watchedWait) start() *time.Timer {
+	w.node.transactions.addWait(w)
+	w.probing.Add(1)
+	return time.AfterFunc(w.pause(0), w.sendProbes)
+}
+
+// stop returns when the wait is no longer visible and sends no probes.
+func (w *watchedWait) stop(first *time.Timer) {
+	w.node.transactions.removeWait(w)
+	if w.cancel(nil); !first.Stop() {
+		w.probing.Wait()
+	}
+}
+
+func (w *watchedWait) sendProbes() {
+	defer w.probing.Done()
+	for {
+		w.probe(bareContext{w.ctx})
+		select {
+		case <-time.After(w.pause(time.Since(w.began))):
+		case <-w.ctx.Done():
+			return
 		}
 	}
 }
@@ -206,7 +216,7 @@ func (w *txWait) pause(waited time.Duration) time.Duration {
 }
 
 // probe visits the actors that the holder waits for, directly or through other transactions.
-func (w *txWait) probe(ctx context.Context) {
+func (w *watchedWait) probe(ctx context.Context) {
 	n, p := w.node, txProbe{From: w.holder.ref(), Urgent: w.urgent}
 	visit := actorsOf(w.steps)
 	for i := 0; i < min(len(visit), maxProbed) && ctx.Err() == nil; i++ {
@@ -294,19 +304,19 @@ func (t *transactionTable) answerProbe(c *cell, p txProbe) (reply txProbeReply) 
 	return reply
 }
 
-func (t *transactionTable) addWait(w *txWait) {
+func (t *transactionTable) addWait(w *watchedWait) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.waits == nil {
-		t.waits = make(map[*cell][]*txWait)
+		t.waits = make(map[*cell][]*watchedWait)
 	}
 	t.waits[w.holder] = append(t.waits[w.holder], w)
 }
 
-func (t *transactionTable) removeWait(w *txWait) {
+func (t *transactionTable) removeWait(w *watchedWait) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.waits[w.holder] = slices.DeleteFunc(t.waits[w.holder], func(other *txWait) bool { return other == w })
+	t.waits[w.holder] = slices.DeleteFunc(t.waits[w.holder], func(other *watchedWait) bool { return other == w })
 	if len(t.waits[w.holder]) == 0 {
 		delete(t.waits, w.holder)
 	}

@@ -93,7 +93,8 @@ func participantOf(c *cell) (found txn.Participant, err error) {
 func (p *participation) runSteps(ctx context.Context, request *txRequest) (Step, error) {
 	own, _ := splitSteps(request.Steps)
 	for _, s := range own {
-		if err := runStep(ctx, p.cell, s, func() cause.Cause { return stepCause(request, s.method) }); err != nil {
+		method := s.method // the closure would copy all of s
+		if err := runStep(ctx, p.cell, s, func() cause.Cause { return stepCause(request, method) }); err != nil {
 			return s, err
 		}
 	}

@@ -53,7 +53,7 @@ type transactionTable struct {
 	mu       sync.Mutex
 	counters TransactionStats
 	inDoubt  map[*cell]doubt
-	waits    map[*cell][]*txWait // several if a handler begins transactions concurrently
+	waits    map[*cell][]*watchedWait // several if a handler begins transactions concurrently
 }
 
 type doubt struct {

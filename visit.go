@@ -125,7 +125,7 @@ const (
 func (c *cell) serveVisit(ctx context.Context, v *txn.Visit) (txn.Visited, error) {
 	w := &visitor{request: v}
 	request := txRequest{Steps: []Step{{to: c.ref(), method: v.Method, args: v.Args}}, visitor: w}
-	result, err := c.participate(ctx, request, txWait{node: c.kind.node, holder: c})
+	result, err := c.participate(ctx, &request, txWait{node: c.kind.node, holder: c})
 	cause := result.Cause
 	failed := func(outcome txn.Outcome) (txn.Visited, error) {
 		text := cause.Error()
