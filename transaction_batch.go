@@ -125,6 +125,7 @@ func (b *txBatch) addFollower() (more bool) {
 	if m.call != nil && !m.call.waiting() {
 		e := shift(b.waiting)
 		c.discard(&e, CountDropExpired, ErrTimeout)
+		b.countForMove()
 		return true
 	}
 	ctx := c.turn.newTurnContext(c, m)
@@ -228,4 +229,12 @@ func (b *txBatch) answer(f *txFollower, result txResult, err error) {
 	}
 	answer(f.m, f.meta, reply, err)
 	f.m.drop(f.envelope)
+	b.countForMove()
+}
+
+// countForMove counts a follower among the messages that the actor handles before it moves.
+func (b *txBatch) countForMove() {
+	if m := b.cell.extra().moving; m != nil {
+		m.left--
+	}
 }

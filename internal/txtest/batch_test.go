@@ -688,3 +688,46 @@ func TestTapShowsABatch(t *testing.T) {
 		w.requireDonations(results)
 	})
 }
+
+// busyGuild has the accounts repeat a transaction with the given step of the guild, until stop is called.
+func (w *world) busyGuild(accounts int64, guild Script) (stop func() (committed int64)) {
+	w.donations(accounts)
+	require.NoError(w.t, w.runInGuild(add(0)))
+	var all sync.WaitGroup
+	var stopped atomic.Bool
+	var committed atomic.Int64
+	for id := range accounts {
+		all.Go(func() {
+			for !stopped.Load() {
+				if err := w.pay(id, add(-1), guild)(); err == nil {
+					committed.Add(1)
+				} else {
+					assert.ErrorIs(w.t, err, errRefused)
+				}
+			}
+		})
+	}
+	time.Sleep(guildBusy)
+	return func() int64 {
+		stopped.Store(true)
+		all.Wait()
+		return committed.Load()
+	}
+}
+
+// The guild handles the messages that wait when the move begins, not one batch for each of them.
+func TestMoveOfABusyGuild(t *testing.T) {
+	simulate(t, tenRows, func(t *testing.T, w *world) {
+		const accounts, perBatch = 80, 4
+		w.logBatches(nil)
+		node := w.Node(0)
+		stop := w.busyGuild(accounts, add(1))
+		before := node.Transactions().Batched
+		err := node.Inspect().Move(t.Context(), troupe.ID("a-guild", guildID), "n1")
+		handled := node.Transactions().Batched - before
+		committed := stop()
+		require.NoError(t, err)
+		require.LessOrEqual(t, handled, int64(accounts+2*perBatch))
+		w.requireGuild(committed)
+	})
+}
