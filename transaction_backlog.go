@@ -7,6 +7,7 @@ package troupe
 import (
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/troupe-go/troupe/internal/mpsc"
 )
@@ -28,7 +29,9 @@ type txBacklog struct {
 	ahead int
 	// ordered: nothing may overtake waiting, until it is empty. Its last entry may be any message.
 	ordered bool
-	length  atomic.Int64 // of waiting
+	// spent is the time of the batches since other messages could last pass.
+	spent  time.Duration
+	length atomic.Int64 // of waiting
 }
 
 // backlogOf returns the backlog of a mailbox, and makes it on first use. Only the consumer calls it.
@@ -115,11 +118,12 @@ func (q *txBacklog) following() *[]envelope {
 	return rest
 }
 
-// endBatch lets the messages that have waited for a commit pass the remaining transactions.
-func (q *txBacklog) endBatch(sent bool) {
+// endBatch lets the messages that have waited for a commit pass the remaining transactions. Batches
+// that send nothing, because their leaders refuse, count as one until they have taken maxBatchTime.
+func (q *txBacklog) endBatch(sent bool, took time.Duration) {
 	q.length.Store(int64(len(q.waiting)))
-	if sent && !q.ordered {
-		q.ahead = q.box.depth() - len(q.waiting)
+	if q.spent += took; (sent || q.spent >= maxBatchTime) && !q.ordered {
+		q.ahead, q.spent = q.box.depth()-len(q.waiting), 0
 	}
 }
 

@@ -83,7 +83,7 @@ type txFollower struct {
 
 // run returns the outcome of the leader in this attempt, as participate does.
 func (b *txBatch) run(ctx context.Context, leader *txRequest) (txResult, error) {
-	defer b.finish()
+	defer b.finish(time.Now())
 	defer b.end()
 	if s, err := b.begin(ctx, leader); err != nil {
 		return s.refuse(err), nil
@@ -197,7 +197,7 @@ func (b *txBatch) prepare(ctx context.Context) ([][]byte, error) {
 func (b *txBatch) half() int { return 1 + len(b.followers)/2 }
 
 // finish answers the followers whose result is final, and returns the others to the mailbox.
-func (b *txBatch) finish() {
+func (b *txBatch) finish(began time.Time) {
 	if b.phase == phaseCommitted && len(b.accepted) > 1 {
 		b.cell.kind.node.transactions.countBatch(len(b.accepted))
 	}
@@ -215,7 +215,7 @@ func (b *txBatch) finish() {
 		}
 	}
 	*b.waiting = slices.Insert(*b.waiting, 0, again...)
-	b.backlog.endBatch(b.phase > phaseUnsent)
+	b.backlog.endBatch(b.phase > phaseUnsent, time.Since(began))
 }
 
 // answer ends the call of a follower, as cell.serve does for the leader.

@@ -731,3 +731,18 @@ func TestMoveOfABusyGuild(t *testing.T) {
 		w.requireGuild(committed)
 	})
 }
+
+// A market that is sold out refuses every transaction, so no commit ends a batch.
+func TestMessagesDoNotWaitForAllRefusals(t *testing.T) {
+	simulate(t, options{}, func(t *testing.T, w *world) {
+		stop := w.busyGuild(80, then(sleep(time.Millisecond), refuse))
+		var longest time.Duration
+		for range 10 {
+			sent := time.Now()
+			assert.NoError(t, w.runInGuild(add(0)))
+			longest = max(longest, time.Since(sent))
+		}
+		require.Zero(t, stop())
+		require.LessOrEqual(t, longest, 15*time.Millisecond)
+	})
+}
