@@ -33,11 +33,19 @@ const (
 // participation is one actor in one transaction, or in one batch. It belongs to the actor's turn.
 // Defer end before any other call.
 type participation struct {
-	cell  *cell
-	docs  txn.Participant // from phaseUnsent on
-	phase txPhase
+	cell   *cell
+	docs   txn.Participant // from phaseUnsent on
+	fences fenceChecker    // the same documents, without a job's visitor
+	phase  txPhase
 	// unresolved is why the actor stays in phaseInDoubt. It is nil after a panic.
 	unresolved error
+}
+
+// fenceChecker is a txn.Participant that can tell whether it has caused an ErrFenced.
+type fenceChecker interface {
+	// CheckFences ends the activation if the database would refuse one of its prepared writes again.
+	// Call it after the outcome "not committed", and before End.
+	CheckFences(ctx context.Context)
 }
 
 // begin takes the before-image. If it fails, it returns the step to blame.
@@ -47,6 +55,7 @@ func (p *participation) begin(ctx context.Context, request *txRequest) (Step, er
 	}
 	docs, err := participantOf(p.cell)
 	if err == nil {
+		p.fences = docs.(fenceChecker) // package orm has the only implementation
 		docs = request.visitor.wrap(docs)
 		err = docs.Begin(ctx)
 	}
@@ -130,7 +139,7 @@ func runStep(ctx context.Context, c *cell, s Step, describe func() cause.Cause) 
 func (p *participation) forward(ctx context.Context, next txRequest, w txWait) (txResult, error) {
 	p.phase = phaseInDoubt
 	result, err := forwardSteps(ctx, p.cell.actor.actorBase(), next, w)
-	return p.settle(result, err == nil)
+	return p.settle(ctx, result, err == nil)
 }
 
 // commit sends the writes of all participants to the database, and returns as settle does. A failure
@@ -139,14 +148,14 @@ func (p *participation) commit(ctx context.Context, s Step, to txn.Committer, pr
 	p.phase = phaseInDoubt
 	sent, err := to.Commit(ctx, prepared)
 	if err == nil {
-		return p.settle(txResult{Committed: true}, true)
+		return p.settle(ctx, txResult{Committed: true}, true)
 	}
-	return p.settle(s.refuse(err), !sent)
+	return p.settle(ctx, s.refuse(err), !sent)
 }
 
 // settle returns the final outcome. Unless the result is final already, it asks the database. After an
 // error the actor stays in doubt, and its activation ends.
-func (p *participation) settle(result txResult, final bool) (txResult, error) {
+func (p *participation) settle(ctx context.Context, result txResult, final bool) (txResult, error) {
 	if !final {
 		result.Committed, p.unresolved = p.resolve()
 	}
@@ -157,6 +166,10 @@ func (p *participation) settle(result txResult, final bool) (txResult, error) {
 		p.phase = phaseCommitted
 	default:
 		p.phase = phaseNotCommitted
+		// The database does not name the stale participant, which would fail all its later transactions.
+		if errors.Is(result.Cause, ErrFenced) {
+			p.fences.CheckFences(ctx)
+		}
 	}
 	return result, nil
 }

@@ -34,9 +34,10 @@ type beforeImage struct {
 }
 
 type preparedWrite struct {
-	doc     *binding
-	data    []byte
-	entries int // of the document's history that the transaction commits
+	doc      *binding
+	data     []byte
+	entries  int  // of the document's history that the transaction commits
+	resolved bool // Resolve has found a token of the owner in the row
 }
 
 // Participant implements txn.Provider.
@@ -216,7 +217,7 @@ func (p *participant) Resolve(ctx context.Context) (committed bool, err error) {
 		case err != nil:
 			return false, err
 		case now == next:
-			anchor.token = now
+			anchor.token, p.writes[0].resolved = now, true
 			return now == yes, nil
 		case now == prepared, now == yes: // an earlier attempt may arrive late
 			was, next = prepared, yes
@@ -255,6 +256,29 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 		sleepUntil(ctx.Done(), pause)
 	}
 	return Token{}, ctx.Err()
+}
+
+// CheckFences ends the owner if the row of a prepared write no longer carries its load. It makes one
+// attempt, because the owner is blocked, and the next refused transaction checks again.
+func (p *participant) CheckFences(ctx context.Context) {
+	u := p.unit
+	for _, w := range p.writes {
+		if w.resolved {
+			continue
+		}
+		// No row carries the token of a write that is not committed, so this swap only reads.
+		b := w.doc
+		row, err := u.db.swapper.SwapToken(WithNoLockWait(ctx), b.typ.table, b.key, b.token, b.token)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case err != nil:
+			u.db.log.Warn("orm: cannot check the fence of a document after a refused transaction", "key", b.key, "err", err)
+		case !b.token.CanWrite(row):
+			u.fenced()
+			return
+		}
+	}
 }
 
 // End implements txn.Participant.

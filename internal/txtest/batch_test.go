@@ -294,12 +294,7 @@ func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
 			}))
 			_, err := w.options.store.LoadFence(w.t.Context(), types()[0].Table(), fmt.Sprint("account/", id), orm.FirstToken(fence, 1000))
 			require.NoError(w.t, err)
-			return func() error {
-				defer func() { // the account learns that it is stale, and ends
-					assert.ErrorIs(w.t, w.run(id, func(ctx context.Context, a *Account) error { a.doc.MarkDirty(); return a.doc.Save(ctx) }), troupe.ErrFenced)
-				}()
-				return plain(w, id)()
-			}
+			return plain(w, id)
 		}},
 		"resolved": {want: troupe.ErrCanceled, action: (*world).cancelled},
 		"late": {want: troupe.ErrTimeout, action: func(w *world, id int64) func() error {

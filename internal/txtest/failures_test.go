@@ -293,6 +293,33 @@ func TestStaleActivation(t *testing.T) {
 	}
 }
 
+// An actor whose row the database refuses must reload, even if it never saves outside of transactions.
+func TestStaleParticipantReloads(t *testing.T) {
+	for place, stale := range map[string]int64{"first": 0, "last": 1} {
+		for document, typ := range types() {
+			t.Run(fmt.Sprint(place, " participant, document ", document), func(t *testing.T) {
+				volatile := volatileStore{ormtest.NewMemory()}
+				simulate(t, options{store: volatile}, func(t *testing.T, w *world) {
+					w.requireGold(0, 0)
+					var loaded orm.Token
+					require.NoError(t, w.run(stale, func(_ context.Context, a *Account) error {
+						loaded = []orm.Token{a.doc.Token(), a.side.Token()}[document]
+						return nil
+					}))
+					_, err := volatile.SwapToken(t.Context(), typ.Table(), fmt.Sprint("account/", stale), loaded, orm.Token{Generation: 1})
+					require.NoError(t, err)
+					requireNotCommitted(t, w.atomically(w.step(0, doomed(-1)), w.step(1, doomed(1))), troupe.ErrFenced)
+					time.Sleep(time.Second)
+					require.NoError(t, w.atomically(w.step(0, add(-1)), w.step(1, add(1))))
+					require.EqualValues(t, 2, w.Node(int(stale)).Count("account", troupe.CountActivations))
+					require.EqualValues(t, 1, w.Node(int(1-stale)).Count("account", troupe.CountActivations))
+					w.requireGold(-1, 1)
+				})
+			})
+		}
+	}
+}
+
 func TestMoveWaitsForTheOutcome(t *testing.T) {
 	ref := troupe.ID("account", 0)
 	for name, operation := range map[string]func(*troupe.Node) error{
