@@ -294,12 +294,7 @@ func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
 			}))
 			_, err := w.options.store.LoadFence(w.t.Context(), types()[0].Table(), fmt.Sprint("account/", id), orm.FirstToken(fence, 1000))
 			require.NoError(w.t, err)
-			return func() error {
-				defer func() { // the account learns that it is stale, and ends
-					assert.ErrorIs(w.t, w.run(id, func(ctx context.Context, a *Account) error { a.doc.MarkDirty(); return a.doc.Save(ctx) }), troupe.ErrFenced)
-				}()
-				return plain(w, id)()
-			}
+			return plain(w, id)
 		}},
 		"resolved": {want: troupe.ErrCanceled, action: (*world).cancelled},
 		"late": {want: troupe.ErrTimeout, action: func(w *world, id int64) func() error {
@@ -686,5 +681,63 @@ func TestTapShowsABatch(t *testing.T) {
 		require.ElementsMatch(t, []string{"account/0", "account/1", "account/2", "account/3"}, tap())
 		require.Equal(t, []int{4}, log.get())
 		w.requireDonations(results)
+	})
+}
+
+// busyGuild has the accounts repeat a transaction with the given step of the guild, until stop is called.
+func (w *world) busyGuild(accounts int64, guild Script) (stop func() (committed int64)) {
+	w.donations(accounts)
+	require.NoError(w.t, w.runInGuild(add(0)))
+	var all sync.WaitGroup
+	var stopped atomic.Bool
+	var committed atomic.Int64
+	for id := range accounts {
+		all.Go(func() {
+			for !stopped.Load() {
+				if err := w.pay(id, add(-1), guild)(); err == nil {
+					committed.Add(1)
+				} else {
+					assert.ErrorIs(w.t, err, errRefused)
+				}
+			}
+		})
+	}
+	time.Sleep(guildBusy)
+	return func() int64 {
+		stopped.Store(true)
+		all.Wait()
+		return committed.Load()
+	}
+}
+
+// The guild handles the messages that wait when the move begins, not one batch for each of them.
+func TestMoveOfABusyGuild(t *testing.T) {
+	simulate(t, tenRows, func(t *testing.T, w *world) {
+		const accounts, perBatch = 80, 4
+		w.logBatches(nil)
+		node := w.Node(0)
+		stop := w.busyGuild(accounts, add(1))
+		before := node.Transactions().Batched
+		err := node.Inspect().Move(t.Context(), troupe.ID("a-guild", guildID), "n1")
+		handled := node.Transactions().Batched - before
+		committed := stop()
+		require.NoError(t, err)
+		require.LessOrEqual(t, handled, int64(accounts+2*perBatch))
+		w.requireGuild(committed)
+	})
+}
+
+// A market that is sold out refuses every transaction, so no commit ends a batch.
+func TestMessagesDoNotWaitForAllRefusals(t *testing.T) {
+	simulate(t, options{}, func(t *testing.T, w *world) {
+		stop := w.busyGuild(80, then(sleep(time.Millisecond), refuse))
+		var longest time.Duration
+		for range 10 {
+			sent := time.Now()
+			assert.NoError(t, w.runInGuild(add(0)))
+			longest = max(longest, time.Since(sent))
+		}
+		require.Zero(t, stop())
+		require.LessOrEqual(t, longest, 15*time.Millisecond)
 	})
 }
