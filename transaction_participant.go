@@ -33,19 +33,11 @@ const (
 // participation is one actor in one transaction, or in one batch. It belongs to the actor's turn.
 // Defer end before any other call.
 type participation struct {
-	cell   *cell
-	docs   txn.Participant // from phaseUnsent on
-	fences fenceChecker    // the same documents, without a job's visitor
-	phase  txPhase
+	cell  *cell
+	docs  txn.Participant // from phaseUnsent on
+	phase txPhase
 	// unresolved is why the actor stays in phaseInDoubt. It is nil after a panic.
 	unresolved error
-}
-
-// fenceChecker is a txn.Participant that can tell whether it has caused an ErrFenced.
-type fenceChecker interface {
-	// CheckFences ends the activation if the database would refuse one of its prepared writes again.
-	// Call it after the outcome "not committed", and before End.
-	CheckFences(ctx context.Context)
 }
 
 // begin takes the before-image. If it fails, it returns the step to blame.
@@ -55,7 +47,6 @@ func (p *participation) begin(ctx context.Context, request *txRequest) (Step, er
 	}
 	docs, err := participantOf(p.cell)
 	if err == nil {
-		p.fences = docs.(fenceChecker) // package orm has the only implementation
 		docs = request.visitor.wrap(docs)
 		err = docs.Begin(ctx)
 	}
@@ -169,7 +160,7 @@ func (p *participation) settle(ctx context.Context, result txResult, final bool)
 		p.phase = phaseNotCommitted
 		// The database does not name the stale participant, which would fail all its later transactions.
 		if errors.Is(result.Cause, ErrFenced) {
-			p.fences.CheckFences(ctx)
+			p.docs.CheckFences(ctx)
 		}
 	}
 	return result, nil

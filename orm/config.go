@@ -28,9 +28,10 @@ type Config struct {
 	// after the turn that made it, if the database keeps up. Defaults to 1 s.
 	FlushEvery time.Duration
 
-	// CommitInterval is the least time between the transactions of one writer, unless a full batch
-	// waits. Saves then share transactions on a fast database too, which uses less CPU. A Save waits up to
-	// that much longer. It must not exceed 1/4 of FlushEvery. Defaults to 0.
+	// CommitInterval is the least time between one writer's commits of saves, unless MaxBatchDocs
+	// documents wait when a commit ends. Saves then share commits on a fast database too, which uses less
+	// CPU. A Save waits up to that much longer, but troupe.Atomically does not.
+	// It must not exceed 1/4 of FlushEvery. Defaults to 0.
 	CommitInterval time.Duration
 
 	// FenceDelay is how long the fence of a load waits to be written in a batch with other fences,

@@ -258,8 +258,8 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 	return Token{}, ctx.Err()
 }
 
-// CheckFences ends the owner if the row of a prepared write no longer carries its load. It makes one
-// attempt, because the owner is blocked, and the next refused transaction checks again.
+// CheckFences implements txn.Participant. It makes one attempt,
+// because the owner is blocked, and the next refused transaction checks again.
 func (p *participant) CheckFences(ctx context.Context) {
 	u := p.unit
 	for _, w := range p.writes {

@@ -43,6 +43,9 @@ type Participant interface {
 	// Resolve determines the outcome of a prepared transaction from the database, and makes it
 	// final. It retries until ctx ends. After an error, the caller must call Abandon.
 	Resolve(ctx context.Context) (committed bool, err error)
+	// CheckFences ends the activation if the database would refuse one of its prepared writes again.
+	// Call it after the outcome "not committed", and before End.
+	CheckFences(ctx context.Context)
 	// End publishes the state as saved, or restores the before-image.
 	End(committed bool)
 	// Abandon ends the activation, because it cannot learn the outcome.

@@ -343,6 +343,18 @@ func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
 	}
 }
 
+// Only the first transaction fails, because the lock might have been on its account.
+func TestBatchWaitsForALockOnTheActorsRow(t *testing.T) {
+	simulate(t, options{}, func(t *testing.T, w *world) {
+		actions := w.donations(16)
+		released := time.Now().Add(3 * guildBusy)
+		w.logBatches(func([]string) error { return map[bool]error{true: orm.ErrLocked}[time.Now().Before(released)] })
+		results := w.atGuild(actions...)()
+		require.ErrorContains(t, results[0], orm.ErrLocked.Error())
+		w.requireDonations(results, 0)
+	})
+}
+
 // The batch has the transaction that an account has given up, and its next one.
 func TestBatchWithOneAccountTwice(t *testing.T) {
 	simulate(t, options{}, func(t *testing.T, w *world) {
