@@ -41,7 +41,7 @@ func (s *stream) awaitSender(ctx context.Context) error {
 
 // Carry implements troupe.Carrier.
 func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (number uint64, at troupe.Mark, err error) {
-	raised, err := q.raises(ctx)
+	raised, err := q.likelyRaises(ctx)
 	if err == nil && raised.isUnderWay() {
 		err = errRaising
 	}
@@ -59,7 +59,7 @@ func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, le
 	if stored == 0 {
 		return 0, last, err
 	}
-	if stale := q.checkRaises(ctx, len(raised)); stale != nil { // the messages may lie beyond an end (M12)
+	if stale := checkRaises(ctx, q.raises, len(raised)); stale != nil { // the messages may lie beyond an end (M12)
 		return 0, last, stale
 	}
 	q.cfg.Metrics.Sent(stored, time.Since(time.UnixMicro(letters[0].At)))
@@ -150,7 +150,7 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 		}
 	}
 	for conflicts := 0; len(a.letters) > 0 && err == nil; {
-		if err := a.q.checkRaises(ctx, a.raised); err != nil {
+		if err := checkRaises(ctx, a.q.likelyRaises, a.raised); err != nil {
 			return err
 		}
 		l := &a.letters[0]

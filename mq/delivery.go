@@ -34,6 +34,8 @@ type delivery struct {
 	head atomic.Uint64
 	// seen is head, or a later internal message.
 	seen atomic.Uint64
+	// decided is the sequence number up to which awaitEnd has nothing to wait for. Only read uses it.
+	decided uint64
 	// parked is the parked stream, once a message is parked.
 	parked atomic.Pointer[jetstream.Stream]
 }
@@ -208,15 +210,25 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 
 // awaitEnd returns when it is known whether a message lies beyond the stream's end (M12).
 func (d *delivery) awaitEnd(ctx context.Context, r *record) error {
-	for r.Number != 0 {
+	for r.Number != 0 && r.Seq > d.decided {
+		stored := r.Seq
+		if d.r.q.view.isSlow() { // one query then decides all messages that were stored before it
+			state, _, err := d.s.state(ctx)
+			if err != nil {
+				return err
+			}
+			stored = max(stored, state.LastSeq)
+		}
 		raised, err := d.r.q.raises(ctx)
 		if err != nil {
 			return err
 		}
-		if raise, end := raised.endOf(d.s.part); raise == nil || raise.isComplete() || !end.Less(troupe.Mark{Era: d.s.era, Seq: r.Seq}) {
-			break
-		}
-		if !sleep(ctx, nil, readAgain) {
+		switch raise, end := raised.endOf(d.s.part); {
+		case raise == nil || raise.isComplete() || d.s.era < end.Era:
+			d.decided = stored
+		case d.s.era == end.Era && r.Seq <= end.Seq:
+			d.decided = end.Seq
+		case !sleep(ctx, nil, readAgain):
 			return ctx.Err()
 		}
 	}

@@ -164,8 +164,8 @@ type view struct {
 }
 
 type readRaises struct {
-	raises raises
-	asked  time.Time
+	raises          raises
+	asked, answered time.Time
 }
 
 // isYounger reports whether the query began less than d before now. The monotonic clock stops while a
@@ -175,6 +175,12 @@ func (r *readRaises) isYounger(d time.Duration, now time.Time) bool {
 		d /= 10 // senders wait for the change
 	}
 	return r != nil && now.Sub(r.asked) < d && now.UnixNano()-r.asked.UnixNano() < int64(d)
+}
+
+// isSlow reports whether the last query took a large part of the time for which its result holds.
+func (v *view) isSlow() bool {
+	last := v.last.Load()
+	return last != nil && last.answered.Sub(last.asked) > trustFor/4
 }
 
 // known returns the raises that were read last, however long ago.
@@ -209,15 +215,24 @@ func (q *Queue) raises(ctx context.Context) (raises, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: read the number of partitions: %w", ErrNotReady, err)
 	}
-	v.last.Store(&readRaises{data.Raises, asked})
+	v.last.Store(&readRaises{data.Raises, asked, time.Now()})
 	return data.Raises, nil
+}
+
+// likelyRaises is raises, but also accepts the result of a slow query that has just ended. It suffices to
+// choose a stream, but not to count a message as stored.
+func (q *Queue) likelyRaises(ctx context.Context) (raises, error) {
+	if last := q.view.last.Load(); q.view.isSlow() && !last.raises.isUnderWay() && time.Since(last.answered) < trustFor*3/4 {
+		return last.raises, nil
+	}
+	return q.raises(ctx)
 }
 
 var errRaising = fmt.Errorf("%w: the number of partitions is being raised", ErrNotReady)
 
-// checkRaises fails if a raise has begun since there were n.
-func (q *Queue) checkRaises(ctx context.Context, n int) error {
-	raised, err := q.raises(ctx)
+// checkRaises fails if read finds that a raise has begun since there were n.
+func checkRaises(ctx context.Context, read func(context.Context) (raises, error), n int) error {
+	raised, err := read(ctx)
 	if err == nil && len(raised) != n {
 		return errRaising
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -420,4 +421,59 @@ func TestReadersAreSpread(t *testing.T) {
 		}
 	}
 	require.Len(t, used, 8)
+}
+
+// slowFinds is a store whose queries can be delayed. The delay follows the query, so its result is that old.
+type slowFinds struct {
+	orm.Store
+	delay atomic.Int64
+}
+
+func (s *slowFinds) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
+	rows, err := s.Store.Find(ctx, table, q)
+	sleep(ctx, nil, time.Duration(s.delay.Load()))
+	return rows, err
+}
+
+// TestSlowQueryOfRaises: slow queries delay messages, but neither a sender nor a reader needs one for each message.
+func TestSlowQueryOfRaises(t *testing.T) {
+	for _, count := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			const senders, each = 100, 5
+			w := newWorld(t, Config{})
+			store := &slowFinds{Store: w.store}
+			w.store = store
+			w.start().raise(count)
+			time.Sleep(5 * time.Second)
+			store.delay.Store(int64(2 * trustFor))
+			for i := range senders * each {
+				w.send(fmt.Sprint("from", i%senders), "b", "")
+			}
+			time.Sleep(20 * time.Second)
+			require.Equal(t, senders*each, len(w.saved()["b"]))
+		})
+	}
+}
+
+// TestRaiseWhileQueriesAreSlow: senders that learn late of a raise lose, double and reorder nothing (M12).
+func TestRaiseWhileQueriesAreSlow(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{})
+		store := &slowFinds{Store: w.store}
+		w.store = store
+		w.start().stream()
+		store.delay.Store(int64(3 * trustFor))
+		ended := make(chan error, 1)
+		go func() { ended <- w.queue.RaisePartitions(t.Context(), 2) }()
+		want := make(map[string][]string)
+		for i := range 300 {
+			key := fmt.Sprint("self", i%100)
+			want[key] = append(want[key], fmt.Sprint(i))
+			w.send(key, key, fmt.Sprint(i))
+			time.Sleep(70 * time.Millisecond)
+		}
+		require.NoError(t, <-ended)
+		time.Sleep(time.Minute)
+		require.Equal(t, want, w.saved())
+	})
 }
