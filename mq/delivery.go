@@ -326,6 +326,9 @@ func (d *delivery) bury(ctx context.Context, l postman.Letter, why string, tries
 	if l.Invalid != "" {
 		return d.reject(ctx, &l)
 	}
+	if why == errHeld.Error() { // Config.GiveUp is for receivers that were tried
+		return errHeld
+	}
 	err := d.r.q.bury(ctx, d.s, deadLetterOf(&l, why, tries))
 	if err == nil {
 		d.pending.done(l.To, l.At.Seq)

@@ -22,7 +22,7 @@ type earlier struct {
 	settled time.Time
 }
 
-// errHeld delays a receiver like a failed activation.
+// errHeld delays a receiver like a failed activation, but without a limit.
 var errHeld = errors.New("messages from before the partitions were raised are still pending")
 
 func (e *earlier) holds(to troupe.Ref) bool {

@@ -477,3 +477,19 @@ func TestRaiseWhileQueriesAreSlow(t *testing.T) {
 		require.Equal(t, want, w.saved())
 	})
 }
+
+// TestHeldBeyondGiveUp: a message that waits only for those from before a raise does not become a dead letter.
+func TestHeldBeyondGiveUp(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{GiveUp: time.Minute}).start()
+		w.faults.Store("b: 1", handlerFails)
+		w.send("a", "b", "1")
+		time.Sleep(time.Second)
+		w.raise(2).send("a", "b", "2")
+		time.Sleep(3 * time.Minute)
+		w.faults.Clear()
+		time.Sleep(3 * time.Minute)
+		require.Empty(t, w.dead())
+		require.Equal(t, []string{"1", "2"}, w.saved()["b"])
+	})
+}
