@@ -184,7 +184,10 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error {
 	switch classOf(m.Subject) {
 	case classInternal:
-		return nil // moving the offset would cause the next one, see witness
+		if string(m.Data) != endData {
+			return nil // moving the offset would cause the next one, see witness
+		}
+		fallthrough
 	case classEvent:
 		d.worker.Skip(m.Sequence)
 	case classLetter:

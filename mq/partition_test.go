@@ -493,3 +493,23 @@ func TestHeldBeyondGiveUp(t *testing.T) {
 		require.Equal(t, []string{"1", "2"}, w.saved()["b"])
 	})
 }
+
+// TestRestoreToQuietRaise: a restore is detected although the old streams got no message between the backup
+// and the raise, and none after it.
+func TestRestoreToQuietRaise(t *testing.T) {
+	for _, count := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
+			w.faults.Store("b", cannotActivate)
+			w.raise(count).send("a", "b", "pending")
+			time.Sleep(10 * time.Second)
+			restore := backUp()
+			w.raise(4)
+			w.faults.Clear()
+			time.Sleep(3 * time.Minute)
+			restore()
+			time.Sleep(30 * time.Second)
+			require.Equal(t, []string{"pending"}, w.saved()["b"])
+		})
+	}
+}

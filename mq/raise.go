@@ -159,7 +159,7 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 			return nil, err
 		}
 		request, cancel := context.WithTimeout(ctx, s.timeout)
-		ack, err := s.js.Publish(request, s.name+barrierSubject, nil)
+		ack, err := s.js.Publish(request, s.name+barrierSubject, []byte(endData))
 		if err == nil {
 			_, _, err = s.state(request) // for the era
 		}

@@ -26,6 +26,10 @@ const witnessSubject = "." + kindName + ".0.read"
 // barrierSubject ends the subject of messages that say nothing.
 const barrierSubject = "." + kindName + ".0.here"
 
+// endData is the data of a barrier that a raise has stored. It moves the reader's offset, and so the
+// witness: the stream may get no further message that would reveal a restore to before the raise.
+const endData = "end"
+
 // sentSuffix ends the subject of a message that stands in for a sender's last message, which was purged.
 const sentSuffix = ".troupe-sent"
 
