@@ -29,6 +29,8 @@ const (
 	headerConsumer = "Troupe-Consumer"
 	// headerRetryOf is the sequence number of the message that SendAgain repeats, in the same era.
 	headerRetryOf = "Troupe-Retry-Of"
+	// headerRetryFrom replaces headerRetryOf if that message was in a partition. It has the fields of origin.
+	headerRetryFrom = "Troupe-Retry-From"
 )
 
 // deadLetter is a letter that is about to be buried.
@@ -149,6 +151,36 @@ func (q *Queue) bury(ctx context.Context, s *stream, d deadLetter) error {
 // deadLetterOf returns the dead letter for a message of the main stream.
 func deadLetterOf(l *postman.Letter, why string, tries int) deadLetter {
 	return deadLetter{to: l.To, method: l.Method, args: l.Args, json: l.JSON, from: l.From, why: why, tries: tries, id: fmt.Sprint(l.At.Era, "-", l.At.Seq)}
+}
+
+// origin identifies a message of a partition. It is zero for the main stream.
+type origin struct {
+	Partition partition
+	Era, Seq  uint64
+}
+
+// originOf returns the message that has become the dead letter with that id, or zero.
+func originOf(id string) (o origin) {
+	var number, count int
+	if _, err := fmt.Sscanf(id, "_%dof%d-%d-%d", &number, &count, &o.Era, &o.Seq); err != nil {
+		return origin{}
+	}
+	o.Partition = partition(count + number - 1)
+	return o
+}
+
+func (o origin) writeTo(header nats.Header) {
+	if o != (origin{}) {
+		header.Set(headerRetryFrom, fmt.Sprint(o.Partition, o.Era, o.Seq))
+	}
+}
+
+// parseOrigin is the reverse of writeTo. It returns zero for an invalid header, which a program may have set.
+func parseOrigin(text string) (o origin) {
+	if _, err := fmt.Sscan(text, &o.Partition, &o.Era, &o.Seq); err != nil {
+		return origin{}
+	}
+	return o
 }
 
 // deadSince returns the sequence numbers of the messages that were dead-lettered after a reader saved
@@ -280,6 +312,7 @@ func (q *Queue) SendAgain(ctx context.Context, number uint64) error {
 	if seq, ok := strings.CutPrefix(id, fmt.Sprint(s.era, "-")); ok {
 		m.Header.Set(headerRetryOf, seq)
 	}
+	originOf(id).writeTo(m.Header)
 	if d.Consumer != "" {
 		m.Subject = eventSubject(s.name, sender, d.Method)
 		m.Header.Set(headerConsumer, d.Consumer)

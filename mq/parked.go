@@ -39,6 +39,7 @@ func (s *stream) park(ctx context.Context, to troupe.Ref, r *record) (uint64, er
 		headerAt:      {strconv.FormatInt(r.At, 10)},
 		headerRetryOf: {strconv.FormatUint(r.RetryOf, 10)},
 	}}
+	r.RetryFrom.writeTo(m.Header)
 	setTrace(m.Header, r.Trace)
 	if r.JSON {
 		m.Header.Set(headerType, typeJSON)

@@ -513,3 +513,29 @@ func TestRestoreToQuietRaise(t *testing.T) {
 		})
 	}
 }
+
+// TestRetryOfPartitionAfterRestore: a restore leaves no dead letter for the retry of a message that it
+// delivers again or rolls back. The retry of a message that was a dead letter at the backup stays.
+func TestRetryOfPartitionAfterRestore(t *testing.T) {
+	for _, count := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			w, backUp := worldWithBackups(t, Config{Keep: time.Minute, Tries: 8})
+			w.faults.Store("b", handlerFails)
+			w.raise(count).send("a", "b", "dead")
+			time.Sleep(30 * time.Second)
+			w.send("a", "b", "pending")
+			time.Sleep(5 * time.Second)
+			restore := backUp()
+			time.Sleep(30 * time.Second)
+			require.Len(t, w.dead(), 2)
+			w.faults.Clear()
+			w.retryAll()
+			for range 2 {
+				time.Sleep(2 * time.Minute)
+				restore()
+				w.retryAll()
+				require.ElementsMatch(t, []string{"dead", "pending"}, w.saved()["b"], count)
+			}
+		})
+	}
+}

@@ -30,6 +30,8 @@ type record struct {
 	Data   []byte
 	// RetryOf is the Seq of the message whose dead letter was sent again as this one, or 0.
 	RetryOf uint64
+	// RetryFrom replaces RetryOf if that message was in a partition.
+	RetryFrom origin
 	// Trace is troupe.Letter.Trace.
 	Trace string
 
@@ -42,6 +44,9 @@ func recordOf(m *jetstream.RawStreamMsg) *record {
 	r.Number, _ = strconv.ParseUint(m.Header.Get(headerNumber), 10, 64) // programs send neither header
 	r.At, _ = strconv.ParseInt(m.Header.Get(headerAt), 10, 64)
 	r.RetryOf, _ = strconv.ParseUint(m.Header.Get(headerRetryOf), 10, 64)
+	if from := m.Header.Get(headerRetryFrom); from != "" {
+		r.RetryFrom = parseOrigin(from)
+	}
 	r.Trace = traceOf(m.Header).Traceparent()
 	return r
 }

@@ -252,7 +252,11 @@ func (p *repair) isKnown(ctx context.Context, m *record, l *postman.Letter) (boo
 func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 	l := p.s.letterOf(m)
 	why := "in doubt: a program sent it after the backup from which the database was restored"
-	keep := !p.dead[m.Seq] && !p.examined[m.RetryOf]
+	duplicate, err := p.isDuplicate(ctx, m, l)
+	if err != nil {
+		return err
+	}
+	keep := !p.dead[m.Seq] && !duplicate
 	switch {
 	case keep && m.Number != 0:
 		why = "in doubt: the documents of its sender do not know it, since the database was restored to an earlier state"
@@ -271,6 +275,22 @@ func (p *repair) remove(ctx context.Context, m *record, suffix string) error {
 		}
 		return p.delete(ctx, m, suffix)
 	})
+}
+
+// isDuplicate reports whether a message retries one that a repair delivers again or rolls back. The readers
+// of the partitions begin after this repair, so their documents are still those of the backup.
+func (p *repair) isDuplicate(ctx context.Context, m *record, l postman.Letter) (bool, error) {
+	from := m.RetryFrom
+	if from.Partition == mainStream {
+		return p.examined[m.RetryOf], nil
+	}
+	data, err := readerInDatabase(ctx, p.r.q.node, from.Partition)
+	if err != nil || data.Era != from.Era {
+		return err == nil && data.Era < from.Era, err
+	}
+	saved := p.s.offsetsOf(data)
+	l.At.Seq = from.Seq
+	return saved.isPending(&l), nil
 }
 
 // removeRolledBack deletes an event or a stand-in that its sender does not know. As the sender's last
