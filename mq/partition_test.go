@@ -539,3 +539,31 @@ func TestRetryOfPartitionAfterRestore(t *testing.T) {
 		})
 	}
 }
+
+// TestStaleRaise: a paused reader that goes on with its raise deletes no stream that its successor has put to use.
+func TestStaleRaise(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start().raise(2)
+		w.faults.Store("b", cannotActivate)
+		w.send("a", "b", "1")
+		time.Sleep(5 * time.Second)
+		err := w.queue.createPartitions(t.Context(), 1, 2)
+		w.faults.Clear()
+		time.Sleep(time.Minute)
+		require.Equal(t, []string{"1"}, w.saved()["b"])
+		require.ErrorIs(t, err, errRaising)
+	})
+}
+
+// TestRefusedRaiseFreesSpace: a raise for which the server has no space leaves the space that the main stream needs.
+func TestRefusedRaiseFreesSpace(t *testing.T) {
+	t.Parallel()
+	url := configuredServer(t, "jetstream { DIR, max_file_store: 4GB }").ClientURL()
+	w := newWorld(t, Config{Servers: []string{url}}).start()
+	s := w.stream()
+	require.ErrorContains(t, w.queue.RaisePartitions(t.Context(), 8), "max_file_store")
+	for _, suffix := range []string{parkedSuffix, historySuffix} {
+		_, err := s.auxiliary(t.Context(), suffix, true)
+		require.NoError(t, err, suffix)
+	}
+}

@@ -5,6 +5,7 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -176,9 +177,28 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 	return ends, nil
 }
 
-// createPartitions deletes the streams of all counts above the current one, and creates those of count.
-// A failed raise leaves such streams, and so does a database that is restored to before a raise.
+// createPartitions creates the streams of count. If the server refuses one, it deletes the others: the
+// space that they reserve could keep the streams in use from getting a parked stream and a history.
 func (q *Queue) createPartitions(ctx context.Context, current, count int) error {
+	if err := q.deleteUnused(ctx, current); err != nil {
+		return err
+	}
+	err := eachAtOnce(partitionsOf(count), func(p partition) error {
+		s, err := q.openPartition(ctx, p)
+		if err == nil {
+			q.lost(s) // the next attempt may delete it
+		}
+		return err
+	})
+	if isRefused(err) {
+		err = errors.Join(err, q.deleteUnused(ctx, current))
+	}
+	return err
+}
+
+// deleteUnused deletes the streams of all counts above the current one. An interrupted raise leaves such
+// streams, and so does a database that is restored to before a raise.
+func (q *Queue) deleteUnused(ctx context.Context, current int) error {
 	main, err := q.open(ctx)
 	if err != nil {
 		return err
@@ -192,20 +212,20 @@ func (q *Queue) createPartitions(ctx context.Context, current, count int) error 
 	}
 	for p := partition(2 * current); p < 2*maxPartitions; p++ {
 		for _, suffix := range p.suffixes() {
-			if name := p.name(q.cfg.Name) + suffix; exists[name] {
-				if err := main.js.DeleteStream(ctx, name); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
-					return fmt.Errorf("delete the unused stream %s: %w", name, err)
-				}
+			name := p.name(q.cfg.Name) + suffix
+			if !exists[name] {
+				continue
+			}
+			// This reader may have been paused, and its successor may have raised the partitions (M12).
+			if raised, err := q.raises(ctx); err != nil || raised.target() != current {
+				return cmp.Or(err, errRaising)
+			}
+			if err := main.js.DeleteStream(ctx, name); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
+				return fmt.Errorf("delete the unused stream %s: %w", name, err)
 			}
 		}
 	}
-	return eachAtOnce(partitionsOf(count), func(p partition) error {
-		s, err := q.openPartition(ctx, p)
-		if err == nil {
-			q.lost(s) // the next attempt may delete it
-		}
-		return err
-	})
+	return nil
 }
 
 // tendPartitions completes a raise, and activates the partitions' readers, until the main reading ends.
