@@ -143,7 +143,9 @@ func TestRaiseKeepsOrder(t *testing.T) {
 		w.start()
 		send()
 		status := w.queue.Status(t.Context())
-		require.Equal(t, []int{4, 1, 3}, []int{status.Waiting, status.Parked, status.InTrouble})
+		require.Equal(t, []int{4, 1, 1}, []int{status.Waiting, status.Parked, status.InTrouble})
+		require.Len(t, status.Troubles, 1)
+		require.Contains(t, status.Troubles[0].Reason, "the handler has a bug")
 
 		w.faults.Delete(late + ": 0")
 		time.Sleep(time.Minute)

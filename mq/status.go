@@ -82,6 +82,14 @@ func (s *Status) add(o Status) {
 	}
 	s.Troubles = append(s.Troubles, o.Troubles...)
 	slices.SortStableFunc(s.Troubles, func(a, b Trouble) int { return a.Since.Compare(b.Since) })
+	listed := make(map[string]bool) // the oldest entry of a receiver is why later streams hold it back
+	s.Troubles = slices.DeleteFunc(s.Troubles, func(t Trouble) bool {
+		again := listed[t.Actor]
+		if listed[t.Actor] = true; again {
+			s.InTrouble--
+		}
+		return again
+	})
 	s.Troubles = s.Troubles[:min(len(s.Troubles), maxTroubles)]
 }
 
