@@ -218,3 +218,58 @@ func threeServers(t *testing.T, first, then int) {
 		require.Equal(t, letters, next, "writer %d: %q", w, got)
 	}
 }
+
+// TestGrowthWithLateNode: a node that has not heard of the new servers reconnects to one of them. It must
+// not create a partition there, because the copy from the single server would replace it.
+func TestGrowthWithLateNode(t *testing.T) {
+	if testing.Short() {
+		t.Skip("three real nodes")
+	}
+	const partitions = 8
+	store, dir, ports := ormtest.NewMemory(), t.TempDir(), freePorts(t, 4)
+	start := func(i int, lookEvery time.Duration) *member {
+		m := startMemberNode(t, store, dir, ports, i, Config{MaxBytes: 16 << 20, SyncLater: true, lookEvery: lookEvery})
+		t.Cleanup(func() { m.stop(t) })
+		require.NoError(t, m.node.Start(t.Context()))
+		return m
+	}
+	first, late := start(0, 0), start(3, time.Hour)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	var writing sync.WaitGroup
+	defer writing.Wait()
+	defer cancel()
+	require.NoError(t, late.queue.Wait(ctx))
+	require.NoError(t, first.queue.RaisePartitions(ctx, partitions))
+
+	var grown atomic.Bool
+	sent := make([][]string, 2*partitions)
+	for i := range sent {
+		writing.Go(func() {
+			for n := uint64(1); !grown.Load(); n++ {
+				text := fmt.Sprint(n)
+				l := troupe.Letter{Number: n, At: time.Now().UnixMicro(), To: troupe.ID("box", int64(i)), Method: boxTake.Name}
+				l.Args = append([]byte{2<<3 | 2, byte(len(text))}, text...)
+				for stored := uint64(0); stored != n; { // as an outbox does, which also ignores the errors
+					if !sleep(ctx, nil, 50*time.Millisecond) {
+						return
+					}
+					stored, _, _ = late.queue.Carry(ctx, troupe.ID("sender", int64(i)), troupe.Mark{}, []troupe.Letter{l})
+				}
+				sent[i] = append(sent[i], text)
+			}
+		})
+	}
+	start(1, 0)
+	start(2, 0)
+	require.Eventually(t, func() bool {
+		l := first.queue.here().layout
+		return len(l.Servers) == maxServers && l.From == ""
+	}, time.Minute, poll)
+	grown.Store(true)
+	writing.Wait()
+	require.NoError(t, ctx.Err())
+	for i, want := range sent {
+		assertSoon(func() bool { return len(textsOf(t, first.db, int64(i))) >= len(want) })
+		require.Equal(t, want, textsOf(t, first.db, int64(i)), "box %d", i)
+	}
+}

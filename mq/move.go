@@ -49,7 +49,8 @@ func (q *Queue) move(l Layout) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range append(raised.partitions(), partitionsOf(raised.target())...) {
+	// The main stream comes last: once it is there, nodes create the partitions that are missing.
+	for _, p := range slices.Concat(raised.partitions()[1:], partitionsOf(raised.target()), []partition{mainStream}) {
 		for _, suffix := range p.suffixes() {
 			if name := p.name(q.cfg.Name) + suffix; !slices.Contains(names, name) {
 				names = append(names, name)

@@ -198,12 +198,11 @@ func (q *Queue) openPartition(ctx context.Context, p partition) (*stream, error)
 			return nil, err
 		}
 	}
-	if p != mainStream { // any node may create a partition, with as many replicas as the main stream
-		main, err := q.open(ctx)
-		if err != nil {
+	if p != mainStream {
+		if _, err := q.open(ctx); err != nil {
 			return nil, err
 		}
-		at.replicas = max(main.letters.CachedInfo().Config.Replicas, 1)
+		at.replicas = replicasNone // see createPartition
 	}
 	s, err := q.openStream(ctx, at.js, p, at.replicas)
 	if err != nil {

@@ -90,7 +90,11 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 		return nil, fmt.Errorf("%w: the server's limit is %d bytes", nats.ErrMaxPayload, js.Conn().MaxPayload())
 	}
 	var err error
-	if s.letters, err = openOrCreate(ctx, js, cfg.streamConfig(p, ""), replicas); err != nil {
+	s.letters, err = openOrCreate(ctx, js, cfg.streamConfig(p, ""), replicas)
+	if p != mainStream && errors.Is(err, jetstream.ErrStreamNotFound) {
+		s.letters, err = createPartition(ctx, js, cfg, p)
+	}
+	if err != nil {
 		return nil, err
 	}
 	info := s.letters.CachedInfo()
@@ -118,6 +122,17 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 	s.era = eraOf(info)
 	s.begin, _ = strconv.ParseUint(info.Config.Metadata[metaBegin], 10, 64) // 0 if it is missing
 	return s, nil
+}
+
+// createPartition creates a partition's stream, with as many replicas as the main stream. Any node may do
+// that, but only on servers that have the main stream now: the connection may have reached new servers, to
+// which Queue.move is still copying the partitions.
+func createPartition(ctx context.Context, js jetstream.JetStream, cfg *Config, p partition) (jetstream.Stream, error) {
+	main, err := openOrCreate(ctx, js, cfg.streamConfig(mainStream, ""), replicasNone)
+	if err != nil {
+		return nil, err
+	}
+	return openOrCreate(ctx, js, cfg.streamConfig(p, ""), max(main.CachedInfo().Config.Replicas, 1))
 }
 
 // eraOf returns when a stream was made, or began anew.
