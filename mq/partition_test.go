@@ -563,7 +563,7 @@ func TestRefusedRaiseFreesSpace(t *testing.T) {
 	url := configuredServer(t, "jetstream { DIR, max_file_store: 4GB }").ClientURL()
 	w := newWorld(t, Config{Servers: []string{url}}).start()
 	s := w.stream()
-	require.ErrorContains(t, w.queue.RaisePartitions(t.Context(), 8), "max_file_store")
+	require.ErrorContains(t, w.queue.RaisePartitions(t.Context(), 8), "for each partition")
 	for _, suffix := range []string{parkedSuffix, historySuffix} {
 		_, err := s.auxiliary(t.Context(), suffix, true)
 		require.NoError(t, err, suffix)

@@ -105,7 +105,7 @@ func remedyFor(err error) string {
 	case strings.Contains(text, "duplicates window"):
 		return "raise jetstream.limits.duplicate_window of the NATS servers to mq.Config.Keep, or lower Keep"
 	case isRefused(err, codeStorage, codeAccountResources, codeMaxStreamBytes):
-		return "raise max_file_store of the NATS servers and max_file of the account to 3 times mq.Config.MaxBytes per replica, or lower MaxBytes"
+		return "raise max_file_store of the NATS servers and max_file of the account to 3 times mq.Config.MaxBytes per replica, plus 2.5 times for each partition, or lower MaxBytes"
 	case isRefused(err, codeNoPeers):
 		return "run a NATS server with JetStream and enough max_file_store for each replica, or set mq.Config.Replicas"
 	case isRefused(err, codeNoLimits, codeNoCluster):
