@@ -22,6 +22,7 @@ const maxConflicts = 5
 
 // The limits of concurrent calls of Carry on a node. With more, requests wait at the server until they
 // time out, and their retries overload it further. A single server syncs each message by itself.
+// The partitions share the servers, so each gets an equal part of the limit.
 const (
 	maxSenders      = 256
 	maxSendersAlone = 32

@@ -569,3 +569,18 @@ func TestRefusedRaiseFreesSpace(t *testing.T) {
 		require.NoError(t, err, suffix)
 	}
 }
+
+// TestPartitionsShareSenderLimit: a raise does not multiply the requests that a node has open at a server.
+func TestPartitionsShareSenderLimit(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start().raise(maxPartitions)
+		total := 0
+		for i, p := range partitionsOf(maxPartitions) {
+			total += cap(w.partition(p).senders)
+			w.send("a", keyIn(p, "to"), fmt.Sprint(i))
+		}
+		require.Equal(t, cap(w.stream().senders), total)
+		time.Sleep(5 * time.Second)
+		require.Len(t, w.saved(), maxPartitions+1)
+	})
+}

@@ -126,7 +126,7 @@ func (r *reading) sweep() {
 // wake activates an actor that is due. It waits while many senders of this node wait for the server,
 // so that other messages do not queue behind all reminders.
 func (r *reading) wake(ctx context.Context, ref troupe.Ref) error {
-	for d := r.current(); d != nil && d.s.waiting.Load() > maxSenders && sleep(ctx, nil, 20*time.Millisecond); {
+	for d := r.current(); d != nil && d.s.waiting.Load() > int64(maxSenders/r.part.among()) && sleep(ctx, nil, 20*time.Millisecond); {
 	}
 	var letters []troupe.Arrival
 	if !r.isSettled() || r.part != mainStream && !r.earlier.Load().isSettled() {

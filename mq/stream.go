@@ -115,10 +115,11 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 		}
 	}
 	s.together = info.Config.AllowAtomicPublish && info.Config.Replicas > 1
-	s.senders = make(chan struct{}, maxSenders)
+	senders := maxSenders
 	if info.Config.Replicas <= 1 {
-		s.senders = make(chan struct{}, maxSendersAlone)
+		senders = maxSendersAlone
 	}
+	s.senders = make(chan struct{}, senders/p.among())
 	s.era = eraOf(info)
 	s.begin, _ = strconv.ParseUint(info.Config.Metadata[metaBegin], 10, 64) // 0 if it is missing
 	return s, nil
