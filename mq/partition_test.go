@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -142,7 +143,9 @@ func TestRaiseKeepsOrder(t *testing.T) {
 		w.start()
 		send()
 		status := w.queue.Status(t.Context())
-		require.Equal(t, []int{4, 1, 3}, []int{status.Waiting, status.Parked, status.InTrouble})
+		require.Equal(t, []int{4, 1, 1}, []int{status.Waiting, status.Parked, status.InTrouble})
+		require.Len(t, status.Troubles, 1)
+		require.Contains(t, status.Troubles[0].Reason, "the handler has a bug")
 
 		w.faults.Delete(late + ": 0")
 		time.Sleep(time.Minute)
@@ -420,4 +423,164 @@ func TestReadersAreSpread(t *testing.T) {
 		}
 	}
 	require.Len(t, used, 8)
+}
+
+// slowFinds is a store whose queries can be delayed. The delay follows the query, so its result is that old.
+type slowFinds struct {
+	orm.Store
+	delay atomic.Int64
+}
+
+func (s *slowFinds) Find(ctx context.Context, table *orm.Table, q orm.Query) ([]orm.Row, error) {
+	rows, err := s.Store.Find(ctx, table, q)
+	sleep(ctx, nil, time.Duration(s.delay.Load()))
+	return rows, err
+}
+
+// TestSlowQueryOfRaises: slow queries delay messages, but neither a sender nor a reader needs one for each message.
+func TestSlowQueryOfRaises(t *testing.T) {
+	for _, count := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			const senders, each = 100, 5
+			w := newWorld(t, Config{})
+			store := &slowFinds{Store: w.store}
+			w.store = store
+			w.start().raise(count)
+			time.Sleep(5 * time.Second)
+			store.delay.Store(int64(2 * trustFor))
+			for i := range senders * each {
+				w.send(fmt.Sprint("from", i%senders), "b", "")
+			}
+			time.Sleep(20 * time.Second)
+			require.Equal(t, senders*each, len(w.saved()["b"]))
+		})
+	}
+}
+
+// TestRaiseWhileQueriesAreSlow: senders that learn late of a raise lose, double and reorder nothing (M12).
+func TestRaiseWhileQueriesAreSlow(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{})
+		store := &slowFinds{Store: w.store}
+		w.store = store
+		w.start().stream()
+		store.delay.Store(int64(3 * trustFor))
+		ended := make(chan error, 1)
+		go func() { ended <- w.queue.RaisePartitions(t.Context(), 2) }()
+		want := make(map[string][]string)
+		for i := range 300 {
+			key := fmt.Sprint("self", i%100)
+			want[key] = append(want[key], fmt.Sprint(i))
+			w.send(key, key, fmt.Sprint(i))
+			time.Sleep(70 * time.Millisecond)
+		}
+		require.NoError(t, <-ended)
+		time.Sleep(time.Minute)
+		require.Equal(t, want, w.saved())
+	})
+}
+
+// TestHeldBeyondGiveUp: a message that waits only for those from before a raise does not become a dead letter.
+func TestHeldBeyondGiveUp(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{GiveUp: time.Minute}).start()
+		w.faults.Store("b: 1", handlerFails)
+		w.send("a", "b", "1")
+		time.Sleep(time.Second)
+		w.raise(2).send("a", "b", "2")
+		time.Sleep(3 * time.Minute)
+		w.faults.Clear()
+		time.Sleep(3 * time.Minute)
+		require.Empty(t, w.dead())
+		require.Equal(t, []string{"1", "2"}, w.saved()["b"])
+	})
+}
+
+// TestRestoreToQuietRaise: a restore is detected although the old streams got no message between the backup
+// and the raise, and none after it.
+func TestRestoreToQuietRaise(t *testing.T) {
+	for _, count := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			w, backUp := worldWithBackups(t, Config{Keep: time.Minute})
+			w.faults.Store("b", cannotActivate)
+			w.raise(count).send("a", "b", "pending")
+			time.Sleep(10 * time.Second)
+			restore := backUp()
+			w.raise(4)
+			w.faults.Clear()
+			time.Sleep(3 * time.Minute)
+			restore()
+			time.Sleep(30 * time.Second)
+			require.Equal(t, []string{"pending"}, w.saved()["b"])
+		})
+	}
+}
+
+// TestRetryOfPartitionAfterRestore: a restore leaves no dead letter for the retry of a message that it
+// delivers again or rolls back. The retry of a message that was a dead letter at the backup stays.
+func TestRetryOfPartitionAfterRestore(t *testing.T) {
+	for _, count := range []int{1, 2} {
+		inVirtualTime(t, func(t *testing.T) {
+			w, backUp := worldWithBackups(t, Config{Keep: time.Minute, Tries: 8})
+			w.faults.Store("b", handlerFails)
+			w.raise(count).send("a", "b", "dead")
+			time.Sleep(30 * time.Second)
+			w.send("a", "b", "pending")
+			time.Sleep(5 * time.Second)
+			restore := backUp()
+			time.Sleep(30 * time.Second)
+			require.Len(t, w.dead(), 2)
+			w.faults.Clear()
+			w.retryAll()
+			for range 2 {
+				time.Sleep(2 * time.Minute)
+				restore()
+				w.retryAll()
+				require.ElementsMatch(t, []string{"dead", "pending"}, w.saved()["b"], count)
+			}
+		})
+	}
+}
+
+// TestStaleRaise: a paused reader that goes on with its raise deletes no stream that its successor has put to use.
+func TestStaleRaise(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start().raise(2)
+		w.faults.Store("b", cannotActivate)
+		w.send("a", "b", "1")
+		time.Sleep(5 * time.Second)
+		err := w.queue.createPartitions(t.Context(), 1, 2)
+		w.faults.Clear()
+		time.Sleep(time.Minute)
+		require.Equal(t, []string{"1"}, w.saved()["b"])
+		require.ErrorIs(t, err, errRaising)
+	})
+}
+
+// TestRefusedRaiseFreesSpace: a raise for which the server has no space leaves the space that the main stream needs.
+func TestRefusedRaiseFreesSpace(t *testing.T) {
+	t.Parallel()
+	url := configuredServer(t, "jetstream { DIR, max_file_store: 4GB }").ClientURL()
+	w := newWorld(t, Config{Servers: []string{url}}).start()
+	s := w.stream()
+	require.ErrorContains(t, w.queue.RaisePartitions(t.Context(), 8), "for each partition")
+	for _, suffix := range []string{parkedSuffix, historySuffix} {
+		_, err := s.auxiliary(t.Context(), suffix, true)
+		require.NoError(t, err, suffix)
+	}
+}
+
+// TestPartitionsShareSenderLimit: a raise does not multiply the requests that a node has open at a server.
+func TestPartitionsShareSenderLimit(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{}).start().raise(maxPartitions)
+		total := 0
+		for i, p := range partitionsOf(maxPartitions) {
+			total += cap(w.partition(p).senders)
+			w.send("a", keyIn(p, "to"), fmt.Sprint(i))
+		}
+		require.Equal(t, cap(w.stream().senders), total)
+		time.Sleep(5 * time.Second)
+		require.Len(t, w.saved(), maxPartitions+1)
+	})
 }
