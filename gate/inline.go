@@ -149,13 +149,14 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	s := l.s
 	s.running = true
 	s.doing = doing{turn: s.doing.turn + 1, of: l}
-	if r.Flags&frame.FlagOneWay == 0 {
+	oneWay := r.Flags&frame.FlagOneWay != 0
+	if !oneWay {
 		s.doing.request = r.Seq
 	}
 	turn, number, pooled := s.doing.turn, l.leaveLocked(), l.watched != nil
 	s.mu.Unlock()
 	// Not on a session's own goroutine, whose stack would keep the size that the handler needs.
-	here := errand{number: turn, spare: pooled && !l.g.readers.coverTurn()}
+	here := errand{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
 	returned := false
 	defer func() {
 		if !returned { // runtime.Goexit in a handler: this goroutine ends
@@ -170,7 +171,7 @@ func (l *link) executeHereLocked(r frame.Request) error {
 		here.turn()
 		here.took = time.Since(l.g.begun) - here.begun
 	}
-	l.g.readers.took(here.took)
+	l.g.readers.took(oneWay, here.took)
 	returned = true
 	s.mu.Lock()
 	if s.doing.endLocked(turn) {

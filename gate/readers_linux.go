@@ -26,8 +26,10 @@ import (
 // check looks after it. GR3 Stop waits until the epoll is closed, not for workers: one may be in a
 // handler, which is the node's affair.
 type readerPool struct {
-	g    *Gate
-	slow atomic.Int64 // until when turns are covered, since the gate's begin; 0: they are not
+	g *Gate
+	// slow is until when turns are covered, since the gate's begin; 0: they are not. Calls that wait
+	// for a save say nothing about one-way requests, such as moves.
+	slow struct{ calls, oneWay atomic.Int64 }
 
 	// Owned by the one worker that waits.
 	ready   [1]metrics.Sample
@@ -259,10 +261,11 @@ func (p *readerPool) cover() {
 // on a busy processor every turn looks slow, and a goroutine for each would make it busier.
 func (p *readerPool) uncoveredLocked() bool { return p.links > 0 && p.waiting == 0 && p.coming == 0 }
 
-// coverTurn is called before a handler runs. It reports whether handlers are slow just now.
-func (p *readerPool) coverTurn() (slow bool) {
-	until := p.slow.Load()
-	if until == 0 || int64(time.Since(p.g.begun)) > until && p.slow.CompareAndSwap(until, 0) {
+// coverTurn is called before a handler runs. It reports whether such handlers are slow just now.
+func (p *readerPool) coverTurn(oneWay bool) (slow bool) {
+	mark := p.slowUntil(oneWay)
+	until := mark.Load()
+	if until == 0 || int64(time.Since(p.g.begun)) > until && mark.CompareAndSwap(until, 0) {
 		return false
 	}
 	p.cover()
@@ -270,10 +273,18 @@ func (p *readerPool) coverTurn() (slow bool) {
 }
 
 // took is told how long a handler ran.
-func (p *readerPool) took(d time.Duration) {
+func (p *readerPool) took(oneWay bool, d time.Duration) {
 	if d >= slowTurn {
-		p.slow.Store(max(p.slow.Load(), int64(time.Since(p.g.begun)+min(coveredTimes*d, coveredMost))))
+		mark := p.slowUntil(oneWay)
+		mark.Store(max(mark.Load(), int64(time.Since(p.g.begun)+min(coveredTimes*d, coveredMost))))
 	}
+}
+
+func (p *readerPool) slowUntil(oneWay bool) *atomic.Int64 {
+	if oneWay {
+		return &p.slow.oneWay
+	}
+	return &p.slow.calls
 }
 
 // check finds workers that are held up. It runs now and then while handlers do.
@@ -282,7 +293,8 @@ func (p *readerPool) check() {
 	defer p.mu.Unlock()
 	if p.uncoveredLocked() {
 		if p.taken == p.checked {
-			p.took(2 * reliefAfter)
+			p.took(false, 2*reliefAfter)
+			p.took(true, 2*reliefAfter)
 			p.helpLocked()
 		} else if p.next < len(p.queue) {
 			p.shareLocked()

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -247,6 +248,21 @@ func TestOneWayHandlerHoldsNobody(t *testing.T) {
 			other.request(1, 2, "")
 			require.Equal(t, "not enough gold", other.expectReply(1).Text)
 			stopGate(t, g)
+		})
+	}
+}
+
+// A call that waits for a save must not keep the readers from running one-way requests themselves.
+func TestSlowTurnsAreCoveredByKindOfRequest(t *testing.T) {
+	for _, oneWay := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			var p readerPool
+			p.init(&Gate{begun: time.Now()})
+			p.took(oneWay, slowTurn)
+			require.True(t, p.coverTurn(oneWay))
+			require.False(t, p.coverTurn(!oneWay))
+			time.Sleep(coveredTimes*slowTurn + time.Millisecond)
+			require.False(t, p.coverTurn(oneWay))
 		})
 	}
 }

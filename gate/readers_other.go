@@ -16,8 +16,8 @@ func (*readerPool) init(*Gate)                           {}
 func (*readerPool) listener(l net.Listener) net.Listener { return l }
 func (*readerPool) pollable(conn net.Conn) net.Conn      { return conn }
 func (*readerPool) cover()                               {}
-func (*readerPool) coverTurn() bool                      { return false }
-func (*readerPool) took(time.Duration)                   {}
+func (*readerPool) coverTurn(bool) bool                  { return false }
+func (*readerPool) took(bool, time.Duration)             {}
 func (*readerPool) check()                               {}
 func (*readerPool) part()                                {}
 func (*readerPool) end()                                 {}
