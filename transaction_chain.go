@@ -37,6 +37,12 @@ func (r *txRequest) withReserve(ctx context.Context) (context.Context, context.C
 	if len(r.Prepared) > 0 {
 		return ctx, func() {}
 	}
+	if t, ok := ctx.(*turnContext); ok { // deriving from t would start its timer too
+		deadline, _ := t.Deadline()
+		earlier := &turnContext{cell: t.cell, chain: t.chain}
+		earlier.deadline.Store(t.stamped() - int64(reserveOf(deadline)))
+		return earlier, earlier.end
+	}
 	return withReserve(ctx)
 }
 
@@ -136,8 +142,10 @@ func withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
 	if !ok {
 		return ctx, func() {}
 	}
-	return context.WithDeadline(ctx, deadline.Add(-min(time.Until(deadline)/10, maxReserve)))
+	return context.WithDeadline(ctx, deadline.Add(-reserveOf(deadline)))
 }
+
+func reserveOf(deadline time.Time) time.Duration { return min(time.Until(deadline)/10, maxReserve) }
 
 // participate runs the first steps of the request, which are those of c, and then the rest of the
 // transaction. It returns only when c knows the outcome (X3). After an error, c does not know it and
