@@ -10,6 +10,7 @@ interface Overview {
   ready: boolean;
   trouble?: string;
   reader: string;
+  partitions?: number;
   servers: { name: string; current: boolean }[] | null;
   waiting: number;
   parked?: number;
@@ -31,14 +32,14 @@ interface Dead {
 
 const t = words(
   {
-    letters: "Durable messages", waiting: "pending", parked: "parked", oldest: "the oldest for", reader: "reader on", none: "No messages are pending.",
+    letters: "Durable messages", waiting: "pending", parked: "parked", oldest: "the oldest for", reader: "reader on", partitions: "partitions", none: "No messages are pending.",
     servers: "Stored on", behind: "down or behind: do not stop another server",
     late: "Delayed receivers", slow: "slow, or has a backlog", dead: "Dead letters", nobody: "No dead letters.", more: "the first 100 of",
     actor: "Actor", since: "For", tries: "Tries", why: "Last error", letter: "Message", from: "From", reason: "Reason", age: "Age", invalid: "no receiver",
     again: "Retry", away: "Discard", againNote: "The message is sent once more, as a new message.", awayNote: "The message is deleted permanently.",
   },
   {
-    letters: "消息", waiting: "等待中", parked: "已暂存", oldest: "最早一条已等待", reader: "读取节点", none: "所有消息均已送达。",
+    letters: "消息", waiting: "等待中", parked: "已暂存", oldest: "最早一条已等待", reader: "读取节点", partitions: "个分区", none: "所有消息均已送达。",
     servers: "保存于", behind: "离线或落后：请勿停止其他服务器",
     late: "消息在等待的 actor", slow: "较慢，或同时消息过多", dead: "死信", nobody: "没有死信。", more: "仅显示前 100 条，共",
     actor: "Actor", since: "已等待", tries: "次数", why: "最近的错误", letter: "消息", from: "来自", reason: "原因", age: "时间", invalid: "无接收者",
@@ -53,7 +54,7 @@ function Queue({ place }: { place: Place }): JSX.Element {
     <>
       <Trouble why={trouble ?? (state?.trouble ? new Error(state.trouble) : undefined)} />
       {state && (
-        <Panel title={t("letters")} note={state.reader && `${t("reader")} ${state.reader}`}>
+        <Panel title={t("letters")} note={state.reader && `${(state.partitions ?? 1) > 1 ? `${state.partitions} ${t("partitions")} · ` : ""}${t("reader")} ${state.reader}`}>
           <p>{state.waiting === 0 ? t("none") : `${count(state.waiting)} ${t("waiting")}${state.parked ? ` (${count(state.parked)} ${t("parked")})` : ""}${state.oldest ? `, ${t("oldest")} ${ago(state.oldest)}` : ""}`}</p>
           {(state.servers?.length ?? 0) > 1 && (
             <p>{t("servers")} {state.servers!.map((s, i) => <>{i > 0 && ", "}{s.current ? s.name : <span class="bad">{s.name} ({t("behind")})</span>}</>)}</p>

@@ -53,7 +53,7 @@ async function run(url, browser) {
     // The example has no failing handler, so these two responses are replaced.
     const at = new Date(Date.now() - 3_600_000).toISOString();
     const replies = {
-      overview: { ready: true, reader: "node-1", servers: [], waiting: 12, parked: 9, oldest: at, dead: 3, troubles: [{ actor: "player/7", since: at, reason: "no such item", tries: 4 }] },
+      overview: { ready: true, reader: "node-1", partitions: 8, servers: [], waiting: 12, parked: 9, oldest: at, dead: 3, troubles: [{ actor: "player/7", since: at, reason: "no such item", tries: 4 }] },
       dead: [
         { number: 1, actor: "player/7", method: "Grant", from: "shop/eu1", reason: "no such item", tries: 15, at },
         { number: 2, actor: "consumer mailer-purchase", consumer: "mailer-purchase", method: "purchase", from: "player/7", reason: "no mail server", tries: 15, at },
@@ -63,6 +63,7 @@ async function run(url, browser) {
     for (const [name, json] of Object.entries(replies)) await page.route(`**/queue/${name}`, (route) => route.fulfill({ json }));
     await page.reload();
     await page.waitForSelector("text=12 pending (9 parked)");
+    await page.waitForSelector("text=8 partitions · reader on node-1");
     await page.waitForSelector("text=no receiver");
     assert.equal(await page.locator("button:text-is('Retry')").count(), 2);
     assert.equal(await page.locator("button:text-is('Discard')").count(), 3);
