@@ -610,6 +610,29 @@ func TestClusterLeaseRefused(t *testing.T) {
 	})
 }
 
+// TestClusterNoTurnWithoutLease: the simulation cannot pause a node between two instructions, so it
+// does not reach the check of the lease before a turn.
+func TestClusterNoTurnWithoutLease(t *testing.T) {
+	kinds := func(int) []troupe.Kind {
+		return []troupe.Kind{troupe.Virtual[clustertest.Notes]("notes", clustertest.OnNode("n3"))}
+	}
+	clustertest.InCluster(t, troupetest.Config{Nodes: 4, Kinds: kinds}, func(t *testing.T, c *troupetest.Cluster, _ *clustertest.World) {
+		home, ref, replied := c.Node(3), troupe.ID("notes", 1), make(chan error, 1)
+		_, err := clustertest.Where(home, ref)
+		require.NoError(t, err)
+		c.Isolate(3)
+		troupe.DoubtLease(home)
+		go func() {
+			_, err := clustertest.Where(home, ref)
+			replied <- err
+		}()
+		time.Sleep(200 * time.Millisecond)
+		require.Empty(t, replied, "I4: a handler ran while the node's lease was in doubt")
+		c.Heal()
+		require.NoError(t, <-replied)
+	})
+}
+
 // TestClusterFlushComesBack: an actor comes back to a node that had it before
 // others did. What that node sent the old way has to arrive first, and the old way
 // leads back to itself by now: its answer, still under the epoch that it had

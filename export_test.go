@@ -24,6 +24,9 @@ func DropKey(n *Node, key string) error {
 	return n.cluster.session.Load().Delete(context.Background(), key, 0)
 }
 
+// DoubtLease makes a node wait for the next renewal of its lease, as it does after a pause.
+func DoubtLease(n *Node) { n.cluster.session.Load().Suspect() }
+
 // LogIndex says how long the cluster's log is.
 func LogIndex(n *Node) uint64 { return n.cluster.meta.Applied() }
 

@@ -102,9 +102,9 @@ var extra = []mutant{
 	{name: "pause-detector", layer: "L0", ablation: true, check: coreTest("pause-hold")},
 	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/model", "-run", "TestFenceAblations"}},
 	{name: "core-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/coresim", "-run", "TestCoreMutants"}},
-	{name: "turn-without-lease", layer: "L2", edits: []edit{
+	{name: "turn-without-lease", layer: "L0", edits: []edit{
 		{"directory.go", "\tif gate == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
-	}, check: nodes()},
+	}, check: []string{".", "-run", "TestClusterNoTurnWithoutLease"}},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
 	}, check: nodes()},
