@@ -28,6 +28,8 @@ type delivery struct {
 	pending pending
 	// dead has the messages that an earlier reader dead-lettered. Constant.
 	dead map[uint64]bool
+	// doubtUntil is the stream's metaDoubt. Constant.
+	doubtUntil int64
 	// indexed is closed when pending has the messages that an earlier reader set aside.
 	indexed chan struct{}
 	// head is the last message that is either done or in pending.
@@ -76,6 +78,9 @@ func (r *reading) newDelivery(s *stream, data *ReaderData, saved offsets) (*deli
 		return nil, err
 	}
 	if d.dead, err = s.deadSince(r.ctx, data); err != nil {
+		return nil, err
+	}
+	if d.doubtUntil, err = s.doubtUntil(r.ctx); err != nil {
 		return nil, err
 	}
 	late := maps.Clone(saved.late)
@@ -195,8 +200,12 @@ func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error 
 		if err := d.awaitEnd(ctx, r); err != nil {
 			return err
 		}
-		l := d.s.letterOf(r)
-		l.Skip = d.dead[m.Sequence]
+		if r.Number != 0 {
+			if err := d.r.extendHorizon(ctx, r); err != nil {
+				return err
+			}
+		}
+		l := d.letterOf(r)
 		if l.Skip && l.Invalid != "" {
 			d.worker.Skip(m.Sequence)
 			break
@@ -259,8 +268,8 @@ func (d *delivery) fetch(ctx context.Context, to troupe.Ref, from, last uint64, 
 		if r == nil {
 			return nil, d.missing(ctx, to, at)
 		}
-		l := d.s.letterOf(r)
-		l.To, l.Skip, size = to, d.dead[r.Seq], size+len(r.Data)
+		l := d.letterOf(r)
+		l.To, size = to, size+len(r.Data)
 		found = append(found, l)
 	}
 	return found, nil

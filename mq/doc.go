@@ -29,6 +29,10 @@
 //     were pending at the backup are made pending again, and those sent later become dead letters.
 //   - M11: purging does not wait for any receiver. A pending message is copied to the parked stream,
 //     and the reader's index points there, before the main stream loses it.
+//   - M16: a sender that has not saved that a message is stored repeats it, and a stream that has lost its
+//     files cannot refuse it. So a new era records until when delivered messages were sent, and its reader
+//     dead-letters the actors' messages up to that time. A reader knows that time exactly, and saves it when
+//     it stops or loses the servers. After a crash, its successor takes the time of its own activation.
 //
 // # Partitions
 //

@@ -17,7 +17,11 @@ func (r *reading) begin(s *stream) error {
 	data := r.state()
 	if s.era > data.Era {
 		if data.Era != 0 && s.begin == 0 {
-			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", "stream", s.name, "read", data.Read)
+			if err := r.noteLoss(s); err != nil {
+				return err
+			}
+			r.q.log.Error("mq: stream was recreated, messages between sender and receiver may be lost", "stream", s.name, "read", data.Read,
+				"remedy", "review the dead letters that are in doubt")
 		}
 		data = ReaderData{Era: s.era, Floor: s.begin, Read: s.begin}
 		r.set(data)
@@ -53,7 +57,9 @@ func (r *reading) begin(s *stream) error {
 		return err
 	}
 	era := max(uint64(time.Now().UnixMicro()), data.Era+1, s.era+1)
-	if err := s.note(r.ctx, map[string]uint64{metaEra: era, metaBegin: floor}); err != nil {
+	metadata := r.doubtMetadata(era)
+	metadata[metaEra], metadata[metaBegin] = era, floor
+	if err := s.note(r.ctx, metadata); err != nil {
 		return err
 	}
 	return errEra

@@ -103,8 +103,11 @@ func TestFormatsOfOnePartition(t *testing.T) {
 			require.NoError(t, err)
 			return w.rows(Documents()[0]) + w.rows(orm.Document[ledgerData]("ledger")), info.Config.Subjects
 		}
+		stored()
+		w.stop() // the reader stores its second document
+		w.start()
 		documents, subjects := stored()
-		require.Regexp(t, `^{"Era":\d+,"Floor":\d+,"Read":\d+,"ReadAt":\d+,"Late":null,"Layout":{"Cluster":0,"Servers":null,"From":""}}{"Got"`, documents)
+		require.Regexp(t, `^({"Era":\d+,"Floor":\d+,"Read":\d+,"ReadAt":\d+,"Late":null,"Layout":{"Cluster":0,"Servers":null,"From":""}}){2}{"Got"`, documents)
 		require.Regexp(t, `"In":{"Era":\d+,"Seq":\d+},"Out":null,"Deleted":false}}$`, documents)
 		require.Equal(t, []string{"game.>"}, subjects)
 

@@ -38,6 +38,7 @@ type ReaderData struct {
 type reader struct {
 	troupe.Actor
 	doc     orm.Doc[ReaderData]
+	pause   orm.Doc[ReaderData] // see pauseKey
 	reading *reading
 	heard   map[string]heard // by node
 	seat    seat
@@ -122,22 +123,31 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	if err := r.doc.Load(ctx, r); err != nil {
 		return err
 	}
+	if err := r.pause.LoadKey(ctx, r, p.pauseKey()); err != nil {
+		return err
+	}
 	r.heard = make(map[string]heard)
 	if r.Node().Health().Lease == "" { // a node by itself has its own server
 		r.doc.Data.Layout.Servers, r.doc.Data.Layout.From = nil, ""
 	}
-	r.reading = newReading(q, p, r.doc.Data)
+	r.reading = newReading(q, p, r)
 	r.reading.raising.Store(len(r.doc.Data.Raises) > 0)
 	r.Attach(readingEnds{r.reading})
 	q.done.Go(r.reading.run)
 	_, err := r.Every(noteEvery, func(context.Context) {
-		r.reading.note(&r.doc.Data)
+		r.note()
 		r.reading.mayPark.Store(p != mainStream || r.allKnowParked())
 		if p != mainStream && r.seat.shouldMove(p, r.Node().Name(), readerHosts(r.Node())) {
 			r.Passivate()
 		}
 	})
 	return err
+}
+
+// note copies the state of the reading into the documents.
+func (r *reader) note() {
+	h := r.reading.note(&r.doc.Data)
+	r.pause.Data = h.pauseRecord(&r.doc.Data)
 }
 
 // allKnowParked reports whether every node that could become the reader knows the parked stream. An
@@ -152,7 +162,7 @@ func (r *reader) allKnowParked() bool {
 func (r *reader) OnDeactivate(context.Context) error {
 	r.reading.stop()
 	<-r.reading.ended
-	r.reading.note(&r.doc.Data)
+	r.note()
 	return nil
 }
 

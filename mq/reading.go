@@ -25,6 +25,7 @@ type reading struct {
 	ctx   context.Context
 	stop  context.CancelFunc
 	ended chan struct{}
+	save  func(context.Context) error // reader.saveNow
 	// mayPark: every node that could become the reader knows the parked stream.
 	mayPark atomic.Bool
 	past    memory // of delivery.retain, which runs once at a time
@@ -35,13 +36,15 @@ type reading struct {
 
 	mu       sync.Mutex
 	data     ReaderData // where it began, and then as the delivery worker says
+	horizon  horizon
 	delivery *delivery
 	// checkpoint is data.Read at a time when the floor had passed the previous checkpoint.
 	checkpoint moment
 }
 
-func newReading(q *Queue, p partition, data ReaderData) *reading {
-	r := &reading{q: q, part: p, data: data, ended: make(chan struct{})}
+// newReading resumes at the loaded documents of a reader.
+func newReading(q *Queue, p partition, of *reader) *reading {
+	r := &reading{q: q, part: p, data: of.doc.Data, horizon: inheritHorizon(&of.doc.Data, &of.pause.Data), save: of.saveNow, ended: make(chan struct{})}
 	r.ctx, r.stop = context.WithCancel(q.ctx)
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -49,8 +52,8 @@ func newReading(q *Queue, p partition, data ReaderData) *reading {
 	return r
 }
 
-// note copies the place into the reader's document, if it has changed.
-func (r *reading) note(data *ReaderData) {
+// note copies the offsets into the reader's document, and returns the horizon that belongs to them.
+func (r *reading) note(data *ReaderData) horizon {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.delivery != nil {
@@ -62,6 +65,7 @@ func (r *reading) note(data *ReaderData) {
 	layout, raised := data.Layout, data.Raises // not ours
 	*data = r.data
 	data.Late, data.Layout, data.Raises = slices.Clone(r.data.Late), layout, raised
+	return r.horizon
 }
 
 // The pauses after something went wrong.
@@ -209,6 +213,7 @@ func (r *reading) follow(s *stream) error {
 	next, wait := d.head.Load()+1, idleAfter
 	for logged := ""; ; sleep(ctx, nil, readAgain) {
 		err := d.read(ctx, &next, &wait)
+		r.pause()
 		state, _, stateErr := s.state(ctx)
 		switch {
 		case ctx.Err() != nil:

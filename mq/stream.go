@@ -59,6 +59,8 @@ const (
 	metaBegin = "troupe.begin"
 	// metaForgotten: letters that were sent before that may have been there (M8).
 	metaForgotten = "troupe.forgotten"
+	// metaDoubt: actors' messages that were sent until then may have been delivered in an earlier era (M16).
+	metaDoubt = "troupe.doubt"
 )
 
 // The headers of letters.

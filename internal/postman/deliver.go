@@ -7,6 +7,7 @@ package postman
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -91,6 +92,11 @@ func (p *Postman) batch(l *line) ([]Letter, time.Duration) {
 func (p *Postman) deliver(l *line, letters []Letter) time.Duration {
 	if letters[0].Invalid != "" {
 		return p.reject(l, letters)
+	}
+	if i := slices.IndexFunc(letters, func(l Letter) bool { return l.Doubt != "" }); i == 0 {
+		return p.bury(l, letters[0], letters[0].Doubt, 0, p.backoff(l.pauses, awayMax))
+	} else if i > 0 {
+		letters = letters[:i]
 	}
 	arrivals := make([]troupe.Arrival, len(letters))
 	for i := range letters {

@@ -30,6 +30,9 @@ type Letter struct {
 	// Invalid is why the message cannot be delivered to any actor. To is zero then, and the message is
 	// dead-lettered without an attempt.
 	Invalid string
+	// Doubt is why the receiver may have processed the message already. The message is dead-lettered
+	// without an attempt.
+	Doubt string
 }
 
 // Config says where letters go. The functions may be called on any goroutine, and block.
