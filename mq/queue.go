@@ -38,17 +38,17 @@ type Queue struct {
 	cancel context.CancelFunc
 	done   sync.WaitGroup // of host, readers and workers
 
-	opening [2 * maxPartitions]chan struct{} // by partition; held by who opens or compares its stream
-	disk    disk                             // host's
-	copied  uint64                           // host's: the cluster to which it has copied what an only server had
-	wake    chan struct{}                    // holds a token when host should look now
+	opening [2 * maxPartitions]attempts // by partition; to open or compare its stream
+	disk    disk                        // host's
+	copied  uint64                      // host's: the cluster to which it has copied what an only server had
+	wake    chan struct{}               // holds a token when host should look now
 	joined  time.Time
 
 	view      view
 	positions positions
 	// agreed: this node has found the database as new as all partitions (M15).
 	agreed    atomic.Bool
-	comparing chan struct{} // held by who finds that out
+	comparing attempts // to find that out
 
 	problems  problems
 	refused   refusals
@@ -78,9 +78,9 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 	}
 	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
 	q.wake, q.joined = make(chan struct{}, 1), time.Now()
-	q.view.reading, q.comparing = make(chan struct{}, 1), make(chan struct{}, 1)
+	q.view.reading, q.comparing.running = make(chan struct{}, 1), make(chan struct{}, 1)
 	for p := range q.opening {
-		q.opening[p] = make(chan struct{}, 1)
+		q.opening[p].running = make(chan struct{}, 1)
 	}
 	q.problems.log, q.problems.open = q.log, make(map[problemKey]*problem)
 	q.ctx, q.cancel = context.WithCancel(context.Background())
@@ -153,16 +153,6 @@ func (q *Queue) Wait(ctx context.Context) error {
 // apiTime bounds one request to the servers. Tests can set Config.requestTimeout instead.
 const apiTime = 2 * time.Second
 
-// acquire takes the only token of a channel.
-func acquire(ctx context.Context, lock chan struct{}) error {
-	select {
-	case lock <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
-	}
-}
-
 // open is openPartition for the main stream.
 func (q *Queue) open(ctx context.Context) (*stream, error) {
 	return q.openPartition(ctx, mainStream)
@@ -177,10 +167,15 @@ func (q *Queue) openPartition(ctx context.Context, p partition) (*stream, error)
 	if s != nil {
 		return s, nil
 	}
-	if err := acquire(ctx, q.opening[p]); err != nil {
-		return nil, err
-	}
-	defer func() { <-q.opening[p] }()
+	err := q.opening[p].run(ctx, func() (err error) {
+		s, err = q.tryOpen(ctx, p)
+		return err
+	})
+	return s, err
+}
+
+// tryOpen is one attempt of openPartition.
+func (q *Queue) tryOpen(ctx context.Context, p partition) (*stream, error) {
 	q.mu.Lock()
 	s, at := q.streams[p], q.site
 	q.mu.Unlock()
@@ -226,17 +221,19 @@ func (q *Queue) openForSenders(ctx context.Context, p partition) (*stream, error
 	if err != nil || s.agrees.Load() {
 		return s, err
 	}
-	if err := acquire(ctx, q.opening[p]); err != nil {
+	err = q.opening[p].run(ctx, func() error {
+		if s.agrees.Load() { // another sender has asked meanwhile
+			return nil
+		}
+		if err := q.compare(ctx, s); err != nil {
+			return fmt.Errorf("%w: %w", ErrNotReady, err)
+		}
+		s.agrees.Store(true)
+		return nil
+	})
+	if err != nil {
 		return nil, err
 	}
-	defer func() { <-q.opening[p] }()
-	if s.agrees.Load() { // another sender has asked meanwhile
-		return s, nil
-	}
-	if err := q.compare(ctx, s); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
-	}
-	s.agrees.Store(true)
 	return s, nil
 }
 

@@ -126,10 +126,11 @@ func (q *Queue) compareAll(ctx context.Context) error {
 		q.agreed.Store(true)
 		return nil
 	}
-	if err := acquire(ctx, q.comparing); err != nil {
-		return err
-	}
-	defer func() { <-q.comparing }()
+	return q.comparing.run(ctx, func() error { return q.compareEach(ctx, raised) })
+}
+
+// compareEach is one attempt of compareAll.
+func (q *Queue) compareEach(ctx context.Context, raised raises) error {
 	if q.agreed.Load() {
 		return nil
 	}

@@ -10,10 +10,12 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
@@ -229,4 +231,35 @@ func TestLaggingLeader(t *testing.T) {
 	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence), errLags, "it is there by now")
 	lags.behind, lags.leader = 1, "a" // others lead in between
 	require.ErrorIs(t, s.confirmMissing(t.Context(), lags, m.Sequence), errLags)
+}
+
+// TestSendersShareAFailure: during an outage, a caller waits for one attempt to open the stream, and not for
+// one attempt of each waiting sender. Queue.host is such a caller, and only it can move the servers.
+func TestSendersShareAFailure(t *testing.T) {
+	t.Parallel()
+	s, err := startServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, StoreDir: t.TempDir()}, &Config{MaxBytes: 1 << 30}, slog.Default())
+	require.NoError(t, err)
+	defer stopServer(s)
+	require.NoError(t, s.DisableJetStream())
+	silent, err := nats.Connect(s.ClientURL()) // takes requests without a response, as servers without a leader do
+	require.NoError(t, err)
+	defer silent.Close()
+	var requests atomic.Int32
+	_, err = silent.Subscribe("$JS.API.STREAM.INFO.*", func(*nats.Msg) { requests.Add(1) })
+	require.NoError(t, err)
+	require.NoError(t, silent.Flush())
+	p := newPlace(t, Config{Servers: []string{s.ClientURL()}, requestTimeout: 500 * time.Millisecond})
+	defer p.stop()
+	require.True(t, assertSoon(func() bool { return requests.Load() > 0 }))
+
+	const senders = 200 // their attempts together would take longer than patience
+	for i := range int64(senders) {
+		p.write(100+i, 1, "")
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	_, err = p.queue.open(ctx)
+	require.ErrorIs(t, err, ErrNotReady)
+	require.NoError(t, ctx.Err())
+	p.crash()
 }
