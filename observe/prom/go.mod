@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/prometheus/client_golang v1.25.0
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261227181820-0587c46162c9
+	github.com/troupe-go/troupe v0.0.0-20261228034253-116d7967da24
 )
 
 require (
