@@ -237,10 +237,7 @@ func TestLaggingLeader(t *testing.T) {
 // one attempt of each waiting sender. Queue.host is such a caller, and only it can move the servers.
 func TestSendersShareAFailure(t *testing.T) {
 	t.Parallel()
-	s, err := startServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, StoreDir: t.TempDir()}, &Config{MaxBytes: 1 << 30}, slog.Default())
-	require.NoError(t, err)
-	defer stopServer(s)
-	require.NoError(t, s.DisableJetStream())
+	s := configuredServer(t, "") // without JetStream
 	silent, err := nats.Connect(s.ClientURL()) // takes requests without a response, as servers without a leader do
 	require.NoError(t, err)
 	defer silent.Close()
