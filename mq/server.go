@@ -178,8 +178,23 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 
 func stopServer(s ownServer) {
 	if s != nil {
+		awaitRequests(s)
 		s.Shutdown()
 		s.WaitForShutdown()
+	}
+}
+
+// awaitRequests waits up to apiTime until a single server has finished its JetStream requests. Shutdown does not
+// close the files of a stream that is being created.
+func awaitRequests(own ownServer) {
+	s, ok := own.(*server.Server)
+	if !ok || s.JetStreamIsClustered() {
+		return
+	}
+	for begin := time.Now(); time.Since(begin) < apiTime; time.Sleep(time.Millisecond) {
+		if status, err := s.Jsz(nil); err != nil || status.API.Inflight == 0 {
+			return
+		}
 	}
 }
 

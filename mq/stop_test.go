@@ -4,6 +4,7 @@ package mq
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -47,4 +48,21 @@ func TestStopWhileCatchingUp(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
 	require.NoError(t, q.Stop(ctx))
+}
+
+// TestStopWhileCreatingStreams stops nodes at different moments of their first start. TestMain finds the
+// goroutines of streams that stay open.
+func TestStopWhileCreatingStreams(t *testing.T) {
+	if testing.Short() {
+		t.Skip("240 servers")
+	}
+	for i := range 240 {
+		t.Run(fmt.Sprint(i), func(t *testing.T) {
+			t.Parallel()
+			p := newPlace(t, Config{})
+			require.True(t, assertSoon(func() bool { return p.queue.here().nc != nil }))
+			time.Sleep(time.Duration(i%30) * time.Millisecond)
+			p.stop()
+		})
+	}
 }
