@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261228034253-116d7967da24
+	github.com/troupe-go/troupe v0.0.0-20261228035310-c6bb537bd0a2
 	go.uber.org/goleak v1.3.0
 )
 
