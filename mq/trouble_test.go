@@ -237,7 +237,7 @@ func TestLaggingLeader(t *testing.T) {
 // one attempt of each waiting sender. Queue.host is such a caller, and only it can move the servers.
 func TestSendersShareAFailure(t *testing.T) {
 	t.Parallel()
-	s := configuredServer(t, "") // without JetStream
+	s := configuredServer(t, "")               // without JetStream
 	silent, err := nats.Connect(s.ClientURL()) // takes requests without a response, as servers without a leader do
 	require.NoError(t, err)
 	defer silent.Close()
