@@ -28,7 +28,7 @@ func TestStopWhileCatchingUp(t *testing.T) {
 	for _, s := range servers[1:] {
 		require.True(t, assertSoon(func() bool {
 			info, err := s.Jsz(nil)
-			return err == nil && info.Messages > 0
+			return err == nil && info.Messages > 0 && info.Streams == 3
 		}))
 		messages = append(messages, filepath.Join(s.StoreDir(), server.DEFAULT_GLOBAL_ACCOUNT, "streams", "game", "msgs"))
 	}
@@ -40,6 +40,13 @@ func TestStopWhileCatchingUp(t *testing.T) {
 		require.DirExists(t, dir)
 		require.NoError(t, os.RemoveAll(dir))
 		open(i + 1)
+	}
+	for _, s := range servers[1:] { // NATS does not close the files of a stream that it opens during Shutdown
+		require.True(t, assertSoon(func() bool {
+			info, err := s.Jsz(nil)
+			groups := s.Raftz(&server.RaftzOptions{AccountFilter: server.DEFAULT_GLOBAL_ACCOUNT})
+			return err == nil && info.Streams == 3 && len((*groups)[server.DEFAULT_GLOBAL_ACCOUNT]) >= 3
+		}))
 	}
 	require.True(t, assertSoon(func() bool { return catchingUp(servers[2]) }))
 
