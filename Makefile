@@ -59,7 +59,7 @@ compat: api ## compatibility with the released commits: API, generated code, sto
 
 .PHONY: api
 api: ## compare the public API with that of the released commits
-	@go -C tools run ./cmd/api -root .. -since 4f85915,b20e2b3,595afab -except ../internal/compat/exceptions.txt
+	@go -C tools run ./cmd/api -root .. -since 4f85915,b20e2b3,595afab,47e34258 -except ../internal/compat/exceptions.txt
 
 .PHONY: static
 static: verify gen-check lint ## the checks that run no test
