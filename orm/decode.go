@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"time"
 	"unsafe"
@@ -22,7 +23,7 @@ type decoder struct {
 	// lenient skips members that the type has no field for, instead of failing. The
 	// caller must not save the value without them; see keepUnknown.
 	lenient bool
-	unknown string // the first skipped member, as Type.Member
+	skipped skippedMembers
 
 	depth int
 	zones *zones
@@ -31,6 +32,12 @@ type decoder struct {
 	// much there was.
 	shared []byte
 	chunk  int
+}
+
+// skippedMembers describes the members of a document that its type has no field for.
+type skippedMembers struct {
+	present bool
+	unknown string // the first that is not declared as removed, as Type.Member
 }
 
 // decodeDocument decodes the whole of data.
@@ -247,11 +254,13 @@ func (d *decoder) fieldName(p *shadow.Plan) (int, *valueError) {
 }
 
 func (d *decoder) skipMember(p *shadow.Plan, name []byte) *valueError {
-	if !d.lenient {
-		return d.fail("unknown field %q: keep the field, or raise the version and add an upgrade", name)
-	}
-	if d.unknown == "" {
-		d.unknown = p.Type.Name() + "." + string(name)
+	d.skipped.present = true
+	switch {
+	case slices.Contains(p.Removed, string(name)):
+	case !d.lenient:
+		return d.fail("unknown field %q: keep the field, declare it with was= or removed=, or raise the version and add an upgrade", name)
+	case d.skipped.unknown == "":
+		d.skipped.unknown = p.Type.Name() + "." + string(name)
 	}
 	if bad := d.expect(':'); bad != nil {
 		return bad

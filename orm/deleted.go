@@ -49,13 +49,6 @@ func (t *Type) decodeRow(row *Row, ptr unsafe.Pointer) (tombstone bool, err erro
 	return t.isTombstone(ptr), nil
 }
 
-// keepTombstone removes what upgrades have put into the document at ptr, if data is a tombstone.
-func (t *Type) keepTombstone(data []byte, ptr unsafe.Pointer) {
-	if box := t.outboxAt(ptr); box != nil && box.Deleted && isEncodedTombstone(data) {
-		t.withoutOutbox(ptr, reflect.NewAt(t.goType, ptr).Elem().SetZero)
-	}
-}
-
 // isEncodedTombstone is isTombstone for a document of another version, whose type is not known.
 func isEncodedTombstone(data []byte) bool {
 	var doc any

@@ -226,17 +226,19 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 		b.woken = wakeup.Visit(ctx)
 		return b, nil
 	}
-	unknown, err := typ.decode(row.Schema, row.Data, live)
+	skipped, err := typ.decode(row.Schema, row.Data, live)
 	if err != nil {
 		value.SetZero()
 		return nil, err
 	}
-	if unknown != "" {
+	if skipped.present {
 		b.stored = slices.Clone(row.Data)
+	}
+	if skipped.unknown != "" {
 		if _, logged := db.hasUnknown.LoadOrStore(typ, true); !logged {
 			db.log.Warn("orm: preserving document members that the type has no field for; "+
 				"a newer version added them, or a field was renamed or removed without an upgrade",
-				"type", typ.name, "key", key, "member", unknown)
+				"type", typ.name, "key", key, "member", skipped.unknown)
 		}
 	}
 	b.exists, b.stale = true, row.Schema < typ.version

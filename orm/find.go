@@ -26,7 +26,7 @@ type findRequest struct {
 
 func (r *findRequest) column(path string) (*indexField, Column, error) {
 	for i := range r.typ.indexes {
-		if r.typ.indexes[i].path == path {
+		if r.typ.indexes[i].path == path || r.typ.indexes[i].stored == path {
 			return &r.typ.indexes[i], r.typ.table.Columns[i], nil
 		}
 	}

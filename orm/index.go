@@ -18,7 +18,8 @@ import (
 
 // indexField is a field tagged `orm:"index"`: where it is and its column.
 type indexField struct {
-	path   string
+	path   string // with the current names
+	stored string // with the stored names, which a rename with was= does not change
 	offset uintptr
 	plan   *shadow.Plan
 }
@@ -26,7 +27,7 @@ type indexField struct {
 // makeTable finds the indexed fields and describes the table.
 func (t *Type) makeTable() error {
 	table := &Table{Name: t.name}
-	if err := t.collectIndexes(table, t.plan, "", 0); err != nil {
+	if err := t.collectIndexes(table, t.plan, "", "", 0); err != nil {
 		return err
 	}
 	table.Extract = t.extractStored
@@ -34,18 +35,18 @@ func (t *Type) makeTable() error {
 	return nil
 }
 
-func (t *Type) collectIndexes(table *Table, p *shadow.Plan, prefix string, base uintptr) error {
+func (t *Type) collectIndexes(table *Table, p *shadow.Plan, prefix, storedPrefix string, base uintptr) error {
 	for i := range p.Fields {
 		f := &p.Fields[i]
-		path := prefix + f.Name
+		path, stored := prefix+f.Label, storedPrefix+f.Name
 		if f.Index {
-			if err := t.addIndex(table, indexField{path, base + f.Offset, f.Plan}); err != nil {
+			if err := t.addIndex(table, indexField{path, stored, base + f.Offset, f.Plan}); err != nil {
 				return err
 			}
 			continue
 		}
 		if f.Plan.Form == shadow.FormStruct {
-			if err := t.collectIndexes(table, f.Plan, path+".", base+f.Offset); err != nil {
+			if err := t.collectIndexes(table, f.Plan, path+".", stored+".", base+f.Offset); err != nil {
 				return err
 			}
 			continue
@@ -58,7 +59,7 @@ func (t *Type) collectIndexes(table *Table, p *shadow.Plan, prefix string, base 
 }
 
 func (t *Type) addIndex(table *Table, x indexField) error {
-	c := Column{Name: "ix_" + strings.ToLower(strings.ReplaceAll(x.path, ".", "_")), Path: x.path}
+	c := Column{Name: "ix_" + strings.ToLower(strings.ReplaceAll(x.stored, ".", "_")), Path: x.stored}
 	switch x.plan.Form {
 	case shadow.FormBool, shadow.FormInt, shadow.FormUint, shadow.FormTime:
 		c.Kind = ColumnInt

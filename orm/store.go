@@ -93,7 +93,8 @@ type Table struct {
 type Column struct {
 	// Name is "ix_" and the field's path in lower case.
 	Name string
-	// Path is the field's path in the document, for queries: "Stats.Level".
+	// Path is the field's path in the document, for queries: "Stats.Level". It has the stored
+	// names, so nodes from before and after a rename with was= both accept it.
 	Path string
 	// Kind is the type of its values.
 	Kind ColumnKind

@@ -19,7 +19,7 @@ type Type struct {
 	name     string
 	goType   reflect.Type
 	version  int
-	upgrades map[int]UpgradeFunc
+	upgrades map[int]upgrade
 
 	plan    *shadow.Plan
 	zones   *zones
@@ -30,58 +30,21 @@ type Type struct {
 	compare comparer
 	size    atomic.Int64 // of the last encoded document: the next needs about as much
 
+	// For upgrades: the plan of Outbox, and the stored names that lead to the type's own, if any.
+	outboxPlan *shadow.Plan
+	outboxPath []string
+
 	err error // reported by Open
 }
-
-// UpgradeFunc converts the stored bytes of one version to those of the next. It must depend only on
-// its argument, and must not retain it.
-type UpgradeFunc func(old []byte) ([]byte, error)
 
 // TypeOption is an option of Document.
 type TypeOption func(*Type)
 
 // Version sets the version of the type, 1 or more. Raise it whenever a stored
 // document would no longer decode, or would mean something else. Adding a field needs
-// no new version. Defaults to 1.
+// no new version, and neither does a rename or removal that a tag declares; see Document.
+// Defaults to 1.
 func Version(n int) TypeOption { return func(t *Type) { t.version = n } }
-
-// Upgrade registers a migration of documents from version from to version from+1. It works on the
-// stored JSON, so it is independent of later changes to the Go type.
-func Upgrade(from int, fn UpgradeFunc) TypeOption {
-	return func(t *Type) {
-		if _, dup := t.upgrades[from]; dup {
-			t.fail(fmt.Errorf("%w: %s: two upgrades from version %d", ErrConfig, t.name, from))
-		}
-		t.upgrades[from] = fn
-	}
-}
-
-// UpgradeFrom is Upgrade with Go types: Old is a frozen copy of the struct as
-// it was in version from, New the struct of version from+1.
-func UpgradeFrom[Old, New any](from int, fn func(Old) (New, error)) TypeOption {
-	return func(t *Type) {
-		var z zones
-		label := func(v int) string { return fmt.Sprintf("%s version %d", t.name, v) }
-		oldPlan, err := compileType(label(from), reflect.TypeFor[Old]())
-		t.fail(err)
-		newPlan, err := compileType(label(from+1), reflect.TypeFor[New]())
-		t.fail(err)
-		if t.err != nil {
-			return
-		}
-		Upgrade(from, func(data []byte) ([]byte, error) {
-			var old Old
-			if err := decodeInto(label(from), oldPlan, &z, data, unsafe.Pointer(&old)); err != nil {
-				return nil, err
-			}
-			next, err := fn(old)
-			if err != nil {
-				return nil, err
-			}
-			return encodeFrom(label(from+1), newPlan, &z, nil, unsafe.Pointer(&next))
-		})(t)
-	}
-}
 
 // Comparer detects changes of a T. The default is compiled from the type at registration. A code
 // generator may provide a faster one.
@@ -136,10 +99,15 @@ func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
 // time.Duration, and, recursively, structs, arrays, slices, pointers and maps (with string or
 // integer keys) of these. Fields must be exported or tagged `orm:"-"`. Two pointers to one value
 // are loaded as two values.
+//
+// Tags declare that a stored field was renamed or removed. See "Schema migration" in docs/documents.md.
+//
+//	Gold int64    `orm:"was=Copper"`
+//	_    struct{} `orm:"removed=Title"`
 func Document[T any](name string, options ...TypeOption) *Type {
 	t := &Type{
 		name: name, goType: reflect.TypeFor[T](), version: 1,
-		upgrades: make(map[int]UpgradeFunc), zones: new(zones),
+		upgrades: make(map[int]upgrade), zones: new(zones),
 	}
 	var err error
 	if t.plan, err = compileType(name, t.goType); err != nil {
@@ -147,6 +115,9 @@ func Document[T any](name string, options ...TypeOption) *Type {
 		return t
 	}
 	t.compare = t.plan
+	t.outboxPath = outboxPathOf(t.plan)
+	t.outboxPlan, err = compilePlan(name, reflect.TypeFor[Outbox]())
+	t.fail(err)
 	for _, option := range options {
 		option(t)
 	}
@@ -195,40 +166,31 @@ func (t *Type) encode(ptr unsafe.Pointer) ([]byte, error) {
 	return data, err
 }
 
-// decode reads a stored document into the zero value at ptr, through the
-// upgrades if it is old. A document of the current version may have members that the
-// type has no field for: unknown names the first.
-func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (unknown string, err error) {
+// decode reads a stored document into the zero value at ptr, through the upgrades if it is old. A
+// document of the current version may have members that the type has no field for.
+func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (skippedMembers, error) {
 	if schema != t.version {
-		if err = t.decodeStrictly(schema, data, ptr); err == nil {
-			t.keepTombstone(data, ptr)
-		}
-		return "", err
+		return skippedMembers{}, t.decodeStrictly(schema, data, ptr)
 	}
 	d := decoder{scanner: scanner{data: data}, zones: t.zones, lenient: true}
 	if bad := d.decodeDocument(t.plan, ptr); bad != nil {
-		return "", bad.field(t.name, ErrData)
+		return skippedMembers{}, bad.field(t.name, ErrData)
 	}
-	if d.unknown != "" && isForeign(t.plan, data) {
-		return "", refuse("the document has none of the type's fields, but %s: raise the version and add an upgrade", d.unknown).field(t.name, ErrData)
+	if d.skipped.unknown != "" && isForeign(t.plan, data) {
+		bad := refuse("the document has none of the type's fields, but %s: tag a renamed field with was=, or raise the version and add an upgrade", d.skipped.unknown)
+		return skippedMembers{}, bad.field(t.name, ErrData)
 	}
-	return d.unknown, nil
+	return d.skipped, nil
 }
 
 // decodeStrictly is decode that refuses unknown members.
-func (t *Type) decodeStrictly(schema int, data []byte, ptr unsafe.Pointer) (err error) {
-	if schema > t.version {
+func (t *Type) decodeStrictly(schema int, data []byte, ptr unsafe.Pointer) error {
+	switch {
+	case schema > t.version:
 		return fmt.Errorf("%w: %s: stored version %d, this program supports up to %d",
 			ErrNewer, t.name, schema, t.version)
-	}
-	for v := schema; v < t.version; v++ {
-		fn := t.upgrades[v]
-		if fn == nil {
-			return fmt.Errorf("%w: %s: no upgrade from version %d to %d: add orm.UpgradeFrom(%d, ...)", ErrUpgrade, t.name, v, v+1, v)
-		}
-		if data, err = fn(data); err != nil {
-			return fmt.Errorf("%w: %s from version %d: %w", ErrUpgrade, t.name, v, err)
-		}
+	case schema < t.version:
+		return t.decodeOlder(schema, data, ptr, runUpgrade)
 	}
 	return decodeInto(t.name, t.plan, t.zones, data, ptr)
 }

@@ -27,7 +27,7 @@ func (t *Type) keepUnknown(stored, fresh []byte) []byte {
 func isForeign(p *shadow.Plan, data []byte) bool {
 	return len(p.Fields) > 0 && !slices.ContainsFunc(split(data), func(member part) bool {
 		_, known := p.ByName[member.name]
-		return known
+		return known || slices.Contains(p.Removed, member.name)
 	})
 }
 
@@ -67,12 +67,14 @@ func (m *merger) structure(p *shadow.Plan, stored, fresh []byte) {
 		}
 	}
 	m.out = append(m.out, '{')
-	for i, member := range split(fresh) {
+	members := split(fresh)
+	for i, member := range members {
+		field := p.ByName[member.name] // not i: the encoder omits some zero fields
 		m.begin(i, member)
-		m.value(p.Fields[i].Plan, before[i], member.value)
+		m.value(p.Fields[field].Plan, before[field], member.value)
 	}
 	for i, member := range unknown {
-		m.begin(len(p.Fields)+i, member)
+		m.begin(len(members)+i, member)
 		m.out = append(m.out, member.value...)
 	}
 	m.out = append(m.out, '}')
@@ -192,7 +194,7 @@ func (m *merger) replaced(p *shadow.Plan, stored, fresh []byte) bool {
 // that of an embedded struct.
 func idPath(p *shadow.Plan) []*shadow.Field {
 	for i := range p.Fields {
-		if strings.EqualFold(p.Fields[i].Name, "id") {
+		if strings.EqualFold(p.Fields[i].Name, "id") || strings.EqualFold(p.Fields[i].Label, "id") {
 			return []*shadow.Field{&p.Fields[i]}
 		}
 	}

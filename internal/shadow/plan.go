@@ -12,6 +12,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/ormtag"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -48,12 +49,13 @@ type Plan struct {
 	// likely to need as much room.
 	Last atomic.Int64
 
-	Fields []Field        // struct: what is encoded
-	ByName map[string]int // struct: index into Fields
-	item   int            // struct: 1 + the index of the field tagged item, or 0
-	leaves []leaf         // struct: flattened, for copying
-	steps  []step         // struct: for comparing
-	reach  *reach         // the type given to Compile: for Capture
+	Fields  []Field        // struct: what is encoded
+	ByName  map[string]int // struct: index into Fields
+	Removed []string       // struct: stored names that are declared as removed
+	item    int            // struct: 1 + the index of the field tagged item, or 0
+	leaves  []leaf         // struct: flattened, for copying
+	steps   []step         // struct: for comparing
+	reach   *reach         // the type given to Compile: for Capture
 }
 
 // Form is how a value is laid out and encoded.
@@ -76,7 +78,8 @@ const (
 
 // Field is a member of a struct as it is encoded.
 type Field struct {
-	Name   string
+	Name   string // in the stored document
+	Label  string // for people and queries; differs from Name after a rename with was=
 	Prefix []byte // what an encoder writes in front of the value
 	Offset uintptr
 	Index  bool
@@ -260,40 +263,42 @@ func (c *compiler) mapParts(p *Plan, path string) (err error) {
 // structFields compiles the fields of p.
 func (c *compiler) structFields(p *Plan, path string) error {
 	p.ByName = make(map[string]int)
+	names := make(ormtag.Names)
 	for i := range p.Type.NumField() {
 		sf := p.Type.Field(i)
-		opt, err := parseTag(sf.Tag.Get("orm"))
+		opt, err := ormTag(sf)
 		at := path + "." + sf.Name
 		switch {
 		case err != nil:
 			return c.fail(at, err.Error())
-		case (opt.history || opt.item) && (opt.skip || sf.Name == "_"):
+		case (opt.History || opt.Item) && (opt.Skip || sf.Name == "_"):
 			return c.fail(at, "a field that is not stored cannot be tagged history or item")
-		case (opt.history || opt.item) && show.Secret(sf.Tag):
+		case (opt.History || opt.Item) && show.Secret(sf.Tag):
 			return c.fail(at, "a secret field cannot be tagged history or item")
-		case opt.skip || sf.Name == "_":
+		case sf.Name == "_":
+		case opt.Skip:
 			continue
 		case !sf.IsExported():
 			return c.fail(at, "the field is not exported: export it, or tag it `orm:\"-\"` to leave it out")
+		}
+		if err := names.Add(sf.Name, opt); err != nil {
+			return c.fail(at, err.Error())
+		}
+		if sf.Name == "_" {
+			p.Removed = append(p.Removed, opt.Removed...)
+			continue
 		}
 		fp, err := c.compile(sf.Type, at)
 		if err != nil {
 			return err
 		}
-		name := opt.name
-		if name == "" {
-			name = sf.Name
-		}
-		if _, dup := p.ByName[name]; dup {
-			return c.fail(at, fmt.Sprintf("a second field is named %q", name))
-		}
-		p.ByName[name] = len(p.Fields)
+		p.ByName[opt.Stored] = len(p.Fields)
 		p.Fields = append(p.Fields, Field{
-			Name: name, Prefix: c.prefix(name), Offset: sf.Offset, Index: opt.index, Plan: fp,
-			History: opt.history, OmitZero: opt.omitZero, Secret: show.Secret(sf.Tag),
+			Name: opt.Stored, Label: opt.Label, Prefix: c.prefix(opt.Stored), Offset: sf.Offset, Index: opt.Index, Plan: fp,
+			History: opt.History, OmitZero: opt.OmitZero, Secret: show.Secret(sf.Tag),
 		})
 		switch {
-		case !opt.item:
+		case !opt.Item:
 		case p.item != 0:
 			return c.fail(at, "a second field is tagged item")
 		case fp.Form != FormInt && fp.Form != FormUint && fp.Form != FormString:
@@ -370,8 +375,8 @@ func skippedBetween(t reflect.Type, base, from, to uintptr) bool {
 		if end <= from || start >= to || start == end {
 			continue
 		}
-		opt, _ := parseTag(sf.Tag.Get("orm"))
-		if opt.skip || sf.Name == "_" {
+		opt, _ := ormTag(sf)
+		if opt.Skip || sf.Name == "_" {
 			return true
 		}
 		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && skippedBetween(sf.Type, start, from, to) {

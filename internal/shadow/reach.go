@@ -65,9 +65,9 @@ func (seen reaches) compile(k reachKey) *reach {
 		}
 		locked := hasLock(t) // it may guard the fields that are not stored
 		for f := range t.Fields() {
-			if opt, _ := parseTag(f.Tag.Get("orm")); f.Name != "_" && refers(f.Type) && (!opt.skip || !locked) {
+			if opt, _ := ormTag(f); f.Name != "_" && refers(f.Type) && (!opt.Skip || !locked) {
 				part := inner(f.Type)
-				part.unstored = part.unstored || opt.skip
+				part.unstored = part.unstored || opt.Skip
 				r.parts = append(r.parts, reachField{f.Offset, seen.compile(part), part.unstored})
 			}
 		}

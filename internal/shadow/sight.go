@@ -157,11 +157,11 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 		if tag.Who == livetag.Hidden {
 			return nil
 		}
-		opt, err := parseTag(sf.Tag.Get("orm"))
+		opt, err := ormTag(sf)
 		if err != nil {
 			return c.plans.fail(path, err.Error())
 		}
-		at := place{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.skip, in.secret || show.Secret(sf.Tag)}
+		at := place{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.Skip, in.secret || show.Secret(sf.Tag)}
 		m := member{number: number, offset: sf.Offset, name: sf.Name, secret: at.secret}
 		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && tag.Who != livetag.Each {
 			if tag.Steps != 0 || tag.Pack {
@@ -254,7 +254,7 @@ func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 			if sf.Tag.Get("live") != "" {
 				return c.plans.fail(path, "a live tag inside a map, slice, array or pointer: tag the field that holds it")
 			}
-			if opt, _ := parseTag(sf.Tag.Get("orm")); opt.skip {
+			if opt, _ := ormTag(sf); opt.Skip {
 				return nil
 			}
 			m := member{number: number, offset: sf.Offset, name: sf.Name, secret: show.Secret(sf.Tag)}
