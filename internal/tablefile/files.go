@@ -137,8 +137,12 @@ func Fold(name string) string {
 
 // Merge returns base with the tables that changed has. A file replaces its whole table. If the table
 // has several files, it replaces the one with the same name and those from the same workbook.
-// tableOf identifies the table of a file.
-func Merge(base, changed map[string][]byte, tableOf func(name string, data []byte) string) map[string][]byte {
+// identify returns the table of a file, and defaults to ByName. Released commands use both forms.
+func Merge(base, changed map[string][]byte, identify ...func(name string, data []byte) string) map[string][]byte {
+	tableOf := ByName
+	if len(identify) > 0 {
+		tableOf = identify[0]
+	}
 	all, parts := map[string][]byte{}, map[string][]string{}
 	for name, data := range base {
 		table := tableOf(name, data)
