@@ -15,6 +15,8 @@ SEPARATE   := $(filter-out $(WORKSPACE),$(patsubst %/go.mod,%,$(sort $(shell fin
 STARTER    := $(addprefix ./cmd/troupe/internal/scaffold/,_game _game/game _game/bots _game/cmd/bots)
 # The npm packages that tests use. The examples import the first.
 NPM        := clients/ts examples/mmo/web examples/room/web mq/testdata/shop web
+# The commits that count as released, the newest first.
+RELEASES   := 47e34258 595afab b20e2b3 4f85915
 
 FUZZTIME  ?= 5s
 FUZZJOBS  ?= 2
@@ -54,12 +56,13 @@ test: ## short tests of the library's modules
 	@echo "NOT RUN: the MongoDB store tests; make test-all runs them, on TROUPE_TEST_MONGO or an embedded FerretDB"
 
 .PHONY: compat
-compat: api ## compatibility with the released commits: API, generated code, stored data
+compat: api ## compatibility with the released commits: API, modules, generated code, stored data
+	@go -C tools run ./cmd/oldmodules -root .. $(wordlist 1,2,$(RELEASES))
 	@$(TEST) $(TESTFLAGS) ./internal/compat/...
 
 .PHONY: api
 api: ## compare the public API with that of the released commits
-	@go -C tools run ./cmd/api -root .. -since 4f85915,b20e2b3,595afab,47e34258 -except ../internal/compat/exceptions.txt
+	@go -C tools run ./cmd/api -root .. -since $$(tr ' ' , <<<'$(RELEASES)') -except ../internal/compat/exceptions.txt
 
 .PHONY: static
 static: verify gen-check lint ## the checks that run no test
@@ -112,7 +115,11 @@ race-core: ## short tests of the root package, orm, gate and mq under the race d
 # The full suite: the landing check and the targets below.
 
 .PHONY: ci
-ci: node-modules static lint-slow api vet test-all databases model drill web proxies test-386 bench-once proof fuzz race ## the full suite
+ci: node-modules static lint-slow api old-modules vet test-all databases model drill web proxies test-386 bench-once proof fuzz race ## the full suite
+
+.PHONY: old-modules
+old-modules: ## compile the modules of all released commits against the current root module
+	@go -C tools run ./cmd/oldmodules -root .. $(RELEASES)
 
 .PHONY: lint-slow
 lint-slow: $(GOLANGCI) ## lint the modules that take minutes to compile
