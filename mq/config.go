@@ -78,7 +78,7 @@ type Config struct {
 
 	lookEvery      time.Duration // for tests; 0: see there
 	requestTimeout time.Duration // for tests; 0: apiTime
-	virtualTime    bool          // for tests that have prepared the NATS packages for it
+	virtualTime    bool          // omits the warning, for tests that have prepared the NATS packages for it
 }
 
 // Program lists the permissions of an external program.

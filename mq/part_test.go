@@ -97,17 +97,3 @@ func TestPartRefusesTakenPorts(t *testing.T) {
 		require.ErrorContains(t, err, "the queue needs the node's port plus 100 and plus 200")
 	}
 }
-
-func TestVirtualTimeIsRefused(t *testing.T) {
-	for name, cfg := range map[string]mq.Config{"embedded": {}, "own servers": {Servers: []string{"nats://127.0.0.1:1"}}} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				_, err := server.New(t.Context(), server.Config{
-					Offline: true, DataDir: t.TempDir(), Store: ormtest.NewMemory(), Parts: []server.Part{mq.Part(cfg)},
-				})
-				require.ErrorIs(t, err, mq.ErrConfig)
-				require.ErrorContains(t, err, "troupetest.Queue")
-			})
-		})
-	}
-}

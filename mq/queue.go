@@ -23,10 +23,6 @@ import (
 // Messages wait in their senders' outboxes.
 var ErrNotReady = errors.New("mq: the queue is not there")
 
-// errVirtualTime: sockets and the server's process-wide clock would stop virtual time for good.
-var errVirtualTime = fmt.Errorf("%w: NATS cannot run in the virtual time of testing/synctest; "+
-	"use troupetest.Config.Server, or join a troupetest.Queue instead", ErrConfig)
-
 // Queue is a node's part of the queue: its connection and, on some voters, a server. Any
 // goroutine may call its methods.
 type Queue struct {
@@ -62,14 +58,16 @@ type Queue struct {
 
 // Join adds the queue to a node, so that its actors can send and receive durable messages. Call it on
 // each node before Start, and provide an *orm.DB that has the types of Documents. It fails with
-// ErrConfig only, and does not wait for the servers. A test in virtual time needs troupetest.Queue instead.
+// ErrConfig only, and does not wait for the servers. In virtual time it logs a warning, because NATS can
+// hang there; use troupetest.Queue in such tests.
 func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
 		return nil, err
 	}
 	if wallclock.Virtual() && !cfg.virtualTime {
-		return nil, errVirtualTime
+		node.Logger().Warn("mq: NATS can hang in the virtual time of testing/synctest",
+			"remedy", "use troupetest.Config.Server, or join a troupetest.Queue instead")
 	}
 	if len(cfg.Servers) == 0 {
 		if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {

@@ -38,6 +38,17 @@ func inVirtualTime(t *testing.T, test func(t *testing.T)) {
 	})
 }
 
+func TestVirtualTimeWarns(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, Config{})
+		w.cfg.virtualTime = false
+		w.start().send("a", "b", "1")
+		time.Sleep(5 * time.Second)
+		require.Equal(t, []string{"1"}, w.saved()["b"])
+		require.Contains(t, w.log.String(), "troupetest.Queue")
+	})
+}
+
 // century is a retention for streams that are updated in virtual time. An update expires messages by the
 // server's process-wide clock, which is real.
 const century = 100 * 365 * 24 * time.Hour
