@@ -4,6 +4,7 @@ go 1.26.0
 
 replace (
 	github.com/troupe-go/troupe => ../..
+	github.com/troupe-go/troupe/account => ../../account
 	github.com/troupe-go/troupe/gate => ../../gate
 	github.com/troupe-go/troupe/mq => ../../mq
 	github.com/troupe-go/troupe/orm/mysql => ../../orm/mysql
@@ -14,6 +15,7 @@ require (
 	github.com/go-sql-driver/mysql v1.10.1
 	github.com/jackc/pgx/v5 v5.12.0
 	github.com/troupe-go/troupe v0.0.0-20261228035310-c6bb537bd0a2
+	github.com/troupe-go/troupe/account v0.0.0-20261228035310-c6bb537bd0a2
 	github.com/troupe-go/troupe/gate v0.0.0-20261228035310-c6bb537bd0a2
 	github.com/troupe-go/troupe/mq v0.0.0-20261228035310-c6bb537bd0a2
 	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261228035310-c6bb537bd0a2
@@ -27,7 +29,9 @@ require (
 	github.com/boltdb/bolt v1.3.1 // indirect
 	github.com/bwmarrin/snowflake v0.3.0 // indirect
 	github.com/coder/websocket v1.8.15 // indirect
+	github.com/coreos/go-oidc/v3 v3.22.0 // indirect
 	github.com/fatih/color v1.13.0 // indirect
+	github.com/go-jose/go-jose/v4 v4.1.8 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/hashicorp/go-hclog v1.6.2 // indirect
 	github.com/hashicorp/go-immutable-radix v1.0.0 // indirect
@@ -51,6 +55,7 @@ require (
 	github.com/pires/go-proxyproto v0.15.0 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
 	golang.org/x/crypto v0.58.0 // indirect
+	golang.org/x/oauth2 v0.36.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/sys v0.49.0 // indirect
 	golang.org/x/text v0.43.0 // indirect

@@ -33,8 +33,8 @@ import (
 // of that version. Each program has its own test and its own folders. The folder must not
 // exist:
 //
-//	go test -run 'TestStored$' -write testdata/v4 .
-//	go test -run 'TestStored595afab$' -write 595afab/testdata/v4 .
+//	go test -run 'TestStored$' -write testdata/v5 .
+//	go test -run 'TestStored47e34258$' -write 47e34258/testdata/v5 .
 var write = flag.String("write", "", "store a new world in this `folder`")
 
 // prefix is what the names of tables begin with in the dumps.
