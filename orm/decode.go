@@ -24,6 +24,8 @@ type decoder struct {
 	// caller must not save the value without them; see keepUnknown.
 	lenient bool
 	skipped skippedMembers
+	// With exact, rounded notes a number that its float field cannot hold exactly. Only Check needs that.
+	exact, rounded bool
 
 	depth int
 	zones *zones
@@ -108,6 +110,9 @@ func (d *decoder) numeric(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	}
 	if err := parseNumber(p, ptr, unsafe.String(unsafe.SliceData(token), len(token))); err != nil {
 		return d.fail("%s does not fit into %s", token, p.Type)
+	}
+	if d.exact && p.Form == shadow.FormFloat && isRounded(p, ptr, token) {
+		d.rounded = true
 	}
 	return nil
 }

@@ -49,7 +49,8 @@ type Store interface {
 	// row.
 	Save(ctx context.Context, groups []Group) ([]Outcome, error)
 
-	// Find returns the rows with data that match q, in q's order.
+	// Find returns the rows with data that match q, in q's order. Check calls it without Migrate,
+	// for a Table that has only its Name.
 	Find(ctx context.Context, table *Table, q Query) ([]Row, error)
 
 	// Close releases the store. Calls in progress may fail.

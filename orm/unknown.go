@@ -13,7 +13,7 @@ import (
 
 // keepUnknown returns fresh, the encoding of a document, with the members of stored that the
 // type has no field for. stored is the same document as it was last loaded or saved.
-// "Adding a field" in docs/documents.md has the rules.
+// "Unknown members" in docs/documents.md has the rules.
 //
 // Only documents with unknown members come here, so it favors simplicity over speed.
 func (t *Type) keepUnknown(stored, fresh []byte) []byte {

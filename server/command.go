@@ -22,6 +22,7 @@ import (
 // offlineCommands need no running server. They read c after the flags are parsed.
 func (c *Config) offlineCommands() []commands.Command {
 	return []commands.Command{
+		{Name: "check-documents", Summary: "read all stored documents with this build before its deploy; changes nothing", Setup: c.checkCommand},
 		{Name: "recover", Summary: "continue from this voter's Raft log after a majority of the voters is lost", Setup: c.offline(planRecover)},
 		{Name: "adopt", Summary: "create a new cluster on the database of a lost cluster", Setup: c.offline(planAdopt)},
 		{Name: "dev-copy", Summary: "make a copy of a cluster's database usable on a standalone node", Setup: c.offline(planDevCopy)},
@@ -86,13 +87,7 @@ func (c *Config) offline(makePlan planner) func(*flag.FlagSet) commands.Func {
 		dryRun := fs.Bool("dry-run", false, "check and explain, but change nothing")
 		force := new(bool)
 		fs.BoolVar(force, "force", false, "with adopt: although the database is prepared for a cluster that has not started, because that cluster is lost too")
-		return func(ctx context.Context, env commands.Env, _ []string) (err error) {
-			s := &Server{cfg: *c, done: make(chan struct{}), stopped: make(chan struct{})}
-			s.cfg.Offline = true
-			defer func() { err = s.fail(err) }()
-			if err := s.configure(ctx); err != nil {
-				return err
-			}
+		run := func(ctx context.Context, env commands.Env, s *Server) error {
 			p, err := makePlan(ctx, s, *force)
 			if err != nil {
 				return err
@@ -117,7 +112,20 @@ func (c *Config) offline(makePlan planner) func(*flag.FlagSet) commands.Func {
 			}
 			return err
 		}
+		return func(ctx context.Context, env commands.Env, _ []string) error {
+			return c.withStopped(ctx, func(s *Server) error { return run(ctx, env, s) })
+		}
 	}
+}
+
+// withStopped calls f with a server that is only configured, and then closes what f has opened.
+func (c *Config) withStopped(ctx context.Context, f func(*Server) error) error {
+	s := &Server{cfg: *c, done: make(chan struct{}), stopped: make(chan struct{})}
+	s.cfg.Offline = true
+	if err := s.configure(ctx); err != nil {
+		return s.fail(err)
+	}
+	return s.fail(f(s))
 }
 
 // configure is the part of assemble that determines the configuration.

@@ -3,15 +3,18 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 )
@@ -97,8 +100,12 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 	case c.Node.Cluster != nil:
 		return nil, "", badConfig("the nodes of a cluster cannot share a database file; set -db to a URL (this program opens %s; %s)", databaseForms(s.parts), addPart)
 	}
-	if name = c.Database; name == "" {
-		name = filepath.Join(c.DataDir, c.Name+".db")
+	name = cmp.Or(c.Database, filepath.Join(c.DataDir, c.Name+".db"))
+	if readonly.Is(ctx) {
+		store, err = openFileToRead(name)
+		return store, name, err
+	}
+	if c.Database == "" {
 		if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
 			return nil, "", fmt.Errorf("%w; set -data to a writable directory", err)
 		}
@@ -109,21 +116,38 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 	return store, name, nil
 }
 
-// openDB opens the database, if the game or a part has a document type.
-func (s *Server) openDB(ctx context.Context) error {
+func openFileToRead(name string) (orm.Store, error) {
+	info, err := os.Stat(name)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 {
+		return nil, fmt.Errorf("the database %s is missing or empty; check -db and -data", name)
+	}
+	store, err := bolt.Open(name, bolt.Options{ReadOnly: true})
+	if err != nil {
+		return nil, fmt.Errorf(`database: %w; if a server uses the file, copy it with "%s backup FILE", and pass -db FILE`, err, programName())
+	}
+	return store, nil
+}
+
+// dbConfig returns Config.DB with the document types of the game and of all parts.
+func (s *Server) dbConfig() (orm.Config, error) {
 	cfg := s.cfg.DB
 	cfg.Types = slices.Concat(cfg.Types, s.cfg.Documents)
 	for _, p := range s.parts {
 		cfg.Types = append(cfg.Types, p.Documents...)
 	}
 	if slices.Contains(cfg.Types, nil) {
-		return badConfig("a document type in Documents is nil")
+		return cfg, badConfig("a document type in Documents is nil")
 	}
-	if cfg.Types = orm.Distinct(cfg.Types); len(cfg.Types) == 0 {
-		return nil
-	}
-	if cfg.Logger == nil {
-		cfg.Logger = s.cfg.Node.Logger
+	cfg.Types = orm.Distinct(cfg.Types)
+	cfg.Logger = cmp.Or(cfg.Logger, s.cfg.Node.Logger)
+	return cfg, nil
+}
+
+// openDB opens the database, if the game or a part has a document type.
+func (s *Server) openDB(ctx context.Context) error {
+	cfg, err := s.dbConfig()
+	if err != nil || len(cfg.Types) == 0 {
+		return err
 	}
 	store, name, err := s.openStore(ctx)
 	if err != nil {

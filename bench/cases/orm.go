@@ -38,6 +38,7 @@ func ormCases() []compare.Case {
 		all = append(all, guildCases()...)
 		all = append(all, jobCases()...)
 		all = append(all, historyCases()...)
+		all = append(all, checkCases()...)
 	}
 	if os.Getenv(MySQLVariable) != "" {
 		all = append(all, ormServerCases("mysql")...)
@@ -90,6 +91,19 @@ func historyCases() []compare.Case {
 		"tenth has 500,000; they are loaded by SQL and need 2 GB of disk", 500, compare.Ours, "tenth")
 	read.Long, read.SmokeN, read.MaxRounds, read.Timeout = true, 2, 1, 20*time.Minute
 	return []compare.Case{save, read}
+}
+
+func checkCases() []compare.Case {
+	const about = "check-documents on stored players with 2 KiB documents on PostgreSQL; ours has the stored version, " +
+		"upgraded passes each document through an upgrade function"
+	all := []compare.Case{
+		ormCase("orm/check100k/postgres", about, 100_000, compare.Ours, "upgraded"),
+		ormCase("orm/check1m/postgres", about, 1_000_000, compare.Ours),
+	}
+	for i := range all {
+		all[i].Long, all[i].Runs, all[i].MaxRounds, all[i].Timeout = true, 3, 1, 20*time.Minute
+	}
+	return all
 }
 
 func ormCase(name, about string, n int, contenders ...string) compare.Case {

@@ -130,7 +130,7 @@ Commands for a running cluster:
 %s
 Commands for a running server, which the game's own program has too:
 %s
-Run the game's program with -h for its commands recover, adopt, dev-copy and certs.
+Run the game's program with -h for its commands check-documents, recover, adopt, dev-copy and certs.
 Add -h to a command for its flags.
 `
 

@@ -33,6 +33,8 @@ type Options struct {
 	// not saved. At the limit they are written to the file. Defaults to 100,000, which is about 20
 	// MB.
 	MaxFences int
+	// ReadOnly opens an existing file for orm.Check. Writes then fail.
+	ReadOnly bool
 }
 
 // Store is a document store in one file.
@@ -60,9 +62,9 @@ func Open(path string, opts Options) (*Store, error) {
 	if opts.MaxFences == 0 {
 		opts.MaxFences = 100_000
 	}
-	db, err := openFile(path, opts.LockTimeout, addressSpace())
+	db, err := openFile(path, opts, addressSpace())
 	if errors.Is(err, syscall.ENOMEM) || errors.Is(err, syscall.EINVAL) { // a limit of the process, of an emulator
-		db, err = openFile(path, opts.LockTimeout, 0)
+		db, err = openFile(path, opts, 0)
 	}
 	if errors.Is(err, bolterrors.ErrTimeout) {
 		return nil, fmt.Errorf("orm/bolt: %s is open already, in this or another process: %w", path, err)
@@ -80,9 +82,10 @@ func Open(path string, opts Options) (*Store, error) {
 // growBytes is how much longer the file gets when it has to.
 const growBytes = 4 << 20
 
-func openFile(path string, timeout time.Duration, mapped int) (*bbolt.DB, error) {
+func openFile(path string, opts Options, mapped int) (*bbolt.DB, error) {
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
-		Timeout:         timeout,
+		Timeout:         opts.LockTimeout,
+		ReadOnly:        opts.ReadOnly,
 		FreelistType:    bbolt.FreelistMapType,
 		NoFreelistSync:  true,
 		InitialMmapSize: mapped,
@@ -178,6 +181,9 @@ func (s *Store) table(t *orm.Table) (*table, error) {
 		return tab, nil
 	}
 	tab := s.names[t.Name]
+	if tab == nil && s.db.IsReadOnly() {
+		tab = &table{name: t.Name, rows: rowsBucket(t.Name)} // Find reports a missing bucket
+	}
 	if tab == nil {
 		return nil, fmt.Errorf("%w: no table %s: open the DB with its type", orm.ErrSchema, t.Name)
 	}

@@ -113,7 +113,7 @@ var withData = bson.E{Key: "data", Value: bson.D{{Key: "$exists", Value: true}}}
 
 // Find implements orm.Store.
 func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
-	c, err := s.collection(t)
+	c, err := s.collectionToRead(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -135,6 +135,22 @@ func (s *Store) collection(t *orm.Table) (*mongo.Collection, error) {
 	return s.db.Collection(s.opts.Prefix + t.Name), nil
 }
 
+// collectionToRead also returns an existing collection that this process has not migrated, for orm.Check.
+func (s *Store) collectionToRead(ctx context.Context, t *orm.Table) (*mongo.Collection, error) {
+	c, unmigrated := s.collection(t)
+	if unmigrated == nil || len(t.Columns) > 0 {
+		return c, unmigrated
+	}
+	names, err := s.db.ListCollectionNames(ctx, bson.D{{Key: "name", Value: s.opts.Prefix + t.Name}})
+	if err != nil {
+		return nil, err
+	}
+	if len(names) == 0 {
+		return nil, unmigrated
+	}
+	return s.db.Collection(names[0]), nil
+}
+
 // stored is a document as MongoDB has it.
 type stored struct {
 	Key        string  `bson:"_id"`

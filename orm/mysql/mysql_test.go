@@ -32,6 +32,11 @@ func dsn(t testing.TB) string {
 	return dsn
 }
 
+func TestCheck(t *testing.T) {
+	s := open(t, dsn(t))
+	ormtest.RunCheck(t, s, func() orm.Store { return s })
+}
+
 func TestConformance(t *testing.T) {
 	ormtest.Run(t, func(t *testing.T) orm.Store {
 		return open(t, dsn(t))

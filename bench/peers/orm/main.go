@@ -52,6 +52,8 @@ func all() []compare.Case {
 		{Name: "orm/historyread/postgres", Contenders: []compare.Contender{
 			{Name: compare.Ours, New: historyReads(postgres, 5_000_000)}, {Name: "tenth", New: historyReads(postgres, 500_000)},
 		}},
+		{Name: "orm/check100k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: checks(postgres, 1)}, {Name: "upgraded", New: checks(postgres, 2)}}},
+		{Name: "orm/check1m/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: checks(postgres, 1)}}},
 		{Name: "orm/load/postgres", Contenders: loads(ormbench.PostgresLoads, postgres)},
 		{Name: "orm/load/mysql", Contenders: loads(ormbench.MySQLLoads, mysql)},
 	}

@@ -66,6 +66,19 @@ func TestConformance(t *testing.T) {
 	}, skip...)
 }
 
+func TestCheck(t *testing.T) {
+	uri, database := server(t), "ormtest"+rand.Text()[:8]
+	open := func() orm.Store {
+		s, err := mongo.Open(uri, mongo.Options{Database: database})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = s.Close() })
+		return s
+	}
+	ormtest.RunCheck(t, open(), open)
+}
+
 // TestDatabaseOfURI: a start does not overlook the documents in the database that the URI names.
 func TestDatabaseOfURI(t *testing.T) {
 	u, err := url.Parse(server(t))

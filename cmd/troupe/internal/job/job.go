@@ -12,13 +12,13 @@ import (
 	"io"
 	"math"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/remote"
+	"github.com/troupe-go/troupe/internal/terminal"
 	"github.com/troupe-go/troupe/internal/userfile"
 )
 
@@ -69,7 +69,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		}
 		return 2
 	}
-	o, err := parse(args[0], args[1:], isTerminal(stdout), stderr)
+	o, err := parse(args[0], args[1:], terminal.Is(stdout), stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return 0
 	}
@@ -82,16 +82,6 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return code
 	}
 	return 0
-}
-
-func isTerminal(out io.Writer) bool {
-	f, ok := out.(*os.File)
-	if !ok {
-		return false
-	}
-	info, err := f.Stat()
-	null, _ := os.Stat(os.DevNull) // also a character device
-	return err == nil && info.Mode()&os.ModeCharDevice != 0 && !os.SameFile(info, null)
 }
 
 func (o *options) flagSet(name string) *flag.FlagSet {

@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: MIT
+
+// The check of single documents, and the attribution of their problems to fields.
+
+package orm
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math/big"
+	"reflect"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/troupe-go/troupe/internal/shadow"
+)
+
+const (
+	maxCheckProblems = 1000
+	maxSampleKeys    = 3
+)
+
+// A problemCount counts each document once, also if many of its elements have the problem.
+type problemCount struct {
+	CheckProblem
+	lastKey string
+}
+
+func (p *problemCount) add(key string) {
+	if p.Documents > 0 && p.lastKey == key {
+		return
+	}
+	p.Documents++
+	p.lastKey = key
+	if len(p.Keys) < maxSampleKeys {
+		p.Keys = append(p.Keys, key)
+	}
+}
+
+type problemID struct {
+	field   string
+	version int
+	fails   bool
+}
+
+// A documentChecker collects the problems of the documents of one type.
+type documentChecker struct {
+	typ      *Type
+	maxBytes int
+	counts   map[problemID]*problemCount
+	probes   map[int]*upgradeProbe // by the version that the upgrade reads
+
+	row    *Row // being checked
+	failed bool // a failure of row is recorded
+}
+
+func newDocumentChecker(typ *Type, maxBytes int) *documentChecker {
+	return &documentChecker{typ: typ, maxBytes: maxBytes, counts: make(map[problemID]*problemCount), probes: make(map[int]*upgradeProbe)}
+}
+
+func (c *documentChecker) check(row *Row) {
+	c.row, c.failed = row, false
+	var err error
+	if row.Schema < c.typ.version {
+		err = c.checkOlder()
+	} else {
+		err = c.checkCurrent()
+	}
+	if err != nil && !c.failed {
+		c.record("", true, err.Error())
+	}
+}
+
+func (c *documentChecker) checkCurrent() error {
+	if c.row.Schema != c.typ.version || !c.inspect(c.typ.plan, c.row.Data, false) {
+		if _, err := c.typ.decode(c.row.Schema, c.row.Data, c.typ.newShadow()); err != nil {
+			return err
+		}
+	}
+	return c.checkSize(len(c.row.Data))
+}
+
+func (c *documentChecker) checkOlder() error {
+	size := 0
+	err := c.typ.decodeOlder(c.row.Schema, c.row.Data, c.typ.newShadow(), func(from int, u upgrade, data []byte) ([]byte, error) {
+		if u.old != nil {
+			c.inspect(u.old, data, true)
+		}
+		result, err := convertSafely(u, data)
+		if err != nil {
+			return nil, err
+		}
+		if c.probes[from] == nil {
+			c.probes[from] = newUpgradeProbe(c.typ, from)
+		}
+		c.probes[from].observe(c.row.Key, data, result)
+		if u.old == nil && from+1 == c.typ.version {
+			c.inspect(c.typ.plan, withoutUndeclaredOutbox(c.typ.plan, withoutMember(result, c.typ.outboxPath)), true)
+		}
+		size = len(result)
+		return result, nil
+	})
+	return cmp.Or(err, c.checkSize(size))
+}
+
+func (c *documentChecker) checkSize(size int) error {
+	if size > c.maxBytes {
+		return fmt.Errorf("%w: it loads, but cannot be saved with %d bytes; Config.MaxDocBytes is %d", ErrTooLarge, size, c.maxBytes)
+	}
+	return nil
+}
+
+// inspect reports whether a struct loads all of data exactly. If not, it records the fields at fault.
+// strict is true within upgrades, where an unknown member is a failure.
+func (c *documentChecker) inspect(p *shadow.Plan, data []byte, strict bool) bool {
+	d := decoder{scanner: scanner{data: data}, zones: c.typ.zones, exact: true}
+	if d.decodeDocument(p, reflect.New(p.Type).UnsafePointer()) == nil && !d.rounded {
+		return true
+	}
+	if objectMembers(data) != nil { // otherwise the fault is that of the whole document
+		c.inspectValue(p, bytes.TrimSpace(data), valuePlace{strict: strict})
+	}
+	return false
+}
+
+// valuePlace is where a value lies in its document.
+type valuePlace struct {
+	path           string
+	strict, secret bool
+}
+
+func (c *documentChecker) inspectValue(p *shadow.Plan, value []byte, at valuePlace) {
+	switch first := value[0]; {
+	case p.Form == shadow.FormPointer && first != 'n':
+		c.inspectValue(p.Elem, value, at)
+	case p.Form == shadow.FormStruct && first == '{':
+		c.inspectStruct(p, value, at)
+	case p.Form == shadow.FormMap && first == '{', p.Form == shadow.FormSlice && first == '[',
+		p.Form == shadow.FormArray && first == '[' && len(split(value)) == p.Len:
+		inner := at
+		inner.path += "[]"
+		for _, elem := range split(value) {
+			if p.Key != nil && p.Key.Form != shadow.FormString {
+				c.inspectKey(p.Key, elem.name, at)
+			}
+			c.inspectValue(p.Elem, elem.value, inner)
+		}
+	default:
+		d := decoder{scanner: scanner{data: value}, zones: c.typ.zones, exact: true}
+		if d.decodeDocument(p, reflect.New(p.Type).UnsafePointer()) != nil {
+			c.record(at.path, true, fmt.Sprintf("%s does not fit into %s", at.describe(value), p.Type))
+		} else if d.rounded {
+			c.record(at.path, false, fmt.Sprintf("%s is rounded in a %s", at.describe(value), p.Type))
+		}
+	}
+}
+
+func (c *documentChecker) inspectKey(p *shadow.Plan, key string, at valuePlace) {
+	if parseNumber(p, reflect.New(p.Type).UnsafePointer(), key) != nil {
+		c.record(at.path, true, fmt.Sprintf("a map key does not fit into %s", p.Type))
+	}
+}
+
+func (c *documentChecker) inspectStruct(p *shadow.Plan, value []byte, at valuePlace) {
+	for _, member := range split(value) {
+		inner := at
+		inner.path = strings.TrimPrefix(at.path+"."+member.name, ".")
+		i, known := p.ByName[member.name]
+		switch {
+		case known:
+			inner.secret = at.secret || p.Fields[i].Secret
+			c.inspectValue(p.Fields[i].Plan, member.value, inner)
+		case slices.Contains(p.Removed, member.name):
+		case at.strict:
+			c.record(inner.path, true, fmt.Sprintf("%s has no such field, so the upgrade fails; add the field, or declare it with removed=", p.Type))
+		case !isZeroJSON(member.value):
+			c.record(inner.path, false, fmt.Sprintf("%s has no such field; declare a rename with was=, or a removal with removed=", p.Type))
+		}
+	}
+}
+
+// describe names a value for a report. It shows no text of players, and no secret.
+func (at valuePlace) describe(value []byte) string {
+	switch {
+	case value[0] == '"':
+		return "a string"
+	case value[0] == '{':
+		return "a struct or map"
+	case value[0] == '[':
+		return fmt.Sprintf("a list of %d", len(split(value)))
+	case at.secret:
+		return "the value"
+	}
+	return string(value)
+}
+
+func (c *documentChecker) record(field string, fails bool, cause string) {
+	c.failed = c.failed || fails
+	id := problemID{field: field, fails: fails}
+	if field == "" {
+		id.version = c.row.Schema // a missing upgrade and a newer version have different remedies
+	}
+	if c.counts[id] == nil && len(c.counts) >= maxCheckProblems {
+		id = problemID{field: "(other fields)", fails: fails}
+	}
+	if c.counts[id] == nil {
+		c.counts[id] = &problemCount{CheckProblem: CheckProblem{Field: id.field, Fails: fails, Cause: cause}}
+	}
+	c.counts[id].add(c.row.Key)
+}
+
+func (c *documentChecker) problems() (all []CheckProblem) {
+	for _, count := range c.counts {
+		all = append(all, count.CheckProblem)
+	}
+	for _, probe := range c.probes {
+		all = append(all, probe.problems()...)
+	}
+	slices.SortFunc(all, func(a, b CheckProblem) int {
+		return cmp.Or(cmp.Compare(a.Field, b.Field), cmp.Compare(a.Cause, b.Cause))
+	})
+	return all
+}
+
+// isZeroJSON reports whether a stored value of an unknown type carries no information. A list or an
+// object with parts does, because even its length or its keys may matter.
+func isZeroJSON(value []byte) bool {
+	switch string(value) {
+	case "0", "false", "null", `""`, "[]", "{}", `"0001-01-01T00:00:00Z"`:
+		return true
+	}
+	return false
+}
+
+// isRounded reports whether the float at ptr would be saved as another number than token.
+func isRounded(p *shadow.Plan, ptr unsafe.Pointer, token []byte) bool {
+	var buf [32]byte
+	e := encoder{buf: buf[:0]}
+	e.float(p, ptr)
+	if bytes.Equal(e.buf, token) {
+		return false
+	}
+	saved, savedOK := new(big.Rat).SetString(string(e.buf))
+	stored, storedOK := new(big.Rat).SetString(string(token))
+	return !savedOK || !storedOK || saved.Cmp(stored) != 0
+}

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: MIT
+
+package orm
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/shadow"
+)
+
+// An upgradeProbe finds the fields that an upgrade function forgets. It calls the function again with
+// one field set to zero. If that changes the result of no document, the field's values are left behind.
+// The first document whose result changes ends the probing of that field.
+type upgradeProbe struct {
+	typ  *Type
+	from int
+	root probedField
+
+	found []*probedField // the fields that have spans in the current document
+}
+
+// A probedField is a field of the old version, at one path.
+type probedField struct {
+	path   string
+	plan   *shadow.Plan // nil if the upgrade works on JSON; only top-level members are probed then
+	zero   []byte       // the encoded zero value
+	parent *probedField
+	fields map[string]*probedField // of its struct, or of its elements
+
+	used    bool // the upgrade's result depends on the field
+	ignored problemCount
+	spans   [][]byte // the field's non-zero values, as subslices of the current document
+}
+
+func newUpgradeProbe(typ *Type, from int) *upgradeProbe {
+	p := &upgradeProbe{typ: typ, from: from}
+	p.root = probedField{plan: typ.upgrades[from].old, used: true, fields: make(map[string]*probedField)}
+	if p.root.plan != nil {
+		p.addFields(&p.root, nil)
+	}
+	return p
+}
+
+// addFields adds the fields below parent. It does not enter a struct within itself.
+func (p *upgradeProbe) addFields(parent *probedField, outer []*shadow.Plan) {
+	plan := innermost(parent.plan)
+	if plan == nil || slices.Contains(outer, plan) {
+		return
+	}
+	for _, f := range plan.Fields {
+		if f.Plan.Type == reflect.TypeFor[Outbox]() {
+			continue
+		}
+		zero, _ := encodeFrom("", f.Plan, p.typ.zones, nil, reflect.New(f.Plan.Type).UnsafePointer()) // a zero value has no cycle
+		child := &probedField{path: parent.elemPath() + "." + f.Name, plan: f.Plan, zero: zero, parent: parent, fields: make(map[string]*probedField)}
+		// The library carries an Outbox, so a struct around one is judged by its other fields.
+		child.used = outboxPathOf(f.Plan) != nil
+		parent.fields[f.Name] = child
+		p.addFields(child, append(outer, plan))
+	}
+}
+
+func (f *probedField) elemPath() string {
+	path := f.path
+	for p := f.plan; p.Elem != nil; p = p.Elem {
+		if p.Form != shadow.FormPointer {
+			path += "[]"
+		}
+	}
+	return path
+}
+
+// observe probes one document, which the upgrade has converted to result.
+func (p *upgradeProbe) observe(key string, data, result []byte) {
+	p.found = p.found[:0]
+	if p.root.plan == nil {
+		p.collectMembers(data)
+	} else {
+		p.collect(&p.root, p.root.plan, data)
+	}
+	for _, f := range p.found { // a parent precedes its fields
+		if f.parent.used {
+			other, err := convertSafely(p.typ.upgrades[p.from], f.zeroedIn(data))
+			f.used = err != nil || !bytes.Equal(other, result)
+		}
+		f.ignored.add(key)
+		f.spans = nil
+	}
+}
+
+// collect notes the values of the fields below parent that are not known to be used.
+func (p *upgradeProbe) collect(parent *probedField, plan *shadow.Plan, value []byte) {
+	if parent.fieldsUsed() {
+		return
+	}
+	if plan.Form == shadow.FormPointer {
+		plan = plan.Elem
+	}
+	for _, part := range split(value) {
+		if plan.Form != shadow.FormStruct {
+			p.collect(parent, plan.Elem, part.value)
+		} else if f := parent.fields[part.name]; f != nil {
+			p.note(f, part.value)
+			p.collect(f, f.plan, part.value)
+		}
+	}
+}
+
+// collectMembers is collect for an upgrade without a frozen struct.
+func (p *upgradeProbe) collectMembers(data []byte) {
+	outbox, _ := findOutbox(data)
+	for _, member := range objectMembers(data) {
+		if len(outbox) > 0 && member.name == outbox[0] || slices.Contains(p.typ.plan.Removed, member.name) {
+			continue
+		}
+		if p.root.fields[member.name] == nil && len(p.root.fields) < maxCheckProblems {
+			p.root.fields[member.name] = &probedField{path: member.name, zero: []byte("null"), parent: &p.root}
+		}
+		if f := p.root.fields[member.name]; f != nil {
+			p.note(f, member.value)
+		}
+	}
+}
+
+func (p *upgradeProbe) note(f *probedField, value []byte) {
+	if f.used || bytes.Equal(value, f.zero) || isZeroJSON(value) {
+		return
+	}
+	if len(f.spans) == 0 {
+		p.found = append(p.found, f)
+	}
+	f.spans = append(f.spans, value)
+}
+
+// fieldsUsed reports whether nothing below f remains to be probed.
+func (f *probedField) fieldsUsed() bool {
+	for _, child := range f.fields {
+		if !child.used || !child.fieldsUsed() {
+			return false
+		}
+	}
+	return true
+}
+
+// zeroedIn returns a copy of the current document in which all values of the field are zero.
+func (f *probedField) zeroedIn(data []byte) []byte {
+	out, next := make([]byte, 0, len(data)), 0
+	for _, span := range f.spans {
+		start := cap(data) - cap(span)
+		out = append(append(out, data[next:start]...), f.zero...)
+		next = start + len(span)
+	}
+	return append(out, data[next:]...)
+}
+
+// problems returns the outermost fields that have values, and that no result depends on.
+func (p *upgradeProbe) problems() (found []CheckProblem) {
+	where := "the frozen struct"
+	if p.root.plan == nil {
+		where = "the current struct"
+	}
+	var visit func(f *probedField)
+	visit = func(f *probedField) {
+		if !f.used && f.ignored.Documents > 0 {
+			problem := f.ignored.CheckProblem
+			problem.Field = strings.TrimPrefix(f.path, ".")
+			problem.Cause = fmt.Sprintf("the upgrade from version %d does not use it; copy it, or declare it with removed= in %s", p.from, where)
+			found = append(found, problem)
+			return
+		}
+		for _, child := range f.fields {
+			visit(child)
+		}
+	}
+	visit(&p.root)
+	return found
+}
+
+// convertSafely calls an upgrade function with a copy of data, and returns its panic as an error.
+func convertSafely(u upgrade, data []byte) (result []byte, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("panic: %v", r)
+		}
+	}()
+	return u.convert(bytes.Clone(data))
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+
+package server_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/jobtest"
+	"github.com/troupe-go/troupe/orm/bolt"
+)
+
+func TestCheckDocuments(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "copy.db")
+	put := func(docs map[string]string) {
+		store, err := bolt.Open(file, bolt.Options{})
+		require.NoError(t, err)
+		require.NoError(t, jobtest.Put(t.Context(), store, game("").Documents[0], docs))
+		require.NoError(t, store.Close())
+	}
+	requireTyped(t, dir, "check-documents", 1, "is missing or empty; check -db")
+	require.NoDirExists(t, filepath.Join(dir, "data"))
+
+	running, err := bolt.Open(file, bolt.Options{})
+	require.NoError(t, err)
+	requireTyped(t, dir, "check-documents -db copy.db", 1, "backup FILE")
+	require.NoError(t, running.Close())
+	requireTyped(t, dir, "check-documents -db copy.db", 1, "none of this game's tables")
+
+	put(map[string]string{"counter/1": `{"N":1}`, "tally/1": `{"N":1}`})
+	requireTyped(t, dir, "check-documents -db copy.db", 0, "Checked 2 documents")
+	requireTyped(t, dir, "check-documents -db copy.db", 0, `1 document of the kind "tally"`)
+
+	put(map[string]string{"counter/@\x1b[2J": `{"N":1,"Copper":5}`})
+	before, err := os.ReadFile(file)
+	require.NoError(t, err)
+	status, output := typed(t, dir, "check-documents -db copy.db")
+	require.Equal(t, 1, status)
+	require.Contains(t, output, "counter.Copper: 1 document would leave a value behind")
+	require.Contains(t, output, `counter/@\x1b[2J`)
+	require.NotContains(t, output, "\r", "progress outside of a terminal")
+	after, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.Equal(t, before, after)
+}
