@@ -9,7 +9,7 @@ var PackageIn = packageIn
 
 // RunPackage is what Run does with a package that is loaded already.
 func RunPackage(p *model.Package, check bool) error {
-	files, err := packageFiles(p, false)
+	files, err := packageFiles(p, Options{})
 	if err != nil {
 		return err
 	}

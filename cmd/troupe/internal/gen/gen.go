@@ -31,8 +31,10 @@ type Options struct {
 	Patterns []string
 	// Check writes nothing; files that are not up to date are errors.
 	Check bool
-	// Accept writes the lock in spite of incompatible edits.
+	// Accept writes the lock in spite of incompatible edits of the wire format.
 	Accept bool
+	// AcceptLoss names document types whose changes are accepted although they may lose stored data.
+	AcceptLoss []string
 	// List prints the handlers instead of writing Go files.
 	List bool
 	// Proto, TS, CS and Go name the files for clients, "" for none. They hold the
@@ -47,6 +49,10 @@ func ParseFlags(args []string, w io.Writer) (Options, error) {
 	set.SetOutput(w)
 	set.BoolVar(&o.Check, "check", false, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
 	set.BoolVar(&o.Accept, "accept", false, "accept incompatible schema changes; use it only when no node or client runs the old code")
+	set.Func("accept-loss", "accept changes that may lose stored data of these comma-separated document `types`; -accept does not", func(names string) error {
+		o.AcceptLoss = append(o.AcceptLoss, strings.Fields(strings.ReplaceAll(names, ",", " "))...)
+		return nil
+	})
 	set.BoolVar(&o.List, "list", false, "print kind, method, number, access and size limit of every handler; write nothing")
 	set.StringVar(&o.Proto, "proto", "", "write the .proto `file` of the client-callable handlers")
 	set.StringVar(&o.TS, "ts", "", "write a TypeScript client to this `file`")
@@ -81,7 +87,7 @@ func Run(ctx context.Context, o Options, w io.Writer) error {
 	}
 	var files []output
 	for _, p := range pkgs {
-		more, err := packageFiles(p, o.Accept)
+		more, err := packageFiles(p, o)
 		if err != nil {
 			return err
 		}
@@ -104,17 +110,21 @@ type output struct {
 }
 
 // packageFiles returns the Go file and the lock of p.
-func packageFiles(p *model.Package, accept bool) ([]output, error) {
+func packageFiles(p *model.Package, o Options) ([]output, error) {
 	old, err := lock.Read(p.Dir)
 	if err != nil {
 		return nil, err
 	}
 	old.Number(p)
 	now := lock.Of(p, old)
-	if bad := lock.Incompatible(old, now); len(bad) > 0 && !accept {
-		return nil, fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients that run the old code could not communicate correctly with the new code. "+
+	now.Documents, err = lockDocuments(p, old.Documents, o.AcceptLoss)
+	if bad := lock.Incompatible(old, now); len(bad) > 0 && !o.Accept {
+		err = errors.Join(err, fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients that run the old code could not communicate correctly with the new code. "+
 			"Undo the edit, or run \"troupe gen -accept\" if no old code is running",
-			p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(bad, "\n\t"))
+			p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(bad, "\n\t")))
+	}
+	if err != nil {
+		return nil, err
 	}
 	source, err := golang.File(p)
 	if err != nil {
@@ -130,7 +140,10 @@ func packageFiles(p *model.Package, accept bool) ([]output, error) {
 	}
 	var files []output
 	if len(p.Kinds)+len(p.Messages)+len(p.Views) > 0 {
-		files = append(files, output{filepath.Join(p.Dir, p.Name+"_troupe.go"), source}, output{filepath.Join(p.Dir, lock.FileName), locked})
+		files = append(files, output{filepath.Join(p.Dir, p.Name+"_troupe.go"), source})
+	}
+	if len(files)+len(p.Documents) > 0 {
+		files = append(files, output{filepath.Join(p.Dir, lock.FileName), locked})
 	}
 	if charts != nil {
 		files = append(files, output{filepath.Join(p.Dir, p.Name+"_charts_troupe.go"), charts})

@@ -73,19 +73,15 @@ const (
 )
 
 // Packages loads the packages that match the patterns, seen from dir, and
-// returns those with actor kinds, marked messages, views or chart functions, in order of their paths. Generated files are
+// returns those with actor kinds, marked messages, views, document types or chart functions, in
+// order of their paths. Generated files are
 // read as if they were empty, so a stale one does no harm. Type errors are
 // ignored unless they hide a handler's signature, for code may use names that
 // are yet to be generated.
 func Packages(ctx context.Context, dir string, patterns ...string) ([]*model.Package, error) {
-	loaded, fset, err := loadMode(ctx, dir, fastMode, patterns)
+	loaded, fset, err := loadTypes(ctx, dir, patterns)
 	if err != nil {
 		return nil, err
-	}
-	if brokenImports(loaded) {
-		if loaded, fset, err = loadMode(ctx, dir, slowMode, patterns); err != nil {
-			return nil, err
-		}
 	}
 	var errs Errors
 	var scanners []*scanner
@@ -99,9 +95,15 @@ func Packages(ctx context.Context, dir string, patterns ...string) ([]*model.Pac
 		return nil, err
 	}
 	var found []*model.Package
+	documents := documentFinder{modules: make(map[string][]declaration)}
 	for _, s := range scanners {
 		s.inherited = inherited
-		if p := s.scan(); len(p.Kinds)+len(p.Messages)+len(p.Views) > 0 || !p.Palette.Empty() {
+		p := s.scan()
+		p.Documents, err = documents.find(ctx, s)
+		if err != nil {
+			return nil, errors.Join(errs.result(), err)
+		}
+		if len(p.Kinds)+len(p.Messages)+len(p.Views)+len(p.Documents) > 0 || !p.Palette.Empty() {
 			found = append(found, p)
 		}
 	}
@@ -110,6 +112,15 @@ func Packages(ctx context.Context, dir string, patterns ...string) ([]*model.Pac
 	}
 	sort.Slice(found, func(i, j int) bool { return found[i].Path < found[j].Path })
 	return found, nil
+}
+
+// loadTypes type-checks the packages that match the patterns.
+func loadTypes(ctx context.Context, dir string, patterns []string) ([]*packages.Package, *token.FileSet, error) {
+	loaded, fset, err := loadMode(ctx, dir, fastMode, patterns)
+	if err == nil && brokenImports(loaded) {
+		return loadMode(ctx, dir, slowMode, patterns)
+	}
+	return loaded, fset, err
 }
 
 func loadMode(ctx context.Context, dir string, mode packages.LoadMode, patterns []string) ([]*packages.Package, *token.FileSet, error) {

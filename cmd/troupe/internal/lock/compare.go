@@ -28,7 +28,8 @@ func Incompatible(old, now *File) []string {
 	for _, name := range slices.Sorted(maps.Keys(old.Kinds)) {
 		kind := now.Kinds[name]
 		if kind == nil {
-			c.add("kind %q was removed or renamed (//troupe:kind keeps a name): callers with old code get ErrUnknownKind", name)
+			c.add("kind %q was removed or renamed (//troupe:kind keeps a name): callers with old code get ErrUnknownKind, "+
+				"and a renamed kind finds its stored documents only with orm.Config.FormerKinds", name)
 			continue
 		}
 		c.kind(name, old.Kinds[name], kind)

@@ -16,6 +16,7 @@ import (
 	"strconv"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
 	"github.com/troupe-go/troupe/internal/userfile"
 )
 
@@ -32,6 +33,8 @@ type File struct {
 	Messages map[string]*Message `json:"messages,omitempty"`
 	// Views maps the names of structs that clients are shown to what they see.
 	Views map[string]*View `json:"views,omitempty"`
+	// Documents records the stored document types. Earlier releases did not write it.
+	Documents stored.Lock `json:"documents,omitempty"`
 }
 
 // Kind is one actor kind.
@@ -104,7 +107,7 @@ func Read(dir string) (*File, error) {
 	if f.Version != version {
 		return nil, fmt.Errorf("%s: unsupported version %d; this generator supports version %d", name, f.Version, version)
 	}
-	if err := f.checkNumbers(); err != nil {
+	if err := errors.Join(f.checkNumbers(), f.Documents.Validate()); err != nil {
 		return nil, fmt.Errorf("%s: %w: restore the file from version control", name, err)
 	}
 	f.unmerge()

@@ -7,12 +7,14 @@ package model
 import (
 	"go/token"
 	"go/types"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
 )
 
 // TroupePath is the import path of the library.
 const TroupePath = "github.com/troupe-go/troupe"
 
-// Package is one Go package with at least one actor kind, message, view or chart function.
+// Package is one Go package with at least one actor kind, message, view, document type or chart function.
 type Package struct {
 	Name, Path, Dir string
 	Types           *types.Package
@@ -20,6 +22,7 @@ type Package struct {
 	Messages        []*Message // every struct that handlers exchange, in order of Name
 	Views           []*View    // in order of their types' names
 	Palette         *Palette
+	Documents       []*stored.Declaration // in order of their keys
 }
 
 // Form is how actors of a kind are found; it decides which constructors of

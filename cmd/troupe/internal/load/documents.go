@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: MIT
+
+// The document types of a package: those that it declares with orm.Document, and those that it
+// holds in an orm.Doc.
+
+package load
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"go/types"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
+)
+
+// documentFinder finds the document types of packages. It searches each module at most once.
+type documentFinder struct {
+	modules map[string][]declaration // by directory
+}
+
+// find returns the document types of the scanner's package, in the order of their keys. A package
+// without an orm.Doc or an actor has none: the package that loads a document locks it.
+func (f *documentFinder) find(ctx context.Context, s *scanner) ([]*stored.Declaration, error) {
+	held := s.heldDocuments()
+	if len(held) == 0 && len(s.actors()) == 0 {
+		return nil, nil
+	}
+	all := declarations(s.pkg)
+	for _, id := range slices.Sorted(maps.Keys(held)) {
+		declares := func(d declaration) bool { return types.TypeString(d.typ, nil) == id }
+		if slices.ContainsFunc(all, declares) {
+			continue
+		}
+		elsewhere, err := f.inModule(ctx, s.pkg.Module)
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range elsewhere {
+			if declares(d) {
+				all = append(all, d)
+			}
+		}
+		if !slices.ContainsFunc(all, declares) {
+			all = append(all, declaration{pkg: s.pkg, typ: held[id]})
+		}
+	}
+	var found []*stored.Declaration
+	for _, d := range all {
+		described, err := d.describe()
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, described)
+	}
+	return newestOfEach(found), nil
+}
+
+// newestOfEach keeps the highest version of each name, because tools may also declare earlier
+// versions. Different structs that share a name and a version are keyed by their Go types.
+func newestOfEach(all []*stored.Declaration) []*stored.Declaration {
+	slices.SortStableFunc(all, func(a, b *stored.Declaration) int {
+		return cmp.Or(cmp.Compare(b.Version, a.Version), cmp.Compare(a.GoType, b.GoType))
+	})
+	byKey := make(map[string]*stored.Declaration)
+	for _, d := range all {
+		if first := byKey[d.Key()]; first != nil && first.Version == d.Version && first.GoType != d.GoType {
+			d.Name = ""
+		}
+		if byKey[d.Key()] == nil {
+			byKey[d.Key()] = d
+		}
+	}
+	return slices.SortedFunc(maps.Values(byKey), func(a, b *stored.Declaration) int { return cmp.Compare(a.Key(), b.Key()) })
+}
+
+// heldDocuments returns T, by its full name, for each orm.Doc[T] that the package names, or that one
+// of its actors contains through a struct of another package.
+func (s *scanner) heldDocuments() map[string]types.Type {
+	held, seen := make(map[string]types.Type), make(map[types.Type]bool)
+	var visit func(t types.Type)
+	visit = func(t types.Type) {
+		t = types.Unalias(t)
+		if seen[t] {
+			return
+		}
+		seen[t] = true
+		switch t := t.(type) {
+		case *types.Named:
+			if !isORM(t.Obj(), "Doc") {
+				if !isLibrary(t.Obj().Pkg()) || t.Obj().Pkg() == s.pkg.Types {
+					visit(t.Underlying())
+				}
+			} else if t.TypeArgs().Len() == 1 && isConcreteStruct(t.TypeArgs().At(0)) {
+				data := types.Unalias(t.TypeArgs().At(0))
+				held[types.TypeString(data, nil)] = data
+			}
+		case *types.Struct:
+			for field := range t.Fields() {
+				visit(field.Type())
+			}
+		case interface{ Elem() types.Type }:
+			visit(t.Elem())
+		}
+	}
+	for name, instance := range s.pkg.TypesInfo.Instances {
+		if isORM(s.pkg.TypesInfo.Uses[name], "Doc") {
+			visit(instance.Type)
+		}
+	}
+	for _, actor := range s.actors() {
+		visit(actor.Type())
+	}
+	return held
+}
+
+// inModule returns the declarations in all packages of a module, such as those of its main package.
+func (f *documentFinder) inModule(ctx context.Context, module *packages.Module) ([]declaration, error) {
+	if module == nil {
+		return nil, nil
+	}
+	if found, searched := f.modules[module.Dir]; searched {
+		return found, nil
+	}
+	paths, err := packagesWithText(ctx, module.Dir, "Document[")
+	if err != nil || len(paths) == 0 {
+		return nil, err
+	}
+	loaded, _, err := loadTypes(ctx, module.Dir, paths)
+	if err != nil {
+		return nil, err
+	}
+	var found []declaration
+	for _, pkg := range loaded {
+		found = append(found, declarations(pkg)...)
+	}
+	f.modules[module.Dir] = found
+	return found, nil
+}
+
+// packagesWithText returns the packages below dir whose source contains text. It compiles nothing.
+func packagesWithText(ctx context.Context, dir, text string) (paths []string, err error) {
+	listed, err := packages.Load(&packages.Config{Context: ctx, Dir: dir, Mode: packages.NeedName | packages.NeedFiles}, "./...")
+	if err != nil {
+		return nil, fmt.Errorf("list packages: %w", err)
+	}
+	for _, pkg := range listed {
+		for _, name := range pkg.GoFiles {
+			source, err := os.ReadFile(name)
+			if err != nil {
+				return nil, err
+			}
+			if bytes.Contains(source, []byte(text)) {
+				paths = append(paths, pkg.PkgPath)
+				break
+			}
+		}
+	}
+	return paths, nil
+}
+
+func isORM(obj types.Object, name string) bool {
+	return obj != nil && obj.Pkg() != nil && obj.Pkg().Path() == stored.ORMPath && obj.Name() == name
+}
+
+// isLibrary reports whether a package belongs to troupe, whose own documents a game does not lock.
+func isLibrary(pkg *types.Package) bool {
+	return pkg != nil && strings.HasPrefix(pkg.Path()+"/", model.TroupePath+"/")
+}
+
+// isConcreteStruct reports whether t is a struct without a type parameter among its type arguments.
+func isConcreteStruct(t types.Type) bool {
+	if named, ok := types.Unalias(t).(*types.Named); ok {
+		for arg := range named.TypeArgs().Types() {
+			if _, generic := arg.(*types.TypeParam); generic {
+				return false
+			}
+		}
+	}
+	_, ok := t.Underlying().(*types.Struct)
+	return ok
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: MIT
+
+package stored
+
+import (
+	"errors"
+	"fmt"
+	"go/token"
+	"go/types"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/troupe-go/troupe/internal/ormtag"
+)
+
+// ORMPath is the import path of package orm.
+const ORMPath = "github.com/troupe-go/troupe/orm"
+
+// Types of a Shape that are neither basic types nor structs of the game.
+const (
+	outboxType    = "orm.Outbox"
+	bytesType     = "[]byte"
+	removedType   = "(removed)"
+	recursiveType = "(recursive)" // a list or map that contains itself without a struct in between
+)
+
+// Shape is the stored form of one version of a document.
+type Shape struct {
+	// Root is the document's own struct.
+	Root string `json:"root"`
+	// Structs has the type of each field, by struct and stored name. Types are in Go syntax, with
+	// underlying types in place of named ones. A struct's name is not stored, and may change.
+	Structs map[string]map[string]string `json:"structs"`
+
+	source map[string]*sourceStruct // nil if the shape comes from a lock file
+}
+
+// sourceStruct is the declaration of a struct, for error messages.
+type sourceStruct struct {
+	goType string
+	pos    token.Position
+	fields []sourceField
+}
+
+type sourceField struct {
+	name, goType, rawTag string
+	embedded             bool
+	tag                  ormtag.Tag
+}
+
+// field returns the field with a stored name, or the zero value.
+func (s *sourceStruct) field(stored string) sourceField {
+	for _, f := range s.fields {
+		if f.tag.Stored == stored {
+			return f
+		}
+	}
+	return sourceField{}
+}
+
+// ShapeOf returns the shape of a struct type that the package home uses. It omits fields that package
+// orm cannot store, which orm.Open reports. It fails for invalid tags and undefined types.
+func ShapeOf(t types.Type, home *types.Package, fset *token.FileSet) (*Shape, error) {
+	b := shapeBuilder{
+		shape: &Shape{Structs: make(map[string]map[string]string), source: make(map[string]*sourceStruct)},
+		home:  home, fset: fset,
+	}
+	b.shape.Root = b.structName(t, "Document")
+	return b.shape, errors.Join(b.errs...)
+}
+
+type shapeBuilder struct {
+	shape *Shape
+	home  *types.Package
+	fset  *token.FileSet
+	names typeutil.Map // of the structs in shape
+	errs  []error
+}
+
+var (
+	errNotStorable = errors.New("the type cannot be stored")
+	errUndefined   = errors.New("the type is undefined, or its package does not compile")
+)
+
+// typeOf returns the stored type of t. hint names an anonymous struct. outer has the lists and maps
+// between t and its field.
+func (b *shapeBuilder) typeOf(t types.Type, hint string, outer []types.Type) (string, error) {
+	t = types.Unalias(t)
+	switch name := types.TypeString(t, nil); {
+	case name == "time.Time" || name == "time.Duration":
+		return name, nil
+	case name == ORMPath+".Outbox":
+		return outboxType, nil
+	case slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }):
+		return recursiveType, nil
+	}
+	container := func(prefix string, elem types.Type) (string, error) {
+		inner, err := b.typeOf(elem, hint, append(outer, t))
+		return prefix + inner, err
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Basic:
+		return basicType(u)
+	case *types.Struct:
+		return b.structName(t, hint), nil
+	case *types.Pointer:
+		return container("*", u.Elem())
+	case *types.Array:
+		return container(fmt.Sprintf("[%d]", u.Len()), u.Elem())
+	case *types.Slice:
+		if types.Identical(u.Elem().Underlying(), types.Typ[types.Byte]) {
+			return bytesType, nil
+		}
+		return container("[]", u.Elem())
+	case *types.Map:
+		if key, ok := u.Key().Underlying().(*types.Basic); ok {
+			name, err := basicType(key)
+			if err != nil {
+				return "", err
+			}
+			return container("map["+name+"]", u.Elem())
+		}
+	}
+	return "", errNotStorable
+}
+
+func basicType(t *types.Basic) (string, error) {
+	switch {
+	case t.Kind() == types.Invalid:
+		return "", errUndefined
+	case t.Kind() == types.Uintptr || t.Info()&(types.IsBoolean|types.IsOrdered) == 0:
+		return "", errNotStorable
+	}
+	return types.Typ[t.Kind()].Name(), nil // uint8 for byte, int32 for rune
+}
+
+// structName adds a struct to the shape, and returns its name there.
+func (b *shapeBuilder) structName(t types.Type, hint string) string {
+	if name, ok := b.names.At(t).(string); ok {
+		return name
+	}
+	fields := t.Underlying().(*types.Struct)
+	source := &sourceStruct{goType: b.goType(t)}
+	if named, ok := types.Unalias(t).(*types.Named); ok {
+		hint = named.Obj().Name()
+		source.pos = b.fset.Position(named.Obj().Pos())
+	} else if fields.NumFields() > 0 {
+		source.pos = b.fset.Position(fields.Field(0).Pos())
+	}
+	name := hint
+	for n := 2; b.shape.Structs[name] != nil; n++ {
+		name = hint + strconv.Itoa(n)
+	}
+	b.names.Set(t, name)
+	b.shape.Structs[name] = make(map[string]string)
+	b.shape.source[name] = source
+	taken := make(ormtag.Names)
+	for i := range fields.NumFields() {
+		v := fields.Field(i)
+		err := b.addField(name, v, fields.Tag(i), taken)
+		if err != nil && !errors.Is(err, errNotStorable) {
+			b.errs = append(b.errs, fmt.Errorf("%s: %s.%s: %w", b.fset.Position(v.Pos()), name, v.Name(), err))
+		}
+	}
+	return name
+}
+
+func (b *shapeBuilder) addField(owner string, v *types.Var, rawTag string, taken ormtag.Names) error {
+	tag, err := ormtag.Parse(v.Name(), reflect.StructTag(rawTag).Get("orm"))
+	if err != nil {
+		return err
+	}
+	if v.Name() == "_" {
+		for _, name := range tag.Removed {
+			b.shape.Structs[owner][name] = removedType
+		}
+		return taken.Add(v.Name(), tag)
+	}
+	if tag.Skip || !v.Exported() {
+		return nil
+	}
+	typ, err := b.typeOf(v.Type(), owner+v.Name(), nil)
+	if err != nil {
+		return err
+	}
+	b.shape.Structs[owner][tag.Stored] = typ
+	source := b.shape.source[owner]
+	source.fields = append(source.fields, sourceField{v.Name(), b.goType(v.Type()), rawTag, v.Embedded(), tag})
+	return taken.Add(v.Name(), tag)
+}
+
+func (b *shapeBuilder) goType(t types.Type) string {
+	return types.TypeString(t, func(p *types.Package) string {
+		if p.Path() == b.home.Path() {
+			return ""
+		}
+		return p.Name()
+	})
+}
+
+// cutContainer splits a type into its outermost "*", "[]", "[3]" or "map[K]" and the element type.
+// The container is empty for other types, including []byte, which is stored as text.
+func cutContainer(typ string) (container, elem string) {
+	end := strings.IndexByte(typ, ']') + 1
+	if strings.HasPrefix(typ, "*") {
+		end = 1
+	} else if typ == bytesType {
+		end = 0
+	}
+	return typ[:end], typ[end:]
+}
+
+// innermost returns the type inside all containers.
+func innermost(typ string) string { return typ[strings.LastIndexAny(typ, "*]")+1:] }
+
+func (s *Shape) hasOutbox() bool {
+	for _, fields := range s.Structs {
+		for _, typ := range fields {
+			if typ == outboxType {
+				return true
+			}
+		}
+	}
+	return false
+}
