@@ -10,6 +10,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/txn"
 )
 
 // A transaction is a chain of ordinary calls. Each actor runs its steps, adds the writes of its
@@ -115,10 +117,18 @@ func (n *Node) transact(ctx context.Context, from Caller, steps []Step) (txResul
 		ctx, cancel = context.WithTimeout(ctx, n.cfg.CallTimeout)
 		defer cancel()
 	}
+	retry := lockRetry{until: time.Now().Add(txn.LockTimeout)}
 	for {
 		result, err := n.attempt(ctx, from, waiting, steps)
-		// A caller that holds no actor with steps is no part of the deadlock, so it can try again.
-		if err != nil || result.Committed || !result.Yielded || waiting != nil && waiting.kind.hasSteps {
+		again := false
+		switch {
+		case err != nil || result.Committed:
+		case result.Yielded: // a caller that holds no actor with steps is no part of the deadlock
+			again = waiting == nil || !waiting.kind.hasSteps
+		case result.Locked && (waiting == nil || !waiting.kind.stepsLast): // a market must not wait for one player
+			again = retry.wait(ctx)
+		}
+		if !again {
 			return result, err
 		}
 	}

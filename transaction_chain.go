@@ -55,6 +55,8 @@ type txResult struct {
 	Cause  error
 	// Yielded: an actor has stopped waiting, to end a deadlock. It may still have found a commit.
 	Yielded bool
+	// Locked: another database session has locked a row, so a later attempt may commit.
+	Locked bool
 }
 
 // refuse returns the outcome of a transaction that has failed at s.
@@ -167,9 +169,12 @@ func (c *cell) participate(ctx context.Context, request *txRequest, w txWait) (t
 	if err == nil {
 		err = c.kind.node.checkTransactionSize(next)
 	}
+	if err == nil && len(rest)+len(request.Prepared) > 0 {
+		err = p.checkLocks(ctx, writes)
+	}
 	switch {
 	case err != nil:
-		return own[0].refuse(err), nil
+		return own[0].refuseWrite(err), nil
 	case len(rest) > 0:
 		return p.forward(ctx, next, w)
 	}
@@ -262,8 +267,11 @@ const (
 	txNotCommitted
 )
 
-// txYielded is the optional last byte of a result.
-const txYielded = 1
+// The optional last byte of a result.
+const (
+	txYielded = 1 + iota
+	txLocked
+)
 
 func appendTxResult(b []byte, result *txResult) []byte {
 	if result.Committed {
@@ -273,6 +281,8 @@ func appendTxResult(b []byte, result *txResult) []byte {
 	b = appendSized(b, appendError(nil, result.Cause))
 	if result.Yielded {
 		b = append(b, txYielded)
+	} else if result.Locked {
+		b = append(b, txLocked)
 	}
 	return b
 }
@@ -288,6 +298,7 @@ func parseTxResult(b []byte, result *txResult) error {
 		return frame.ErrMalformed
 	}
 	result.Yielded = len(r.Rest) > 0 && r.Rest[0] == txYielded
+	result.Locked = len(r.Rest) > 0 && r.Rest[0] == txLocked
 	return nil
 }
 

@@ -142,7 +142,7 @@ func (p *participation) commit(ctx context.Context, s Step, to txn.Committer, pr
 	if err == nil {
 		return p.settle(ctx, txResult{Committed: true}, true)
 	}
-	return p.settle(ctx, s.refuse(err), !sent)
+	return p.settle(ctx, s.refuseWrite(err), !sent)
 }
 
 // settle returns the final outcome. Unless the result is final already, it asks the database. After an
@@ -151,6 +151,7 @@ func (p *participation) settle(ctx context.Context, result txResult, final bool)
 	if !final {
 		result.Committed, p.unresolved = p.resolve()
 	}
+	p.cell.extra().metLock = result.Locked
 	switch {
 	case p.unresolved != nil:
 		return txResult{}, p.unknownOutcome()

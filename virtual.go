@@ -740,6 +740,8 @@ type lifeExt struct {
 	restarts    restartState
 	// housekeeping: there was no message and no ordinary timer since a turn of Housekeep.
 	housekeeping bool
+	// metLock: a row of the actor may be locked; see transaction_locked.go.
+	metLock bool
 	// inStep: a step of a transaction is running. Any goroutine may read it.
 	inStep atomic.Bool
 }

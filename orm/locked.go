@@ -12,11 +12,13 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/txn"
 )
 
 // ErrLocked means that another database session holds a lock on a row or on its table. A store
 // returns it only if it has applied no group in part and, under a LockLimit, none at all.
-var ErrLocked = errors.New("orm: another database session has locked the document")
+var ErrLocked = txn.ErrLocked
 
 type noLockWaitKey struct{}
 
@@ -33,10 +35,10 @@ func NoLockWait(ctx context.Context) bool { return ctx.Value(noLockWaitKey{}) !=
 const (
 	// lockPatience is how long a transaction or a fence waits for a lock, and how long a save waits
 	// before it is reported.
-	lockPatience = 2 * time.Second
+	lockPatience = txn.LockTimeout
 	// minLockPause and maxLockPause bound the time between two attempts on a locked row.
-	minLockPause = 10 * time.Millisecond
-	maxLockPause = 250 * time.Millisecond
+	minLockPause = txn.MinLockPause
+	maxLockPause = txn.MaxLockPause
 )
 
 func locked(err error) bool { return errors.Is(err, ErrLocked) }

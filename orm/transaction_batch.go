@@ -79,26 +79,5 @@ func (b *txBatch) savepoint() (rollBack func(), err error) {
 
 // Commit implements txn.Batch.
 func (b *txBatch) Commit(ctx context.Context, prepared [][]byte) (sent bool, err error) {
-	db := b.unit.db
-	group, err := db.parseGroup(prepared)
-	if err == nil {
-		err = ctx.Err()
-	}
-	if err != nil {
-		return false, err
-	}
-	// The database does not name the locked row. If the transactions of two actors meet a lock in turn,
-	// the row is probably this actor's. No transaction can then commit, so waiting delays no other.
-	u, other := b.unit, group[len(group)-1].Key
-	if b.joined == 1 && (b.rows == 0 || u.lockedWith != "" && u.lockedWith != other) {
-		sent, err = db.commitTransaction(ctx, group)
-	} else {
-		sent, err = db.queueTransaction(ctx, group, &db.txQueue.jobs)
-	}
-	if !locked(err) {
-		u.lockedWith = ""
-	} else if b.joined == 1 {
-		u.lockedWith = other
-	}
-	return sent && !locked(err), err
+	return b.unit.db.commitTransaction(ctx, prepared, false)
 }

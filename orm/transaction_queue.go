@@ -6,6 +6,7 @@ package orm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -41,18 +42,29 @@ type txJob struct {
 
 var errGroupFenced = fmt.Errorf("%w: a participant has moved or timed out, or the participants use different databases", ErrFenced)
 
-// commitTransaction writes a group. After an error the outcome is unknown, unless sent is false.
-func (db *DB) commitTransaction(ctx context.Context, group Group) (sent bool, err error) {
-	if err := ctx.Err(); err != nil {
+// commitTransaction writes the prepared writes as one group. After an error the outcome is unknown,
+// unless sent is false.
+func (db *DB) commitTransaction(ctx context.Context, prepared [][]byte, awaitLocks bool) (sent bool, err error) {
+	group, err := db.parseGroup(prepared)
+	if err == nil {
+		err = ctx.Err()
+	}
+	if err != nil {
 		return false, err
 	}
 	sent, err = db.queueTransaction(ctx, group, &db.txQueue.jobs)
-	err = whileLocked(ctx.Done(), err, func() (failed error) {
-		if sent, failed = db.queueTransaction(ctx, group, &db.txQueue.retries); !sent && ctx.Err() != nil {
-			return err
-		}
-		return failed
-	})
+	if awaitLocks {
+		err = whileLocked(ctx.Done(), err, func() (failed error) {
+			sent, failed = db.queueTransaction(ctx, group, &db.txQueue.retries)
+			if !sent && ctx.Err() != nil {
+				return err
+			}
+			return failed
+		})
+	}
+	if errors.Is(err, errGroupFenced) {
+		db.stats.add(CountFenced, 1)
+	}
 	return sent && !locked(err), err
 }
 
@@ -156,7 +168,6 @@ func (db *DB) saveTransactions(batch []*txJob) {
 	}
 	for i, j := range batch {
 		if j.err = err; err == nil && outcomes[i] != Saved {
-			db.stats.add(CountFenced, 1)
 			j.err = errGroupFenced
 		}
 		close(j.done)

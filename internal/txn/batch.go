@@ -17,8 +17,7 @@ type Batcher interface {
 // ErrBatchFull means that a transaction has to wait for the next batch.
 var ErrBatchFull = errors.New("troupe: the batch of transactions is full")
 
-// Batch is the transactions that share one commit. Its Commit waits for a locked row only if that
-// seems to be the actor's own, because other transactions are waiting.
+// Batch is the transactions that share one commit. Its Commit never waits for a locked row.
 type Batch interface {
 	Committer
 	// Join admits a transaction before its steps run. prepared has the writes of its earlier

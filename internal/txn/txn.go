@@ -39,6 +39,8 @@ type Participant interface {
 	Begin(ctx context.Context) error
 	// Prepare returns the encoded writes of the actor. It shows nothing to anybody.
 	Prepare(ctx context.Context) ([]byte, error)
+	// CheckLocks returns ErrLocked if a row of the result of Prepare is locked. It changes nothing.
+	CheckLocks(ctx context.Context, writes []byte) error
 	Committer
 	// Resolve determines the outcome of a prepared transaction from the database, and makes it
 	// final. It retries until ctx ends. After an error, the caller must call Abandon.
@@ -55,6 +57,6 @@ type Participant interface {
 // Committer is the database, as the last participant uses it.
 type Committer interface {
 	// Commit sends the writes of all participants to the database. After an error the outcome is
-	// unknown, unless sent is false.
+	// unknown, unless sent is false. It waits for a locked row only if there is a single participant.
 	Commit(ctx context.Context, prepared [][]byte) (sent bool, err error)
 }

@@ -304,7 +304,6 @@ func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
 				return troupe.Atomically(ctx, w.Node(client), w.step(id, doomed(-1)), w.guildStep(never(w.t)))
 			}
 		}},
-		"locked":                  {want: orm.ErrLocked, database: orm.ErrLocked, action: plain},
 		"refused by the database": {want: orm.ErrRefused, database: orm.ErrRefused, action: plain},
 		"too large":               {want: troupe.ErrTooLarge, action: func(w *world, id int64) func() error { return w.pay(id, note(6000), note(6000)) }},
 		"cannot be encoded": {want: orm.ErrValue, action: func(w *world, id int64) func() error {
@@ -343,15 +342,12 @@ func TestBatchCommitsWithoutTheTransactionAtFault(t *testing.T) {
 	}
 }
 
-// Only the first transaction fails, because the lock might have been on its account.
 func TestBatchWaitsForALockOnTheActorsRow(t *testing.T) {
 	simulate(t, options{}, func(t *testing.T, w *world) {
 		actions := w.donations(16)
 		released := time.Now().Add(3 * guildBusy)
 		w.logBatches(func([]string) error { return map[bool]error{true: orm.ErrLocked}[time.Now().Before(released)] })
-		results := w.atGuild(actions...)()
-		require.ErrorContains(t, results[0], orm.ErrLocked.Error())
-		w.requireDonations(results, 0)
+		w.requireDonations(w.atGuild(actions...)())
 	})
 }
 
