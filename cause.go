@@ -144,7 +144,9 @@ func stepCause(request *txRequest, method string) cause.Cause {
 		why.Kind = cause.Job
 	}
 	for _, ref := range request.Done {
-		why.With = append(why.With, ref.String())
+		if ref.Kind != "" { // see restoreDone
+			why.With = append(why.With, ref.String())
+		}
 	}
 	for _, rest := splitSteps(request.Steps); len(rest) > 0; _, rest = splitSteps(rest) {
 		why.With = append(why.With, rest[0].to.String())

@@ -89,6 +89,26 @@ func ForgetProbes(n *Node) {
 	}
 }
 
+// ForgetParticipants makes a node drop the earlier participants of a transaction, as they are lost on
+// the way from a version without history. Call it after Register.
+func ForgetParticipants(n *Node) {
+	older := &Method[txRequest, txResult]{
+		MethodInfo: txMethod.MethodInfo, Invoke: txMethod.Invoke,
+		AppendArgs: appendTxRequest, AppendReply: appendTxResult, ParseReply: parseTxResult,
+		ParseArgs: func(b []byte, request *txRequest) error {
+			err := parseTxRequest(b, request)
+			request.Done = nil
+			return err
+		},
+	}
+	for _, k := range n.kinds {
+		k.byNumber[older.Number] = older.untyped()
+	}
+}
+
+// OtherParticipants returns the actors that history would name for the running step of an actor.
+func OtherParticipants(a ActorHolder) []string { return (*causes)(a.actorBase().cell).Cause().With }
+
 // ForgetHistory makes a node announce itself as versions without history do.
 func ForgetHistory(cfg *ClusterConfig) { cfg.noHistoryTerm = true }
 

@@ -20,7 +20,7 @@ import (
 type txRequest struct {
 	Steps    []Step   // that have not run; the first is for the receiver
 	Prepared [][]byte // the writes of each earlier participant
-	Done     []Ref    // the earlier participants, for history; older nodes drop them
+	Done     []Ref    // the earlier participants, for history; see restoreDone
 	visitor  *visitor // nil unless the transaction is a job's visit; not sent
 	// batchLimit, if above 0, limits the batch that this request leads, after a larger one has failed. Not sent.
 	batchLimit int
@@ -30,6 +30,19 @@ type txRequest struct {
 func (r *txRequest) endsHere() bool {
 	_, rest := splitSteps(r.Steps)
 	return len(rest) == 0
+}
+
+// restoreDone adds the earlier participants that a node without history has dropped (H4). They are the
+// last callers of the turn t. The call chain cannot replace Done, because it lacks the names of nodes
+// and of kinds that this node does not know.
+func (r *txRequest) restoreDone(t *runner) {
+	if len(r.Done) >= len(r.Prepared) || t.meta == nil {
+		return
+	}
+	callers := t.meta.chain.refs()
+	if len(callers) >= len(r.Prepared) {
+		r.Done = append(callers[len(callers)-len(r.Prepared):len(callers)-len(r.Done)], r.Done...)
+	}
 }
 
 // withReserve applies the function withReserve if the receiver is the first participant.

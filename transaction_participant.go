@@ -91,6 +91,7 @@ func participantOf(c *cell) (found txn.Participant, err error) {
 
 // runSteps runs the actor's steps of a request, until one fails. It returns that step.
 func (p *participation) runSteps(ctx context.Context, request *txRequest) (Step, error) {
+	request.restoreDone(p.cell.turn)
 	own, _ := splitSteps(request.Steps)
 	for _, s := range own {
 		method := s.method // the closure would copy all of s

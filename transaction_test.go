@@ -60,6 +60,7 @@ func simulateMixedCluster(t *testing.T, name string, test func(t *testing.T, c *
 					troupe.Provide(n, &c.shared)
 					if i == 1 {
 						troupe.ForgetProbes(n)
+						troupe.ForgetParticipants(n)
 					}
 				},
 			})
@@ -120,6 +121,16 @@ func TestTransactionsWithAnOlderNode(t *testing.T) {
 		require.ErrorContains(t, err, "DeadlockTimeout")
 		require.NotErrorIs(t, err, troupe.ErrConflict)
 		require.NotErrorIs(t, err, troupe.ErrNotCommitted)
+	})
+	simulateMixedCluster(t, "each step names the other participants", func(t *testing.T, c *mixedCluster) { // H4
+		var named [][]string
+		note := c.shared.Add(func(_ context.Context, a *txtest.Account) error {
+			named = append(named, troupe.OtherParticipants(a))
+			return nil
+		})
+		step := func(id int64) troupe.Step { return c.actor("account", id).StepApply(note) }
+		require.NoError(t, c.begin(t, c.actor("guild", 2), step(0), step(1), step(2)))
+		require.Equal(t, [][]string{{"account/1", "account/2"}, {"account/0", "account/2"}, {"account/0", "account/1"}}, named)
 	})
 	simulateMixedCluster(t, "a step does not overtake a message", func(t *testing.T, c *mixedCluster) {
 		first, second := c.actor("account", 0), c.actor("account", 1)
