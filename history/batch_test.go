@@ -65,3 +65,27 @@ func TestEachTransactionOfABatchHasItsEntry(t *testing.T) {
 		})
 	}
 }
+
+func TestTrailWhenAChangePassesAPurchase(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		const market = 9
+		w.options = []troupe.Option{troupe.StepsLast()}
+		w.start()
+		w.run(market, give(7))
+		slowly := func(ctx context.Context, p *player) error {
+			time.Sleep(100 * time.Millisecond)
+			p.doc.Data.Bag[0].Power++
+			return p.doc.Save(ctx)
+		}
+		var busy sync.WaitGroup
+		busy.Go(func() { w.run(market, slowly) })
+		time.Sleep(10 * time.Millisecond)
+		require.NoError(t, troupe.Atomically(t.Context(), w.node(), w.step(1, give(7)), w.step(market, takeAll)))
+		busy.Wait()
+		var steps []string
+		for _, s := range w.trail("7").Steps {
+			steps = append(steps, s.Actor+" "+s.Move)
+		}
+		require.Equal(t, []string{"player/9 in", "player/9 changed", "player/9 out", "player/1 in"}, steps)
+	})
+}

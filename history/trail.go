@@ -22,7 +22,7 @@ const (
 // ItemTrail is the way of a unique item through its owners.
 type ItemTrail struct {
 	Item string `json:"item"`
-	// Steps are the last 200 entries that name the item, the oldest first. More reports earlier ones.
+	// Steps are the last 200 entries that name the item, in commit order. More reports earlier ones.
 	Steps []Step `json:"steps"`
 	More  bool   `json:"more,omitempty"`
 	// Holders has one element for each copy of the item in the stored documents of the actors that
@@ -104,7 +104,7 @@ func Trail(ctx context.Context, db *orm.DB, item string) (ItemTrail, error) {
 			trail.Steps = append(trail.Steps, stepOf(e, e.Items[i]))
 		}
 	}
-	orderSteps(trail.Steps)
+	trail.Steps = inCommitOrder(trail.Steps)
 	if err := b.findHolders(ctx, &trail); err != nil {
 		return trail, err
 	}
@@ -132,19 +132,6 @@ func (b *book) linked(ctx context.Context, row orm.Row) (Entry, error) {
 		return Entry{}, err
 	}
 	return b.entryOf(typ, record)
-}
-
-// orderSteps corrects the order by time, in which the receiver can precede the giver: the steps of a
-// transaction run in the order of their actors, and the clocks of nodes differ.
-func orderSteps(steps []Step) {
-	for i := 0; i+1 < len(steps); i++ {
-		a, b := &steps[i], &steps[i+1]
-		given := i > 0 && steps[i-1].Move == journal.Out && steps[i-1].Actor == b.Actor
-		if a.Move == journal.In && b.Move == journal.Out && a.Actor != b.Actor && !given && slices.Contains(a.parties(), b.Actor) {
-			*a, *b = *b, *a
-			i++
-		}
-	}
 }
 
 // candidate is a document that may hold an item.
