@@ -131,7 +131,7 @@ func (b *book) row(ctx context.Context, table *orm.Table, key string) (orm.Row, 
 	return rows[0], nil
 }
 
-// entryOf decodes a row of a type's records.
+// entryOf decodes a row of a type's records. Fields have their stored names.
 func (b *book) entryOf(typ *orm.JournalType, row orm.Row) (Entry, error) {
 	e := Entry{Document: typ.Documents.Name, Version: row.Schema}
 	var ok bool

@@ -32,7 +32,8 @@ type status struct {
 	Paused bool
 	// Horizon is the time before which entries may have been removed.
 	Horizon time.Time
-	// Began has the time at which each document type was first seen with history.
+	// Began has the time at which each document type was first seen with history. Only older versions
+	// read it.
 	Began map[string]time.Time
 	// Days counts the entries before Counted.
 	Days    []day

@@ -167,8 +167,10 @@ func (b *book) checkField(path string) error {
 		if err != nil {
 			return err
 		}
+		label := t.Layout.Label(path)
 		for _, f := range state.Fields() {
-			if marked = append(marked, f.Path); within(path, f.Path) || within(f.Path, path) {
+			marked = append(marked, f.Path)
+			if within(label, f.Path) || within(f.Path, label) {
 				return nil
 			}
 		}

@@ -28,7 +28,7 @@ type Config struct {
 
 // Part returns the server part "history". It removes expired entries of the server's database, and
 // mounts the admin page "history", which the console and "troupe history" use. Entries are recorded
-// without this part too, but then they never expire.
+// without this part too, but then they never expire, and At cannot tell when they were not recorded.
 func Part(cfg Config) server.Part {
 	return server.Part{
 		Name:      "history",
@@ -49,6 +49,7 @@ func Part(cfg Config) server.Part {
 			s.Admin().Report(service.findings)
 			return nil
 		},
+		Start: logRuns,
 	}
 }
 

@@ -32,7 +32,8 @@ const (
 type Query struct {
 	// Since and Until select the entries with Since <= Time < Until. A zero time sets no bound.
 	Since, Until time.Time
-	// Field selects the entries that change a path or a part of it, such as "Bag".
+	// Field selects the entries that change a path or a part of it, such as "Bag". A renamed field
+	// matches under both of its names.
 	Field string
 	// Text selects the entries that contain it in their cause, handler, reason, other parties,
 	// paths or values. Case is ignored.
@@ -150,10 +151,12 @@ func (t *timeline) read(ctx context.Context) error {
 			gap.Record = Record{Time: e.Time, Cause: CauseGap}
 			t.page.Entries = append(t.page.Entries, gap)
 		}
+		stored := e.Changes
+		e.Record = s.typ.Layout.Relabel(e.Record)
 		switch {
 		case e.Time.Before(q.Since):
 			t.streams = slices.DeleteFunc(t.streams, func(other *stream) bool { return other == s })
-		case q.matches(e):
+		case q.matches(e, stored, s.typ.Layout):
 			t.page.Entries, found = append(t.page.Entries, *e), found+1
 			for _, c := range e.Changes {
 				size += len(c.Path) + len(c.Before) + len(c.After)
@@ -182,16 +185,17 @@ func within(path, field string) bool {
 	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// matches applies Field and Text, which is in lower case.
-func (q *Query) matches(e *Entry) bool {
-	if q.Field != "" && !slices.ContainsFunc(e.Changes, func(c Change) bool { return within(c.Path, q.Field) }) {
+// matches applies Field and Text, which is in lower case. stored are the changes of e with their stored names.
+func (q *Query) matches(e *Entry, stored []Change, layout journal.Layout) bool {
+	field := layout.Label(q.Field)
+	if field != "" && !slices.ContainsFunc(e.Changes, func(c Change) bool { return within(c.Path, field) }) {
 		return false
 	}
 	if q.Text == "" {
 		return true
 	}
 	texts := append(e.parties(), e.Cause, e.Handler, e.Reason)
-	for _, c := range e.Changes {
+	for _, c := range slices.Concat(e.Changes, stored) {
 		texts = append(texts, c.Path, string(c.Before), string(c.After))
 	}
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), q.Text) })
@@ -239,6 +243,7 @@ func (b *book) all(ctx context.Context, typ *orm.JournalType, where []orm.Condit
 		}
 		for _, row := range rows {
 			e, err := b.entryOf(typ, row)
+			e.Record = typ.Layout.Relabel(e.Record)
 			if err != nil || !yield(e) {
 				return false, err
 			}

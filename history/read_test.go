@@ -209,7 +209,7 @@ func TestAtOtherVersion(t *testing.T) {
 		w.start()
 		w.run(1, earn(5))
 		require.Len(t, w.lines(1), 3)
-		require.True(t, w.unavailable(1, first, "version 1 of player").Earliest.Equal(second))
+		require.EqualValues(t, 5, w.goldAt(1, first))
 		require.EqualValues(t, 10, w.goldAt(1, second))
 	})
 }
@@ -232,7 +232,7 @@ func TestExpiry(t *testing.T) {
 		require.Len(t, w.lines(1), 602)
 		time.Sleep(3 * time.Minute)
 		require.Equal(t, []string{"handler Run Gold:600>601"}, w.lines(1))
-		require.Empty(t, w.store.Documents("history_links"))
+		require.Len(t, w.store.Documents("history_links"), 1, "only the run of the node is left")
 		require.EqualValues(t, 600, w.goldAt(1, middle))
 		earliest := w.unavailable(1, old, "expired").Earliest
 		require.WithinDuration(t, time.Now().Add(-time.Hour), earliest, time.Minute)
@@ -307,7 +307,7 @@ func TestErase(t *testing.T) {
 		require.Empty(t, w.lines(1))
 		require.Empty(t, w.trail("7").Steps)
 		left := fmt.Sprint(w.store.Documents("player_history"), w.store.Documents("vault_history"), w.store.Documents("history_links"))
-		require.NotRegexp(t, `player/1\b|vault`, left)
+		require.NotRegexp(t, `player/1\b|vault of`, left)
 		require.Len(t, w.lines(10), 1)
 		w.unavailable(1, then, "erased")
 		require.EqualValues(t, 520, w.goldAt(1, time.Now()))

@@ -21,6 +21,8 @@ type stream struct {
 	// saved, unless it is zero, hides the entries that were committed after the document was read.
 	saved orm.Token
 	head  *Entry
+	// token is that of the write which stored the last result of peek.
+	token orm.Token
 }
 
 func (b *book) stream(doc document, before string, page int) *stream {
@@ -75,7 +77,7 @@ func (s *stream) peek(ctx context.Context) (*Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.head = &e
+		s.head, s.token = &e, row.Token
 	}
 	return s.head, nil
 }

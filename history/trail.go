@@ -131,7 +131,9 @@ func (b *book) linked(ctx context.Context, row orm.Row) (Entry, error) {
 	if err != nil || record.Data == nil {
 		return Entry{}, err
 	}
-	return b.entryOf(typ, record)
+	e, err := b.entryOf(typ, record)
+	e.Record = typ.Layout.Relabel(e.Record)
+	return e, err
 }
 
 // candidate is a document that may hold an item.

@@ -190,7 +190,8 @@ func (s *markedState) Find(item string) (paths []string) {
 	for _, f := range s.typ.marked {
 		f.plan.Items(f.in(s.doc), func(id string) {
 			if storable(id) == item {
-				paths = append(paths, f.path)
+				label, _ := s.typ.plan.LabelPath(f.path)
+				paths = append(paths, label)
 			}
 		})
 	}
@@ -201,7 +202,8 @@ func (s *markedState) Find(item string) (paths []string) {
 func (s *markedState) Fields() (fields []journal.Change) {
 	for _, f := range s.typ.marked {
 		data, _ := s.typ.encodePublic(f.plan, f.in(s.doc)) // a decoded value can be encoded
-		fields = append(fields, journal.Change{Path: f.path, After: data})
+		label, _ := s.typ.plan.LabelPath(f.path)
+		fields = append(fields, journal.Change{Path: label, After: appendLabeled(nil, f.plan, data)})
 	}
 	return fields
 }
@@ -235,6 +237,8 @@ type JournalType struct {
 	Documents, Records *Table
 	// State decodes the marked fields of a document. They are zero if the row has no data.
 	State func(Row) (journal.State, error)
+	// Layout has the names of the fields.
+	Layout journal.Layout
 }
 
 // Journal returns the stored history of db.
@@ -244,7 +248,7 @@ func (db *DB) Journal() Journal {
 	j := Journal{Store: db.store, Links: db.links, Key: db.keyOf}
 	for _, t := range db.cfg.Types {
 		if t.records != nil {
-			j.Types = append(j.Types, JournalType{t.goType, t.version, t.table, t.records, t.storedState})
+			j.Types = append(j.Types, JournalType{t.goType, t.version, t.table, t.records, t.storedState, historyLayoutOf(t.plan)})
 		}
 	}
 	return j

@@ -10,6 +10,7 @@
 //	links    i<item> <time><hash of record>    a Link, for each item that a record names
 //	         o<owner> <hash of document><id>   a Link, if the document has a key of its own
 //	         e<hash of owner> <time>           {}, when the owner's history was erased
+//	         n<node> <session><time><count>    what a node has recorded, and when; see package history
 //	         r<era>                            {}, for each reset of the fencing tokens; never expires
 //
 // An id is the token of the document's load and a counter. The records of a document therefore sort
@@ -41,6 +42,8 @@ const (
 	End = "~"
 	// EraPrefix begins the keys that mark eras.
 	EraPrefix = "r"
+	// RunsPrefix begins the keys that describe the runs of nodes.
+	RunsPrefix = "n"
 )
 
 // Record holds the changes of one turn to one document. docs/history.md describes the fields.
@@ -108,12 +111,22 @@ type State interface {
 	Sum() string
 	// Revert undoes the changes of a record. After an error the state is unusable.
 	Revert(changes []Change) error
-	// Find returns the marked fields that contain an item, once for each copy.
+	// Find returns the current names of the marked fields that contain an item, once for each copy.
 	Find(item string) []string
-	// Fields returns the path and, in After, the value of each marked field.
+	// Fields returns the path and, in After, the value of each marked field, with the current names.
 	Fields() []Change
 	// Value returns a pointer to a document whose other fields are zero.
 	Value() any
+}
+
+// Layout describes the fields of a document type. A renamed field keeps its first name in the database.
+type Layout interface {
+	// Relabel returns a record with the current names of fields. It does not change its argument.
+	Relabel(stored Record) Record
+	// Label returns a path with the current names of fields. Its argument may mix both kinds of names.
+	Label(path string) string
+	// Paths returns the stored names of the fields that history records, and of those that it omits.
+	Paths() (recorded, omitted []string)
 }
 
 // Table returns the name of the table of records for a document type.
@@ -214,4 +227,14 @@ func ErasedAt(key string) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("mark of an erasure %q: %w", key, err)
 	}
 	return time.UnixMicro(micros).UTC(), nil
+}
+
+// RunPrefix returns the beginning of the keys that describe a node's runs under one node lease.
+func RunPrefix(node string, session uint64) string {
+	return string(appendSortable([]byte(RunsPrefix+subject(node)), session))
+}
+
+// RunKey returns the key of the count-th description of a run that began at t.
+func RunKey(node string, session uint64, t time.Time, count uint64) string {
+	return string(appendSortable([]byte(RunPrefix(node, session)+sortableTime(t)), count))
 }
