@@ -25,6 +25,6 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 	if err != nil {
 		return 0, err
 	}
-	err = scan(ctx, s.db, func(read func(...any) error) error { return read(&n) }, query, args...)
+	err = s.query(ctx, func(read func(...any) error) error { return read(&n) }, query, args...)
 	return n, s.fail(st, err)
 }

@@ -117,12 +117,16 @@ type Statements struct {
 // Prepared returns the prepared statement for n rows. It calls text for the SQL on first use. The
 // statement stays open as long as the store.
 func (s *Statements) Prepared(ctx context.Context, n int, text func(n int) string) (*sql.Stmt, error) {
+	return s.preparedOn(ctx, s.db, n, text)
+}
+
+func (s *Statements) preparedOn(ctx context.Context, db *sql.DB, n int, text func(n int) string) (*sql.Stmt, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if stmt := s.prepared[n]; stmt != nil {
 		return stmt, nil
 	}
-	stmt, err := s.db.PrepareContext(ctx, text(n))
+	stmt, err := db.PrepareContext(ctx, text(n))
 	if err != nil {
 		return nil, err
 	}

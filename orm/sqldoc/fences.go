@@ -29,8 +29,12 @@ const preparedRead = -1
 
 // Read implements orm.FenceLater.
 func (s LaterStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row, error) {
+	if err := s.readers.enter(ctx); err != nil {
+		return orm.Row{}, err
+	}
+	defer s.readers.leave()
 	st := s.statements(t)
-	stmt, err := st.Prepared(ctx, preparedRead, func(int) string { return st.Read() })
+	stmt, err := st.preparedOn(ctx, s.reads, preparedRead, func(int) string { return st.Read() })
 	if err != nil {
 		return orm.Row{}, s.fail(st, err)
 	}
@@ -43,6 +47,10 @@ func (s LaterStore) Read(ctx context.Context, t *orm.Table, key string) (orm.Row
 
 // Install implements orm.FenceLater: one transaction per table.
 func (s LaterStore) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
+	if err := s.writers.enter(ctx); err != nil {
+		return nil, err
+	}
+	defer s.writers.leave()
 	out := make([]orm.Outcome, len(fences))
 	for t, part := range ByTable(fences) {
 		st := s.statements(t)

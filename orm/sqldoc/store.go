@@ -27,6 +27,10 @@ type Options struct {
 	Schema *sql.DB
 	// Saves, if set, is used by Save. The store owns it.
 	Saves *sql.DB
+	// Reads, if set, is used for loads without a fence and for queries, so that they do not wait for a
+	// database's single writer. It must see every commit at once. The store owns it. Reads and writes
+	// then each get their connections in the order of their arrival.
+	Reads *sql.DB
 	// Close, if set, is called when the store is closed, to release the dialect's resources.
 	Close func() error
 }
@@ -35,8 +39,11 @@ type Options struct {
 type Store struct {
 	db    *sql.DB
 	saves *sql.DB
+	reads *sql.DB
 	d     *Dialect
 	opts  Options
+
+	readers, writers fifo
 
 	tables sync.Map // *orm.Table -> *Statements
 }
@@ -46,9 +53,12 @@ func New(db *sql.DB, d *Dialect, opts Options) *Store {
 	if opts.Prefix == "" {
 		opts.Prefix = "doc_"
 	}
-	s := &Store{db: db, saves: db, d: d, opts: opts}
+	s := &Store{db: db, saves: db, reads: db, d: d, opts: opts}
 	if opts.Saves != nil {
 		s.saves = opts.Saves
+	}
+	if opts.Reads != nil {
+		s.reads, s.readers, s.writers = opts.Reads, newFIFO(opts.Reads), newFIFO(db)
 	}
 	return s
 }
@@ -68,7 +78,7 @@ func (s *Store) Capabilities() orm.Capabilities {
 // Close closes the database handle.
 func (s *Store) Close() error {
 	err := s.db.Close()
-	for _, db := range []*sql.DB{s.opts.Schema, s.opts.Saves} {
+	for _, db := range []*sql.DB{s.opts.Schema, s.opts.Saves, s.opts.Reads} {
 		if db != nil {
 			err = errors.Join(err, db.Close())
 		}
@@ -245,6 +255,15 @@ func scan(ctx context.Context, q Querier, each func(func(...any) error) error, q
 	return rows.Err()
 }
 
+// query is scan on a connection for reads.
+func (s *Store) query(ctx context.Context, each func(func(...any) error) error, query string, args ...any) error {
+	if err := s.readers.enter(ctx); err != nil {
+		return err
+	}
+	defer s.readers.leave()
+	return scan(ctx, s.reads, each, query, args...)
+}
+
 // Strings returns the first column of a query, for dialects.
 func Strings(ctx context.Context, q Querier, query string, args ...any) ([]string, error) {
 	var out []string
@@ -281,6 +300,10 @@ func Pairs(ctx context.Context, q Querier, query string, args ...any) (map[strin
 
 // LoadFence implements orm.Store.
 func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
+	if err := s.writers.enter(ctx); err != nil {
+		return orm.Row{}, err
+	}
+	defer s.writers.leave()
 	st := s.statements(t)
 	for attempt := 0; ; attempt++ {
 		row, err := s.d.Load(ctx, s.db, st, key, first)
@@ -315,7 +338,7 @@ func (s *Store) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row,
 		return nil, err
 	}
 	var found []orm.Row
-	err = scan(ctx, s.db, func(read func(...any) error) error {
+	err = s.query(ctx, func(read func(...any) error) error {
 		row, err := st.ReadFound(q, read)
 		found = append(found, row)
 		return err
@@ -329,6 +352,10 @@ const maxRetries = 3
 
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if err := s.writers.enter(ctx); err != nil {
+		return nil, err
+	}
+	defer s.writers.leave()
 	if limit := orm.LockLimit(ctx); limit > 0 && s.d.LimitLocks != nil {
 		return s.saveLimited(ctx, groups, limit)
 	}

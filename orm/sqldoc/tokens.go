@@ -27,7 +27,7 @@ func (s *Statements) ClearTokens() string {
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) (rows []orm.Row, err error) {
 	st := s.statements(t)
-	err = scan(ctx, s.db, func(read func(...any) error) error {
+	err = s.query(ctx, func(read func(...any) error) error {
 		key, token, err := ReadToken(read)
 		rows = append(rows, orm.Row{Key: key, Token: token})
 		return err

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"path/filepath"
 	"strconv"
 	"time"
 
@@ -48,13 +49,41 @@ func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 		"busy_timeout(" + strconv.FormatInt(opts.BusyTimeout.Milliseconds(), 10) + ")",
 		"journal_mode(WAL)", "synchronous(" + sync + ")",
 	}}
-	dsn := url.URL{Scheme: "file", OmitHost: true, Path: path, RawQuery: q.Encode()}
-	db, err := sql.Open("sqlite", dsn.String())
+	db, reads, err := openPools(path, q)
 	if err != nil {
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/sqlite: open %s: %w", path, err)
 	}
-	db.SetMaxOpenConns(1) // SQLite has one writer
-	return sqldoc.LaterStore{Store: sqldoc.New(db, Dialect(), sqldoc.Options{Prefix: opts.Prefix})}, nil
+	return sqldoc.LaterStore{Store: sqldoc.New(db, Dialect(), sqldoc.Options{Prefix: opts.Prefix, Reads: reads})}, nil
+}
+
+// readConnections lets loads pass one long query. More readers would delay checkpoints.
+const readConnections = 2
+
+// openPools returns the connections for writes and for reads. A database in memory has only the first,
+// because each connection would have its own data.
+func openPools(path string, params url.Values) (writes, reads *sql.DB, err error) {
+	inMemory := path == ":memory:"
+	if !inMemory {
+		path, err = filepath.Abs(path) // connections open later, perhaps in another working directory
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	dsn := url.URL{Scheme: "file", OmitHost: true, Path: path, RawQuery: params.Encode()}
+	writes, err = sql.Open("sqlite", dsn.String())
+	if err != nil {
+		return nil, nil, err
+	}
+	writes.SetMaxOpenConns(1) // SQLite has one writer
+	if inMemory {
+		return writes, nil, nil
+	}
+	reads, err = sql.Open("sqlite", dsn.String())
+	if err != nil {
+		return nil, nil, errors.Join(err, writes.Close())
+	}
+	reads.SetMaxOpenConns(readConnections)
+	return writes, reads, nil
 }
 
 // Dialect returns the dialect of SQLite.

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: MIT
+
+package sqldoc
+
+import (
+	"context"
+	"database/sql"
+)
+
+// fifo admits callers to the connections of a pool in the order of their arrival. database/sql gives a
+// free connection to a random waiter, so one call can lose many times. A nil fifo admits all at once.
+type fifo chan struct{}
+
+func newFIFO(db *sql.DB) fifo {
+	if limit := db.Stats().MaxOpenConnections; limit > 0 {
+		return make(fifo, limit)
+	}
+	return nil
+}
+
+// enter waits for the caller's turn. Unless it fails, call leave afterward.
+func (f fifo) enter(ctx context.Context) error {
+	if f == nil {
+		return nil
+	}
+	select {
+	case f <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (f fifo) leave() {
+	if f != nil {
+		<-f
+	}
+}
