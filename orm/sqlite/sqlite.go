@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strconv"
 	"time"
@@ -31,6 +32,8 @@ type Options struct {
 	// Unsafe skips the sync at each commit (synchronous=NORMAL), so a power failure may lose the
 	// most recent confirmed saves. Use it only for development.
 	Unsafe bool
+	// ReadOnly opens an existing file for orm.Check, in the journal mode that it has. Writes then fail.
+	ReadOnly bool
 }
 
 // Open opens or creates the database file at path, in WAL mode.
@@ -45,10 +48,14 @@ func Open(path string, opts Options) (sqldoc.LaterStore, error) {
 	if opts.Unsafe {
 		sync = "NORMAL"
 	}
-	q := url.Values{"_txlock": {"immediate"}, "_pragma": {
-		"busy_timeout(" + strconv.FormatInt(opts.BusyTimeout.Milliseconds(), 10) + ")",
-		"journal_mode(WAL)", "synchronous(" + sync + ")",
-	}}
+	timeout := "busy_timeout(" + strconv.FormatInt(opts.BusyTimeout.Milliseconds(), 10) + ")"
+	q := url.Values{"_txlock": {"immediate"}, "_pragma": {timeout, "journal_mode(WAL)", "synchronous(" + sync + ")"}}
+	if opts.ReadOnly {
+		if _, err := os.Stat(path); err != nil { // SQLite's own error does not name the cause
+			return sqldoc.LaterStore{}, fmt.Errorf("orm/sqlite: %w", err)
+		}
+		q = url.Values{"mode": {"ro"}, "_pragma": {timeout}}
+	}
 	db, reads, err := openPools(path, q)
 	if err != nil {
 		return sqldoc.LaterStore{}, fmt.Errorf("orm/sqlite: open %s: %w", path, err)

@@ -3,6 +3,8 @@
 package sqlite
 
 import (
+	"errors"
+	"io/fs"
 	"path/filepath"
 	"testing"
 
@@ -13,6 +15,25 @@ import (
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func TestCheck(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "docs.db")
+	if _, err := Open(path, Options{ReadOnly: true}); !errors.Is(err, fs.ErrNotExist) {
+		t.Fatalf("a missing file: got %v", err)
+	}
+	open := func(opts Options) orm.Store {
+		s, err := Open(path, opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = s.Close() })
+		return s
+	}
+	ormtest.RunCheck(t, open(Options{}), func() orm.Store { return open(Options{ReadOnly: true}) })
+	if open(Options{ReadOnly: true}).Migrate(t.Context(), []*orm.Table{ormtest.Table()}) == nil {
+		t.Error("a read-only store created a table")
+	}
+}
 
 func TestConformance(t *testing.T) {
 	ormtest.Run(t, func(t *testing.T) orm.Store {
