@@ -91,10 +91,18 @@ func (r *reading) watchEarlier() {
 			fallthrough
 		case err == nil:
 			r.earlier.Store(now)
+			r.release(was, now)
 		case was == nil && r.ctx.Err() == nil:
 			r.q.problems.report(faultRead.in(r.part), err)
 			pause = readAgain
 		}
+	}
+}
+
+// release ends the backoff of the receivers that are no longer held.
+func (r *reading) release(was, now *earlier) {
+	if d := r.current(); d != nil && was != nil && len(was.pending) > 0 {
+		d.worker.Resume(func(to troupe.Ref) bool { return was.holds(to) && !now.holds(to) })
 	}
 }
 

@@ -33,6 +33,7 @@ type reading struct {
 	raising atomic.Bool
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
 	earlier atomic.Pointer[earlier]
+	sweeper postman.Sweeper
 
 	mu       sync.Mutex
 	data     ReaderData // where it began, and then as the delivery worker says
@@ -80,6 +81,8 @@ const (
 // run reads until the reading is stopped.
 func (r *reading) run() {
 	defer close(r.ended)
+	unwatch := r.q.node.WatchMembers(func(troupe.MemberEvent) { r.resume() })
+	defer unwatch()
 	var sweep sync.WaitGroup
 	defer sweep.Wait()
 	sweep.Go(r.sweep)
@@ -92,6 +95,7 @@ func (r *reading) run() {
 	for r.part != mainStream && r.earlier.Load() == nil && sleep(r.ctx, nil, beginEvery) { // M14, M15
 	}
 	for logged := (time.Time{}); r.ctx.Err() == nil; {
+		began := time.Now()
 		s, err := r.q.openPartition(r.ctx, r.part)
 		if err == nil {
 			err = r.follow(s)
@@ -107,7 +111,7 @@ func (r *reading) run() {
 			logged = time.Now()
 			r.q.log.Warn("mq: reader restarts", "err", err)
 		}
-		sleep(r.ctx, nil, readLater)
+		sleep(r.ctx, nil, max(readLater-time.Since(began), readAgain))
 	}
 }
 
@@ -117,14 +121,29 @@ func (r *reading) sweep() {
 	if !ok {
 		return // nobody has a document
 	}
+	failed := false // the last query
 	due := func(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
 		if r.q.view.known().count() != r.part.among() {
 			return nil, nil
 		}
-		return db.DueAmong(ctx, t, limit, r.part.has)
+		refs, err := db.DueAmong(ctx, t, limit, r.part.has)
+		if failed && err == nil {
+			r.resume()
+		}
+		failed = err != nil
+		return refs, err
 	}
-	sweeper := postman.Sweeper{Due: due, Logger: r.q.log, Wake: r.wake}
-	sweeper.Run(r.ctx)
+	r.sweeper.Due, r.sweeper.Wake, r.sweeper.Logger = due, r.wake, r.q.log
+	r.sweeper.Run(r.ctx)
+}
+
+// resume ends the backoff of senders and receivers that could not be reached or activated. It is called
+// when the cluster's members change, and when the database responds again.
+func (r *reading) resume() {
+	r.sweeper.Resume()
+	if d := r.current(); d != nil {
+		d.worker.Resume(func(troupe.Ref) bool { return true })
+	}
 }
 
 // wake activates an actor that is due. It waits while many senders of this node wait for the server,

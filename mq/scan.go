@@ -43,6 +43,9 @@ func (s *stream) openCursor(ctx context.Context, from jetstream.Stream, c jetstr
 		return nil, err
 	}
 	info := consumer.CachedInfo()
+	if err := s.awaitConsumer(ctx, info); err != nil {
+		return nil, err
+	}
 	messages, err := consumer.Messages()
 	if err != nil {
 		return nil, err
@@ -54,6 +57,23 @@ func (s *stream) openCursor(ctx context.Context, from jetstream.Stream, c jetstr
 		// No response is awaited, because the server may be gone. It also deletes idle consumers itself.
 		_ = s.js.Conn().PublishRequest("$JS.API.CONSUMER.DELETE."+info.Stream+"."+info.Name, nats.NewInbox(), nil)
 	}}, nil
+}
+
+// awaitConsumer returns when pull requests reach a new consumer on another server. The response to its
+// creation can overtake its subscription, and the client does not repeat a pull that had no responder.
+func (s *stream) awaitConsumer(ctx context.Context, info *jetstream.ConsumerInfo) error {
+	if info.Cluster == nil || info.Cluster.Leader == s.js.Conn().ConnectedServerName() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	const invalidPull = "{" // the consumer refuses it, and delivers nothing
+	for {
+		_, err := s.js.Conn().RequestWithContext(ctx, "$JS.API.CONSUMER.MSG.NEXT."+info.Stream+"."+info.Name, []byte(invalidPull))
+		if !errors.Is(err, nats.ErrNoResponders) || !sleep(ctx, nil, beginEvery) {
+			return err
+		}
+	}
 }
 
 // next returns the next message, or nats.ErrTimeout after wait.

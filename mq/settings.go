@@ -81,7 +81,7 @@ func openOrCreate(ctx context.Context, js jetstream.JetStream, c jetstream.Strea
 			err = fmt.Errorf("stream %s: %w", c.Name, err)
 		}
 	}()
-	s, err = js.Stream(ctx, c.Name)
+	s, err = lookUpStream(ctx, js, c.Name)
 	if !errors.Is(err, jetstream.ErrStreamNotFound) || replicas == replicasNone {
 		return s, err
 	}
@@ -94,7 +94,7 @@ func openOrCreate(ctx context.Context, js jetstream.JetStream, c jetstream.Strea
 	if err != nil && !errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) { // several nodes may create it at once
 		return nil, fmt.Errorf("create with %d replicas: %w", c.Replicas, err)
 	}
-	return js.Stream(ctx, c.Name)
+	return lookUpStream(ctx, js, c.Name)
 }
 
 // auxiliary returns the parked or the history stream. It creates it if create is set, and otherwise
@@ -128,7 +128,7 @@ func (s *stream) applySettings(ctx context.Context) error {
 func (s *stream) update(ctx context.Context, want jetstream.StreamConfig) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*s.timeout)
 	defer cancel()
-	found, err := s.js.Stream(ctx, want.Name)
+	found, err := lookUpStream(ctx, s.js, want.Name)
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,10 @@ func (p *Postman) retry(l *line, pause time.Duration) {
 		return
 	}
 	p.setAsideLocked(l)
+	if l.resumed && !l.awaySince.IsZero() {
+		pause = p.backoff(0, pause)
+	}
+	l.resumed = false
 	failures := l.pauses
 	l.pauses++
 	l.timer = time.AfterFunc(pause, func() { p.retries.run(failures, func() { p.serve(l) }) })
@@ -185,7 +189,7 @@ func (p *Postman) failed(l *line, head Letter, batch int, taken troupe.Taken, er
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if l.failing != head.At.Seq {
-		l.failing, l.tries, l.away, l.since = head.At.Seq, 0, 0, time.Now()
+		l.failing, l.tries, l.away, l.misses, l.since = head.At.Seq, 0, 0, 0, time.Now()
 	}
 	p.setAsideLocked(l)
 	if len(head.Args) <= maxCached {
@@ -207,7 +211,8 @@ func (p *Postman) failed(l *line, head Letter, batch int, taken troupe.Taken, er
 		if l.awaySince.IsZero() {
 			l.awaySince = time.Now()
 		}
-		pause = p.backoff(l.away, awayMax)
+		pause = p.backoff(l.misses, awayMax)
+		l.misses++
 		l.away++
 		stored := head.Stored
 		if stored.IsZero() {

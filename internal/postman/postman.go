@@ -135,6 +135,8 @@ type line struct {
 	cached  []Letter // the failing message, so that a retry need not fetch it
 
 	awaySince time.Time   // the first of the consecutive failures to reach the actor
+	misses    int         // away, but only since the last Resume
+	resumed   bool        // Resume was called during the current attempt
 	pauses    int         // consecutive attempts without progress
 	timer     *time.Timer // of the next retry
 }
@@ -212,6 +214,26 @@ func (p *Postman) Skip(seq uint64) {
 	if p.head < seq {
 		p.head = seq
 		p.changed()
+	}
+}
+
+// Resume retries the selected actors that could not be reached or activated, and restarts their backoff.
+// An actor whose handler has failed keeps its pause, because its attempts count toward Config.Tries.
+// selected must not block.
+func (p *Postman) Resume(selected func(troupe.Ref) bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, l := range p.lines {
+		if l.awaySince.IsZero() || !selected(l.to) {
+			continue
+		}
+		l.misses = 0
+		waiting := l.timer != nil && l.timer.Stop()
+		if waiting {
+			p.retries.run(l.pauses, func() { p.serve(l) })
+		} else {
+			l.resumed = true
+		}
 	}
 }
 

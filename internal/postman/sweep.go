@@ -44,7 +44,6 @@ const (
 
 // Run sweeps until ctx ends: each second, and without a pause while sweeps come back full.
 func (s *Sweeper) Run(ctx context.Context) {
-	s.woken = make(map[troupe.Ref]*waking)
 	var calls limiter
 	defer calls.close()
 	tick := time.NewTicker(sweepEvery)
@@ -76,6 +75,16 @@ func (s *Sweeper) Run(ctx context.Context) {
 				return
 			}
 		}
+	}
+}
+
+// Resume restarts the backoff of all actors, so that the next sweep wakes those that are still due. Any
+// goroutine may call it.
+func (s *Sweeper) Resume() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.woken {
+		w.tries, w.next = 0, time.Time{}
 	}
 }
 
