@@ -53,7 +53,7 @@
 // A raise creates the streams and saves itself as under way, which stops the senders. Then the main reader,
 // or its successor, takes the ends and saves the raise as complete. These failures are possible:
 //
-//   - A crash before the first save leaves empty streams. The next raise deletes them.
+//   - A crash before the first save leaves empty streams. The next raise uses or deletes them.
 //   - After a crash between the saves, senders wait, and the successor takes the ends again.
 //   - After the second save, M13 and M14 need no stored state, so a crash only repeats their queries.
 //   - A sender that crashes or stays inactive has its messages in its document, and M13 finds those that were stored.

@@ -552,7 +552,7 @@ func TestStaleRaise(t *testing.T) {
 		w.faults.Store("b", cannotActivate)
 		w.send("a", "b", "1")
 		time.Sleep(5 * time.Second)
-		err := w.queue.createPartitions(t.Context(), 1, 2)
+		err := (&preparation{from: 1, to: 2}).step(t.Context(), w.queue)
 		w.faults.Clear()
 		time.Sleep(time.Minute)
 		require.Equal(t, []string{"1"}, w.saved()["b"])

@@ -13,13 +13,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/nats-io/nats.go/jetstream"
-
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/server"
 )
 
-// raiseTime bounds the command that raises the partitions.
+// raiseTime bounds the command that raises the partitions, and the preparation of any raise.
 const raiseTime = 2 * time.Minute
 
 // RaisePartitions spreads the messages of actors over count streams, each with its own reader. count is
@@ -28,7 +26,8 @@ const raiseTime = 2 * time.Minute
 //
 // It fails with ErrConfig for another count, and with troupe.ErrVersion while an upgrade is held or a
 // node runs a version without partitions. It blocks until the raise is complete, and does nothing if
-// there are count partitions. After other errors the raise may still complete; call it again.
+// there are count partitions. It waits up to two minutes for busy or unavailable servers. After other errors
+// the raise may still complete; another call continues it.
 func (q *Queue) RaisePartitions(ctx context.Context, count int) error {
 	if count < 1 || count > maxPartitions || count&(count-1) != 0 {
 		return fmt.Errorf("%w: %d partitions: want 2, 4, 8, 16 or 32", ErrConfig, count)
@@ -36,14 +35,8 @@ func (q *Queue) RaisePartitions(ctx context.Context, count int) error {
 	if why := olderVersion(false, q.node.Members(), nil); why != "" { // the reader may run there
 		return fmt.Errorf("%w: %s", troupe.ErrVersion, why)
 	}
-	refusal, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), raiseMethod, Raise{To: count})
-	switch {
-	case err != nil:
+	if err := q.beginRaise(ctx, count); err != nil {
 		return err
-	case refusal.Config != "":
-		return fmt.Errorf("%w: %s", ErrConfig, refusal.Config)
-	case refusal.Version != "":
-		return fmt.Errorf("%w: %s", troupe.ErrVersion, refusal.Version)
 	}
 	for {
 		if raised, err := q.raises(ctx); err == nil && raised.count() >= count {
@@ -51,6 +44,33 @@ func (q *Queue) RaisePartitions(ctx context.Context, count int) error {
 		}
 		if !sleep(ctx, q.ctx, readAgain) {
 			return fmt.Errorf("%w: the raise has begun, and completes when the queue and the database are available", ErrNotReady)
+		}
+	}
+}
+
+// beginRaise calls the main reader until it has saved or refused the raise.
+func (q *Queue) beginRaise(ctx context.Context, count int) error {
+	ctx, cancel := context.WithTimeout(ctx, raiseTime)
+	defer cancel()
+	var delay error
+	for {
+		refusal, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), raiseMethod, Raise{To: count})
+		switch {
+		case errors.Is(err, troupe.ErrTimeout), errors.Is(err, troupe.ErrUnreachable), errors.Is(err, troupe.ErrBackpressure):
+			delay = cmp.Or(delay, err)
+		case err != nil:
+			return err
+		case refusal.Temporary:
+			delay = errors.New(refusal.Config)
+		case refusal.Config != "":
+			return fmt.Errorf("%w: %s", ErrConfig, refusal.Config)
+		case refusal.Version != "":
+			return fmt.Errorf("%w: %s", troupe.ErrVersion, refusal.Version)
+		default:
+			return nil
+		}
+		if !sleep(ctx, q.ctx, readAgain) {
+			return fmt.Errorf("%w: %w; check that all servers run, and repeat the raise to continue it", ErrNotReady, delay)
 		}
 	}
 }
@@ -81,6 +101,12 @@ func (q *Queue) raiseCommand(ctx context.Context, c server.Command) (string, err
 type raiseRefusal struct {
 	Config  string `troupe:"1"`
 	Version string `troupe:"2"`
+	// Temporary asks the caller to repeat the call. Config has the cause, which older versions report.
+	Temporary bool `troupe:"3"`
+}
+
+func notYet(format string, args ...any) raiseRefusal {
+	return raiseRefusal{Config: fmt.Sprintf(format, args...), Temporary: true}
 }
 
 // raiseMethod begins a raise.
@@ -116,25 +142,46 @@ func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
 	case count < raised.target():
 		return raiseRefusal{Config: fmt.Sprintf("the queue has %d partitions, and that number cannot be lowered", raised.target())}, nil
 	case raised.isUnderWay():
-		return raiseRefusal{Config: fmt.Sprintf("the raise to %d partitions is not complete", raised.target())}, nil
+		return notYet("the raise to %d partitions is not complete", raised.target()), nil
+	case count != r.preparing.to && time.Since(r.preparing.stepped) < askTime: // each would delete the other's streams
+		return notYet("a raise to %d partitions is being prepared", r.preparing.to), nil
 	}
 	if why := olderVersion(r.Node().UpgradeHeld(), r.Node().Members(), r.heard); why != "" {
 		return raiseRefusal{Version: why}, nil
 	}
+	if count != r.preparing.to {
+		r.preparing = preparation{from: raised.count(), to: count}
+	}
+	if err := r.preparing.step(ctx, q); err != nil {
+		return r.interruptRaise(ctx, err)
+	}
 	ends, err := q.takeEnds(ctx, raised.count())
-	if err == nil {
-		err = q.createPartitions(ctx, raised.count(), count)
-	}
 	if err != nil {
-		if remedy := remedyFor(err); remedy != "" {
-			err = fmt.Errorf("%w; %s", err, remedy)
-		}
-		return raiseRefusal{}, fmt.Errorf("the partitions were not raised: %w", err)
+		return r.interruptRaise(ctx, err)
 	}
+	r.preparing = preparation{}
 	// A failed save may have reached the database, where nodes read it. So it is never taken back.
 	r.doc.Data.Raises = append(r.doc.Data.Raises, Raise{To: count, Ends: ends})
 	r.reading.raising.Store(true)
 	return raiseRefusal{}, r.doc.Save(ctx)
+}
+
+// interruptRaise keeps the preparation for the next call, unless the cause needs an operator.
+func (r *reader) interruptRaise(ctx context.Context, cause error) (raiseRefusal, error) {
+	p, remedy := r.preparing, remedyFor(cause)
+	if remedy == "" && !noRoom(cause) {
+		r.preparing.stepped = time.Now()
+		return notYet("%d of %d new streams are ready: %v", p.ready, p.to, cause), nil
+	}
+	r.preparing = preparation{}
+	if remedy != "" {
+		cause = fmt.Errorf("%w; %s", cause, remedy)
+	}
+	if isRefused(cause) {
+		// The space that the new streams reserve could keep those in use from getting a parked stream and a history.
+		cause = errors.Join(cause, r.reading.q.deleteUnused(ctx, p.from, 0, time.Now().Add(raiseTime)))
+	}
+	return raiseRefusal{}, fmt.Errorf("the partitions were not raised: %w", cause)
 }
 
 // olderVersion returns why the cluster may still run a version without partitions, or "".
@@ -159,7 +206,7 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 		if err != nil {
 			return nil, err
 		}
-		request, cancel := context.WithTimeout(ctx, s.timeout)
+		request, cancel := context.WithTimeout(ctx, 2*s.timeout)
 		ack, err := s.js.Publish(request, s.name+barrierSubject, []byte(endData))
 		if err == nil {
 			_, _, err = s.state(request) // for the era
@@ -175,57 +222,6 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 		ends = append(ends, troupe.Mark{Era: s.era, Seq: ack.Sequence})
 	}
 	return ends, nil
-}
-
-// createPartitions creates the streams of count. If the server refuses one, it deletes the others: the
-// space that they reserve could keep the streams in use from getting a parked stream and a history.
-func (q *Queue) createPartitions(ctx context.Context, current, count int) error {
-	if err := q.deleteUnused(ctx, current); err != nil {
-		return err
-	}
-	err := eachAtOnce(partitionsOf(count), func(p partition) error {
-		s, err := q.openPartition(ctx, p)
-		if err == nil {
-			q.lost(s) // the next attempt may delete it
-		}
-		return err
-	})
-	if isRefused(err) {
-		err = errors.Join(err, q.deleteUnused(ctx, current))
-	}
-	return err
-}
-
-// deleteUnused deletes the streams of all counts above the current one. An interrupted raise leaves such
-// streams, and so does a database that is restored to before a raise.
-func (q *Queue) deleteUnused(ctx context.Context, current int) error {
-	main, err := q.open(ctx)
-	if err != nil {
-		return err
-	}
-	exists, names := make(map[string]bool), main.js.StreamNames(ctx)
-	for name := range names.Name() {
-		exists[name] = true
-	}
-	if err := names.Err(); err != nil {
-		return err
-	}
-	for p := partition(2 * current); p < 2*maxPartitions; p++ {
-		for _, suffix := range p.suffixes() {
-			name := p.name(q.cfg.Name) + suffix
-			if !exists[name] {
-				continue
-			}
-			// This reader may have been paused, and its successor may have raised the partitions (M12).
-			if raised, err := q.raises(ctx); err != nil || raised.target() != current {
-				return cmp.Or(err, errRaising)
-			}
-			if err := main.js.DeleteStream(ctx, name); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
-				return fmt.Errorf("delete the unused stream %s: %w", name, err)
-			}
-		}
-	}
-	return nil
 }
 
 // tendPartitions completes a raise, and activates the partitions' readers, until the main reading ends.

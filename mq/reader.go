@@ -42,6 +42,8 @@ type reader struct {
 	reading *reading
 	heard   map[string]heard // by node
 	seat    seat
+	// preparing is the raise whose streams the main reader is creating, if any.
+	preparing preparation
 	// firstLayout reports that this activation has decided the queue's first layout.
 	firstLayout bool
 }
