@@ -149,7 +149,7 @@ type ActorInfo struct {
 	// Movable reports that Move can move the actor to another node, where it stays.
 	Movable bool `json:"movable"`
 	// Documents lists the actor's fields that have an exported field Data, such as orm.Doc and
-	// live.Value. Secret fields are omitted.
+	// live.Value. Secret fields, and documents that are not loaded, are omitted.
 	Documents []Document `json:"documents"`
 }
 
@@ -213,7 +213,7 @@ func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (Actor
 		if !documents {
 			return
 		}
-		info.Documents = documentsOf(c.actor, documentRoom, documentsRoom)
+		info.Documents = documentsOf(c, documentRoom, documentsRoom)
 	})
 	if info.State == "busy" && context.Cause(ctx) != nil {
 		return info, nil
@@ -222,8 +222,9 @@ func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (Actor
 }
 
 // documentsOf returns the documents of an actor, truncated to each and to total bytes.
-func documentsOf(actor any, each, total int) []Document {
-	list, holders := []Document{}, holdersOf(reflect.ValueOf(actor).Elem())
+func documentsOf(c *cell, each, total int) []Document {
+	list, holders := []Document{}, holdersOf(c.kind, reflect.ValueOf(c.actor).Elem())
+	holders = slices.DeleteFunc(holders, func(h holder) bool { return !h.loaded })
 	for _, h := range holders {
 		list = append(list, Document{h.name, h.data().Type().String(), show.Value(h.data(), min(each, total/len(holders)))})
 	}
@@ -238,7 +239,7 @@ func (i Inspector) Documents(ctx context.Context, ref Ref, room int) ([]Document
 	list := []Document{}
 	err := i.onTurn(ctx, ref, func(c *cell) {
 		if c.actor != nil {
-			list = documentsOf(c.actor, room, room)
+			list = documentsOf(c, room, room)
 		}
 	})
 	return list, err
@@ -249,7 +250,7 @@ func (i Inspector) Documents(ctx context.Context, ref Ref, room int) ([]Document
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) DocumentFields(kind string) (fields []reflect.StructField) {
 	if k := i.node.kindOf(kind); k != nil {
-		for _, h := range holdersOf(reflect.New(k.typ.Elem()).Elem()) {
+		for _, h := range holdersOf(k, reflect.New(k.typ.Elem()).Elem()) {
 			fields = append(fields, reflect.StructField{Name: h.name, Type: h.value.Type()})
 		}
 	}
@@ -258,27 +259,19 @@ func (i Inspector) DocumentFields(kind string) (fields []reflect.StructField) {
 
 // holder is a field of an actor that has a document.
 type holder struct {
-	name  string
-	value reflect.Value
+	name   string
+	value  reflect.Value
+	loaded bool
 }
 
 func (h holder) data() reflect.Value { return h.value.FieldByName("Data") }
 
-// holdersOf finds documents among the fields of an actor, and of what it embeds.
-func holdersOf(actor reflect.Value) (all []holder) {
-	for i := range actor.NumField() {
-		f, v := actor.Type().Field(i), actor.Field(i)
-		if v.Kind() != reflect.Struct || f.Type == reflect.TypeFor[Actor]() || show.Secret(f.Tag) {
-			continue
-		}
-		data, ok := f.Type.FieldByName("Data")
-		switch {
-		case ok && data.IsExported() && len(data.Index) == 1:
-			if !show.Secret(data.Tag) {
-				all = append(all, holder{f.Name, show.Open(v)})
-			}
-		case f.Anonymous:
-			all = append(all, holdersOf(v)...)
+// holdersOf returns the documents in the struct of an actor of kind k, without the secret ones.
+func holdersOf(k *kind, actor reflect.Value) (all []holder) {
+	for _, f := range k.documents {
+		if !f.Secret {
+			value, loaded := f.In(actor)
+			all = append(all, holder{f.Name, value, loaded})
 		}
 	}
 	return all

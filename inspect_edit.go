@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -73,7 +74,7 @@ func (i Inspector) Editable(kind, field string) bool {
 	if k == nil {
 		return false
 	}
-	_, err := findField(reflect.New(k.typ.Elem()).Elem(), field)
+	_, err := findField(k, reflect.New(k.typ.Elem()).Elem(), field)
 	return err == nil
 }
 
@@ -85,9 +86,13 @@ func (i Inspector) onField(ctx context.Context, ref Ref, field string, use func(
 			failed = fmt.Errorf("%w: %v is not active now", ErrNoActor, ref)
 			return
 		}
-		f, err := findField(reflect.ValueOf(c.actor).Elem(), field)
+		f, err := findField(c.kind, reflect.ValueOf(c.actor).Elem(), field)
 		if err != nil {
 			failed = fmt.Errorf("%w: %w", ErrBadArguments, err)
+			return
+		}
+		if !f.doc.loaded {
+			failed = fmt.Errorf("%w: %v has not loaded its document %s; call a handler that loads it first", ErrBadArguments, ref, f.doc.name)
 			return
 		}
 		now := f.path.Get(f.doc.data())
@@ -124,17 +129,18 @@ type docField struct {
 }
 
 // findField resolves a field by the types of an actor's documents.
-func findField(actor reflect.Value, field string) (*docField, error) {
+func findField(k *kind, actor reflect.Value, field string) (*docField, error) {
 	names, err := typed.SplitPath(field)
 	if err != nil {
 		return nil, err
 	}
 	var found *docField
 	failed := fmt.Errorf("%w: %s", typed.ErrNoField, names[0])
-	for _, doc := range holdersOf(actor) {
-		inside, named := names, len(names) > 1 && names[0] == doc.name
+	for _, doc := range holdersOf(k, actor) {
+		prefix := strings.Split(doc.name, ".")
+		inside, named := names, len(names) > len(prefix) && slices.Equal(names[:len(prefix)], prefix)
 		if named {
-			inside = names[1:]
+			inside = names[len(prefix):]
 		}
 		path, err := typed.Resolve(doc.data().Type(), inside)
 		switch {

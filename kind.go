@@ -11,6 +11,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/mpsc"
 )
 
@@ -257,12 +258,16 @@ type kind struct {
 	emptyNameLogged atomic.Bool
 	// direct kinds need no check before a push: no ring, no byte bound that
 	// the message could exceed.
-	direct       bool
-	near         bool // direct, and its actors are on this node
-	plain        bool // messages need nothing but their handler, see cell.serveSome
-	inRow        bool // in a cluster: nothing but that and their node's claim, see cell.serveOwned
-	measured     bool // StateBytes is implemented and needed
-	hasSteps     bool // some of its handlers are steps of transactions
+	direct   bool
+	near     bool // direct, and its actors are on this node
+	plain    bool // messages need nothing but their handler, see cell.serveSome
+	inRow    bool // in a cluster: nothing but that and their node's claim, see cell.serveOwned
+	measured bool // StateBytes is implemented and needed
+	hasSteps bool // some of its handlers are steps of transactions
+
+	documents     []docfield.Field
+	documentTypes []reflect.Type // of the persistent documents
+
 	nextPick     atomic.Uint64
 	foreignCount atomic.Int64
 	foreign      sync.Map    // Ref of an actor on another node -> *cell
@@ -307,6 +312,9 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	}
 	kd.byNumber[takeMethod.Number] = takeMethod.untyped()
 	kd.byNumber[takePartitionMethod.Number] = takePartitionMethod.untyped()
+	kd.byNumber[visitAllMethod.Number] = visitAllMethod.untyped()
+	kd.documents = docfield.Of(k.typ)
+	kd.documentTypes = docfield.PersistentTypes(kd.documents)
 	if err := kd.registerSteps(); err != nil {
 		return nil, err
 	}

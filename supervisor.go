@@ -244,7 +244,7 @@ func (c *cell) endInstance() {
 			c.kind.node.guard("InstanceEnded", e.InstanceEnded, "actor", c.ref())
 		}
 	}
-	x.attachments, c.observed = nil, false
+	x.attachments, x.wakeup, c.observed = nil, nil, false
 }
 
 func (c *cell) takeChildren() []*cell {

@@ -231,7 +231,7 @@ func envelopeOf[A any](m *Method[A, struct{}], args A) envelope {
 }
 
 // argsOf returns the arguments of e if it is a message for m, and nil otherwise.
-func argsOf[A any](m *Method[A, struct{}], e *envelope) *A {
+func argsOf[A, R any](m *Method[A, R], e *envelope) *A {
 	if e.m != erased(&m.core) {
 		return nil
 	}

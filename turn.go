@@ -468,7 +468,7 @@ func (c *cell) serveOwned(t *runner, most int) (n int, r mpsc.PopResult) {
 
 // handle runs the message in t.env.
 func (c *cell) handle(t *runner) {
-	if c.onlyVisited() && t.env.m != erased(&visitMethod.core) && t.env.m != flushMethod {
+	if c.onlyVisited() && !isVisit(t.env.m) && t.env.m != flushMethod {
 		c.extra().stopping = nil // J6
 	}
 	if c.kind.reentrant {
@@ -485,6 +485,7 @@ func (c *cell) handle(t *runner) {
 		t.kept = envelope{}
 	}
 	t.env.m = nil
+	endProvisional(c)
 }
 
 func (c *cell) serveGuarded(t *runner) {

@@ -158,7 +158,10 @@ func (c *cell) activate(t *runner) bool {
 	if k.tracked() {
 		k.lru.add(c)
 	}
-	if t.env.m == erased(&visitMethod.core) && c.extra().stopping == nil {
+	if x := c.ext.Load(); x != nil && x.stopping != nil && x.stopping.visited {
+		x.stopping = nil // it was meant for the previous instance
+	}
+	if isVisit(t.env.m) && c.extra().stopping == nil {
 		c.extra().stopping = &stopRequest{passive: true, visited: true} // J6
 	}
 	return true
@@ -195,11 +198,9 @@ func (c *cell) runActivate() (err error) {
 	}
 	ctx, cancel := c.hookContext()
 	defer cancel()
-	switch t.env.m {
-	case &takeMethod.core, &takePartitionMethod.core:
-		ctx = wakeup.Mark(ctx)
-	case &visitMethod.core:
-		ctx = wakeup.MarkVisit(ctx)
+	visit := wakeupFor(c, &t.env)
+	if visit != nil {
+		ctx = wakeup.With(ctx, visit)
 	}
 	if m := t.meta; m != nil && m.trace != nil {
 		ctx = t.enter(ctx, c.kind.node.beginSpan(&SpanInfo{Kind: SpanActivate, To: c.ref(), Parent: *m.trace}))
@@ -214,6 +215,9 @@ func (c *cell) runActivate() (err error) {
 			}
 		}
 		observe(c, cause.TurnEnd)
+	}
+	if visit.Provisional() {
+		c.extra().wakeup = visit
 	}
 	return nil
 }
@@ -733,6 +737,9 @@ func (l *lru) countIn(group []*cell) (n int) {
 
 // lifeExt belongs to the turn.
 type lifeExt struct {
+	// wakeup is nil unless the instance began as a provisional visit.
+	wakeup *wakeup.Visit
+
 	attachments []Attachment
 	parent      *cell
 	pending     int // off-turn work whose done has not run

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -86,17 +87,33 @@ func (n *Node) stepOf(s Step) (erased, error) {
 //
 // Used by package jobs; game logic does not need it.
 func (i Inspector) Visit(ctx context.Context, ref Ref, v txn.Visit) (txn.Visited, error) {
-	return Invoke(ctx, HandleOf(i.node, ref), visitMethod, v)
+	m := visitMethod
+	if k := i.node.kindOf(ref.Kind); k != nil && len(k.documentTypes) > 1 {
+		m = visitAllMethod
+	}
+	return Invoke(ctx, HandleOf(i.node, ref), m, v)
 }
 
 // visitMethod is a handler that every kind has. It is not an extension of txMethod, because an older
 // node would ignore the additional fields and commit without a receipt.
-var visitMethod = &Method[txn.Visit, txn.Visited]{
-	MethodInfo: MethodInfo{Name: "job", Number: -5, ArgNames: []string{"step", "args", "job", "floor", "trial"}, Secret: []string{"args"}},
-	Invoke: func(ctx context.Context, self any, v *txn.Visit, reply *txn.Visited) (err error) {
-		*reply, err = visitServer(self.(ActorHolder).actorBase().cell).serveVisit(ctx, v)
-		return err
-	},
+var visitMethod = newVisitMethod(-5)
+
+// visitAllMethod is visitMethod for a kind with several documents. Versions that take the document with
+// the Outbox for the whole actor refuse its number. They would skip the actor, and save a part of its activation.
+var visitAllMethod = newVisitMethod(-9)
+
+func newVisitMethod(number int32) *Method[txn.Visit, txn.Visited] {
+	return &Method[txn.Visit, txn.Visited]{
+		MethodInfo: MethodInfo{Name: "job", Number: number, ArgNames: []string{"step", "args", "job", "floor", "trial"}, Secret: []string{"args"}},
+		Invoke: func(ctx context.Context, self any, v *txn.Visit, reply *txn.Visited) (err error) {
+			*reply, err = visitServer(self.(ActorHolder).actorBase().cell).serveVisit(ctx, v)
+			return err
+		},
+	}
+}
+
+func isVisit(m erased) bool {
+	return m == erased(&visitMethod.core) || m == erased(&visitAllMethod.core)
 }
 
 // visitServer is a *cell. The interface avoids an initialization cycle of visitMethod.
@@ -123,7 +140,7 @@ const (
 
 // serveVisit runs a visit on the actor's turn.
 func (c *cell) serveVisit(ctx context.Context, v *txn.Visit) (txn.Visited, error) {
-	w := &visitor{request: v}
+	w := &visitor{request: v, documents: c.kind.documentTypes}
 	request := txRequest{Steps: []Step{{to: c.ref(), method: v.Method, args: v.Args}}, visitor: w}
 	result, err := c.participate(ctx, &request, txWait{node: c.kind.node, holder: c})
 	cause := result.Cause
@@ -154,7 +171,8 @@ func (c *cell) serveVisit(ctx context.Context, v *txn.Visit) (txn.Visited, error
 // visitor is the participant of a visit.
 type visitor struct {
 	txn.Visitable
-	request *txn.Visit
+	request   *txn.Visit
+	documents []reflect.Type
 	// reply has an outcome if the visitor itself has ended the transaction.
 	reply txn.Visited
 	// stepping is true from the start of the step until its writes are prepared.
@@ -166,10 +184,12 @@ var errVisitEnded = errors.New("troupe: the visit needs no commit")
 
 // wrap returns the participant of a transaction. w is nil unless the transaction is a visit.
 func (w *visitor) wrap(p txn.Participant) txn.Participant {
+	docs := p.(txn.Visitable) // package orm has the only implementation
 	if w == nil {
+		docs.KeepActivation()
 		return p
 	}
-	w.Visitable = p.(txn.Visitable) // package orm has the only implementation
+	w.Visitable = docs
 	return w
 }
 
@@ -178,7 +198,7 @@ func (w *visitor) Begin(ctx context.Context) error {
 	if err := w.Visitable.Begin(ctx); err != nil {
 		return err
 	}
-	outcome, err := w.Sign(w.request) // J1
+	outcome, err := w.Sign(ctx, w.request, w.documents) // J1
 	if w.reply.Outcome = outcome; outcome != 0 {
 		err = errVisitEnded
 	}

@@ -35,6 +35,36 @@ type job struct {
 	Total, Done, Skipped int64
 	// InRow counts the errors of the step since its last success.
 	InRow int
+	// Covered is the progress that was made with all documents of the actors in view. It is kept only for a
+	// kind with several documents. Versions that see only the document with the Outbox do not advance it.
+	Covered progress `orm:"omitzero"`
+}
+
+type progress struct {
+	Cursor  string
+	Scanned bool
+	Skipped int64
+}
+
+func (j *job) progress() progress { return progress{j.Cursor, j.Scanned, j.Skipped} }
+
+// mayHaveMissed reports whether an earlier version may have passed over actors whose document with the
+// Outbox was not stored. It has listed them as failed in a list, and skipped them under a filter.
+func (j *job) mayHaveMissed() bool {
+	switch {
+	case j.Listed > 0:
+		return false
+	case len(j.Spec.Selection.Filters) > 0:
+		return j.Covered.Skipped != j.Skipped
+	}
+	return j.Covered != j.progress()
+}
+
+// rescan begins again with the first actor. The receipts keep the step from committing twice (J1).
+func (j *job) rescan() {
+	j.Cursor, j.Counted, j.Scanned, j.Covered = "", false, false, progress{}
+	j.Pending, j.Failures = nil, nil
+	j.Total, j.Done, j.Skipped = 0, 0, 0
 }
 
 // pending is an actor that has to be visited.
@@ -110,6 +140,9 @@ func (j *job) apply(r *round, now time.Time) {
 	}
 	if known := j.visited() + int64(len(j.Pending)); j.Scanned || j.Total != 0 && j.Total < known {
 		j.Total = known
+	}
+	if len(r.selection.Types) > 1 {
+		j.Covered = j.progress()
 	}
 }
 

@@ -221,9 +221,15 @@ func (e *entry) release(ctx context.Context) error {
 // begin starts a round. It reports false if all pending actors wait for a later visit.
 func (r *runner) begin(e *entry) bool {
 	d, now, size := &e.doc.Data, time.Now(), r.jobs.pageSize()
+	selection := d.Spec.Selection
+	selection.Types = r.jobs.documentTypes(selection.Kind)
+	if len(selection.Types) > 1 && d.mayHaveMissed() {
+		r.Logger().Info("jobs: scanning again for actors that an earlier version may have missed", "job", d.Name, "done", d.Done)
+		d.rescan()
+	}
 	floor := r.find(r.index.Data.Open[0]).doc.Data.Number
 	next := &round{
-		jobs: r.jobs, selection: d.Spec.Selection, request: d.visit(floor), listed: d.Listed > 0, list: e.list.Data.Keys,
+		jobs: r.jobs, selection: selection, request: d.visit(floor), listed: d.Listed > 0, list: e.list.Data.Keys,
 		count: !d.Counted, cursor: d.Cursor, pace: e.pace, inRow: d.InRow, room: MaxFailures - len(d.Failures),
 	}
 	repeats := 0

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/txn"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -29,7 +30,7 @@ func Over[T any](where ...orm.FindOption) Target {
 	return Target{document: reflect.TypeFor[T](), where: where}
 }
 
-// All selects every stored actor of the step's kind.
+// All selects every stored actor of the step's kind, whichever of its documents exist.
 func All() Target { return Target{all: true} }
 
 // Only selects up to MaxListed actors of the step's kind. Repeats count once. An actor without a stored
@@ -79,6 +80,7 @@ func (j *Jobs) specify(step troupe.Step, t Target) (s spec, err error) {
 	if s.Selection, err = j.selector.Select(j.kind(call.Kind), t.document, t.where); err != nil {
 		return s, fmt.Errorf("%w: %w", troupe.ErrBadArguments, err)
 	}
+	s.Selection.Types = j.documentTypes(call.Kind)
 	s.Keys, err = keysOf(call.Kind, t.only)
 	return s, err
 }
@@ -87,6 +89,16 @@ func (j *Jobs) specify(step troupe.Step, t Target) (s spec, err error) {
 func (j *Jobs) kind(name string) troupe.KindInfo {
 	kinds := j.node.Kinds()
 	return kinds[slices.IndexFunc(kinds, func(k troupe.KindInfo) bool { return k.Name == name })]
+}
+
+// documentTypes returns the document types of a kind, or nil if this version does not have the kind.
+func (j *Jobs) documentTypes(kind string) []reflect.Type {
+	for _, k := range j.node.Kinds() {
+		if k.Name == kind {
+			return docfield.PersistentTypes(docfield.Of(k.Type))
+		}
+	}
+	return nil
 }
 
 // keysOf returns the sorted keys of a list.

@@ -15,7 +15,8 @@ import (
 
 // Trial is the result of Try.
 type Trial struct {
-	// Count is the number of stored actors that the job would visit.
+	// Count is the number of stored actors that the job would visit. For All, it is a lower bound if
+	// the kind has several documents and more than 50,000 actors.
 	Count int64 `json:"count"`
 	// Missing counts the listed actors without a stored document. MissingActors names the first 20.
 	Missing       int      `json:"missing"`

@@ -77,43 +77,13 @@ func isEncodedTombstone(data []byte) bool {
 	return isZero(doc) && deleted
 }
 
-// Activated implements troupe.Starter. The queue activates the owner of a tombstone to remove it.
-// Defaults that OnActivate assigns then, such as empty maps, must not create the document again.
-func (u *unit) Activated() {
-	if u.mail == nil || !u.mail.doc.woken {
-		return
+// isDocument reports whether a row has data and is no tombstone. A damaged document counts.
+func (t *Type) isDocument(row *Row) bool {
+	if !bytes.Contains(row.Data, []byte(`"Deleted":true`)) {
+		return row.Data != nil
 	}
-	b := u.mail.doc
-	b.woken = false
-	if !b.exists { // a job has come too late for a deleted document, and must not create it again
-		b.markSent(nil)
-	}
-	if u.mail.box.Deleted && b.tombstone { // unless OnActivate has saved data
-		b.defaults = b.typ.newShadow()
-		b.typ.withoutOutbox(b.live, func() { b.typ.compare.Copy(b.defaults, b.live) })
-	}
-}
-
-// hasOnlyDefaults reports whether the document is as Activated has seen it, except for its outbox.
-func (b *binding) hasOnlyDefaults() (only bool) {
-	if b.defaults != nil {
-		b.typ.withoutOutbox(b.live, func() { only = b.typ.compare.Equal(b.live, b.defaults) })
-	}
-	return only
-}
-
-// content returns the document to be written: the live one, or a copy without its defaults.
-func (b *binding) content() unsafe.Pointer {
-	if !b.hasOnlyDefaults() {
-		return b.live
-	}
-	box := b.typ.outboxAt(b.live)
-	if !box.Deleted && !reflect.ValueOf(box).Elem().IsZero() {
-		return b.live // the row was removed, and the owner has used its outbox since
-	}
-	empty := reflect.New(b.typ.goType).UnsafePointer()
-	*b.typ.outboxAt(empty) = *box
-	return empty
+	tombstone, _ := t.decodeRow(row, t.newShadow()) // a load reports the damage
+	return !tombstone
 }
 
 // tombstones returns the sorted keys of the tombstones that match where. It reads the rows that have

@@ -12,7 +12,6 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/shadow"
-	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
 // Doc is the persistent state of an actor: a document of type T, held as a field.
@@ -120,10 +119,12 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if err != nil {
 		return err
 	}
+	if err := u.joinVisit(ctx, b); err != nil {
+		return fmt.Errorf("load %s %s: %w", typ.name, key, err)
+	}
 	if err := u.openOutbox(b); err != nil {
 		return err
 	}
-	b.woken = b.woken && u.mail != nil && u.mail.doc == b // see Activated
 	u.openHistory(b)
 	u.docs = append(u.docs, b)
 	d.unit, d.doc = u, b
@@ -223,7 +224,6 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	value := reflect.NewAt(typ.goType, live).Elem()
 	value.SetZero()
 	if row.Data == nil {
-		b.woken = wakeup.Visit(ctx)
 		return b, nil
 	}
 	skipped, err := typ.decode(row.Schema, row.Data, live)
@@ -242,7 +242,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 		}
 	}
 	b.exists, b.stale = true, row.Schema < typ.version
-	b.tombstone, b.woken = typ.isTombstone(live), wakeup.Marked(ctx)
+	b.tombstone = typ.isTombstone(live)
 	typ.compare.Copy(b.shadow, live)
 	return b, nil
 }
@@ -269,6 +269,9 @@ func fenceOf(owner Owner) (Fence, error) {
 // If Save fails, the documents stay dirty. ErrUnsaved means that ctx ended first; the write
 // continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
 // was saved. ErrFenced means that a newer owner exists and that this actor is being stopped.
+//
+// Save does not create a deleted actor again that was only activated for a visit; see "Several
+// documents per actor" in docs/documents.md.
 func (d *Doc[T]) Save(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
@@ -279,6 +282,7 @@ func (d *Doc[T]) Save(ctx context.Context) error {
 // save saves all documents of the owner, in a span that includes the wait for the group commit.
 func (d *Doc[T]) save(ctx context.Context, operation string) error {
 	ctx, end := startSpan(ctx, d.unit.owner, operation, d.doc.typ)
+	d.unit.visit.keepIfStored()
 	err := d.unit.save(ctx)
 	end(err)
 	return err
@@ -306,7 +310,7 @@ func (d *Doc[T]) Delete(ctx context.Context) error {
 	d.unit.history.beforeDelete(d.doc)
 	var zero T
 	d.Data = zero
-	d.doc.remove, d.doc.stale, d.doc.stored, d.doc.defaults = true, true, nil, nil
+	d.doc.remove, d.doc.stale, d.doc.stored = true, true, nil
 	if m := d.unit.mail; m != nil && m.doc == d.doc {
 		m.delete()
 	}
@@ -336,6 +340,7 @@ func (d *Doc[T]) Release(ctx context.Context) error {
 // release saves and lets go of b. What the owner has read from it may go into its
 // other documents, so it must have been the newest state: the fence says so.
 func (u *unit) release(ctx context.Context, b *binding) error {
+	u.visit.keepIfStored()
 	if err := u.save(ctx); err != nil {
 		return err
 	}
@@ -410,11 +415,12 @@ func (j *job) has(b *binding) bool {
 // Exists reports whether the document exists: Load found it or it has been written since, and it
 // has not been deleted.
 //
-// There is one exception. While the row of a deleted document stays (see Delete), the queue can
-// activate its owner. Exists is true during that OnActivate, so that code for new actors does not
-// create the document again.
+// There is one exception. While a row of a deleted actor stays (see Delete), the queue or a job can
+// activate the actor for a visit. Exists is true for all documents of Load during that OnActivate,
+// so that code for new actors does not run.
 func (d *Doc[T]) Exists() bool {
-	return d.doc != nil && d.doc.exists && (!d.doc.tombstone || d.doc.woken)
+	b := d.doc
+	return b != nil && (b.isStored() || b.visit != nil && b.visit.pretends && b.key == d.unit.key)
 }
 
 // Token returns the fencing token of the last load or write.

@@ -100,6 +100,11 @@ func (t *Type) outbox() (offset uintptr, column string, ok bool) {
 	return 0, "", false
 }
 
+func (t *Type) hasOutbox() bool {
+	_, _, ok := t.outbox()
+	return ok
+}
+
 // Due returns the actors whose outboxes have overdue messages at time t. A message is overdue if it
 // became due while its sender was not active, or if the sender has not sent it within seconds
 // because its node crashed. Due returns at most limit actors per document type, oldest first.
@@ -152,16 +157,15 @@ func (db *DB) StoredOutbox(ctx context.Context, ref troupe.Ref) (Outbox, bool, e
 		if !ok {
 			continue
 		}
-		behind := &Position{Key: key + "\x01"} // no key is between the two
-		rows, err := db.store.Find(ctx, typ.table, Query{Desc: true, After: behind, Limit: 1})
+		row, err := db.rowOf(ctx, typ, key)
 		if err != nil {
-			return Outbox{}, false, fmt.Errorf("outbox of %s: %w", key, err)
+			return Outbox{}, false, err
 		}
-		if len(rows) == 0 || rows[0].Key != key {
+		if row.Data == nil {
 			continue
 		}
 		doc := reflect.New(typ.goType)
-		if _, err := typ.decode(rows[0].Schema, rows[0].Data, doc.UnsafePointer()); err != nil {
+		if _, err := typ.decode(row.Schema, row.Data, doc.UnsafePointer()); err != nil {
 			return Outbox{}, false, fmt.Errorf("outbox of %s: %w", key, err)
 		}
 		return *(*Outbox)(unsafe.Add(doc.UnsafePointer(), offset)), true, nil

@@ -98,6 +98,11 @@ func (m *mailer) Post(l troupe.Letter) error {
 	if len(l.Args) > MaxLetterBytes {
 		return fmt.Errorf("%w: arguments of %d bytes, the limit of an outbox is %d", ErrTooLarge, len(l.Args), MaxLetterBytes)
 	}
+	m.unit.visit.keepIfStored()
+	if v := m.unit.visit; v.Provisional() {
+		v.held, v.mail = append(v.held, l), m
+		return nil
+	}
 	m.tidy()
 	immediate, reminders := usageOf(m.box.Out)
 	switch {
@@ -111,6 +116,9 @@ func (m *mailer) Post(l troupe.Letter) error {
 			troupe.ErrOutboxFull, immediate.count, immediate.bytes, MaxLetters, MaxLetterBytes)
 	default:
 		m.number(&l)
+	}
+	if m.box.Deleted && m.isSelf(&l) && m.unit.hasStored() {
+		m.box.Deleted = false // Take drops the reminders of a tombstone
 	}
 	m.put(append(m.box.Out, l))
 	m.unit.history.posted(&l)
@@ -185,6 +193,9 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 // handle takes one letter in. The mark moves first, so that it is there if the handler saves;
 // it moves back if that fails, with what the handler has sent.
 func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
+	if !l.Skip {
+		m.unit.visit.keep()
+	}
 	before, saves := m.box, m.saves
 	m.box.advance(l)
 	m.show()
@@ -358,7 +369,7 @@ func (m *mailer) delete() {
 func (m *mailer) isEmpty() bool {
 	defer m.show()
 	*m.field = Outbox{}
-	return m.doc.typ.isZero(m.doc.live) || m.doc.hasOnlyDefaults()
+	return m.doc.typ.isZero(m.doc.live) || m.doc.visit.Provisional()
 }
 
 // remove deletes a document that has waited for its letters, unless it is used again.

@@ -33,18 +33,17 @@ func (db *DB) Read(ctx context.Context, ref troupe.Ref, into any) (found bool, e
 	if db.isClosed() {
 		return false, ErrClosed
 	}
-	// Keys have no NUL, so none lies between key and this position.
-	rows, err := db.store.Find(ctx, typ.table, Query{Desc: true, Limit: 1, After: &Position{Key: key + "\x01"}})
-	if err == nil && len(rows) > 0 && rows[0].Key == key {
-		var deleted bool
-		if deleted, err = typ.decodeRow(&rows[0], v.UnsafePointer()); deleted {
-			v.Elem().SetZero()
-			return false, nil
-		}
-		found = err == nil
+	row, err := db.rowOf(ctx, typ, key)
+	if err != nil || row.Data == nil {
+		return false, err
+	}
+	deleted, err := typ.decodeRow(&row, v.UnsafePointer())
+	if deleted {
+		v.Elem().SetZero()
+		return false, nil
 	}
 	if err != nil {
 		return false, fmt.Errorf("read %s %s: %w", typ.name, key, err)
 	}
-	return found, nil
+	return true, nil
 }

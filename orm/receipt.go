@@ -5,6 +5,7 @@
 package orm
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -26,16 +27,20 @@ type Receipts struct {
 var receiptsType = reflect.TypeFor[Receipts]()
 
 // Sign implements txn.Visitable.
-func (p *participant) Sign(v *txn.Visit) (txn.Outcome, error) {
+func (p *participant) Sign(ctx context.Context, v *txn.Visit, documents []reflect.Type) (txn.Outcome, error) {
 	m := p.unit.mail
 	if m == nil {
 		return 0, fmt.Errorf("%w: a job needs an orm.Outbox in a document that the actor loads in OnActivate", troupe.ErrBadConfig)
+	}
+	stored, err := p.unit.isStored(ctx, documents)
+	if err != nil {
+		return 0, err
 	}
 	was := m.box.Jobs
 	switch {
 	case !v.Trial && slices.Contains(was.Done, v.Job):
 		return txn.Repeated, nil
-	case !m.doc.exists || m.doc.tombstone:
+	case !stored || p.unit.visit.Provisional():
 		return txn.Missing, nil
 	case v.Trial:
 		return 0, nil
@@ -50,6 +55,10 @@ func (p *participant) Sign(v *txn.Visit) (txn.Outcome, error) {
 	}
 	now.Done = append(now.Done, v.Job)
 	m.box.Jobs = now
+	if m.box.Deleted { // a tombstone would be removed, and the receipt with it
+		m.box.Deleted = false
+		m.put(m.box.Out)
+	}
 	m.show()
 	return 0, nil
 }

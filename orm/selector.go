@@ -3,9 +3,9 @@
 package orm
 
 import (
-	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/shadow"
 	"github.com/troupe-go/troupe/internal/txn"
 )
@@ -26,25 +27,7 @@ type Selector struct{ DB *DB }
 
 // typesOf returns the document types of the Doc fields of an actor's struct, those with an Outbox first.
 func (s Selector) typesOf(kind troupe.KindInfo) (types []*Type) {
-	seen := map[reflect.Type]bool{reflect.TypeFor[troupe.Actor](): true}
-	var walk func(t reflect.Type)
-	walk = func(t reflect.Type) {
-		if t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
-		if t.Kind() != reflect.Struct || seen[t] {
-			return
-		}
-		seen[t] = true
-		if t.PkgPath() != receiptsType.PkgPath() || !strings.HasPrefix(t.Name(), "Doc[") {
-			for f := range t.Fields() {
-				walk(f.Type)
-			}
-		} else if typ := s.DB.types[t.Field(0).Type]; typ != nil {
-			types = append(types, typ)
-		}
-	}
-	walk(kind.Type)
+	types = s.DB.registered(docfield.PersistentTypes(docfield.Of(kind.Type)))
 	slices.SortStableFunc(types, func(a, b *Type) int {
 		_, first, _ := a.outbox()
 		_, second, _ := b.outbox()
@@ -73,7 +56,7 @@ func (s Selector) Select(kind troupe.KindInfo, document reflect.Type, where []Fi
 		return txn.Selection{}, noTransactionsError{s.DB.store}
 	}
 	types := s.typesOf(kind)
-	if !slices.ContainsFunc(types, func(t *Type) bool { _, _, ok := t.outbox(); return ok }) {
+	if !slices.ContainsFunc(types, (*Type).hasOutbox) {
 		return txn.Selection{}, fmt.Errorf("%w: kind %q has no orm.Doc field whose document has an orm.Outbox; a job stores its receipts there", ErrConfig, kind.Name)
 	}
 	if document != nil {
@@ -81,15 +64,18 @@ func (s Selector) Select(kind troupe.KindInfo, document reflect.Type, where []Fi
 			return txn.Selection{}, fmt.Errorf("%w: kind %q has no field of type orm.Doc[%v]", ErrQuery, kind.Name, document)
 		}
 	}
-	var first error
+	var errs []error
 	for _, typ := range types {
 		filters, err := typ.filters(where)
 		if err == nil {
 			return txn.Selection{Kind: kind.Name, Document: typ.name, Filters: filters}, nil
 		}
-		first = cmp.Or(first, err)
+		errs = append(errs, err)
 	}
-	return txn.Selection{}, first
+	if len(errs) > 1 {
+		errs = append(errs, errors.New("all filters of a job must be on one document; check the other conditions in the step"))
+	}
+	return txn.Selection{}, errors.Join(errs...)
 }
 
 // filters returns Where options in their stored form, sorted and without repeats.
@@ -161,6 +147,21 @@ func (s Selector) resolve(sel txn.Selection) (r keyRange, err error) {
 	return r, err
 }
 
+// ranges returns the tables of a selection: that of its filters or, without filters, all of its kind.
+func (s Selector) ranges(sel txn.Selection) ([]keyRange, error) {
+	first, err := s.resolve(sel)
+	if err != nil {
+		return nil, err
+	}
+	ranges := []keyRange{first}
+	for _, typ := range s.DB.registered(sel.Types) {
+		if typ != first.typ && len(sel.Filters) == 0 {
+			ranges = append(ranges, keyRange{db: s.DB, typ: typ, prefix: first.prefix})
+		}
+	}
+	return ranges, nil
+}
+
 // rows returns up to limit rows of the range after a key without its prefix.
 func (r keyRange) rows(ctx context.Context, after string, limit int) ([]Row, error) {
 	rows, err := r.db.store.Find(ctx, r.typ.table, Query{Where: r.where, Limit: limit, After: &Position{Key: r.prefix + after}})
@@ -170,90 +171,122 @@ func (r keyRange) rows(ctx context.Context, after string, limit int) ([]Row, err
 	return slices.DeleteFunc(rows, func(row Row) bool { return !strings.HasPrefix(row.Key, r.prefix) }), nil
 }
 
-// isActor reports whether a row is the document of an actor that is not deleted.
-func (r keyRange) isActor(row *Row) bool {
-	if _, ok := r.db.RefOf(row.Key); !ok {
-		return false
-	}
-	if !bytes.Contains(row.Data, []byte(`"Deleted":true`)) {
-		return true
-	}
-	tombstone, _ := r.typ.decodeRow(row, reflect.New(r.typ.goType).UnsafePointer()) // the visit reports a damaged document
-	return !tombstone
+// isActor reports whether a key is that of an actor of the range.
+func (r keyRange) isActor(key string) bool {
+	_, ok := r.db.RefOf(key)
+	return ok && strings.HasPrefix(key, r.prefix)
 }
 
-// Next returns the selected actors among the next limit rows after a key. Keys have no kind: "42" or
-// "@name". The empty key starts at the beginning. next is empty after the last row.
+// Next returns up to limit selected actors after a key, from the next limit rows of each table. Keys have
+// no kind: "42" or "@name". The empty key starts at the beginning. next is empty after the last row.
 func (s Selector) Next(ctx context.Context, sel txn.Selection, after string, limit int) (keys []string, next string, err error) {
-	r, err := s.resolve(sel)
+	ranges, err := s.ranges(sel)
 	if err != nil {
 		return nil, "", err
 	}
-	rows, err := r.rows(ctx, after, limit)
-	for i := range rows {
-		if r.isActor(&rows[i]) {
-			keys = append(keys, rows[i].Key[len(r.prefix):])
+	for _, r := range ranges {
+		rows, err := r.rows(ctx, after, limit)
+		if err != nil {
+			return nil, "", err
+		}
+		for i := range rows {
+			if r.isActor(rows[i].Key) && r.typ.isDocument(&rows[i]) {
+				keys = append(keys, rows[i].Key[len(r.prefix):])
+			}
+		}
+		if len(rows) == limit { // the page must not pass the unread rows of any table
+			last := rows[limit-1].Key[len(r.prefix):]
+			next = min(cmp.Or(next, last), last)
 		}
 	}
-	if len(rows) == limit {
-		next = rows[limit-1].Key[len(r.prefix):]
+	slices.Sort(keys)
+	keys = slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return next != "" && key > next })
+	if len(keys) > limit {
+		keys, next = keys[:limit], keys[limit-1]
 	}
-	return keys, next, err
+	return keys, next, nil
 }
 
-// Has reports whether the actor with a key of Next has a stored document. It ignores the filters.
+// Has reports whether the actor with a key of Next is stored. It ignores the filters.
 func (s Selector) Has(ctx context.Context, sel txn.Selection, key string) (bool, error) {
-	r, err := s.resolve(sel)
+	sel.Filters = nil
+	ranges, err := s.ranges(sel)
 	if err != nil {
 		return false, err
 	}
-	key = r.prefix + key
-	rows, err := s.DB.store.Find(ctx, r.typ.table, Query{Desc: true, After: &Position{Key: key + "\x01"}, Limit: 1})
-	if err != nil {
-		return false, fmt.Errorf("find %s: %w", key, err)
+	var types []*Type
+	for _, r := range ranges {
+		types = append(types, r.typ)
 	}
-	return len(rows) > 0 && rows[0].Key == key && r.isActor(&rows[0]), nil
+	return s.DB.isStored(ctx, types, ranges[0].prefix+key)
 }
 
 // KeyForms reports whether the kind has stored actors with integer ids, and with names.
 func (s Selector) KeyForms(ctx context.Context, sel txn.Selection) (ids, names bool, err error) {
-	r, err := s.resolve(sel)
+	sel.Filters = nil
+	ranges, err := s.ranges(sel)
 	if err != nil {
 		return false, false, err
 	}
-	r.where = nil
-	first, err := r.rows(ctx, "", 1)
-	if err != nil || len(first) == 0 {
-		return false, false, err
+	for _, r := range ranges {
+		for _, after := range []string{"", "@"} { // digits sort before names
+			rows, err := r.rows(ctx, after, 1)
+			if err != nil {
+				return false, false, err
+			}
+			for _, row := range rows {
+				ids = ids || row.Key < r.prefix+"@"
+				names = names || strings.HasPrefix(row.Key, r.prefix+"@")
+			}
+		}
 	}
-	named, err := r.rows(ctx, "@", 1)
-	isName := func(rows []Row) bool { return len(rows) > 0 && strings.HasPrefix(rows[0].Key, r.prefix+"@") }
-	return !isName(first), isName(named), err
+	return ids, names, nil
 }
 
-// Count returns the number of selected actors. If other kinds share the table, it reads the rows.
+// maxExactCount is the size of a table above which Count does not read it to merge it with others.
+const maxExactCount = 50_000
+
+// Count returns the number of selected actors. It reads the rows if other kinds share a table, or if
+// the actors are in several tables. If one of several tables has more than 50,000 actors, it returns
+// the count of the largest table, which is a lower bound.
 func (s Selector) Count(ctx context.Context, sel txn.Selection) (n int64, err error) {
-	r, err := s.resolve(sel)
+	ranges, err := s.ranges(sel)
 	if err != nil {
 		return 0, err
 	}
-	shared := false
-	for _, desc := range []bool{false, true} {
-		end, err := s.DB.store.Find(ctx, r.typ.table, Query{Desc: desc, Limit: 1})
-		if err != nil {
-			return 0, fmt.Errorf("count %s: %w", r.typ.name, err)
+	var largest int64
+	for _, r := range ranges {
+		count, counted, err := r.count(ctx)
+		if err != nil || counted && len(ranges) == 1 {
+			return count, err
 		}
-		shared = shared || len(end) > 0 && !strings.HasPrefix(end[0].Key, r.prefix)
+		largest = max(largest, count)
 	}
-	if !shared {
-		return s.DB.countDocuments(ctx, r.typ, r.where)
+	if largest > maxExactCount {
+		return largest, nil
 	}
 	for after := ""; ; {
 		keys, next, err := s.Next(ctx, sel, after, countPage)
-		if n, after = n+int64(len(keys)), next; err != nil || next == "" {
+		n, after = n+int64(len(keys)), next
+		if err != nil || next == "" {
 			return n, err
 		}
 	}
+}
+
+// count lets the database count the range. It reports false if the table begins or ends with other rows.
+func (r keyRange) count(ctx context.Context) (n int64, counted bool, err error) {
+	for _, desc := range []bool{false, true} {
+		end, err := r.db.store.Find(ctx, r.typ.table, Query{Desc: desc, Limit: 1})
+		if err != nil {
+			return 0, false, fmt.Errorf("count %s: %w", r.typ.name, err)
+		}
+		if len(end) > 0 && !r.isActor(end[0].Key) {
+			return 0, false, nil
+		}
+	}
+	n, err = r.db.countDocuments(ctx, r.typ, r.where)
+	return n, true, err
 }
 
 // Lag returns by how much the oldest unsaved change of this node is older than Config.FlushEvery.

@@ -49,6 +49,8 @@ type unit struct {
 	lockedWith string
 	// history is nil unless a document has fields that are tagged history.
 	history *historian
+	// visit is nil unless the owner was activated for a visit.
+	visit *visit
 
 	// told is when somebody was told last that the documents cannot be saved. Any
 	// goroutine.
@@ -94,15 +96,16 @@ type binding struct {
 	stored []byte
 	// tombstone: the row that was sent or loaded last is that of a deleted document.
 	tombstone bool
-	// woken: the queue or a job has activated the owner, and OnActivate has not returned yet.
-	woken bool
-	// defaults is a shadow of what such an OnActivate has put into a tombstone, or nil.
-	defaults unsafe.Pointer
-	history  *recorder // nil unless the type has marked fields
+	// visit is nil unless a provisional visit has found the document missing or deleted.
+	visit   *visit
+	history *recorder // nil unless the type has marked fields
 }
 
 func (b *binding) changed() bool {
-	return b.stale || b.history.hasUnsent() || !b.typ.compare.Equal(b.live, b.shadow)
+	if b.visit.Provisional() && !b.exists {
+		return false
+	}
+	return b.stale || b.history.hasUnsent() || !b.typ.compare.Equal(b.content(), b.shadow)
 }
 
 // absent reports whether the document does not exist, and nothing is about to create it.
@@ -202,6 +205,7 @@ func (u *unit) settle() error {
 // changed: the group goes together or not at all. over is a write on its way whose
 // outcome the group must not depend on, or nil: then it has all that over writes.
 func (u *unit) collect(since time.Time, over *job) (*job, error) {
+	u.keepIfChanged()
 	if u.mail != nil {
 		u.mail.tidy()
 	}
@@ -254,13 +258,10 @@ func (b *binding) markSent(data []byte) {
 	if b.watcher != nil {
 		b.watcher.Look()
 	}
-	b.typ.compare.Copy(b.shadow, b.live)
+	content := b.content()
+	b.typ.compare.Copy(b.shadow, content)
 	if b.stored != nil {
 		b.stored = data
-	}
-	content := b.content()
-	if content == b.live {
-		b.defaults = nil // they are part of the document now
 	}
 	b.exists, b.tombstone = data != nil, b.typ.isTombstone(content)
 	b.remove = b.remove && !b.exists

@@ -2,12 +2,16 @@
 
 package txn
 
+import "reflect"
+
 // Selection names the stored actors of a kind that match all filters. Jobs store it.
 type Selection struct {
 	Kind string
-	// Document is the name of the document type that is searched.
+	// Document is the name of the document type that the filters apply to.
 	Document string
 	Filters  []Filter
+	// Types are the document types of the kind in this version of the program.
+	Types []reflect.Type `orm:"-" troupe:"-"`
 }
 
 // Filter compares an indexed field with a value.

@@ -3,8 +3,10 @@
 package txn
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
+	"reflect"
 
 	"github.com/troupe-go/troupe/internal/show"
 )
@@ -60,7 +62,11 @@ type Visitable interface {
 	Participant
 	// Sign adds the receipt of v to the transaction, after Begin. It returns the outcome if the step
 	// must not run, and 0 otherwise. It fails if the actor cannot store receipts.
-	Sign(v *Visit) (Outcome, error)
+	// documents are the document types of the actor's kind.
+	Sign(ctx context.Context, v *Visit, documents []reflect.Type) (Outcome, error)
+	// KeepActivation precedes Begin of a transaction that is not a visit. All changes of the instance are
+	// saved from then on, also if it was activated for a visit.
+	KeepActivation()
 	// Describe returns the documents and the unsent durable messages as a JSON object, without secrets.
 	Describe() json.RawMessage
 }

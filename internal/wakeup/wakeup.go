@@ -1,20 +1,49 @@
 // SPDX-License-Identifier: MIT
 
-// Package wakeup tells package orm that the queue of durable messages, or a job, has caused an activation.
+// Package wakeup tells package orm that the library has caused an activation, and not a message of
+// the game. orm/actor.go has the rules for such a visit.
 package wakeup
 
-import "context"
+import (
+	"context"
+	"reflect"
+)
+
+// Cause is the part of the library that activates an actor.
+type Cause uint8
+
+// The causes.
+const (
+	Job    Cause = iota + 1 // a job or a trial
+	Queue                   // the queue, with or without messages
+	Move                    // an empty message that follows an actor to another node
+	Resume                  // the renewal of subscriptions after a move or a restart
+)
+
+// Visit is such an activation. It belongs to the actor's turn.
+type Visit struct {
+	Cause Cause
+	// Actor is a troupe.Ref, and Letters is the []troupe.Arrival that the queue delivers.
+	Actor, Letters any
+	// Documents are the document types of the actor's kind.
+	Documents []reflect.Type
+	// State is set by package orm at the first load.
+	State interface{ Provisional() bool }
+}
+
+// Provisional reports whether the changes of the instance are not saved. It must then end before the
+// actor's next message. v may be nil.
+func (v *Visit) Provisional() bool { return v != nil && v.State != nil && v.State.Provisional() }
 
 type key struct{}
 
-// Mark marks the context of an OnActivate that the queue has caused.
-func Mark(ctx context.Context) context.Context { return context.WithValue(ctx, key{}, false) }
+// With returns the context for the OnActivate of a visit.
+func With(ctx context.Context, v *Visit) context.Context { return context.WithValue(ctx, key{}, v) }
 
-// MarkVisit marks the context of an OnActivate that a job has caused.
-func MarkVisit(ctx context.Context) context.Context { return context.WithValue(ctx, key{}, true) }
-
-// Marked reports whether ctx comes from Mark or MarkVisit and has not ended.
-func Marked(ctx context.Context) bool { return ctx.Value(key{}) != nil && ctx.Err() == nil }
-
-// Visit reports whether ctx comes from MarkVisit and has not ended.
-func Visit(ctx context.Context) bool { return ctx.Value(key{}) == true && ctx.Err() == nil }
+// From returns the visit of a context that has not ended, or nil.
+func From(ctx context.Context) *Visit {
+	if v, ok := ctx.Value(key{}).(*Visit); ok && ctx.Err() == nil {
+		return v
+	}
+	return nil
+}

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: MIT
+
+// An actor is all of its documents. Package docfield lists their types.
+//
+//   - An actor is stored if at least one of them exists under the actor's key, loaded or not. A
+//     tombstone does not count.
+//   - Otherwise the actor is deleted, which is the same as never stored.
+//   - An actor is activated for a visit if the library activates it without a message of the game.
+//
+// The visit of a stored actor is an ordinary activation. The visit of a deleted actor is provisional:
+// it creates no document, history entry or durable message, and its instance ends before the next
+// message. So is the queue's visit to the tombstone of a stored actor, until the actor saves or sends.
+//
+// Changes are never saved in part. A provisional visit that changes an existing document, or takes
+// part in a transaction, becomes an ordinary activation with all of its changes.
+
+package orm
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/wakeup"
+)
+
+// isStored reports whether the document was loaded or written, and is not deleted.
+func (b *binding) isStored() bool { return b.exists && !b.tombstone }
+
+// hasStored reports whether a loaded document shows that the owner is stored.
+func (u *unit) hasStored() bool {
+	return slices.ContainsFunc(u.docs, func(b *binding) bool { return b.key == u.key && b.isStored() })
+}
+
+// isStored reports whether the owner is stored. It may read the documents that are not loaded.
+func (u *unit) isStored(ctx context.Context, documents []reflect.Type) (bool, error) {
+	if u.hasStored() {
+		return true, nil
+	}
+	unloaded := slices.DeleteFunc(u.db.registered(documents), func(t *Type) bool { return u.has(t, u.key) })
+	return u.db.isStored(ctx, unloaded, u.key)
+}
+
+// isStored reports whether the database has a document of one of the types under a key.
+func (db *DB) isStored(ctx context.Context, types []*Type, key string) (bool, error) {
+	for _, typ := range types {
+		row, err := db.rowOf(ctx, typ, key)
+		if err != nil || typ.isDocument(&row) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// registered returns those of the types that are in Config.Types.
+func (db *DB) registered(documents []reflect.Type) (types []*Type) {
+	for _, t := range documents {
+		if typ := db.types[t]; typ != nil {
+			types = append(types, typ)
+		}
+	}
+	return types
+}
+
+// rowOf reads a row without fencing its owner. The row has no data if there is none.
+func (db *DB) rowOf(ctx context.Context, typ *Type, key string) (Row, error) {
+	// Keys have no NUL, so none lies between key and this position.
+	rows, err := db.store.Find(ctx, typ.table, Query{Desc: true, Limit: 1, After: &Position{Key: key + "\x01"}})
+	if err != nil {
+		return Row{}, fmt.Errorf("read %s %s: %w", typ.name, key, err)
+	}
+	if len(rows) == 0 || rows[0].Key != key {
+		return Row{}, nil
+	}
+	return rows[0], nil
+}
+
+// visit is the state of an activation for a visit. The owner's units in all databases share it.
+type visit struct {
+	cause       wakeup.Cause
+	provisional bool
+	deleted     bool // the actor was not stored at its first load
+	// pretends makes Doc.Exists true until OnActivate returns, so that code for new actors does not run.
+	pretends bool
+	// held has the durable messages that a deleted actor has sent through mail.
+	held []troupe.Letter
+	mail *mailer
+}
+
+// Provisional reports whether the visit creates no documents. v may be nil.
+func (v *visit) Provisional() bool { return v != nil && v.provisional }
+
+// keep turns a provisional visit into an ordinary activation. v may be nil.
+func (v *visit) keep() {
+	if !v.Provisional() {
+		return
+	}
+	v.provisional, v.pretends = false, false
+	for _, l := range v.held {
+		if err := v.mail.Post(l); err != nil {
+			v.mail.unit.db.log.Error("orm: cannot send a durable message of OnActivate", "actor", v.mail.unit.key, "method", l.Method, "err", err)
+		}
+	}
+	v.held = nil
+}
+
+// keepIfStored is called when the owner saves or sends. v may be nil.
+func (v *visit) keepIfStored() {
+	if v.Provisional() && !v.deleted {
+		v.keep()
+	}
+}
+
+// keepIfChanged is called before changes are written.
+func (u *unit) keepIfChanged() {
+	if u.visit.Provisional() && slices.ContainsFunc(u.docs, func(b *binding) bool { return b.visit == nil && b.changed() }) {
+		u.visit.keep()
+	}
+}
+
+// KeepActivation implements txn.Visitable.
+func (p *participant) KeepActivation() { p.unit.visit.keep() }
+
+// joinVisit adds a document that has just been loaded to the owner's visit, if there is one.
+func (u *unit) joinVisit(ctx context.Context, b *binding) error {
+	if w := wakeup.From(ctx); w != nil && w.Actor == u.owner.Ref() {
+		if w.State == nil {
+			v, err := u.beginVisit(ctx, w, b)
+			if err != nil {
+				return err
+			}
+			w.State = v
+		}
+		u.visit = w.State.(*visit)
+	}
+	switch {
+	case !u.visit.Provisional():
+	case !b.isStored():
+		b.visit = u.visit
+	case b.key == u.key && (u.visit.deleted || b.typ.hasOutbox()):
+		u.visit.keep() // beginVisit has not seen it: it is in another database, or was saved since
+	}
+	return nil
+}
+
+// beginVisit decides at the owner's first load whether a visit is provisional. It reads the other
+// documents only if the first one leaves that open, so the order of the loads does not matter.
+func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) (*visit, error) {
+	v, own := &visit{cause: w.Cause}, first.key == u.key
+	stored := own && first.isStored()
+	letters := w.Letters.([]troupe.Arrival)
+	if stored && (w.Cause != wakeup.Queue || first.typ.hasOutbox()) {
+		return v, nil
+	}
+	others := slices.DeleteFunc(u.db.registered(w.Documents), func(t *Type) bool { return own && t == first.typ })
+	var tombstone *Outbox
+	if own && first.tombstone {
+		tombstone = first.typ.outboxAt(first.live)
+	} else if i := slices.IndexFunc(others, (*Type).hasOutbox); i >= 0 {
+		typ := others[i]
+		row, err := u.db.rowOf(ctx, typ, u.key)
+		if err != nil || typ.isDocument(&row) {
+			return v, err
+		}
+		if row.Data != nil {
+			doc := typ.newShadow()
+			if _, err := typ.decode(row.Schema, row.Data, doc); err != nil {
+				return nil, err
+			}
+			tombstone = typ.outboxAt(doc)
+		}
+		others = slices.Delete(others, i, i+1)
+	}
+	if tombstone == nil && (len(letters) > 0 || w.Cause == wakeup.Resume) || slices.ContainsFunc(letters, tombstone.revivedBy) {
+		return v, nil
+	}
+	if !stored {
+		var err error
+		if stored, err = u.db.isStored(ctx, others, u.key); err != nil {
+			return nil, err
+		}
+	}
+	v.deleted, v.provisional = !stored, !stored || w.Cause == wakeup.Queue
+	v.pretends = v.deleted && tombstone != nil && !v.followsMove()
+	return v, nil
+}
+
+// revivedBy reports whether the owner of a tombstone runs the handler of a message.
+func (o *Outbox) revivedBy(l troupe.Arrival) bool { return !l.Skip && !l.Self && o.isNew(&l) }
+
+func (v *visit) followsMove() bool { return v.cause == wakeup.Move || v.cause == wakeup.Resume }
+
+// Activated implements troupe.Starter.
+func (u *unit) Activated() {
+	v := u.visit
+	if !v.Provisional() {
+		return
+	}
+	v.pretends = false
+	u.keepIfChanged()
+	assigned := func(b *binding) bool { return b.stale || !b.typ.compare.Equal(b.live, b.shadow) }
+	if v.followsMove() && len(v.held) == 0 && !slices.ContainsFunc(u.docs, assigned) {
+		v.keep() // there is nothing to discard, and the actor may be in use without being stored
+	}
+}
+
+// content returns the document to be written. In a provisional visit, that is only its outbox.
+func (b *binding) content() unsafe.Pointer {
+	if !b.visit.Provisional() {
+		return b.live
+	}
+	empty := b.typ.newShadow()
+	if box := b.typ.outboxAt(b.live); box != nil {
+		*b.typ.outboxAt(empty) = *box
+	}
+	return empty
+}

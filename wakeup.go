@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MIT
+
+// Activations that the library causes. They must not create a deleted actor again; see orm/actor.go.
+
+package troupe
+
+import "github.com/troupe-go/troupe/internal/wakeup"
+
+// wakeupFor describes the activation for a message of the library. It returns nil for one of the game.
+func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
+	if c.kind.class != classVirtual {
+		return nil
+	}
+	var why wakeup.Cause
+	var letters []Arrival
+	switch e.m {
+	case &visitMethod.core, &visitAllMethod.core:
+		why = wakeup.Job
+	case &takeMethod.core:
+		why, letters = wakeup.Queue, argsOf(takeMethod, e).Letters
+	case &takePartitionMethod.core:
+		why, letters = wakeup.Queue, argsOf(takePartitionMethod, e).Letters
+	case flushMethod:
+		why = wakeup.Move
+	case &topicControlMethod.core:
+		why = wakeup.Resume
+	default:
+		return nil
+	}
+	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, Documents: c.kind.documentTypes}
+}
+
+// endProvisional ends an instance whose changes are not saved, after the message that has activated
+// it. The next message gets a new instance.
+func endProvisional(c *cell) {
+	x := c.ext.Load()
+	if x == nil || !x.wakeup.Provisional() || c.state != stateActive {
+		return
+	}
+	if c.leaseOver() {
+		c.loseOwnership()
+		return
+	}
+	if err := c.runDeactivate(false); err != nil {
+		c.notDeactivated(err)
+	}
+	c.endActivation()
+	c.state = stateFresh
+	if x.stopping == nil {
+		x.stopping = &stopRequest{passive: true, visited: true}
+	}
+}
