@@ -170,7 +170,7 @@ func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
 	if err := a.node.Call(ctx, player, eraseHandler, nil); err != nil {
 		return err
 	}
-	left, err := a.documents(ctx, player)
+	left, err := a.documents(ctx, player, a.documentFields())
 	if err != nil {
 		return err
 	}

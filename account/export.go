@@ -10,32 +10,38 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Export returns an account and the saved documents of its characters as JSON, without secret fields.
+// Export returns an account, and the saved documents and the history of its characters, as JSON without
+// secret fields.
 func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error) {
 	account, err := a.Get(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	players := make(map[string]any)
+	public := slices.DeleteFunc(a.documentFields(), func(f docfield.Field) bool { return f.Secret })
+	players, histories := make(map[string]any), make(map[string]any)
 	for _, c := range account.Characters {
 		player := troupe.ID(a.cfg.Kind, c.Player)
-		documents, err := a.documents(ctx, player)
+		documents, err := a.documents(ctx, player, public)
 		if err != nil {
 			return nil, err
 		}
 		if players[player.String()], err = exportable(documents); err != nil {
 			return nil, err
 		}
+		histories[player.String()], err = a.exportHistory(ctx, player)
+		if err != nil {
+			return nil, err
+		}
 	}
-	out := map[string]any{"account": account, "players": players}
+	out := map[string]any{"account": account, "players": players, "history": histories}
 	if a.cfg.Export != nil {
 		out["game"], err = callGame(ctx, a, "Export", func(ctx context.Context) (any, error) {
 			data, err := a.cfg.Export(ctx, account)
@@ -64,18 +70,27 @@ func (a *Accounts) exportOwn(ctx context.Context, q *request) (_ any, err error)
 	return a.Export(ctx, r.ID)
 }
 
-// documents returns the stored documents of a player's Doc fields, by field name.
-func (a *Accounts) documents(ctx context.Context, player troupe.Ref) (map[string]any, error) {
-	found := make(map[string]any)
-	for _, f := range a.node.Inspect().DocumentFields(player.Kind) {
-		if f.Type.PkgPath() != reflect.TypeFor[orm.DB]().PkgPath() || !strings.HasPrefix(f.Type.Name(), "Doc[") {
-			continue
+// documentFields returns the orm.Doc fields of a player.
+func (a *Accounts) documentFields() []docfield.Field {
+	for _, kind := range a.node.Kinds() {
+		if kind.Name == a.cfg.Kind {
+			return slices.DeleteFunc(docfield.Of(kind.Type), func(f docfield.Field) bool { return !f.Persistent })
 		}
-		field, _ := f.Type.FieldByName("Data")
-		data := reflect.New(field.Type).Interface()
-		if ok, err := a.db.Read(ctx, player, data); err != nil {
+	}
+	return nil
+}
+
+// documents returns the stored documents of a player's fields, by field name.
+func (a *Accounts) documents(ctx context.Context, player troupe.Ref, fields []docfield.Field) (map[string]any, error) {
+	found := make(map[string]any)
+	for _, f := range fields {
+		data := reflect.New(f.Data).Interface()
+		switch ok, err := a.db.Read(ctx, player, data); {
+		case errors.Is(err, orm.ErrUnknownType) && (f.Secret || f.Indirect()):
+			a.warn("account: skipping a document whose type is not in the node's database; use Config.Export and Config.Forget for it", "field", f.Name)
+		case err != nil:
 			return nil, err
-		} else if ok {
+		case ok:
 			found[f.Name] = data
 		}
 	}
@@ -158,10 +173,14 @@ func keyText(key reflect.Value) string {
 	return fmt.Sprintf("%d", key.Interface())
 }
 
+func isOmitted(f reflect.StructField) bool {
+	return show.Secret(f.Tag) || f.Tag.Get("orm") == "-" || f.Tag.Get("json") == "-" || f.Type == reflect.TypeFor[orm.Outbox]()
+}
+
 func (c *converter) addFields(to map[string]any, v reflect.Value) map[string]any {
 	for f, value := range v.Fields() {
 		switch {
-		case show.Secret(f.Tag) || f.Tag.Get("orm") == "-" || f.Tag.Get("json") == "-" || f.Type == reflect.TypeFor[orm.Outbox]():
+		case isOmitted(f):
 		case f.IsExported():
 			to[f.Name] = c.plain(value)
 		case f.Anonymous && f.Type.Kind() == reflect.Struct:

@@ -74,6 +74,12 @@ func platform(_ context.Context, ticket string) (string, error) {
 // run starts a cluster whose fourth node, if it has one, is a gateway-only node.
 func run(t *testing.T, nodes int, cfg account.Config, test func(t *testing.T, w *world)) {
 	t.Helper()
+	runGame(t, nodes, cfg, func(*server.Config) {}, test)
+}
+
+// runGame is run with changes to the game.
+func runGame(t *testing.T, nodes int, cfg account.Config, change func(*server.Config), test func(t *testing.T, w *world)) {
+	t.Helper()
 	if cfg.Tickets == nil {
 		cfg.Tickets = map[string]account.TicketFunc{"steam": platform}
 	}
@@ -85,6 +91,7 @@ func run(t *testing.T, nodes int, cfg account.Config, test func(t *testing.T, w 
 			Setup: func(_ int, n *troupe.Node) { troupe.Provide(n, &w.faults) },
 			Server: func(int) server.Config {
 				s := testgame.Server(cfg)
+				change(&s)
 				s.Proxies, s.Admin.Dev = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}, true
 				s.Parts = append(s.Parts, server.Part{Name: "queue", Setup: func(_ context.Context, s *server.Server) error {
 					queue, _ := server.Shared[*troupetest.Queue](s)

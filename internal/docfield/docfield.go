@@ -77,7 +77,7 @@ func (s *search) walk(t reflect.Type, outer Field) {
 		f.Persistent = f.Type.PkgPath() == rootPackage+"/orm" && strings.HasPrefix(f.Type.Name(), "Doc[")
 		data, hasData := f.Type.FieldByName("Data")
 		switch {
-		case f.Persistent, hasData && len(data.Index) == 1 && !f.nested && !f.pointer:
+		case f.Persistent, hasData && len(data.Index) == 1 && !f.Indirect():
 			f.Data, f.Secret = data.Type, f.Secret || show.Secret(data.Tag)
 			s.found = append(s.found, f)
 			if f.Persistent {
@@ -100,6 +100,9 @@ func isActor(t reflect.Type) bool {
 	f, ok := t.FieldByName("Actor")
 	return ok && f.Anonymous && f.Type.PkgPath() == rootPackage
 }
+
+// Indirect reports whether the field is in a nested struct or behind a pointer.
+func (f Field) Indirect() bool { return f.nested || f.pointer }
 
 // In returns the field in the addressable struct of an actor. It reports false if the actor has not
 // loaded the document, and then returns a zero value.
