@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/show"
 )
 
@@ -70,13 +71,18 @@ func (c *console) actor(r *http.Request) (any, error) {
 	if a.Personal = denied != nil; a.Personal || err != nil {
 		return a, err
 	}
-	switch whole := r.URL.Query().Get("whole") == "1"; {
-	case !a.Active && whole:
-		c.addStored(r.Context(), &a, ref, wholeRoom)
+	room := briefRoom
+	if r.URL.Query().Get("whole") == "1" {
+		room = wholeRoom
+	}
+	switch {
 	case !a.Active:
-		c.addStored(r.Context(), &a, ref, briefRoom)
-	case whole && slices.ContainsFunc(a.Documents, func(d troupe.Document) bool { return show.Truncated(d.Data) }):
+		a.Documents = []troupe.Document{}
+	case room == wholeRoom && slices.ContainsFunc(a.Documents, func(d troupe.Document) bool { return show.Truncated(d.Data) }):
 		err = c.addWhole(r.Context(), &a, ref)
+	}
+	if !a.Active || a.State == "active" {
+		c.addStored(r.Context(), &a, ref, docfield.Of(kind.Type), room)
 	}
 	return a, err
 }

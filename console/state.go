@@ -6,11 +6,12 @@ import (
 	"context"
 	"errors"
 	"reflect"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -30,32 +31,38 @@ const (
 	storedFailed  = "failed"
 )
 
-// addStored reads the documents of an inactive actor from the database.
-func (c *console) addStored(ctx context.Context, a *Actor, ref troupe.Ref, room int) {
+// addStored reads the documents that an actor has not loaded from the database.
+func (c *console) addStored(ctx context.Context, a *Actor, ref troupe.Ref, fields []docfield.Field, room int) {
 	ctx, cancel := context.WithTimeout(ctx, stateTimeout)
 	defer cancel()
-	a.Documents = []troupe.Document{}
-	fields := c.node.Inspect().DocumentFields(ref.Kind)
+	result := ""
 	for _, f := range fields {
-		if f.Type.PkgPath() != reflect.TypeFor[orm.DB]().PkgPath() || !strings.HasPrefix(f.Type.Name(), "Doc[") {
-			continue // not persistent
+		loaded := slices.ContainsFunc(a.Documents, func(d troupe.Document) bool { return d.Type == f.Data.String() })
+		if !f.Persistent || a.Active && (loaded || f.Secret) {
+			continue
 		}
-		field, _ := f.Type.FieldByName("Data")
-		data, found, err := reflect.New(field.Type), false, errNoDatabase
+		data, found, err := reflect.New(f.Data), false, errNoDatabase
 		if db := c.watcher.db(); db != nil {
 			found, err = db.Read(ctx, ref, data.Interface())
 		}
 		switch {
+		case err != nil && f.Secret: // the error could quote the document
+		case a.Active && (errors.Is(err, errNoDatabase) || errors.Is(err, orm.ErrUnknownType)): // it is stored elsewhere
 		case err != nil:
-			a.Stored, a.StoredError = storedFailed, clip(unreadable(err, field.Type))
+			result, a.StoredError = storedFailed, clip(unreadable(err, f.Data))
 		case found:
-			a.Documents = append(a.Documents, troupe.Document{Field: f.Name, Type: field.Type.String(), Data: show.Value(data, room/len(fields))})
-			if a.Stored != storedFailed {
-				a.Stored = storedFound
+			if !f.Secret {
+				a.Documents = append(a.Documents, troupe.Document{Field: f.Name, Type: f.Data.String(), Data: show.Value(data, room/len(fields))})
 			}
-		case a.Stored == "":
-			a.Stored = storedMissing
+			if result != storedFailed {
+				result = storedFound
+			}
+		case result == "":
+			result = storedMissing
 		}
+	}
+	if !a.Active {
+		a.Stored = result
 	}
 }
 

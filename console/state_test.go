@@ -109,3 +109,65 @@ func TestStateOfAnyActor(t *testing.T) {
 		}
 	})
 }
+
+type (
+	pouchData struct{ Gold int }
+	diaryData struct{ Pages int }
+)
+
+// traveler has a document in a component, and one that it loads only to write it.
+type traveler struct {
+	troupe.Actor
+	gear struct {
+		pouch orm.Doc[pouchData]
+		owner *traveler
+	}
+	alias *orm.Doc[pouchData]
+	diary *orm.Doc[diaryData]
+}
+
+func (v *traveler) OnActivate(ctx context.Context) error {
+	v.gear.owner, v.alias = v, &v.gear.pouch
+	return v.gear.pouch.Load(ctx, v)
+}
+
+func (v *traveler) Write(ctx context.Context) error {
+	v.diary = new(orm.Doc[diaryData])
+	if err := v.diary.Load(ctx, v); err != nil {
+		return err
+	}
+	v.diary.Data.Pages = 3
+	return v.diary.Release(ctx)
+}
+
+func TestStateOfSeveralDocuments(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const token = "token-of-the-support"
+		c := troupetest.Start(t, troupetest.Config{Nodes: 1, Server: func(int) server.Config {
+			return server.Config{
+				Kinds:     []troupe.Kind{troupe.Virtual[traveler]("player")},
+				Documents: []*orm.Type{orm.Document[pouchData]("pouch"), orm.Document[diaryData]("diary")},
+				Admin:     admin.Config{Allow: admin.Token(admin.Holder{User: "support", Token: token, Most: admin.Read})},
+				Parts:     []server.Part{console.Part(console.Config{})},
+			}
+		}})
+		look := func() (state string) {
+			r, w := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/actor/player%2F1", nil), httptest.NewRecorder()
+			r.Header.Set("Authorization", "Bearer "+token)
+			c.Server(0).Admin().ServeHTTP(w, r)
+			var a console.Actor
+			require.NoError(t, json.Unmarshal(w.Body.Bytes(), &a))
+			for _, d := range a.Documents {
+				state += d.Field + string(d.Data)
+			}
+			return state + a.Stored
+		}
+		ref, inspector := troupe.ID("player", 1), c.Node(0).Inspect()
+		require.NoError(t, c.Node(0).Call(t.Context(), ref, "Write", nil))
+		require.Equal(t, `gear.pouch{"Gold":0}diary{"Pages":3}`, look())
+		require.ErrorContains(t, inspector.Edit(t.Context(), ref, "Pages", []byte("3"), "4"), "has not loaded its document diary")
+		require.NoError(t, inspector.Edit(t.Context(), ref, "gear.pouch.Gold", []byte("0"), "7"))
+		time.Sleep(time.Second)
+		require.Equal(t, `gear.pouch{"Gold":7}diary{"Pages":3}found`, look())
+	})
+}
