@@ -20,10 +20,11 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 		why, letters = wakeup.Queue, argsOf(takeMethod, e).Letters
 	case &takePartitionMethod.core:
 		why, letters = wakeup.Queue, argsOf(takePartitionMethod, e).Letters
-	case flushMethod:
-		why = wakeup.Move
 	case &topicControlMethod.core:
-		why = wakeup.Resume
+		why = wakeup.Move
+		if c.extra().restarts.count > 0 {
+			why = wakeup.Restart
+		}
 	default:
 		return nil
 	}

@@ -75,7 +75,7 @@ func TestReceiptOutlivesATombstone(t *testing.T) { // J1
 func TestVisitLeavesADeletedActorDeleted(t *testing.T) {
 	var panicked atomic.Bool
 	for name, hooks := range map[string]heroHooks{
-		"defaults":     {activate: moveGold},
+		"defaults":     {},
 		"deactivation": {deactivate: func(ctx context.Context, h *hero) error { return addGold(ctx, h, 1) }},
 		"save": {activate: func(ctx context.Context, h *hero) error {
 			h.mailbox.MarkDirty()
@@ -168,15 +168,35 @@ func TestCleanupOfOneDeletedDocument(t *testing.T) {
 	}
 }
 
-func TestMoveLeavesADeletedActorDeleted(t *testing.T) {
+func TestReminderOfAnActorThatIsCreatedAgain(t *testing.T) {
 	simulate(t, withHeroes(heroHooks{}), func(t *testing.T, w *world) {
-		for id := int64(1); id <= 2; id++ {
+		w.putTombstones(time.Hour, 1)
+		w.call(1, heroRemind, 3)
+		time.Sleep(5 * time.Second)
+		require.Equal(t, purses{1: 103}, w.gold())
+	})
+}
+
+// A subscriber is activated again after a move or a panic.
+func TestMoveLeavesADeletedActorDeleted(t *testing.T) {
+	subscribe := func(_ context.Context, h *hero) (err error) {
+		if h.ID() <= 2 {
+			_, err = troupe.ActorTopic[amount]("news").Subscribe(h, troupe.ID("player", 1), func(context.Context, amount) {})
+		}
+		return err
+	}
+	simulate(t, withHeroes(heroHooks{activate: subscribe}), func(t *testing.T, w *world) {
+		w.call(1, heroRemind, 1) // leaves a tombstone
+		time.Sleep(3 * time.Second)
+		w.call(1, heroErase, 0)
+		require.NoError(t, w.Node(0).Inspect().Panic(t.Context(), heroRef(1)))
+		for id := int64(2); id <= 3; id++ {
 			w.call(id, heroEarn, 1)
+			time.Sleep(100 * time.Millisecond)
 			require.NoError(t, troupe.Post(troupe.HandleOf(w.Node(1), heroRef(id)), heroErase, amount{}))
 			time.Sleep(100 * time.Millisecond)
 			require.NoError(t, w.Node(0).Inspect().Move(t.Context(), heroRef(id), w.Name(2)))
 		}
-		w.Stop(0)
 		time.Sleep(15 * time.Second)
 		require.Empty(t, w.gold())
 	})

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -120,6 +121,7 @@ func TestModel(t *testing.T) {
 					m.credit(id, 0)
 				}
 			}
+			synctest.Wait() // the check reads one table after the other, so no save may be in progress
 			require.NoError(t, m.check(t.Context()), "step %d: operation %d on hero %d", step, operation, id)
 		}
 		time.Sleep(70 * time.Second)

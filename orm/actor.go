@@ -30,14 +30,14 @@ import (
 // isStored reports whether the document was loaded or written, and is not deleted.
 func (b *binding) isStored() bool { return b.exists && !b.tombstone }
 
-// hasStored reports whether a loaded document shows that the owner is stored.
-func (u *unit) hasStored() bool {
-	return slices.ContainsFunc(u.docs, func(b *binding) bool { return b.key == u.key && b.isStored() })
+// hasOther reports whether a loaded document other than b makes the owner stored, now or with the next save.
+func (u *unit) hasOther(b *binding) bool {
+	return slices.ContainsFunc(u.docs, func(other *binding) bool { return other != b && other.key == u.key && !other.absent() })
 }
 
 // isStored reports whether the owner is stored. It may read the documents that are not loaded.
 func (u *unit) isStored(ctx context.Context, documents []reflect.Type) (bool, error) {
-	if u.hasStored() {
+	if slices.ContainsFunc(u.docs, func(b *binding) bool { return b.key == u.key && b.isStored() }) {
 		return true, nil
 	}
 	unloaded := slices.DeleteFunc(u.db.registered(documents), func(t *Type) bool { return u.has(t, u.key) })
@@ -174,7 +174,8 @@ func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) 
 		}
 		others = slices.Delete(others, i, i+1)
 	}
-	if tombstone == nil && (len(letters) > 0 || w.Cause == wakeup.Resume) || slices.ContainsFunc(letters, tombstone.revivedBy) {
+	// After a panic, only a tombstone tells a deleted actor from a new one that was not saved yet.
+	if tombstone == nil && (len(letters) > 0 || w.Cause == wakeup.Restart) || slices.ContainsFunc(letters, tombstone.revivedBy) {
 		return v, nil
 	}
 	if !stored {
@@ -184,14 +185,14 @@ func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) 
 		}
 	}
 	v.deleted, v.provisional = !stored, !stored || w.Cause == wakeup.Queue
-	v.pretends = v.deleted && tombstone != nil && !v.followsMove()
+	v.pretends = v.deleted && tombstone != nil && !v.resubscribes()
 	return v, nil
 }
 
 // revivedBy reports whether the owner of a tombstone runs the handler of a message.
 func (o *Outbox) revivedBy(l troupe.Arrival) bool { return !l.Skip && !l.Self && o.isNew(&l) }
 
-func (v *visit) followsMove() bool { return v.cause == wakeup.Move || v.cause == wakeup.Resume }
+func (v *visit) resubscribes() bool { return v.cause == wakeup.Move || v.cause == wakeup.Restart }
 
 // Activated implements troupe.Starter.
 func (u *unit) Activated() {
@@ -202,7 +203,7 @@ func (u *unit) Activated() {
 	v.pretends = false
 	u.keepIfChanged()
 	assigned := func(b *binding) bool { return b.stale || !b.typ.compare.Equal(b.live, b.shadow) }
-	if v.followsMove() && len(v.held) == 0 && !slices.ContainsFunc(u.docs, assigned) {
+	if v.resubscribes() && len(v.held) == 0 && !slices.ContainsFunc(u.docs, assigned) {
 		v.keep() // there is nothing to discard, and the actor may be in use without being stored
 	}
 }

@@ -117,7 +117,7 @@ func (m *mailer) Post(l troupe.Letter) error {
 	default:
 		m.number(&l)
 	}
-	if m.box.Deleted && m.isSelf(&l) && m.unit.hasStored() {
+	if m.box.Deleted && m.isSelf(&l) && m.unit.hasOther(m.doc) {
 		m.box.Deleted = false // Take drops the reminders of a tombstone
 	}
 	m.put(append(m.box.Out, l))

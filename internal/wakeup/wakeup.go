@@ -14,10 +14,10 @@ type Cause uint8
 
 // The causes.
 const (
-	Job    Cause = iota + 1 // a job or a trial
-	Queue                   // the queue, with or without messages
-	Move                    // an empty message that follows an actor to another node
-	Resume                  // the renewal of subscriptions after a move or a restart
+	Job     Cause = iota + 1 // a job or a trial
+	Queue                    // the queue, with or without messages
+	Move                     // the renewal of subscriptions after a move
+	Restart                  // the same after a panic
 )
 
 // Visit is such an activation. It belongs to the actor's turn.
