@@ -108,6 +108,8 @@ func TestVisitLeavesADeletedActorDeleted(t *testing.T) {
 				for id := int64(3); id <= 6; id++ {
 					require.Equal(t, txn.Missing, w.visitHero(id))
 				}
+				w.deliver(7)
+				w.deliver(8, troupe.Arrival{Skip: true}) // the cleanup soon after a restart of the queue
 				time.Sleep(20 * time.Second)
 				requireNoHero(t, w)
 			})

@@ -151,11 +151,13 @@ func (u *unit) joinVisit(ctx context.Context, b *binding) error {
 func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) (*visit, error) {
 	v, own := &visit{cause: w.Cause}, first.key == u.key
 	stored := own && first.isStored()
-	letters := w.Letters.([]troupe.Arrival)
 	if stored && (w.Cause != wakeup.Queue || first.typ.hasOutbox()) {
 		return v, nil
 	}
 	others := slices.DeleteFunc(u.db.registered(w.Documents), func(t *Type) bool { return own && t == first.typ })
+	if w.Cause == wakeup.Queue && !first.typ.hasOutbox() && !slices.ContainsFunc(others, (*Type).hasOutbox) {
+		return v, nil // there is nothing to clean up: package mq starts its readers this way
+	}
 	var tombstone *Outbox
 	if own && first.tombstone {
 		tombstone = first.typ.outboxAt(first.live)
@@ -174,8 +176,7 @@ func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) 
 		}
 		others = slices.Delete(others, i, i+1)
 	}
-	// After a panic, only a tombstone tells a deleted actor from a new one that was not saved yet.
-	if tombstone == nil && (len(letters) > 0 || w.Cause == wakeup.Restart) || slices.ContainsFunc(letters, tombstone.revivedBy) {
+	if createsActor(w, tombstone) {
 		return v, nil
 	}
 	if !stored {
@@ -189,8 +190,19 @@ func (u *unit) beginVisit(ctx context.Context, w *wakeup.Visit, first *binding) 
 	return v, nil
 }
 
-// revivedBy reports whether the owner of a tombstone runs the handler of a message.
-func (o *Outbox) revivedBy(l troupe.Arrival) bool { return !l.Skip && !l.Self && o.isNew(&l) }
+// createsActor reports whether an activation is an ordinary one, even if the actor is not stored.
+// tombstone is nil if the actor has none.
+func createsActor(w *wakeup.Visit, tombstone *Outbox) bool {
+	if w.Cause == wakeup.Restart { // only a tombstone tells a deleted actor from one that was not saved yet
+		return tombstone == nil
+	}
+	return slices.ContainsFunc(w.Letters.([]troupe.Arrival), func(l troupe.Arrival) bool {
+		if tombstone == nil {
+			return new(Outbox).isNew(&l)
+		}
+		return tombstone.isNew(&l) && !l.Skip && !l.Self
+	})
+}
 
 func (v *visit) resubscribes() bool { return v.cause == wakeup.Move || v.cause == wakeup.Restart }
 
