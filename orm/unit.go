@@ -44,9 +44,6 @@ type unit struct {
 	mail *mailer
 	// tx is the transaction in which the owner takes part, or nil.
 	tx *participant
-	// lockedWith is the row of another actor whose transaction, alone in a batch, has met a lock. It is
-	// empty if a batch has met none since.
-	lockedWith string
 	// history is nil unless a document has fields that are tagged history.
 	history *historian
 	// visit is nil unless the owner was activated for a visit.
