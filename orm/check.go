@@ -45,7 +45,7 @@ type CheckProblem struct {
 const (
 	checkPageBytes   = 2 << 20
 	minCheckPageRows = 16
-	maxCheckPageRows = 1000
+	maxCheckPageRows = 250
 )
 
 // Check decodes every stored document of cfg.Types as Doc.Load would, and reports those that would

@@ -10,7 +10,9 @@ import (
 	"fmt"
 	"math/big"
 	"reflect"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unsafe"
 
@@ -88,7 +90,7 @@ func (c *documentChecker) checkOlder() error {
 		if u.old != nil {
 			c.inspect(u.old, data, true)
 		}
-		result, err := convertSafely(u, data)
+		result, err := u.run(bytes.Clone(data)) // the function may change its argument
 		if err != nil {
 			return nil, err
 		}
@@ -96,6 +98,9 @@ func (c *documentChecker) checkOlder() error {
 			c.probes[from] = newUpgradeProbe(c.typ, from)
 		}
 		c.probes[from].observe(c.row.Key, data, result)
+		if u.old == nil {
+			c.findRoundedIntegers(data, result)
+		}
 		if u.old == nil && from+1 == c.typ.version {
 			c.inspect(c.typ.plan, withoutUndeclaredOutbox(c.typ.plan, withoutMember(result, c.typ.outboxPath)), true)
 		}
@@ -103,6 +108,23 @@ func (c *documentChecker) checkOlder() error {
 		return result, nil
 	})
 	return cmp.Or(err, c.checkSize(size))
+}
+
+// longInteger matches the integers that a float64 may not hold.
+var longInteger = regexp.MustCompile(`\d{16,20}`)
+
+// findRoundedIntegers records the ids that an upgrade of JSON has passed through a float64, as
+// encoding/json does for a map[string]any.
+func (c *documentChecker) findRoundedIntegers(data, result []byte) {
+	outbox, _ := findOutbox(data)
+	for _, member := range objectMembers(withoutMember(data, outbox)) {
+		for _, digits := range longInteger.FindAll(member.value, -1) {
+			f, _ := strconv.ParseFloat(string(digits), 64) // 20 digits are in range
+			if !bytes.Contains(result, digits) && bytes.Contains(result, strconv.AppendFloat(nil, f, 'f', -1, 64)) {
+				c.record(member.name, false, "the upgrade rounds a large integer; use orm.UpgradeFrom, or json.Decoder.UseNumber")
+			}
+		}
+	}
 }
 
 func (c *documentChecker) checkSize(size int) error {

@@ -7,7 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -112,6 +114,43 @@ func TestCheckFindsWhatAnUpgradeForgets(t *testing.T) {
 	require.Equal(t, []string{
 		"Ancient fails 1 [player/4]", "Bank[].Color left 1 [player/2]", "Title left 2 [player/2 player/3]", "Worn left 1 [player/2]",
 	}, lines)
+}
+
+// The function validates, applies a default, loops on a field, and has a result that varies.
+func TestCheckProbesRealisticUpgrade(t *testing.T) {
+	type old struct {
+		Level, Slots, Count, Stack int
+		Rating                     *int
+		Tags                       map[string]bool
+	}
+	type data struct {
+		Slots, Stacks, Serial int
+		Tags                  []string
+	}
+	serial := 0
+	typ := orm.Document[data]("player", orm.Version(2), orm.UpgradeFrom(1, func(o old) (data, error) {
+		if o.Level < 1 {
+			return data{}, errors.New("bad level")
+		}
+		serial++
+		next := data{Slots: max(o.Slots, 1), Serial: serial, Tags: slices.Collect(maps.Keys(o.Tags))}
+		for rest := o.Count; rest >= o.Stack; rest -= o.Stack {
+			next.Stacks++
+		}
+		return next, nil
+	}))
+	lines, _ := checkRows(t, typ, 1, `{"Level":7,"Slots":1,"Count":50,"Stack":20,"Rating":0,"Tags":{"a":true,"b":true,"c":true}}`)
+	require.Equal(t, []string{"Level left 1 [player/1]", "Rating left 1 [player/1]"}, lines)
+}
+
+func TestCheckFindsRoundedIDs(t *testing.T) {
+	typ := orm.Document[farmV2]("player", orm.Version(2), orm.Upgrade(1, func(data []byte) ([]byte, error) {
+		var doc map[string]any
+		err := json.Unmarshal(data, &doc)
+		return toJSON(t, doc), err
+	}))
+	lines, _ := checkRows(t, typ, 1, string(toJSON(t, farmV2{1 << 53, fullOutbox()})), `{"Gold":9007199254740993}`)
+	require.Equal(t, []string{"Gold left 1 [player/2]"}, lines)
 }
 
 func TestCheckProbesAnUpgradeOfJSON(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 )
 
 // An upgradeProbe finds the fields that an upgrade function forgets. It calls the function again with
-// one field set to zero. If that changes the result of no document, the field's values are left behind.
+// other values in one field. If that changes the result of no document, the field's values are left behind.
 // The first document whose result changes ends the probing of that field.
 type upgradeProbe struct {
 	typ  *Type
@@ -84,8 +84,7 @@ func (p *upgradeProbe) observe(key string, data, result []byte) {
 	}
 	for _, f := range p.found { // a parent precedes its fields
 		if f.parent.used {
-			other, err := convertSafely(p.typ.upgrades[p.from], f.zeroedIn(data))
-			f.used = err != nil || !bytes.Equal(other, result)
+			f.used = p.typ.upgrades[p.from].dependsOn(data, result, f.spans, f.zero)
 		}
 		f.ignored.add(key)
 		f.spans = nil
@@ -127,7 +126,8 @@ func (p *upgradeProbe) collectMembers(data []byte) {
 }
 
 func (p *upgradeProbe) note(f *probedField, value []byte) {
-	if f.used || bytes.Equal(value, f.zero) || isZeroJSON(value) {
+	isPointer := f.plan != nil && f.plan.Form == shadow.FormPointer // a pointer to zero is a value
+	if f.used || bytes.Equal(value, f.zero) || isZeroJSON(value) && !isPointer {
 		return
 	}
 	if len(f.spans) == 0 {
@@ -144,17 +144,6 @@ func (f *probedField) fieldsUsed() bool {
 		}
 	}
 	return true
-}
-
-// zeroedIn returns a copy of the current document in which all values of the field are zero.
-func (f *probedField) zeroedIn(data []byte) []byte {
-	out, next := make([]byte, 0, len(data)), 0
-	for _, span := range f.spans {
-		start := cap(data) - cap(span)
-		out = append(append(out, data[next:start]...), f.zero...)
-		next = start + len(span)
-	}
-	return append(out, data[next:]...)
 }
 
 // problems returns the outermost fields that have values, and that no result depends on.
@@ -178,14 +167,4 @@ func (p *upgradeProbe) problems() (found []CheckProblem) {
 	}
 	visit(&p.root)
 	return found
-}
-
-// convertSafely calls an upgrade function with a copy of data, and returns its panic as an error.
-func convertSafely(u upgrade, data []byte) (result []byte, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("panic: %v", r)
-		}
-	}()
-	return u.convert(bytes.Clone(data))
 }

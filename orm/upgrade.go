@@ -22,6 +22,17 @@ type upgrade struct {
 	old     *shadow.Plan // the frozen struct; nil if convert works on JSON
 }
 
+// run returns a panic of the game's function as an error. Upgrades also run outside of actors, for
+// queries and for new indexes, where one odd document must not end the process.
+func (u upgrade) run(data []byte) (result []byte, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("panic: %v", r)
+		}
+	}()
+	return u.convert(data)
+}
+
 // Upgrade registers a migration of documents from version from to version from+1. It works on the
 // stored JSON, so it is independent of later changes to the Go type.
 //
@@ -68,7 +79,7 @@ func (t *Type) addUpgrade(from int, u upgrade) {
 // upgradeRunner calls the upgrade from one version. Check has one that also inspects the values.
 type upgradeRunner func(from int, u upgrade, data []byte) ([]byte, error)
 
-func runUpgrade(_ int, u upgrade, data []byte) ([]byte, error) { return u.convert(data) }
+func runUpgrade(_ int, u upgrade, data []byte) ([]byte, error) { return u.run(data) }
 
 // decodeOlder reads a document of an older version into the zero value at ptr. It refuses unknown
 // members.

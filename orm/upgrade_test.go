@@ -113,6 +113,13 @@ func TestUpgradeRefusesTruncatedJSON(t *testing.T) {
 	require.ErrorIs(t, err, orm.ErrData)
 }
 
+func TestPanicOfUpgradeIsAnError(t *testing.T) {
+	typ := orm.Document[wallet]("farm", orm.Version(2), orm.Upgrade(1, func([]byte) ([]byte, error) { panic("odd player") }))
+	_, err := typ.Table().Extract(1, []byte("{}"))
+	require.ErrorIs(t, err, orm.ErrUpgrade)
+	require.ErrorContains(t, err, "odd player")
+}
+
 func TestMapIsNoOutbox(t *testing.T) {
 	type pets struct {
 		Levels map[string]int

@@ -53,8 +53,8 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer) error {
 	if errors.Is(err, orm.ErrType) {
 		return err
 	}
-	if err == nil && !slices.ContainsFunc(reports, func(r orm.CheckReport) bool { return !r.NoTable }) {
-		return fmt.Errorf("the database %s has none of this game's tables, so nothing was checked; check -db", name)
+	if err == nil && !slices.ContainsFunc(reports, func(r orm.CheckReport) bool { return !r.NoTable && s.isGameType(r.Type) }) {
+		return fmt.Errorf("the database %s has none of this game's tables; check -db, and the names in orm.Document", name)
 	}
 	var documents, problems int64
 	var warnings []string
@@ -69,6 +69,8 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer) error {
 		fmt.Fprintln(out, "Warning:", warning)
 	}
 	switch {
+	case errors.Is(err, orm.ErrRefused):
+		return fmt.Errorf("the role needs SELECT on all tables of the database %s: %w", name, err)
 	case err != nil:
 		return databaseError(name, err)
 	case problems > 0:
@@ -102,7 +104,7 @@ func printCheckReport(out io.Writer, r orm.CheckReport) {
 // checkWarnings returns the signs that one of the game's document types or kinds was renamed. They are
 // not failures: a type may be new, and a key may come from LoadKey or from another program.
 func (s *Server) checkWarnings(r orm.CheckReport) (warnings []string) {
-	if !slices.ContainsFunc(slices.Concat(s.cfg.Documents, s.cfg.DB.Types), func(t *orm.Type) bool { return t.Name() == r.Type }) {
+	if !s.isGameType(r.Type) {
 		return nil
 	}
 	if r.NoTable {
@@ -119,6 +121,13 @@ func (s *Server) checkWarnings(r orm.CheckReport) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// isGameType reports whether a document type is the game's own, and not that of a part. If the game
+// declares its types only in parts, all types count.
+func (s *Server) isGameType(name string) bool {
+	own := slices.Concat(s.cfg.Documents, s.cfg.DB.Types)
+	return len(own) == 0 || slices.ContainsFunc(own, func(t *orm.Type) bool { return t.Name() == name })
 }
 
 func counted(n int64, noun string) string {

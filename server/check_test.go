@@ -46,4 +46,7 @@ func TestCheckDocuments(t *testing.T) {
 	after, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.Equal(t, before, after)
+
+	require.NoError(t, os.Truncate(file, int64(3*os.Getpagesize())))
+	requireTyped(t, dir, "check-documents -db copy.db", 1, "the file is truncated")
 }

@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"sync"
 	"syscall"
@@ -90,10 +91,28 @@ func openFile(path string, opts Options, mapped int) (*bbolt.DB, error) {
 		NoFreelistSync:  true,
 		InitialMmapSize: mapped,
 	})
-	if err == nil {
-		db.AllocSize = growBytes
+	if err != nil {
+		return nil, err
 	}
-	return db, err
+	if err := checkLength(db); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	db.AllocSize = growBytes
+	return db, nil
+}
+
+// checkLength refuses a truncated file, because reading a missing page would crash the process.
+func checkLength(db *bbolt.DB) error {
+	info, err := os.Stat(db.Path())
+	if err != nil {
+		return err
+	}
+	return db.View(func(tx *bbolt.Tx) error {
+		if info.Size() < tx.Size() {
+			return fmt.Errorf("the file is truncated: it has %d of %d bytes", info.Size(), tx.Size())
+		}
+		return nil
+	})
 }
 
 // addressSpace returns how much of it the file gets from the beginning. When a file has
