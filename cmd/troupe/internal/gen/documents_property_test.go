@@ -77,7 +77,7 @@ func (c *structChanger) change(owner *randomField) (safe bool) {
 		return true
 	case "removed":
 		*f = randomField{id: f.id, name: "_", basic: "struct{}", tag: "removed=" + f.name, changed: true}
-		return true
+		return !strings.HasPrefix(owner.container, "[") && !strings.HasSuffix(owner.container, "[]") // it may identify an element
 	case "rename":
 		f.name += "New"
 	case "misspell":

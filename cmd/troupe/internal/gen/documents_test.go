@@ -20,7 +20,7 @@ type Farm# struct {
 	Bag    map[int32][]*Tool#
 	Outbox orm.Outbox
 }
-type Tool# struct { Uses int16; Parts []Tool# }
+type Tool# struct { Model string; Uses int16; Parts []Tool# }
 type first# struct { Tin int }
 var _ orm.Doc[Farm#]
 var _ = orm.Document[Farm#]("farm#", orm.Version(2), orm.UpgradeFrom(1, from#))
@@ -65,7 +65,9 @@ func TestLockedDocuments(t *testing.T) {
 		{"Go types renamed", []string{"Tool#", "Item#", "Farm#", "Ranch#"}, ""},
 		{"widened", []string{"int16", "*int", "int32", "int64"}, ""},
 		{"seconds become a duration", []string{"int64", "time.Duration"}, "Wait changed from int64 to time.Duration"},
-		{"index changes its kind", []string{"Copper int32", "Copper float64"}, "orm.Version(3)"},
+		{"index changes its kind", []string{"Copper int32", "Copper string", version, raised}, "ix_copper holds int"},
+		{"identity of an element removed", []string{"Model string", `_ struct{} 'orm:"removed=Model"'`}, "only an upgrade can remove it"},
+		{"table renamed in a variable", []string{`"farm#"`, "name#", "func from", "var name# = 'ranch#'\nfunc from"}, "name of the table"},
 		{"raised with an upgrade", []string{"Copper", "Gold", version, raised}, ""},
 		{"raised in a function", []string{"Copper", "Gold", version, "v#(), orm.Upgrade(2, nil)", "func from", "func v#() orm.TypeOption { o := orm.Version(1+2); return o }\nfunc from"}, ""},
 		{"raised without an upgrade", []string{version, "orm.Version(3)"}, "no upgrade from version 2"},
@@ -131,6 +133,8 @@ func TestDocumentsOfOtherPackages(t *testing.T) {
 	w.write("base/base.go", `package base
 import "github.com/troupe-go/troupe/orm"
 type Data struct{ Copper int }
+type bagData struct{ Slots int }
+func NewBag() any { return new(orm.Doc[bagData]) }
 type Saved[T any] struct{ docs map[int]*orm.Doc[T] }`)
 	w.write("actors/player.go", `package actors
 import ("github.com/troupe-go/troupe"; "example.com/game/base")
@@ -145,4 +149,8 @@ func main() { _, _ = actors.PlayerOf, orm.Document[base.Data]("player") }`)
 	}
 	w.replace("main.go", `"player"`, `"player", orm.Version(2), orm.Upgrade(1, nil)`)
 	w.mustGen("./actors")
+	w.replace("base/base.go", "Slots", "Size")
+	if _, err := w.gen("./actors"); !strings.Contains(refusals(err)["base.bagData"], "was=Slots") {
+		t.Fatalf("got %v, want a refusal for the document behind an interface", err)
+	}
 }

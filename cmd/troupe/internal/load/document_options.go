@@ -64,9 +64,7 @@ func (d declaration) describe() (*stored.Declaration, error) {
 		Upgrades: make(map[int]stored.Upgrade), Incomplete: d.call == nil,
 	}
 	if d.call != nil && r.err == nil {
-		if name := d.pkg.TypesInfo.Types[d.call.Args[0]].Value; name != nil && name.Kind() == constant.String {
-			r.result.Name = constant.StringVal(name)
-		}
+		r.result.Name = r.text(d.call.Args[0])
 		for _, option := range d.call.Args[1:] {
 			ast.Inspect(option, r.visit)
 		}
@@ -87,6 +85,21 @@ func (r *optionReader) shapeOf(t types.Type) *stored.Shape {
 	shape, err := stored.ShapeOf(t, r.pkg.Types, r.pkg.Fset)
 	r.err = errors.Join(r.err, err)
 	return shape
+}
+
+// text returns the value of a string constant, or of a variable to which only that is assigned.
+func (r *optionReader) text(e ast.Expr) string {
+	if name, ok := e.(*ast.Ident); ok {
+		if v, ok := r.pkg.TypesInfo.Uses[name].(*types.Var); ok {
+			if values := r.definitions(v); len(values) == 1 {
+				e = values[0].(ast.Expr)
+			}
+		}
+	}
+	if value := r.pkg.TypesInfo.Types[e].Value; value != nil && value.Kind() == constant.String {
+		return constant.StringVal(value)
+	}
+	return ""
 }
 
 func (r *optionReader) visit(node ast.Node) bool {

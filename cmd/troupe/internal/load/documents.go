@@ -34,6 +34,13 @@ func (f *documentFinder) find(ctx context.Context, s *scanner) ([]*stored.Declar
 	if len(held) == 0 && len(s.actors()) == 0 {
 		return nil, nil
 	}
+	components, err := s.components(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, component := range components {
+		maps.Copy(held, component.heldDocuments())
+	}
 	all := declarations(s.pkg)
 	for _, id := range slices.Sorted(maps.Keys(held)) {
 		declares := func(d declaration) bool { return types.TypeString(d.typ, nil) == id }
@@ -130,11 +137,7 @@ func (f *documentFinder) inModule(ctx context.Context, module *packages.Module) 
 	if found, searched := f.modules[module.Dir]; searched {
 		return found, nil
 	}
-	paths, err := packagesWithText(ctx, module.Dir, "Document[")
-	if err != nil || len(paths) == 0 {
-		return nil, err
-	}
-	loaded, _, err := loadTypes(ctx, module.Dir, paths)
+	loaded, err := loadWithText(ctx, module, "Document[", "./...")
 	if err != nil {
 		return nil, err
 	}
@@ -146,13 +149,40 @@ func (f *documentFinder) inModule(ctx context.Context, module *packages.Module) 
 	return found, nil
 }
 
-// packagesWithText returns the packages below dir whose source contains text. It compiles nothing.
-func packagesWithText(ctx context.Context, dir, text string) (paths []string, err error) {
-	listed, err := packages.Load(&packages.Config{Context: ctx, Dir: dir, Mode: packages.NeedName | packages.NeedFiles}, "./...")
+// components returns the packages of the same module that the scanner's package imports at any depth,
+// and that may hold documents for its actors, because they have no actors themselves.
+func (s *scanner) components(ctx context.Context) (found []*scanner, err error) {
+	var imports []string
+	for _, pkg := range s.pkg.Types.Imports() {
+		if s.pkg.Module != nil && !isLibrary(pkg) && strings.HasPrefix(pkg.Path()+"/", s.pkg.Module.Path+"/") {
+			imports = append(imports, pkg.Path())
+		}
+	}
+	if len(imports) == 0 {
+		return nil, nil
+	}
+	loaded, err := loadWithText(ctx, s.pkg.Module, "Doc[", imports...)
+	for _, pkg := range loaded {
+		if component := (&scanner{pkg: pkg}); len(component.actors()) == 0 {
+			found = append(found, component)
+		}
+	}
+	return found, err
+}
+
+// loadWithText type-checks those packages of a module whose source contains text, among the packages
+// that match the patterns and their dependencies.
+func loadWithText(ctx context.Context, module *packages.Module, text string, patterns ...string) ([]*packages.Package, error) {
+	const mode = packages.NeedName | packages.NeedFiles | packages.NeedModule | packages.NeedImports | packages.NeedDeps
+	listed, err := packages.Load(&packages.Config{Context: ctx, Dir: module.Dir, Mode: mode}, patterns...)
 	if err != nil {
 		return nil, fmt.Errorf("list packages: %w", err)
 	}
-	for _, pkg := range listed {
+	var paths []string
+	for pkg := range packages.Postorder(listed) {
+		if pkg.Module == nil || pkg.Module.Path != module.Path {
+			continue
+		}
 		for _, name := range pkg.GoFiles {
 			source, err := os.ReadFile(name)
 			if err != nil {
@@ -164,7 +194,11 @@ func packagesWithText(ctx context.Context, dir, text string) (paths []string, er
 			}
 		}
 	}
-	return paths, nil
+	if len(paths) == 0 {
+		return nil, nil
+	}
+	loaded, _, err := loadTypes(ctx, module.Dir, paths)
+	return loaded, err
 }
 
 func isORM(obj types.Object, name string) bool {

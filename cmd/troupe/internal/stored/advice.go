@@ -31,7 +31,7 @@ func (c *comparison) explain(m mismatch) (text string, needsUpgrade bool) {
 		return fmt.Sprintf("%s has the name of a removed field, and would load that field's old values. Choose another name, and keep this line in %s:\n\t%s",
 			m.path, where, ormtag.RemovedField(m.name)), false
 	case m.is != "" && m.is != removedType:
-		return fmt.Sprintf("%s changed from %s to %s in %s, which its stored values or its index may not survive.", m.path, m.was, m.is, where), true
+		return fmt.Sprintf("%s changed from %s to %s in %s, which its stored values may not survive.", m.path, m.was, m.is, where), true
 	}
 	text = fmt.Sprintf("%s (%s) is stored, but %s has no field for it.", m.path, m.was, where)
 	renames, otherAdditions := c.renames(m)
@@ -42,7 +42,10 @@ func (c *comparison) explain(m mismatch) (text string, needsUpgrade bool) {
 	default:
 		text += "\nIf you renamed the field, use the line with its new name:\n\t" + strings.Join(renames, "\n\t")
 	}
-	if m.was == outboxType {
+	if c.isIdentity(m) {
+		text += "\nThe field identifies the elements of its list, so only an upgrade can remove it."
+	}
+	if m.was == outboxType || c.isIdentity(m) {
 		return text, len(renames) == 0
 	}
 	text += "\nIf the game no longer needs its values, add this line to the struct:\n\t" + ormtag.RemovedField(m.name)

@@ -54,11 +54,9 @@ func (c *comparison) fieldLoads(m mismatch) bool {
 	case m.is == "":
 		return c.upgrade && m.was == outboxType
 	case m.is == removedType:
-		return c.upgrade || m.was != outboxType
+		return c.upgrade || m.was != outboxType && !c.isIdentity(m)
 	case m.was == removedType:
 		return c.upgrade
-	case !c.upgrade && c.now.source[m.newStruct].field(m.name).tag.Index && isFloat(m.was) != isFloat(m.is):
-		return false // a column cannot change its kind
 	}
 	return c.loads(m.path, m.was, m.is)
 }
@@ -122,7 +120,9 @@ func integerRange(typ string) (bits int, signed bool) {
 	return bits - 1, true
 }
 
-func isFloat(typ string) bool { return typ == "float32" || typ == "float64" }
+// isIdentity reports whether the field identifies the elements of a list. Without it, a node could not
+// tell to which element a preserved member belongs.
+func (c *comparison) isIdentity(m mismatch) bool { return c.old.Identities[m.oldStruct] == m.name }
 
 // loadsAll reports whether a field of the type is loads every value of the type was, at any depth.
 func (c *comparison) loadsAll(was, is string) bool {

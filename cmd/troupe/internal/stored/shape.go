@@ -35,6 +35,9 @@ type Shape struct {
 	// Structs has the type of each field, by struct and stored name. Types are in Go syntax, with
 	// underlying types in place of named ones. A struct's name is not stored, and may change.
 	Structs map[string]map[string]string `json:"structs"`
+	// Identities has, for each struct in a list, the field by which package orm recognizes an element
+	// when it preserves unknown members.
+	Identities map[string]string `json:"identities,omitempty"`
 
 	source map[string]*sourceStruct // nil if the shape comes from a lock file
 }
@@ -70,6 +73,7 @@ func ShapeOf(t types.Type, home *types.Package, fset *token.FileSet) (*Shape, er
 		home:  home, fset: fset,
 	}
 	b.shape.Root = b.structName(t, "Document")
+	b.shape.findIdentities()
 	return b.shape, errors.Join(b.errs...)
 }
 
@@ -226,4 +230,35 @@ func (s *Shape) hasOutbox() bool {
 		}
 	}
 	return false
+}
+
+func (s *Shape) findIdentities() {
+	s.Identities = make(map[string]string)
+	for _, fields := range s.Structs {
+		for _, typ := range fields {
+			inList := strings.Count(typ, "[") > strings.Count(typ, "map[")
+			if elem := s.source[innermost(typ)]; inList && elem != nil && len(elem.fields) > 0 {
+				id := slices.IndexFunc(elem.fields, func(f sourceField) bool { return strings.EqualFold(f.tag.Stored, "id") })
+				s.Identities[innermost(typ)] = elem.fields[max(id, 0)].tag.Stored
+			}
+		}
+	}
+}
+
+// addColumns adds the kind of value of each indexed field below a struct, by the name of its column.
+func (s *Shape) addColumns(columns map[string]string, prefix, owner string) {
+	for _, f := range s.source[owner].fields {
+		name, typ := prefix+"_"+strings.ToLower(f.tag.Stored), s.Structs[owner][f.tag.Stored]
+		switch {
+		case s.source[typ] != nil:
+			s.addColumns(columns, name, typ)
+		case !f.tag.Index:
+		case typ == "string":
+			columns[name] = "text"
+		case typ == "float32" || typ == "float64":
+			columns[name] = "float"
+		default:
+			columns[name] = "int"
+		}
+	}
 }

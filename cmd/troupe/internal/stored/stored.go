@@ -45,6 +45,8 @@ type Lock map[string]*Entry
 type Entry struct {
 	GoType   string         `json:"type"`
 	Versions map[int]*Shape `json:"versions"`
+	// Columns has the kind of each index column that any version had, because a table keeps its columns.
+	Columns map[string]string `json:"columns,omitempty"`
 }
 
 func (e *Entry) versions() (oldest, newest int) {
@@ -115,16 +117,28 @@ func update(old *Entry, d *Declaration) (next *Entry, problems []string) {
 	if old != nil && d.Version == 0 && d.Incomplete {
 		_, version = old.versions()
 	}
-	next = &Entry{GoType: d.GoType, Versions: make(map[int]*Shape)}
+	next = &Entry{GoType: d.GoType, Versions: make(map[int]*Shape), Columns: make(map[string]string)}
+	d.Shape.addColumns(next.Columns, "ix", d.Shape.Root)
 	for from := version - 1; d.Upgrades[from].Old != nil; from-- {
 		next.Versions[from] = d.Upgrades[from].Old
 	}
 	if old != nil {
-		problems = old.problems(d, version)
+		problems = append(old.changedColumns(next.Columns), old.problems(d, version)...)
+		maps.Copy(next.Columns, old.Columns)
 		maps.Copy(next.Versions, old.Versions)
 	}
 	next.Versions[version] = d.Shape
 	return next, problems
+}
+
+func (e *Entry) changedColumns(columns map[string]string) (problems []string) {
+	for _, name := range slices.Sorted(maps.Keys(columns)) {
+		if was := e.Columns[name]; was != "" && was != columns[name] {
+			problems = append(problems, fmt.Sprintf("The index column %s holds %s and cannot change to %s, so the server would not start. "+
+				"Give the field a new name, without was=, and fill it in an upgrade.", name, was, columns[name]))
+		}
+	}
+	return problems
 }
 
 // problems lists why d, which has the given version, may not load the documents that e describes.
