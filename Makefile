@@ -148,9 +148,9 @@ model: ## the mailbox against its reference model; simulations with connections 
 	@$(TEST) -tags troupemodel ./internal/sim
 
 .PHONY: drill
-drill: ## the operations drill of the examples, with SEEDS (30) seeds each
+drill: ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game -seeds $(SEEDS)
+		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game ./jobs -seeds $(SEEDS)
 
 .PHONY: proxies
 proxies: web/node_modules ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
