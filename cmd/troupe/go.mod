@@ -26,8 +26,8 @@ require (
 )
 
 require (
-	github.com/troupe-go/troupe v0.0.0-20261228035310-c6bb537bd0a2
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261228035310-c6bb537bd0a2
+	github.com/troupe-go/troupe v0.0.0-20261228083529-3a83043e9653
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261228083529-3a83043e9653
 	golang.org/x/mod v0.41.0
 )
 
