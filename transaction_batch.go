@@ -86,7 +86,7 @@ func (b *txBatch) run(ctx context.Context, leader *txRequest) (txResult, error) 
 	defer b.finish(time.Now())
 	defer b.end()
 	if s, err := b.begin(ctx, leader); err != nil {
-		return s.refuse(err), nil
+		return s.refuseWrite(err), nil
 	}
 	b.group = b.docs.(txn.Batcher).Batch() // package orm has the only implementation
 	if _, err := b.join(ctx, leader); err != nil {

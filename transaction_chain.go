@@ -8,12 +8,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
+	"github.com/troupe-go/troupe/internal/txn"
 )
 
 // txRequest is the call from one participant to the next.
@@ -81,6 +83,9 @@ func (s Step) refuse(cause error) txResult {
 func (r txResult) error() error {
 	if r.Committed {
 		return nil
+	}
+	if r.Locked && !errors.Is(r.Cause, txn.ErrLocked) { // it has no code, so only its text crosses nodes
+		r.Cause = &remoteError{text: r.Cause.Error(), is: txn.ErrLocked}
 	}
 	return &CallError{To: r.Actor, Method: r.Method, Err: &notCommittedError{r.Cause}}
 }
@@ -171,7 +176,7 @@ func (c *cell) participate(ctx context.Context, request *txRequest, w txWait) (t
 	p := participation{cell: c}
 	defer p.end() // also after a panic
 	if s, err := p.begin(ctx, request); err != nil {
-		return s.refuse(err), nil
+		return s.refuseWrite(err), nil
 	}
 	if s, err := p.runSteps(ctx, request); err != nil {
 		return s.refuse(err), nil
@@ -182,7 +187,7 @@ func (c *cell) participate(ctx context.Context, request *txRequest, w txWait) (t
 	if err == nil {
 		err = c.kind.node.checkTransactionSize(next)
 	}
-	if err == nil && len(rest)+len(request.Prepared) > 0 {
+	if err == nil && request.hasPartners() {
 		err = p.checkLocks(ctx, writes)
 	}
 	switch {

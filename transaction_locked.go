@@ -39,6 +39,12 @@ func (r *lockRetry) wait(ctx context.Context) bool {
 	}
 }
 
+// hasPartners reports whether the transaction has other participants than the receiver of r.
+func (r *txRequest) hasPartners() bool {
+	_, rest := splitSteps(r.Steps)
+	return len(rest)+len(r.Prepared) > 0
+}
+
 // refuseWrite is refuse for an error of the database.
 func (s Step) refuseWrite(err error) txResult {
 	result := s.refuse(err)

@@ -46,6 +46,9 @@ func (p *participation) begin(ctx context.Context, request *txRequest) (Step, er
 		return s, err
 	}
 	docs, err := participantOf(p.cell)
+	if err == nil && request.hasPartners() {
+		err = docs.AwaitWrites(ctx)
+	}
 	if err == nil {
 		docs = request.visitor.wrap(docs)
 		err = docs.Begin(ctx)

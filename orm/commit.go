@@ -153,6 +153,9 @@ func (db *DB) try(jobs []*job, timeout time.Duration) (err error) {
 			for _, j := range jobs {
 				j.failed(err)
 			}
+			if len(jobs) == 1 {
+				jobs[0].metLock.Store(locked(err))
+			}
 		}
 	}()
 	if jobs, err = db.installFirst(jobs); err != nil || len(jobs) == 0 {

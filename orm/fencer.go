@@ -54,6 +54,8 @@ type install struct {
 	idle bool
 	// wasLocked is true if the previous attempt has ended with ErrLocked.
 	wasLocked bool
+	// metLock is set when this attempt finds the row locked.
+	metLock atomic.Bool
 }
 
 func (in *install) isDone() bool {

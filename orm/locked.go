@@ -68,6 +68,9 @@ func (db *DB) commitLocked(jobs []*job) bool {
 		db.commit(jobs[half:])
 		return true
 	}
+	for _, j := range suspects {
+		j.metLock.Store(true)
+	}
 	aside := db.queue.setAside(suspects, maxAside) || db.takesOthers() && db.queue.setAside(suspects, 0)
 	if aside && len(others) > 0 {
 		db.commit(others)
@@ -89,6 +92,7 @@ func (db *DB) installLocked(batch []*install, timeout time.Duration, err error) 
 		db.done.Go(func() { db.install(batch[half:], timeout) })
 		return
 	}
+	batch[0].metLock.Store(true)
 	db.done.Go(func() {
 		if err := whileLocked(db.quit, err, func() error { return db.installOnce(batch, timeout) }); err != nil {
 			db.fences.finish(batch[0], fmt.Errorf("%w: %w", errNotInstalled, err))

@@ -33,6 +33,7 @@ type job struct {
 	place place // guarded by the queue
 	then  *job  // guarded by the queue: to be queued when this one is over
 
+	metLock atomic.Bool           // one of its own rows was locked, not only one of its batch
 	doubted atomic.Bool           // a try that failed may have been applied
 	why     atomic.Pointer[error] // of the last try that failed
 	done    chan struct{}

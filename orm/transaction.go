@@ -194,26 +194,6 @@ func (p *participant) Commit(ctx context.Context, prepared [][]byte) (sent bool,
 	return p.unit.db.commitTransaction(ctx, prepared, len(prepared) == 1)
 }
 
-// lockCheckKey is the key of a row that does not exist. The key of an actor has a slash.
-const lockCheckKey = "troupe:lock-check"
-
-// CheckLocks implements txn.Participant. It sends the writes together with one that is always fenced, so
-// the database takes the locks of a commit and then applies nothing.
-func (p *participant) CheckLocks(ctx context.Context, writes []byte) error {
-	db := p.unit.db
-	group, err := db.parseGroup([][]byte{writes})
-	if err != nil {
-		return err
-	}
-	table := group[0].Table
-	group = append(group, Write{Table: table, Key: lockCheckKey, Token: Token{Generation: maxTokenPart}, Index: table.ZeroIndex()})
-	_, err = db.queueTransaction(ctx, group, &db.txQueue.retries)
-	if errors.Is(err, errGroupFenced) {
-		return nil
-	}
-	return err
-}
-
 // maxResolvePause limits the pause between attempts to resolve, because the actor is blocked.
 const maxResolvePause = time.Second
 

@@ -35,6 +35,8 @@ type Provider interface {
 // Participant is the persistent state of one actor during one transaction. Its methods run on the
 // actor's turn. After a successful Begin, call either End or Abandon, once.
 type Participant interface {
+	// AwaitWrites waits as Begin does, but returns ErrLocked instead of waiting for a locked row.
+	AwaitWrites(ctx context.Context) error
 	// Begin waits until no write of the actor is in flight, and takes a before-image.
 	Begin(ctx context.Context) error
 	// Prepare returns the encoded writes of the actor. It shows nothing to anybody.

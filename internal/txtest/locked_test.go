@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // lockRows locks the rows of some accounts in one table for d. It returns the number of the guild's
@@ -69,7 +70,7 @@ func TestLockedAccountsDoNotDelayTheGuild(t *testing.T) {
 							time.Sleep(time.Duration(i) * 25 * time.Millisecond)
 							err := c.try(w, id)
 							assert.ErrorIs(t, err, troupe.ErrNotCommitted)
-							assert.ErrorContains(t, err, orm.ErrLocked.Error())
+							assert.ErrorIs(t, err, orm.ErrLocked)
 						}
 					})
 				}
@@ -118,4 +119,61 @@ func TestLockCheckCoversOnlyTheWritesAndSavesNothing(t *testing.T) {
 		requireNotCommitted(t, w.pay(0, firstOnly, refuse)(), errRefused)
 		w.requireGold(-1)
 	})
+}
+
+// lockedAccount is a database that refuses every write and fence of account 1 while locked is set.
+type lockedAccount struct {
+	orm.FenceLater
+	locked atomic.Bool
+}
+
+func (s *lockedAccount) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	if s.locked.Load() && slices.ContainsFunc(slices.Concat(groups...), func(w orm.Write) bool { return w.Key == "account/1" }) {
+		return nil, orm.ErrLocked
+	}
+	return s.FenceLater.Save(ctx, groups)
+}
+
+func (s *lockedAccount) Install(ctx context.Context, fences []orm.Install) ([]orm.Outcome, error) {
+	if s.locked.Load() && slices.ContainsFunc(fences, func(f orm.Install) bool { return f.Key == "account/1" }) {
+		return nil, orm.ErrLocked
+	}
+	return s.FenceLater.Install(ctx, fences)
+}
+
+func TestPartnersDoNotWaitBehindALockedWrite(t *testing.T) {
+	for name, c := range map[string]struct {
+		fenced  bool
+		unsaved int64
+	}{"save": {true, 5}, "fence": {false, 0}, "save with its fence": {false, 5}} {
+		t.Run(name, func(t *testing.T) {
+			db := &lockedAccount{FenceLater: ormtest.NewMemory().Late()}
+			simulate(t, options{store: db}, func(t *testing.T, w *world) {
+				defer db.locked.Store(false)
+				require.NoError(t, w.donations(1)[0]())
+				require.NoError(t, w.atomically(w.step(1, add(1))))
+				if !c.fenced {
+					require.NoError(t, w.Node(1).Inspect().Passivate(t.Context(), troupe.ID("account", 1)))
+					time.Sleep(w.recovery)
+				}
+				require.NoError(t, w.run(1, add(c.unsaved)))
+				db.locked.Store(true)
+				time.Sleep(w.recovery)
+
+				trade := background(func() error { return w.atomically(w.step(0, doomed(-1)), w.step(1, doomed(1))) })
+				for range 30 {
+					time.Sleep(100 * time.Millisecond)
+					began := time.Now()
+					require.NoError(t, w.run(0, add(0)))
+					requireNotCommitted(t, w.inGuild(0, w.guildStep(doomed(-1)), w.step(1, doomed(1))), orm.ErrLocked)
+					require.Less(t, time.Since(began), 100*time.Millisecond)
+				}
+				requireNotCommitted(t, trade(), orm.ErrLocked)
+
+				time.AfterFunc(time.Second, func() { db.locked.Store(false) })
+				require.NoError(t, w.atomically(w.step(0, add(-1)), w.step(1, add(1))))
+				w.requireGold(-2, c.unsaved+2)
+			})
+		})
+	}
 }
