@@ -315,6 +315,9 @@ func newKindOf(n *Node, k Kind) (*kind, error) {
 	kd.byNumber[visitAllMethod.Number] = visitAllMethod.untyped()
 	kd.documents = docfield.Of(k.typ)
 	kd.documentTypes = docfield.PersistentTypes(kd.documents)
+	if err := registerErasure(kd); err != nil {
+		return nil, err
+	}
 	if err := kd.registerSteps(); err != nil {
 		return nil, err
 	}

@@ -737,7 +737,7 @@ func (l *lru) countIn(group []*cell) (n int) {
 
 // lifeExt belongs to the turn.
 type lifeExt struct {
-	// wakeup is nil unless the instance began as a provisional visit.
+	// wakeup is nil unless the instance began as a provisional visit, or was erased.
 	wakeup *wakeup.Visit
 
 	attachments []Attachment

@@ -14,6 +14,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
 	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -86,5 +87,61 @@ func TestExportAndErasureCoverAllDocuments(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		require.Contains(t, w.logged(), "has not deleted the document in its field vault")
 		require.Empty(t, w.store.Documents("vault"))
+	})
+}
+
+// farmer changes its document without a message.
+type farmer struct {
+	troupe.Actor
+	album orm.Doc[album]
+}
+
+func (f *farmer) OnActivate(ctx context.Context) error {
+	_, err := f.Every(time.Second, func(context.Context) { f.album.Data.Count++ })
+	return errors.Join(err, f.album.Load(ctx, f))
+}
+
+func (f *farmer) OnDeactivate(ctx context.Context) error { return f.Harvest(ctx) }
+
+func (f *farmer) Harvest(ctx context.Context) error {
+	f.album.Data.Count++
+	return f.album.Save(ctx)
+}
+
+func (f *farmer) Erase(ctx context.Context) error {
+	return errors.Join(f.album.Delete(ctx), f.Do(func(context.Context) { f.album.Data.Count++ }))
+}
+
+func farm(s *server.Config) {
+	s.Kinds = []troupe.Kind{troupe.Virtual[farmer]("player")}
+	s.Documents = []*orm.Type{orm.Document[album]("album")}
+}
+
+func TestTimersAndHooksLeaveAnErasedPlayerDeleted(t *testing.T) {
+	runGame(t, 3, account.Config{}, farm, func(t *testing.T, w *world) {
+		for i, name := range []string{"ann", "bob", "cat", "dan"} {
+			id := w.register(name).Account.ID
+			if i > 0 { // the erasure activates the first player
+				require.NoError(t, w.Node(0).Call(t.Context(), troupe.ID("player", id), "Harvest", nil))
+			}
+			require.NoError(t, w.accounts().Delete(t.Context(), id, 0))
+		}
+		time.Sleep(30 * time.Second)
+		require.Empty(t, w.store.Documents("album"))
+		require.NotContains(t, w.logged(), "will retry")
+		for e, err := range history.All(t.Context(), server.Of(w.Node(0)).DB(), time.Time{}, time.Time{}) {
+			t.Fatal("history entry:", e, err)
+		}
+	})
+}
+
+func TestMessageBehindAnErasureIsSaved(t *testing.T) {
+	runGame(t, 1, account.Config{}, farm, func(t *testing.T, w *world) {
+		node, player := w.Node(0), troupe.ID("player", 1)
+		for _, method := range []string{"Harvest", wakeup.EraseMethod, "Harvest"} {
+			require.NoError(t, node.Send(player, method))
+		}
+		require.NoError(t, node.Call(t.Context(), player, "Harvest", nil))
+		require.Contains(t, w.store.Documents("album")["player/1"], `"Count":2`)
 	})
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 )
 
 const (
-	eraseHandler = "Erase"
-	sweepEvery   = 5 * time.Second
-	sweepers     = 8 // on each node
+	sweepEvery = 5 * time.Second
+	sweepers   = 8 // on each node
 	// sweepTimeout bounds the work on one account. No other sweep takes the account in that time.
 	sweepTimeout = time.Minute
 	// recheckAfter lets the last requests of ended sessions finish before an erasure, and finds sessions
@@ -167,7 +167,11 @@ func (a *Accounts) erase(ctx context.Context, r *record) error {
 }
 
 func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
-	if err := a.node.Call(ctx, player, eraseHandler, nil); err != nil {
+	err := a.node.Call(ctx, player, wakeup.EraseMethod, nil)
+	if errors.Is(err, troupe.ErrUnknownMethod) { // the player is on an older node
+		err = a.node.Call(ctx, player, wakeup.EraseHandler, nil)
+	}
+	if err != nil {
 		return err
 	}
 	left, err := a.documents(ctx, player, a.documentFields())

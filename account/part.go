@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
 )
@@ -80,7 +81,7 @@ func (a *Accounts) checkKind() error {
 		return badConfig("the server has no virtual kind %q; set Config.Kind to the kind of the players", a.cfg.Kind)
 	}
 	if !slices.ContainsFunc(kinds[i].Methods, func(m troupe.AnyMethod) bool {
-		return m.Info().Name == eraseHandler && m.Info().Access != troupe.AccessClient && m.ArgsType().NumField() == 0
+		return m.Info().Name == wakeup.EraseHandler && m.Info().Access != troupe.AccessClient && m.ArgsType().NumField() == 0
 	}) {
 		return badConfig("the kind %q needs a handler Erase(context.Context) error that deletes its documents, and that clients "+
 			"cannot call; add it, and run troupe gen", a.cfg.Kind)

@@ -35,9 +35,28 @@ func (u *unit) hasOther(b *binding) bool {
 	return slices.ContainsFunc(u.docs, func(other *binding) bool { return other != b && other.key == u.key && !other.absent() })
 }
 
+// Deleted implements wakeup.Erasable.
+func (u *unit) Deleted() bool {
+	return !slices.ContainsFunc(u.docs, func(b *binding) bool { return b.key == u.key && b.isStored() })
+}
+
+// StayDeleted implements wakeup.Erasable.
+func (u *unit) StayDeleted(w *wakeup.Visit) {
+	if w.State == nil {
+		w.State = &visit{provisional: true, deleted: true}
+	}
+	u.visit = w.State.(*visit)
+	for _, b := range u.docs {
+		b.visit = nil
+		if !b.isStored() && (b.key == u.key || !b.changed()) { // Erase may have created a record with its own key
+			b.visit = u.visit
+		}
+	}
+}
+
 // isStored reports whether the owner is stored. It may read the documents that are not loaded.
 func (u *unit) isStored(ctx context.Context, documents []reflect.Type) (bool, error) {
-	if slices.ContainsFunc(u.docs, func(b *binding) bool { return b.key == u.key && b.isStored() }) {
+	if !u.Deleted() {
 		return true, nil
 	}
 	unloaded := slices.DeleteFunc(u.db.registered(documents), func(t *Type) bool { return u.has(t, u.key) })

@@ -270,8 +270,8 @@ func fenceOf(owner Owner) (Fence, error) {
 // continues. ErrTooLarge and ErrValue mean that one document cannot be stored, and that no document
 // was saved. ErrFenced means that a newer owner exists and that this actor is being stopped.
 //
-// Save does not create a deleted actor again that was only activated for a visit; see "Several
-// documents per actor" in docs/documents.md.
+// Save does not create a deleted actor again that was only activated for a visit; see "Stored
+// and deleted actors" in docs/documents.md.
 func (d *Doc[T]) Save(ctx context.Context) error {
 	if d.unit == nil {
 		return ErrNotLoaded
