@@ -19,12 +19,8 @@ func (u *unit) fencing() bool {
 	return false
 }
 
-// awaitFences waits for the fences of all documents, if there is anything to
-// write: a group that overtakes them would be refused.
+// awaitFences waits for the fences of all documents: a group that overtakes them would be refused.
 func (u *unit) awaitFences(ctx context.Context) error {
-	if u.fencing() && !u.changed() {
-		return nil
-	}
 	for _, b := range u.docs {
 		if b.install == nil || b.install.idle {
 			continue

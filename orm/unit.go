@@ -197,15 +197,20 @@ func (u *unit) settle() error {
 	return j.err
 }
 
+// tidy makes the library's own changes before a write, such as the removal of a tombstone.
+func (u *unit) tidy() {
+	u.keepIfChanged()
+	if u.mail != nil {
+		u.mail.tidy()
+	}
+}
+
 // collect encodes every changed document and takes the shadows with it. It
 // returns nil when there is nothing to write. When it fails, nothing has
 // changed: the group goes together or not at all. over is a write on its way whose
 // outcome the group must not depend on, or nil: then it has all that over writes.
 func (u *unit) collect(since time.Time, over *job) (*job, error) {
-	u.keepIfChanged()
-	if u.mail != nil {
-		u.mail.tidy()
-	}
+	u.tidy()
 	u.history.beforeWrite()
 	var dirty []*binding
 	for _, b := range u.docs {
@@ -360,6 +365,12 @@ func (u *unit) save(ctx context.Context) error {
 	}
 	if u.ended.Load() {
 		return fmt.Errorf("save %s: %w", u.key, ErrFenced)
+	}
+	if u.fencing() {
+		u.tidy()
+		if !u.changed() {
+			return nil
+		}
 	}
 	if err := u.awaitFences(ctx); err != nil {
 		return err
