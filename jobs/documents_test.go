@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -234,5 +235,40 @@ func TestResumedJobOfAnEarlierVersion(t *testing.T) {
 		for id, gold := range w.gold() {
 			require.EqualValues(t, 101, gold, id)
 		}
+	})
+}
+
+// An earlier version runs a job unless its stored member Paused is set.
+func TestRollbackPausesAJobThatWouldMissActors(t *testing.T) { // J2
+	simulate(t, withHeroes(heroHooks{}), func(t *testing.T, w *world) {
+		runsAfterRollback := func(name string) bool {
+			return strings.Contains(w.store.Documents("troupe_job")["job:"+name], `"Paused":""`)
+		}
+		w.putHeroes(wallets, `{}`, 1, 2, 3, 4, 5, 6, 7, 8, 9)
+		w.payHeroes("all", 1, jobs.All())
+		w.payHeroes("wallets", 1, jobs.Over[wallet](orm.Where("Realm", orm.Eq, 0)))
+		w.payHeroes("mailboxes", 1, jobs.Over[mailbox](orm.Where("Outbox.Due", orm.Eq, 0)))
+		w.payHeroes("listed", 1, jobs.Only(heroRef(1)))
+		require.NoError(t, w.pay("single", 1, jobs.All()))
+		for name, runs := range map[string]bool{"all": false, "wallets": false, "mailboxes": true, "listed": true, "single": true} {
+			require.Equal(t, runs, runsAfterRollback(name), name)
+		}
+
+		require.NoError(t, jobs.Pause(t.Context(), w.node(), "all"))
+		require.Equal(t, jobs.CauseOperator, w.await("all", jobs.Paused).Cause)
+		require.NoError(t, jobs.Resume(t.Context(), w.node(), "all"))
+		require.False(t, runsAfterRollback("all"))
+		require.Equal(t, [4]int64{9, 9, 0, 0}, counts(w.await("all", jobs.Done)))
+	})
+}
+
+// After a crash, the fence follows the load. The removal of a tombstone must wait for it.
+func TestCleanupWaitsForTheFence(t *testing.T) {
+	o := withHeroes(heroHooks{})
+	o.lateFences = true
+	simulate(t, o, func(t *testing.T, w *world) {
+		w.putTombstones(-time.Second, 2)
+		w.deliver(2)
+		require.Empty(t, w.store.Documents("mailbox"))
 	})
 }

@@ -95,12 +95,19 @@ func (p *pending) isDue(now time.Time) bool {
 	return wait <= 0 || wait > maxBackoff // the clock has jumped back
 }
 
+// pausedInEarlierVersions is job.Paused of a job that is not paused, but must not run in a version that
+// finds actors only by the document with the Outbox. Such a version would end the job without the other
+// actors (J2). It shows this text, and its Resume overrides it.
+const pausedInEarlierVersions Cause = "this version may miss actors; the job continues after the upgrade"
+
+func (j *job) isPaused() bool { return j.Paused != "" && j.Paused != pausedInEarlierVersions }
+
 func (j *job) isOpen() bool { return j.Number != 0 && j.Ended.IsZero() }
 
 // isVisited reports whether no actor is left to visit.
 func (j *job) isVisited() bool { return j.Scanned && len(j.Pending) == 0 }
 
-func (j *job) canRun() bool { return j.isOpen() && j.Paused == "" && !j.Canceled && !j.isVisited() }
+func (j *job) canRun() bool { return j.isOpen() && !j.isPaused() && !j.Canceled && !j.isVisited() }
 
 func (j *job) visited() int64 { return j.Done + j.Skipped + int64(len(j.Failures)) }
 
@@ -187,7 +194,7 @@ func (j *job) status(withFailures bool) Status {
 		s.State = Done
 	case j.isVisited():
 		s.State = Incomplete
-	case j.Paused != "":
+	case j.isPaused():
 		s.stop(Paused, j.Paused)
 	}
 	if withFailures {

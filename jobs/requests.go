@@ -148,7 +148,7 @@ func (r *runner) control(ctx context.Context, do, name string) error {
 		e.resume()
 	case do == doResume:
 		e.resume()
-	case d.Paused == "":
+	case !d.isPaused():
 		d.Paused = CauseOperator
 	}
 	if e == r.running && !d.canRun() {
@@ -158,7 +158,7 @@ func (r *runner) control(ctx context.Context, do, name string) error {
 }
 
 func (e *entry) resume() {
-	if d := &e.doc.Data; d.Paused != "" || d.Scanned {
+	if d := &e.doc.Data; d.isPaused() || d.Scanned {
 		d.Paused, d.InRow, e.pace, e.waiting = "", 0, pace{window: 1}, ""
 	}
 }

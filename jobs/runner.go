@@ -182,7 +182,11 @@ func (r *runner) save(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	for _, e := range r.loaded {
-		if d := &e.doc.Data; d.isOpen() && e != r.running && (d.Canceled || d.isVisited() && len(d.Failures) == 0) {
+		d := &e.doc.Data
+		if d.canRun() && d.Paused == "" && d.Listed == 0 && r.jobs.selectsWithoutOutbox(d.Spec.Selection) {
+			d.Paused = pausedInEarlierVersions
+		}
+		if d.isOpen() && e != r.running && (d.Canceled || d.isVisited() && len(d.Failures) == 0) {
 			r.close(d)
 		}
 	}

@@ -50,6 +50,8 @@ type options struct {
 	jobs    jobs.Config
 	disk    bool
 	server  func(node int, cfg *server.Config)
+	// lateFences selects a store with orm.FenceLater, and without faults.
+	lateFences bool
 }
 
 func simulate(t *testing.T, o options, test func(t *testing.T, w *world)) {
@@ -63,8 +65,12 @@ func simulate(t *testing.T, o options, test func(t *testing.T, w *world)) {
 }
 
 func (w *world) start(o options) {
+	var db orm.Store = w.store
+	if o.lateFences {
+		db = w.store.Late()
+	}
 	w.Cluster = troupetest.Start(w.t, troupetest.Config{
-		Store: w.store, Disk: o.disk,
+		Store: db, Disk: o.disk,
 		Server: func(node int) server.Config {
 			cfg := server.Config{Name: "game", Kinds: jobtest.Kinds(), Documents: jobtest.Documents(), Parts: []server.Part{jobs.Part(o.jobs)}}
 			cfg.Admin.Allow, cfg.Admin.Audit = admin.Token(holders...), w.record
