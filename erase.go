@@ -37,6 +37,9 @@ func registerErasure(k *kind) error {
 			return err
 		},
 	}
+	if handler.Info().Access == AccessSystem {
+		method.Access = AccessSystem
+	}
 	m := method.untyped()
 	k.byName[wakeup.EraseMethod], k.byNumber[eraseMethodNumber] = m, m
 	return m.prepare()
