@@ -1,0 +1,345 @@
+// SPDX-License-Identifier: MIT
+
+package troupe
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"runtime"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestNilCallersAndZeroActors(t *testing.T) {
+	var p probe
+	require.ErrorIs(t, SendFrom(nil, ID("probe", 1), "Note", 1), ErrNoActor)
+	require.ErrorIs(t, SendFrom(&p, ID("probe", 1), "Note", 1), ErrNoActor)
+	require.ErrorIs(t, Post(Handle{}, &addMethod, addArgs{}), ErrNoActor)
+	_, err := Invoke(bg, Handle{}, &addMethod, addArgs{})
+	require.ErrorIs(t, err, ErrNoActor)
+	require.ErrorIs(t, p.Do(func(context.Context) {}), ErrNoActor)
+	require.True(t, p.Ref().IsZero())
+	p.Stop()
+	p.Passivate()
+	require.False(t, Timer{}.Stop())
+	_, err = p.Every(time.Second, func(context.Context) {})
+	require.ErrorIs(t, err, ErrNoActor)
+}
+
+func TestEmptyNameWarnsOnce(t *testing.T) {
+	n := startNode(t, Config{}, Virtual[counter]("counter"))
+	require.Equal(t, Name("counter", "a"), HandleNamed(n, "counter", "a").Ref())
+	require.Equal(t, ID("unknown", 0), HandleNamed(n, "unknown", "").Ref())
+	require.Empty(t, n.Inspect().Faults())
+	require.Equal(t, ID("counter", 0), HandleNamed(n, "counter", "").Ref())
+	first := n.Inspect().Faults()
+	require.Len(t, first, 1)
+	HandleNamed(n, "counter", "")
+	require.Equal(t, first, n.Inspect().Faults())
+}
+
+// doer runs what it is sent, through a dispatcher.
+type doer struct{ Actor }
+
+type doArgs struct{ Run func() error }
+
+var doMethod = Method[doArgs, addReply]{
+	MethodInfo: MethodInfo{Name: "Do", Number: 1},
+	Invoke: func(_ context.Context, _ any, a *doArgs, r *addReply) error {
+		r.N = 7
+		return a.Run()
+	},
+}
+
+func (*doer) TroupeMethods() []AnyMethod { return []AnyMethod{&doMethod} }
+
+// A call that needs nothing but its actor goes a shorter way than others. However it
+// ends, its caller hears of it, and the actor is there for the next one: an idle actor as
+// well as one with other mail.
+func TestCallsThatNeedOnlyTheirActor(t *testing.T) {
+	refused := errors.New("refused")
+	ends := []struct {
+		run  func() error
+		want error
+	}{
+		{func() error { return nil }, nil},
+		{func() error { return refused }, refused},
+		{func() error { panic("oops") }, ErrPanic},
+		{func() error { runtime.Goexit(); return nil }, ErrPanic},
+	}
+	synctest.Test(t, func(t *testing.T) {
+		n := startNode(t, Config{}, Local[doer]("doer", Supervise(Supervision{Directive: Resume})))
+		ref, err := Spawn[doer](n, "doer", nil)
+		require.NoError(t, err)
+		h := HandleOf(n, ref)
+		call := func(run func() error) error {
+			got, err := Invoke(bg, h, &doMethod, doArgs{run})
+			if err == nil {
+				require.Equal(t, addReply{7}, got)
+			}
+			return err
+		}
+		for _, end := range ends {
+			require.ErrorIs(t, call(end.run), end.want)
+			require.NoError(t, call(ends[0].run))
+		}
+		release := make(chan struct{})
+		outcomes := make([]error, len(ends))
+		go func() { _ = call(func() error { <-release; return nil }) }()
+		synctest.Wait()
+		for i, end := range ends {
+			go func() { outcomes[i] = call(end.run) }()
+			synctest.Wait()
+		}
+		close(release)
+		synctest.Wait()
+		for i, end := range ends {
+			require.ErrorIs(t, outcomes[i], end.want)
+		}
+		require.NoError(t, call(ends[0].run))
+	})
+}
+
+// Whatever way a call went, it can be completed by a reply from another node, which may
+// come from one that was never asked: that must not find a call without a method.
+func TestEveryCallKnowsItsMethod(t *testing.T) {
+	n := startNode(t, Config{}, Local[doer]("doer"))
+	ref, err := Spawn[doer](n, "doer", nil)
+	require.NoError(t, err)
+	calls := 0
+	_, err = Invoke(bg, HandleOf(n, ref), &doMethod, doArgs{func() error {
+		for i := range n.calls.shards {
+			for _, c := range n.calls.shards[i].all {
+				calls++
+				require.Equal(t, doMethod.untyped(), c.m)
+				require.NotNil(t, c.target)
+			}
+		}
+		return nil
+	}})
+	require.NoError(t, err)
+	require.Equal(t, 1, calls)
+}
+
+func BenchmarkSendTyped(b *testing.B) {
+	n := startNode(b, Config{}, Local[adder]("adder", OnFull(Wait), MailboxLimit(4096)))
+	done := make(chan struct{}, 1)
+	ref, err := Spawn(n, "adder", func(a *adder) { a.want, a.done = int64(b.N), done })
+	require.NoError(b, err)
+	h := HandleOf(n, ref)
+	b.ReportAllocs()
+	b.ResetTimer()
+	for range b.N {
+		if err := Post(h, &addMethod, addArgs{1}); err != nil {
+			b.Fatal(err)
+		}
+	}
+	<-done
+}
+
+func BenchmarkChannelSend(b *testing.B) {
+	ch := make(chan addArgs, 1024)
+	done := make(chan struct{})
+	go func() {
+		var n int64
+		for a := range ch {
+			n += a.D
+		}
+		close(done)
+	}()
+	b.ReportAllocs()
+	for range b.N {
+		ch <- addArgs{1}
+	}
+	close(ch)
+	<-done
+}
+
+func BenchmarkCallTyped(b *testing.B) {
+	for _, inline := range []bool{false, true} {
+		name, opts := "worker", []Option{}
+		if inline {
+			name, opts = "inline", []Option{Inline()}
+		}
+		b.Run(name, func(b *testing.B) {
+			n := startNode(b, Config{}, Local[adder]("adder", opts...))
+			ref, err := Spawn[adder](n, "adder", nil)
+			require.NoError(b, err)
+			h := HandleOf(n, ref)
+			b.ReportAllocs()
+			b.ResetTimer()
+			for range b.N {
+				if _, err := Invoke(context.Background(), h, &addMethod, addArgs{1}); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+func BenchmarkChannelCall(b *testing.B) {
+	type req struct {
+		d     int64
+		reply chan int64
+	}
+	ch := make(chan req)
+	go func() {
+		var n int64
+		for r := range ch {
+			n += r.d
+			r.reply <- n
+		}
+	}()
+	reply := make(chan int64, 1)
+	b.ReportAllocs()
+	for range b.N {
+		ch <- req{1, reply}
+		<-reply
+	}
+	close(ch)
+}
+
+type panickingDispatcher struct{ Actor }
+
+func (*panickingDispatcher) TroupeMethods() []AnyMethod { panic("no methods today") }
+
+type nilDispatcher struct{ Actor }
+
+func (*nilDispatcher) TroupeMethods() []AnyMethod { return []AnyMethod{nil} }
+
+type nilMethodDispatcher struct{ Actor }
+
+func (*nilMethodDispatcher) TroupeMethods() []AnyMethod {
+	return []AnyMethod{(*Method[addArgs, addReply])(nil)}
+}
+
+type emptyMethodDispatcher struct{ Actor }
+
+var emptyMethod Method[addArgs, addReply]
+
+func (*emptyMethodDispatcher) TroupeMethods() []AnyMethod { return []AnyMethod{&emptyMethod} }
+
+// A dispatcher that is no good is refused by name, whatever is wrong with it, and
+// the node goes on.
+func TestBadDispatchers(t *testing.T) {
+	n, err := New(Config{})
+	require.NoError(t, err)
+	for name, kind := range map[string]Kind{
+		"panickingDispatcher": Virtual[panickingDispatcher]("x"), "nilDispatcher": Virtual[nilDispatcher]("x"),
+		"nilMethodDispatcher": Virtual[nilMethodDispatcher]("x"), "Invoke": Virtual[emptyMethodDispatcher]("x"),
+	} {
+		err := n.Register(kind)
+		require.ErrorIs(t, err, ErrBadHandler)
+		require.ErrorContains(t, err, name)
+	}
+	require.NoError(t, n.Register(Virtual[counter]("x")))
+	require.NoError(t, n.Start(bg))
+	require.NoError(t, n.Call(bg, ID("x", 1), "Add", nil, 1))
+	require.NoError(t, n.Stop(bg))
+}
+
+type breaking struct{ Actor }
+
+var breakMethod = Method[addArgs, addReply]{
+	MethodInfo: MethodInfo{Name: "Break", Number: 1},
+	Invoke: func(_ context.Context, self any, args *addArgs, reply *addReply) error {
+		if args.D < 0 {
+			_ = self.(*counter) // as a dispatcher of another type would
+		}
+		reply.N = args.D
+		return nil
+	},
+}
+
+func (*breaking) TroupeMethods() []AnyMethod { return []AnyMethod{&breakMethod} }
+
+// A panic in a dispatcher's function is one in the handler: it costs its message.
+func TestPanicInDispatcher(t *testing.T) {
+	n := startNode(t, Config{}, Virtual[breaking]("breaking"))
+	h := HandleOf(n, ID("breaking", 1))
+	_, err := Invoke(bg, h, &breakMethod, addArgs{-1})
+	require.ErrorIs(t, err, ErrPanic)
+	require.NoError(t, Post(h, &breakMethod, addArgs{-1}))
+	got, err := Invoke(bg, h, &breakMethod, addArgs{3})
+	require.NoError(t, err)
+	require.Equal(t, addReply{3}, got)
+}
+
+type (
+	oneString struct{ Text string }
+	ledArgs   struct {
+		Data []byte
+		N    int32
+	}
+	twoStrings struct{ A, B string }
+	lateString struct {
+		N    int64
+		Text string
+	}
+	longArgs struct {
+		Text string
+		N    [3]int64
+	}
+)
+
+// TestWhereArgumentsLie: which arguments need no memory beside the envelope.
+func TestWhereArgumentsLie(t *testing.T) {
+	for _, v := range []any{oneString{}, ledArgs{}, struct{ P *int }{}} {
+		require.Equal(t, strconv.IntSize == 64, pointerFirst(reflect.TypeOf(v)), "%T", v)
+	}
+	for _, v := range []any{struct{}{}, struct{ N int }{}, twoStrings{}, lateString{}, longArgs{}, struct{ V any }{}} {
+		require.False(t, pointerFirst(reflect.TypeOf(v)), "%T", v)
+	}
+}
+
+// TestArgumentsInEnvelope: arguments come back as they were packed, wherever they
+// lie, and the collector sees what they refer to.
+func TestArgumentsInEnvelope(t *testing.T) {
+	text := strings.Repeat("x", 100)
+	testArguments(t, 100, func() oneString { return oneString{strings.Clone(text)} })
+	testArguments(t, 99, func() oneString { return oneString{text[1:]} }) // it may begin at any byte
+	testArguments(t, 100, func() ledArgs { return ledArgs{[]byte(text), 7} })
+	testArguments(t, 0, func() ledArgs { return ledArgs{nil, 7} })
+	testArguments(t, 200, func() twoStrings { return twoStrings{strings.Clone(text), strings.Clone(text)} })
+	testArguments(t, 100, func() lateString { return lateString{7, strings.Clone(text)} })
+	testArguments(t, 0, func() [2]int64 { return [2]int64{7, 8} })
+}
+
+func testArguments[A any](t *testing.T, payload int64, make func() A) {
+	t.Helper()
+	var got []A
+	typed := &Method[A, struct{}]{Invoke: func(_ context.Context, _ any, a *A, _ *struct{}) error {
+		got = append(got, *a)
+		return nil
+	}}
+	m := typed.untyped()
+	packed := envelope{m: m}
+	*(*A)(argsOutside(typed, &packed)) = make()
+	kept, dropped := m.clone(packed), m.clone(packed)
+	runtime.GC()
+	require.Equal(t, payload, packed.payloadBytes())
+	all := []envelope{packed, kept}
+	if reflect.TypeFor[A]().Kind() == reflect.Struct {
+		b, err := m.encodeArgs(nil, packed)
+		require.NoError(t, err)
+		decoded, err := m.decodeArgs(b)
+		require.NoError(t, err)
+		next := envelope{}
+		require.NoError(t, m.decodeNext(b, &next, &argSlab{want: 2}))
+		all = append(all, decoded, next)
+	}
+	m.drop(dropped)
+	runtime.GC()
+	for i := range all {
+		_, err := m.invoke(context.Background(), nil, &all[i], nil)
+		require.NoError(t, err)
+		require.Equal(t, make(), got[i])
+		require.Nil(t, all[i].ptr, "it would keep the arguments alive")
+	}
+}
