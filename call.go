@@ -533,7 +533,7 @@ func (c *cell) rests() bool {
 	if x := c.ext.Load(); x != nil && (x.foreign != "" || x.ring != nil) {
 		return false
 	}
-	return (!c.kind.clustered || c.where.Load() == whereHere) && c.queue.Idle()
+	return (!c.kind.clustered || c.where.Load() == whereHere) && asQueue(&c.queue).Idle()
 }
 
 // maxCallDepth bounds how many actors may wait for a call: more of them is a recursion

@@ -5,12 +5,12 @@ package troupe
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/syncmap"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -56,7 +56,7 @@ func Leftovers(n *Node) map[string]int {
 		"claims":    0,
 		"calls":     0,
 	}
-	left["timers"], _ = n.timers.driver.Armed()
+	left["timers"], _ = driverOf(n.timers).Armed()
 	for _, k := range n.sortedKinds() {
 		left["cells of "+k.name] = int(k.registry.count.Load() + k.foreignCount.Load())
 	}
@@ -318,7 +318,7 @@ func TopicTargets(n *Node, topic string) int { return len(n.cluster.topics.targe
 // ActorTopicEntries counts the entries of a node's tables of actor topics.
 func ActorTopicEntries(n *Node) (count int) {
 	t := &n.actorTopics
-	for _, table := range []*sync.Map{&t.audiences, &t.interests, &t.resuming} {
+	for _, table := range []*syncmap.Map{&t.audiences, &t.interests, &t.resuming} {
 		for range table.Range {
 			count++
 		}

@@ -108,7 +108,7 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 func (h *Handle) post(m *typeless, e *envelope) error {
 	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
-		switch r := h.to.queue.PushOrAcquire(e); r {
+		switch r := asQueue(&h.to.queue).PushOrAcquire(e); r {
 		case mpsc.Pushed:
 			return nil
 		case mpsc.Acquired:
@@ -301,7 +301,7 @@ func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
 		// For an idle actor the message is written where the worker finds it.
 		c := h.to
 		w.call = h.begin(e.m)
-		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && c.queue.TryAcquire() {
+		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && asQueue(&c.queue).TryAcquire() {
 			s := &h.node.sched
 			to, made := s.ready(s.idle(), c)
 			to.turn.env = *e

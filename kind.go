@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/docfield"
-	"github.com/troupe-go/troupe/internal/mpsc"
+	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
 // initFunc is a func(*T), the kind's actor type being T. It is a word, where a
@@ -270,7 +269,7 @@ type kind struct {
 
 	nextPick     atomic.Uint64
 	foreignCount atomic.Int64
-	foreign      sync.Map    // Ref of an actor on another node -> *cell
+	foreign      syncmap.Map // Ref of an actor on another node -> *cell
 	clustered    bool        // ids live on one node of a cluster
 	hash         uint32      // the kind on the wire
 	hosted       atomic.Bool // this node takes its actors, see Enable
@@ -440,10 +439,10 @@ func (k *kind) newCell(id int64, name string) *cell {
 	if k.limit > 0 {
 		limit = uint32(k.limit)
 	}
-	c.queue.Init(k.node.segments, limit)
+	asQueue(&c.queue).Init(k.node.segments, limit)
 	if k.overflow == DropOldest {
-		r := new(mpsc.Ring[envelope])
-		r.Init(limit)
+		r := new(ringState)
+		asRing(r).Init(limit)
 		c.extra().ring = r
 	}
 	return c

@@ -64,7 +64,7 @@ func (k *kind) everFits(e *envelope) bool {
 // count and bytes, the line of those who wait for room, and the system lane. It is always the
 // first field of a cell. Any goroutine may push; to take out is the consumer's part (A1).
 type mailbox struct {
-	queue mpsc.Queue[envelope]
+	queue queueState
 	// sys is the system lane: continuations, timers of one's own, stop. It has
 	// no bound, is never refused and goes before the queue.
 	sys  atomic.Pointer[sysMsg]
@@ -72,6 +72,20 @@ type mailbox struct {
 	id   int64
 	ext  atomic.Pointer[cellExt] // what most actors do not need; mailboxExt is the mailbox's part
 }
+
+// queueState and ringState have the fields of the generic types, but not their methods, which every
+// package that uses a Node would compile again. See "Compile time" in CONTRIBUTING.md.
+type (
+	queueState mpsc.Queue[envelope]
+	ringState  mpsc.Ring[envelope]
+)
+
+// asQueue and asRing convert a state for a method call. Unlike a function, a conversion does not
+// count against the caller's inlining budget.
+type (
+	asQueue = *mpsc.Queue[envelope]
+	asRing  = *mpsc.Ring[envelope]
+)
 
 // cell returns the cell that begins with b: a pointer to it would cost every actor 16 bytes.
 func (b *mailbox) cell() *cell { return (*cell)(unsafe.Pointer(b)) }
@@ -141,24 +155,24 @@ func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 	k := b.kind
 	if k.direct {
 		if k.limitBytes < 0 {
-			return b.queue.Push(e)
+			return asQueue(&b.queue).Push(e)
 		}
 		n := e.payloadBytes()
 		if n == 0 {
-			return b.queue.Push(e)
+			return asQueue(&b.queue).Push(e)
 		}
 		x := b.extra()
 		if x.bytes.Add(n) > k.limitBytes {
 			x.bytes.Add(-n)
 			return mpsc.Full
 		}
-		r := b.queue.Push(e)
+		r := asQueue(&b.queue).Push(e)
 		if !r.OK() {
 			x.bytes.Add(-n)
 		}
 		return r
 	}
-	r, oldest, evicted := b.extra().ring.Push(*e)
+	r, oldest, evicted := asRing(b.extra().ring).Push(*e)
 	if evicted {
 		k.discard(b.ref(), &oldest, CountDropOldest, ErrMailboxFull)
 	}
@@ -320,7 +334,7 @@ func (b *mailbox) standInLine(w *waiter) mpsc.PushResult {
 	x.inLine.Store(int32(len(l.queue)))
 	l.bytes += w.bytes
 	l.lookLater(b)
-	if b.queue.Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
+	if asQueue(&b.queue).Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
 		l.letIn(b) // K2
 	}
 	if l.closed && w.in == nil {
@@ -448,7 +462,7 @@ func (x *cellExt) madeRoom(b *mailbox) {
 	}
 	x.skip = x.stride
 	l.looked = now
-	if b.queue.Len() <= b.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
+	if asQueue(&b.queue).Len() <= b.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
 		x.giveRoom(b)
 	}
 }
@@ -457,7 +471,7 @@ func (x *cellExt) madeRoom(b *mailbox) {
 func (l *line) tryClose(b *mailbox) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.queue) > 0 || !b.queue.TryClose() {
+	if len(l.queue) > 0 || !asQueue(&b.queue).TryClose() {
 		return false
 	}
 	l.closed = true
@@ -638,16 +652,16 @@ var laneClosed sysMsg
 
 func (b *mailbox) tryAcquire() bool {
 	if x := b.ext.Load(); x != nil && x.ring != nil {
-		return x.ring.TryAcquire()
+		return asRing(x.ring).TryAcquire()
 	}
-	return b.queue.TryAcquire()
+	return asQueue(&b.queue).TryAcquire()
 }
 
 func (b *mailbox) tryIdle() bool {
 	if x := b.ext.Load(); x != nil && x.ring != nil {
-		return x.ring.TryIdle()
+		return asRing(x.ring).TryIdle()
 	}
-	return b.queue.TryIdle()
+	return asQueue(&b.queue).TryIdle()
 }
 
 func (b *mailbox) tryClose() bool {
@@ -657,17 +671,17 @@ func (b *mailbox) tryClose() bool {
 	case x.backlog.Load().len() > 0:
 		return false
 	case x.ring != nil:
-		return x.ring.TryClose()
+		return asRing(x.ring).TryClose()
 	case x.line.Load() != nil:
 		return x.line.Load().tryClose(b)
 	}
-	return b.queue.TryClose()
+	return asQueue(&b.queue).TryClose()
 }
 
 func (b *mailbox) pop(e *envelope) mpsc.PopResult {
 	x := b.ext.Load()
 	if x == nil {
-		return b.queue.Pop(e)
+		return asQueue(&b.queue).Pop(e)
 	}
 	if b.kind.stepsLast {
 		return backlogOf(b).pop(e)
@@ -725,22 +739,22 @@ func (b *mailbox) depth() int {
 	x := b.ext.Load()
 	switch {
 	case x == nil:
-		return b.queue.Len()
+		return asQueue(&b.queue).Len()
 	case x.ring != nil:
-		return x.ring.Len() + x.backlog.Load().len()
+		return asRing(x.ring).Len() + x.backlog.Load().len()
 	}
-	return b.queue.Len() + int(x.inLine.Load()) + x.backlog.Load().len()
+	return asQueue(&b.queue).Len() + int(x.inLine.Load()) + x.backlog.Load().len()
 }
 
 // pop is mailbox.pop for one with an ext.
 func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 	if x.ring != nil {
-		return x.ring.Pop(e)
+		return asRing(x.ring).Pop(e)
 	}
-	r := b.queue.Pop(e)
+	r := asQueue(&b.queue).Pop(e)
 	if r == mpsc.Empty && x.crowded() {
 		x.giveRoom(b)
-		r = b.queue.Pop(e)
+		r = asQueue(&b.queue).Pop(e)
 	}
 	if r == mpsc.Popped {
 		x.took(b, e)
@@ -754,7 +768,7 @@ func (x *cellExt) took(b *mailbox, e *envelope) {
 		// Given back in groups of what is known to have come, a few
 		// messages, unless a sender could notice.
 		x.freed += e.payloadBytes()
-		if x.freed > 0 && (!b.queue.Ready() || x.freed > b.kind.limitBytes/64) {
+		if x.freed > 0 && (!asQueue(&b.queue).Ready() || x.freed > b.kind.limitBytes/64) {
 			x.bytes.Add(-x.freed)
 			x.freed = 0
 		}
@@ -796,7 +810,7 @@ func (b *mailbox) pushMany(es []envelope) int {
 		x.bytes.Add(-size)
 		return 0
 	}
-	n, first, r := b.queue.PushMany(es)
+	n, first, r := asQueue(&b.queue).PushMany(es)
 	if size > 0 && !r.OK() {
 		x.bytes.Add(-payloadSum(es[n:]))
 	}
@@ -820,7 +834,7 @@ func payloadSum(es []envelope) (n int64) {
 // messages waiting for room.
 type mailboxExt struct {
 	// ring replaces the queue in kinds that drop the oldest. Constant.
-	ring *mpsc.Ring[envelope]
+	ring *ringState
 	// bytes is what the queued messages are charged for MailboxBytes, and freed what
 	// of it the consumer has taken and not given back yet.
 	bytes atomic.Int64

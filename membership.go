@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/overload"
+	"github.com/troupe-go/troupe/internal/syncmap"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -418,7 +419,7 @@ func readMeta(b []byte) (load int64, incarnation uint64, terms []byte) {
 // lostPeers are the nodes that this one has lost its connection to, and when in node
 // time. A connection may have ended for any reason, so nothing is decided by it but
 // where new ids go first.
-type lostPeers struct{ since sync.Map } // name -> int64
+type lostPeers struct{ since syncmap.Map } // name -> int64
 
 func (l *lostPeers) note(node string, up bool, now int64) {
 	if up {

@@ -623,7 +623,7 @@ func (c *cell) openWay(from *cell, number int32) *openWay {
 		return nil
 	}
 	from, fence := speaker(from)
-	if w.from != from || w.fence != fence || w.ownerAt.Load() != c.kind.node.cluster.meta.Applied() || !c.queue.Idle() {
+	if w.from != from || w.fence != fence || w.ownerAt.Load() != c.kind.node.cluster.meta.Applied() || !asQueue(&c.queue).Idle() {
 		return nil
 	}
 	return w

@@ -561,7 +561,7 @@ func (b *batch) fire(t *runner, i int64) (fired int64) {
 	c := f.Value.base.cell
 	if !c.tryAcquire() {
 		if !c.pushSystem(func(c *cell) { c.runTimer(f) }) {
-			c.kind.node.timers.driver.End(f, 1)
+			driverOf(c.kind.node.timers).End(f, 1)
 		}
 		return 1
 	}

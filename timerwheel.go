@@ -20,7 +20,7 @@ import (
 // created it and ends with that instance, so set timers again in OnActivate after a restart or
 // passivation. The zero Timer refers to no timer. A Timer may be copied, and need not be kept.
 type Timer struct {
-	driver *wheel.Driver[timerTarget]
+	timers *nodeTimers
 	place  *wheel.Timer[timerTarget]
 	gen    uint32
 	owner  *Actor // that counts it in later, or nil
@@ -66,7 +66,7 @@ func (a *Actor) After(d time.Duration, fn func(ctx context.Context)) Timer {
 		fn = a.cell.tracedTimer(s, fn)
 	}
 	t := a.addTimer(fn, d, 0, CoalesceSkip)
-	if t.driver != nil {
+	if t.timers != nil {
 		t.owner = a
 	}
 	return t
@@ -88,8 +88,8 @@ func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Ti
 		c.extra().housekeeping = true
 		fn(ctx)
 	}
-	t := Timer{driver: c.kind.node.timers.driver}
-	t.place, t.gen = t.driver.Add(uint64(c.id), timerTarget{fn: func(context.Context) {
+	t := Timer{timers: c.kind.node.timers}
+	t.place, t.gen = driverOf(t.timers).Add(uint64(c.id), timerTarget{fn: func(context.Context) {
 		_ = a.Do(turn) // or the actor is gone
 	}}, d, 0, wheel.Skip)
 	return t
@@ -110,7 +110,7 @@ func (a *Actor) Every(period time.Duration, fn func(ctx context.Context), option
 		option(&o)
 	}
 	t := a.addTimer(fn, o.first, period, o.policy)
-	if t.driver == nil {
+	if t.timers == nil {
 		return Timer{}, errNoSender
 	}
 	return t, nil
@@ -125,8 +125,8 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 	if period == 0 {
 		a.later.Add(1) // before it can fire
 	}
-	t := Timer{driver: a.cell.kind.node.timers.driver}
-	t.place, t.gen = t.driver.Add(uint64(a.cell.id), timerTarget{base: a, fn: fn}, first, period, wheel.Policy(c))
+	t := Timer{timers: a.cell.kind.node.timers}
+	t.place, t.gen = driverOf(t.timers).Add(uint64(a.cell.id), timerTarget{base: a, fn: fn}, first, period, wheel.Policy(c))
 	return t
 }
 
@@ -134,7 +134,7 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 // turn, no firing starts afterwards, even if the timer has already expired. It reports whether
 // there was anything to cancel. Any goroutine may call it.
 func (t Timer) Stop() bool {
-	if t.driver == nil || !t.driver.CancelLife(t.place, t.gen) {
+	if t.timers == nil || !driverOf(t.timers).CancelLife(t.place, t.gen) {
 		return false
 	}
 	if t.owner != nil {
@@ -147,7 +147,7 @@ func (t Timer) Stop() bool {
 // of their actors, in batches.
 type nodeTimers struct {
 	node   *Node
-	driver *wheel.Driver[timerTarget]
+	driver any // see driverOf
 
 	filling *batch // the driver's goroutine alone uses it
 
@@ -178,12 +178,18 @@ func newNodeTimers(n *Node) *nodeTimers {
 	return nt
 }
 
-func (nt *nodeTimers) start() { nt.driver.Start() }
+// driverOf returns the driver. Neither a field nor a method has its type, because every package that
+// uses a Node would compile the wheel again. See "Compile time" in CONTRIBUTING.md.
+func driverOf(nt *nodeTimers) *wheel.Driver[timerTarget] {
+	return nt.driver.(*wheel.Driver[timerTarget])
+}
+
+func (nt *nodeTimers) start() { driverOf(nt).Start() }
 
 // stop lets no firing begin any more, not even of timers that have expired and wait for
 // a worker.
 func (nt *nodeTimers) stop() {
-	nt.driver.Stop()
+	driverOf(nt).Stop()
 	nt.mu.Lock()
 	defer nt.mu.Unlock()
 	for _, b := range nt.open {
@@ -198,7 +204,7 @@ func (n *Node) after(delay time.Duration, c *cell, fn func(c *cell)) {
 
 // afterFunc runs fn on the driver's goroutine; it must not block.
 func (n *Node) afterFunc(delay time.Duration, key uint64, fn func()) {
-	n.timers.driver.Add(key, timerTarget{fn: func(context.Context) { fn() }}, delay, 0, wheel.Skip)
+	driverOf(n.timers).Add(key, timerTarget{fn: func(context.Context) { fn() }}, delay, 0, wheel.Skip)
 }
 
 // deliver gives expired timers to a worker, those of a tick at once: one is woken,
@@ -211,7 +217,7 @@ func (nt *nodeTimers) deliver(fired []timerFiring) {
 			continue
 		}
 		if f.Timer.Begin(f.Gen) > 0 {
-			nt.driver.End(f, 1)
+			driverOf(nt).End(f, 1)
 			f.Value.fn(nil)
 		}
 	}
@@ -246,7 +252,7 @@ func (nt *nodeTimers) emptyLocked() *batch {
 func (nt *nodeTimers) watchLocked() {
 	if !nt.armed {
 		nt.armed = true
-		nt.driver.After(0, &nt.watch, stallTicks*nt.node.cfg.WheelTick)
+		driverOf(nt).After(0, &nt.watch, stallTicks*nt.node.cfg.WheelTick)
 	}
 }
 
@@ -280,7 +286,7 @@ func (nt *nodeTimers) orphans() {
 	defer nt.mu.Unlock()
 	if !nt.dirty {
 		nt.dirty = true
-		nt.driver.After(0, &nt.sweep, sweepAfter)
+		driverOf(nt).After(0, &nt.sweep, sweepAfter)
 	}
 }
 
@@ -290,7 +296,7 @@ func (nt *nodeTimers) sweepOrphans() {
 	nt.mu.Lock()
 	nt.dirty = false
 	nt.mu.Unlock()
-	nt.driver.Sweep(func(v timerTarget) bool { return v.base != nil && v.base.ended.Load() })
+	driverOf(nt).Sweep(func(v timerTarget) bool { return v.base != nil && v.base.ended.Load() })
 }
 
 // runTimer runs the firings that wait, on the actor's turn: later, if the lease does
@@ -311,7 +317,7 @@ func (c *cell) runDue(f timerFiring) {
 	if n == 0 {
 		return
 	}
-	driver := c.kind.node.timers.driver
+	driver := driverOf(c.kind.node.timers)
 	if !c.isInstance(f.Value.base) {
 		driver.CancelLife(f.Timer, f.Gen)
 		return
@@ -451,7 +457,7 @@ func (t *CronTimer) wait(now time.Time) {
 
 func (t *CronTimer) after(timer *wheel.Timer[timerTarget], d time.Duration) {
 	if !t.stopped.Load() {
-		t.node().timers.driver.After(uint64(t.timer.Value.base.cell.id), timer, d)
+		driverOf(t.node().timers).After(uint64(t.timer.Value.base.cell.id), timer, d)
 	}
 }
 
@@ -493,7 +499,7 @@ func (t *CronTimer) Stop() bool {
 	if t.timer.Value.base == nil {
 		return false
 	}
-	driver := t.node().timers.driver
+	driver := driverOf(t.node().timers)
 	far, near := driver.Cancel(&t.far), driver.Cancel(&t.timer)
 	return far || near
 }

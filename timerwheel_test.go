@@ -210,7 +210,7 @@ func TestTimersOnTheTurn(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
 		require.Len(t, fired, before)
-		armed, _ := n.timers.driver.Armed()
+		armed, _ := driverOf(n.timers).Armed()
 		require.Zero(t, armed)
 	})
 }
@@ -397,7 +397,7 @@ func TestTimersReuseTheirMemory(t *testing.T) {
 			time.Sleep(50 * time.Millisecond)
 			synctest.Wait()
 		}
-		places, shards := n.timers.driver.Free()
+		places, shards := driverOf(n.timers).Free()
 		require.LessOrEqual(t, places, 2*shards)
 	})
 }

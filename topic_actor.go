@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"sync"
 	"sync/atomic"
 
+	"github.com/troupe-go/troupe/internal/syncmap"
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
@@ -134,15 +134,15 @@ func (k *kind) checkTopicOwner() error {
 //   - AT5 A subscriber leaves an audience when it unsubscribes, gets a message that it does not
 //     want, or has neither a claim nor a node lease.
 //
-// The tables are sync.Maps because iteration does not block writers, and deleting an entry frees its memory.
+// The tables are syncmap.Maps because iteration does not block writers, and deleting an entry frees its memory.
 type actorTopics struct {
 	node   *Node
 	codecs wire.Cache
 	// used is set with the first entry of a table. Until then, each hook costs one load.
 	used      atomic.Bool
-	audiences sync.Map // owner's Ref -> *audience
-	interests sync.Map // owner's Ref -> *interestSet
-	resuming  sync.Map // subscriber's Ref -> node time of the entry (AT4)
+	audiences syncmap.Map // owner's Ref -> *audience
+	interests syncmap.Map // owner's Ref -> *interestSet
+	resuming  syncmap.Map // subscriber's Ref -> node time of the entry (AT4)
 	reviews   atomic.Int32
 }
 

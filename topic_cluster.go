@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
 // termActorTopics announces actor topics among the terms of a member's kinds, with holdHash.
@@ -110,7 +111,7 @@ func (c *cell) handedOverTopics() {
 // just arrived, or its actor has stopped.
 func (t *actorTopics) adoptClaims() (count int) {
 	n := t.node
-	adopt := func(table *sync.Map, op uint32) {
+	adopt := func(table *syncmap.Map, op uint32) {
 		for key := range table.Range {
 			ref := key.(Ref)
 			k := n.kindOf(ref.Kind)

@@ -406,7 +406,7 @@ func (c *cell) runOne(t *runner) (idle bool) {
 		return false // the handler has asked for something, see cellExt
 	}
 	c.turn = nil // see goIdle
-	if !c.queue.TryIdle() || c.sys.Load() != nil && c.queue.TryAcquire() {
+	if !asQueue(&c.queue).TryIdle() || c.sys.Load() != nil && asQueue(&c.queue).TryAcquire() {
 		c.crowd = crowdRuns
 		return false
 	}
@@ -419,12 +419,12 @@ func (c *cell) runOne(t *runner) (idle bool) {
 func (c *cell) serveSome(t *runner, most int) (n int, r mpsc.PopResult) {
 	defer c.guard(t)
 	for n < most && c.sys.Load() == nil && c.state == stateActive {
-		if !c.queue.Ready() {
-			if r = c.queue.Find(); r != mpsc.Popped {
+		if !asQueue(&c.queue).Ready() {
+			if r = asQueue(&c.queue).Find(); r != mpsc.Popped {
 				return n, r
 			}
 		}
-		e := c.queue.Take()
+		e := asQueue(&c.queue).Take()
 		if x := c.ext.Load(); x != nil {
 			x.took(&c.mailbox, e)
 		}
@@ -448,12 +448,12 @@ func (c *cell) serveOwned(t *runner, most int) (n int, r mpsc.PopResult) {
 	x := c.ext.Load()
 	var row metastore.Row
 	for n < most && c.sys.Load() == nil && c.settled() {
-		if !c.queue.Ready() {
-			if r = c.queue.Find(); r != mpsc.Popped {
+		if !asQueue(&c.queue).Ready() {
+			if r = asQueue(&c.queue).Find(); r != mpsc.Popped {
 				return n, r
 			}
 		}
-		e := c.queue.Take()
+		e := asQueue(&c.queue).Take()
 		x.took(&c.mailbox, e)
 		t.handOn()
 		if !c.allowed(x, e.meta, &row) {

@@ -718,9 +718,9 @@ func (l *lru) ask(ctx context.Context, leave []*cell) {
 // quiet reports whether the cell has neither mail nor a consumer. Any goroutine may call it.
 func (c *cell) quiet() bool {
 	if c.kind.overflow == DropOldest { // not c.ext: a cache miss for each cell of a Lookout's walk
-		return c.ext.Load().ring.Idle()
+		return asRing(c.ext.Load().ring).Idle()
 	}
-	return c.queue.Idle()
+	return asQueue(&c.queue).Idle()
 }
 
 // countIn returns how many of some cells are still active, or again.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/loglimit"
+	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
 // Endpoint implements Transport over byte-stream connections. Create it with New.
@@ -37,7 +38,7 @@ type Endpoint struct {
 	pending  chan struct{} // one token per handshake under way
 	warnedAt time.Time     // owned by the keeper
 	segments sync.Pool     // *segment, shared by all queues
-	expiries sync.Map      // *streamConn -> time.Time, see watchExpiry
+	expiries syncmap.Map   // *streamConn -> time.Time, see watchExpiry
 	relays   relays
 	detours  detours
 

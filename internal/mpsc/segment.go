@@ -45,20 +45,21 @@ type segment[T any] struct {
 	id atomic.Uint64
 }
 
+// largeSegment does not embed its head, so that the compiler generates no methods for it.
 type largeSegment[T any] struct {
-	segment[T]
+	head  segment[T]
 	array [tuning.LargeSlots]slot[T]
 }
 
 // denseSegment is a large segment of small messages.
 type denseSegment[T any] struct {
-	segment[T]
+	head  segment[T]
 	_     [8]byte // as in smallSegment
 	array [tuning.DenseSlots]slot[T]
 }
 
 type smallSegment[T any] struct {
-	segment[T]
+	head  segment[T]
 	_     [8]byte // the allocator adds no header of its own to small objects
 	array [tuning.SmallSlots]slot[T]
 }
@@ -66,20 +67,20 @@ type smallSegment[T any] struct {
 func newSegment[T any](class sizeClass, r ref) *segment[T] {
 	if class == small {
 		s := new(smallSegment[T])
-		s.slots = s.array[:]
-		s.id.Store(uint64(r))
-		return &s.segment
+		s.head.slots = s.array[:]
+		s.head.id.Store(uint64(r))
+		return &s.head
 	}
 	if unsafe.Sizeof(slot[T]{}) <= tuning.DenseBytes {
 		s := new(denseSegment[T])
-		s.slots = s.array[:]
-		s.id.Store(uint64(r))
-		return &s.segment
+		s.head.slots = s.array[:]
+		s.head.id.Store(uint64(r))
+		return &s.head
 	}
 	s := new(largeSegment[T])
-	s.slots = s.array[:]
-	s.id.Store(uint64(r))
-	return &s.segment
+	s.head.slots = s.array[:]
+	s.head.id.Store(uint64(r))
+	return &s.head
 }
 
 // start is the index of the slot that is used first.

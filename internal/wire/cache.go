@@ -7,13 +7,15 @@ import (
 	"sync"
 
 	prim "github.com/troupe-go/troupe/wire"
+
+	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
 // Cache compiles types to codecs, each once, and keeps them. The zero Cache is
 // ready for use. All methods may be called by any goroutine. A Cache must not
 // be copied.
 type Cache struct {
-	codecs sync.Map // reflect.Type -> *Codec; written under mu
+	codecs syncmap.Map // reflect.Type -> *Codec; written under mu
 
 	mu       sync.Mutex
 	messages map[reflect.Type]*message // guarded by mu; complete plans only
