@@ -20,6 +20,7 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
+	"github.com/troupe-go/troupe/internal/txn"
 )
 
 // Node hosts actors in a process. Its lifecycle is New, Register, Start, Stop. Several nodes
@@ -103,6 +104,7 @@ func New(cfg Config) (*Node, error) {
 		stopped:  make(chan struct{}),
 	}
 	n.services.Store(&map[reflect.Type]any{})
+	Provide[txn.Visitor[Ref, Step]](n, visitService{n})
 	// Ids of Local actors begin at the clock: a Ref from before a restart leads to nobody.
 	n.nextLocal.Store(n.begin.UnixMicro())
 	n.turns.New = func() any { return new(runner) }

@@ -16,12 +16,13 @@ import (
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
-// ParseStep returns the step of a kind that has a name. The arguments are those of Node.Call.
-//
-// Used by package jobs; game logic does not need it.
-func (i Inspector) ParseStep(kind, method string, args ...any) Step {
+// visitService starts the visits of package jobs.
+type visitService struct{ node *Node }
+
+// ParseStep implements txn.Visitor.
+func (vs visitService) ParseStep(kind, method string, args ...any) Step {
 	s := Step{to: Ref{Kind: kind}, method: method}
-	m, err := i.node.stepOf(s)
+	m, err := vs.node.stepOf(s)
 	if s.err = err; err != nil {
 		return s
 	}
@@ -33,16 +34,14 @@ func (i Inspector) ParseStep(kind, method string, args ...any) Step {
 	return s
 }
 
-// DescribeStep checks a step of a virtual kind, and returns it without its actor.
-//
-// Used by package jobs; game logic does not need it.
-func (i Inspector) DescribeStep(s Step) (txn.Call, error) {
+// DescribeStep implements txn.Visitor.
+func (vs visitService) DescribeStep(s Step) (txn.Call, error) {
 	if s.err != nil {
 		return txn.Call{}, s.err
 	}
-	m, err := i.node.stepOf(s)
+	m, err := vs.node.stepOf(s)
 	if err == nil {
-		err = i.node.checkTransactionSize(txRequest{Steps: []Step{s}})
+		err = vs.node.checkTransactionSize(txRequest{Steps: []Step{s}})
 	}
 	if err != nil {
 		return txn.Call{}, err
@@ -81,17 +80,13 @@ func (n *Node) stepOf(s Step) (erased, error) {
 	return nil, fmt.Errorf("%w: %s has no step %.64q; its handlers with //troupe:step are %q", ErrUnknownMethod, k.name, s.method, steps)
 }
 
-// Visit runs a step on an actor and stores a job's receipt in the same commit. After an error the
-// outcome may be unknown, and the visit can be repeated. ErrUnknownMethod means that the actor's node
-// runs a version without visits or without the step.
-//
-// Used by package jobs; game logic does not need it.
-func (i Inspector) Visit(ctx context.Context, ref Ref, v txn.Visit) (txn.Visited, error) {
+// Visit implements txn.Visitor.
+func (vs visitService) Visit(ctx context.Context, ref Ref, v txn.Visit) (txn.Visited, error) {
 	m := visitMethod
-	if k := i.node.kindOf(ref.Kind); k != nil && len(k.documentTypes) > 1 {
+	if k := vs.node.kindOf(ref.Kind); k != nil && len(k.documentTypes) > 1 {
 		m = visitAllMethod
 	}
-	return Invoke(ctx, HandleOf(i.node, ref), m, v)
+	return Invoke(ctx, HandleOf(vs.node, ref), m, v)
 }
 
 // visitMethod is a handler that every kind has. It is not an extension of txMethod, because an older

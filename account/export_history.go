@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/ormtag"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
@@ -34,7 +35,7 @@ type exportedEntry struct {
 // exportHistory returns the history of all documents of a player, newest first.
 func (a *Accounts) exportHistory(ctx context.Context, player troupe.Ref) ([]exportedEntry, error) {
 	fields, public := a.documentFields(), make(map[string]reflect.Type)
-	for _, t := range a.db.Journal().Types {
+	for _, t := range private.Of(a.db).Journal().Types {
 		if !slices.ContainsFunc(fields, func(f docfield.Field) bool { return f.Secret && f.Data == t.GoType }) {
 			public[t.Documents.Name] = t.GoType
 		}

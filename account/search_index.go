@@ -29,6 +29,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -136,7 +137,7 @@ type searchIndex struct {
 }
 
 func (x *searchIndex) open(ctx context.Context, node *troupe.Node, db *orm.DB) error {
-	store := db.Journal().Store
+	store := private.Of(db).Store()
 	if !store.Capabilities().Inserts {
 		return nil
 	}

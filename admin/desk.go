@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // Config configures a Desk. With the zero Config, only requests from the local machine are
@@ -47,6 +48,8 @@ type Config struct {
 // Desk is the admin server of a node. It serves the pages that are mounted on it. Its methods
 // are safe for concurrent use.
 type Desk struct {
+	privateHolder
+
 	node   *troupe.Node
 	cfg    Config
 	log    *slog.Logger
@@ -74,6 +77,7 @@ func Join(node *troupe.Node, cfg Config) (*Desk, error) {
 		node: node, cfg: cfg, log: cfg.Logger, origin: http.NewCrossOriginProtection(),
 		pages: make(map[string]http.Handler), answers: make(map[string]*answerer),
 	}
+	d.privateHolder = private.Hold[private.Desk](privateDesk{d})
 	if d.log == nil {
 		d.log = node.Logger()
 	}
@@ -114,13 +118,16 @@ func (d *Desk) Mount(name string, page http.Handler) {
 	d.mount(name, page)
 }
 
-// MountAPI is Mount for requests that no page belongs to, such as those of commands. It serves
-// api under "_" + name + "/", and Pages omits it.
-func (d *Desk) MountAPI(name string, api http.Handler) {
+type privateHolder = private.Holder[private.Desk]
+
+// privateDesk implements private.Desk.
+type privateDesk struct{ desk *Desk }
+
+func (p privateDesk) MountAPI(name string, api http.Handler) {
 	if !pageName.MatchString(name) {
 		panic(fmt.Sprintf("admin: invalid API name %q", name))
 	}
-	d.mount("_"+name, api)
+	p.desk.mount("_"+name, api)
 }
 
 func (d *Desk) mount(name string, page http.Handler) {

@@ -47,7 +47,7 @@ func (d *Desk) serveErrors() {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /list", d.listErrors)
 	mux.HandleFunc("POST /acknowledge", d.serveAcknowledge)
-	d.MountAPI(errorlog.API, mux)
+	privateDesk{d}.MountAPI(errorlog.API, mux)
 }
 
 func errorFinding(e errorlog.Entry, node string, unsaved error) Finding {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/errorlog"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/server"
@@ -52,13 +53,13 @@ func (c *Charts) setUp(_ context.Context, s *server.Server) error {
 	if err != nil {
 		return err
 	}
-	s.HandleCommand("charts apply", func(ctx context.Context, by server.Command) (string, error) { return c.applyFiles(ctx, set, by) })
-	s.HandleCommand("charts add-new", func(ctx context.Context, by server.Command) (string, error) { return c.addNew(ctx, set, by) })
+	commands.Handle(s, "charts apply", func(ctx context.Context, by commands.Call) (string, error) { return c.applyFiles(ctx, set, by) })
+	commands.Handle(s, "charts add-new", func(ctx context.Context, by commands.Call) (string, error) { return c.addNew(ctx, set, by) })
 	return nil
 }
 
 // applyFiles applies this node's chart files.
-func (c *Charts) applyFiles(ctx context.Context, set *rollout.Set, by server.Command) (outcome string, err error) {
+func (c *Charts) applyFiles(ctx context.Context, set *rollout.Set, by commands.Call) (outcome string, err error) {
 	if err := c.reload(); err != nil {
 		return "", err
 	}
@@ -78,7 +79,7 @@ func (c *Charts) applyFiles(ctx context.Context, set *rollout.Set, by server.Com
 }
 
 // addNew applies the active version with this node's saved edits and the build's new charts.
-func (c *Charts) addNew(ctx context.Context, set *rollout.Set, by server.Command) (outcome string, err error) {
+func (c *Charts) addNew(ctx context.Context, set *rollout.Set, by commands.Call) (outcome string, err error) {
 	files, based, err := c.Edited(ctx, set)
 	if err != nil {
 		return "", err

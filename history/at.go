@@ -116,7 +116,7 @@ func (b *book) stateAt(ctx context.Context, owner string, doc document, t time.T
 }
 
 // versionOf returns the oldest version of the type in which a row is known to have had the given state.
-func versionOf(typ *orm.JournalType, row orm.Row, state journal.State) int {
+func versionOf(typ *documentType, row orm.Row, state journal.State) int {
 	if row.Schema == typ.Version {
 		return row.Schema
 	}

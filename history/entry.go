@@ -13,6 +13,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/audit"
 	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -53,8 +54,9 @@ const CauseGap = "gap"
 
 // book is the stored history of a DB.
 type book struct {
-	db *orm.DB
-	orm.Journal
+	db    *orm.DB
+	store orm.Store
+	private.Journal[orm.Table, orm.Row]
 	// lastAction saves the lookups for the many entries of a job.
 	lastAction atomic.Pointer[audit.Entry]
 }
@@ -63,19 +65,21 @@ func open(db *orm.DB) (*book, error) {
 	if db == nil {
 		return nil, fmt.Errorf("history: %w: the *orm.DB is nil", orm.ErrConfig)
 	}
-	return &book{db: db, Journal: db.Journal()}, nil
+	return &book{db: db, store: private.Of(db).Store(), Journal: private.Of(db).Journal()}, nil
 }
+
+type documentType = private.JournalType[orm.Table, orm.Row]
 
 // document is one row of a type with history.
 type document struct {
-	typ *orm.JournalType
+	typ *documentType
 	key string
 }
 
 func (d document) name() string { return d.typ.Documents.Name + " " + d.key }
 
 // typeNamed returns nil if the program has no such type with history.
-func (b *book) typeNamed(name string) *orm.JournalType {
+func (b *book) typeNamed(name string) *documentType {
 	for i := range b.Types {
 		if b.Types[i].Documents.Name == name {
 			return &b.Types[i]
@@ -119,7 +123,7 @@ func parseLink(row orm.Row) (link journal.Link, err error) {
 // newest returns the last rows whose keys are prefix and a suffix that is less than before, in
 // descending order. It reads one range of the primary key.
 func (b *book) newest(ctx context.Context, table *orm.Table, prefix, before string, limit int) ([]orm.Row, error) {
-	rows, err := b.Store.Find(ctx, table, orm.Query{Desc: true, After: &orm.Position{Key: prefix + before}, Limit: limit})
+	rows, err := b.store.Find(ctx, table, orm.Query{Desc: true, After: &orm.Position{Key: prefix + before}, Limit: limit})
 	if err != nil {
 		return nil, fmt.Errorf("history: read %s: %w", table.Name, err)
 	}
@@ -141,7 +145,7 @@ func (b *book) row(ctx context.Context, table *orm.Table, key string) (orm.Row, 
 }
 
 // entryOf decodes a row of a type's records. Fields have their stored names.
-func (b *book) entryOf(ctx context.Context, typ *orm.JournalType, row orm.Row) (Entry, error) {
+func (b *book) entryOf(ctx context.Context, typ *documentType, row orm.Row) (Entry, error) {
 	e := Entry{Document: typ.Documents.Name, Version: row.Schema}
 	var ok bool
 	if e.Key, e.ID, ok = journal.SplitKey(row.Key); !ok {

@@ -83,7 +83,7 @@ func removal(table *orm.Table, key string) orm.Write {
 
 // save applies a group of inserts and removals, which cannot be fenced.
 func (b *book) save(ctx context.Context, group orm.Group) error {
-	if _, err := b.Store.Save(ctx, []orm.Group{group}); err != nil {
+	if _, err := b.store.Save(ctx, []orm.Group{group}); err != nil {
 		return fmt.Errorf("history: write %s: %w", group[0].Table.Name, err)
 	}
 	return nil

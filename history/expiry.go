@@ -205,7 +205,7 @@ func (b *book) tables() []*orm.Table {
 // expired returns the removals of the oldest rows before a time, at most limit for each table.
 func (b *book) expired(ctx context.Context, tables []*orm.Table, before time.Time, limit int) (group orm.Group, err error) {
 	for _, table := range tables {
-		rows, err := b.Store.Find(ctx, table, orm.Query{Where: period(time.Time{}, before), OrderBy: journal.TimeColumn, Limit: limit})
+		rows, err := b.store.Find(ctx, table, orm.Query{Where: period(time.Time{}, before), OrderBy: journal.TimeColumn, Limit: limit})
 		if err != nil {
 			return nil, fmt.Errorf("history: read %s: %w", table.Name, err)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -73,7 +74,7 @@ func (s *status) add(sum day) {
 
 // measure returns the number of matching rows, and an estimate of their size.
 func (b *book) measure(ctx context.Context, table *orm.Table, where []orm.Condition) (rows, bytes int64, err error) {
-	sample, err := b.Store.Find(ctx, table, orm.Query{Where: where, OrderBy: journal.TimeColumn, Limit: sampleRows})
+	sample, err := b.store.Find(ctx, table, orm.Query{Where: where, OrderBy: journal.TimeColumn, Limit: sampleRows})
 	if err != nil {
 		return 0, 0, err
 	}
@@ -83,6 +84,6 @@ func (b *book) measure(ctx context.Context, table *orm.Table, where []orm.Condit
 	if len(sample) < sampleRows {
 		return int64(len(sample)), bytes, nil
 	}
-	rows, err = b.Count(ctx, table, where)
+	rows, err = private.Of(b.db).Count(ctx, table, where)
 	return rows, bytes * rows / sampleRows, err
 }

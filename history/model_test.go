@@ -18,6 +18,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -213,7 +214,7 @@ func TestAtAgainstModel(t *testing.T) {
 			_, err := history.Erase(t.Context(), db, actor)
 			require.NoError(t, err)
 		}
-		links, err := db.Journal().Count(t.Context(), db.Journal().Links, nil)
+		links, err := private.Of(db).Count(t.Context(), private.Of(db).Journal().Links, nil)
 		require.NoError(t, err)
 		require.EqualValues(t, seeds, links, "only the marks of the erasures are left")
 	})

@@ -234,10 +234,10 @@ func All(ctx context.Context, db *orm.DB, since, until time.Time) iter.Seq2[Entr
 }
 
 // all reports false if yield has done so.
-func (b *book) all(ctx context.Context, typ *orm.JournalType, where []orm.Condition, yield func(Entry) bool) (bool, error) {
+func (b *book) all(ctx context.Context, typ *documentType, where []orm.Condition, yield func(Entry) bool) (bool, error) {
 	q := orm.Query{Where: where, OrderBy: journal.TimeColumn, Limit: batchRows}
 	for {
-		rows, err := b.Store.Find(ctx, typ.Records, q)
+		rows, err := b.store.Find(ctx, typ.Records, q)
 		if err != nil {
 			return false, fmt.Errorf("history: read %s: %w", typ.Records.Name, err)
 		}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/history"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -200,7 +201,7 @@ func TestLostChangesLeaveNoEntry(t *testing.T) {
 		require.Equal(t, []string{"handler Run Gold:0>1", "handler Run Gold:1>3"}, w.lines(1), "H1")
 
 		w.run(1, earn(100))
-		_, err := w.store.LoadFence(t.Context(), w.db().Journal().Types[0].Documents, "player/1", orm.FirstToken(orm.Fence{Generation: 9}, 1))
+		_, err := w.store.LoadFence(t.Context(), private.Of(w.db()).Journal().Types[0].Documents, "player/1", orm.FirstToken(orm.Fence{Generation: 9}, 1))
 		require.NoError(t, err)
 		require.Len(t, w.lines(1), 2, "H1: a stale activation")
 	})

@@ -25,6 +25,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/history"
 	"github.com/troupe-go/troupe/internal/clustertime"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
@@ -348,7 +349,7 @@ func (w *world) passivate(id int64) {
 // overwrite changes the stored document of an inactive player, as SQL would.
 func (w *world) overwrite(id int64, from, to string) {
 	w.t.Helper()
-	table, key := w.db().Journal().Types[0].Documents, ref(id).String()
+	table, key := private.Of(w.db()).Journal().Types[0].Documents, ref(id).String()
 	token := w.store.Tokens("player")[key]
 	token.Seq++
 	data := strings.Replace(w.store.Documents("player")[key], from, to, 1)

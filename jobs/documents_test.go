@@ -25,9 +25,10 @@ import (
 
 // visitHero visits a hero as a job does that has read its page earlier.
 func (w *world) visitHero(id int64) txn.Outcome {
-	call, err := w.node().Inspect().DescribeStep(payStep(w.node(), 0, 5))
+	visitor, _ := troupe.Service[txn.Visitor[troupe.Ref, troupe.Step]](w.node())
+	call, err := visitor.DescribeStep(payStep(w.node(), 0, 5))
 	require.NoError(w.t, err)
-	visited, err := w.node().Inspect().Visit(w.t.Context(), heroRef(id), txn.Visit{Method: call.Method, Args: call.Args, Job: 1})
+	visited, err := visitor.Visit(w.t.Context(), heroRef(id), txn.Visit{Method: call.Method, Args: call.Args, Job: 1})
 	require.NoError(w.t, err)
 	return visited.Outcome
 }

@@ -222,7 +222,7 @@ func (j *Jobs) parse(ctx context.Context, f *form) (spec, error) {
 	for _, a := range f.Args {
 		args = append(args, troupe.Text(a))
 	}
-	step := j.node.Inspect().ParseStep(typed.Trim(f.Kind), typed.Trim(f.Step), args...)
+	step := j.visitor.ParseStep(typed.Trim(f.Kind), typed.Trim(f.Step), args...)
 	if f.All && len(f.Where) > 0 || f.List != nil && (f.All || len(f.Where) > 0) {
 		return spec{}, invalid("give only one of filters, a list, and all")
 	}

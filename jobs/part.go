@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/txn"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/server"
@@ -38,7 +39,9 @@ func Documents() []*orm.Type {
 type Jobs struct {
 	node     *troupe.Node
 	cfg      Config
-	selector orm.Selector
+	db       *orm.DB
+	selector txn.Selector[troupe.KindInfo, orm.FindOption]
+	visitor  txn.Visitor[troupe.Ref, troupe.Step]
 	reserver txn.Reserver[troupe.Ref] // nil on a standalone node
 	// open has the open jobs while this node hosts the singleton.
 	open   atomic.Pointer[[]Status]
@@ -59,7 +62,8 @@ func Join(node *troupe.Node, cfg Config) (*Jobs, error) {
 	if err := node.Register(troupe.Singleton[runner](kindName)); err != nil {
 		return nil, err
 	}
-	j := &Jobs{node: node, cfg: cfg, selector: orm.Selector{DB: db}}
+	j := &Jobs{node: node, cfg: cfg, db: db, selector: private.Of(db).Selector()}
+	j.visitor, _ = troupe.Service[txn.Visitor[troupe.Ref, troupe.Step]](node) // every node has it
 	if reserver, ok := troupe.Service[txn.Reserver[troupe.Ref]](node); ok {
 		reserver.Announce(j.selector.Versions())
 		j.reserver = reserver

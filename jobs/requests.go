@@ -79,7 +79,7 @@ func (r *runner) get(ctx context.Context, name string) (Status, error) {
 	if e := r.find(name); e != nil && e.doc.Data.Number != 0 {
 		return r.status(e, true), nil
 	}
-	found, err := orm.Find[job](ctx, r.jobs.selector.DB, orm.Where("Name", orm.Eq, name))
+	found, err := orm.Find[job](ctx, r.jobs.db, orm.Where("Name", orm.Eq, name))
 	if err != nil {
 		return Status{}, err
 	}

@@ -104,7 +104,7 @@ func (r *round) run(ctx, proceed context.Context) {
 	if r.readErr != nil {
 		return
 	}
-	ctx = r.origin.Context(ctx, r.jobs.selector.DB)
+	ctx = r.origin.Context(ctx, r.jobs.db)
 	online, offline := r.locate()
 	if r.jobs.reserver != nil {
 		release := r.jobs.reserver.Reserve(ctx, offline) // not proceed: a pause would leave the claims in doubt
@@ -158,7 +158,7 @@ func (r *round) locate() (online []bool, offline []troupe.Ref) {
 func (r *round) storeOrigin(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	return r.origin.Store(ctx, r.jobs.selector.DB)
+	return r.origin.Store(ctx, r.jobs.db)
 }
 
 // await waits for the time of the next visit. Visits of online actors are evenly spaced, because they
@@ -199,7 +199,7 @@ func (j *Jobs) visit(ctx context.Context, s txn.Selection, key string, v txn.Vis
 			return txn.Visited{Outcome: txn.Missing}, err
 		}
 	}
-	visited, err := j.node.Inspect().Visit(ctx, refOf(s.Kind, key), v)
+	visited, err := j.visitor.Visit(ctx, refOf(s.Kind, key), v)
 	if failed := (*troupe.CallError)(nil); errors.As(err, &failed) {
 		err = failed.Err // the caller knows the actor
 	}

@@ -31,7 +31,7 @@ type index struct {
 
 const (
 	maxRecent = 50
-	// maxLag is the orm.Selector.Lag at which jobs wait: with the default FlushEvery, a change is 5 s old.
+	// maxLag is the txn.Selector.Lag at which jobs wait: with the default FlushEvery, a change is 5 s old.
 	maxLag = 4 * time.Second
 	// saveTimeout bounds a wait for the database on the singleton's turn.
 	saveTimeout = 2 * time.Second

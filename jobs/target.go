@@ -43,7 +43,7 @@ type spec struct {
 	Step      string
 	Args      []byte `troupe:",secret"`
 	Shown     string // Args as text
-	// Keys is the sorted list, in the form of orm.Selector. It is empty for a filter.
+	// Keys is the sorted list, in the form of txn.Selector. It is empty for a filter.
 	Keys []string
 }
 
@@ -65,7 +65,7 @@ const maxFilters = 16
 
 // specify checks a step and a target.
 func (j *Jobs) specify(step troupe.Step, t Target) (s spec, err error) {
-	call, err := j.node.Inspect().DescribeStep(step)
+	call, err := j.visitor.DescribeStep(step)
 	switch {
 	case err != nil:
 		return s, err
@@ -146,7 +146,7 @@ func refOf(kind, key string) troupe.Ref {
 	if name, ok := strings.CutPrefix(key, "@"); ok {
 		return troupe.Ref{Kind: kind, Name: name}
 	}
-	id, _ := strconv.ParseInt(key, 10, 64) // keyOf or orm.Selector has made the key
+	id, _ := strconv.ParseInt(key, 10, 64) // keyOf or txn.Selector has made the key
 	return troupe.ID(kind, id)
 }
 

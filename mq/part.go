@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -67,14 +68,14 @@ func setUp(s *server.Server, cfg Config) error {
 	s.OnStop(q.Stop)
 	s.Share(q)
 	s.Share(restartCheck{q})
-	s.HandleCommand("queue remove-group", q.removeGroupCommand)
-	s.HandleCommand("queue partitions", q.raiseCommand)
+	commands.Handle(s, "queue remove-group", q.removeGroupCommand)
+	commands.Handle(s, "queue partitions", q.raiseCommand)
 	s.Admin().Mount("queue", Handler(q))
 	return nil
 }
 
 // removeGroupCommand implements the command "queue remove-group".
-func (q *Queue) removeGroupCommand(ctx context.Context, c server.Command) (string, error) {
+func (q *Queue) removeGroupCommand(ctx context.Context, c commands.Call) (string, error) {
 	group, event := c.Args[0], c.Args[1]
 	existed, err := q.removeGroup(ctx, group, event)
 	if err != nil {

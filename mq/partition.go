@@ -88,8 +88,8 @@ func (p partition) reader() troupe.Ref {
 	return troupe.ID(partitionKind, int64(p))
 }
 
-// Raise records a raise of the number of partitions. Applications do not need it.
-type Raise struct {
+// raiseRecord records an increase of the number of partitions.
+type raiseRecord struct {
 	// To is the new number.
 	To int `troupe:"1"`
 	// Ends has the end of each stream that was in use (M12). Until the raise is complete, the ends can
@@ -99,10 +99,10 @@ type Raise struct {
 	At int64 `troupe:"3"`
 }
 
-func (r *Raise) isComplete() bool { return r != nil && r.At != 0 }
+func (r *raiseRecord) isComplete() bool { return r != nil && r.At != 0 }
 
 // raises is ReaderData.Raises. Only the last raise can be under way.
-type raises []Raise
+type raises []raiseRecord
 
 func (r raises) isUnderWay() bool { return len(r) > 0 && !r[len(r)-1].isComplete() }
 
@@ -134,7 +134,7 @@ func (r raises) partitions() []partition {
 }
 
 // endOf returns the raise that ends a stream, or nil, and that end.
-func (r raises) endOf(p partition) (*Raise, troupe.Mark) {
+func (r raises) endOf(p partition) (*raiseRecord, troupe.Mark) {
 	for i := range r {
 		if len(r[i].Ends) == p.among() {
 			return &r[i], r[i].Ends[p.index()]

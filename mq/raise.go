@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/server"
+	"github.com/troupe-go/troupe/internal/commands"
 )
 
 // raiseTime bounds the command that raises the partitions, and the preparation of any raise.
@@ -54,7 +54,7 @@ func (q *Queue) beginRaise(ctx context.Context, count int) error {
 	defer cancel()
 	var delay error
 	for {
-		refusal, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), raiseMethod, Raise{To: count})
+		refusal, err := troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), raiseMethod, raiseRecord{To: count})
 		switch {
 		case errors.Is(err, troupe.ErrTimeout), errors.Is(err, troupe.ErrUnreachable), errors.Is(err, troupe.ErrBackpressure):
 			delay = cmp.Or(delay, err)
@@ -76,7 +76,7 @@ func (q *Queue) beginRaise(ctx context.Context, count int) error {
 }
 
 // raiseCommand implements the command "queue partitions".
-func (q *Queue) raiseCommand(ctx context.Context, c server.Command) (string, error) {
+func (q *Queue) raiseCommand(ctx context.Context, c commands.Call) (string, error) {
 	count, err := strconv.Atoi(c.Args[0])
 	if err != nil {
 		return "", fmt.Errorf("%w: %.40q partitions: want 2, 4, 8, 16 or 32", troupe.ErrBadArguments, c.Args[0])
@@ -113,21 +113,21 @@ func notYet(format string, args ...any) raiseRefusal {
 }
 
 // raiseMethod begins a raise.
-var raiseMethod = &troupe.Method[Raise, raiseRefusal]{
+var raiseMethod = &troupe.Method[raiseRecord, raiseRefusal]{
 	MethodInfo: troupe.MethodInfo{Name: "Raise", Number: 2},
-	Invoke: func(ctx context.Context, self any, raise *Raise, refusal *raiseRefusal) (err error) {
+	Invoke: func(ctx context.Context, self any, raise *raiseRecord, refusal *raiseRefusal) (err error) {
 		*refusal, err = self.(*reader).raise(ctx, raise.To)
 		return err
 	},
 }
 
 // completeMethod saves the final ends of the raise that is under way.
-var completeMethod = &troupe.Method[Raise, struct{}]{
+var completeMethod = &troupe.Method[raiseRecord, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Complete", Number: 3},
-	Invoke: func(ctx context.Context, self any, raise *Raise, _ *struct{}) error {
+	Invoke: func(ctx context.Context, self any, raise *raiseRecord, _ *struct{}) error {
 		r := self.(*reader)
 		if raised := raises(r.doc.Data.Raises); raised.isUnderWay() && raised.target() == raise.To && len(raise.Ends) == raised.count() {
-			raised[len(raised)-1] = Raise{raise.To, slices.Clone(raise.Ends), time.Now().UnixMicro()}
+			raised[len(raised)-1] = raiseRecord{raise.To, slices.Clone(raise.Ends), time.Now().UnixMicro()}
 			r.Node().Logger().Info("mq: partitions raised", "partitions", raise.To)
 		}
 		return r.doc.Save(ctx)
@@ -164,7 +164,7 @@ func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
 	}
 	r.preparing = preparation{}
 	// A failed save may have reached the database, where nodes read it. So it is never taken back.
-	r.doc.Data.Raises = append(r.doc.Data.Raises, Raise{To: count, Ends: ends})
+	r.doc.Data.Raises = append(r.doc.Data.Raises, raiseRecord{To: count, Ends: ends})
 	r.reading.raising.Store(true)
 	return raiseRefusal{}, r.doc.Save(ctx)
 }
@@ -266,6 +266,6 @@ func (r *reading) complete(raised raises) error {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, 5*askTime)
 	defer cancel()
-	_, err = troupe.Invoke(ctx, troupe.HandleOf(r.q.node, mainStream.reader()), completeMethod, Raise{To: raised.target(), Ends: ends})
+	_, err = troupe.Invoke(ctx, troupe.HandleOf(r.q.node, mainStream.reader()), completeMethod, raiseRecord{To: raised.target(), Ends: ends})
 	return err
 }

@@ -30,7 +30,7 @@ type ReaderData struct {
 	// Layout lists the nodes that run the servers.
 	Layout Layout
 	// Raises lists the raises of the number of partitions. Only the main stream's reader has them.
-	Raises []Raise `orm:"omitzero"`
+	Raises []raiseRecord `orm:"omitzero"`
 }
 
 // reader is one actor in the cluster for each stream. It reads the stream in order and has each letter

@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -126,7 +127,7 @@ func (r *reading) sweep() {
 		if r.q.view.known().count() != r.part.among() {
 			return nil, nil
 		}
-		refs, err := db.DueAmong(ctx, r.q.cfg.clock.Due(), limit, r.part.has)
+		refs, err := private.Of(db).DueAmong(ctx, r.q.cfg.clock.Due(), limit, r.part.has)
 		if failed && err == nil {
 			r.resume()
 		}

@@ -101,7 +101,7 @@ func (q *Queue) withoutStored(ctx context.Context, raised raises, from troupe.Re
 }
 
 // lookUp returns a sender's last message up to the end that a raise has given to s. That never changes.
-func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *Raise) (position, error) {
+func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *raiseRecord) (position, error) {
 	key := positionKey{chain{who.address, s.part}, true}
 	if found, ok := q.positions.get(key); ok {
 		return found, nil

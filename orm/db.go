@@ -14,6 +14,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/loglimit"
+	"github.com/troupe-go/troupe/internal/private"
 )
 
 // DB binds document types to a store and writes changes in the background. One DB serves all actors
@@ -25,6 +26,7 @@ import (
 // writes fences. Another goroutine occasionally checks for renamed kinds.
 type DB struct {
 	identityHolder
+	privateHolder
 
 	store   Store
 	cfg     Config
@@ -90,6 +92,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
+	db.privateHolder = private.Hold[privateMethods](privateDB{db})
 	owner := newIdentityStore(db)
 	db.identityHolder = identity.Hold(owner)
 	if err := identity.Precheck(ctx, owner); err != nil {

@@ -20,15 +20,12 @@ import (
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
-// Selector lists stored actors in the order of their keys, without decoding their documents. Its
-// methods may be called from any goroutine. Those with a context block on the database.
-//
-// Used by package jobs; applications do not need it.
-type Selector struct{ DB *DB }
+// selector lists stored actors for package jobs.
+type selector struct{ db *DB }
 
 // typesOf returns the document types of the Doc fields of an actor's struct, those with an Outbox first.
-func (s Selector) typesOf(kind troupe.KindInfo) (types []*Type) {
-	types = s.DB.registered(docfield.PersistentTypes(docfield.Of(kind.Type)))
+func (s selector) typesOf(kind troupe.KindInfo) (types []*Type) {
+	types = s.db.registered(docfield.PersistentTypes(docfield.Of(kind.Type)))
 	slices.SortStableFunc(types, func(a, b *Type) int {
 		_, first, _ := a.outbox()
 		_, second, _ := b.outbox()
@@ -37,9 +34,9 @@ func (s Selector) typesOf(kind troupe.KindInfo) (types []*Type) {
 	return types
 }
 
-// Versions returns a digest of the versions of the document types. Types of version 1 do not count.
-func (s Selector) Versions() (digest uint32) {
-	for _, t := range s.DB.types {
+// Versions implements txn.Selector.
+func (s selector) Versions() (digest uint32) {
+	for _, t := range s.db.types {
 		if t.version > 1 {
 			digest += crc32.ChecksumIEEE(fmt.Appendf(nil, "%s %d", t.name, t.version))
 		}
@@ -47,8 +44,8 @@ func (s Selector) Versions() (digest uint32) {
 	return digest
 }
 
-// Fields returns the paths of the indexed fields of a kind's documents, without those of the Outbox.
-func (s Selector) Fields(kind troupe.KindInfo) []string {
+// Fields implements txn.Selector.
+func (s selector) Fields(kind troupe.KindInfo) []string {
 	paths := []string{}
 	for _, typ := range s.typesOf(kind) {
 		for _, x := range typ.indexes {
@@ -60,11 +57,10 @@ func (s Selector) Fields(kind troupe.KindInfo) []string {
 	return paths
 }
 
-// Select checks that jobs can visit a kind, and resolves Where options. If document is nil, it
-// takes the first document of the kind that has all fields of the options.
-func (s Selector) Select(kind troupe.KindInfo, document reflect.Type, where []FindOption) (txn.Selection, error) {
-	if s.DB.swapper == nil {
-		return txn.Selection{}, noTransactionsError{s.DB.store}
+// Select implements txn.Selector.
+func (s selector) Select(kind troupe.KindInfo, document reflect.Type, where []FindOption) (txn.Selection, error) {
+	if s.db.swapper == nil {
+		return txn.Selection{}, noTransactionsError{s.db.store}
 	}
 	types := s.typesOf(kind)
 	if !slices.ContainsFunc(types, (*Type).hasOutbox) {
@@ -126,9 +122,9 @@ type keyRange struct {
 	where  []Condition
 }
 
-func (s Selector) resolve(sel txn.Selection) (r keyRange, err error) {
-	r.db = s.DB
-	for _, typ := range s.DB.types {
+func (s selector) resolve(sel txn.Selection) (r keyRange, err error) {
+	r.db = s.db
+	for _, typ := range s.db.types {
 		if typ.name == sel.Document {
 			r.typ = typ
 		}
@@ -153,21 +149,21 @@ func (s Selector) resolve(sel txn.Selection) (r keyRange, err error) {
 		}
 		r.where = append(r.where, c)
 	}
-	zero, err := s.DB.keyOf(troupe.Ref{Kind: sel.Kind})
+	zero, err := s.db.keyOf(troupe.Ref{Kind: sel.Kind})
 	r.prefix = strings.TrimSuffix(zero, "0")
 	return r, err
 }
 
 // ranges returns the tables of a selection: that of its filters or, without filters, all of its kind.
-func (s Selector) ranges(sel txn.Selection) ([]keyRange, error) {
+func (s selector) ranges(sel txn.Selection) ([]keyRange, error) {
 	first, err := s.resolve(sel)
 	if err != nil {
 		return nil, err
 	}
 	ranges := []keyRange{first}
-	for _, typ := range s.DB.registered(sel.Types) {
+	for _, typ := range s.db.registered(sel.Types) {
 		if typ != first.typ && len(sel.Filters) == 0 {
-			ranges = append(ranges, keyRange{db: s.DB, typ: typ, prefix: first.prefix})
+			ranges = append(ranges, keyRange{db: s.db, typ: typ, prefix: first.prefix})
 		}
 	}
 	return ranges, nil
@@ -188,9 +184,8 @@ func (r keyRange) isActor(key string) bool {
 	return ok && strings.HasPrefix(key, r.prefix)
 }
 
-// Next returns up to limit selected actors after a key, from the next limit rows of each table. Keys have
-// no kind: "42" or "@name". The empty key starts at the beginning. next is empty after the last row.
-func (s Selector) Next(ctx context.Context, sel txn.Selection, after string, limit int) (keys []string, next string, err error) {
+// Next implements txn.Selector.
+func (s selector) Next(ctx context.Context, sel txn.Selection, after string, limit int) (keys []string, next string, err error) {
 	ranges, err := s.ranges(sel)
 	if err != nil {
 		return nil, "", err
@@ -218,8 +213,8 @@ func (s Selector) Next(ctx context.Context, sel txn.Selection, after string, lim
 	return keys, next, nil
 }
 
-// Has reports whether the actor with a key of Next is stored. It ignores the filters.
-func (s Selector) Has(ctx context.Context, sel txn.Selection, key string) (bool, error) {
+// Has implements txn.Selector.
+func (s selector) Has(ctx context.Context, sel txn.Selection, key string) (bool, error) {
 	sel.Filters = nil
 	ranges, err := s.ranges(sel)
 	if err != nil {
@@ -229,11 +224,11 @@ func (s Selector) Has(ctx context.Context, sel txn.Selection, key string) (bool,
 	for _, r := range ranges {
 		types = append(types, r.typ)
 	}
-	return s.DB.isStored(ctx, types, ranges[0].prefix+key)
+	return s.db.isStored(ctx, types, ranges[0].prefix+key)
 }
 
-// KeyForms reports whether the kind has stored actors with integer ids, and with names.
-func (s Selector) KeyForms(ctx context.Context, sel txn.Selection) (ids, names bool, err error) {
+// KeyForms implements txn.Selector.
+func (s selector) KeyForms(ctx context.Context, sel txn.Selection) (ids, names bool, err error) {
 	sel.Filters = nil
 	ranges, err := s.ranges(sel)
 	if err != nil {
@@ -257,10 +252,8 @@ func (s Selector) KeyForms(ctx context.Context, sel txn.Selection) (ids, names b
 // maxExactCount is the size of a table above which Count does not read it to merge it with others.
 const maxExactCount = 50_000
 
-// Count returns the number of selected actors. It reads the rows if other kinds share a table, or if
-// the actors are in several tables. If one of several tables has more than 50,000 actors, it returns
-// the count of the largest table, which is a lower bound.
-func (s Selector) Count(ctx context.Context, sel txn.Selection) (n int64, err error) {
+// Count implements txn.Selector.
+func (s selector) Count(ctx context.Context, sel txn.Selection) (n int64, err error) {
 	ranges, err := s.ranges(sel)
 	if err != nil {
 		return 0, err
@@ -300,8 +293,7 @@ func (r keyRange) count(ctx context.Context) (n int64, counted bool, err error) 
 	return n, true, err
 }
 
-// Lag returns by how much the oldest unsaved change of this node is older than Config.FlushEvery.
-// It ignores documents that the database refuses while it accepts others.
-func (s Selector) Lag() time.Duration {
-	return max(0, s.DB.oldest(time.Now(), false)-s.DB.cfg.FlushEvery)
+// Lag implements txn.Selector.
+func (s selector) Lag() time.Duration {
+	return max(0, s.db.oldest(time.Now(), false)-s.db.cfg.FlushEvery)
 }

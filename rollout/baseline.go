@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -17,20 +18,24 @@ import (
 // older nodes refuse a record with a field that they do not know.
 const doBaseline = "baseline"
 
-// AddBaseline records that the applied versions take the built-in files with this [ID] into account.
-// A later build that does not find its own ID in [Set.Baselines] has files that no operator has
-// seen. A baseline is kept as long as an entry of the history.
-func (s *Set) AddBaseline(ctx context.Context, id string) error {
+type privateHolder = private.Holder[private.Set]
+
+// privateSet implements private.Set.
+type privateSet struct{ set *Set }
+
+func (p privateSet) AddBaseline(ctx context.Context, id string) error {
 	if id == "" || len(id) > idDigits {
 		return fmt.Errorf("%w: %.40q is not the ID of a version", ErrConfig, id)
 	}
-	if err := s.ask(ctx, "AddBaseline", nil, id); !errors.Is(err, troupe.ErrUnknownMethod) { // during a rolling upgrade
+	if err := p.set.ask(ctx, "AddBaseline", nil, id); !errors.Is(err, troupe.ErrUnknownMethod) { // during a rolling upgrade
 		return err
 	}
 	return nil
 }
 
-// Baselines returns the IDs of [Set.AddBaseline]. With a database, it also works before Node.Start.
+// Baselines returns the [ID] of each set of built-in files that the applied versions take into account.
+// A build that does not find its own ID has files that no operator has seen. A baseline is kept as
+// long as an entry of the history. With a database, Baselines also works before Node.Start.
 func (s *Set) Baselines(ctx context.Context) ([]string, error) {
 	var ids []string
 	err := s.ask(ctx, "Baselines", &ids)
@@ -47,7 +52,7 @@ func (s *Set) Baselines(ctx context.Context) ([]string, error) {
 	return page.Items[0].Data.baselines(), nil
 }
 
-// AddBaseline serves Set.AddBaseline.
+// AddBaseline serves privateSet.AddBaseline.
 func (k *keeper) AddBaseline(ctx context.Context, id string) error {
 	if slices.Contains(k.doc.Data.baselines(), id) {
 		return nil

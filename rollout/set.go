@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -40,6 +41,8 @@ var (
 // Set is a node's handle to a named set of files whose versions all nodes share. It is safe for
 // concurrent use.
 type Set struct {
+	privateHolder
+
 	node  *troupe.Node
 	name  string
 	hooks hooks
@@ -171,6 +174,7 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 		node: node, name: name, poke: make(chan struct{}, 1), deadly: make(chan harm, 1), busy: make(chan struct{}, 1),
 		versions: make(map[string]*Version), refused: make(map[issue]string), born: rand.Text(),
 	}
+	s.privateHolder = private.Hold[private.Set](privateSet{s})
 	for _, h := range hook {
 		h(&s.hooks)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/commands"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/internal/typed"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -28,37 +29,15 @@ const (
 	voterQuery = "server.voter-command"
 )
 
-// Command is an operator's request to run an action on this server.
-type Command struct {
-	// Args has as many arguments as the command takes.
-	Args      []string
-	User, Why string
-}
-
-// commandHandler is shared by HandleCommand.
-type commandHandler struct {
-	name string
-	run  func(context.Context, Command) (string, error)
-}
-
-// HandleCommand implements one of the operator's commands that belong to a part, such as "charts
-// apply". The server checks the permission Operate, and audits the action and the outcome that
-// run returns.
-//
-// Used by the parts of the library; a game adds its own actions as admin pages.
-func (s *Server) HandleCommand(name string, run func(ctx context.Context, c Command) (outcome string, err error)) {
-	s.Share(commandHandler{name, run})
-}
-
-func (s *Server) commandHandler(name string) (commandHandler, bool) {
+func (s *Server) commandHandler(name string) (commands.Handler, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, v := range s.shared {
-		if h, ok := v.(commandHandler); ok && h.name == name {
+		if h, ok := v.(commands.Handler); ok && h.Name == name {
 			return h, true
 		}
 	}
-	return commandHandler{}, false
+	return commands.Handler{}, false
 }
 
 // mountCommands serves the commands for a running server.
@@ -68,13 +47,13 @@ func (s *Server) mountCommands() {
 	mux.HandleFunc("GET /check-restart", func(w http.ResponseWriter, r *http.Request) { admin.WriteJSON(w, s.checkRestart(r.Context())) })
 	mux.HandleFunc("POST /run", s.serveCommand)
 	mux.HandleFunc("POST /backup", s.serveBackup)
-	s.desk.MountAPI(commands.API, mux)
+	private.Of(s.desk).MountAPI(commands.API, mux)
 
 	s.desk.Answer(restartQuery, s.answerRestartQuery)
-	s.HandleCommand("reindex", s.reindex)
-	s.HandleCommand("stub enable", s.enableStub)
+	commands.Handle(s, "reindex", s.reindex)
+	commands.Handle(s, "stub enable", s.enableStub)
 	for _, name := range []string{"voters add", "voters remove", "voters replace", "upgrade hold", "upgrade confirm"} {
-		s.HandleCommand(name, func(ctx context.Context, c Command) (string, error) {
+		commands.Handle(s, name, func(ctx context.Context, c commands.Call) (string, error) {
 			return s.onVoter(ctx, commands.Request{Command: name, Args: c.Args})
 		})
 	}
@@ -89,7 +68,7 @@ func (s *Server) mountCommands() {
 
 var errNoDatabase = errors.New("this server has no database, because it has no document types")
 
-func (s *Server) reindex(ctx context.Context, _ Command) (string, error) {
+func (s *Server) reindex(ctx context.Context, _ commands.Call) (string, error) {
 	if s.db == nil {
 		return "", errNoDatabase
 	}
@@ -103,7 +82,7 @@ func (s *Server) reindex(ctx context.Context, _ Command) (string, error) {
 	return "The indexed fields of all documents are current.", s.db.Reindex(ctx)
 }
 
-func (s *Server) enableStub(ctx context.Context, c Command) (string, error) {
+func (s *Server) enableStub(ctx context.Context, c commands.Call) (string, error) {
 	node, kind := s.node.Name(), c.Args[0]
 	outcome := fmt.Sprintf("%s hosts %s.", node, kind)
 	hosts := func(m troupe.Member) bool { return m.Name == node && slices.Contains(m.Kinds, kind) }
@@ -152,7 +131,8 @@ func (s *Server) serveCommand(w http.ResponseWriter, r *http.Request) {
 			if !ok {
 				return "", fmt.Errorf("this server does not have the part %q", strings.Fields(request.Command)[0])
 			}
-			if done.Text, err = h.run(ctx, Command{request.Args, user, request.Why}); err != nil {
+			done.Text, err = h.Run(ctx, commands.Call{Args: request.Args, User: user, Why: request.Why})
+			if err != nil {
 				return "", err
 			}
 			return done.Text, nil

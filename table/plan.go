@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/rollout"
 	"github.com/troupe-go/troupe/table/report"
 )
@@ -238,7 +239,7 @@ func (p *Plan) Apply(ctx context.Context, why string, options ...rollout.Option)
 		return err
 	}
 	if p.baseline != "" {
-		if err := p.set.AddBaseline(ctx, p.baseline); err != nil { // the version is applied; at worst, a warning is wrong
+		if err := private.Of(p.set).AddBaseline(ctx, p.baseline); err != nil { // the version is applied; at worst, a warning is wrong
 			p.log.Warn("table: failed to record the built-in tables", "set", p.status.Set, "err", err)
 		}
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/cause"
+	"github.com/troupe-go/troupe/internal/private"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -65,7 +66,7 @@ func hash(text string) string {
 func hashUser(user string) string { return hash(strings.ToLower(user)) }
 
 func createTable(ctx context.Context, db *orm.DB) error {
-	if err := db.Journal().Store.Migrate(ctx, []*orm.Table{table}); err != nil {
+	if err := private.Of(db).Store().Migrate(ctx, []*orm.Table{table}); err != nil {
 		return fmt.Errorf("create %s: %w", table.Name, err)
 	}
 	return nil
@@ -77,7 +78,7 @@ func save(ctx context.Context, db *orm.DB, e Entry) error {
 	if err != nil {
 		return err
 	}
-	store := db.Journal().Store
+	store := private.Of(db).Store()
 	row, err := store.LoadFence(ctx, table, e.ID, orm.FirstToken(orm.Fence{}, 1))
 	if err != nil {
 		return fmt.Errorf("write %s: %w", table.Name, err)
@@ -96,7 +97,7 @@ func save(ctx context.Context, db *orm.DB, e Entry) error {
 
 // read returns the last entries whose IDs are less than before, in descending order.
 func read(ctx context.Context, db *orm.DB, where []orm.Condition, before string, limit int) ([]Entry, error) {
-	store, q := db.Journal().Store, orm.Query{Where: where, Desc: true, After: &orm.Position{Key: before}, Limit: limit}
+	store, q := private.Of(db).Store(), orm.Query{Where: where, Desc: true, After: &orm.Position{Key: before}, Limit: limit}
 	rows, err := store.Find(ctx, table, q)
 	if errors.Is(err, orm.ErrSchema) { // some stores also report an existing table that this process has not opened
 		if err := createTable(ctx, db); err != nil {
@@ -225,7 +226,7 @@ func Redact(ctx context.Context, db *orm.DB, ref troupe.Ref) error {
 	}
 }
 
-func hasHistory(db *orm.DB) bool { return db != nil && db.Journal().Links != nil }
+func hasHistory(db *orm.DB) bool { return db != nil && private.Of(db).Journal().Links != nil }
 
 // Job is a job, with the operator and the reason unless the game has started it.
 type Job struct{ Name, User, Why string }

@@ -57,6 +57,18 @@ type Visited struct {
 	Changes []show.Change `troupe:"3"` // for Tried
 }
 
+// Visitor is a service of each node. Ref and Step are those of package troupe, which this package cannot import.
+type Visitor[Ref, Step any] interface {
+	// ParseStep returns the step of a kind that has a name. The arguments are those of Node.Call.
+	ParseStep(kind, method string, args ...any) Step
+	// DescribeStep checks a step of a virtual kind, and returns it without its actor.
+	DescribeStep(s Step) (Call, error)
+	// Visit runs a step on an actor and stores a job's receipt in the same commit. After an error the
+	// outcome may be unknown, and the visit can be repeated. ErrUnknownMethod means that the actor's node
+	// runs a version without visits or without the step.
+	Visit(ctx context.Context, ref Ref, v Visit) (Visited, error)
+}
+
 // Reserver is a service of each node in a cluster. Ref is troupe.Ref, which this package cannot import.
 type Reserver[Ref any] interface {
 	// Announce publishes a digest of the node's document versions to the cluster. Call it before the node starts.

@@ -20,11 +20,11 @@ import (
 
 func (w *world) visit(id int64, v txn.Visit, script Script) txn.Visited {
 	w.t.Helper()
-	inspector := w.Node(client).Inspect()
-	call, err := inspector.DescribeStep(w.step(0, script))
+	visitor, _ := troupe.Service[txn.Visitor[troupe.Ref, troupe.Step]](w.Node(client))
+	call, err := visitor.DescribeStep(w.step(0, script))
 	require.NoError(w.t, err)
 	v.Method, v.Args = call.Method, call.Args
-	visited, err := inspector.Visit(context.Background(), troupe.ID("account", id), v)
+	visited, err := visitor.Visit(context.Background(), troupe.ID("account", id), v)
 	require.NoError(w.t, err)
 	return visited
 }
@@ -80,11 +80,11 @@ func TestVisitWithLostReply(t *testing.T) {
 				}
 				return nil, errNetwork
 			})
-			inspector := w.Node(client).Inspect()
-			call, err := inspector.DescribeStep(w.step(0, add(10)))
+			visitor, _ := troupe.Service[txn.Visitor[troupe.Ref, troupe.Step]](w.Node(client))
+			call, err := visitor.DescribeStep(w.step(0, add(10)))
 			require.NoError(t, err)
 			v := txn.Visit{Method: call.Method, Args: call.Args, Job: 1, Floor: 1}
-			_, err = inspector.Visit(t.Context(), troupe.ID("account", 0), v)
+			_, err = visitor.Visit(t.Context(), troupe.ID("account", 0), v)
 			require.Equal(t, arrives, err == nil, "%v", err)
 			require.Equal(t, map[bool]txn.Outcome{true: txn.Repeated, false: txn.Committed}[arrives], w.visit(0, v, add(10)).Outcome)
 			w.requireGold(11)

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: MIT
+
+// Package private has the methods that public types offer only to the other packages of troupe.
+// Such a type embeds a Holder under an unexported alias, which adds no name to its API.
+//
+// The type parameters of an interface stand for the types of the package that implements it, which
+// this package cannot import.
+package private
+
+import (
+	"context"
+	"net/http"
+	"reflect"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/journal"
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+// Holder holds the private methods of the struct that embeds it.
+type Holder[T any] struct{ methods T }
+
+// Hold returns the Holder of methods.
+func Hold[T any](methods T) Holder[T] { return Holder[T]{methods} }
+
+func (h Holder[T]) held() T { return h.methods }
+
+// Of returns the private methods of a value that embeds a Holder.
+func Of[T any](owner interface{ held() T }) T { return owner.held() }
+
+// Desk belongs to an admin.Desk.
+type Desk interface {
+	// MountAPI is Mount for requests that no page belongs to, such as those of commands. It serves
+	// api under "_" + name + "/", and Pages omits it.
+	MountAPI(name string, api http.Handler)
+}
+
+// Set belongs to a rollout.Set.
+type Set interface {
+	// AddBaseline records that the applied versions take the built-in files with this rollout.ID into account.
+	AddBaseline(ctx context.Context, id string) error
+}
+
+// DB belongs to an orm.DB.
+type DB[Store, Table, Row, Condition, FindOption any] interface {
+	Store() Store
+	// Count is orm.CountStore.Count for any store.
+	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
+	// DueAmong is Due for the actors that match. It also reads the due rows of the others.
+	DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error)
+	Journal() Journal[Table, Row]
+	Selector() txn.Selector[troupe.KindInfo, FindOption]
+}
+
+// Journal describes the stored history of a DB.
+type Journal[Table, Row any] struct {
+	// Types are the document types with fields that are tagged history. Links is nil if there are none.
+	Types []JournalType[Table, Row]
+	Links *Table
+	// Key returns the document key of an actor, like orm.Doc.Load.
+	Key func(troupe.Ref) (string, error)
+}
+
+// JournalType is a document type with history.
+type JournalType[Table, Row any] struct {
+	GoType             reflect.Type
+	Version            int
+	Documents, Records *Table
+	// State decodes the marked fields of a document. They are zero if the row has no data.
+	State func(Row) (journal.State, error)
+	// Layout has the names of the fields.
+	Layout journal.Layout
+}

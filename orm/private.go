@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: MIT
+
+package orm
+
+import (
+	"context"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/txn"
+)
+
+type (
+	privateMethods = private.DB[Store, Table, Row, Condition, FindOption]
+	privateHolder  = private.Holder[privateMethods]
+)
+
+// privateDB implements private.DB.
+type privateDB struct{ db *DB }
+
+func (p privateDB) Store() Store { return p.db.store }
+
+func (p privateDB) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
+	return count(ctx, p.db.store, table, where)
+}
+
+func (p privateDB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
+	return p.db.DueAmong(ctx, t, limit, match)
+}
+
+func (p privateDB) Journal() private.Journal[Table, Row] {
+	j := private.Journal[Table, Row]{Links: p.db.links, Key: p.db.keyOf}
+	for _, t := range p.db.cfg.Types {
+		if t.records != nil {
+			j.Types = append(j.Types, private.JournalType[Table, Row]{
+				GoType: t.goType, Version: t.version, Documents: t.table, Records: t.records,
+				State: t.storedState, Layout: historyLayoutOf(t.plan),
+			})
+		}
+	}
+	return j
+}
+
+func (p privateDB) Selector() txn.Selector[troupe.KindInfo, FindOption] { return selector(p) }
