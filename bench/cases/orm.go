@@ -76,7 +76,7 @@ func jobCases() []compare.Case {
 		ormCase("orm/job10k/postgres", about, 10_000, compare.Ours, "standalone"),
 		ormCase("orm/job100k/postgres", about, 100_000, compare.Ours),
 		ormCase("orm/joblatency/postgres", "p99 of 1,000 online players, with 1,000 calls and 100 trades a second, while a job at the default rate "+
-			"runs and pauses in turns; three nodes in one process, PostgreSQL", 20_000, compare.Ours),
+			"runs and pauses in turns; three nodes, each a process, and PostgreSQL", 20_000, compare.Ours),
 	}
 	for i := range all {
 		all[i].Long, all[i].Runs, all[i].MaxRounds, all[i].Timeout = true, 1, 3, 20*time.Minute

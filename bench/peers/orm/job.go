@@ -3,7 +3,9 @@
 package main
 
 import (
+	"context"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -33,7 +35,45 @@ type jobGame struct {
 	paid    int64
 }
 
-func startJobGame(b *compare.B, dsn string, nodes int, cfg jobs.Config) *jobGame {
+// jobNode describes one node of a jobGame, also to another process.
+type jobNode struct {
+	Name, Dir, Database, Prefix string
+	Peers                       []troupe.Server
+	Jobs                        jobs.Config
+}
+
+func (n jobNode) newServer(ctx context.Context) (*server.Server, error) {
+	return server.New(ctx, server.Config{
+		Name: "game", Kinds: jobtest.Kinds(), Documents: jobtest.Documents(),
+		Parts:    []server.Part{jobs.Part(n.Jobs), postgres.Part(postgres.Options{Prefix: n.Prefix})},
+		Database: n.Database, DataDir: filepath.Join(n.Dir, n.Name), Peers: n.Peers, HTTP: "off", AdminHTTP: "off",
+		Node: troupe.Config{Name: n.Name, Logger: slog.New(slog.DiscardHandler)},
+	})
+}
+
+const jobNodeRole = "job node"
+
+// serveJobNode is a compare.Role. Its argument is a jobNode in JSON.
+func serveJobNode(ctx context.Context, args []string, ready func(string)) error {
+	var n jobNode
+	if err := json.Unmarshal([]byte(args[0]), &n); err != nil {
+		return err
+	}
+	s, err := n.newServer(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.Abort()
+	ready(n.Name) // Start waits for the other nodes
+	if err := s.Start(ctx); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// startJobGame starts nodes, of which the first local run in this process, and each other in its own.
+func startJobGame(b *compare.B, dsn string, nodes, local int, cfg jobs.Config) *jobGame {
 	opts := postgres.Options{Prefix: "jobbench_" + strings.ToLower(rand.Text()[:8]) + "_"}
 	b.Cleanup(func() { dropTables(b, dsn, opts.Prefix) })
 	store, err := postgres.Open(b.Context, dsn, opts)
@@ -50,12 +90,14 @@ func startJobGame(b *compare.B, dsn string, nodes int, cfg jobs.Config) *jobGame
 	}
 	g := &jobGame{b: b}
 	for i := range nodes {
-		name := fmt.Sprint("n", i)
-		s, err := server.New(b.Context, server.Config{
-			Name: "game", Kinds: jobtest.Kinds(), Documents: jobtest.Documents(), Parts: []server.Part{jobs.Part(cfg), postgres.Part(opts)},
-			Database: dsn, DataDir: filepath.Join(dir, name), Peers: peers, HTTP: "off", AdminHTTP: "off",
-			Node: troupe.Config{Name: name, Logger: slog.New(slog.DiscardHandler)},
-		})
+		n := jobNode{Name: fmt.Sprint("n", i), Dir: dir, Database: dsn, Prefix: opts.Prefix, Peers: peers, Jobs: cfg}
+		if i >= local {
+			description, err := json.Marshal(n)
+			compare.Must(err)
+			b.Start(jobNodeRole, string(description))
+			continue
+		}
+		s, err := n.newServer(b.Context)
 		compare.Must(err)
 		g.servers = append(g.servers, s)
 	}
@@ -107,7 +149,7 @@ func (g *jobGame) isDone(name string) bool {
 // jobRate returns the work of one job over all players. It reports the largest live heap.
 func jobRate(dsn string, nodes int) func(b *compare.B) func(n int) {
 	return func(b *compare.B) func(n int) {
-		g := startJobGame(b, dsn, nodes, jobs.Config{Rate: -1})
+		g := startJobGame(b, dsn, nodes, nodes, jobs.Config{Rate: -1})
 		return func(int) {
 			heap, peak := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, uint64(0)
 			for name := g.pay(); !g.isDone(name); time.Sleep(50 * time.Millisecond) {
@@ -147,7 +189,7 @@ func (g *jobGame) play(online int64, l *latencies) {
 	}
 	for i, began := 0, time.Now(); i < int(jobPhase/time.Millisecond); i++ {
 		time.Sleep(time.Until(began.Add(time.Duration(i) * time.Millisecond)))
-		n := g.servers[i%len(g.servers)].Node()
+		n := g.node()
 		timed(&l.calls, func() error {
 			_, err := jobtest.PlayerOf(n, 1+mathrand.Int64N(online)).Play(g.b.Context)
 			return err
@@ -162,7 +204,7 @@ func (g *jobGame) play(online int64, l *latencies) {
 // jobLatency returns the work of one job at the default rate, which pauses in every second phase.
 func jobLatency(dsn string) func(b *compare.B) func(n int) {
 	return func(b *compare.B) func(n int) {
-		g, online := startJobGame(b, dsn, 3, jobs.Config{}), int64(min(b.N, actors))
+		g, online := startJobGame(b, dsn, 3, 1, jobs.Config{}), int64(min(b.N, actors))
 		shared(int(online), func(i int64) error {
 			_, err := jobtest.PlayerOf(g.node(), i+1).Play(b.Context)
 			return err

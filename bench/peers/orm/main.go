@@ -20,9 +20,16 @@ func main() {
 	child := flag.String("child", "", "CASE,CONTENDER")
 	n := flag.Int("n", 0, "operations per run")
 	runs := flag.Int("runs", 0, "runs; 0: as many as fit")
+	role := flag.Bool("role", false, "be another process of a contender, in the ROLE that follows")
 	flag.Parse()
-	name, who, _ := strings.Cut(*child, ",")
-	if err := compare.RunChild(os.Stdout, all(), name, who, *n, *runs); err != nil {
+	var err error
+	if *role {
+		err = compare.RunRole(map[string]compare.Role{jobNodeRole: serveJobNode}, flag.Args())
+	} else {
+		name, who, _ := strings.Cut(*child, ",")
+		err = compare.RunChild(os.Stdout, all(), name, who, *n, *runs)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}

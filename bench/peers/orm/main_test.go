@@ -12,6 +12,14 @@ import (
 	"github.com/troupe-go/troupe/bench/compare"
 )
 
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && os.Args[1] == "-role" {
+		main()
+		return
+	}
+	m.Run()
+}
+
 // TestCasesRun runs every contender with little work.
 func TestCasesRun(t *testing.T) {
 	for _, c := range all() {
