@@ -250,7 +250,7 @@ package: ## write the last commit's modules into DIR (bin/modules), for `go get`
 	@go -C tools run ./cmd/deps -root .. -write-folder $(abspath $(DIR))
 
 .PHONY: release-check
-release-check: ## `go get` of every module as VERSION=v0.1.0, in an empty module
+release-check: ## install every module and npm package as VERSION=v0.1.0, and test a game from `troupe new`
 	@go -C tools run ./cmd/deps -root .. -release $(VERSION)
 
 .PHONY: release

@@ -149,24 +149,62 @@ func checkRelease(root, version string, dirs []string) (err error) {
 			return err
 		}
 	}
-	return errors.Join(getAll(tmp, proxy, dirs, version), installPackages(tmp, source, version))
+	return errors.Join(getAll(tmp, proxy, dirs, version), checkNewGame(tmp, proxy, version), installPackages(tmp, source, version))
+}
+
+// userEnv returns the environment of a user who gets troupe from the folder proxy. Its module cache
+// is below tmp, because the real cache must not take these files for the released version.
+func userEnv(tmp, proxy string) ([]string, error) {
+	env, err := proxyEnv(tmp, proxy)
+	if err != nil {
+		return nil, err
+	}
+	cache, err := repo.Go(tmp, "env", "GOMODCACHE")
+	if err != nil {
+		return nil, err
+	}
+	from, others, _ := strings.Cut(env[len(env)-1], ",")
+	return append(env, "GOFLAGS=-modcacherw "+os.Getenv("GOFLAGS"), "GOSUMDB=off", "GOBIN="+tmp,
+		"GOMODCACHE="+filepath.Join(tmp, "cache"),
+		from+",file://"+filepath.Join(cache[0], "cache", "download")+","+others), nil
+}
+
+// checkNewGame installs the command, creates a game with it, and runs the game's generator and tests.
+func checkNewGame(tmp, proxy, version string) error {
+	env, err := userEnv(tmp, proxy)
+	if err != nil {
+		return err
+	}
+	game := filepath.Join(tmp, "mygame")
+	for _, command := range [][]string{
+		{"go", "install", repo.ModulePath(commandDir) + "@" + version},
+		{filepath.Join(tmp, "troupe"), "new", game},
+		{"go", "-C", game, "generate", "./..."},
+		{"go", "-C", game, "test", "-vet=off", "./..."},
+	} {
+		if _, err := repo.Output(tmp, env, command[0], command[1:]...); err != nil {
+			return err
+		}
+	}
+	requires, err := siblings(game)
+	if err != nil {
+		return err
+	}
+	for _, m := range requires {
+		if m.Version != version {
+			return fmt.Errorf("%w: the game of troupe new requires %s, want %s", errRelease, m, version)
+		}
+	}
+	return nil
 }
 
 // getAll takes each module from the folder proxy into an empty module of its own below tmp, and
 // checks that `go install` accepts the command.
 func getAll(tmp, proxy string, dirs []string, version string) error {
-	env, err := proxyEnv(tmp, proxy)
+	env, err := userEnv(tmp, proxy)
 	if err != nil {
 		return err
 	}
-	cache, err := repo.Go(tmp, "env", "GOMODCACHE")
-	if err != nil {
-		return err
-	}
-	from, others, _ := strings.Cut(env[len(env)-1], ",")
-	env = append(env, "GOFLAGS=-modcacherw", "GOSUMDB=off",
-		"GOMODCACHE="+filepath.Join(tmp, "cache"), // the real one must not take this for the released version
-		from+",file://"+filepath.Join(cache[0], "cache", "download")+","+others)
 	var errs []error
 	for i, dir := range dirs {
 		user := filepath.Join(tmp, fmt.Sprint("user", i))
@@ -180,6 +218,6 @@ func getAll(tmp, proxy string, dirs []string, version string) error {
 			}
 		}
 	}
-	_, err = repo.Output(tmp, append(env, "GOBIN="+tmp), "go", "install", "-n", repo.ModulePath(commandDir)+"@"+version)
+	_, err = repo.Output(tmp, env, "go", "install", "-n", repo.ModulePath(commandDir)+"@"+version)
 	return errors.Join(append(errs, err)...)
 }
