@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 
 // Api compares the API of the public modules with that of released commits. An incompatible
-// change is an error, unless the exceptions file lists it with a reason.
+// change is an error, unless the exceptions file lists it with a reason. So is a new exported name that
+// no guide or example uses.
 package main
 
 import (
@@ -25,7 +26,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		os.Exit(1)
 	}
-	fmt.Printf("the public API is compatible with %s\n", *since)
+	fmt.Printf("the public API is compatible with %s, and the manual uses its new names\n", *since)
 }
 
 func run(root, since, except string) error {
@@ -47,11 +48,15 @@ func run(root, since, except string) error {
 		return err
 	}
 	var errs []error
+	added := exported(now)
 	unused := slices.Clone(intended)
 	for _, commit := range commits {
 		old, err := l.loadCommit(root, commit)
 		if err != nil {
 			return fmt.Errorf("commit %s: %w", commit, err)
+		}
+		for released := range exported(old) {
+			delete(added, released)
 		}
 		found := changes(old, now)
 		unused = slices.DeleteFunc(unused, func(change string) bool { return slices.Contains(found, change) })
@@ -64,7 +69,22 @@ func run(root, since, except string) error {
 	if len(unused) > 0 {
 		errs = append(errs, fmt.Errorf("%s lists changes that no comparison found: %q", except, unused))
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, checkAdded(root, added))...)
+}
+
+// checkAdded fails for added names that the manual in root does not use.
+func checkAdded(root string, added names) error {
+	m, err := readManual(root)
+	if err != nil {
+		return err
+	}
+	if unused := unusedNames(added, m); len(unused) > 0 {
+		return fmt.Errorf("no guide or example uses these new exported names:\n%s\n"+
+			"If a name is for users, write it as `package.Name` or `Type.Member` in a guide in docs/, or use it in an example.\n"+
+			`Otherwise unexport it, or pass it through an internal interface; see "New exported names" in CONTRIBUTING.md`,
+			strings.Join(unused, "\n"))
+	}
+	return nil
 }
 
 // exceptions returns the lines of a file that are not comments. Each paragraph begins with

@@ -27,6 +27,7 @@ func TestRun(t *testing.T) {
 		"mq/go.mod":       "module " + repo.RootPath + "/mq\ngo 1.26.0\n",
 		"mq/a.go":         queue,
 		"except.txt":      "",
+		"README.md":       "",
 	}
 	root := t.TempDir()
 	git(t, root, "init", "-q")
@@ -43,7 +44,8 @@ func TestRun(t *testing.T) {
 		edits       map[string]string
 		want        []string // parts of the error; none means success
 	}{
-		{"added name", "first,second", map[string]string{"a.go": second + "func More() {}\n"}, nil},
+		{"added name", "first,second", map[string]string{"a.go": second + "func More() {}\n", "README.md": "`troupe.More`"}, nil},
+		{"added name without a use", "second,first", map[string]string{"a.go": second + "func More() {}\n"}, []string{"names:\n" + repo.RootPath + ".More\nIf", "unexport"}},
 		{"removed internal name", "first,second", map[string]string{"internal/x/x.go": "package x\ntype Queue struct{ Name string }\n"}, nil},
 		{"removed name of both releases", "first,second", map[string]string{"a.go": "package troupe\nfunc New(int) {}\n"}, []string{"since first", "since second", "Old: removed"}},
 		{"removed name of one release", "first,second", map[string]string{"a.go": first}, []string{"since second", "New: removed"}},
