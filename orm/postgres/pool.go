@@ -78,9 +78,29 @@ func pool(ctx context.Context, cfg *pgxpool.Config, opts Options, conns int, syn
 			delete(cfg.ConnConfig.RuntimeParams, name)
 		}
 	}
+	if !opts.PgBouncer {
+		cfg.AfterConnect = enableKeepalives
+	}
 	p, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("orm/postgres: %w", err)
 	}
 	return p, nil
+}
+
+// setKeepalives makes the server close a connection 15 s after the node's machine has stopped responding.
+// It keeps the values of the DSN and of the server's configuration.
+const setKeepalives = `SELECT set_config(name, wanted, false) FROM pg_settings
+JOIN (VALUES ('tcp_keepalives_idle', '5'), ('tcp_keepalives_interval', '2'), ('tcp_keepalives_count', '5'))
+	AS k (name, wanted) USING (name)
+WHERE source = 'default'`
+
+// enableKeepalives limits the locks of a pipeline that has arrived only in part. The server runs the
+// first statements and then waits for the rest, and idleTimeout does not apply to that wait.
+// The settings are not startup parameters, which a proxy may refuse.
+func enableKeepalives(ctx context.Context, conn *pgx.Conn) error {
+	if _, err := conn.Exec(ctx, setKeepalives); err != nil {
+		return fmt.Errorf("enable TCP keepalives: %w", err)
+	}
+	return nil
 }

@@ -3,8 +3,10 @@
 package postgres
 
 import (
+	"net/url"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 )
 
@@ -31,5 +33,27 @@ func TestPoolSize(t *testing.T) {
 		_, err := Open(t.Context(), "postgres://ann:secret@127.0.0.1/db?"+param, Options{})
 		require.ErrorContains(t, err, want)
 		require.NotContains(t, err.Error(), "secret")
+	}
+}
+
+// TestKeepalives: without them, a machine that is lost during a request keeps its row locks for hours.
+func TestKeepalives(t *testing.T) {
+	const query = `SELECT coalesce(string_agg(setting, ' ' ORDER BY name), '') FROM pg_settings
+WHERE name LIKE 'tcp_keepalives%' AND source IN ('client', 'session')`
+	for param, want := range map[string]string{ // count, idle, interval
+		"pgbouncer=false": "5 5 2", "tcp_keepalives_idle=60": "5 60 2", "pgbouncer=true": "",
+	} {
+		u, err := url.Parse(dsn(t))
+		require.NoError(t, err)
+		if u.RawQuery != "" {
+			u.RawQuery += "&"
+		}
+		u.RawQuery += param
+		s := open(t, u.String())
+		for _, p := range []*pgxpool.Pool{s.saves, s.loads} {
+			var got string
+			require.NoError(t, p.QueryRow(t.Context(), query).Scan(&got))
+			require.Equal(t, want, got, param)
+		}
 	}
 }
