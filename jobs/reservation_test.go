@@ -114,6 +114,22 @@ func TestOfflineVisitsDoNotDelayTrades(t *testing.T) {
 	})
 }
 
+func TestSlowOfflineVisitsDoNotRefuseTrades(t *testing.T) {
+	simulate(t, options{players: 4, server: withPlayers(troupe.PlaceBy(troupe.PlaceLocal))}, func(t *testing.T, w *world) {
+		w.store.onSave(func(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+			if key := groups[0][0].Key; key == "player/3" || key == "player/4" {
+				time.Sleep(time.Second)
+			}
+			return w.store.Memory.Save(ctx, groups)
+		})
+		require.NoError(t, w.pay("pay", 5, only(3, 4)))
+		w.await("pay", jobs.Done)
+		ctx, cancel := context.WithTimeout(t.Context(), 250*time.Millisecond)
+		defer cancel()
+		require.NoError(t, jobtest.Trade(ctx, w.Node(w.host()), 2))
+	})
+}
+
 func TestStoppedRoundLeavesNoClaims(t *testing.T) {
 	stops := map[string]func(w *world) error{
 		"pause":  func(w *world) error { return jobs.Pause(w.t.Context(), w.node(), "pay") },

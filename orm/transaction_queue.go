@@ -152,17 +152,17 @@ func (db *DB) runTransactionWriter(q *txQueue) {
 		if len(batch) == 0 {
 			return
 		}
-		db.saveTransactions(batch)
+		db.saveTransactions(q, batch)
 	}
 }
 
 // saveTransactions writes a batch and finishes its jobs. It splits a batch that the database has
 // refused or that has a locked row, so that only the transaction at fault fails.
-func (db *DB) saveTransactions(batch []*txJob) {
-	outcomes, err := db.tryTransactions(batch)
+func (db *DB) saveTransactions(q *txQueue, batch []*txJob) {
+	outcomes, err := db.tryTransactions(q, batch)
 	if half := len(batch) / 2; half > 0 && (permanent(err) || locked(err)) {
-		db.saveTransactions(batch[:half])
-		db.saveTransactions(batch[half:])
+		db.saveTransactions(q, batch[:half])
+		db.saveTransactions(q, batch[half:])
 		return
 	}
 	if permanent(err) {
@@ -178,7 +178,7 @@ func (db *DB) saveTransactions(batch []*txJob) {
 
 // tryTransactions writes a batch once. A failure is not reported as an outage: the participants
 // resolve, and report one if that fails too.
-func (db *DB) tryTransactions(batch []*txJob) ([]Outcome, error) {
+func (db *DB) tryTransactions(q *txQueue, batch []*txJob) ([]Outcome, error) {
 	groups := make([]Group, len(batch))
 	for i, j := range batch {
 		groups[i] = j.group
@@ -201,7 +201,7 @@ func (db *DB) tryTransactions(batch []*txJob) ([]Outcome, error) {
 		}
 	}
 	db.stats.saved(docs, bytes, took)
-	db.txQueue.observe(took)
+	q.observe(took)
 	return outcomes, nil
 }
 
