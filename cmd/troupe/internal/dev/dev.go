@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -117,22 +118,23 @@ func (d *session) watch(ctx context.Context) {
 // update brings the server up to date, and returns the sources that it has used.
 func (d *session) update(ctx context.Context, before snapshot) snapshot {
 	d.say("building %s", d.pkg)
+	var built snapshot
 	for repeat := 0; ; repeat++ {
 		began := time.Now()
 		output, err := d.goCommand(ctx, "generate", "./...")
-		// The correction of a failed generator may be in a package that is new.
-		listOutput, listErr := d.listPackages(ctx)
-		if err == nil {
-			output, err = listOutput, listErr
-		}
 		generated := d.sources.scan()
-		d.builds++
-		program := filepath.Join(d.temp, fmt.Sprintf("server%d.exe", d.builds)) // Windows needs the suffix
-		if err == nil {
-			output, err = d.goCommand(ctx, "build", "-buildvcs=false", "-ldflags=-w", "-o", program, d.pkg)
-		}
-		if err == nil {
-			err = d.restart(program, began, repeat > 0)
+		switch {
+		case err != nil:
+			// The correction of a failed generator may be in a package that is new.
+			_, _ = d.listPackages(ctx) // the generator's error is reported
+		case !maps.Equal(generated, built):
+			built = generated
+			d.builds++
+			program := filepath.Join(d.temp, fmt.Sprintf("server%d.exe", d.builds)) // Windows needs the suffix
+			output, err = d.build(ctx, program)
+			if err == nil {
+				err = d.restart(program, began, repeat > 0)
+			}
 		}
 		if err != nil && ctx.Err() == nil {
 			next := "waiting for a change"
@@ -147,6 +149,19 @@ func (d *session) update(ctx context.Context, before snapshot) snapshot {
 		}
 		before = generated
 	}
+}
+
+// build builds the program, and lists its packages meanwhile. The files of a newly listed package count
+// as a change at the next scan. With an error, build returns the output of the go command.
+func (d *session) build(ctx context.Context, program string) (output string, err error) {
+	var listing sync.WaitGroup
+	listing.Go(func() { output, err = d.listPackages(ctx) })
+	buildOutput, buildErr := d.goCommand(ctx, "build", "-buildvcs=false", "-ldflags=-w", "-o", program, d.pkg)
+	listing.Wait()
+	if buildErr != nil {
+		return buildOutput, buildErr
+	}
+	return output, err
 }
 
 // listPackages finds the folders and module files of the build that can change. With an error, it

@@ -168,6 +168,17 @@ func TestRun(t *testing.T) {
 	}
 }
 
+func TestGeneratedFileCausesNoSecondBuild(t *testing.T) {
+	t.Setenv("GOWORK", "off")
+	out := new(transcript)
+	d := &session{pkg: ".", sources: sources{dir: t.TempDir()}, temp: t.TempDir(), stdout: out, stderr: out}
+	write(t, d.sources.dir, map[string]string{"go.mod": "module game\n\ngo 1.26\n", "main.go": program + "var _ = missing\n", "word.proto": "one"})
+	d.update(t.Context(), d.sources.scan())
+	if builds := strings.Count(out.text, "undefined: missing"); builds != 1 {
+		t.Errorf("%d builds:\n%s", builds, out.text)
+	}
+}
+
 func TestKilledCommandStopsItsServer(t *testing.T) {
 	const folder = "TROUPE_TEST_DEV_FOLDER"
 	if dir := os.Getenv(folder); dir != "" {
