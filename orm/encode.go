@@ -100,9 +100,6 @@ func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	start := len(e.buf)
 	for i := range p.Fields {
 		f := &p.Fields[i]
-		if i == len(p.Fields)-1 && f.Plan.Type == receiptsType && (*Receipts)(unsafe.Add(ptr, f.Offset)).Done == nil {
-			break // a document without receipts stays as earlier releases wrote it
-		}
 		if f.Secret && e.public || f.OmitZero && isZeroMemory(unsafe.Add(ptr, f.Offset), f.Plan.Size) {
 			continue
 		}

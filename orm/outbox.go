@@ -45,8 +45,8 @@ type Outbox struct {
 	Out []troupe.Letter
 	// Deleted is true after Doc.Delete. The row stays until Out is empty and Due has passed.
 	Deleted bool
-	// Jobs has the receipts of jobs. It is stored only if it is not empty, and must remain the last field.
-	Jobs Receipts
+	// Jobs has the receipts of jobs. It is stored only if it is not empty.
+	Jobs Receipts `orm:"omitzero"`
 }
 
 // isNew reports whether a message lies beyond the offset of its stream. A broker delivers from more

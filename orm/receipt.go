@@ -24,8 +24,6 @@ type Receipts struct {
 	Done []uint64
 }
 
-var receiptsType = reflect.TypeFor[Receipts]()
-
 // Sign implements txn.Visitable.
 func (p *participant) Sign(ctx context.Context, v *txn.Visit, documents []reflect.Type) (txn.Outcome, error) {
 	m := p.unit.mail
