@@ -113,7 +113,7 @@ web: node-modules ## npm packages: type checks, client tests, and each page in a
 
 .PHONY: race-core
 race-core: ## short tests of the root package, orm, gate and mq under the race detector
-	@$(SHORT) -race -timeout 30m $(TESTFLAGS) . ./internal/clustertest ./internal/overload ./mq ./gate ./orm
+	@$(SHORT) -race -timeout 30m $(TESTFLAGS) . ./internal/clustertest ./internal/overload ./mq ./gate ./orm ./orm/internal/codec
 
 # The full suite: the landing check and the targets below.
 

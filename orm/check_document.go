@@ -8,15 +8,13 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"math/big"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 const (
@@ -117,11 +115,11 @@ var longInteger = regexp.MustCompile(`\d{16,20}`)
 // encoding/json does for a map[string]any.
 func (c *documentChecker) findRoundedIntegers(data, result []byte) {
 	outbox, _ := findOutbox(data)
-	for _, member := range objectMembers(withoutMember(data, outbox)) {
-		for _, digits := range longInteger.FindAll(member.value, -1) {
+	for _, member := range codec.Members(withoutMember(data, outbox)) {
+		for _, digits := range longInteger.FindAll(member.Value, -1) {
 			f, _ := strconv.ParseFloat(string(digits), 64) // 20 digits are in range
 			if !bytes.Contains(result, digits) && bytes.Contains(result, strconv.AppendFloat(nil, f, 'f', -1, 64)) {
-				c.record(member.name, false, "the upgrade rounds a large integer; use orm.UpgradeFrom, or json.Decoder.UseNumber")
+				c.record(member.Name, false, "the upgrade rounds a large integer; use orm.UpgradeFrom, or json.Decoder.UseNumber")
 			}
 		}
 	}
@@ -137,11 +135,10 @@ func (c *documentChecker) checkSize(size int) error {
 // inspect reports whether a struct loads all of data exactly. If not, it records the fields at fault.
 // strict is true within upgrades, where an unknown member is a failure.
 func (c *documentChecker) inspect(p *shadow.Plan, data []byte, strict bool) bool {
-	d := decoder{scanner: scanner{data: data}, zones: c.typ.zones, exact: true}
-	if d.decodeDocument(p, reflect.New(p.Type).UnsafePointer()) == nil && !d.rounded {
+	if fits, rounded := c.typ.codec.Fits(data, p); fits && !rounded {
 		return true
 	}
-	if objectMembers(data) != nil { // otherwise the fault is that of the whole document
+	if codec.Members(data) != nil { // otherwise the fault is that of the whole document
 		c.inspectValue(p, bytes.TrimSpace(data), valuePlace{strict: strict})
 	}
 	return false
@@ -160,44 +157,43 @@ func (c *documentChecker) inspectValue(p *shadow.Plan, value []byte, at valuePla
 	case p.Form == shadow.FormStruct && first == '{':
 		c.inspectStruct(p, value, at)
 	case p.Form == shadow.FormMap && first == '{', p.Form == shadow.FormSlice && first == '[',
-		p.Form == shadow.FormArray && first == '[' && len(split(value)) == p.Len:
+		p.Form == shadow.FormArray && first == '[' && len(codec.Split(value)) == p.Len:
 		inner := at
 		inner.path += "[]"
-		for _, elem := range split(value) {
+		for _, elem := range codec.Split(value) {
 			if p.Key != nil && p.Key.Form != shadow.FormString {
-				c.inspectKey(p.Key, elem.name, at)
+				c.inspectKey(p.Key, elem.Name, at)
 			}
-			c.inspectValue(p.Elem, elem.value, inner)
+			c.inspectValue(p.Elem, elem.Value, inner)
 		}
 	default:
-		d := decoder{scanner: scanner{data: value}, zones: c.typ.zones, exact: true}
-		if d.decodeDocument(p, reflect.New(p.Type).UnsafePointer()) != nil {
+		if fits, rounded := c.typ.codec.Fits(value, p); !fits {
 			c.record(at.path, true, fmt.Sprintf("%s does not fit into %s", at.describe(value), p.Type))
-		} else if d.rounded {
+		} else if rounded {
 			c.record(at.path, false, fmt.Sprintf("%s is rounded in a %s", at.describe(value), p.Type))
 		}
 	}
 }
 
 func (c *documentChecker) inspectKey(p *shadow.Plan, key string, at valuePlace) {
-	if parseNumber(p, reflect.New(p.Type).UnsafePointer(), key) != nil {
+	if !codec.KeyFits(key, p) {
 		c.record(at.path, true, fmt.Sprintf("a map key does not fit into %s", p.Type))
 	}
 }
 
 func (c *documentChecker) inspectStruct(p *shadow.Plan, value []byte, at valuePlace) {
-	for _, member := range split(value) {
+	for _, member := range codec.Split(value) {
 		inner := at
-		inner.path = strings.TrimPrefix(at.path+"."+member.name, ".")
-		i, known := p.ByName[member.name]
+		inner.path = strings.TrimPrefix(at.path+"."+member.Name, ".")
+		i, known := p.ByName[member.Name]
 		switch {
 		case known:
 			inner.secret = at.secret || p.Fields[i].Secret
-			c.inspectValue(p.Fields[i].Plan, member.value, inner)
-		case slices.Contains(p.Removed, member.name):
+			c.inspectValue(p.Fields[i].Plan, member.Value, inner)
+		case slices.Contains(p.Removed, member.Name):
 		case at.strict:
 			c.record(inner.path, true, fmt.Sprintf("%s has no such field, so the upgrade fails; add the field, or declare it with removed=", p.Type))
-		case !isZeroJSON(member.value):
+		case !isZeroJSON(member.Value):
 			c.record(inner.path, false, fmt.Sprintf("%s has no such field; declare a rename with was=, or a removal with removed=", p.Type))
 		}
 	}
@@ -211,7 +207,7 @@ func (at valuePlace) describe(value []byte) string {
 	case value[0] == '{':
 		return "a struct or map"
 	case value[0] == '[':
-		return fmt.Sprintf("a list of %d", len(split(value)))
+		return fmt.Sprintf("a list of %d", len(codec.Split(value)))
 	case at.secret:
 		return "the value"
 	}
@@ -254,17 +250,4 @@ func isZeroJSON(value []byte) bool {
 		return true
 	}
 	return false
-}
-
-// isRounded reports whether the float at ptr would be saved as another number than token.
-func isRounded(p *shadow.Plan, ptr unsafe.Pointer, token []byte) bool {
-	var buf [32]byte
-	e := encoder{buf: buf[:0]}
-	e.float(p, ptr)
-	if bytes.Equal(e.buf, token) {
-		return false
-	}
-	saved, savedOK := new(big.Rat).SetString(string(e.buf))
-	stored, storedOK := new(big.Rat).SetString(string(token))
-	return !savedOK || !storedOK || saved.Cmp(stored) != 0
 }

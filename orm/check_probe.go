@@ -10,6 +10,8 @@ import (
 	"maps"
 	"math/big"
 	"slices"
+
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // variationRuns is how often an upgrade is repeated to find the parts of its result that vary by
@@ -90,13 +92,13 @@ func checksums(seed maphash.Seed, data []byte) map[string]uint64 {
 	sums := make(map[string]uint64)
 	var add func(path string, value []byte)
 	add = func(path string, value []byte) {
-		parts := split(value)
+		parts := codec.Split(value)
 		if len(parts) == 0 {
 			sums[path] += maphash.Bytes(seed, value)
 		}
 		for _, part := range parts {
 			sums[path]++
-			add(path+"."+part.name, part.value)
+			add(path+"."+part.Name, part.Value)
 		}
 	}
 	add("", data)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // An upgradeProbe finds the fields that an upgrade function forgets. It calls the function again with
@@ -47,7 +48,7 @@ func newUpgradeProbe(typ *Type, from int) *upgradeProbe {
 
 // addFields adds the fields below parent. It does not enter a struct within itself.
 func (p *upgradeProbe) addFields(parent *probedField, outer []*shadow.Plan) {
-	plan := innermost(parent.plan)
+	plan := codec.Innermost(parent.plan)
 	if plan == nil || slices.Contains(outer, plan) {
 		return
 	}
@@ -55,7 +56,7 @@ func (p *upgradeProbe) addFields(parent *probedField, outer []*shadow.Plan) {
 		if f.Plan.Type == reflect.TypeFor[Outbox]() {
 			continue
 		}
-		zero, _ := encodeFrom("", f.Plan, p.typ.zones, nil, reflect.New(f.Plan.Type).UnsafePointer()) // a zero value has no cycle
+		zero, _ := p.typ.codec.Append(nil, f.Plan, reflect.New(f.Plan.Type).UnsafePointer()) // a zero value has no cycle
 		child := &probedField{path: parent.elemPath() + "." + f.Name, plan: f.Plan, zero: zero, parent: parent, fields: make(map[string]*probedField)}
 		// The library carries an Outbox, so a struct around one is judged by its other fields.
 		child.used = outboxPathOf(f.Plan) != nil
@@ -99,12 +100,12 @@ func (p *upgradeProbe) collect(parent *probedField, plan *shadow.Plan, value []b
 	if plan.Form == shadow.FormPointer {
 		plan = plan.Elem
 	}
-	for _, part := range split(value) {
+	for _, part := range codec.Split(value) {
 		if plan.Form != shadow.FormStruct {
-			p.collect(parent, plan.Elem, part.value)
-		} else if f := parent.fields[part.name]; f != nil {
-			p.note(f, part.value)
-			p.collect(f, f.plan, part.value)
+			p.collect(parent, plan.Elem, part.Value)
+		} else if f := parent.fields[part.Name]; f != nil {
+			p.note(f, part.Value)
+			p.collect(f, f.plan, part.Value)
 		}
 	}
 }
@@ -112,15 +113,15 @@ func (p *upgradeProbe) collect(parent *probedField, plan *shadow.Plan, value []b
 // collectMembers is collect for an upgrade without a frozen struct.
 func (p *upgradeProbe) collectMembers(data []byte) {
 	outbox, _ := findOutbox(data)
-	for _, member := range objectMembers(data) {
-		if len(outbox) > 0 && member.name == outbox[0] || slices.Contains(p.typ.plan.Removed, member.name) {
+	for _, member := range codec.Members(data) {
+		if len(outbox) > 0 && member.Name == outbox[0] || slices.Contains(p.typ.plan.Removed, member.Name) {
 			continue
 		}
-		if p.root.fields[member.name] == nil && len(p.root.fields) < maxCheckProblems {
-			p.root.fields[member.name] = &probedField{path: member.name, zero: []byte("null"), parent: &p.root}
+		if p.root.fields[member.Name] == nil && len(p.root.fields) < maxCheckProblems {
+			p.root.fields[member.Name] = &probedField{path: member.Name, zero: []byte("null"), parent: &p.root}
 		}
-		if f := p.root.fields[member.name]; f != nil {
-			p.note(f, member.value)
+		if f := p.root.fields[member.Name]; f != nil {
+			p.note(f, member.Value)
 		}
 	}
 }

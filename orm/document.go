@@ -231,14 +231,14 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 		value.SetZero()
 		return nil, err
 	}
-	if skipped.present {
+	if skipped.Present {
 		b.stored = slices.Clone(row.Data)
 	}
-	if skipped.unknown != "" {
+	if skipped.Unknown != "" {
 		if _, logged := db.hasUnknown.LoadOrStore(typ, true); !logged {
 			db.log.Warn("orm: preserving document members that the type has no field for; "+
 				"a newer version added them, or a field was renamed or removed without an upgrade",
-				"type", typ.name, "key", key, "member", skipped.unknown)
+				"type", typ.name, "key", key, "member", skipped.Unknown)
 		}
 	}
 	b.exists, b.stale = true, row.Schema < typ.version

@@ -9,6 +9,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // historyLayout implements journal.Layout.
@@ -50,7 +51,7 @@ func (l historyLayout) Relabel(rec journal.Record) journal.Record {
 // appendLabeled appends a stored value with the current names of its members. The value may be of an
 // older type, so parts that do not fit p stay as they are. p may be nil.
 func appendLabeled(b []byte, p *shadow.Plan, value []byte) []byte {
-	parts := split(value)
+	parts := codec.Split(value)
 	switch {
 	case p == nil || len(parts) == 0:
 		return append(b, value...)
@@ -62,11 +63,11 @@ func appendLabeled(b []byte, p *shadow.Plan, value []byte) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		if index, isField := p.ByName[part.name]; isField {
+		if index, isField := p.ByName[part.Name]; isField {
 			f := &p.Fields[index]
-			b = appendLabeled(append(appendJSONString(b, f.Label), ':'), f.Plan, part.value)
+			b = appendLabeled(codec.AppendName(b, f.Label), f.Plan, part.Value)
 		} else {
-			b = appendLabeled(append(b, part.prefix...), p.Elem, part.value)
+			b = appendLabeled(append(b, part.Prefix...), p.Elem, part.Value)
 		}
 	}
 	return append(b, value[len(value)-1])

@@ -23,6 +23,7 @@ import (
 
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // recorder is the history of a loaded document. It belongs to the owner's turn.
@@ -149,7 +150,7 @@ func (d *differ) note(item, path string, copies int) {
 			d.index = make(map[string]int)
 		}
 		i, d.index[item] = len(d.items), len(d.items)
-		d.items, d.copies = append(d.items, journal.Move{Item: storable(item), Path: path}), append(d.copies, 0)
+		d.items, d.copies = append(d.items, journal.Move{Item: codec.Storable(item), Path: path}), append(d.copies, 0)
 	}
 	if d.copies[i] += copies; copies > 0 {
 		d.items[i].Path = path

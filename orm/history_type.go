@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // markedField is a field tagged `orm:"history"`.
@@ -110,13 +111,11 @@ func (db *DB) historyTables(types []*Type) (tables []*Table, err error) {
 }
 
 // encodePublic returns a value as JSON, without its secret fields (H5). It returns nil for nil.
-func (t *Type) encodePublic(p *shadow.Plan, ptr unsafe.Pointer) ([]byte, *valueError) {
+func (t *Type) encodePublic(p *shadow.Plan, ptr unsafe.Pointer) ([]byte, *codec.Error) {
 	if ptr == nil {
 		return nil, nil
 	}
-	e := encoder{zones: t.zones, public: true}
-	bad := e.encode(p, ptr)
-	return e.buf, bad
+	return t.codec.AppendPublic(nil, p, ptr)
 }
 
 // sumOf returns the checksum of all marked fields, given those of the single fields.
@@ -142,7 +141,7 @@ func (t *Type) markedCopy(doc unsafe.Pointer) (*markedState, error) {
 	for i, f := range t.marked {
 		data, bad := t.encodePublic(f.plan, f.in(doc))
 		if bad != nil {
-			return nil, bad.under(f.path).field(t.name, ErrValue)
+			return nil, fieldError(t.name, ErrValue, bad.Under(f.path))
 		}
 		if err := t.decoderOf(data)(f.plan, f.in(s.doc)); err != nil {
 			return nil, err
@@ -158,9 +157,8 @@ func (t *Type) decoderOf(data []byte) func(*shadow.Plan, unsafe.Pointer) error {
 		return nil
 	}
 	return func(p *shadow.Plan, ptr unsafe.Pointer) error {
-		d := decoder{scanner: scanner{data: data}, zones: t.zones, lenient: true}
-		if bad := d.decode(p, ptr); bad != nil {
-			return bad.field(t.name, ErrData)
+		if _, bad := t.codec.DecodeLenient(data, p, ptr); bad != nil {
+			return fieldError(t.name, ErrData, bad)
 		}
 		return nil
 	}
@@ -189,7 +187,7 @@ func (s *markedState) Revert(changes []journal.Change) error {
 func (s *markedState) Find(item string) (paths []string) {
 	for _, f := range s.typ.marked {
 		f.plan.Items(f.in(s.doc), func(id string) {
-			if storable(id) == item {
+			if codec.Storable(id) == item {
 				label, _ := s.typ.plan.LabelPath(f.path)
 				paths = append(paths, label)
 			}

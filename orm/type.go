@@ -11,6 +11,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // Type is a document type: a Go struct, its table, its version and the upgrades from older
@@ -22,7 +23,7 @@ type Type struct {
 	upgrades map[int]upgrade
 
 	plan    *shadow.Plan
-	zones   *zones
+	codec   *codec.Codec
 	table   *Table
 	indexes []indexField
 	marked  []markedField
@@ -83,7 +84,7 @@ func (c typedComparer[T]) Copy(shadow, live unsafe.Pointer) { c.typed.Copy((*T)(
 // compilePlan returns the plan of a struct type. name is the document type's
 // name in error texts.
 func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
-	p, err := shadow.Compile(t, func(field string) []byte { return append(appendJSONString(nil, field), ':') })
+	p, err := codec.Compile(t)
 	var bad *shadow.TypeError
 	if errors.As(err, &bad) {
 		return nil, &FieldError{Type: name, Path: bad.Path, Problem: bad.Problem, Err: ErrType}
@@ -107,10 +108,10 @@ func compilePlan(name string, t reflect.Type) (*shadow.Plan, error) {
 func Document[T any](name string, options ...TypeOption) *Type {
 	t := &Type{
 		name: name, goType: reflect.TypeFor[T](), version: 1,
-		upgrades: make(map[int]upgrade), zones: new(zones),
+		upgrades: make(map[int]upgrade), codec: new(codec.Codec),
 	}
 	var err error
-	if t.plan, err = compileType(name, t.goType); err != nil {
+	if t.plan, err = compilePlan(name, t.goType); err != nil {
 		t.fail(err)
 		return t
 	}
@@ -159,7 +160,7 @@ func (t *Type) validate() error {
 // encode returns the document at ptr in its stored form.
 func (t *Type) encode(ptr unsafe.Pointer) ([]byte, error) {
 	last := int(t.size.Load())
-	data, err := encodeFrom(t.name, t.plan, t.zones, make([]byte, 0, last+last/16+64), ptr)
+	data, err := encodeFrom(t.name, t.plan, t.codec, make([]byte, 0, last+last/16+64), ptr)
 	if err == nil {
 		t.size.Store(int64(len(data)))
 	}
@@ -168,19 +169,15 @@ func (t *Type) encode(ptr unsafe.Pointer) ([]byte, error) {
 
 // decode reads a stored document into the zero value at ptr, through the upgrades if it is old. A
 // document of the current version may have members that the type has no field for.
-func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (skippedMembers, error) {
+func (t *Type) decode(schema int, data []byte, ptr unsafe.Pointer) (codec.Skipped, error) {
 	if schema != t.version {
-		return skippedMembers{}, t.decodeStrictly(schema, data, ptr)
+		return codec.Skipped{}, t.decodeStrictly(schema, data, ptr)
 	}
-	d := decoder{scanner: scanner{data: data}, zones: t.zones, lenient: true}
-	if bad := d.decodeDocument(t.plan, ptr); bad != nil {
-		return skippedMembers{}, bad.field(t.name, ErrData)
+	skipped, bad := t.codec.DecodeDocument(data, t.plan, ptr)
+	if bad != nil {
+		return codec.Skipped{}, fieldError(t.name, ErrData, bad)
 	}
-	if d.skipped.unknown != "" && isForeign(t.plan, data) {
-		bad := refuse("the document has none of the type's fields, but %s: tag a renamed field with was=, or raise the version and add an upgrade", d.skipped.unknown)
-		return skippedMembers{}, bad.field(t.name, ErrData)
-	}
-	return d.skipped, nil
+	return skipped, nil
 }
 
 // decodeStrictly is decode that refuses unknown members.
@@ -192,25 +189,24 @@ func (t *Type) decodeStrictly(schema int, data []byte, ptr unsafe.Pointer) error
 	case schema < t.version:
 		return t.decodeOlder(schema, data, ptr, runUpgrade)
 	}
-	return decodeInto(t.name, t.plan, t.zones, data, ptr)
+	return decodeInto(t.name, t.plan, t.codec, data, ptr)
 }
 
-func encodeFrom(name string, p *shadow.Plan, z *zones, buf []byte, ptr unsafe.Pointer) ([]byte, error) {
-	e := encoder{buf: buf, zones: z}
-	if bad := e.encode(p, ptr); bad != nil {
-		return buf, bad.field(name, ErrValue)
+func encodeFrom(name string, p *shadow.Plan, c *codec.Codec, buf []byte, ptr unsafe.Pointer) ([]byte, error) {
+	data, bad := c.Append(buf, p, ptr)
+	if bad != nil {
+		return buf, fieldError(name, ErrValue, bad)
 	}
-	return e.buf, nil
+	return data, nil
 }
 
-func decodeInto(name string, p *shadow.Plan, z *zones, data []byte, ptr unsafe.Pointer) error {
-	d := decoder{scanner: scanner{data: data}, zones: z}
-	if bad := d.decodeDocument(p, ptr); bad != nil {
-		return bad.field(name, ErrData)
+func decodeInto(name string, p *shadow.Plan, c *codec.Codec, data []byte, ptr unsafe.Pointer) error {
+	if bad := c.Decode(data, p, ptr); bad != nil {
+		return fieldError(name, ErrData, bad)
 	}
 	return nil
 }
 
-func (v *valueError) field(name string, sentinel error) error {
-	return &FieldError{Type: name, Path: strings.TrimPrefix(v.path, "."), Problem: v.problem, Err: sentinel}
+func fieldError(name string, sentinel error, bad *codec.Error) error {
+	return &FieldError{Type: name, Path: strings.TrimPrefix(bad.Path, "."), Problem: bad.Problem, Err: sentinel}
 }

@@ -302,7 +302,7 @@ func (db *DB) prepare(b *binding) (Write, error) {
 		return w, err
 	}
 	if b.stored != nil {
-		w.Data = b.typ.keepUnknown(b.stored, w.Data)
+		w.Data = b.typ.codec.KeepUnknown(b.typ.plan, b.stored, w.Data)
 	}
 	if len(w.Data) > db.cfg.MaxDocBytes {
 		return w, fmt.Errorf("%w: document %s of %s has %d bytes, Config.MaxDocBytes is %d",

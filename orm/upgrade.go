@@ -48,23 +48,23 @@ func UpgradeFrom[Old, New any](from int, fn func(Old) (New, error)) TypeOption {
 	return func(t *Type) {
 		oldName := fmt.Sprintf("%s version %d", t.name, from)
 		newName := fmt.Sprintf("%s version %d", t.name, from+1)
-		oldPlan, err := compileType(oldName, reflect.TypeFor[Old]())
+		oldPlan, err := compilePlan(oldName, reflect.TypeFor[Old]())
 		t.fail(err)
-		newPlan, err := compileType(newName, reflect.TypeFor[New]())
+		newPlan, err := compilePlan(newName, reflect.TypeFor[New]())
 		t.fail(err)
 		if t.err != nil {
 			return
 		}
 		t.addUpgrade(from, upgrade{old: oldPlan, convert: func(data []byte) ([]byte, error) {
 			var old Old
-			if err := decodeInto(oldName, oldPlan, t.zones, data, unsafe.Pointer(&old)); err != nil {
+			if err := decodeInto(oldName, oldPlan, t.codec, data, unsafe.Pointer(&old)); err != nil {
 				return nil, err
 			}
 			next, err := fn(old)
 			if err != nil {
 				return nil, err
 			}
-			return encodeFrom(newName, newPlan, t.zones, make([]byte, 0, len(data)), unsafe.Pointer(&next))
+			return encodeFrom(newName, newPlan, t.codec, make([]byte, 0, len(data)), unsafe.Pointer(&next))
 		}})
 	}
 }
@@ -114,7 +114,7 @@ func (t *Type) decodeOlder(schema int, data []byte, ptr unsafe.Pointer, run upgr
 	if stored != nil {
 		data = withoutMember(data, t.outboxPath)
 	}
-	if err := decodeInto(t.name, t.plan, t.zones, withoutUndeclaredOutbox(t.plan, data), ptr); err != nil {
+	if err := decodeInto(t.name, t.plan, t.codec, withoutUndeclaredOutbox(t.plan, data), ptr); err != nil {
 		return err
 	}
 	if stored != nil && field != nil {

@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/shadow"
+	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
 // outboxPathOf returns the stored names that lead to the first Outbox of a struct, or nil.
@@ -31,7 +32,7 @@ func outboxPathOf(p *shadow.Plan) []string {
 func (t *Type) outboxIn(data []byte) (box *Outbox, err error) {
 	if _, encoded := findOutbox(data); encoded != nil {
 		box = new(Outbox)
-		err = decodeInto(t.name+".Outbox", t.outboxPlan, t.zones, encoded, unsafe.Pointer(box))
+		err = decodeInto(t.name+".Outbox", t.outboxPlan, t.codec, encoded, unsafe.Pointer(box))
 	}
 	return box, err
 }
@@ -41,13 +42,13 @@ func findOutbox(value []byte) (path []string, encoded []byte) {
 	if !bytes.Contains(value, []byte(`"SentAt"`)) {
 		return nil, nil
 	}
-	members := objectMembers(value)
+	members := codec.Members(value)
 	if isOutbox(members) {
 		return nil, value
 	}
 	for _, member := range members {
-		if rest, encoded := findOutbox(member.value); encoded != nil {
-			return append([]string{member.name}, rest...), encoded
+		if rest, encoded := findOutbox(member.Value); encoded != nil {
+			return append([]string{member.Name}, rest...), encoded
 		}
 	}
 	return nil, nil
@@ -55,11 +56,11 @@ func findOutbox(value []byte) (path []string, encoded []byte) {
 
 // isOutbox reports whether an object has the members that every release stores for an Outbox. They
 // include a number and an object, so a map cannot match, whichever keys a player has given it.
-func isOutbox(members []part) bool {
+func isOutbox(members []codec.Part) bool {
 	matches := 0
 	for _, member := range members {
-		first := member.value[0]
-		switch member.name {
+		first := member.Value[0]
+		switch member.Name {
 		case "Due", "Sent", "SentAt":
 			if first == '-' || first >= '0' && first <= '9' {
 				matches++
@@ -95,13 +96,13 @@ func withoutMember(object []byte, path []string) []byte {
 	if len(path) == 0 {
 		return object
 	}
-	members := objectMembers(object)
-	i := slices.IndexFunc(members, func(member part) bool { return member.name == path[0] })
+	members := codec.Members(object)
+	i := slices.IndexFunc(members, func(member codec.Part) bool { return member.Name == path[0] })
 	if i < 0 {
 		return object
 	}
-	members[i].value = withoutMember(members[i].value, path[1:])
-	if len(path) == 1 || string(members[i].value) == "{}" {
+	members[i].Value = withoutMember(members[i].Value, path[1:])
+	if len(path) == 1 || string(members[i].Value) == "{}" {
 		members = slices.Delete(members, i, i+1)
 	}
 	out := append(make([]byte, 0, len(object)), '{')
@@ -109,20 +110,7 @@ func withoutMember(object []byte, path []string) []byte {
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = append(append(out, member.prefix...), member.value...)
+		out = append(append(out, member.Prefix...), member.Value...)
 	}
 	return append(out, '}')
-}
-
-// objectMembers is split for unchecked input: it returns nil unless data is one valid object.
-func objectMembers(data []byte) (members []part) {
-	s := scanner{data: data}
-	if s.peek() != '{' {
-		return nil
-	}
-	bad := s.parts(0, func(member part) { members = append(members, member) })
-	if bad != nil || s.peek() != 0 || s.pos < len(data) {
-		return nil
-	}
-	return members
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"strings"
@@ -12,8 +12,8 @@ import (
 // what is no character, or a percent sign, as %E4.
 const brokenMark = "\uFFFD"
 
-// storable returns s as it is stored.
-func storable(s string) string {
+// Storable returns s as it is stored.
+func Storable(s string) string {
 	if utf8.ValidString(s) {
 		if !strings.HasPrefix(s, brokenMark) {
 			return s
@@ -37,7 +37,7 @@ func storable(s string) string {
 
 const upperHex = "0123456789ABCDEF"
 
-// restore is the inverse of storable. It reports false for text that is stored as it is.
+// restore is the inverse of Storable. It reports false for text that is stored as it is.
 func restore(stored string) (s string, ok bool) {
 	rest, ok := strings.CutPrefix(stored, brokenMark)
 	if !ok || !strings.Contains(rest, "%") && !strings.HasPrefix(rest, brokenMark) {

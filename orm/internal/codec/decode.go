@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
+	"bytes"
 	"encoding/base64"
 	"math"
+	"math/big"
 	"reflect"
 	"slices"
 	"strconv"
@@ -21,10 +23,10 @@ import (
 type decoder struct {
 	scanner
 	// lenient skips members that the type has no field for, instead of failing. The
-	// caller must not save the value without them; see keepUnknown.
+	// caller must not save the value without them; see KeepUnknown.
 	lenient bool
-	skipped skippedMembers
-	// With exact, rounded notes a number that its float field cannot hold exactly. Only Check needs that.
+	skipped Skipped
+	// With exact, rounded notes a number that its float field cannot hold exactly. Only Fits needs that.
 	exact, rounded bool
 
 	depth int
@@ -36,14 +38,8 @@ type decoder struct {
 	chunk  int
 }
 
-// skippedMembers describes the members of a document that its type has no field for.
-type skippedMembers struct {
-	present bool
-	unknown string // the first that is not declared as removed, as Type.Member
-}
-
-// decodeDocument decodes the whole of data.
-func (d *decoder) decodeDocument(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+// decodeAll decodes the whole of data.
+func (d *decoder) decodeAll(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if bad := d.decode(p, ptr); bad != nil {
 		return bad
 	}
@@ -53,7 +49,7 @@ func (d *decoder) decodeDocument(p *shadow.Plan, ptr unsafe.Pointer) *valueError
 	return nil
 }
 
-func (d *decoder) decode(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) decode(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	switch p.Form {
 	case shadow.FormBool:
 		return d.boolean((*bool)(ptr))
@@ -80,7 +76,7 @@ func (d *decoder) decode(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	}
 }
 
-func (d *decoder) boolean(to *bool) *valueError {
+func (d *decoder) boolean(to *bool) *Error {
 	switch {
 	case d.word("true"):
 		*to = true
@@ -92,7 +88,7 @@ func (d *decoder) boolean(to *bool) *valueError {
 	return nil
 }
 
-func (d *decoder) numeric(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) numeric(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if p.Form != shadow.FormFloat {
 		start := d.pos
 		if v, ok := d.integer(); ok && p.Fits(v) {
@@ -149,7 +145,7 @@ func parseNumber(p *shadow.Plan, ptr unsafe.Pointer, s string) error {
 	return err
 }
 
-func (d *decoder) string() (string, *valueError) {
+func (d *decoder) string() (string, *Error) {
 	raw, bad := d.text(d.buf)
 	if bad != nil {
 		return "", bad
@@ -180,7 +176,7 @@ func (d *decoder) keep(raw []byte) string {
 	return text
 }
 
-func (d *decoder) time(to *time.Time) *valueError {
+func (d *decoder) time(to *time.Time) *Error {
 	text, bad := d.string()
 	if bad != nil {
 		return bad
@@ -193,7 +189,7 @@ func (d *decoder) time(to *time.Time) *valueError {
 	return nil
 }
 
-func (d *decoder) bytes(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) bytes(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if d.word("null") {
 		return nil
 	}
@@ -210,7 +206,7 @@ func (d *decoder) bytes(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return nil
 }
 
-func (d *decoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if bad := d.expect('{'); bad != nil {
 		return bad
 	}
@@ -229,7 +225,7 @@ func (d *decoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 		if next >= 0 {
 			f := &p.Fields[next]
 			if bad := d.decode(f.Plan, unsafe.Add(ptr, f.Offset)); bad != nil {
-				return bad.under("." + f.Name)
+				return bad.Under("." + f.Name)
 			}
 		}
 		if d.accept('}') {
@@ -243,7 +239,7 @@ func (d *decoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 
 // fieldName reads the name of a field and its colon, and returns which field it is.
 // For an unknown member it also skips the value, and returns -1.
-func (d *decoder) fieldName(p *shadow.Plan) (int, *valueError) {
+func (d *decoder) fieldName(p *shadow.Plan) (int, *Error) {
 	name, bad := d.text(d.buf)
 	if bad != nil {
 		return 0, bad
@@ -253,19 +249,19 @@ func (d *decoder) fieldName(p *shadow.Plan) (int, *valueError) {
 		return -1, d.skipMember(p, name)
 	}
 	if bad := d.expect(':'); bad != nil {
-		return 0, bad.under("." + p.Fields[i].Name)
+		return 0, bad.Under("." + p.Fields[i].Name)
 	}
 	return i, nil
 }
 
-func (d *decoder) skipMember(p *shadow.Plan, name []byte) *valueError {
-	d.skipped.present = true
+func (d *decoder) skipMember(p *shadow.Plan, name []byte) *Error {
+	d.skipped.Present = true
 	switch {
 	case slices.Contains(p.Removed, string(name)):
 	case !d.lenient:
 		return d.fail("unknown field %q: keep the field, declare it with was= or removed=, or raise the version and add an upgrade", name)
-	case d.skipped.unknown == "":
-		d.skipped.unknown = p.Type.Name() + "." + string(name)
+	case d.skipped.Unknown == "":
+		d.skipped.Unknown = p.Type.Name() + "." + string(name)
 	}
 	if bad := d.expect(':'); bad != nil {
 		return bad
@@ -274,7 +270,7 @@ func (d *decoder) skipMember(p *shadow.Plan, name []byte) *valueError {
 }
 
 // list walks "[...]" and calls each before every element.
-func (d *decoder) list(each func(i int) *valueError) *valueError {
+func (d *decoder) list(each func(i int) *Error) *Error {
 	if bad := d.enter(); bad != nil {
 		return bad
 	}
@@ -284,7 +280,7 @@ func (d *decoder) list(each func(i int) *valueError) *valueError {
 	if !d.accept(']') {
 		for i := 0; ; i++ {
 			if bad := each(i); bad != nil {
-				return bad.under("[" + strconv.Itoa(i) + "]")
+				return bad.Under("[" + strconv.Itoa(i) + "]")
 			}
 			if d.accept(']') {
 				break
@@ -298,10 +294,11 @@ func (d *decoder) list(each func(i int) *valueError) *valueError {
 	return nil
 }
 
-func (d *decoder) array(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) array(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	n := 0
-	bad := d.list(func(i int) *valueError {
-		if n++; i >= p.Len {
+	bad := d.list(func(i int) *Error {
+		n++
+		if i >= p.Len {
 			return d.fail("more than %d elements", p.Len)
 		}
 		return d.decode(p.Elem, unsafe.Add(ptr, uintptr(i)*p.Elem.Size))
@@ -312,14 +309,14 @@ func (d *decoder) array(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return bad
 }
 
-func (d *decoder) slice(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) slice(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if d.word("null") {
 		return nil
 	}
 	value := reflect.NewAt(p.Type, ptr).Elem()
 	h := (*shadow.SliceHeader)(ptr)
 	last := int(p.Last.Load())
-	bad := d.list(func(i int) *valueError {
+	bad := d.list(func(i int) *Error {
 		switch {
 		case i < h.Cap:
 		case i == 0 && last > 0: // an element and its comma take two bytes or more
@@ -344,7 +341,7 @@ func (d *decoder) slice(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return bad
 }
 
-func (d *decoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if d.word("null") {
 		return nil
 	}
@@ -368,7 +365,7 @@ func (d *decoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 			return bad
 		}
 		if bad := d.entry(p, name, key, value); bad != nil {
-			return bad.under("[" + name + "]")
+			return bad.Under("[" + name + "]")
 		}
 		m.SetMapIndex(key.Elem(), value.Elem())
 	}
@@ -376,7 +373,7 @@ func (d *decoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return nil
 }
 
-func (d *decoder) entry(p *shadow.Plan, name string, key, value reflect.Value) *valueError {
+func (d *decoder) entry(p *shadow.Plan, name string, key, value reflect.Value) *Error {
 	if p.Key.Form == shadow.FormString {
 		key.Elem().SetString(name)
 	} else if err := parseNumber(p.Key, key.UnsafePointer(), name); err != nil {
@@ -389,7 +386,7 @@ func (d *decoder) entry(p *shadow.Plan, name string, key, value reflect.Value) *
 	return d.decode(p.Elem, value.UnsafePointer())
 }
 
-func (d *decoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (d *decoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if d.word("null") {
 		return nil
 	}
@@ -403,9 +400,23 @@ func (d *decoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return bad
 }
 
-func (d *decoder) enter() *valueError {
-	if d.depth++; d.depth > maxDepth {
+func (d *decoder) enter() *Error {
+	d.depth++
+	if d.depth > maxDepth {
 		return d.fail("nested more than %d deep", maxDepth)
 	}
 	return nil
+}
+
+// isRounded reports whether the float at ptr would be saved as another number than token.
+func isRounded(p *shadow.Plan, ptr unsafe.Pointer, token []byte) bool {
+	var buf [32]byte
+	e := encoder{buf: buf[:0]}
+	e.float(p, ptr)
+	if bytes.Equal(e.buf, token) {
+		return false
+	}
+	saved, savedOK := new(big.Rat).SetString(string(e.buf))
+	stored, storedOK := new(big.Rat).SetString(string(token))
+	return !savedOK || !storedOK || saved.Cmp(stored) != 0
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"fmt"
@@ -12,16 +12,15 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// compileType is compilePlan with an error of its own for types that keep their value to
-// themselves, such as decimals of a library: nobody can export the fields of those.
-func compileType(name string, t reflect.Type) (*shadow.Plan, error) {
-	home := t.PkgPath()
-	if path, at := opaque(home, t, "", make(map[reflect.Type]bool)); at != nil {
-		return nil, &FieldError{Type: name, Path: strings.TrimPrefix(path, "."), Err: ErrType, Problem: fmt.Sprintf(
+// Compile returns the plan of a struct type. It fails with a *shadow.TypeError.
+func Compile(t reflect.Type) (*shadow.Plan, error) {
+	// shadow.Compile would advise exporting the fields, which is impossible for a library's type, such as a decimal.
+	if path, at := opaque(t.PkgPath(), t, "", make(map[reflect.Type]bool)); at != nil {
+		return nil, &shadow.TypeError{Path: strings.TrimPrefix(path, "."), Problem: fmt.Sprintf(
 			"a %v has no exported value: store it in a string or integer field, "+
 				"or tag the field `orm:\"-\"` if it does not need to be stored", at)}
 	}
-	return compilePlan(name, t)
+	return shadow.Compile(t, func(name string) []byte { return AppendName(nil, name) })
 }
 
 // opaque returns the first field, at or below t, whose type is a struct of another package

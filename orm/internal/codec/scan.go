@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"bytes"
@@ -17,7 +17,7 @@ type scanner struct {
 	pos  int
 }
 
-func (s *scanner) fail(format string, args ...any) *valueError {
+func (s *scanner) fail(format string, args ...any) *Error {
 	return refuse("at byte %d: %s", s.pos, fmt.Sprintf(format, args...))
 }
 
@@ -43,7 +43,7 @@ func (s *scanner) accept(c byte) bool {
 	return true
 }
 
-func (s *scanner) expect(c byte) *valueError {
+func (s *scanner) expect(c byte) *Error {
 	if !s.accept(c) {
 		return s.fail("expected %q", string(rune(c)))
 	}
@@ -100,7 +100,7 @@ func (s *scanner) integer() (v int64, ok bool) {
 }
 
 // number returns the bytes of a number. Their grammar is checked.
-func (s *scanner) number() ([]byte, *valueError) {
+func (s *scanner) number() ([]byte, *Error) {
 	s.peek()
 	start := s.pos
 	s.skip('-')
@@ -138,7 +138,7 @@ func (s *scanner) digits() int {
 }
 
 // text returns the bytes of a string. They may alias the input or buf.
-func (s *scanner) text(buf []byte) ([]byte, *valueError) {
+func (s *scanner) text(buf []byte) ([]byte, *Error) {
 	if bad := s.expect('"'); bad != nil {
 		return nil, bad
 	}
@@ -165,8 +165,8 @@ func (s *scanner) text(buf []byte) ([]byte, *valueError) {
 	return nil, s.fail("unterminated string")
 }
 
-// whole returns what the text of a string stands for; see storable.
-func (s *scanner) whole(text []byte) ([]byte, *valueError) {
+// whole returns what the text of a string stands for; see Storable.
+func (s *scanner) whole(text []byte) ([]byte, *Error) {
 	if !utf8.Valid(text) {
 		return nil, s.fail("string is not UTF-8")
 	}
@@ -179,7 +179,7 @@ func (s *scanner) whole(text []byte) ([]byte, *valueError) {
 }
 
 // escaped continues a string from its first backslash.
-func (s *scanner) escaped(out []byte) ([]byte, *valueError) {
+func (s *scanner) escaped(out []byte) ([]byte, *Error) {
 	for s.pos < len(s.data) {
 		c := s.data[s.pos]
 		s.pos++
@@ -192,7 +192,7 @@ func (s *scanner) escaped(out []byte) ([]byte, *valueError) {
 			out = append(out, c)
 			continue
 		}
-		var bad *valueError
+		var bad *Error
 		if out, bad = s.escape(out); bad != nil {
 			return nil, bad
 		}
@@ -200,7 +200,7 @@ func (s *scanner) escaped(out []byte) ([]byte, *valueError) {
 	return nil, s.fail("unterminated string")
 }
 
-func (s *scanner) escape(out []byte) ([]byte, *valueError) {
+func (s *scanner) escape(out []byte) ([]byte, *Error) {
 	if s.pos >= len(s.data) {
 		return nil, s.fail("unterminated string")
 	}
@@ -246,22 +246,35 @@ func (s *scanner) hex() (rune, bool) {
 	return rune(v), err == nil
 }
 
-// A part is a member of a JSON object or an element of an array.
-type part struct {
-	name   string
-	prefix []byte // the encoded name and its colon
-	value  []byte
+// A Part is a member of a JSON object or an element of an array.
+type Part struct {
+	Name   string // empty for an element
+	Prefix []byte // the encoded name and its colon
+	Value  []byte
 }
 
-// split returns the parts of a valid object or array, and none for another value.
-func split(data []byte) (parts []part) {
+// Split returns the parts of a valid object or array, and none for another value.
+func Split(data []byte) (parts []Part) {
 	s := scanner{data: data}
-	_ = s.parts(0, func(p part) { parts = append(parts, p) }) // fails only for other values
+	_ = s.parts(0, func(p Part) { parts = append(parts, p) }) // fails only for other values
 	return parts
 }
 
+// Members is Split for unchecked input: it returns nil unless data is one valid object.
+func Members(data []byte) (members []Part) {
+	s := scanner{data: data}
+	if s.peek() != '{' {
+		return nil
+	}
+	bad := s.parts(0, func(member Part) { members = append(members, member) })
+	if bad != nil || s.peek() != 0 || s.pos < len(data) {
+		return nil
+	}
+	return members
+}
+
 // parts consumes an object or an array and calls each, which may be nil, for every part.
-func (s *scanner) parts(depth int, each func(part)) *valueError {
+func (s *scanner) parts(depth int, each func(Part)) *Error {
 	end := byte('}')
 	if s.accept('[') {
 		end = ']'
@@ -278,7 +291,7 @@ func (s *scanner) parts(depth int, each func(part)) *valueError {
 		start := s.pos
 		var name []byte
 		if end == '}' {
-			var bad *valueError
+			var bad *Error
 			if name, bad = s.text(nil); bad == nil {
 				bad = s.expect(':')
 			}
@@ -293,7 +306,7 @@ func (s *scanner) parts(depth int, each func(part)) *valueError {
 			return bad
 		}
 		if each != nil {
-			each(part{string(name), prefix, s.data[start:s.pos]})
+			each(Part{string(name), prefix, s.data[start:s.pos]})
 		}
 	}
 	return nil
@@ -304,7 +317,7 @@ func (s *scanner) parts(depth int, each func(part)) *valueError {
 const maxSkipDepth = 100 * maxDepth
 
 // skipValue consumes any value and checks its grammar.
-func (s *scanner) skipValue(depth int) (bad *valueError) {
+func (s *scanner) skipValue(depth int) (bad *Error) {
 	switch c := s.peek(); {
 	case depth > maxSkipDepth:
 		bad = s.fail("nested more than %d deep", maxSkipDepth)

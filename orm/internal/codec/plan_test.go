@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"fmt"
@@ -10,13 +10,10 @@ import (
 	"time"
 	"unsafe"
 
-	"go.uber.org/goleak"
 	"pgregory.net/rapid"
 
 	"github.com/troupe-go/troupe/internal/shadow"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 type itemID int32
 
@@ -100,7 +97,7 @@ type everything struct {
 
 func planOf[T any](t testing.TB) *shadow.Plan {
 	t.Helper()
-	p, err := compilePlan("doc", reflect.TypeFor[T]())
+	p, err := Compile(reflect.TypeFor[T]())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -286,7 +283,7 @@ func TestCompareAndCopy(t *testing.T) {
 
 func testCompareAndCopy[T any](t *testing.T) {
 	p := planOf[T](t)
-	var z zones
+	var c Codec
 	rapid.Check(t, func(rt *rapid.T) {
 		live, shadow := new(T), new(T)
 		var saved T
@@ -298,7 +295,7 @@ func testCompareAndCopy[T any](t *testing.T) {
 			if got := p.Equal(unsafe.Pointer(live), unsafe.Pointer(shadow)); got != same {
 				rt.Fatalf("equal: got %t, want %t", got, same)
 			}
-			data, err := encodeFrom("doc", p, &z, nil, unsafe.Pointer(live))
+			data, err := c.Append(nil, p, unsafe.Pointer(live))
 			if err != nil {
 				rt.Fatalf("encode: %v", err)
 			}
@@ -307,7 +304,7 @@ func testCompareAndCopy[T any](t *testing.T) {
 				rt.Fatal("not equal after copy")
 			}
 			saved = *new(T)
-			if err := decodeInto("doc", p, &z, data, unsafe.Pointer(&saved)); err != nil {
+			if err := c.Decode(data, p, unsafe.Pointer(&saved)); err != nil {
 				rt.Fatalf("decode %s: %v", data, err)
 			}
 			if !sameValue(reflect.ValueOf(live).Elem(), reflect.ValueOf(&saved).Elem()) {
@@ -412,11 +409,11 @@ func BenchmarkChangedBag(b *testing.B) {
 func BenchmarkEncodeBag(b *testing.B) {
 	v := newBag()
 	p := planOf[bag](b)
-	var z zones
+	var c Codec
 	var buf []byte
 	b.ReportAllocs()
 	for b.Loop() {
-		buf, _ = encodeFrom("doc", p, &z, buf[:0], unsafe.Pointer(v))
+		buf, _ = c.Append(buf[:0], p, unsafe.Pointer(v))
 	}
 	b.SetBytes(int64(len(buf)))
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"fmt"

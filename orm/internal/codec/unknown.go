@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"reflect"
@@ -11,23 +11,23 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// keepUnknown returns fresh, the encoding of a document, with the members of stored that the
+// KeepUnknown returns fresh, the encoding of a document, with the members of stored that the
 // type has no field for. stored is the same document as it was last loaded or saved.
 // "Unknown members" in docs/documents.md has the rules.
 //
 // Only documents with unknown members come here, so it favors simplicity over speed.
-func (t *Type) keepUnknown(stored, fresh []byte) []byte {
-	m := merger{zones: t.zones, out: make([]byte, 0, max(len(stored), len(fresh)))}
-	m.structure(t.plan, stored, fresh)
+func (c *Codec) KeepUnknown(p *shadow.Plan, stored, fresh []byte) []byte {
+	m := merger{zones: &c.zones, out: make([]byte, 0, max(len(stored), len(fresh)))}
+	m.structure(p, stored, fresh)
 	return m.out
 }
 
 // isForeign reports whether a document has none of its type's fields. Adding fields cannot
 // explain that, since an encoder writes all of them.
 func isForeign(p *shadow.Plan, data []byte) bool {
-	return len(p.Fields) > 0 && !slices.ContainsFunc(split(data), func(member part) bool {
-		_, known := p.ByName[member.name]
-		return known || slices.Contains(p.Removed, member.name)
+	return len(p.Fields) > 0 && !slices.ContainsFunc(Split(data), func(member Part) bool {
+		_, known := p.ByName[member.Name]
+		return known || slices.Contains(p.Removed, member.Name)
 	})
 }
 
@@ -58,69 +58,69 @@ func (m *merger) value(p *shadow.Plan, stored, fresh []byte) {
 
 func (m *merger) structure(p *shadow.Plan, stored, fresh []byte) {
 	before := make([][]byte, len(p.Fields))
-	var unknown []part
-	for _, member := range split(stored) {
-		if i, ok := p.ByName[member.name]; ok {
-			before[i] = member.value
+	var unknown []Part
+	for _, member := range Split(stored) {
+		if i, ok := p.ByName[member.Name]; ok {
+			before[i] = member.Value
 		} else {
 			unknown = append(unknown, member)
 		}
 	}
 	m.out = append(m.out, '{')
-	members := split(fresh)
+	members := Split(fresh)
 	for i, member := range members {
-		field := p.ByName[member.name] // not i: the encoder omits some zero fields
+		field := p.ByName[member.Name] // not i: the encoder omits some zero fields
 		m.begin(i, member)
-		m.value(p.Fields[field].Plan, before[field], member.value)
+		m.value(p.Fields[field].Plan, before[field], member.Value)
 	}
 	for i, member := range unknown {
 		m.begin(len(members)+i, member)
-		m.out = append(m.out, member.value...)
+		m.out = append(m.out, member.Value...)
 	}
 	m.out = append(m.out, '}')
 }
 
 func (m *merger) mapping(p *shadow.Plan, stored, fresh []byte) {
 	before := make(map[string][]byte)
-	for _, entry := range split(stored) {
-		before[entry.name] = entry.value
+	for _, entry := range Split(stored) {
+		before[entry.Name] = entry.Value
 	}
 	m.out = append(m.out, '{')
-	for i, entry := range split(fresh) {
+	for i, entry := range Split(fresh) {
 		m.begin(i, entry)
-		m.value(p.Elem, before[entry.name], entry.value)
+		m.value(p.Elem, before[entry.Name], entry.Value)
 	}
 	m.out = append(m.out, '}')
 }
 
 func (m *merger) list(p *shadow.Plan, stored, fresh []byte) {
-	if elem := innermost(p); elem == nil || elem.Form != shadow.FormStruct {
+	if elem := Innermost(p); elem == nil || elem.Form != shadow.FormStruct {
 		m.out = append(m.out, fresh...)
 		return
 	}
-	elems := split(fresh)
-	before := m.pair(p, split(stored), elems)
+	elems := Split(fresh)
+	before := m.pair(p, Split(stored), elems)
 	m.out = append(m.out, '[')
 	for i, elem := range elems {
 		m.begin(i, elem)
-		m.value(p.Elem, before[i], elem.value)
+		m.value(p.Elem, before[i], elem.Value)
 	}
 	m.out = append(m.out, ']')
 }
 
 // begin appends what precedes the value of part number i.
-func (m *merger) begin(i int, p part) {
+func (m *merger) begin(i int, p Part) {
 	if i > 0 {
 		m.out = append(m.out, ',')
 	}
-	m.out = append(m.out, p.prefix...)
+	m.out = append(m.out, p.Prefix...)
 }
 
 // pair returns the stored element that each fresh element derives from, nil for a new one.
-func (m *merger) pair(list *shadow.Plan, stored, fresh []part) [][]byte {
+func (m *merger) pair(list *shadow.Plan, stored, fresh []Part) [][]byte {
 	known := make([][]byte, len(stored))
 	for i, elem := range stored {
-		known[i] = m.known(list.Elem, elem.value)
+		known[i] = m.known(list.Elem, elem.Value)
 	}
 	before, taken := make([][]byte, len(fresh)), make([]bool, len(stored))
 	// match pairs the remaining elements that have equal keys, in order.
@@ -136,9 +136,9 @@ func (m *merger) pair(list *shadow.Plan, stored, fresh []part) [][]byte {
 			if before[i] != nil {
 				continue
 			}
-			if k := key(i, elem.value); len(waiting[k]) > 0 {
+			if k := key(i, elem.Value); len(waiting[k]) > 0 {
 				from := waiting[k][0]
-				before[i], taken[from], waiting[k] = stored[from].value, true, waiting[k][1:]
+				before[i], taken[from], waiting[k] = stored[from].Value, true, waiting[k][1:]
 			}
 		}
 	}
@@ -221,19 +221,19 @@ func embedded(t reflect.Type, f *shadow.Field) bool {
 // memberAt returns the member of an encoded struct that path leads to, or nil.
 func memberAt(value []byte, path []*shadow.Field) []byte {
 	for _, f := range path {
-		members := split(value)
-		i := slices.IndexFunc(members, func(member part) bool { return member.name == f.Name })
+		members := Split(value)
+		i := slices.IndexFunc(members, func(member Part) bool { return member.Name == f.Name })
 		if i < 0 {
 			return nil
 		}
-		value = members[i].value
+		value = members[i].Value
 	}
 	return value
 }
 
-// innermost returns the plan at the end of a chain of lists, maps and pointers. It returns nil
+// Innermost returns the plan at the end of a chain of lists, maps and pointers. It returns nil
 // for a type such as "type T []T", whose chain has no end.
-func innermost(p *shadow.Plan) *shadow.Plan {
+func Innermost(p *shadow.Plan) *shadow.Plan {
 	for range maxDepth {
 		if p.Elem == nil {
 			return p

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-package orm
+package codec
 
 import (
 	"encoding/base64"
@@ -10,7 +10,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 	"unsafe"
 
@@ -35,32 +34,8 @@ type encoder struct {
 	public bool
 }
 
-// valueError is why a value cannot be stored, with the path collected on the
-// way out.
-type valueError struct {
-	path    string
-	problem string
-}
-
-func (v *valueError) Error() string { return v.path + ": " + v.problem }
-
-func refuse(format string, args ...any) *valueError {
-	return &valueError{problem: fmt.Sprintf(format, args...)}
-}
-
-// maxPathBytes bounds the path in an error: that of a cycle has a thousand steps.
-const maxPathBytes = 200
-
-func (v *valueError) under(prefix string) *valueError {
-	v.path = prefix + v.path
-	if len(v.path) > maxPathBytes {
-		v.path = strings.ToValidUTF8(v.path[:maxPathBytes-len("...")], "") + "..."
-	}
-	return v
-}
-
 // encode appends the value at ptr to e.buf.
-func (e *encoder) encode(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (e *encoder) encode(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	switch p.Form {
 	case shadow.FormBool:
 		e.buf = strconv.AppendBool(e.buf, *(*bool)(ptr))
@@ -95,7 +70,7 @@ func (e *encoder) encode(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return nil
 }
 
-func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	e.buf = append(e.buf, '{')
 	start := len(e.buf)
 	for i := range p.Fields {
@@ -108,7 +83,7 @@ func (e *encoder) structure(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 		}
 		e.buf = append(e.buf, f.Prefix...)
 		if bad := e.encode(f.Plan, unsafe.Add(ptr, f.Offset)); bad != nil {
-			return bad.under("." + f.Name)
+			return bad.Under("." + f.Name)
 		}
 	}
 	e.buf = append(e.buf, '}')
@@ -124,7 +99,7 @@ func isZeroMemory(ptr unsafe.Pointer, size uintptr) bool {
 	return true
 }
 
-func (e *encoder) elems(p *shadow.Plan, base unsafe.Pointer, n int) *valueError {
+func (e *encoder) elems(p *shadow.Plan, base unsafe.Pointer, n int) *Error {
 	if bad := e.enter(); bad != nil {
 		return bad
 	}
@@ -134,7 +109,7 @@ func (e *encoder) elems(p *shadow.Plan, base unsafe.Pointer, n int) *valueError 
 			e.buf = append(e.buf, ',')
 		}
 		if bad := e.encode(p.Elem, unsafe.Add(base, uintptr(i)*p.Elem.Size)); bad != nil {
-			return bad.under("[" + strconv.Itoa(i) + "]")
+			return bad.Under("[" + strconv.Itoa(i) + "]")
 		}
 	}
 	e.buf = append(e.buf, ']')
@@ -142,7 +117,7 @@ func (e *encoder) elems(p *shadow.Plan, base unsafe.Pointer, n int) *valueError 
 	return nil
 }
 
-func (e *encoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (e *encoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	if ptr == nil {
 		e.buf = append(e.buf, "null"...)
 		return nil
@@ -155,15 +130,16 @@ func (e *encoder) pointer(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 	return bad
 }
 
-func (e *encoder) enter() *valueError {
-	if e.depth++; e.depth > maxDepth {
+func (e *encoder) enter() *Error {
+	e.depth++
+	if e.depth > maxDepth {
 		return refuse("nested more than %d deep: remove the pointer cycle, or replace the pointer chain with a slice", maxDepth)
 	}
 	return nil
 }
 
 // mapping writes the entries sorted by key: strings by bytes, integers by value.
-func (e *encoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
+func (e *encoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	m := reflect.NewAt(p.Type, ptr).Elem()
 	if m.IsNil() {
 		e.buf = append(e.buf, "null"...)
@@ -184,7 +160,7 @@ func (e *encoder) mapping(p *shadow.Plan, ptr unsafe.Pointer) *valueError {
 		e.buf = append(e.buf, ':')
 		value.Elem().Set(m.MapIndex(k))
 		if bad := e.encode(p.Elem, value.UnsafePointer()); bad != nil {
-			return bad.under(fmt.Sprintf("[%v]", k))
+			return bad.Under(fmt.Sprintf("[%v]", k))
 		}
 	}
 	e.buf = append(e.buf, '}')
@@ -241,7 +217,7 @@ func (e *encoder) text(s string) {
 		e.buf = append(append(append(e.buf, '"'), s...), '"')
 		return
 	}
-	e.buf = appendJSONString(e.buf, storable(s))
+	e.buf = appendJSONString(e.buf, Storable(s))
 }
 
 func (e *encoder) bytes(h *shadow.SliceHeader) {
@@ -277,6 +253,9 @@ func isPlain(s string) bool {
 	}
 	return true
 }
+
+// AppendName appends the name of a member, which is valid UTF-8, and its colon.
+func AppendName(b []byte, name string) []byte { return append(appendJSONString(b, name), ':') }
 
 const hexDigits = "0123456789abcdef"
 
