@@ -5,7 +5,6 @@
 package troupe
 
 import (
-	"bytes"
 	"context"
 	"reflect"
 	"runtime"
@@ -72,14 +71,10 @@ func funcName(fn func(context.Context)) string {
 	return strings.TrimSuffix(name, "-fm")
 }
 
-// historyTerm begins the terms of a member that can commit history entries in a transaction: holdHash
-// and the value 4 (1 to 3 have other meanings). A protocol version would rule out a rollback.
-const historyTerm = "\x00\x00\x00\x00\x04"
-
 // OlderMembers implements cause.Source.
 func (c *causes) OlderMembers() bool {
 	cl := c.kind.node.cluster
-	return cl != nil && slices.ContainsFunc(cl.view.Load().members, func(m Member) bool { return !bytes.HasPrefix(m.terms, []byte(historyTerm)) })
+	return cl != nil && slices.ContainsFunc(cl.view.Load().members, func(m Member) bool { return !m.features.history })
 }
 
 func (c *causes) observers(yield func(cause.Observer) bool) {

@@ -4,10 +4,8 @@ package troupe
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"log/slog"
 	"math/rand/v2"
 	"os"
@@ -17,7 +15,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metarpc"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
@@ -111,13 +108,6 @@ func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
 	cl.ctx, cl.cancel = context.WithCancel(context.Background())
 	cl.view.Store(&view{})
 	return cl, nil
-}
-
-// kindHash names a kind on the wire.
-func kindHash(name string) uint32 {
-	h := fnv.New32a()
-	_, _ = h.Write([]byte(name))
-	return max(h.Sum32(), 1)
 }
 
 // addKinds comes before anybody can send: whether a kind is clustered must not change.
@@ -398,9 +388,7 @@ func (cl *cluster) moved(ctx context.Context) bool {
 }
 
 func (cl *cluster) info() core.Info {
-	info := core.Info{Roles: cl.cfg.Roles, Meta: cl.appendHold(cl.appendTerms(appendMeta(nil, cl.load(), cl.incarnation)))}
-	info.Meta = cl.appendStepsLast(cl.appendActorTopics(info.Meta))
-	info.Meta = cl.reserved.appendTerm(info.Meta)
+	info := core.Info{Roles: cl.cfg.Roles, Meta: cl.announcement().encode()}
 	for _, k := range cl.node.sortedKinds() {
 		if k.hosted.Load() && k.clustered {
 			info.Kinds = append(info.Kinds, k.name)
@@ -651,45 +639,15 @@ func (cl *cluster) close() error {
 
 // All nodes have to agree what a kind is (U12): a stub with 8 shards here and 4 there
 // keeps each guild twice, and no message ever fails because of it. So each member tells
-// how it has registered its kinds, in core.Info.Meta, and who comes later and differs
+// how it has registered its kinds, in its announcement, and who comes later and differs
 // does not start.
-
-// appendTerms encodes the kinds that live in the cluster: hash of the name, and the
-// number of shards, 0 for a virtual one.
-func (cl *cluster) appendTerms(b []byte) []byte {
-	if !cl.cfg.noHistoryTerm {
-		b = append(b, historyTerm...)
-	}
-	for _, k := range cl.node.sortedKinds() {
-		if k.clustered {
-			b = binary.AppendUvarint(binary.LittleEndian.AppendUint32(b, k.hash), k.terms())
-		}
-	}
-	return b
-}
-
-// terms is what nodes have to agree on.
-func (k *kind) terms() uint64 {
-	if k.class == classStub {
-		return uint64(k.shards)
-	}
-	return 0
-}
-
-func describeTerms(terms uint64) string {
-	if terms == 0 {
-		return "a virtual kind"
-	}
-	return "a stub with " + plural(int(terms), "shard")
-}
 
 // disagreement returns how a kind of this node differs from that of a member.
 func (cl *cluster) disagreement(m *Member) error {
-	for r := (fields.Reader{Rest: m.terms}); len(r.Rest) > 0 && !r.Bad; {
-		hash, terms := r.Uint32(), r.Uvarint()
-		if k := cl.byHash[hash]; k != nil && k.clustered && !r.Bad && k.terms() != terms {
+	for _, theirs := range m.kindTerms {
+		if k := cl.byHash[theirs.hash]; k != nil && k.clustered && k.term() != theirs {
 			return fmt.Errorf("%w: kind %q is %s on this node and %s on %q: register it identically on all nodes; to change it, stop all nodes first",
-				ErrBadConfig, k.name, describeTerms(k.terms()), describeTerms(terms), m.Name)
+				ErrBadConfig, k.name, k.term().describe(), theirs.describe(), m.Name)
 		}
 	}
 	return nil

@@ -292,17 +292,16 @@ type takeArgs struct {
 	Letters []Arrival `troupe:"1"`
 }
 
-// takeMethod is a handler that every kind has. Its number is between those that generated code
-// gives and those that are made from names.
+// takeMethod is a handler that every kind has.
 var takeMethod = &Method[takeArgs, Taken]{
-	MethodInfo: MethodInfo{Name: "durable", Number: 1<<16 - 1},
+	MethodInfo: MethodInfo{Name: "durable", Number: takeNumber},
 	Invoke:     takeIn,
 }
 
 // takePartitionMethod is takeMethod for the messages of a partition. Older versions refuse its number.
 // They would take the offsets for those of the main stream, and then skip its messages.
 var takePartitionMethod = &Method[takeArgs, Taken]{
-	MethodInfo: MethodInfo{Name: "durable", Number: -7},
+	MethodInfo: MethodInfo{Name: "durable", Number: takePartitionNumber},
 	Invoke:     takeIn,
 }
 

@@ -11,8 +11,6 @@ import (
 	"github.com/troupe-go/troupe/internal/wakeup"
 )
 
-const eraseMethodNumber = -10
-
 // registerErasure adds wakeup.EraseMethod to a virtual kind that has the handler for it.
 func registerErasure(k *kind) error {
 	handler, ok := k.byName[wakeup.EraseHandler]
@@ -20,7 +18,7 @@ func registerErasure(k *kind) error {
 		return nil
 	}
 	method := &Method[struct{}, struct{}]{
-		MethodInfo: MethodInfo{Name: wakeup.EraseHandler, Number: eraseMethodNumber},
+		MethodInfo: MethodInfo{Name: wakeup.EraseHandler, Number: eraseNumber},
 		Invoke: func(ctx context.Context, self any, _, _ *struct{}) error {
 			c := self.(ActorHolder).actorBase().cell
 			e, err := handler.setArgs(nil)
@@ -41,7 +39,7 @@ func registerErasure(k *kind) error {
 		method.Access = AccessSystem
 	}
 	m := method.untyped()
-	k.byName[wakeup.EraseMethod], k.byNumber[eraseMethodNumber] = m, m
+	k.byName[wakeup.EraseMethod], k.byNumber[eraseNumber] = m, m
 	return m.prepare()
 }
 

@@ -5,7 +5,6 @@ package troupe
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"net"
@@ -14,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/overload"
@@ -38,7 +36,8 @@ type Member struct {
 	Version uint32
 
 	incarnation uint64
-	terms       []byte // of its kinds, see disagreement
+	kindTerms   []kindTerm
+	features    features
 }
 
 // ListenAddr returns ClusterConfig.Listen, or "" for a standalone node. Member.Addr is the address that
@@ -279,20 +278,25 @@ func (cl *cluster) takeDeadLinks() (dead map[transport.Link]struct{}, over []*pe
 func newView(sessions []*core.Session) *view {
 	v := &view{bySess: make(map[uint64]*Member), hosts: make(map[string][]Host), session: make(map[string]uint64)}
 	for _, s := range sessions {
+		a := parseAnnouncement(s.Info.Meta)
 		m := Member{
 			Name: s.Node, Addr: s.Info.Address, Session: s.Epoch, Roles: s.Info.Roles,
 			Kinds: s.Info.Kinds, Voter: s.Info.Voter, Draining: s.State == core.SessionDraining,
-			Version: max(s.Info.Format, 1),
+			Version: max(s.Info.Format, 1), Load: a.load,
+			incarnation: a.incarnation, kindTerms: a.kinds, features: a.features,
 		}
-		m.Load, m.incarnation, m.terms = readMeta(s.Info.Meta)
 		v.members = append(v.members, m)
 	}
 	for i := range v.members {
 		m := &v.members[i]
 		v.bySess[m.Session] = m
 		v.session[m.Name] = m.Session
-		v.stepsLast = m.addStepsLast(v.stepsLast)
-		if !m.hasActorTopics() {
+		for _, hash := range m.features.stepsLast {
+			if !slices.Contains(v.stepsLast, hash) {
+				v.stepsLast = append(v.stepsLast, hash)
+			}
+		}
+		if !m.features.actorTopics {
 			v.noActorTopics = append(v.noActorTopics, m)
 		}
 		if m.Draining {
@@ -382,7 +386,7 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	if !ok || !s.Alive() {
 		return nil, ErrUnreachable
 	}
-	_, incarnation, _ := readMeta(s.Info.Meta)
+	incarnation := parseAnnouncement(s.Info.Meta).incarnation
 	l, err := cl.ep.Connect(transport.Peer{
 		NodeID: s.Node, ClusterID: cl.cfg.Name, Addr: s.Info.Address, Incarnation: incarnation,
 	})
@@ -398,22 +402,6 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	}
 	cl.links[session] = made
 	return made, nil
-}
-
-// appendMeta encodes what members tell each other beside core.Info: the load,
-// and the incarnation of the process on the transport. The terms of its kinds follow, up
-// to the end: whatever is put before or behind them, nodes of older builds take for terms
-// of kinds. What else a member has to say belongs into core.Info, which has versions.
-func appendMeta(b []byte, load int64, incarnation uint64) []byte {
-	return binary.AppendUvarint(binary.AppendVarint(b, load), incarnation)
-}
-
-func readMeta(b []byte) (load int64, incarnation uint64, terms []byte) {
-	r := fields.Reader{Rest: b}
-	if len(b) > 0 {
-		load, incarnation = r.Varint(), r.Uvarint()
-	}
-	return load, incarnation, r.Rest
 }
 
 // lostPeers are the nodes that this one has lost its connection to, and when in node

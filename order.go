@@ -148,7 +148,7 @@ const (
 // flushMethod is an empty message: when its reply comes, everything that was
 // sent before it on the same way has reached the actor's mailbox.
 var flushMethod = (&Method[struct{}, struct{}]{
-	MethodInfo: MethodInfo{Name: "flush", Number: 0, Access: AccessSystem},
+	MethodInfo: MethodInfo{Name: "flush", Number: flushNumber, Access: AccessSystem},
 	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
 	AppendArgs: func(b []byte, _ *struct{}) []byte { return b },
 	ParseArgs:  func([]byte, *struct{}) error { return nil },

@@ -210,9 +210,6 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	return nil
 }
 
-// versionLater is the version of the protocol that knows frame.ReplyLater.
-const versionLater = 2
-
 // putOff lets a call from outside of actors in, or answers it with "later" before it is decoded,
 // if this node is late and has as many of them under way as it can do. OL1: what has begun ends,
 // so calls of handlers, flushes and calls of AccessSystem methods go on. slot is the limiter in
@@ -223,7 +220,7 @@ func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (slot *overlo
 		n.calls.unpark() // who measures how late the node is
 	}
 	limiter := &n.monitor.Remote
-	if !limiter.Active() || msg.Method == 0 || msg.From.Kind != 0 || len(msg.Chain) > 0 {
+	if !limiter.Active() || msg.Method == flushNumber || msg.From.Kind != 0 || len(msg.Chain) > 0 {
 		return nil, false
 	}
 	v := cl.view.Load()
@@ -299,7 +296,7 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 		return envelope{}, nil, fmt.Errorf("%w: hash %#x", ErrUnknownKind, msg.Kind)
 	}
 	var m erased = flushMethod
-	if msg.Method != 0 {
+	if msg.Method != flushNumber {
 		var ok bool
 		if m, ok = k.method(msg.Method); !ok {
 			return envelope{}, nil, fmt.Errorf("%w: %s has no handler %d", ErrUnknownMethod, k.name, msg.Method)

@@ -6,14 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"reflect"
 	"strings"
 	"sync"
 	"unsafe"
 
 	"github.com/troupe-go/troupe/internal/direct"
-
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
@@ -98,17 +96,6 @@ func generated(s, actor reflect.Type, suffix string) bool {
 		}
 	}
 	return true
-}
-
-// methodNumber derives the wire number of a handler without a schema lock.
-func methodNumber(name string) int32 {
-	h := fnv.New32a()
-	_, _ = h.Write([]byte(name))
-	n := int32(h.Sum32() & 0x7fffffff)
-	if n < 1<<16 { // small numbers are for generated code
-		n += 1 << 16
-	}
-	return n
 }
 
 // handlerTypes is what is known of a handler that was found by reflection. Its

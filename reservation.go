@@ -10,26 +10,20 @@ package troupe
 
 import (
 	"context"
-	"encoding/binary"
 	"slices"
 	"sync"
 
-	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
-const (
-	// termDocumentVersions is the low byte of a term with holdHash. The other bytes are the digest of Announce.
-	termDocumentVersions = 5
-	// reserveSlack is the number of active actors that a job's node may have above 5/4 of the busiest other host.
-	reserveSlack = 256
-)
+// reserveSlack is the number of active actors that a job's node may have above 5/4 of the busiest other host.
+const reserveSlack = 256
 
 // reservations implements txn.Reserver. Any goroutine may call its methods.
 type reservations struct {
 	cl   *cluster
-	term uint64 // 0 on a node without jobs; written before Start
+	jobs jobsFeature // written before Start
 
 	mu sync.Mutex
 	// cells has the reserved actors. The value is nil until a cell has used the claim.
@@ -43,24 +37,11 @@ func (r *reservations) init(cl *cluster) {
 
 // Announce implements txn.Reserver.
 func (r *reservations) Announce(documentVersions uint32) {
-	r.term = uint64(documentVersions)<<8 | termDocumentVersions
-}
-
-func (r *reservations) appendTerm(terms []byte) []byte {
-	if r.term == 0 {
-		return terms
-	}
-	return binary.AppendUvarint(binary.LittleEndian.AppendUint32(terms, holdHash), r.term)
+	r.jobs = jobsFeature{announced: true, documentVersions: documentVersions}
 }
 
 func (r *reservations) hasSameVersions(m *Member) bool {
-	for terms := (fields.Reader{Rest: m.terms}); len(terms.Rest) > 0 && !terms.Bad; {
-		hash, value := terms.Uint32(), terms.Uvarint()
-		if hash == holdHash && value == r.term {
-			return true
-		}
-	}
-	return false
+	return r.jobs.announced && m.features.jobs == r.jobs
 }
 
 // Reserve implements txn.Reserver.

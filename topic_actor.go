@@ -174,13 +174,6 @@ const (
 	topicResume                    // activates the subscriber
 )
 
-// The numbers of the built-in handlers. No handler of a program has a negative number.
-const (
-	topicMessageNumber  = -1
-	topicControlNumber  = -2
-	topicHandOverNumber = -3
-)
-
 var topicMessageMethod = &Method[topicMessage, struct{}]{
 	MethodInfo: MethodInfo{Name: "topic message", Number: topicMessageNumber},
 	Invoke: func(ctx context.Context, self any, m *topicMessage, _ *struct{}) error {

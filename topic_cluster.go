@@ -6,39 +6,16 @@ package troupe
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/frame"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/syncmap"
 )
-
-// termActorTopics announces actor topics among the terms of a member's kinds, with holdHash.
-const termActorTopics = 2
-
-// appendActorTopics announces that this node has actor topics. A node that is restricted to the
-// first protocol version acts as an older one.
-func (cl *cluster) appendActorTopics(terms []byte) []byte {
-	if cl.cfg.versions.OrBuild().Max == core.FormatOldest {
-		return terms
-	}
-	return binary.AppendUvarint(binary.LittleEndian.AppendUint32(terms, holdHash), termActorTopics)
-}
-
-func (m *Member) hasActorTopics() bool {
-	for r := (fields.Reader{Rest: m.terms}); len(r.Rest) > 0 && !r.Bad; {
-		if hash, value := r.Uint32(), r.Uvarint(); hash == holdHash && value == termActorTopics {
-			return true
-		}
-	}
-	return false
-}
 
 // checkActorTopics returns why an actor on this node cannot subscribe to an owner, or nil.
 func (cl *cluster) checkActorTopics(owner, subscriber *kind) error {

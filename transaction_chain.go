@@ -100,9 +100,9 @@ func (e *notCommittedError) Unwrap() []error { return []error{e.cause, ErrNotCom
 // RolledBack is for txn.RolledBack.
 func (*notCommittedError) RolledBack() bool { return true }
 
-// txMethod is a handler that every kind has. Its number precedes that of takeMethod.
+// txMethod is a handler that every kind has.
 var txMethod = &Method[txRequest, txResult]{
-	MethodInfo: MethodInfo{Name: "transaction", Number: 1<<16 - 2},
+	MethodInfo: MethodInfo{Name: "transaction", Number: txNumber},
 	Invoke: func(ctx context.Context, self any, request *txRequest, result *txResult) (err error) {
 		*result, err = txServer(self.(ActorHolder).actorBase().cell).serveSteps(ctx, request)
 		return err

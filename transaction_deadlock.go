@@ -16,13 +16,10 @@ package troupe
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/troupe-go/troupe/internal/fields"
 )
 
 // StepsLast makes transactions acquire the actors of this kind after those of all other kinds. Use
@@ -37,30 +34,6 @@ import (
 // or remove it.
 func StepsLast() Option {
 	return option("StepsLast", func(c *kindConfig) error { c.stepsLast = true; return nil })
-}
-
-// termStepsLast announces a kind with StepsLast among the terms of a member, with holdHash. It is the
-// low byte of the value, below the hash of the kind.
-const termStepsLast = 3
-
-func (cl *cluster) appendStepsLast(terms []byte) []byte {
-	for _, k := range cl.node.sortedKinds() {
-		if k.stepsLast {
-			terms = binary.AppendUvarint(binary.LittleEndian.AppendUint32(terms, holdHash), uint64(k.hash)<<8|termStepsLast)
-		}
-	}
-	return terms
-}
-
-// addStepsLast adds the kinds that m has announced to hashes.
-func (m *Member) addStepsLast(hashes []uint32) []uint32 {
-	for r := (fields.Reader{Rest: m.terms}); len(r.Rest) > 0 && !r.Bad; {
-		hash, value := r.Uint32(), r.Uvarint()
-		if kind := uint32(value >> 8); hash == holdHash && byte(value) == termStepsLast && !slices.Contains(hashes, kind) {
-			hashes = append(hashes, kind)
-		}
-	}
-	return hashes
 }
 
 // actorOrder is the order in which transactions acquire actors. It changes only when a node with
@@ -198,9 +171,9 @@ type txProbeReply struct {
 	Here bool `troupe:"2"`
 }
 
-// txProbeMethod is answered on arrival, without the actor's turn. Its number follows those of topics.
+// txProbeMethod is answered on arrival, without the actor's turn.
 var txProbeMethod = &Method[txProbe, txProbeReply]{
-	MethodInfo: MethodInfo{Name: "transaction probe", Number: -4},
+	MethodInfo: MethodInfo{Name: "transaction probe", Number: txProbeNumber},
 	// A probe gets the turn if the actor turns out to be on the sender's node. The actor is not waiting then.
 	Invoke: func(_ context.Context, _ any, _ *txProbe, reply *txProbeReply) error {
 		reply.Here = true

@@ -6,10 +6,8 @@ package troupe
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
 
-	"github.com/troupe-go/troupe/internal/fields"
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
@@ -91,24 +89,5 @@ func (n *Node) ConfirmUpgrade(ctx context.Context) error {
 	return nil
 }
 
-// holdHash announces HoldVersion among the terms of a member's kinds; see appendTerms.
-// No kind has this hash, so older builds skip the entry.
-const holdHash = 0
-
-func (cl *cluster) appendHold(terms []byte) []byte {
-	if !cl.cfg.HoldVersion {
-		return terms
-	}
-	return binary.AppendUvarint(binary.LittleEndian.AppendUint32(terms, holdHash), 1)
-}
-
 // holdsVersion reports whether a member has HoldVersion set.
-func holdsVersion(info core.Info) bool {
-	_, _, terms := readMeta(info.Meta)
-	for r := (fields.Reader{Rest: terms}); len(r.Rest) > 0 && !r.Bad; {
-		if hash, value := r.Uint32(), r.Uvarint(); hash == holdHash && value == 1 {
-			return true
-		}
-	}
-	return false
-}
+func holdsVersion(info core.Info) bool { return parseAnnouncement(info.Meta).features.holdVersion }

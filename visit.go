@@ -91,11 +91,11 @@ func (vs visitService) Visit(ctx context.Context, ref Ref, v txn.Visit) (txn.Vis
 
 // visitMethod is a handler that every kind has. It is not an extension of txMethod, because an older
 // node would ignore the additional fields and commit without a receipt.
-var visitMethod = newVisitMethod(-5)
+var visitMethod = newVisitMethod(visitNumber)
 
 // visitAllMethod is visitMethod for a kind with several documents. Versions that take the document with
 // the Outbox for the whole actor refuse its number. They would skip the actor, and save a part of its activation.
-var visitAllMethod = newVisitMethod(-9)
+var visitAllMethod = newVisitMethod(visitAllNumber)
 
 func newVisitMethod(number int32) *Method[txn.Visit, txn.Visited] {
 	return &Method[txn.Visit, txn.Visited]{
