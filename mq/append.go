@@ -42,25 +42,26 @@ func (s *stream) awaitSender(ctx context.Context) error {
 
 // Carry implements troupe.Carrier.
 func (q *Queue) Carry(ctx context.Context, from troupe.Ref, last troupe.Mark, letters []troupe.Letter) (number uint64, at troupe.Mark, err error) {
-	raised, err := q.likelyRaises(ctx)
-	if err == nil && raised.isUnderWay() {
-		err = errRaising
+	raises, err := q.likelyRaises(ctx)
+	if err == nil && raises.isUnderWay() {
+		err = errRaiseUnderWay
 	}
 	if err != nil {
 		return 0, last, err
 	}
 	stored := 0
-	if at = last; len(raised) == 0 {
+	at = last
+	if len(raises) == 0 {
 		a := appending{q: q, part: mainStream, at: last, letters: letters}
 		err = a.carry(ctx, from)
 		stored, number, at = len(letters)-len(a.letters), a.last.Number, a.at
-	} else if stored, err = q.carryToPartitions(ctx, raised, from, letters); stored > 0 {
+	} else if stored, err = q.carryToPartitions(ctx, raises, from, letters); stored > 0 {
 		number = letters[stored-1].Number
 	}
 	if stored == 0 {
 		return 0, last, err
 	}
-	if stale := checkRaises(ctx, q.raises, len(raised)); stale != nil { // the messages may lie beyond an end (M12)
+	if stale := checkRaises(ctx, q.currentRaises, len(raises)); stale != nil { // the messages may lie beyond an end (M12)
 		return 0, last, stale
 	}
 	q.cfg.Metrics.Sent(stored, time.Since(time.UnixMicro(letters[0].At)))
@@ -97,13 +98,13 @@ func (s *stream) senderFor(from troupe.Ref) sender {
 // appending is the part of one call of Carry that goes to one stream.
 type appending struct {
 	sender
-	q       *Queue
-	part    partition
-	s       *stream
-	raised  int // how many raises there were when the stream was chosen
-	letters []troupe.Letter
-	last    stamp       // the last one that is stored
-	at      troupe.Mark // where that lies
+	q          *Queue
+	part       partition
+	s          *stream
+	raiseCount int // how many raises there were when the stream was chosen
+	letters    []troupe.Letter
+	last       stamp       // the last one that is stored
+	at         troupe.Mark // where that lies
 	// forgotten is until when the stream has purged messages, and absent when the first of letters was
 	// last known not to be stored. Both are microseconds since 1970.
 	forgotten, absent int64
@@ -122,7 +123,7 @@ func (a *appending) carry(ctx context.Context, from troupe.Ref) (err error) {
 	if a.at.Era != a.s.era && a.at.Era != 0 {
 		a.at.Seq = 0 // what the sender knows is of a stream that is lost
 	}
-	if a.raised > 0 {
+	if a.raiseCount > 0 {
 		a.resume()
 		defer a.remember()
 	}
@@ -151,7 +152,7 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 		}
 	}
 	for conflicts := 0; len(a.letters) > 0 && err == nil; {
-		if err := checkRaises(ctx, a.q.likelyRaises, a.raised); err != nil {
+		if err := checkRaises(ctx, a.q.likelyRaises, a.raiseCount); err != nil {
 			return err
 		}
 		l := &a.letters[0]
@@ -236,7 +237,7 @@ func (a *appending) recall(ctx context.Context) error {
 	a.stored(n, seq)
 	if n > 0 {
 		a.last = stamp{last.Number, last.At} // a successor may have sent more: letters behind these that the sender still has
-	} else if a.raised > 0 {
+	} else if a.raiseCount > 0 {
 		a.last = stamp{} // a.at is no longer its position, see remember
 	}
 	return nil

@@ -231,11 +231,11 @@ func (d *delivery) awaitEnd(ctx context.Context, r *record) error {
 			}
 			stored = max(stored, state.LastSeq)
 		}
-		raised, err := d.r.q.raises(ctx)
+		raises, err := d.r.q.currentRaises(ctx)
 		if err != nil {
 			return err
 		}
-		switch raise, end := raised.endOf(d.s.part); {
+		switch raise, end := raises.endOf(d.s.part); {
 		case raise == nil || raise.isComplete() || d.s.era < end.Era:
 			d.decided = stored
 		case d.s.era == end.Era && r.Seq <= end.Seq:

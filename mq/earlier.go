@@ -109,13 +109,13 @@ func (r *reading) release(was, now *earlier) {
 func (r *reading) askEarlier() (*earlier, error) {
 	ctx, cancel := context.WithTimeout(r.ctx, 2*askTime)
 	defer cancel()
-	raised, err := r.q.raises(ctx)
+	raises, err := r.q.currentRaises(ctx)
 	if err != nil {
 		return nil, err
 	}
 	e := &earlier{pending: make(map[uint64]bool), settled: time.Now()}
-	for _, p := range raised.earlier(r.part) {
-		_, end := raised.endOf(p)
+	for _, p := range raises.earlier(r.part) {
+		_, end := raises.endOf(p)
 		response, err := troupe.Invoke(ctx, troupe.HandleOf(r.q.node, p.reader()), backlogMethod, backlogQuery{int(r.part), end})
 		if err == nil && !response.Complete {
 			err = errors.New("it has not read all messages from before the raise")

@@ -45,12 +45,12 @@ func (q *Queue) move(l Layout) error {
 		return err
 	}
 	var names []string
-	raised, err := q.raises(ctx)
+	raises, err := q.currentRaises(ctx)
 	if err != nil {
 		return err
 	}
 	// The main stream comes last: once it is there, nodes create the partitions that are missing.
-	for _, p := range slices.Concat(raised.partitions()[1:], partitionsOf(raised.target()), []partition{mainStream}) {
+	for _, p := range slices.Concat(raises.partitions()[1:], partitionsOf(raises.target()), []partition{mainStream}) {
 		for _, suffix := range p.suffixes() {
 			if name := p.name(q.cfg.Name) + suffix; !slices.Contains(names, name) {
 				names = append(names, name)

@@ -101,13 +101,13 @@ type raiseRecord struct {
 
 func (r *raiseRecord) isComplete() bool { return r != nil && r.At != 0 }
 
-// raises is ReaderData.Raises. Only the last raise can be under way.
-type raises []raiseRecord
+// raiseList is ReaderData.Raises. Only the last raise can be under way.
+type raiseList []raiseRecord
 
-func (r raises) isUnderWay() bool { return len(r) > 0 && !r[len(r)-1].isComplete() }
+func (r raiseList) isUnderWay() bool { return len(r) > 0 && !r[len(r)-1].isComplete() }
 
 // target returns the number of partitions after all raises.
-func (r raises) target() int {
+func (r raiseList) target() int {
 	if len(r) == 0 {
 		return 1
 	}
@@ -115,7 +115,7 @@ func (r raises) target() int {
 }
 
 // count returns the number of partitions after the complete raises.
-func (r raises) count() int {
+func (r raiseList) count() int {
 	if r.isUnderWay() {
 		return r[:len(r)-1].target()
 	}
@@ -123,7 +123,7 @@ func (r raises) count() int {
 }
 
 // partitions returns the streams that have a reader: the main stream and those of all complete raises.
-func (r raises) partitions() []partition {
+func (r raiseList) partitions() []partition {
 	all := []partition{mainStream}
 	for i := range r {
 		if r[i].isComplete() {
@@ -134,7 +134,7 @@ func (r raises) partitions() []partition {
 }
 
 // endOf returns the raise that ends a stream, or nil, and that end.
-func (r raises) endOf(p partition) (*raiseRecord, troupe.Mark) {
+func (r raiseList) endOf(p partition) (*raiseRecord, troupe.Mark) {
 	for i := range r {
 		if len(r[i].Ends) == p.among() {
 			return &r[i], r[i].Ends[p.index()]
@@ -144,7 +144,7 @@ func (r raises) endOf(p partition) (*raiseRecord, troupe.Mark) {
 }
 
 // earlier returns the streams that the receivers of p had before, the oldest first.
-func (r raises) earlier(p partition) (list []partition) {
+func (r raiseList) earlier(p partition) (list []partition) {
 	for i := range r {
 		if r[i].To <= p.among() {
 			list = append(list, p.within(len(r[i].Ends)))
@@ -164,7 +164,7 @@ type view struct {
 }
 
 type readRaises struct {
-	raises          raises
+	raises          raiseList
 	asked, answered time.Time
 }
 
@@ -184,16 +184,16 @@ func (v *view) isSlow() bool {
 }
 
 // known returns the raises that were read last, however long ago.
-func (v *view) known() raises {
+func (v *view) known() raiseList {
 	if last := v.last.Load(); last != nil {
 		return last.raises
 	}
 	return nil
 }
 
-// raises returns the raises that the database had at most trustFor before the call. Shortly before that
+// currentRaises returns the raises that the database had at most trustFor before the call. Shortly before that
 // time is over, one caller queries again while the others go on.
-func (q *Queue) raises(ctx context.Context) (raises, error) {
+func (q *Queue) currentRaises(ctx context.Context) (raiseList, error) {
 	v, now := &q.view, time.Now()
 	switch last := v.last.Load(); {
 	case last.isYounger(trustFor*3/4, now):
@@ -219,22 +219,22 @@ func (q *Queue) raises(ctx context.Context) (raises, error) {
 	return data.Raises, nil
 }
 
-// likelyRaises is raises, but also accepts the result of a slow query that has just ended. It suffices to
+// likelyRaises is currentRaises, but also accepts the result of a slow query that has just ended. It suffices to
 // choose a stream, but not to count a message as stored.
-func (q *Queue) likelyRaises(ctx context.Context) (raises, error) {
+func (q *Queue) likelyRaises(ctx context.Context) (raiseList, error) {
 	if last := q.view.last.Load(); q.view.isSlow() && !last.raises.isUnderWay() && time.Since(last.answered) < trustFor*3/4 {
 		return last.raises, nil
 	}
-	return q.raises(ctx)
+	return q.currentRaises(ctx)
 }
 
-var errRaising = fmt.Errorf("%w: the number of partitions is being raised", ErrNotReady)
+var errRaiseUnderWay = fmt.Errorf("%w: the number of partitions is being raised", ErrNotReady)
 
 // checkRaises fails if read finds that a raise has begun since there were n.
-func checkRaises(ctx context.Context, read func(context.Context) (raises, error), n int) error {
-	raised, err := read(ctx)
-	if err == nil && len(raised) != n {
-		return errRaising
+func checkRaises(ctx context.Context, read func(context.Context) (raiseList, error), n int) error {
+	raises, err := read(ctx)
+	if err == nil && len(raises) != n {
+		return errRaiseUnderWay
 	}
 	return err
 }

@@ -225,7 +225,7 @@ func TestAppendAfterEnd(t *testing.T) {
 		for range cap(s.senders) {
 			<-s.senders
 		}
-		require.ErrorIs(t, <-failed, errRaising)
+		require.ErrorIs(t, <-failed, errRaiseUnderWay)
 		_, err := s.append(t.Context(), "old.1", &old.letters[0], 0)
 		require.NoError(t, err)
 		old.carryAll()
@@ -556,7 +556,7 @@ func TestStaleRaise(t *testing.T) {
 		w.faults.Clear()
 		time.Sleep(time.Minute)
 		require.Equal(t, []string{"1"}, w.saved()["b"])
-		require.ErrorIs(t, err, errRaising)
+		require.ErrorIs(t, err, errRaiseUnderWay)
 	})
 }
 

@@ -39,7 +39,7 @@ func (q *Queue) RaisePartitions(ctx context.Context, count int) error {
 		return err
 	}
 	for {
-		if raised, err := q.raises(ctx); err == nil && raised.count() >= count {
+		if raises, err := q.currentRaises(ctx); err == nil && raises.count() >= count {
 			return nil
 		}
 		if !sleep(ctx, q.ctx, readAgain) {
@@ -83,7 +83,7 @@ func (q *Queue) raiseCommand(ctx context.Context, c commands.Call) (string, erro
 	}
 	ctx, cancel := context.WithTimeout(ctx, raiseTime)
 	defer cancel()
-	if raised, err := q.raises(ctx); err == nil && raised.count() == count && !raised.isUnderWay() {
+	if raises, err := q.currentRaises(ctx); err == nil && raises.count() == count && !raises.isUnderWay() {
 		return fmt.Sprintf("Nothing was changed. Partitions: %d.", count), nil
 	}
 	if err := q.RaisePartitions(ctx, count); errors.Is(err, ErrConfig) {
@@ -126,8 +126,8 @@ var completeMethod = &troupe.Method[raiseRecord, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Complete", Number: 3},
 	Invoke: func(ctx context.Context, self any, raise *raiseRecord, _ *struct{}) error {
 		r := self.(*reader)
-		if raised := raises(r.doc.Data.Raises); raised.isUnderWay() && raised.target() == raise.To && len(raise.Ends) == raised.count() {
-			raised[len(raised)-1] = raiseRecord{raise.To, slices.Clone(raise.Ends), time.Now().UnixMicro()}
+		if raises := raiseList(r.doc.Data.Raises); raises.isUnderWay() && raises.target() == raise.To && len(raise.Ends) == raises.count() {
+			raises[len(raises)-1] = raiseRecord{raise.To, slices.Clone(raise.Ends), time.Now().UnixMicro()}
 			r.Node().Logger().Info("mq: partitions raised", "partitions", raise.To)
 		}
 		return r.doc.Save(ctx)
@@ -136,16 +136,16 @@ var completeMethod = &troupe.Method[raiseRecord, struct{}]{
 
 // raise creates the new streams, so that a server's refusal changes nothing, and saves the raise.
 func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
-	q, raised := r.reading.q, raises(r.doc.Data.Raises)
+	q, raises := r.reading.q, raiseList(r.doc.Data.Raises)
 	switch {
 	case r.reading.part != mainStream:
 		return raiseRefusal{Config: "only the main stream's reader raises the partitions"}, nil
-	case count == raised.target():
+	case count == raises.target():
 		return raiseRefusal{}, r.doc.Save(ctx)
-	case count < raised.target():
-		return raiseRefusal{Config: fmt.Sprintf("the queue has %d partitions, and that number cannot be lowered", raised.target())}, nil
-	case raised.isUnderWay():
-		return notYet("the raise to %d partitions is not complete", raised.target()), nil
+	case count < raises.target():
+		return raiseRefusal{Config: fmt.Sprintf("the queue has %d partitions, and that number cannot be lowered", raises.target())}, nil
+	case raises.isUnderWay():
+		return notYet("the raise to %d partitions is not complete", raises.target()), nil
 	case count != r.preparing.to && time.Since(r.preparing.stepped) < askTime: // each would delete the other's streams
 		return notYet("a raise to %d partitions is being prepared", r.preparing.to), nil
 	}
@@ -153,19 +153,19 @@ func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
 		return raiseRefusal{Version: why}, nil
 	}
 	if count != r.preparing.to {
-		r.preparing = preparation{from: raised.count(), to: count}
+		r.preparing = preparation{from: raises.count(), to: count}
 	}
 	if err := r.preparing.step(ctx, q); err != nil {
 		return r.interruptRaise(ctx, err)
 	}
-	ends, err := q.takeEnds(ctx, raised.count())
+	ends, err := q.takeEnds(ctx, raises.count())
 	if err != nil {
 		return r.interruptRaise(ctx, err)
 	}
 	r.preparing = preparation{}
 	// A failed save may have reached the database, where nodes read it. So it is never taken back.
 	r.doc.Data.Raises = append(r.doc.Data.Raises, raiseRecord{To: count, Ends: ends})
-	r.reading.raising.Store(true)
+	r.reading.hasRaises.Store(true)
 	return raiseRefusal{}, r.doc.Save(ctx)
 }
 
@@ -231,17 +231,18 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 func (r *reading) tendPartitions() {
 	q := r.q
 	for pause := beginEvery; sleep(r.ctx, nil, pause); {
-		if pause = noteEvery; !r.raising.Load() {
+		pause = noteEvery
+		if !r.hasRaises.Load() {
 			continue
 		}
-		raised, err := q.raises(r.ctx)
+		raises, err := q.currentRaises(r.ctx)
 		if err != nil {
 			continue // package orm reports the database
 		}
-		if why := olderVersion(false, q.node.Members(), nil); why != "" && raised.count() > 1 {
+		if why := olderVersion(false, q.node.Members(), nil); why != "" && raises.count() > 1 {
 			q.problems.report(faultOldNode, errors.New(why))
 		}
-		err = eachAtOnce(raised.partitions()[1:], func(p partition) error {
+		err = eachAtOnce(raises.partitions()[1:], func(p partition) error {
 			ctx, cancel := context.WithTimeout(r.ctx, askTime)
 			defer cancel()
 			_, err := troupe.DeliverLetters(ctx, q.node, p.reader(), nil)
@@ -250,8 +251,8 @@ func (r *reading) tendPartitions() {
 		if r.ctx.Err() == nil {
 			q.problems.set(faultPartition, err)
 		}
-		if raised.isUnderWay() && sleep(r.ctx, nil, 2*trustFor) { // the database has the raise, so all nodes will see it (M12)
-			if err := r.complete(raised); r.ctx.Err() == nil {
+		if raises.isUnderWay() && sleep(r.ctx, nil, 2*trustFor) { // the database has the raise, so all nodes will see it (M12)
+			if err := r.complete(raises); r.ctx.Err() == nil {
 				q.problems.set(faultRaise, err)
 			}
 			pause = trustFor / 5
@@ -259,13 +260,13 @@ func (r *reading) tendPartitions() {
 	}
 }
 
-func (r *reading) complete(raised raises) error {
-	ends, err := r.q.takeEnds(r.ctx, raised.count())
+func (r *reading) complete(raises raiseList) error {
+	ends, err := r.q.takeEnds(r.ctx, raises.count())
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, 5*askTime)
 	defer cancel()
-	_, err = troupe.Invoke(ctx, troupe.HandleOf(r.q.node, mainStream.reader()), completeMethod, raiseRecord{To: raised.target(), Ends: ends})
+	_, err = troupe.Invoke(ctx, troupe.HandleOf(r.q.node, mainStream.reader()), completeMethod, raiseRecord{To: raises.target(), Ends: ends})
 	return err
 }

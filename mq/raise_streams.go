@@ -111,8 +111,8 @@ func (q *Queue) deleteUnused(ctx context.Context, current, keep int, end time.Ti
 // deleteStream deletes a stream that is unused while the queue has current partitions.
 func (q *Queue) deleteStream(ctx context.Context, main *stream, current int, name string) error {
 	// This reader may have been paused, and its successor may have raised the partitions (M12).
-	if raised, err := q.raises(ctx); err != nil || raised.target() != current {
-		return cmp.Or(err, errRaising)
+	if raises, err := q.currentRaises(ctx); err != nil || raises.target() != current {
+		return cmp.Or(err, errRaiseUnderWay)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*main.timeout)
 	defer cancel()

@@ -114,11 +114,11 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	}
 	p := partition(r.ID())
 	if r.Ref().Kind == partitionKind {
-		raised, err := q.raises(ctx)
+		raises, err := q.currentRaises(ctx)
 		if err != nil {
 			return err
 		}
-		if p == mainStream || !slices.Contains(raised.partitions(), p) {
+		if p == mainStream || !slices.Contains(raises.partitions(), p) {
 			return fmt.Errorf("%w: the queue has no such partition", troupe.ErrNoActor)
 		}
 	}
@@ -133,7 +133,7 @@ func (r *reader) OnActivate(ctx context.Context) error {
 		r.doc.Data.Layout.Servers, r.doc.Data.Layout.From = nil, ""
 	}
 	r.reading = newReading(q, p, r)
-	r.reading.raising.Store(len(r.doc.Data.Raises) > 0)
+	r.reading.hasRaises.Store(len(r.doc.Data.Raises) > 0)
 	r.Attach(readingEnds{r.reading})
 	q.done.Go(r.reading.run)
 	_, err := r.Every(noteEvery, func(context.Context) {

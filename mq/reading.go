@@ -30,8 +30,8 @@ type reading struct {
 	// mayPark: every node that could become the reader knows the parked stream.
 	mayPark atomic.Bool
 	past    memory // of delivery.retain, which runs once at a time
-	// raising: the main reader's document lists a raise.
-	raising atomic.Bool
+	// hasRaises: the main reader's document lists a raise.
+	hasRaises atomic.Bool
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
 	earlier atomic.Pointer[earlier]
 	sweeper postman.Sweeper
@@ -64,9 +64,9 @@ func (r *reading) note(data *ReaderData) horizon {
 			r.checkpoint = moment{time.Now(), r.data.Read}
 		}
 	}
-	layout, raised := data.Layout, data.Raises // not ours
+	layout, raises := data.Layout, data.Raises // not ours
 	*data = r.data
-	data.Late, data.Layout, data.Raises = slices.Clone(r.data.Late), layout, raised
+	data.Late, data.Layout, data.Raises = slices.Clone(r.data.Late), layout, raises
 	return r.horizon
 }
 
@@ -192,7 +192,7 @@ func (r *reading) applySettings(ctx context.Context, s *stream) {
 
 // follow delivers the messages of one era until something is wrong with the stream.
 func (r *reading) follow(s *stream) error {
-	if _, err := r.q.raises(r.ctx); err != nil { // for s.raises
+	if _, err := r.q.currentRaises(r.ctx); err != nil { // for s.knownRaises
 		return err
 	}
 	r.applySettings(r.ctx, s)

@@ -88,7 +88,7 @@ func (s *stream) checkPlace(r *record, to troupe.Ref) error {
 	if s.part != mainStream && (r.Number == 0 || !s.part.has(to)) {
 		return fmt.Errorf("the stream %s is only for messages from actors to the receivers of that partition; publish to %s", s.name, s.cfg.Name)
 	}
-	if raise, end := s.raises().endOf(s.part); raise.isComplete() && r.Number != 0 && end.Less(troupe.Mark{Era: s.era, Seq: r.Seq}) {
+	if raise, end := s.knownRaises().endOf(s.part); raise.isComplete() && r.Number != 0 && end.Less(troupe.Mark{Era: s.era, Seq: r.Seq}) {
 		return errAfterEnd
 	}
 	return nil

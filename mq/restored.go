@@ -118,23 +118,23 @@ func (q *Queue) compareAll(ctx context.Context) error {
 	if q.agreed.Load() {
 		return nil
 	}
-	raised, err := q.raises(ctx)
+	raises, err := q.currentRaises(ctx)
 	if err != nil {
 		return err
 	}
-	if raised.count() == 1 { // openForSenders compares the main stream
+	if raises.count() == 1 { // openForSenders compares the main stream
 		q.agreed.Store(true)
 		return nil
 	}
-	return q.comparing.run(ctx, func() error { return q.compareEach(ctx, raised) })
+	return q.comparing.run(ctx, func() error { return q.compareEach(ctx, raises) })
 }
 
 // compareEach is one attempt of compareAll.
-func (q *Queue) compareEach(ctx context.Context, raised raises) error {
+func (q *Queue) compareEach(ctx context.Context, raises raiseList) error {
 	if q.agreed.Load() {
 		return nil
 	}
-	for _, p := range raised.partitions() {
+	for _, p := range raises.partitions() {
 		s, err := q.openPartition(ctx, p)
 		if err != nil {
 			return err
@@ -152,7 +152,7 @@ func (q *Queue) compareEach(ctx context.Context, raised raises) error {
 // witness of a quiet stream may not have moved since the backup. The main reader calls it before its own
 // repair, and the other readers begin after that.
 func (r *reading) spreadRestore(main *stream) error {
-	all := main.raises().partitions()
+	all := main.knownRaises().partitions()
 	if r.part != mainStream || len(all) == 1 {
 		return nil
 	}

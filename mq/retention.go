@@ -65,7 +65,7 @@ func (d *delivery) retain(ctx context.Context) {
 		*past = memory{keep: q.cfg.Keep, era: d.s.era}
 	}
 	var failed, noHistory error
-	raised := 0
+	raiseCount := 0
 	for applied := time.Now(); sleep(ctx, nil, lookEvery); {
 		state, _, err := d.s.state(ctx)
 		if err != nil {
@@ -73,8 +73,8 @@ func (d *delivery) retain(ctx context.Context) {
 		}
 		now := time.Now()
 		past.reach(now)
-		if now.Sub(applied) >= applyEvery || raised != len(d.s.raises()) {
-			applied, raised = now, len(d.s.raises())
+		if now.Sub(applied) >= applyEvery || raiseCount != len(d.s.knownRaises()) {
+			applied, raiseCount = now, len(d.s.knownRaises())
 			d.r.applySettings(ctx, d.s)
 		}
 		if past.isDue(now) {

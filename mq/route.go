@@ -18,18 +18,18 @@ import (
 
 // carryToPartitions appends to all streams at once, and returns how many of the first letters are
 // stored. Later ones may be stored too; the next call finds them.
-func (q *Queue) carryToPartitions(ctx context.Context, raised raises, from troupe.Ref, letters []troupe.Letter) (int, error) {
-	left, forgotten, err := q.withoutStored(ctx, raised, from, letters)
+func (q *Queue) carryToPartitions(ctx context.Context, raises raiseList, from troupe.Ref, letters []troupe.Letter) (int, error) {
+	left, forgotten, err := q.withoutStored(ctx, raises, from, letters)
 	if err != nil {
 		return 0, err
 	}
 	var parts []*appending
 	var byPartition [2 * maxPartitions]*appending
 	for _, l := range left {
-		p := streamFor(&l, raised.count())
+		p := streamFor(&l, raises.count())
 		if byPartition[p] == nil {
-			a := &appending{q: q, part: p, raised: len(raised)}
-			for _, old := range raised.earlier(p) {
+			a := &appending{q: q, part: p, raiseCount: len(raises)}
+			for _, old := range raises.earlier(p) {
 				a.forgotten = max(a.forgotten, forgotten[old])
 			}
 			byPartition[p], parts = a, append(parts, a)
@@ -64,10 +64,10 @@ func streamFor(l *troupe.Letter, count int) partition {
 
 // withoutStored returns the letters that no earlier stream has. forgotten says for those streams until
 // when they may have had and purged some of the letters (M8).
-func (q *Queue) withoutStored(ctx context.Context, raised raises, from troupe.Ref, letters []troupe.Letter) (left []troupe.Letter, forgotten map[partition]int64, err error) {
+func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe.Ref, letters []troupe.Letter) (left []troupe.Letter, forgotten map[partition]int64, err error) {
 	left = letters
-	for i := range raised {
-		count := len(raised[i].Ends)
+	for i := range raises {
+		count := len(raises[i].Ends)
 		for _, p := range partitionsOf(count) {
 			belongs := func(l troupe.Letter) bool { return streamFor(&l, count) == p && (count == 1 || !l.To.IsZero()) }
 			if !slices.ContainsFunc(left, belongs) {
@@ -78,7 +78,7 @@ func (q *Queue) withoutStored(ctx context.Context, raised raises, from troupe.Re
 				return nil, nil, err
 			}
 			who := s.senderFor(from)
-			found, err := q.lookUp(ctx, s, who, &raised[i])
+			found, err := q.lookUp(ctx, s, who, &raises[i])
 			if err != nil {
 				return nil, nil, q.sendFailed(ctx, s, err)
 			}

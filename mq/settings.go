@@ -34,8 +34,8 @@ func (p partition) suffixes() []string {
 
 // subjects returns the subjects of the stream. After a raise, the main stream has a second one that is
 // never used: versions without partitions then refuse the queue, and their messages wait in the outboxes.
-func (s *stream) subjects(raised bool) []string {
-	if raised && s.part == mainStream {
+func (s *stream) subjects(partitioned bool) []string {
+	if partitioned && s.part == mainStream {
 		return []string{s.name + ".>", s.name + "_needs_partitions"}
 	}
 	return []string{s.name + ".>"}
@@ -141,7 +141,7 @@ func (s *stream) update(ctx context.Context, suffix string) error {
 		return err
 	}
 	if want.Name == s.name {
-		next.Subjects = s.subjects(len(s.raises()) > 0)
+		next.Subjects = s.subjects(len(s.knownRaises()) > 0)
 	}
 	next.Duplicates = cmp.Or(want.Duplicates, old.Duplicates)
 	// The server enforces a lower limit by deleting the oldest messages, also with DiscardNew. Only

@@ -141,12 +141,12 @@ func (q *Queue) Servers(ctx context.Context) ([]Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	raised, err := q.raises(ctx)
+	raises, err := q.currentRaises(ctx)
 	if err != nil { // the servers matter also while the database is down
-		raised = q.view.known()
+		raises = q.view.known()
 	}
 	var names []string
-	for _, p := range raised.partitions() {
+	for _, p := range raises.partitions() {
 		for _, suffix := range p.suffixes() {
 			names = append(names, p.name(s.name)+suffix)
 		}

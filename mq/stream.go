@@ -46,8 +46,8 @@ type stream struct {
 	maxData int
 	// kindNames is orm.DB.KindNames.
 	kindNames func(kind string) (current, former string)
-	// raises is view.known.
-	raises func() raises
+	// knownRaises is view.known.
+	knownRaises func() raiseList
 	// purged is set when a stream that has an end has no message for an actor up to it, see lookUp.
 	purged atomic.Pointer[position]
 }
@@ -82,7 +82,7 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 	ctx, cancel := context.WithTimeout(ctx, 2*cfg.requestTimeout)
 	defer cancel()
 	s := &stream{
-		cfg: cfg, part: p, name: p.name(cfg.Name), raises: q.view.known, js: js, timeout: cfg.requestTimeout, maxData: int(js.Conn().MaxPayload()) - headerRoom,
+		cfg: cfg, part: p, name: p.name(cfg.Name), knownRaises: q.view.known, js: js, timeout: cfg.requestTimeout, maxData: int(js.Conn().MaxPayload()) - headerRoom,
 		kindNames: func(kind string) (string, string) { return kind, kind },
 	}
 	if db, ok := troupe.Service[*orm.DB](q.node); ok {
