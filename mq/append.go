@@ -181,7 +181,7 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 
 // mayBeForgotten reports whether a message may have been stored and purged. Events may come twice.
 func (a *appending) mayBeForgotten(l *troupe.Letter) bool {
-	return max(l.At, a.absent) <= a.forgotten && !l.To.IsZero()
+	return inDoubtAfterPurge(l.At, a.absent, a.forgotten) && !l.To.IsZero()
 }
 
 // noteAbsent records that the messages are not stored, so that they are not in doubt however long the

@@ -89,7 +89,12 @@ func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe
 				}
 			}
 			first := slices.IndexFunc(left, belongs)
-			if first >= 0 && left[first].At <= found.forgotten && q.refused.absent(chain{who.address, p}, &left[first]) <= found.forgotten {
+			if first < 0 {
+				continue
+			}
+			oldest := &left[first]
+			absentAt := q.refused.absent(chain{who.address, p}, oldest)
+			if inDoubtAfterPurge(oldest.At, absentAt, found.forgotten) {
 				if forgotten == nil {
 					forgotten = make(map[partition]int64)
 				}
@@ -98,6 +103,13 @@ func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe
 		}
 	}
 	return left, forgotten, nil
+}
+
+// inDoubtAfterPurge reports whether a stream that lacks a message may have stored and purged it (M8).
+// absentAt is when the message was last known not to be stored, or 0. The stream has purged the messages
+// until purgedUntil, which is 0 before the first purge. All are microseconds since 1970.
+func inDoubtAfterPurge(sentAt, absentAt, purgedUntil int64) bool {
+	return max(sentAt, absentAt) <= purgedUntil
 }
 
 // lookUp returns a sender's last message up to the end that a raise has given to s. That never changes.
