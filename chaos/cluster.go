@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,6 +18,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // The size of the tormented cluster.
@@ -39,7 +39,7 @@ type cluster struct {
 	names [nodes]string      // a voter that is replaced comes back under a new name
 	late  [nodes]bool        // it has
 	moved [nodes]atomic.Bool // it is at its other address
-	db    *testbed.Process
+	db    *proctest.Process
 
 	reviving sync.Mutex  // so that nobody starts a node twice
 	crashed  func(error) // hears of nodes that ended with a panic
@@ -47,7 +47,7 @@ type cluster struct {
 
 // process is a node that was started.
 type process struct {
-	*testbed.Process
+	*proctest.Process
 	mayCrash atomic.Bool // its files were damaged, or torn away while it ran
 }
 
@@ -110,8 +110,8 @@ func (c *cluster) issue(i int) error {
 	return c.bed.Issue(c.names[i])
 }
 
-// logName is the file to which all processes of a run write.
-const logName = "log"
+// logName names the log to which all processes of a run write.
+const logName = "all"
 
 // data is the directory of the node at place i.
 func (c *cluster) data(i int) string { return filepath.Join(c.dir, name(i)) }
@@ -136,7 +136,7 @@ func (c *cluster) boot(ctx context.Context, i int) error {
 		return err
 	}
 	c.mu.Lock()
-	c.procs[i] = &process{Process: p}
+	c.procs[i] = &process{Process: p.Process}
 	c.mu.Unlock()
 	return c.bed.Connect(ctx, p, fmt.Sprintf("v%d", i), c.host(i))
 }
@@ -165,8 +165,7 @@ func (c *cluster) ready(ctx context.Context, i int) error {
 		}
 		testbed.Pause(ctx, 100*time.Millisecond)
 	}
-	tail, _ := os.ReadFile(filepath.Join(c.dir, logName))
-	return fmt.Errorf("%s is not ready after 30 s; the end of the log:\n%s", name(i), tail[max(0, len(tail)-4000):])
+	return fmt.Errorf("%s is not ready after 30 s; the end of the log:\n%s", name(i), c.bed.Tail(logName, 30))
 }
 
 func (c *cluster) signal(i int, s syscall.Signal) *process {
@@ -188,8 +187,7 @@ func (c *cluster) revive(ctx context.Context, i int) bool {
 	select {
 	case <-p.Done():
 		if p.State().ExitCode() == panicked && !p.mayCrash.Load() {
-			log, _ := os.ReadFile(filepath.Join(c.dir, logName))
-			c.crashed(fmt.Errorf("%s ended with a panic: %s", name(i), lastPanic(log)))
+			c.crashed(fmt.Errorf("%s ended with a panic: %s", name(i), lastPanic(c.bed.Log(logName))))
 		}
 		if err := c.boot(ctx, i); err != nil { // the next call tries again
 			fmt.Fprintln(os.Stderr, "chaos: start", name(i)+":", err)
@@ -205,9 +203,9 @@ func (c *cluster) revive(ctx context.Context, i int) bool {
 const panicked = 2
 
 // lastPanic finds the newest panic in the nodes' log; without one, it returns the end.
-func lastPanic(log []byte) []byte {
+func lastPanic(log string) string {
 	const most = 4000
-	at := max(bytes.LastIndex(log, []byte("\npanic: ")), bytes.LastIndex(log, []byte("\nfatal error: ")))
+	at := max(strings.LastIndex(log, "\npanic: "), strings.LastIndex(log, "\nfatal error: "))
 	if at < 0 {
 		return log[max(0, len(log)-most):]
 	}

@@ -106,7 +106,7 @@ func run(o options) (*Summary, error) {
 	keep := o.keep
 	defer func() {
 		if keep {
-			fmt.Fprintln(os.Stderr, "the nodes' log is", filepath.Join(dir, logName))
+			fmt.Fprintln(os.Stderr, "the nodes' log is", filepath.Join(dir, logName+".log"))
 			return
 		}
 		_ = os.RemoveAll(dir)

@@ -169,7 +169,7 @@ type revenant struct {
 	http       string
 	host       int
 	data, link string
-	process    *testbed.Process
+	process    *testbed.Node
 }
 
 // keepOld copies what the node i has, so that it can come back.

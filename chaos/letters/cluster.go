@@ -43,7 +43,7 @@ type cluster struct {
 // node is a process, and what it needs to be started again.
 type node struct {
 	place
-	*testbed.Process
+	*testbed.Node
 	index int
 	in    io.WriteCloser
 	out   *bufio.Scanner
@@ -125,11 +125,12 @@ func (c *cluster) launch(ctx context.Context, index int, p place) error {
 	if n.in, err = cmd.StdinPipe(); err != nil {
 		return err
 	}
-	if n.Process, err = c.bed.StartNode(cmd, p.Name+".log"); err != nil {
+	n.Node, err = c.bed.StartNode(cmd, p.Name)
+	if err != nil {
 		return err
 	}
 	c.nodes[index] = n
-	if err := c.bed.Connect(ctx, n.Process, n.link(), p.Host); err != nil {
+	if err := c.bed.Connect(ctx, n.Node, n.link(), p.Host); err != nil {
 		return err
 	}
 	return json.NewEncoder(n.in).Encode(p)

@@ -16,6 +16,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/console"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/mq"
 	"github.com/troupe-go/troupe/observe/prom"
 	"github.com/troupe-go/troupe/orm"
@@ -23,11 +24,8 @@ import (
 	"github.com/troupe-go/troupe/server"
 )
 
-// childEnv makes the test binary a node of the game.
-const childEnv = "OPERATIONS_CHILD"
-
 func TestMain(m *testing.M) {
-	if os.Getenv(childEnv) == "" {
+	if !proctest.IsChild() {
 		os.Exit(m.Run())
 	}
 	server.Main(server.Config{

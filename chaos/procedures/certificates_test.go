@@ -80,12 +80,12 @@ func TestExpiredCertificates(t *testing.T) {
 	addr := f.healthOf("n1").Leader
 	leader := f.names[slices.IndexFunc(f.names, func(name string) bool { return strings.HasPrefix(addr, f.host(name)+":") })]
 	require.Eventually(t, func() bool { return f.servesQueue(leader) }, patience, 200*time.Millisecond)
-	require.NotContains(t, f.log(leader), "DO NOT USE IN PRODUCTION")
+	require.NotContains(t, f.procs.Log(leader), "DO NOT USE IN PRODUCTION")
 
 	f.expire(leader, "n4")
 	t.Log("calls that the failover has failed:", players.settle())
 	f.awaitQueue()
-	require.Contains(t, f.log(leader), "node certificate expired")
+	require.Contains(t, f.procs.Log(leader), "node certificate expired")
 	f.follow("security.md", "Renewing certificates")
 	f.requireOneCluster()
 
@@ -132,7 +132,7 @@ func TestReplacingTheCA(t *testing.T) {
 	f.run("cat certs/ca.pem >> leaked/ca.pem")
 	require.NoError(t, f.launch("n4", "-certs", "leaked", "-join-timeout", "5s"))
 	require.Error(t, f.ready("n4"))
-	require.Contains(t, f.log("n1"), "unknown authority")
+	require.Contains(t, f.procs.Log("n1"), "unknown authority")
 	require.NoError(t, players.settle())
 	f.follow("security.md", "Renewing certificates")
 }

@@ -142,7 +142,7 @@ func TestWrongClockOfAStandaloneNode(t *testing.T) {
 	f.awaitAdmin("n1", "/api/cluster", `"rule":"clock-jump"`)
 
 	f.run("mygame clock confirm -why holidays")
-	require.Eventually(t, func() bool { return strings.Count(f.log("n1"), "account: erased") == len(f.leaving) }, patience, 200*time.Millisecond)
+	require.Eventually(t, func() bool { return strings.Count(f.procs.Log("n1"), "account: erased") == len(f.leaving) }, patience, 200*time.Millisecond)
 	require.Error(t, f.onNewDevice("n1", "before", "signin"))
 	require.NoError(t, f.players.settle())
 }

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 const allVoting = "n1 voting, n2 voting, n3 voting"
@@ -50,7 +52,7 @@ func TestChangingVoters(t *testing.T) {
 	begun := time.Now()
 	require.Regexp(t, `n4 +\S+ +voting`, f.follow("recovery.md", "Replacing a voter"))
 	t.Log("the replacement took", time.Since(begun))
-	require.Regexp(t, `action completed.* do="voters replace" why="disk lost" detail="n3 n4"`, f.log("n1"))
+	require.Regexp(t, `action completed.* do="voters replace" why="disk lost" detail="n3 n4"`, f.procs.Log("n1"))
 
 	// The new voter keeps its vote through a restart, the old one gets none, and so any voter can restart.
 	f.run("systemctl restart mygame # on n4\nsystemctl start mygame # on n3\nsystemctl restart mygame # on n2\nsystemctl start mygame # on n5")
@@ -125,7 +127,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 
 	players.stop()
 	f.signal(syscall.SIGTERM, f.names...)
-	copied, dev := newDatabase(t, f.db), newFleet(t, "dev")
+	copied, dev := proctest.Postgres(t, f.db), newFleet(t, "dev")
 	lines := strings.Split(strings.ReplaceAll(blocks(t, "recovery.md", "Using a cluster's database on a standalone node")[0], "postgres://localhost/copy", copied), "\n")
 	dev.run(lines[0])
 	require.NoError(t, dev.launch("dev", strings.Fields(lines[1])[1:]...))

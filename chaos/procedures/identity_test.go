@@ -20,6 +20,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 func (f *fleet) readiness(name string) string { return f.adminJSON(name, "/ready") }
@@ -65,10 +67,10 @@ func (f *fleet) refusedStart(pattern string, names []string, flags ...string) {
 		require.NoError(f.t, f.launch(name, flags...))
 	}
 	for _, name := range names {
-		require.Eventually(f.t, func() bool { return f.process(name) == nil }, patience, 50*time.Millisecond)
-		require.Regexp(f.t, pattern, f.lastLine(name))
+		require.Eventually(f.t, func() bool { return !f.procs.Running(name) }, patience, 50*time.Millisecond)
+		require.Regexp(f.t, pattern, f.procs.Tail(name, 1))
 	}
-	f.t.Log(f.lastLine(names[0]))
+	f.t.Log(f.procs.Tail(names[0], 1))
 }
 
 func (f *fleet) sql(statement string) {
@@ -88,7 +90,7 @@ func TestStagingOnTheProductionDatabase(t *testing.T) {
 	voters, wrong := staging.names[:3], " -db "+production.db+" # on n1"
 
 	staging.refusedStart(bothClusters, []string{"n4"}, "-db", production.db)
-	staging.refusedStart("use another database", []string{"n4"}, "-db", newDatabase(t, ""))
+	staging.refusedStart("use another database", []string{"n4"}, "-db", proctest.Postgres(t, ""))
 	staging.signal(syscall.SIGTERM, voters...)
 	staging.refusedStart(bothClusters, voters, "-db", production.db)
 	staging.refused("mygame adopt $FLAGS -force"+wrong, "is running")
@@ -97,7 +99,7 @@ func TestStagingOnTheProductionDatabase(t *testing.T) {
 
 	// A stopped cluster keeps its database too. A refused node does not even migrate it.
 	production.signal(syscall.SIGTERM, production.names...)
-	staging.db = newDatabase(t, production.db)
+	staging.db = proctest.Postgres(t, production.db)
 	production.sql("ALTER TABLE doc_player RENAME TO hidden")
 	staging.refusedStart(bothClusters, voters, "-db", production.db)
 	staging.refused("mygame recover $FLAGS -force"+wrong, "correct -db")
@@ -118,14 +120,14 @@ func TestStagingOnTheProductionDatabase(t *testing.T) {
 func TestLostVotersReturnAfterRecover(t *testing.T) {
 	f, players := startGame(t, "n1", "n2", "n3")
 	f.signal(syscall.SIGKILL, f.names...)
-	backup := newDatabase(t, f.db)
+	backup := proctest.Postgres(t, f.db)
 	f.run("mygame recover $FLAGS -yes # on n1")
 	f.refusedStart(`generation 2\) of the node "n1", which has superseded`, f.names[1:], "-join-timeout", "1s")
 
 	end := f.neverReady("n2", "n3")
 	for _, name := range f.names[1:] {
 		require.NoError(t, f.launch(name, "-join-timeout", patience.String()))
-		require.Eventually(t, func() bool { return strings.Contains(f.lastLine(name), "waiting for its voters") }, patience, 50*time.Millisecond)
+		require.Eventually(t, func() bool { return strings.Contains(f.procs.Tail(name, 1), "waiting for its voters") }, patience, 50*time.Millisecond)
 	}
 	end()
 	require.NoError(t, f.start(f.names...))
@@ -153,12 +155,14 @@ func TestRecoverBesideRunningNodes(t *testing.T) {
 	// The majority hangs, the operator insists, and the majority continues.
 	majority := f.names[:2]
 	for _, name := range majority {
-		require.NoError(t, f.process(name).Process.Signal(syscall.SIGSTOP))
+		require.True(t, f.procs.Running(name))
+		f.procs.Process(name).Signal(syscall.SIGSTOP)
 	}
 	f.refused("mygame recover $FLAGS # on n3", "may still be running")
 	f.run("mygame recover $FLAGS -yes -force # on n3")
 	for _, name := range majority {
-		require.NoError(t, f.process(name).Process.Signal(syscall.SIGCONT))
+		require.True(t, f.procs.Running(name))
+		f.procs.Process(name).Signal(syscall.SIGCONT)
 	}
 	for _, name := range majority {
 		require.Eventually(t, func() bool { return strings.Contains(f.readiness(name), `"superseded":`) }, patience, 50*time.Millisecond)
@@ -167,7 +171,7 @@ func TestRecoverBesideRunningNodes(t *testing.T) {
 	require.NoError(t, f.start("n3"))
 	require.NoError(t, f.start("n4"), "a non-voter finds the new generation")
 	t.Log("calls that failed without a cluster:", players.settle() != nil)
-	require.Contains(t, f.log("n1"), "node superseded")
+	require.Contains(t, f.procs.Log("n1"), "node superseded")
 	require.Contains(t, f.adminJSON("n1", "/api/cluster"), `"rule":"superseded"`)
 	end()
 	f.run("systemctl restart mygame # on n1\nsystemctl restart mygame # on n2")

@@ -6,20 +6,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 const (
@@ -33,9 +31,8 @@ const (
 
 // A node is one place in the cluster. A replacement has a new name and a new address.
 type node struct {
-	number  int // counts all nodes that the run has had
-	place   int
-	process *testbed.Process
+	number int // counts all nodes that the run has had
+	place  int
 }
 
 func (n *node) name() string { return fmt.Sprintf("n%d", n.number) }
@@ -52,7 +49,7 @@ func (n *node) peerAddr() string { return testbed.NodeIP(n.host()) + ":7400" }
 type cluster struct {
 	o        options
 	bed      *testbed.Bed
-	database *testbed.Process
+	database *proctest.Process
 	rng      *rand.Rand
 	nodes    []*node // by place; the voters come first
 	count    operations
@@ -71,7 +68,7 @@ func newCluster(ctx context.Context, o options, dir string) (*cluster, error) {
 		c.nodes = append(c.nodes, &node{number: place, place: place})
 	}
 	if err = bed.Delay(ctx, o.delay); err == nil {
-		c.database, err = bed.StartPostgres(ctx, "postgres.log")
+		c.database, err = bed.StartPostgres(ctx, "postgres")
 	}
 	if err != nil {
 		bed.Close()
@@ -108,11 +105,8 @@ func (c *cluster) up(ctx context.Context, nodes ...*node) error {
 func (c *cluster) awaitReady(ctx context.Context, n *node) error {
 	const tries, startFailed = 5, 1 // the exit status of server.Main; a panic is 2
 	for try := 1; ; try++ {
-		err := c.await(ctx, n, "ready", func() error {
-			_, err := get(ctx, n.httpAddr(), "/ready")
-			return err
-		})
-		if end := n.process.State(); err == nil || try == tries || end == nil || end.ExitCode() != startFailed {
+		err := c.bed.AwaitReady(ctx, n.name(), waitLimit, n.httpAddr())
+		if end := c.bed.Process(n.name()).State(); err == nil || try == tries || end == nil || end.ExitCode() != startFailed {
 			return err
 		}
 		c.count.failedStarts++
@@ -141,60 +135,41 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		"-http", n.httpAddr(), "-gate-tcp", testbed.NodeIP(n.host())+":7000", "-plain-text", "-ttl", c.o.ttl.String(),
 		"-join-timeout", waitLimit.String(), fmt.Sprintf("-break=%v", c.o.broken))
 	cmd.Env = append(os.Environ(), fmt.Sprintf("GOMAXPROCS=%d", max(1, runtime.NumCPU()/c.o.nodes)))
-	if n.process, err = c.bed.StartNode(cmd, n.name()+".log"); err != nil {
+	p, err := c.bed.StartNode(cmd, n.name())
+	if err != nil {
 		return err
 	}
-	return c.bed.Connect(ctx, n.process, fmt.Sprintf("v%d", n.place), n.host())
+	return c.bed.Connect(ctx, p, fmt.Sprintf("v%d", n.place), n.host())
 }
 
-// await waits until check returns nil. state describes that result, for the error.
-func (c *cluster) await(ctx context.Context, n *node, state string, check func() error) error {
-	for begin := time.Now(); ctx.Err() == nil; testbed.Pause(ctx, 200*time.Millisecond) {
-		if err := n.alive(); err != nil {
-			return err
-		}
-		if err := check(); err == nil {
-			return nil
-		} else if time.Since(begin) > waitLimit {
-			return fmt.Errorf("%s is not %s after %v: %w", n.name(), state, waitLimit, err)
-		}
-	}
-	return context.Cause(ctx)
+// shutDown takes nodes out of the balancer, and then stops them gracefully.
+func (c *cluster) shutDown(nodes ...*node) {
+	c.withdraw(nodes)
+	c.problems = errors.Join(c.problems, c.bed.Shutdown(syscall.SIGTERM, names(nodes)...))
 }
 
-func (n *node) alive() error {
-	if end := n.process.State(); end != nil {
-		return fmt.Errorf("%s has ended by itself (%v); see its log", n.name(), end)
-	}
-	return nil
-}
-
-// down sends a signal to nodes and waits for their end. After SIGTERM, each must exit with status 0.
-func (c *cluster) down(s syscall.Signal, nodes ...*node) {
-	for _, n := range nodes {
-		c.problems = errors.Join(c.problems, n.alive())
-		if s == syscall.SIGTERM {
-			c.balancer[n.place].Store(nil)
-		}
-		n.process.Signal(s)
-	}
-	for _, n := range nodes {
-		if n.process.Wait(waitLimit) != nil || s == syscall.SIGTERM && !n.process.State().Success() {
-			c.problems = errors.Join(c.problems, fmt.Errorf("%s did not shut down cleanly (%v); see its log", n.name(), n.process.State()))
-		}
-		c.balancer[n.place].Store(nil)
-	}
+// crash kills nodes while the balancer still sends logins to them.
+func (c *cluster) crash(nodes ...*node) {
+	c.problems = errors.Join(c.problems, c.bed.Crash(names(nodes)...))
+	c.withdraw(nodes)
 }
 
 // killAll ends all nodes without a last save.
 func (c *cluster) killAll() {
-	var ending sync.WaitGroup
-	for _, n := range c.nodes {
-		if n.process != nil {
-			ending.Go(n.process.Kill)
-		}
+	c.problems = errors.Join(c.problems, c.bed.Stop(syscall.SIGKILL, names(c.nodes)...))
+}
+
+func (c *cluster) withdraw(nodes []*node) {
+	for _, n := range nodes {
+		c.balancer[n.place].Store(nil)
 	}
-	ending.Wait()
+}
+
+func names(nodes []*node) (list []string) {
+	for _, n := range nodes {
+		list = append(list, n.name())
+	}
+	return list
 }
 
 // stopDatabase stops PostgreSQL, and returns the CPU time of this process and all that have ended.
@@ -217,23 +192,4 @@ func (c *cluster) loginAddr() string {
 			return *addr
 		}
 	}
-}
-
-// get returns the body of a response with status 200. It leaves no connection open.
-func get(ctx context.Context, addr, path string) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	client := http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
-	resp, err := client.Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = fmt.Errorf("GET %s: %s: %s", path, resp.Status, body)
-	}
-	return body, err
 }

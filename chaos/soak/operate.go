@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
@@ -50,7 +49,7 @@ func (c *cluster) operate(ctx context.Context) error {
 // scale stops 1/4 of the nodes at once, and later adds as many new nodes.
 func (c *cluster) scale(ctx context.Context) error {
 	leaving := c.pick(len(c.nodes) / 4)
-	c.down(syscall.SIGTERM, leaving...)
+	c.shutDown(leaving...)
 	testbed.Pause(ctx, calmFor)
 	for _, n := range leaving {
 		n.number += maxNodes
@@ -62,7 +61,7 @@ func (c *cluster) scale(ctx context.Context) error {
 // roll restarts all nodes that are not permanent, one at a time.
 func (c *cluster) roll(ctx context.Context) error {
 	for _, n := range slices.Concat(c.nodes[1:voters], c.nodes[c.firstReplaceable():]) {
-		c.down(syscall.SIGTERM, n)
+		c.shutDown(n)
 		if err := c.up(ctx, n); err != nil {
 			return err
 		}
@@ -74,7 +73,7 @@ func (c *cluster) roll(ctx context.Context) error {
 // kill kills a voter and a non-voter at once. The voter restarts, and a new node replaces the other.
 func (c *cluster) kill(ctx context.Context) error {
 	voter, other := c.nodes[1+c.rng.IntN(voters-1)], c.pick(1)[0]
-	c.down(syscall.SIGKILL, voter, other)
+	c.crash(voter, other)
 	testbed.Pause(ctx, calmFor)
 	other.number += maxNodes
 	c.count.killed += 2

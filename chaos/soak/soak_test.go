@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // runSmall runs the command with five nodes, and returns its output and exit status.
@@ -23,10 +24,9 @@ func runSmall(t *testing.T, args ...string) (output string, status int) {
 	}
 	t.Parallel() // each run has its own network, and mostly waits
 	bin := filepath.Join(t.TempDir(), "soak")
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", bin, ".").CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	require.NoError(t, proctest.Build(t.Context(), bin, "."))
 	cmd := exec.CommandContext(t.Context(), bin, append([]string{"-nodes", "5", "-rate", "10", "-clients", "16", "-rest", "3s"}, args...)...)
-	out, err = cmd.CombinedOutput()
+	out, err := cmd.CombinedOutput()
 	require.NotNil(t, cmd.ProcessState, "%v", err)
 	t.Logf("%s", out)
 	if os.Getenv("CI") != "true" {

@@ -6,12 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/chaos/internal/testbed"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // A sample is the usage of the permanent nodes after a round, when no player is left.
@@ -43,8 +45,8 @@ const defaultRest = 125 * time.Second
 // for "go tool pprof -diff_base".
 func (c *cluster) measure(ctx context.Context, round, logins int) (s sample, err error) {
 	for _, n := range c.nodes {
-		err := c.await(ctx, n, "idle", func() error {
-			active, err := get(ctx, n.httpAddr(), "/players")
+		err := c.bed.Await(ctx, n.name(), waitLimit, func() error {
+			active, err := proctest.Request(ctx, http.MethodGet, n.httpAddr()+"/players")
 			if err == nil && string(active) != "0" {
 				err = fmt.Errorf("%s players are active", active)
 			}
@@ -65,7 +67,7 @@ func (c *cluster) measure(ctx context.Context, round, logins int) (s sample, err
 		}
 		s.nodes = append(s.nodes, nodeUsage{n.name(), n.place < voters, u})
 		for _, profile := range []string{"heap", "goroutine"} {
-			data, err := get(ctx, n.httpAddr(), "/debug/pprof/"+profile)
+			data, err := proctest.Request(ctx, http.MethodGet, n.httpAddr()+"/debug/pprof/"+profile)
 			if err == nil {
 				err = os.WriteFile(filepath.Join(c.bed.Dir, fmt.Sprintf("%s.%s.%d", n.name(), profile, round)), data, 0o600)
 			}

@@ -5,35 +5,28 @@ package main
 import (
 	"bytes"
 	"context"
-	"database/sql"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
-	"net/url"
 	"os"
-	"os/exec"
 	"os/signal"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
+	_ "github.com/go-sql-driver/mysql"
 	_ "github.com/jackc/pgx/v5/stdlib"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe/examples/mmo/bots"
 	"github.com/troupe-go/troupe/examples/mmo/content"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
-// childEnv makes the test binary the program itself.
-const childEnv = "MMO_CHILD"
-
 func TestMain(m *testing.M) {
-	if os.Getenv(childEnv) != "" {
+	if proctest.IsChild() {
 		signal.Reset(os.Interrupt)
 		main()
 		return
@@ -43,24 +36,24 @@ func TestMain(m *testing.M) {
 
 // process is one node of the game in a process of its own.
 type process struct {
-	cmd *exec.Cmd
-	out bytes.Buffer
+	group *proctest.Group
+	name  string
+	out   bytes.Buffer
 }
 
-func startProcess(t *testing.T, args ...string) *process {
-	p := &process{cmd: exec.CommandContext(t.Context(), os.Args[0], args...)}
-	p.cmd.Env = append(os.Environ(), childEnv+"=1")
-	p.cmd.Stdout, p.cmd.Stderr = &p.out, os.Stderr
-	require.NoError(t, p.cmd.Start())
-	t.Cleanup(func() { _ = p.cmd.Process.Kill() })
+func startProcess(t *testing.T, group *proctest.Group, name string, args ...string) *process {
+	p := &process{group: group, name: name}
+	cmd := proctest.Child(args...)
+	cmd.Stdout = &p.out
+	_, err := group.Start(cmd, name)
+	require.NoError(t, err)
 	return p
 }
 
 // end waits for the process after a signal and reads its account.
 func (p *process) end(t *testing.T, signal os.Signal) Summary {
-	require.NoError(t, p.cmd.Process.Signal(signal))
 	begun := time.Now()
-	err := p.cmd.Wait()
+	err := p.group.Shutdown(signal, p.name)
 	t.Logf("ended after %v: %v", time.Since(begun), err)
 	require.NoError(t, err, p.out.String())
 	var sum Summary
@@ -75,8 +68,7 @@ func TestProcesses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, name, 12)
 			time.Sleep(8 * time.Second)
-			require.NoError(t, c.nodes[1].cmd.Process.Signal(syscall.SIGKILL))
-			require.Error(t, c.nodes[1].cmd.Wait())
+			require.NoError(t, c.group.Crash(c.nodes[1].name))
 			time.Sleep(5 * time.Second)
 			c.start(t, 1)
 			time.Sleep(8 * time.Second)
@@ -152,43 +144,13 @@ func keptAll(t *testing.T, sum Summary) {
 	require.Zero(t, sum.DuplicateIDs)
 }
 
-// freshDatabase makes a database of its own on the server of dsn and returns its
-// address as -db wants it: documents of another cluster would be fenced.
-func freshDatabase(t *testing.T, driver, dsn string) string {
-	t.Helper()
-	name := fmt.Sprintf("mmo_%d", rand.Uint32())
-	var fresh string
-	drop := "DROP DATABASE " + name
-	switch driver {
-	case "postgres":
-		u, err := url.Parse(dsn)
-		require.NoError(t, err)
-		u.Path = "/" + name
-		fresh, driver, drop = u.String(), "pgx", drop+" WITH (FORCE)"
-	case "mysql":
-		cfg, err := mysql.ParseDSN(dsn)
-		require.NoError(t, err)
-		cfg.DBName = name
-		fresh = "mysql://" + cfg.FormatDSN()
-	}
-	db, err := sql.Open(driver, dsn)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, db.Close()) })
-	_, err = db.ExecContext(t.Context(), "CREATE DATABASE "+name)
-	require.NoError(t, err)
-	t.Cleanup(func() {
-		_, err := db.ExecContext(context.Background(), drop)
-		require.NoError(t, err)
-	})
-	return fresh
-}
-
 // cluster is three processes with a database.
 type cluster struct {
+	group     *proctest.Group
 	nodes     [3]*process
 	addresses []string
 	pages     []string
-	dsn, data string
+	dsn       string
 	bots      int // of each process
 	seed      int
 }
@@ -197,21 +159,19 @@ func newCluster(t *testing.T, database string, bots int) *cluster {
 	if testing.Short() {
 		t.Skip("half a minute of three processes")
 	}
-	dsn := os.Getenv("TROUPE_TEST_" + strings.ToUpper(database))
-	if dsn == "" {
-		t.Skip("set TROUPE_TEST_POSTGRES and TROUPE_TEST_MYSQL, as for the tests of orm")
+	c := &cluster{bots: bots, seed: 10}
+	if database == "mysql" {
+		c.dsn = proctest.MySQL(t)
+	} else {
+		c.dsn = proctest.Postgres(t, "")
 	}
-	c := &cluster{dsn: freshDatabase(t, database, dsn), data: t.TempDir(), bots: bots, seed: 10}
-	free, listeners := make([]string, 2*len(c.nodes)), make([]net.Listener, 2*len(c.nodes))
-	for i := range free {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		free[i], listeners[i] = l.Addr().String(), l
+	c.group = proctest.ForTest(t)
+	port, err := proctest.FreePorts(200 + 2*len(c.nodes)) // the queue adds 100 and 200 to the port of its node
+	require.NoError(t, err)
+	for index := range c.nodes {
+		c.addresses = append(c.addresses, proctest.Addr(port+2*index))
+		c.pages = append(c.pages, proctest.Addr(port+2*index+1))
 	}
-	for _, l := range listeners {
-		require.NoError(t, l.Close())
-	}
-	c.addresses, c.pages = free[:len(c.nodes)], free[len(c.nodes):]
 	for index := range c.nodes {
 		c.start(t, index)
 	}
@@ -222,6 +182,7 @@ func newCluster(t *testing.T, database string, bots int) *cluster {
 // last ones has ended with their process.
 func (c *cluster) start(t *testing.T, index int) {
 	c.seed++
-	c.nodes[index] = startProcess(t, "-node", fmt.Sprint(index+1), "-listen", c.addresses[index], "-join", strings.Join(c.addresses, ","), "-db", c.dsn,
-		"-data", fmt.Sprintf("%s/%d", c.data, index+1), "-http", c.pages[index], "-bots", fmt.Sprint(c.bots), "-seed", fmt.Sprint(c.seed), "-headless", "-json")
+	c.nodes[index] = startProcess(t, c.group, fmt.Sprint("n", index+1),
+		"-node", fmt.Sprint(index+1), "-listen", c.addresses[index], "-join", strings.Join(c.addresses, ","), "-db", c.dsn,
+		"-data", fmt.Sprintf("%s/%d", c.group.Dir, index+1), "-http", c.pages[index], "-bots", fmt.Sprint(c.bots), "-seed", fmt.Sprint(c.seed), "-headless", "-json")
 }

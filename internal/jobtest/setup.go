@@ -8,24 +8,23 @@ import (
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
-	"net"
 	"sync"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Peers returns the nodes n0, n1 and so on with free loopback ports. The ports are below those of
-// outgoing connections, which could take the port of a node that restarts.
+// Peers returns the nodes n0, n1 and so on with free loopback ports.
 func Peers(count int) (peers []troupe.Server, err error) {
-	for port := 20_000 + mathrand.IntN(10_000); port < 32_000 && len(peers) < count; port++ {
-		var l net.Listener
-		if l, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			peers = append(peers, troupe.Server{Name: fmt.Sprint("n", len(peers)), Addr: l.Addr().String()})
-			err = l.Close()
-		}
+	port, err := proctest.FreePorts(count)
+	if err != nil {
+		return nil, err
 	}
-	return peers, err
+	for i := range count {
+		peers = append(peers, troupe.Server{Name: fmt.Sprint("n", i), Addr: proctest.Addr(port + i)})
+	}
+	return peers, nil
 }
 
 // Populate stores the players 1 to count, in realm id%2, with documents of about size bytes.

@@ -24,6 +24,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/adminclient"
 	"github.com/troupe-go/troupe/internal/jobtest"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/jobs"
 	"github.com/troupe-go/troupe/orm"
 	assembly "github.com/troupe-go/troupe/server"
@@ -150,67 +151,46 @@ func TestJobNode(t *testing.T) {
 
 // processes is a cluster of three child processes.
 type processes struct {
-	t                  *testing.T
-	dir, prefix, peers string
-	running            [3]*exec.Cmd
+	*proctest.Group
+	t            *testing.T
+	prefix       string
+	names, peers []string
 }
 
 func startProcesses(t *testing.T, prefix string) *processes {
-	p := &processes{t: t, dir: t.TempDir(), prefix: prefix}
-	var peers []string
-	free, err := jobtest.Peers(len(p.running))
+	p := &processes{Group: proctest.ForTest(t), t: t, prefix: prefix}
+	free, err := jobtest.Peers(3)
 	require.NoError(t, err)
 	for _, peer := range free {
-		peers = append(peers, peer.Name+"="+peer.Addr)
+		p.names = append(p.names, peer.Name)
+		p.peers = append(p.peers, peer.Name+"="+peer.Addr)
 	}
-	p.peers = strings.Join(peers, ",")
-	t.Cleanup(p.killAll)
-	for i := range p.running {
-		p.start(i)
-	}
+	p.launch(p.names...)
 	return p
 }
 
-func (p *processes) path(i int) string { return filepath.Join(p.dir, fmt.Sprint("n", i)) }
-
-func (p *processes) start(i int) {
-	log, err := os.OpenFile(p.path(i)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	require.NoError(p.t, err)
-	defer log.Close()
-	cmd := exec.Command(os.Args[0], "-test.run=^TestJobNode$", "-test.timeout=1h", fmt.Sprint("-players=", *players), p.prefix,
-		"-name", fmt.Sprint("n", i), "-peers", p.peers, "-data", p.path(i), "-db", dsn(p.t), "-http", "off", "-admin", "off", "-admin-socket", p.path(i)+".sock")
-	cmd.Stdout, cmd.Stderr = log, log
-	require.NoError(p.t, cmd.Start())
-	p.running[i] = cmd
-}
-
-func (p *processes) kill(i int) {
-	if cmd := p.running[i]; cmd != nil {
-		require.NoError(p.t, cmd.Process.Kill())
-		_ = cmd.Wait() // it reports the signal
-		p.running[i] = nil
-	}
-}
-
-func (p *processes) killAll() {
-	for i := range p.running {
-		p.kill(i)
+func (p *processes) launch(names ...string) {
+	for _, name := range names {
+		data := filepath.Join(p.Dir, name)
+		cmd := exec.Command(os.Args[0], "-test.run=^TestJobNode$", "-test.timeout=1h", fmt.Sprint("-players=", *players), p.prefix,
+			"-name", name, "-peers", strings.Join(p.peers, ","), "-data", data, "-db", dsn(p.t), "-http", "off", "-admin", "off", "-admin-socket", data+".sock")
+		_, err := p.Start(cmd, name)
+		require.NoError(p.t, err)
 	}
 }
 
 // await repeats a request to a node until its response satisfies a condition.
-func (p *processes) await(i int, path string, body any, holds func(s jobs.Status) bool) (s jobs.Status) {
-	client, err := adminclient.Dial(p.path(i)+".sock", "")
+func (p *processes) await(name, path string, body any, holds func(s jobs.Status) bool) (s jobs.Status) {
+	client, err := adminclient.Dial(filepath.Join(p.Dir, name+".sock"), "")
 	require.NoError(p.t, err)
-	for deadline := time.Now().Add(3 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		if err = client.Ask(p.t.Context(), path, body, &s); err == nil && holds(s) {
-			return s
+	require.NoError(p.t, p.Await(p.t.Context(), name, 3*time.Minute, func() error {
+		err := client.Ask(p.t.Context(), path, body, &s)
+		if err == nil && !holds(s) {
+			return fmt.Errorf("%s: %+v", path, s)
 		}
-		if time.Now().After(deadline) {
-			log, _ := os.ReadFile(p.path(i) + ".log")
-			p.t.Fatalf("%s: %+v, %v\n%s", path, s, err, log[max(0, len(log)-4000):])
-		}
-	}
+		return err
+	}))
+	return s
 }
 
 func TestJobWithKilledProcesses(t *testing.T) {
@@ -220,19 +200,18 @@ func TestJobWithKilledProcesses(t *testing.T) {
 	var s jobs.Status
 	kills := 0
 	for ; s.State != jobs.Done; kills++ {
+		name := p.names[kills%3]
 		// Starting again is the operator's double click.
-		s = p.await(kills%3, "/jobs/start", form, func(now jobs.Status) bool { return now.State == jobs.Done || now.Done > s.Done+*players/10 })
+		s = p.await(name, "/jobs/start", form, func(now jobs.Status) bool { return now.State == jobs.Done || now.Done > s.Done+*players/10 })
 		time.Sleep(rand.N(time.Second))
-		if p.kill(kills % 3); kills == 3 {
-			p.killAll()
+		killed := []string{name}
+		if kills == 3 {
+			killed = p.names
 		}
-		for i, cmd := range p.running {
-			if cmd == nil {
-				p.start(i)
-			}
-		}
+		require.NoError(t, p.Stop(os.Kill, killed...))
+		p.launch(killed...)
 	}
-	p.killAll()
+	p.Close()
 	require.Equal(t, []int64{*players, *players, 0}, []int64{s.Total, s.Done, s.Failed})
 	require.NoError(t, jobtest.Audit(t.Context(), db, *players, 500))
 	t.Logf("%d rounds of kills, %v", kills, s.Ended.Sub(s.Started))

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // Edit replaces the only occurrence of Old in a file. The compiler gets the changed copy.
@@ -37,11 +39,7 @@ func Build(ctx context.Context, dir, bin, pkg string, edits []Edit) error {
 	if err := os.WriteFile(path, list, 0o600); err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-tags", "troupe_chaos", "-overlay", path, "-o", bin, pkg)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build the test server: %w\n%s", err, out)
-	}
-	return nil
+	return proctest.Build(ctx, bin, pkg, "-tags", "troupe_chaos", "-overlay", path)
 }
 
 // Write writes the edited files, including the clock, to dir and returns which files they replace.

@@ -33,7 +33,7 @@ func (b *Bed) Delay(ctx context.Context, d time.Duration) error {
 	}
 	cmd := exec.Command(self)
 	cmd.Env = append(os.Environ(), delayVariable+"="+d.String())
-	_, err = b.Start(cmd, "delay.log")
+	_, err = b.Start(cmd, "delay")
 	b.delayed = err == nil
 	return err
 }

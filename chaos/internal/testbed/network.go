@@ -50,7 +50,7 @@ func makeBridge(ctx context.Context) error {
 
 // Connect gives a process of StartNode the address NodeIP(n), and lets its program begin. link names
 // the node's port at the bridge. Connect kills the process if it fails.
-func (b *Bed) Connect(ctx context.Context, p *Process, link string, n int) error {
+func (b *Bed) Connect(ctx context.Context, p *Node, link string, n int) error {
 	if p.release == nil {
 		return nil
 	}

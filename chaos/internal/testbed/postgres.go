@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // DatabasePort is the port of the run's database.
@@ -29,7 +31,7 @@ func PostgresURL() string {
 
 // StartPostgres starts a PostgreSQL server with its files in Dir, and waits until it responds. The
 // first call creates the files. A later call starts the server again after a crash.
-func (b *Bed) StartPostgres(ctx context.Context, log string) (*Process, error) {
+func (b *Bed) StartPostgres(ctx context.Context, log string) (*proctest.Process, error) {
 	pg, err := findPostgres(filepath.Join(b.Dir, "postgres"))
 	if err != nil {
 		return nil, err
@@ -54,7 +56,7 @@ func (b *Bed) StartPostgres(ctx context.Context, log string) (*Process, error) {
 		}
 		p.Kill()
 	}
-	return nil, fmt.Errorf("the PostgreSQL server does not respond; see %s", filepath.Join(b.Dir, log))
+	return nil, fmt.Errorf("the PostgreSQL server does not respond; see %s", b.LogPath(log))
 }
 
 // postgres is an installation of PostgreSQL and the directory of one server.

@@ -13,9 +13,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/transport/certs"
 )
 
@@ -25,14 +25,11 @@ const certLifetime = 30 * 24 * time.Hour
 // A Bed owns the processes, the network and the certificates of one run. Its methods may be called
 // concurrently. Outside Enter, all processes share the machine's loopback interface.
 type Bed struct {
-	// Dir holds the files of the run, among them ca.pem and those of Issue.
-	Dir string
+	// The group's Dir holds the files of the run, among them ca.pem and those of Issue.
+	*proctest.Group
 
 	ca      *certs.CA
 	delayed bool // see Delay
-
-	mu      sync.Mutex
-	running map[*Process]struct{}
 }
 
 // New creates the bridge and the CA of the cluster name. dir must exist.
@@ -50,7 +47,7 @@ func New(ctx context.Context, dir, name string) (*Bed, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Bed{Dir: dir, ca: ca, running: make(map[*Process]struct{})}
+	b := &Bed{Group: proctest.NewGroup(dir), ca: ca}
 	return b, os.WriteFile(filepath.Join(dir, "ca.pem"), root, 0o600)
 }
 
@@ -62,15 +59,6 @@ func (b *Bed) Issue(name string, roles ...string) error {
 	}
 	base := filepath.Join(b.Dir, name)
 	return errors.Join(os.WriteFile(base+".pem", crt, 0o600), os.WriteFile(base+".key", key, 0o600))
-}
-
-// Close kills all processes and waits for their end.
-func (b *Bed) Close() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for p := range b.running {
-		p.Kill()
-	}
 }
 
 // TempDir creates the directory of a run, in memory if possible: a disk that other programs use

@@ -3,12 +3,13 @@
 package testbed
 
 import (
+	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"os"
 	"runtime"
-	"time"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // Usage is what a process holds after a garbage collection (I15).
@@ -40,14 +41,9 @@ func ServeUsage(w http.ResponseWriter, _ *http.Request) {
 
 // ReadUsage returns the usage of the node whose HTTP server is at addr. It leaves no connection open.
 func ReadUsage(addr string) (u Usage, err error) {
-	client := http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
-	resp, err := client.Get("http://" + addr + "/usage")
-	if err != nil {
-		return u, err
+	body, err := proctest.Request(context.Background(), http.MethodGet, addr+"/usage")
+	if err == nil {
+		err = json.Unmarshal(body, &u)
 	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return u, fmt.Errorf("GET /usage at %s: %s", addr, resp.Status)
-	}
-	return u, json.NewDecoder(resp.Body).Decode(&u)
+	return u, err
 }
