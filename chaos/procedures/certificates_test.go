@@ -74,6 +74,7 @@ func (f *fleet) requireOneCluster() {
 }
 
 func TestExpiredCertificates(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4")
 	require.NoError(t, f.start("n4"))
 	f.refused("mygame voters add n4 -why test", "lacks the role voter")
@@ -98,6 +99,7 @@ func TestExpiredCertificates(t *testing.T) {
 }
 
 func TestReplacingTheCA(t *testing.T) {
+	t.Parallel()
 	f := newFleet(t, "n1", "n2", "n3", "n4")
 	// Each node has its own copy of the files, so nodes of two steps run together.
 	install := func(name string) {

@@ -36,10 +36,12 @@ type clockFleet struct {
 
 // startClockFleet starts a game that has a dead letter and an account in its grace period.
 func startClockFleet(t *testing.T, names ...string) *clockFleet {
+	skipIfShort(t)
+	built := filepath.Join(t.TempDir(), "mygame")
+	require.NoError(t, overlay.Build(t.Context(), t.TempDir(), built, ".", nil))
+	t.Parallel() // after the build, which would take the CPU from the nodes of other tests
 	f := &clockFleet{fleet: newFleet(t, names...)}
-	program := filepath.Join(f.dir, "bin", "mygame")
-	require.NoError(t, os.Remove(program))
-	require.NoError(t, overlay.Build(t.Context(), t.TempDir(), program, ".", nil))
+	require.NoError(t, os.Rename(built, filepath.Join(f.dir, "bin", "mygame")))
 	f.restartWithClock(0, names...)
 	f.awaitQueue()
 	f.players = f.connect(6)

@@ -7,6 +7,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -40,6 +41,11 @@ func TestMain(m *testing.M) {
 	case "systemctl", "kubectl":
 		os.Exit(forward(name))
 	default:
+		// The tests mostly wait. PostgreSQL's default of 100 connections, which other packages
+		// share, limits how many can run at once. The flag -parallel overrides this value.
+		if err := flag.Set("test.parallel", "2"); err != nil {
+			panic(err)
+		}
 		m.Run()
 	}
 }
@@ -57,10 +63,14 @@ type fleet struct {
 	replicas int
 }
 
-func newFleet(t *testing.T, names ...string) *fleet {
+func skipIfShort(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes for minutes")
 	}
+}
+
+func newFleet(t *testing.T, names ...string) *fleet {
+	skipIfShort(t)
 	f := &fleet{t: t, names: names, net: fmt.Sprintf("127.%d.%d.", 1+rand.N(250), rand.N(250))}
 	if len(names) > 1 {
 		f.db = proctest.Postgres(t, "") // before the group, so that it outlasts the nodes

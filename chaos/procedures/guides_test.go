@@ -31,6 +31,7 @@ func startGame(t *testing.T, names ...string) (*fleet, *crowd) {
 }
 
 func TestChangingVoters(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4", "n5")
 	require.Contains(t, f.follow("recovery.md", "Listing the voters"), "The cluster can lose 1 more.")
 	f.refused(`mygame voters remove n3 -why test`, `"n3" is running`)
@@ -85,6 +86,7 @@ func TestChangingVoters(t *testing.T) {
 }
 
 func TestRecoveringAndAdopting(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4")
 	f.refused("mygame recover $FLAGS # on n1", "the node is running")
 	f.refused("mygame adopt $FLAGS # on n4", "has a quorum")
@@ -139,6 +141,7 @@ func TestRecoveringAndAdopting(t *testing.T) {
 }
 
 func TestBackingUpTheEmbeddedStore(t *testing.T) {
+	t.Parallel()
 	f := newFleet(t, "n1")
 	require.NoError(t, f.start("n1"))
 	players := f.connect(3)
@@ -157,6 +160,7 @@ func TestBackingUpTheEmbeddedStore(t *testing.T) {
 }
 
 func TestKubernetes(t *testing.T) {
+	t.Parallel()
 	const voting = "game-0 voting, game-1 voting, game-2 voting"
 	f := newFleet(t, "game-0", "game-1", "game-2", "game-3", "game-4")
 	f.follow("kubernetes.md", "Certificates")
@@ -182,6 +186,7 @@ func TestKubernetes(t *testing.T) {
 
 // TestRecoveringOnNewMachines: the lost voters do not come back, and neither do their queue servers.
 func TestRecoveringOnNewMachines(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4", "n5")
 	f.run("rm certs/n[45].*; mygame certs issue n4 n5 -roles voter,game")
 	f.loseDisk("n2", "n3")
@@ -211,6 +216,7 @@ systemctl start mygame # on n3`)
 
 // TestRotatingTheTokenKey gives the nodes the files of the table in security.md.
 func TestRotatingTheTokenKey(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3")
 	guide, err := os.ReadFile(filepath.Join("..", "..", "docs", "security.md"))
 	require.NoError(t, err)

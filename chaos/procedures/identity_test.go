@@ -83,6 +83,7 @@ func (f *fleet) sql(statement string) {
 }
 
 func TestStagingOnTheProductionDatabase(t *testing.T) {
+	t.Parallel()
 	const bothClusters = `belongs to the cluster "mygame" \(ID \w+.* belongs to the cluster "mygame" \(ID \w+.*-db.*adopt.*dev-copy`
 	staging, testers := startGame(t, "n1", "n2", "n3", "n4")
 	testers.stop()
@@ -118,6 +119,7 @@ func TestStagingOnTheProductionDatabase(t *testing.T) {
 }
 
 func TestLostVotersReturnAfterRecover(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3")
 	f.signal(syscall.SIGKILL, f.names...)
 	backup := proctest.Postgres(t, f.db)
@@ -142,6 +144,7 @@ func TestLostVotersReturnAfterRecover(t *testing.T) {
 }
 
 func TestRecoverBesideRunningNodes(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3", "n4")
 	f.signal(syscall.SIGTERM, "n3")
 	f.run("mygame certs ca -ca other-ca; mygame certs issue n3 -roles voter,game -ca other-ca -certs other")
@@ -180,6 +183,7 @@ func TestRecoverBesideRunningNodes(t *testing.T) {
 }
 
 func TestAdoptLeavesNoDeadLetters(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3")
 	for _, lost := range []string{"n?/raft.db n?/snapshots", "n1 n2 n3"} {
 		f.signal(syscall.SIGTERM, f.names...)
@@ -195,6 +199,7 @@ func TestAdoptLeavesNoDeadLetters(t *testing.T) {
 }
 
 func TestIncompleteRaftLog(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3")
 	f.signal(syscall.SIGTERM, "n3")
 	for _, size := range []int64{8192, 100, 0} {

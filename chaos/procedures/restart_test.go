@@ -12,6 +12,7 @@ import (
 )
 
 func TestRollingRestartWithPartitions(t *testing.T) {
+	t.Parallel()
 	f, players := startGame(t, "n1", "n2", "n3")
 	f.run("mygame check-restart\nmygame queue partitions 16 -why test\nmygame check-restart")
 	f.run("systemctl stop mygame # on n3")
