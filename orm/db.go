@@ -15,6 +15,7 @@ import (
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/private"
+	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
 // DB binds document types to a store and writes changes in the background. One DB serves all actors
@@ -60,13 +61,13 @@ type DB struct {
 
 	renames renames
 	// hasUnknown holds each *Type whose unknown members have been logged.
-	hasUnknown sync.Map
+	hasUnknown syncmap.Map
 	// links is the table of links of history. It is nil unless a type has marked fields.
 	links *Table
 	// era counts the calls of ClearFences on this database before Open, if it has history.
 	era uint64
 	// historyWarned holds the warnings of history that have been logged, with their types.
-	historyWarned sync.Map
+	historyWarned syncmap.Map
 
 	mu    sync.Mutex
 	units map[string]*unit // by key

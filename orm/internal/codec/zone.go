@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/syncmap"
 )
 
 // zones writes and reads times as RFC 3339 with nanoseconds, and with the IANA
@@ -28,7 +29,7 @@ import (
 //
 // zones remembers the locations it has looked up. It is safe for concurrent use.
 type zones struct {
-	byName sync.Map // string -> *time.Location, nil when the name is unknown
+	byName syncmap.Map // string -> *time.Location, nil when the name is unknown
 }
 
 func (z *zones) load(name string) *time.Location {
