@@ -8,8 +8,16 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/txn"
 )
+
+// DueAmong is Due for the actors that match. It also reads the due rows of the others.
+//
+// Deprecated: Use [DB.Due].
+func (db *DB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
+	return db.dueAmong(ctx, t, limit, match)
+}
 
 // Selector lists stored actors in the order of their keys, without decoding their documents.
 //
@@ -63,4 +71,46 @@ func (s Selector) Count(ctx context.Context, sel txn.Selection) (n int64, err er
 // Deprecated: See [Selector].
 func (s Selector) Lag() time.Duration {
 	return selector{s.DB}.Lag()
+}
+
+// Journal gives access to the stored history of a DB.
+//
+// Deprecated: Use package history.
+type Journal struct {
+	Store Store
+	// Types are the document types with fields that are tagged history. Links is nil if there are none.
+	Types []JournalType
+	Links *Table
+	// Key returns the document key of an actor, like Doc.Load.
+	Key func(troupe.Ref) (string, error)
+}
+
+// Count is CountStore.Count for any store.
+//
+// Deprecated: Use package history.
+func (j Journal) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
+	return count(ctx, j.Store, table, where)
+}
+
+// JournalType is a document type with history.
+//
+// Deprecated: Use package history.
+type JournalType struct {
+	GoType             reflect.Type
+	Version            int
+	Documents, Records *Table
+	// State decodes the marked fields of a document. They are zero if the row has no data.
+	State func(Row) (journal.State, error)
+}
+
+// Journal returns the stored history of db.
+//
+// Deprecated: Use package history.
+func (db *DB) Journal() Journal {
+	stored := privateDB{db}.Journal()
+	j := Journal{Store: db.store, Links: stored.Links, Key: stored.Key}
+	for _, t := range stored.Types {
+		j.Types = append(j.Types, JournalType{t.GoType, t.Version, t.Documents, t.Records, t.State})
+	}
+	return j
 }

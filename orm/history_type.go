@@ -5,7 +5,6 @@
 package orm
 
 import (
-	"context"
 	"fmt"
 	"reflect"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/journal"
 	"github.com/troupe-go/troupe/internal/shadow"
 	"github.com/troupe-go/troupe/orm/internal/codec"
@@ -208,49 +206,6 @@ func (s *markedState) Fields() (fields []journal.Change) {
 
 // Value implements journal.State.
 func (s *markedState) Value() any { return reflect.NewAt(s.typ.goType, s.doc).Interface() }
-
-// Journal gives access to the stored history of a DB.
-//
-// Used by package history; applications do not need it.
-type Journal struct {
-	Store Store
-	// Types are the document types with fields that are tagged history. Links is nil if there are none.
-	Types []JournalType
-	Links *Table
-	// Key returns the document key of an actor, like Doc.Load.
-	Key func(troupe.Ref) (string, error)
-}
-
-// Count is CountStore.Count for any store.
-func (j Journal) Count(ctx context.Context, table *Table, where []Condition) (int64, error) {
-	return count(ctx, j.Store, table, where)
-}
-
-// JournalType is a document type with history.
-//
-// Used by package history; applications do not need it.
-type JournalType struct {
-	GoType             reflect.Type
-	Version            int
-	Documents, Records *Table
-	// State decodes the marked fields of a document. They are zero if the row has no data.
-	State func(Row) (journal.State, error)
-	// Layout has the names of the fields.
-	Layout journal.Layout
-}
-
-// Journal returns the stored history of db.
-//
-// Used by package history; applications do not need it.
-func (db *DB) Journal() Journal {
-	j := Journal{Store: db.store, Links: db.links, Key: db.keyOf}
-	for _, t := range db.cfg.Types {
-		if t.records != nil {
-			j.Types = append(j.Types, JournalType{t.goType, t.version, t.table, t.records, t.storedState, historyLayoutOf(t.plan)})
-		}
-	}
-	return j
-}
 
 func (t *Type) storedState(row Row) (journal.State, error) {
 	doc := t.newShadow()

@@ -111,11 +111,11 @@ func (t *Type) hasOutbox() bool {
 // Message brokers use it, and activate the actors with troupe.DeliverLetters. It reads only the
 // database, and blocks.
 func (db *DB) Due(ctx context.Context, t time.Time, limit int) ([]troupe.Ref, error) {
-	return db.DueAmong(ctx, t, limit, func(troupe.Ref) bool { return true })
+	return db.dueAmong(ctx, t, limit, func(troupe.Ref) bool { return true })
 }
 
-// DueAmong is Due for the actors that match. It also reads the due rows of the others.
-func (db *DB) DueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
+// dueAmong is Due for the actors that match. It also reads the due rows of the others.
+func (db *DB) dueAmong(ctx context.Context, t time.Time, limit int, match func(troupe.Ref) bool) ([]troupe.Ref, error) {
 	var refs []troupe.Ref
 	for _, typ := range db.types {
 		_, column, ok := typ.outbox()
