@@ -270,7 +270,11 @@ func (n *Node) openRaft(logger hclog.Logger) error {
 	n.renewals = &renewals{
 		every: n.cfg.RenewEvery, admit: n.grants.admit, propose: n.packer.propose, wake: make(chan struct{}, 1),
 	}
-	n.raft, err = raft.NewRaft(conf, &fsm{n.replica, n.fatal}, cache, logs, n.stores.snaps, n.trans)
+	var entries raft.LogStore = cache
+	if n.pipes != nil {
+		entries = wakingLog{cache, n.pipes}
+	}
+	n.raft, err = raft.NewRaft(conf, &fsm{n.replica, n.fatal}, entries, logs, n.stores.snaps, n.trans)
 	if err != nil {
 		if p := n.fault.Load(); p != nil {
 			err = *p // raft only says that it could not

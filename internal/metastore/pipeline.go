@@ -26,8 +26,10 @@ type netTransport struct {
 	closed chan struct{}
 	end    func() // closes closed, once
 
-	mu   sync.Mutex
-	open map[*pipeline]struct{} // nil once shut
+	mu         sync.Mutex
+	open       map[*pipeline]struct{} // nil once shut
+	lastStored uint64                 // index of the entry that wakingLog stored last
+	wake       chan struct{}          // for staysIdle; may be nil
 }
 
 func newNetTransport(s splice, c *raft.NetworkTransportConfig) *netTransport {
@@ -66,6 +68,7 @@ func (t *netTransport) shut() {
 	t.mu.Lock()
 	open := t.open
 	t.open = nil
+	t.wakeLocked()
 	t.mu.Unlock()
 	for p := range open {
 		_ = p.AppendPipeline.Close()
@@ -102,7 +105,12 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	byTimer := now.Sub(p.asked) >= commitDelay
 	p.asked = now
 	if byTimer && len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit && now.Sub(p.told) < noNewsEvery {
-		return nil, nil
+		committed := args.PrevLogEntry == p.commit // then only a new entry can change the request
+		if !committed || !p.t.staysIdle(p.commit, noNewsEvery-now.Sub(p.told)) {
+			return nil, nil
+		}
+		now = time.Now()
+		p.asked = now
 	}
 	p.commit, p.told = args.LeaderCommitIndex, now
 	stuck := time.AfterFunc(p.t.limit, func() { _ = p.AppendPipeline.Close() })
