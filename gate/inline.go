@@ -8,6 +8,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -48,6 +49,8 @@ type absence struct {
 	number uint32
 }
 
+func (a absence) ended() bool { return a.l.absences.Load() != a.number }
+
 func (p *patrol) add(a absence) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -63,13 +66,13 @@ func (p *patrol) walk() {
 	p.readers.check()
 	p.mu.Lock()
 	late := p.old
-	p.old, p.fresh, p.spare = p.fresh, p.spare, nil
+	p.old, p.fresh, p.spare = slices.DeleteFunc(p.fresh, absence.ended), p.spare, nil
 	if p.on = len(p.old) > 0; p.on {
 		time.AfterFunc(reliefAfter, p.walk)
 	}
 	p.mu.Unlock()
 	for _, a := range late {
-		if a.l.absences.Load() == a.number {
+		if !a.ended() {
 			go a.l.relieve(a.number)
 		}
 	}
