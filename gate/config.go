@@ -56,6 +56,11 @@ type Config struct {
 	Limits Limits
 	// Timeouts bound how long clients can take.
 	Timeouts Timeouts
+	// ReadInterval makes a busy gate read its connections in rounds, once per interval. Messages
+	// then share wake-ups, which uses less CPU, but each request or ping waits up to that much
+	// longer. It applies only on Linux, to connections that have no goroutine of their own; see
+	// docs/clients.md. At most 100 ms. Defaults to 0, which reads each message when it arrives.
+	ReadInterval time.Duration
 	// TLS enables TLS on both listeners. Without it they accept only loopback addresses,
 	// because frames have no MAC: on a network, plain text could be read, changed and
 	// replayed.
@@ -236,6 +241,7 @@ type Timeouts struct {
 const (
 	defaultSessions = 20000
 	defaultPending  = 1024
+	maxReadInterval = 100 * time.Millisecond
 )
 
 func orDefault[N int | float64 | time.Duration](v *N, def N) {
@@ -314,6 +320,8 @@ func (c *Config) validate() error {
 		return fmt.Errorf("%w: Limits.FrameBytes must be at most 16 MiB", ErrConfig)
 	case c.Timeouts.Heartbeat < 0:
 		return fmt.Errorf("%w: Timeouts.Heartbeat must not be negative", ErrConfig)
+	case c.ReadInterval < 0 || c.ReadInterval > maxReadInterval:
+		return fmt.Errorf("%w: ReadInterval must be between 0 and %v", ErrConfig, maxReadInterval)
 	case c.ProxyProtocol && len(c.Proxies) == 0:
 		return fmt.Errorf("%w: ProxyProtocol needs Proxies", ErrConfig)
 	}

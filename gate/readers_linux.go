@@ -34,6 +34,7 @@ type readerPool struct {
 	// Owned by the one worker that waits.
 	ready   [1]metrics.Sample
 	yielded time.Time
+	rounds  readRounds
 
 	mu      sync.Mutex
 	wake    sync.Cond     // for idle workers
@@ -55,6 +56,8 @@ type readerPool struct {
 const (
 	// manyWaiting connections are worth another worker.
 	manyWaiting = 16
+	// manyInRound replaces manyWaiting with Config.ReadInterval, where a long queue is normal.
+	manyInRound = 256
 	// slowTurn is how long a turn takes that others notice.
 	slowTurn = 2 * time.Millisecond
 	// After a slow turn others are covered for coveredTimes as long, at most for coveredMost. Not
@@ -68,6 +71,7 @@ const (
 
 func (p *readerPool) init(g *Gate) {
 	p.g = g
+	p.rounds.interval = g.cfg.ReadInterval
 	p.wake.L = &p.mu
 	p.ready[0].Name = "/sched/goroutines/runnable:goroutines"
 }
@@ -169,7 +173,7 @@ func (p *readerPool) runNextLocked() {
 	p.taken++
 	if p.next++; p.next == len(p.queue) {
 		p.queue, p.next = p.queue[:0], 0
-	} else if len(p.queue)-p.next >= manyWaiting {
+	} else if len(p.queue)-p.next >= p.shareFrom() {
 		p.shareLocked()
 	}
 	p.mu.Unlock()
@@ -183,21 +187,7 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	p.waiting++
 	epoll := p.epoll
 	p.mu.Unlock()
-	n := 0
-	if due := time.Since(p.yielded) > yieldEvery; due || p.othersReady() {
-		// Go notices only after a while that this thread waits, in which nobody else would use
-		// its processor. What the last turns have made ready comes first.
-		if !due {
-			n, _ = syscall.EpollWait(epoll, events, 0)
-		}
-		if n <= 0 {
-			runtime.Gosched()
-			p.yielded = time.Now()
-		}
-	}
-	if n <= 0 {
-		n, _ = syscall.EpollWait(epoll, events, -1) // EINTR: again
-	}
+	n := p.poll(epoll, events)
 	p.mu.Lock()
 	p.waiting--
 	if p.next > len(p.queue)/2 { // others are not done with it
@@ -213,12 +203,46 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	}
 }
 
+// poll waits for events and returns their number, which is negative after an interruption.
+func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
+	if p.rounds.interval > 0 {
+		if n := p.rounds.poll(epoll, events); n > 0 {
+			return n
+		}
+		// An idle gate needs no timer, and reads its next message at once.
+	}
+	n := 0
+	if due := time.Since(p.yielded) > yieldEvery; due || p.othersReady() {
+		// Go notices only after a while that this thread waits, in which nobody else would use
+		// its processor. What the last turns have made ready comes first.
+		if !due {
+			n, _ = syscall.EpollWait(epoll, events, 0)
+		}
+		if n <= 0 {
+			runtime.Gosched()
+			p.yielded = time.Now()
+		}
+	}
+	if n <= 0 {
+		n, _ = syscall.EpollWait(epoll, events, -1) // EINTR: again
+	}
+	return n
+}
+
 // othersReady reports whether goroutines may be waiting for a processor. To yield without
 // asking would wake a thread for each message, which then finds nothing to do.
 func (p *readerPool) othersReady() bool {
 	metrics.Read(p.ready[:])
 	count := &p.ready[0].Value
 	return count.Kind() != metrics.KindUint64 || count.Uint64() > 0
+}
+
+// shareFrom returns the length of the queue that is worth another worker.
+func (p *readerPool) shareFrom() int {
+	if p.g.cfg.ReadInterval > 0 {
+		return manyInRound
+	}
+	return manyWaiting
 }
 
 // shareLocked brings another worker if a processor may be free for it.
