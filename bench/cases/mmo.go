@@ -25,6 +25,10 @@ const (
 	mmoNoHistory = "nohistory"
 	// mmoSmokeBots is the size of a smoke run, which also measures for a shorter time.
 	mmoSmokeBots = 20
+	// mmoFewBots is the second number of players, which separates the fixed cost from that of moves.
+	mmoFewBots = 10
+	// mmoNodes is the number of nodes in the server's process.
+	mmoNodes = 3
 	// mmoLatency is the limit for the p99 of the time until another player sees a move, in ms.
 	mmoLatency = 150
 )
@@ -76,7 +80,23 @@ func mmoMove(b *compare.B, g mmoGame, bots int) {
 	b.Report("failed_calls", float64(r.Errors))
 	b.Elapsed(time.Duration(r.ServerCPU / float64(r.Moves) * float64(bots) * float64(time.Second)))
 	b.Report("by_bots", r.ServerCPU/r.BotsCPU)
+	b.Report("p50_ms", r.P50)
 	b.Report("p99_ms", r.P99)
+	if bots == mmoSmokeBots {
+		return // too close to mmoFewBots
+	}
+	fixed, perMove := mmoCosts(g.play(b, mmoFewBots), r)
+	b.Report("fixed_ms_per_node_second", fixed/mmoNodes*1e3)
+	b.Report("marginal_us_per_move", perMove*1e6)
+}
+
+// mmoCosts fits a line through two runs. It returns the server's CPU seconds per second without
+// moves, and its CPU seconds for each additional move.
+func mmoCosts(few, many mmoResult) (fixed, perMove float64) {
+	busy := func(r mmoResult) float64 { return r.ServerCPU / r.Seconds }
+	rate := func(r mmoResult) float64 { return float64(r.Moves) / r.Seconds }
+	perMove = (busy(many) - busy(few)) / (rate(many) - rate(few))
+	return busy(few) - perMove*rate(few), perMove
 }
 
 // mmoPlayers raises the number of bots by half until the server fails, and then bisects to within
@@ -115,15 +135,19 @@ type mmoGame struct {
 type mmoResult struct {
 	Players, Moves, Frames, Sightings, Errors int
 	Seconds                                   float64
+	P50                                       float64 `json:"p50_ms"`
 	P99                                       float64 `json:"p99_ms"`
 	ServerCPU                                 float64 `json:"server_cpu"`
 	BotsCPU                                   float64 `json:"bots_cpu"`
 }
 
 func (g mmoGame) play(b *compare.B, bots int) (r mmoResult) {
-	args := []string{g.program, "-bots", strconv.Itoa(bots), "-tls=" + strconv.FormatBool(g.tls)}
-	if bots == mmoSmokeBots {
+	args := []string{g.program, "-nodes", strconv.Itoa(mmoNodes), "-bots", strconv.Itoa(bots), "-tls=" + strconv.FormatBool(g.tls)}
+	switch bots {
+	case mmoSmokeBots:
 		args = append(args, "-warm-up", "500ms", "-duration", "2s")
+	case mmoFewBots:
+		args = append(args, "-duration", "5s")
 	}
 	if _, err := exec.LookPath("taskset"); err == nil && runtime.NumCPU() > 1 {
 		args = append(append([]string{"taskset", "-c", "1"}, args...), "-cores", "0")
