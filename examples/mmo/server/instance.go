@@ -31,8 +31,10 @@ type Instance struct {
 }
 
 const (
-	// commitInterval lets purchases share database transactions. It is half a tick of a zone.
-	commitInterval = 25 * time.Millisecond
+	// commitInterval lets purchases share database transactions. It is one tick of a zone.
+	commitInterval = 50 * time.Millisecond
+	// readInterval lets moves share a wake-up of the gate. A move waits half of it on average.
+	readInterval = 20 * time.Millisecond
 	// drainTime bounds how long a node waits for clients to move away.
 	drainTime = 2 * time.Second
 	// farewellTime is for clients that have just closed: a gate that has not read that
@@ -83,7 +85,7 @@ func (s *Server) assembly(i *Instance, index int) (server.Config, error) {
 			KeepLogins: s.cfg.Node == 0, // serveLogin has chosen the node, and the login activates the player there
 			TCP:        "127.0.0.1:0", WebSocket: "127.0.0.1:0", DrainTimeout: drainTime,
 			Gate: gate.Config{
-				Metrics: i.Pushes, TLS: s.cfg.GateTLS,
+				Metrics: i.Pushes, TLS: s.cfg.GateTLS, ReadInterval: readInterval,
 				Limits: gate.Limits{
 					ConnsPerIP: -1, HandshakesPerIP: 2000, HandshakeBurst: 4000, // all clients come from this machine
 					Pending: 4096,
