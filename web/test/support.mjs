@@ -236,7 +236,7 @@ async function run(url, browser) {
 }
 
 try {
-  await execute("go", ["build", "-o", join(dir, "troupe"), "../cmd/troupe"]);
+  await execute("go", ["build", "-ldflags=-s -w", "-o", join(dir, "troupe"), "../cmd/troupe"]);
   await writeFile(join(dir, "tokens"), `agent support ${tokens.agent}\nadmin operate ${tokens.admin}\n`);
   await withServer("../account/systemtest", ["./farm", "-http", "127.0.0.1:0", "-admin", "127.0.0.1:0", "-data", join(dir, "data"), "-admin-tokens", join(dir, "tokens")], run);
 } finally {
