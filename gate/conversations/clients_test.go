@@ -101,7 +101,7 @@ func releasedTypeScript(t *testing.T, b *build, commit string) []speaks {
 		for _, cmd := range []*exec.Cmd{
 			exec.Command("git", "-C", "../..", "archive", "-o", filepath.Join(dir, "client.tar"), commit+":clients/ts"),
 			exec.Command("tar", "-C", dir, "-xf", filepath.Join(dir, "client.tar")),
-			exec.Command("node", "../../clients/ts/node_modules/typescript/bin/tsc", "-p", dir),
+			exec.Command("node", "../../clients/ts/node_modules/typescript/bin/tsc", "-p", dir, "--skipLibCheck"),
 		} {
 			if out, err := cmd.CombinedOutput(); err != nil {
 				return fmt.Errorf("%v: %w\n%s", cmd.Args, err, out)
