@@ -62,9 +62,31 @@ const state = (page) => page.evaluate(() => {
   };
 });
 
-async function enter(browser, url, name, viewport, touch) {
-  const context = await browser.newContext({ viewport, hasTouch: touch, isMobile: touch, deviceScaleFactor: touch ? 2 : 1 });
+// clipScene runs in a page, and clips the canvas that fills the window to a corner. All drawing code
+// still runs. Without a GPU, whole frames take most of the test's time, because each click waits for several.
+function clipScene() {
+  const getContext = HTMLCanvasElement.prototype.getContext;
+  const corner = new Path2D();
+  corner.rect(0, 0, 16, 16);
+  HTMLCanvasElement.prototype.getContext = function (...args) {
+    const g = getContext.apply(this, args);
+    if (this.isConnected && this.width >= innerWidth) {
+      g.reset();
+      g.clip(corner);
+    }
+    return g;
+  };
+}
+
+async function newContext(browser, options) {
+  const context = await browser.newContext(options);
   context.setDefaultTimeout(60_000);
+  if (!shots) await context.addInitScript(clipScene);
+  return context;
+}
+
+async function enter(browser, url, name, viewport, touch) {
+  const context = await newContext(browser, { viewport, hasTouch: touch, isMobile: touch, deviceScaleFactor: touch ? 2 : 1 });
   const page = await context.newPage();
   page.problems = [];
   page.on("pageerror", (err) => page.problems.push(err.message));
@@ -190,13 +212,13 @@ async function run(url, browser) {
   }
 
   await step("tabs in the background keep nobody out", async () => {
-    const context = await browser.newContext({ viewport: { width: 320, height: 640 } });
-    context.setDefaultTimeout(60_000);
+    const context = await newContext(browser, { viewport: { width: 320, height: 640 } });
     for (let i = 0; i < 6; i++) {
       const tab = await context.newPage();
       await tab.goto(url);
       await tab.evaluate(() => {
         Object.defineProperty(document, "hidden", { value: true });
+        window.requestAnimationFrame = () => 0; // a hidden tab gets no animation frames
         document.dispatchEvent(new Event("visibilitychange"));
       });
     }
