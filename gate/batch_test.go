@@ -51,7 +51,7 @@ func TestBatch(t *testing.T) {
 			b.Session(node, SessionRef{}, 2, []byte("nobody"), false)
 			require.NoError(t, b.Send(node))
 			want[0], want[1] = append(want[0], "you"), append(want[1], "you")
-			time.Sleep(time.Minute) // virtual: the clients acknowledge
+			time.Sleep(time.Second) // virtual: the clients acknowledge
 		}
 		for i, in := range inboxes {
 			require.Equal(t, want[i/3], in.all())
