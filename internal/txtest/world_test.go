@@ -68,9 +68,10 @@ type options struct {
 	disk bool
 }
 
-func types() []*orm.Type {
+// types compiles the document types once, since every node and every check opens a DB.
+var types = sync.OnceValue(func() []*orm.Type {
 	return []*orm.Type{orm.Document[Data]("account"), orm.Document[Side]("side")}
-}
+})
 
 func placeByID(ref troupe.Ref, hosts []troupe.Host, _ int) int {
 	return max(0, slices.IndexFunc(hosts, func(h troupe.Host) bool { return h.Node == fmt.Sprint("n", ref.ID%3) }))
