@@ -18,7 +18,7 @@ import { chromium } from "playwright-core";
 
 const { SHOTS: shots, CHROMIUM: executablePath = "/usr/bin/chromium" } = process.env;
 const dir = mkdtempSync(join(tmpdir(), "room-")), program = join(dir, "room");
-execFileSync("go", ["build", "-o", program, "."], { cwd: fileURLToPath(new URL("../..", import.meta.url)), stdio: "inherit" });
+execFileSync("go", ["build", "-ldflags=-s -w", "-o", program, "."], { cwd: fileURLToPath(new URL("../..", import.meta.url)), stdio: "inherit" });
 
 let game, master;
 
@@ -76,9 +76,10 @@ async function run(browser) {
     await shot(ann, "home");
     await shot(bob, "home-phone");
     await ann.fill("#name", "Ann");
-    await ann.press("#name", "Enter");
     await bob.fill("#name", "<b>小明</b>");
+    // The lobby waits 10 s for the second player. A tap waits for several frames, so it comes first.
     await bob.tap("#card button");
+    await ann.press("#name", "Enter");
     await ann.waitForFunction(() => document.querySelectorAll("#guests li").length === 2);
     await shot(ann, "lobby");
     for (const page of [ann, bob]) await page.waitForSelector(".playing");
@@ -150,7 +151,7 @@ async function run(browser) {
 
 const browser = await chromium.launch({
   executablePath,
-  args: ["--no-sandbox", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],
+  args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"],
 });
 try {
   await run(browser);
