@@ -40,7 +40,8 @@ const desktop = { viewport: { width: 1280, height: 800 } };
 const phone = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 
 async function open(browser, url, options) {
-  const context = await browser.newContext({ locale: "en-GB", ...options });
+  // Without a GPU, CSS transitions take much of the CPU time.
+  const context = await browser.newContext({ locale: "en-GB", reducedMotion: "reduce", ...options });
   context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   page.problems = [];
