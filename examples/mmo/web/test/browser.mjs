@@ -62,7 +62,7 @@ const state = (page) => page.evaluate(() => {
   };
 });
 
-// clipScene runs in a page, and clips the canvas that fills the window to a corner. All drawing code
+// clipScene runs in a page, and clips the canvas of the world to one corner. All drawing code
 // still runs. Without a GPU, whole frames take most of the test's time, because each click waits for several.
 function clipScene() {
   const getContext = HTMLCanvasElement.prototype.getContext;
@@ -70,7 +70,7 @@ function clipScene() {
   corner.rect(0, 0, 16, 16);
   HTMLCanvasElement.prototype.getContext = function (...args) {
     const g = getContext.apply(this, args);
-    if (this.isConnected && this.width >= innerWidth) {
+    if (this.id === "world") {
       g.reset();
       g.clip(corner);
     }
