@@ -45,7 +45,8 @@ type fleet struct {
 	db       string
 	base     int
 	size     int
-	answered atomic.Int64 // requests of players
+	up       [maxNodes + 1]bool // started, and not stopped by the test
+	answered atomic.Int64       // requests of players
 
 	mu    sync.Mutex
 	taken [maxNodes + 1]int // the bytes of each node's log that takeLog has returned
@@ -109,6 +110,7 @@ func (f *fleet) launch(i int, flags ...string) {
 	cmd.Stdout = io.Discard // the printed addresses are not log lines
 	_, err := f.procs.Start(cmd, name(i))
 	require.NoError(f.t, err)
+	f.up[i] = true
 }
 
 func (f *fleet) socket(i int) string { return filepath.Join(f.procs.Dir, name(i)+".sock") }
@@ -154,6 +156,7 @@ func (f *fleet) stop(nodes ...int) {
 	var names []string
 	for _, i := range nodes {
 		names = append(names, name(i))
+		f.up[i] = false
 	}
 	require.NoError(f.t, f.procs.Shutdown(syscall.SIGTERM, names...))
 }
@@ -161,6 +164,7 @@ func (f *fleet) stop(nodes ...int) {
 func (f *fleet) kill(i int) {
 	f.t.Helper()
 	require.NoError(f.t, f.procs.Crash(name(i)))
+	f.up[i] = false
 }
 
 // request decodes the response into v.
@@ -200,15 +204,15 @@ func (f *fleet) play() {
 	f.waitPlaying()
 }
 
-// waitPlaying waits until requests succeed, and every node has an available queue.
+// waitPlaying waits until requests succeed, and every running node has an available queue.
 func (f *fleet) waitPlaying() {
 	f.t.Helper()
 	enough := f.answered.Load() + int64(4*f.size)
 	f.until(func(c *assert.CollectT) {
 		assert.GreaterOrEqual(c, f.answered.Load(), enough)
-		for i := 1; i <= f.size; i++ {
+		for i, up := range f.up {
 			var queue struct{ Ready bool }
-			if assert.NoError(c, request(f.t.Context(), "GET", f.addr(i, adminPort)+"/admin/queue/overview", &queue)) {
+			if up && assert.NoError(c, request(f.t.Context(), "GET", f.addr(i, adminPort)+"/admin/queue/overview", &queue)) {
 				assert.True(c, queue.Ready, name(i))
 			}
 		}
