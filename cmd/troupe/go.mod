@@ -28,8 +28,8 @@ require (
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261228121859-8fb3cb0f0323
-	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261228121859-8fb3cb0f0323
+	github.com/troupe-go/troupe v0.0.0-20261228170649-d38df02cada9
+	github.com/troupe-go/troupe/table/xlsx v0.0.0-20261228170649-d38df02cada9
 	golang.org/x/mod v0.41.0
 )
 

@@ -4,10 +4,10 @@ go 1.26.0
 
 require (
 	github.com/coreos/go-oidc/v3 v3.22.0
-	github.com/troupe-go/troupe v0.0.0-20261228121859-8fb3cb0f0323
-	github.com/troupe-go/troupe/account v0.0.0-20261228121859-8fb3cb0f0323
-	github.com/troupe-go/troupe/bench v0.0.0-20261228121859-8fb3cb0f0323
-	github.com/troupe-go/troupe/gate v0.0.0-20261228121859-8fb3cb0f0323
+	github.com/troupe-go/troupe v0.0.0-20261228170649-d38df02cada9
+	github.com/troupe-go/troupe/account v0.0.0-20261228170649-d38df02cada9
+	github.com/troupe-go/troupe/bench v0.0.0-20261228170649-d38df02cada9
+	github.com/troupe-go/troupe/gate v0.0.0-20261228170649-d38df02cada9
 )
 
 require (
