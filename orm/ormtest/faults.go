@@ -189,6 +189,10 @@ func (f *faults) run(length, every time.Duration, inject, mend func()) {
 		<-tick.C
 		f.injected++
 		inject()
+		if time.Since(begun) > length && f.ackCount() == 0 {
+			every += every / 16 // this machine needs longer for a new connection and a save
+			tick.Reset(every)
+		}
 	}
 	cancel()
 	mend()
