@@ -35,6 +35,9 @@ TEST  := go test -vet=off -timeout 30m
 # about a minute on a busy machine. At the timeout, go test names the tests that still run.
 SHORT := go test -vet=off -timeout 3m -short -p $$((2 * $$(getconf _NPROCESSORS_ONLN)))
 
+# Compiling is half of the time of these targets. With fewer garbage collections it is 12 % faster.
+test static compat web race-core ci-static: export GOGC ?= 400
+
 # packages turns modules into package patterns.
 packages = $(patsubst %,%/...,$(1))
 # each runs a command in every directory of a list, and stops at the first failure.
