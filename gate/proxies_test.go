@@ -51,7 +51,10 @@ func TestHTTP2IsNotNegotiated(t *testing.T) {
 
 // headerListener is like a listener for the PROXY protocol: RemoteAddr waits for a line with the
 // client's address.
-type headerListener struct{ net.Listener }
+type headerListener struct {
+	net.Listener
+	began chan<- struct{} // if set, it receives a value when the first bytes of a header have been read
+}
 
 type headerConn struct {
 	net.Conn
@@ -64,7 +67,11 @@ func (l headerListener) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	return &headerConn{conn, sync.OnceValue(func() net.Addr {
-		line, _ := bufio.NewReader(io.LimitReader(conn, int64(len("192.0.2.1\n")))).ReadString('\n')
+		header := bufio.NewReader(io.LimitReader(conn, int64(len("192.0.2.1\n"))))
+		if _, err := header.Peek(1); err == nil && l.began != nil {
+			l.began <- struct{}{}
+		}
+		line, _ := header.ReadString('\n')
 		return &net.TCPAddr{IP: net.ParseIP(strings.TrimSpace(line))}
 	})}, nil
 }
@@ -77,13 +84,15 @@ func TestLateProxyHeader(t *testing.T) {
 	g := newTestGate(t, newFakeBackend(), func(c *Config) { c.Limits.ConnsPerIP, c.Timeouts.Handshake = 1, time.Hour })
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	serve(t, g, func() error { return g.ServeTCP(headerListener{l}) })
+	began := make(chan struct{}, 5) // one for each connection
+	serve(t, g, func() error { return g.ServeTCP(headerListener{l, began}) })
 	from := func(header string) *rawConn {
 		c := dialRaw(t, l.Addr().String())
 		c.send([]byte(header))
 		return c
 	}
 	late := from("192")
+	<-began // closing a connection with unread bytes would reset it
 	for _, header := range []string{"192.0.2.1\n", "192.0.2.2\n"} {
 		c := from(header)
 		c.login(player7)

@@ -582,7 +582,7 @@ func TestTLSBehindAProxyHeader(t *testing.T) {
 	g := newTLSGate(t, newFakeBackend(), nil)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	serve(t, g, func() error { return g.ServeTCP(headerListener{l}) })
+	serve(t, g, func() error { return g.ServeTCP(headerListener{Listener: l}) })
 	plain := dialRaw(t, l.Addr().String())
 	plain.send([]byte("192.0.2.1\n"))
 	c := newRaw(t, tls.Client(plain.Conn, &tls.Config{InsecureSkipVerify: true}))
