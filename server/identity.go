@@ -73,6 +73,7 @@ func (s *Server) awaitOwner(ctx context.Context, e *evidence, record identity.Re
 			return err
 		}
 		if wait, err := judgeOwner(e, record); !wait || time.Now().After(deadline) {
+			s.ownerReports = e.reports
 			return err
 		}
 		if first {

@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/internal/forwarded"
+	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -35,6 +36,8 @@ type Server struct {
 	node     *troupe.Node
 	desk     *admin.Desk
 	clock    clockKeeper
+	// ownerReports are the responses of other nodes from which checkOwner has decided.
+	ownerReports []metastore.Report
 
 	public, private site
 	ready           atomic.Bool

@@ -73,6 +73,22 @@ func (e *evidence) current() (reports []metastore.Report, newer bool) {
 	return reports, newest > own
 }
 
+// hasNewerLeader reports whether the leader of a later generation than the directory's has responded.
+func (e *evidence) hasNewerLeader() bool {
+	reports, newer := e.current()
+	return newer && slices.ContainsFunc(reports, func(r metastore.Report) bool { return r.Leader == r.Addr })
+}
+
+// keepNewerLeader goes back to the reports of an earlier survey if only they include such a leader.
+// Otherwise one late response would make the node start with its superseded log, and fail.
+func (e *evidence) keepNewerLeader(reports []metastore.Report) {
+	earlier := *e
+	earlier.reports = reports
+	if e.hasLog && !e.hasNewerLeader() && earlier.hasNewerLeader() {
+		e.reports = reports
+	}
+}
+
 // chooseRole trusts the leader's record first, then the node's own log, then any other voter.
 func chooseRole(e *evidence) role {
 	reports, recovered := e.current()
@@ -169,6 +185,7 @@ func (s *Server) awaitRole(ctx context.Context, e *evidence) (role, error) {
 		if err != nil {
 			return role{}, err
 		}
+		e.keepNewerLeader(s.ownerReports)
 		chosen := chooseRole(e)
 		if !chosen.bootstrap || !chosen.alone || e.hasLog || s.db == nil {
 			return chosen, nil

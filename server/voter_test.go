@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/metastore"
 )
 
@@ -76,5 +77,22 @@ func TestChooseRole(t *testing.T) {
 			}
 		}
 		require.Equal(t, c.want, strings.Join(got, " "), name)
+	}
+}
+
+// The leader has responded to the check of the database, but not to the survey for the role.
+func TestRoleWhenLeaderRespondsOnce(t *testing.T) {
+	first := metastore.ClusterID("game")
+	for _, recovered := range []bool{true, false} {
+		leader := metastore.Report{Node: "n1", Addr: "a1", Leader: "a1", Cluster: first, Voters: []metastore.Voter{{Server: metastore.Server{ID: "me"}}}}
+		if recovered {
+			leader.Cluster = first.Successor()
+		}
+		s := &Server{ownerReports: []metastore.Report{leader}}
+		s.cfg.Node = troupe.Config{Name: "me", Cluster: &troupe.ClusterConfig{Name: "game", Dev: true}}
+		e := evidence{cluster: "game", node: "me", hasLog: true, dir: metastore.Directory{LogEnd: metastore.LogEnd{Node: "me"}, Cluster: first}}
+		chosen, err := s.awaitRole(t.Context(), &e)
+		require.NoError(t, err)
+		require.Equal(t, recovered, chosen.discard, "an earlier response counts only against a superseded log")
 	}
 }
