@@ -260,8 +260,10 @@ release-check: ## install every module and npm package as VERSION=v0.1.0, and te
 release: ## check VERSION=v0.1.0 as release-check does, then commit and tag it; prints how to publish
 	@go -C tools run ./cmd/deps -root .. -release $(VERSION) -tag
 
+# With one version of each dependency, users get what the workspace has tested, and CI compiles it once.
 .PHONY: tidy
-tidy: work ## tidy the module files of all modules
+tidy: work ## align the dependencies of the workspace, and tidy the module files of all modules
+	@go work sync
 	@for m in $(WORKSPACE) $(SEPARATE); do (cd $$m && GOWORK=off go mod tidy) || exit 1; done
 
 # Tools.

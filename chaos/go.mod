@@ -13,7 +13,7 @@ require (
 	github.com/troupe-go/troupe/mq v0.0.0-20261228170649-d38df02cada9
 	github.com/troupe-go/troupe/observe/prom v0.0.0-20261228170649-d38df02cada9
 	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261228170649-d38df02cada9
-	golang.org/x/sys v0.49.0
+	golang.org/x/sys v0.50.0
 )
 
 require (
@@ -54,7 +54,7 @@ require (
 	github.com/prometheus/common v0.72.0 // indirect
 	github.com/prometheus/procfs v0.22.0 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
-	go.yaml.in/yaml/v3 v3.0.5 // indirect
+	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/crypto v0.58.0 // indirect
 	golang.org/x/oauth2 v0.37.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect

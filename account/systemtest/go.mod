@@ -3,7 +3,7 @@ module github.com/troupe-go/troupe/account/systemtest
 go 1.26.0
 
 require (
-	github.com/golang-jwt/jwt/v5 v5.2.0
+	github.com/golang-jwt/jwt/v5 v5.3.1
 	github.com/oauth2-proxy/mockoidc v0.0.0-20261103160011-e06ed0b7cb7f
 	github.com/stretchr/testify v1.12.1
 	github.com/troupe-go/troupe v0.0.0-20261228170649-d38df02cada9
@@ -12,7 +12,7 @@ require (
 	github.com/troupe-go/troupe/gate v0.0.0-20261228170649-d38df02cada9
 	github.com/troupe-go/troupe/mq v0.0.0-20261228170649-d38df02cada9
 	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261228170649-d38df02cada9
-	golang.org/x/oauth2 v0.36.0
+	golang.org/x/oauth2 v0.37.0
 )
 
 require (
@@ -47,10 +47,10 @@ require (
 	github.com/nats-io/nuid v1.0.1 // indirect
 	github.com/pires/go-proxyproto v0.15.0 // indirect
 	go.etcd.io/bbolt v1.5.0 // indirect
-	go.yaml.in/yaml/v3 v3.0.5 // indirect
+	go.yaml.in/yaml/v3 v3.0.6 // indirect
 	golang.org/x/crypto v0.58.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	golang.org/x/sys v0.50.0 // indirect
 	golang.org/x/text v0.43.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
