@@ -170,6 +170,9 @@ func (n *Node) learnCluster(ctx context.Context, addr string) error {
 	if st.cluster == (core.ClusterID{}) {
 		return errors.New("metastore: the peer has no cluster yet")
 	}
+	if n.roster.superseded(st.cluster) {
+		return errors.New("metastore: the peer belongs to a superseded generation")
+	}
 	return n.adopt(st.cluster)
 }
 

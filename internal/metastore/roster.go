@@ -80,13 +80,25 @@ func readVoters(w *fields.Reader) (list []Voter) {
 func (r *roster) learn(st peerStatus) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	generationsAhead := int32(0)
-	if st.cluster.SameName(r.cluster) {
-		generationsAhead = int32(binary.BigEndian.Uint32(st.cluster[12:]) - binary.BigEndian.Uint32(r.cluster[12:]))
-	}
+	generationsAhead := r.generationsAheadLocked(st.cluster)
 	if len(st.voters) > 0 && (generationsAhead > 0 || generationsAhead == 0 && st.applied >= r.applied) {
 		r.config, r.applied, r.cluster = st.voters, st.applied, st.cluster
 	}
+}
+
+// superseded reports whether a voter of a later generation than cluster has responded.
+func (r *roster) superseded(cluster core.ClusterID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.generationsAheadLocked(cluster) < 0
+}
+
+// generationsAheadLocked compares cluster with the roster's. It returns 0 for another cluster name.
+func (r *roster) generationsAheadLocked(cluster core.ClusterID) int32 {
+	if !cluster.SameName(r.cluster) {
+		return 0
+	}
+	return int32(binary.BigEndian.Uint32(cluster[12:]) - binary.BigEndian.Uint32(r.cluster[12:]))
 }
 
 // configuration returns the Raft configuration on any node. It is empty on a follower until a

@@ -200,10 +200,24 @@ func (c *acceptedConn) preamble() error {
 		return err
 	}
 	theirs := core.ClusterID(buf[len(preambleMagic):])
-	own := *c.s.cluster.Load()
-	if string(buf[:len(preambleMagic)]) != preambleMagic || own != (core.ClusterID{}) && own != theirs {
+	if string(buf[:len(preambleMagic)]) != preambleMagic || !c.s.belongsTo(theirs) {
 		_ = c.Close()
 		return errPreamble
 	}
 	return c.SetReadDeadline(time.Time{})
+}
+
+// belongsTo reports whether cluster is this node's. A node with an empty directory learns its cluster
+// in Join, and belongsTo waits up to preambleTimeout for that. Until then no leader may reach Raft:
+// the leader of a superseded generation still lists the node, and would send it the old log.
+func (s *raftStream) belongsTo(cluster core.ClusterID) bool {
+	ctx, cancel := context.WithTimeout(s.ctx, preambleTimeout)
+	defer cancel()
+	for ctx.Err() == nil {
+		if own := *s.cluster.Load(); own != (core.ClusterID{}) {
+			return own == cluster
+		}
+		sleep(ctx, dialPause)
+	}
+	return false
 }
