@@ -600,6 +600,7 @@ func (cl *cluster) stop(ctx context.Context) error {
 			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), leastGoodbye)
 			defer cancel()
 		}
+		hadOthers := len(cl.view.Load().members) > 1
 		closing, cancel := context.WithTimeout(ctx, 2*time.Second)
 		switch e := s.Close(closing); {
 		case e == nil, lost, cl.alone.Load(), errors.Is(e, metastore.ErrClosed):
@@ -611,7 +612,7 @@ func (cl *cluster) stop(ctx context.Context) error {
 			err = fmt.Errorf("release node lease: %w", metaError(e))
 		}
 		cancel()
-		cl.linger(ctx)
+		cl.linger(ctx, hadOthers)
 	}
 	return errors.Join(err, cl.close())
 }

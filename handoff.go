@@ -533,10 +533,14 @@ func (cl *cluster) drain(ctx context.Context) error {
 // lingerMost bounds how long a voter waits for other members to leave.
 const lingerMost = 10 * time.Second
 
+// lastReplyWait is how long a voter stays after the last release is committed. A member that gets
+// no reply to its release retries without a quorum, and then reports a failure.
+const lastReplyWait = 250 * time.Millisecond
+
 // linger keeps a voter that has released its lease voting, if the quorum would end with it while
 // other members are stopping too. They need the quorum to release their leases. Otherwise the next
-// start of the cluster waits until those leases expire.
-func (cl *cluster) linger(ctx context.Context) {
+// start of the cluster waits until those leases expire. hadOthers says that there were other members before the release.
+func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 	needed := cl.node.Quorum().Needed()
 	for begun := time.Now(); cl.cfg.Voter && time.Since(begun) < max(lingerMost, cl.cfg.Linger); {
 		if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && time.Until(deadline) < goodbyeMost || !cl.meta.Status().Quorum {
@@ -553,6 +557,9 @@ func (cl *cluster) linger(ctx context.Context) {
 				staying++
 			}
 			others++
+		}
+		if others == 0 && hadOthers {
+			cl.sleep(lastReplyWait)
 		}
 		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= cl.cfg.Linger || !cl.sleep(gatePeriod) {
 			return
