@@ -64,14 +64,17 @@ func TestLanesEndWithTheirConnections(t *testing.T) {
 				fault()
 				before, err := player.Add(t.Context(), 1)
 				require.NoError(t, err)
+				var states []lane.State
 				for range 200 {
 					require.NoError(t, player.SendAdd(1))
 					time.Sleep(60 * time.Millisecond)
+					states = append(states, session.Link().Lane)
 				}
 				total, err := player.Add(t.Context(), 1)
 				require.NoError(t, err)
 				require.Equal(t, before+201, total)
-				require.Contains(t, []lane.State{lane.On, lane.Idle}, session.Link().Lane)
+				// The last state is random: this link's loss is close to that at which a lane rests.
+				require.Contains(t, states, lane.On, "the new connection has a lane that copies")
 			}
 			require.Equal(t, 1, session.Stats().Reloads)
 		})
