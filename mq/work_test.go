@@ -179,6 +179,8 @@ func TestExpiringEvents(t *testing.T) {
 					require.NoError(t, w.try("a", entry{Event: true, To: "other", Padding: make([]byte, 15<<10)}))
 					time.Sleep(time.Second)
 				}
+				// A check notes the age of the events, and a later one purges them. Each can be one period late.
+				time.Sleep(2 * applyEvery)
 				require.Zero(t, w.stream().countIn(t, w.stream().events, "game.*.*.event.tick"))
 				dead := make(map[string]int)
 				for _, d := range w.dead() {
