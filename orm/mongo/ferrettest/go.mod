@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/FerretDB/FerretDB v1.24.2
-	github.com/troupe-go/troupe v0.0.0-20261228170649-d38df02cada9
-	github.com/troupe-go/troupe/orm/mongo v0.0.0-20261228170649-d38df02cada9
+	github.com/troupe-go/troupe v0.0.0-20261229005522-2cb79db6b98c
+	github.com/troupe-go/troupe/orm/mongo v0.0.0-20261229005522-2cb79db6b98c
 )
 
 require (
