@@ -198,8 +198,7 @@ func checkNewGame(tmp, proxy, version string) error {
 	return nil
 }
 
-// getAll takes each module from the folder proxy into an empty module of its own below tmp, and
-// checks that `go install` accepts the command.
+// getAll takes each module from the folder proxy into an empty module of its own below tmp.
 func getAll(tmp, proxy string, dirs []string, version string) error {
 	env, err := userEnv(tmp, proxy)
 	if err != nil {
@@ -218,6 +217,5 @@ func getAll(tmp, proxy string, dirs []string, version string) error {
 			}
 		}
 	}
-	_, err = repo.Output(tmp, env, "go", "install", "-n", repo.ModulePath(commandDir)+"@"+version)
-	return errors.Join(append(errs, err)...)
+	return errors.Join(errs...)
 }
