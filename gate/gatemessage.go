@@ -140,6 +140,8 @@ func (c *Cluster) handle(m *gateMessage) error {
 	}
 	g := c.local()
 	switch {
+	case g == nil && m.Release != nil: // the node has restarted, and the other gate waits for a reply
+		return c.tell(c.speaker(), m.Release.From, &gateMessage{Reply: &releaseReply{Call: m.Release.Call}})
 	case g == nil:
 		return ErrNoSession
 	case m.Deliver != nil:
