@@ -3,7 +3,10 @@
 package main
 
 import (
+	"encoding/json"
+	"errors"
 	"os"
+	"regexp"
 	"testing"
 	"time"
 
@@ -18,9 +21,21 @@ func TestInterrupt(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs the game for some seconds")
 	}
-	p := startProcess(t, proctest.ForTest(t), "mmo", "-bots", "30", "-http", "127.0.0.1:0", "-headless", "-json")
-	time.Sleep(6 * time.Second) // of play, at least three purchases each
-	sum := p.end(t, os.Interrupt)
+	group := proctest.ForTest(t)
+	_, err := group.Start(proctest.Child("-bots", "30", "-http", "127.0.0.1:0", "-json"), "mmo")
+	require.NoError(t, err)
+	playing := regexp.MustCompile(`bots 30 [^\r]* bought \d{3}`)
+	require.NoError(t, group.Await(t.Context(), "mmo", 2*time.Minute, func() error {
+		if !playing.MatchString(group.Log("mmo")) {
+			return errors.New("no status line shows 30 bots and at least 100 purchases")
+		}
+		return nil
+	}))
+	require.NoError(t, group.Shutdown(os.Interrupt, "mmo"))
+
+	var sum Summary
+	line := regexp.MustCompile(`\{.*`).FindString(group.Log("mmo"))
+	require.NoError(t, json.Unmarshal([]byte(line), &sum))
 	require.EqualValues(t, 30, sum.Players)
 	require.Greater(t, sum.Acked, int64(30))
 	require.Zero(t, sum.Lost, sum.Missing)
