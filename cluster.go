@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/metarpc"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/shutdown"
 	"github.com/troupe-go/troupe/transport"
 )
 
@@ -77,7 +78,7 @@ type cluster struct {
 	lost      lostPeers
 	noRouteTo atomic.Value // string, for Health
 	alone     atomic.Bool  // it stops without a majority: its session expires
-	unsaved   atomic.Int64 // actors that ended after the lease
+	unsaved   shutdown.Losses
 	draining  atomic.Bool
 	frozen    atomic.Bool // actors handle nothing because they cannot be saved
 	leaving   atomic.Bool
@@ -105,6 +106,7 @@ func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
 	cl.releases.init(cl)
 	cl.reserved.init(cl)
 	cl.topics.init(cl)
+	Provide(cl.node, &cl.unsaved)
 	cl.ctx, cl.cancel = context.WithCancel(context.Background())
 	cl.view.Store(&view{})
 	return cl, nil

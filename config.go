@@ -216,7 +216,8 @@ type ClusterConfig struct {
 	StartTimeout time.Duration
 	// Linger is how long a stopping voter keeps voting, if the quorum would end with it, for the
 	// other members to begin their shutdown. It always waits up to 10 s for members whose Stop has
-	// begun, so that they can release their leases. Defaults to 0; server.Run sets 5 s.
+	// begun, so that they can release their leases. Linger uses at most half of the time that Stop has
+	// left. Defaults to 0, and to 5 s in package server, where a negative value disables it.
 	Linger time.Duration
 	// RebalanceRate is the number of active virtual actors per second that move away from this
 	// node after a membership change. Actors placed by hash move to the node that the hash

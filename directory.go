@@ -275,7 +275,7 @@ func (c *cell) loseOwnership() {
 	}
 	x := c.extra()
 	if c.actor != nil {
-		c.kind.node.cluster.unsaved.Add(1)
+		c.kind.node.cluster.unsaved.Add()
 		c.endActivation()
 		c.tellWatchers(ErrFenced)
 	}

@@ -542,6 +542,11 @@ const lastReplyWait = 250 * time.Millisecond
 // start of the cluster waits until those leases expire. hadOthers says that there were other members before the release.
 func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 	needed := cl.node.Quorum().Needed()
+	waitForStops := cl.cfg.Linger
+	if deadline, ok := ctx.Deadline(); ok {
+		// The caller may stop the other members next, with the same context.
+		waitForStops = min(waitForStops, time.Until(deadline)/2)
+	}
 	for begun := time.Now(); cl.cfg.Voter && time.Since(begun) < max(lingerMost, cl.cfg.Linger); {
 		if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && time.Until(deadline) < goodbyeMost || !cl.meta.Status().Quorum {
 			return
@@ -561,7 +566,7 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 		if others == 0 && hadOthers {
 			cl.sleep(lastReplyWait)
 		}
-		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= cl.cfg.Linger || !cl.sleep(gatePeriod) {
+		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= waitForStops || !cl.sleep(gatePeriod) {
 			return
 		}
 	}
@@ -577,17 +582,12 @@ func offTurnPatience(ctx context.Context) time.Duration {
 	return patience
 }
 
-// giveUpDrain leaves the actors to be saved here. From now on those that end
-// after the lease are counted.
-func (cl *cluster) giveUpDrain() {
-	cl.unsaved.Store(0)
-	cl.alone.Store(true)
-}
+// giveUpDrain leaves the actors to be saved here.
+func (cl *cluster) giveUpDrain() { cl.alone.Store(true) }
 
-// unsavedError says how many actors a node that stopped without a majority could
-// not save because its lease ran out meanwhile.
+// unsavedError reports the actors that were not saved because the lease expired during the shutdown.
 func (cl *cluster) unsavedError() error {
-	if count := cl.unsaved.Load(); cl.alone.Load() && count > 0 {
+	if count := cl.unsaved.Count(); count > 0 {
 		return fmt.Errorf("stop node %q: %w: %d actors were not saved, there was no quorum to renew the lease",
 			cl.node.name, ErrLeaseLost, count)
 	}

@@ -310,6 +310,9 @@ func (n *Node) stopLocked(ctx context.Context) error {
 	}
 	n.draining.Store(true)
 	n.state.Store(nodeStopping)
+	if n.cluster != nil {
+		n.cluster.unsaved.Begin()
+	}
 	err := n.finishWork(ctx)
 	n.stopping.Store(true)
 	err = errors.Join(err, n.stopCells(ctx))

@@ -47,6 +47,7 @@ func TestClusterFlags(t *testing.T) {
 		require.NotNil(t, got.Credentials)
 		require.False(t, s.Dev())
 		got.Credentials, got.OnFatal, want.Name = nil, nil, "game"
+		want.Linger = 5 * time.Second
 		require.Equal(t, want, got, args)
 		require.NoError(t, s.Stop(t.Context()))
 	}

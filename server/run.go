@@ -13,22 +13,16 @@ import (
 	"os"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// linger is the default of ClusterConfig.Linger. In a stop of the whole cluster, a gateway with
-// players looks for another gateway for 2.5 s before its node begins to stop.
-const linger = 5 * time.Second
-
 // Run starts a server, prints its addresses to cfg.Output, and runs it until ctx ends or Quit is
 // called. It then shuts the server down within cfg.StopTimeout; see Server.Stop. It returns nil
 // after a clean shutdown.
 func Run(ctx context.Context, cfg Config) error {
-	cfg.Cluster.Linger = cmp.Or(cfg.Cluster.Linger, linger)
 	s, err := New(ctx, cfg)
 	if err == nil {
 		err = s.Start(ctx)

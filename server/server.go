@@ -3,6 +3,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
@@ -148,8 +150,13 @@ func (s *Server) setOwner(owner string) {
 	s.owner = owner
 }
 
+// linger is the default of ClusterConfig.Linger. In a stop of the whole cluster, a gateway with
+// players looks for another gateway for 2.5 s before its node begins to stop.
+const linger = 5 * time.Second
+
 func (s *Server) newNode() (err error) {
 	if cc := s.cfg.Node.Cluster; cc != nil {
+		cc.Linger = cmp.Or(cc.Linger, linger)
 		onFatal := cc.OnFatal
 		cc.OnFatal = func(err error) {
 			if onFatal != nil {

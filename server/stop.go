@@ -9,6 +9,9 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/shutdown"
 )
 
 const (
@@ -158,6 +161,12 @@ func (s *Server) unwind(ctx context.Context) error {
 	var errs []error
 	if node < 0 && s.node != nil { // it has not started, or its Start has failed
 		errs = append(errs, s.node.Stop(ctx))
+	}
+	if node >= 0 {
+		// The lease can expire while the parts drain. Node.Stop then reports those actors too.
+		if losses, clustered := troupe.Service[*shutdown.Losses](s.node); clustered {
+			losses.Begin()
+		}
 	}
 	draining := ctx
 	if deadline, ok := ctx.Deadline(); ok {
