@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/troupe-go/troupe v0.0.0-20261229005522-2cb79db6b98c
-	github.com/troupe-go/troupe/gate v0.0.0-20261229005522-2cb79db6b98c
+	github.com/troupe-go/troupe v0.0.0-20261229024732-d6cf02f3cbf8
+	github.com/troupe-go/troupe/gate v0.0.0-20261229024732-d6cf02f3cbf8
 	go.opentelemetry.io/otel v1.48.0
 	go.opentelemetry.io/otel/sdk v1.48.0
 	go.opentelemetry.io/otel/trace v1.48.0
