@@ -114,7 +114,7 @@ func (w *world) run(s script, p *player, web bool) script {
 		case "other":
 			id, err := strconv.ParseInt(l.rest[0], 10, 64)
 			require.NoError(t, err)
-			w.Dial(troupe.ID("player", id), client.Config{Device: "other"})
+			w.replaceSession(troupe.ID("player", id))
 		case "wait":
 			ms, err := strconv.Atoi(l.rest[0])
 			require.NoError(t, err)
@@ -125,6 +125,15 @@ func (w *world) run(s script, p *player, web bool) script {
 	}
 	s.lines = w.tape.stop()
 	return s
+}
+
+// replaceSession logs the only player in on another device, and waits until the old session has ended.
+// The gate of that session is told asynchronously, so it could otherwise still accept a resume.
+func (w *world) replaceSession(player troupe.Ref) {
+	w.Dial(player, client.Config{Device: "other"})
+	require.Eventually(w.t, func() bool {
+		return len(w.Gate(0).List())+len(w.Gate(1).List()) == 1
+	}, patience, time.Millisecond, "the old session has not ended")
 }
 
 // obey does a step that is the same with real gates and with recorded ones.
