@@ -57,6 +57,7 @@ func (q *Queue) move(l Layout) error {
 			}
 		}
 	}
+	var copied []string
 	for _, name := range names {
 		source, err := lookFor(ctx, js, name)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -68,8 +69,9 @@ func (q *Queue) move(l Layout) error {
 		if err := q.moveStream(ctx, from, to, name, source.CachedInfo().State.LastSeq, len(l.Servers)); err != nil {
 			return fmt.Errorf("stream %s: %w", name, err)
 		}
+		copied = append(copied, name)
 	}
-	for _, name := range names {
+	for _, name := range copied {
 		if err := awaitCopies(ctx, to.js, name); err != nil {
 			return fmt.Errorf("stream %s: %w", name, err)
 		}
@@ -91,8 +93,8 @@ func (q *Queue) moveStream(ctx context.Context, from *nats.Conn, to site, name s
 		case err == nil && !broken && copied.CachedInfo().State.LastSeq >= last:
 			return nil
 		case err == nil || time.Since(begin) > brokenTime:
-			err = to.js.DeleteStream(ctx, name)
-			broken = false
+			err = deleteCopy(ctx, to.js, name)
+			broken = err != nil // a request that has timed out may still delete the copy
 		}
 		if err != nil && time.Since(begin) > meetTime || !sleep(ctx, nil, readAgain) {
 			return errors.Join(err, ctx.Err())
@@ -107,12 +109,19 @@ func lookFor(ctx context.Context, js jetstream.JetStream, name string) (jetstrea
 	return js.Stream(ctx, name)
 }
 
+// deleteCopy deletes what a failed copy has left of a stream.
+func deleteCopy(ctx context.Context, js jetstream.JetStream, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, brokenTime) // NATS drops the request during an election
+	defer cancel()
+	return js.DeleteStream(ctx, name)
+}
+
 // awaitCopies waits until all servers have what the stream has.
 func awaitCopies(ctx context.Context, js jetstream.JetStream, name string) error {
 	for {
 		s, err := lookFor(ctx, js, name)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {
-			return nil // there was none
+			return err
 		}
 		if err == nil {
 			current := 0
