@@ -88,6 +88,19 @@ func (v *voters) awaitServers() {
 	}, time.Minute, 100*time.Millisecond)
 }
 
+// awaitCompleteCopies waits for the checks of check-restart. awaitServers is not enough before files
+// are removed: NATS can report a server as current while it still has to fetch a stream's messages.
+func (v *voters) awaitCompleteCopies() {
+	v.awaitServers()
+	require.EventuallyWithT(v.t, func(t *assert.CollectT) {
+		ctx, cancel := context.WithTimeout(v.t.Context(), 2*followTime)
+		defer cancel()
+		for _, m := range v.members {
+			require.NoError(t, restartCheck{m.queue}.CheckNode(ctx))
+		}
+	}, time.Minute, 100*time.Millisecond)
+}
+
 // deliver sends a durable message and returns the era of the stream.
 func (v *voters) deliver(text string) uint64 {
 	m := v.members[0]
@@ -106,6 +119,7 @@ func (v *voters) deliver(text string) uint64 {
 func TestEmptyServersWaitForTheThird(t *testing.T) {
 	v := startVoters(t, true)
 	era := v.deliver("before")
+	v.awaitCompleteCopies()
 	v.crash(0, 1, 2)
 	v.store.loseEra.Store(false)
 	for _, name := range []string{"n1", "n2"} {

@@ -134,8 +134,9 @@ type Server struct {
 	Current bool `json:"current"`
 }
 
-// Servers returns the servers that store the messages. Stop a server, or remove its files, only when all
-// are current: otherwise messages may be delayed or lost. It fails with ErrNotReady, and blocks.
+// Servers returns the servers that store the messages. A restarted server can appear current while it still
+// has to fetch messages, so run check-restart before you stop a server or remove its files. Servers fails
+// with ErrNotReady, and blocks.
 func (q *Queue) Servers(ctx context.Context) ([]Server, error) {
 	s, err := q.open(ctx)
 	if err != nil {
