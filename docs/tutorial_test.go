@@ -7,7 +7,6 @@ package docs
 import (
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"regexp"
@@ -15,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 var (
@@ -75,10 +76,7 @@ func (s *shell) beside(program, lines string) string {
 // freeAddress returns an address of this machine on which nothing listens.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer l.Close()
-	return l.Addr().String()
+	return proctest.Addr(proctest.ReservePorts(t, 1))
 }
 
 func stderr(err error) string {

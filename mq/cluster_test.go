@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
-	"net"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -20,30 +18,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
 
 // freePorts returns ports of 127.0.0.1 that are free along with those 100 and 200 above.
 func freePorts(t *testing.T, count int) []int {
-	var ports []int
-search:
-	for tries := 0; len(ports) < count; tries++ {
-		require.Less(t, tries, 1000, "no free ports")
-		port := 20_000 + rand.IntN(9000)
-		for _, other := range ports {
-			if (port-other)%100 == 0 {
-				continue search
-			}
-		}
-		for _, p := range []int{port, port + 100, port + 200} {
-			l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", p))
-			if err != nil {
-				continue search
-			}
-			l.Close()
-		}
-		ports = append(ports, port)
+	first := proctest.ReservePorts(t, 200+count)
+	ports := make([]int, count)
+	for i := range ports {
+		ports[i] = first + i
 	}
 	return ports
 }

@@ -57,8 +57,7 @@ func newFleet(t *testing.T, size int) *fleet {
 		t.Skip("minutes of real processes")
 	}
 	db := proctest.Postgres(t, "") // before the group, so that it outlasts the nodes
-	base, err := proctest.FreePorts(adminPort + maxNodes + 1)
-	require.NoError(t, err)
+	base := proctest.ReservePorts(t, adminPort+maxNodes+1)
 	f := &fleet{procs: proctest.ForTest(t), t: t, db: db, base: base, size: size}
 	ca, err := certs.NewCA("game", 365*24*time.Hour)
 	require.NoError(t, err)

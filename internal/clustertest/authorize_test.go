@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/certs"
 	"github.com/troupe-go/troupe/transport/memory"
@@ -410,10 +411,7 @@ func TestClusterTLS(t *testing.T) {
 	require.NoError(t, err)
 	var servers []troupe.Server
 	for i := range 3 {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		servers = append(servers, troupe.Server{Name: fmt.Sprintf("n%d", i), Addr: ln.Addr().String()})
-		require.NoError(t, ln.Close())
+		servers = append(servers, troupe.Server{Name: fmt.Sprintf("n%d", i), Addr: proctest.Addr(proctest.ReservePorts(t, 1))})
 	}
 	var nodes []*troupe.Node
 	errs := make(chan error, 3)

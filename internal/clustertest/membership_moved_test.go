@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/transport"
 	"github.com/troupe-go/troupe/transport/memory"
 )
@@ -101,10 +102,7 @@ func TestVotersMove(t *testing.T) {
 // advertises: the name will do after the next move as well.
 func TestVoterKeepsName(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	addr := l.Addr().String()
-	require.NoError(t, l.Close())
+	addr := proctest.Addr(proctest.ReservePorts(t, 1))
 	_, port, _ := net.SplitHostPort(addr)
 	named, dir := net.JoinHostPort("localhost", port), t.TempDir()
 	for range 2 {

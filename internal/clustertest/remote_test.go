@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"runtime"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/transport/memory"
 	"github.com/troupe-go/troupe/troupetest"
 )
@@ -364,10 +364,7 @@ func TestClusterOldRefAfterRestart(t *testing.T) {
 // farCounter starts two nodes that talk over TCP, and returns a handle on one
 // of them to a counter on the other.
 func farCounter(b *testing.B, options ...troupe.Option) troupe.Handle {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(b, err)
-	addr := l.Addr().String()
-	require.NoError(b, l.Close())
+	addr := proctest.Addr(proctest.ReservePorts(b, 1))
 	start := func(name, listen string, cfg troupe.ClusterConfig) *troupe.Node {
 		cfg.Name, cfg.Listen, cfg.Dev = "bench", listen, true
 		n, err := troupe.New(troupe.Config{Name: name, Logger: slog.New(slog.DiscardHandler), Cluster: &cfg})
@@ -385,7 +382,7 @@ func farCounter(b *testing.B, options ...troupe.Option) troupe.Handle {
 	start("far", addr, troupe.ClusterConfig{Voter: true, Bootstrap: []troupe.Server{{Name: "far", Addr: addr}}, Roles: []string{"far"}})
 	near := start("near", "127.0.0.1:0", troupe.ClusterConfig{Join: []string{addr}})
 	h := troupe.HandleOf(near, troupe.ID("counter", 42))
-	_, err = troupe.Invoke(b.Context(), h, &counterNext, counterValue{1})
+	_, err := troupe.Invoke(b.Context(), h, &counterNext, counterValue{1})
 	require.NoError(b, err)
 	return troupe.HandleOf(near, troupe.ID("counter", 42)) // knows the way
 }

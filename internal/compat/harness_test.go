@@ -5,12 +5,13 @@ package compat
 import (
 	"context"
 	"log/slog"
-	"net"
 	"reflect"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // site is the location of a world's files and tables.
@@ -37,13 +38,7 @@ func newHarness(t *testing.T) *harness {
 
 func (w *harness) logger() *slog.Logger { return slog.New(slog.NewTextHandler(&w.log, nil)) }
 
-func (w *harness) freePort() int {
-	w.t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	w.check(err)
-	w.check(l.Close())
-	return l.Addr().(*net.TCPAddr).Port
-}
+func (w *harness) freePort() int { return proctest.ReservePorts(w.t, 1) }
 
 // finish takes the result of the program's shutdown, and prints the log if the test failed.
 func (w *harness) finish(err error) {

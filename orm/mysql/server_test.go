@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -109,12 +110,7 @@ func newServer(t *testing.T) *server {
 	if out, err := exec.Command(install[0], install[1:]...).CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", install[0], err, out)
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.port = l.Addr().(*net.TCPAddr).Port
-	_ = l.Close() // the server takes the port
+	s.port = proctest.ReservePorts(t, 1)
 	t.Cleanup(s.kill)
 	return s
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"github.com/troupe-go/troupe/internal/proctest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -96,10 +97,8 @@ func startPgBouncer(t *testing.T, conns int) string {
 		t.Skip("pgbouncer is not in PATH")
 	}
 	require.NoError(t, err)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	addr := l.Addr().(*net.TCPAddr)
-	require.NoError(t, l.Close()) // the pooler takes the port
+	port := proctest.ReservePorts(t, 1)
+	addr := proctest.Addr(port)
 
 	database := fmt.Sprintf("host=%s port=%d dbname=%s user=%s", target.Host, target.Port, target.Database, target.User)
 	if target.Password != "" {
@@ -119,7 +118,7 @@ max_client_conn = 800
 server_round_robin = 1
 log_connections = 0
 log_disconnections = 0
-`, database, addr.Port, conns), 0o600))
+`, database, port, conns), 0o600))
 	args := []string{config}
 	if os.Getuid() == 0 { // PgBouncer refuses to run as root
 		args = append(args, "-u", "nobody")
@@ -136,7 +135,7 @@ log_disconnections = 0
 		}
 	})
 	require.Eventually(t, func() bool {
-		conn, err := net.Dial("tcp", addr.String())
+		conn, err := net.Dial("tcp", addr)
 		return err == nil && conn.Close() == nil
 	}, 30*time.Second, 20*time.Millisecond, "PgBouncer does not listen")
 	return fmt.Sprintf("postgres://%s@%s/pooled?sslmode=disable", target.User, addr)
