@@ -14,12 +14,12 @@ replace (
 require (
 	github.com/go-sql-driver/mysql v1.10.1
 	github.com/jackc/pgx/v5 v5.12.0
-	github.com/troupe-go/troupe v0.0.0-20261229045236-0a04fd0641ec
-	github.com/troupe-go/troupe/account v0.0.0-20261229045236-0a04fd0641ec
-	github.com/troupe-go/troupe/gate v0.0.0-20261229045236-0a04fd0641ec
-	github.com/troupe-go/troupe/mq v0.0.0-20261229045236-0a04fd0641ec
-	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261229045236-0a04fd0641ec
-	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261229045236-0a04fd0641ec
+	github.com/troupe-go/troupe v0.0.0-20261229062726-0ef9fb340797
+	github.com/troupe-go/troupe/account v0.0.0-20261229062726-0ef9fb340797
+	github.com/troupe-go/troupe/gate v0.0.0-20261229062726-0ef9fb340797
+	github.com/troupe-go/troupe/mq v0.0.0-20261229062726-0ef9fb340797
+	github.com/troupe-go/troupe/orm/mysql v0.0.0-20261229062726-0ef9fb340797
+	github.com/troupe-go/troupe/orm/postgres v0.0.0-20261229062726-0ef9fb340797
 )
 
 require (
