@@ -306,6 +306,7 @@ func (cl *cluster) openMeta(ctx context.Context) error {
 		return err
 	}
 	cl.rpc = metarpc.New(metaLn, metaDial, cl.log)
+	cl.rpc.NodeAt = cl.nodeAt
 	mc := metastore.Config{
 		ID: cl.node.name, Addr: cl.ep.Self().Addr, DataDir: cfg.DataDir, Voter: cfg.Voter,
 		Peers: cl.rpc, TTL: cfg.TTL, Logger: cl.log, Clock: cfg.Clock, Seeds: cl.seeds(ctx), FindSeeds: cl.findSeeds,
@@ -335,6 +336,25 @@ func (cl *cluster) openMeta(ctx context.Context) error {
 	cl.meta.Subscribe(cl.onChanges)
 	cl.topics.reload() // the store may have restored a snapshot or applied entries already
 	return nil
+}
+
+// nodeAt returns the name of the member or voter that has an address, or "".
+func (cl *cluster) nodeAt(addr string) string {
+	for _, m := range cl.view.Load().members {
+		if m.Addr == addr {
+			return m.Name
+		}
+	}
+	meta := cl.opened.Load()
+	if meta == nil {
+		return ""
+	}
+	for _, v := range meta.Voters() {
+		if v.Dialable() == addr {
+			return v.ID
+		}
+	}
+	return ""
 }
 
 // seeds returns the configured and discovered addresses.

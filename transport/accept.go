@@ -108,7 +108,7 @@ func (e *Endpoint) runHandshake(sock net.Conn) {
 		return
 	}
 	_ = sock.Close()
-	if errors.Is(err, errTieBreak) {
+	if errors.Is(err, errTieBreak) || errors.Is(err, errSelf) {
 		return
 	}
 	e.cfg.Metrics.Refused(err)

@@ -297,6 +297,9 @@ func (v Versions) readHello(r io.Reader, budget *int) (hello, error) {
 	return v.parseHello(body)
 }
 
+// errSelf is normal with discovery, which also finds the node's own address.
+var errSelf = fmt.Errorf("%w: connected to itself", ErrWrongPeer)
+
 // checkRemote applies what both ends require of each other: same cluster, the
 // proven identity (nil in dev mode) covers the claim, and not ourselves.
 func checkRemote(self, claim Peer, proven *Peer) error {
@@ -308,7 +311,7 @@ func checkRemote(self, claim Peer, proven *Peer) error {
 	case proven != nil && proven.NodeID != claim.NodeID:
 		return fmt.Errorf("%w: certificate is for node %q", ErrIdentity, proven.NodeID)
 	case claim.NodeID == self.NodeID && claim.Incarnation == self.Incarnation:
-		return fmt.Errorf("%w: connected to itself", ErrWrongPeer)
+		return errSelf
 	case claim.NodeID == self.NodeID:
 		return fmt.Errorf("%w: two processes are %q", ErrDuplicateNode, self.NodeID)
 	}

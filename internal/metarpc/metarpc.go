@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/loglimit"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/transport"
 )
@@ -46,11 +47,18 @@ func (s Stream) Dial(ctx context.Context, node, addr string) (net.Conn, error) {
 //
 // A new stream takes four round trips with TLS, which may be more than a request's timeout. So
 // a caller that gives up leaves a stream for the next one; see warm and exchange.
+//
+// Outdated DNS can lead an address to another node. So a stream stays in the pool for longer than
+// unverifiedAge only if its peer is the node that the address belongs to.
 type RPC struct {
 	ln     net.Listener
 	Dial   transport.DialFunc
 	log    *slog.Logger
 	Handle func(ctx context.Context, from metastore.Peer, req []byte) []byte
+	// NodeAt returns the name of the node that an address belongs to, or "". It may be nil, and must not block.
+	NodeAt func(addr string) string
+
+	repeats loglimit.Limiter
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -58,7 +66,7 @@ type RPC struct {
 
 	mu      sync.Mutex
 	idle    map[string][]net.Conn
-	open    map[net.Conn]struct{}
+	open    map[net.Conn]time.Time   // with the time at which each was opened
 	warming map[string]bool          // addresses that are dialed in the background
 	fastest map[string]time.Duration // shortest exchange by address
 	closed  bool
@@ -75,11 +83,14 @@ const (
 
 	// farFrom is the round trip from which a spare stream is kept, so that no request waits for a dial.
 	farFrom = 50 * time.Millisecond
+
+	// unverifiedAge is longer than a dial and a request take at metastore.MaxRoundTrip.
+	unverifiedAge = 3 * time.Second
 )
 
 func New(ln net.Listener, dial transport.DialFunc, log *slog.Logger) *RPC {
 	r := &RPC{
-		ln: ln, Dial: dial, log: log, idle: make(map[string][]net.Conn), open: make(map[net.Conn]struct{}),
+		ln: ln, Dial: dial, log: log, idle: make(map[string][]net.Conn), open: make(map[net.Conn]time.Time),
 		warming: make(map[string]bool), fastest: make(map[string]time.Duration),
 	}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
@@ -118,7 +129,7 @@ func (r *RPC) Close() {
 func (r *RPC) Disconnect() {
 	r.mu.Lock()
 	open := r.open
-	r.open = make(map[net.Conn]struct{})
+	r.open = make(map[net.Conn]time.Time)
 	clear(r.idle)
 	r.mu.Unlock()
 	for conn := range open {
@@ -130,7 +141,7 @@ func (r *RPC) track(conn net.Conn) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.closed {
-		r.open[conn] = struct{}{}
+		r.open[conn] = time.Now()
 	}
 	return !r.closed
 }
@@ -282,21 +293,51 @@ func (r *RPC) warm(addr string) {
 }
 
 func (r *RPC) take(ctx context.Context, addr string) (conn net.Conn, reused bool, err error) {
-	r.mu.Lock()
-	if list := r.idle[addr]; len(list) > 0 {
-		conn = list[len(list)-1]
-		r.idle[addr] = list[:len(list)-1]
-	}
-	spare := len(r.idle[addr]) == 0 && r.fastest[addr] > farFrom
-	r.mu.Unlock()
-	if conn != nil {
-		if spare {
+	for {
+		conn, opened, needsSpare := r.pop(addr)
+		if conn == nil {
+			break
+		}
+		if time.Since(opened) > unverifiedAge && !r.verify(addr, conn) {
+			r.drop(conn)
+			continue
+		}
+		if needsSpare {
 			r.warm(addr)
 		}
 		return conn, true, nil
 	}
 	conn, err = r.connect(ctx, addr)
 	return conn, false, err
+}
+
+// pop returns an idle stream, or nil.
+func (r *RPC) pop(addr string) (conn net.Conn, opened time.Time, needsSpare bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	list := r.idle[addr]
+	if len(list) == 0 {
+		return nil, opened, false
+	}
+	conn = list[len(list)-1]
+	r.idle[addr] = list[:len(list)-1]
+	return conn, r.open[conn], len(list) == 1 && r.fastest[addr] > farFrom
+}
+
+// verify reports whether the peer of conn advertises addr, or is known by that address.
+func (r *RPC) verify(addr string, conn net.Conn) bool {
+	peer, ok := transport.PeerOf(conn)
+	if !ok || peer.Addr == addr {
+		return true
+	}
+	var want string
+	if r.NodeAt != nil {
+		want = r.NodeAt(addr)
+	}
+	if want != "" && want != peer.NodeID {
+		r.repeats.Warn(r.log, "troupe: another node answers at the address of a member; check DNS", "addr", addr, "node", peer.NodeID, "want", want)
+	}
+	return want == peer.NodeID
 }
 
 func (r *RPC) connect(ctx context.Context, addr string) (net.Conn, error) {
