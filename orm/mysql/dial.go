@@ -23,13 +23,17 @@ const connectTimeout = 5 * time.Second
 // dialer connects to the addresses of a name in turn. It tries those last that have failed, so that
 // not every new connection waits for a dead address first.
 type dialer struct {
+	failures
 	find func(ctx context.Context, host string) (addrs []string, err error)
+}
 
+// failures remembers the addresses that have failed.
+type failures struct {
 	mu     sync.Mutex
 	failed []string // the latest failure is last
 }
 
-func (d *dialer) order(ips []string) []string {
+func (d *failures) order(ips []string) []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.failed = slices.DeleteFunc(d.failed, func(ip string) bool { return !slices.Contains(ips, ip) })
@@ -37,7 +41,7 @@ func (d *dialer) order(ips []string) []string {
 	return append(untried, d.failed...)
 }
 
-func (d *dialer) fail(ip string) {
+func (d *failures) fail(ip string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.failed = append(slices.DeleteFunc(d.failed, func(other string) bool { return other == ip }), ip)
@@ -67,6 +71,8 @@ func (d *dialer) dial(ctx context.Context, network, addr string) (net.Conn, erro
 	}
 	return nil, failed
 }
+
+func isTCP(cfg *mysql.Config) bool { return cfg.Net == "tcp" || cfg.Net == "tcp4" || cfg.Net == "tcp6" }
 
 // hasRegisteredDialer reports whether the program has replaced the driver's dialer for cfg.Net, as
 // for a tunnel. The driver does not list its dialers. So this function lets the driver dial with a

@@ -24,7 +24,7 @@ func TestDialByName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if cfg.Timeout != 0 || cfg.DialFunc == nil {
+	if cfg.Timeout != 0 {
 		t.Errorf("the driver gives the name and the server %v together", cfg.Timeout)
 	}
 	d := &dialer{find: func(ctx context.Context, host string) ([]string, error) {

@@ -71,10 +71,10 @@ func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 	usual := sessions{b, cfg}
 	fences := cfg.Clone()
 	fences.Params["innodb_lock_wait_timeout"] = lockTimeout // see loader.load
-	l := newLoader(pool(sessions{b, fences}, opts.MaxConns), b, opts.MaxConns)
+	l := newLoader(pool(writers{sessions{b, fences}}, opts.MaxConns), b, opts.MaxConns)
 	return sqldoc.LaterStore{Store: sqldoc.New(pool(connector{usual}, opts.MaxConns), dialect(l), sqldoc.Options{
 		Prefix: opts.Prefix, Writers: opts.Writers,
-		Schema: pool(sessions{b, schema}, 1), Saves: pool(connector{usual}, opts.Writers),
+		Schema: pool(sessions{b, schema}, 1), Saves: pool(connector{writers{usual}}, opts.Writers),
 		Close: func() error {
 			defer b.watch.Close()
 			return l.db.Close()
@@ -103,11 +103,8 @@ func configOf(dsn string) (*mysql.Config, error) {
 	switch {
 	case cfg.Net == "unix":
 		cfg.DialFunc = (&net.Dialer{Timeout: max(cfg.Timeout, connectTimeout)}).DialContext
-	case cfg.Net != "tcp" && cfg.Net != "tcp4" && cfg.Net != "tcp6":
-	case cfg.Timeout > 0:
+	case isTCP(cfg) && cfg.Timeout > 0: // without a timeout, each host gets a dialer
 		cfg.DialFunc = new(net.Dialer).DialContext
-	default:
-		cfg.DialFunc = (&dialer{find: net.DefaultResolver.LookupHost}).dial
 	}
 	if cfg.Params == nil {
 		cfg.Params = make(map[string]string)

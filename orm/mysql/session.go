@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"math"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,14 +31,27 @@ type backend struct {
 	registered func() bool
 	// era increases when the open connections must no longer be used.
 	era atomic.Int64
+	// needsPrimary is set by the first connection that writes.
+	needsPrimary atomic.Bool
+	// hosts orders the hosts of the URL.
+	hosts failures
+	// dialers has a *dialer for each host.
+	dialers sync.Map
 	// noNowait is set when the server has refused FOR UPDATE NOWAIT.
 	noNowait atomic.Bool
 }
 
 func newBackend(cfg *mysql.Config) *backend {
-	b := &backend{cfg: cfg, registered: sync.OnceValue(func() bool { return hasRegisteredDialer(cfg) })}
+	first, _, _ := strings.Cut(cfg.Addr, ",")
+	b := &backend{cfg: cfg, registered: sync.OnceValue(func() bool { return hasRegisteredDialer(configFor(cfg, first)) })}
 	b.watch = silence.New(silence.Config{Limit: cfg.Timeout, Slow: b.slowStatements, Dropped: func(bool) { b.era.Add(1) }})
 	return b
+}
+
+// dialer returns the dialer of one host.
+func (b *backend) dialer(addr string) *dialer {
+	d, _ := b.dialers.LoadOrStore(addr, &dialer{find: net.DefaultResolver.LookupHost})
+	return d.(*dialer)
 }
 
 // countSlow counts the slow statements in the store's database that its user can see.
@@ -63,15 +77,20 @@ type sessions struct {
 // Driver implements driver.Connector.
 func (sessions) Driver() driver.Driver { return &mysql.MySQLDriver{} }
 
-// Connect implements driver.Connector. The driver's own timeout covers only the dial.
-func (c sessions) Connect(ctx context.Context) (driver.Conn, error) {
+// open connects to the one host of cfg. The driver's own timeout covers only the dial.
+func (c sessions) open(ctx context.Context, cfg *mysql.Config) (*session, error) {
 	s := &session{backend: c.backend, era: c.backend.era.Load()}
-	cfg, limit := c.cfg.Clone(), max(c.cfg.Timeout, connectTimeout)
+	cfg = cfg.Clone()
+	limit := max(cfg.Timeout, connectTimeout)
 	handshake, cancel := context.WithCancel(ctx)
 	defer cancel()
 	timer := newDeadline(cancel)
 	defer timer.Stop()
-	if dial := cfg.DialFunc; dial != nil && !c.backend.registered() {
+	dial := cfg.DialFunc
+	if dial == nil && isTCP(cfg) {
+		dial = c.backend.dialer(cfg.Addr).dial
+	}
+	if dial != nil && !c.backend.registered() {
 		cfg.DialFunc = func(ctx context.Context, network, addr string) (net.Conn, error) {
 			raw, err := dial(ctx, network, addr)
 			if err != nil {
@@ -137,7 +156,7 @@ func (s *session) explain(err error) error {
 	switch {
 	case readOnly(err): // after a failover, leave the server that was the primary
 		s.backend.era.CompareAndSwap(s.era, s.era+1)
-		return replaceError{fmt.Errorf("the database server is read-only, connect to the primary: %w", err)}
+		return replaceError{fmt.Errorf("%w: %w", errReadOnly, err)}
 	case broken && s.socket != nil && s.socket.Dropped():
 		return replaceError{silence.ErrSilent}
 	case broken:

@@ -6,6 +6,7 @@ package mysql
 
 import (
 	"fmt"
+	"net"
 	"net/url"
 	"regexp"
 	"strconv"
@@ -17,11 +18,13 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
+const hostPort = `(?:[^@/:?,()]+|\[[^]]+\])(?::\d+)?`
+
 var (
 	urlScheme = regexp.MustCompile(`^(jdbc:)?(mysql|mariadb)://`)
 	// urlHead matches all before the query: the user and password, which may contain any character;
-	// the driver's form of an address, or a host; and the database.
-	urlHead = regexp.MustCompile(`(?s)^(?:(.*)@)?(?:([^@()/:]+\([^@]*\)|tcp|unix|)|((?:[^@/:?,()]+|\[[^]]+\])(?::\d+)?))/([^/?]*)$`)
+	// the driver's form of an address, or hosts; and the database.
+	urlHead = regexp.MustCompile(`(?s)^(?:(.*)@)?(?:([^@()/:]+\([^@]*\)|tcp|unix|)|(` + hostPort + `(?:,` + hostPort + `)*))/([^/?]*)$`)
 	// variable matches the name of a server variable.
 	variable  = regexp.MustCompile(`^[\w@.]+$`)
 	paramName = regexp.MustCompile(`^[\w@.-]+$`)
@@ -31,7 +34,7 @@ var (
 
 // errMalformed does not quote the URL, because any part of it may belong to the password.
 var errMalformed = fmt.Errorf("%w: the URL is not of the form mysql://user:password@host:port/database?name=value, "+
-	"with one host and a database; percent-encode special characters in parameters", orm.ErrConfig)
+	"with a host and a database; percent-encode special characters in parameters", orm.ErrConfig)
 
 // paramKey returns the name of a parameter without the differences between clients: sslMode,
 // ssl-mode and ssl_mode are all sslmode.
@@ -96,11 +99,9 @@ func parseDSN(dsn string) (*mysql.Config, error) {
 	}
 	p := urlParams{address: head[2]}
 	p.user, p.password, _ = strings.Cut(head[1], ":")
-	if host := head[3]; host != "" {
-		if strings.HasSuffix(host, "]") { // the driver would add a second pair of brackets
-			host += ":3306"
-		}
-		p.user, p.password, p.address = unescape(p.user), unescape(p.password), "tcp("+host+")"
+	hosts := splitHosts(head[3])
+	if len(hosts) > 0 {
+		p.user, p.password, p.address = unescape(p.user), unescape(p.password), "tcp("+hosts[0]+")"
 	}
 	for pair := range strings.SplitSeq(query, "&") {
 		if err := p.add(pair); err != nil {
@@ -115,7 +116,21 @@ func parseDSN(dsn string) (*mysql.Config, error) {
 		return nil, fmt.Errorf("%w: %w", orm.ErrConfig, err)
 	}
 	cfg.User, cfg.Passwd = p.user, p.password
+	if len(hosts) > 1 && isTCP(cfg) {
+		cfg.Addr = strings.Join(hosts, ",") // see configFor
+	}
 	return cfg, nil
+}
+
+// splitHosts returns each host of a URL with its port.
+func splitHosts(list string) (hosts []string) {
+	for host := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' }) {
+		if _, _, err := net.SplitHostPort(host); err != nil {
+			host += ":3306"
+		}
+		hosts = append(hosts, host)
+	}
+	return hosts
 }
 
 // urlParams collects the parameters of a URL.

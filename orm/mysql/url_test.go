@@ -99,7 +99,7 @@ func TestURLRefused(t *testing.T) {
 		"db":                                  "and a database",
 		"db:3306?ssl-mode=REQUIRED":           "and a database",
 		"db/?ssl-mode=REQUIRED":               "names no database",
-		"db1,db2/game":                        "one host",
+		"db1,,db2/game":                       "not of the form",
 		"db/game?ssl-mode=STRICT":             "ssl-mode",
 		"db/game?ssl":                         "ssl-mode",
 		"db/game?sslidentity=a.p12":           "sslidentity",

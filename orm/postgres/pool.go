@@ -95,11 +95,19 @@ JOIN (VALUES ('tcp_keepalives_idle', '5'), ('tcp_keepalives_interval', '2'), ('t
 	AS k (name, wanted) USING (name)
 WHERE source = 'default'`
 
+// forceKeepalives is for a role that may not read pg_settings. It replaces those values.
+const forceKeepalives = `SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 5`
+
 // enableKeepalives limits the locks of a pipeline that has arrived only in part. The server runs the
 // first statements and then waits for the rest, and idleTimeout does not apply to that wait.
-// The settings are not startup parameters, which a proxy may refuse.
+// The settings are not startup parameters, which a proxy may refuse. The store also works without them.
 func enableKeepalives(ctx context.Context, conn *pgx.Conn) error {
-	if _, err := conn.Exec(ctx, setKeepalives); err != nil {
+	_, err := conn.Exec(ctx, setKeepalives)
+	if code(err) != "" {
+		_, err = conn.Exec(ctx, forceKeepalives)
+	}
+	refused := code(err) != "" && !conn.IsClosed()
+	if err != nil && !refused {
 		return fmt.Errorf("enable TCP keepalives: %w", err)
 	}
 	return nil

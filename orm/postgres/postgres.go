@@ -45,6 +45,7 @@ type Store struct {
 	// of generation 0 are the exception, see durably.
 	saves, loads *pgxpool.Pool
 	route        route
+	primary      primaryRule
 	watch        *silence.Watch
 	schema       schemaChoice
 
@@ -68,6 +69,7 @@ func Open(ctx context.Context, dsn string, opts Options) (*Store, error) {
 	s := &Store{opts: opts, schema: chooseSchema(cfg.ConnConfig.RuntimeParams, opts.PgBouncer)}
 	s.watch = silence.New(silence.Config{Limit: cfg.ConnConfig.ConnectTimeout, Slow: s.slowStatements, Dropped: s.reconnect})
 	cfg.BeforeConnect = s.beforeConnect
+	cfg.ConnConfig.ValidateConnect = s.primary.validator(cfg.ConnConfig.ValidateConnect)
 	if s.saves, err = pool(ctx, cfg, opts, opts.Writers+1, "on"); err != nil {
 		s.watch.Close()
 		return nil, err
@@ -98,6 +100,7 @@ func (s *Store) Close() error {
 // LoadFence implements orm.Store. If the row exists, it takes one statement and one round trip.
 // Otherwise a second statement creates the row or detects a newer owner.
 func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
+	s.requirePrimary()
 	st := s.statements(t)
 	row := orm.Row{Key: key, Token: first}
 	loadOld, load := st.loadOld, st.load

@@ -93,6 +93,7 @@ func arrayType(kind orm.ColumnKind) string {
 
 // Save implements orm.Store. It writes all groups that are not fenced in one transaction.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	s.requirePrimary()
 	plan := sqldoc.PlanSave(groups)
 	for len(plan.Tables) > 0 {
 		var fenced []*orm.Write
