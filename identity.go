@@ -53,7 +53,7 @@ func (n *Node) findDatabases() {
 		}
 	}
 	for db, name := range names {
-		g := &identity.Guard{DB: db, Service: name, Node: n.name}
+		g := &identity.Guard{DB: db, Service: name, Node: n.name, Logger: n.log}
 		if n.cluster != nil {
 			g.Cluster, g.Roles = n.cluster.cfg.Name, n.cluster.cfg.Roles
 		}
@@ -72,10 +72,13 @@ func (n *Node) acquireDatabases(ctx context.Context) error {
 	p.LastID = n.ids.lastID
 	for _, g := range n.databases.pending {
 		err := p.Acquire(ctx, g.DB, n.log)
-		if errors.Is(err, identity.ErrNoTable) { // a custom store with a fixed set of tables
+		switch {
+		case errors.Is(err, identity.ErrNoTable): // a custom store with a fixed set of tables
 			n.log.Warn("troupe: cannot check the owner of the database", "err", err)
-		} else if err != nil {
+		case err != nil:
 			return err
+		default:
+			n.databases.verified = append(n.databases.verified, g)
 		}
 	}
 	if len(n.databases.pending) > 0 {
@@ -127,6 +130,16 @@ func (cl *cluster) claimDatabases(ctx context.Context, s *metastore.Session) err
 	return nil
 }
 
+// watchDatabases starts the periodic checks. A standalone node's identity.Process checks the owner itself.
+func (n *Node) watchDatabases() {
+	for _, g := range n.databases.verified {
+		n.databases.watching.Go(func() { n.probeDatabase(g.DB) })
+		if n.cluster != nil {
+			n.databases.watching.Go(func() { n.watchDatabase(g) })
+		}
+	}
+}
+
 // watchDatabase runs on a cluster member, until the node stops or is superseded.
 func (n *Node) watchDatabase(g *identity.Guard) {
 	tick := time.NewTicker(identity.Period)
@@ -135,7 +148,7 @@ func (n *Node) watchDatabase(g *identity.Guard) {
 		err := n.checkDatabase(g)
 		if identity.IsRefusal(err) {
 			n.supersede(err)
-		} else if err != nil { // the saves report an outage
+		} else if err != nil { // probeDatabase reports an outage
 			n.log.Debug("troupe: failed to refresh the owner of the database", "err", err)
 		}
 		select {

@@ -121,9 +121,12 @@ type DeadLetter struct {
 // Health is a snapshot of a node's health.
 type Health struct {
 	Node string `json:"node"`
-	// Ready reports that the node accepts messages. In a cluster, the node also holds its
-	// lease, has recently seen a quorum, its disk is not full, and its certificate has not expired.
+	// Ready reports that the node accepts messages, and Unable is empty. In a cluster, the node also holds
+	// its lease, has recently seen a quorum, its disk is not full, and its certificate has not expired.
 	Ready bool `json:"ready"`
+	// Unable explains that the node has not been able to read and write its database for 5 s, or to reach
+	// its queue for 15 s. The node continues by itself when it can.
+	Unable string `json:"unable,omitempty"`
 	// State is "new", "running", "stopping" or "stopped".
 	State string `json:"state"`
 	// Lease is "live", "hold" or "fenced"; empty without a cluster.
@@ -178,6 +181,10 @@ func (n *Node) Health() Health {
 	h.Late, h.Line = n.monitor.Latency(), n.monitor.Local.QueueDelay(n.now())
 	h.Full = n.monitor.Full()
 	h.Superseded = n.databases.superseded()
+	if state == nodeRunning {
+		h.Unable = n.servingStatus().Unable
+		h.Ready = h.Unable == ""
+	}
 	cl := n.cluster
 	if cl == nil {
 		if state == nodeNew && n.process().Waiting() {

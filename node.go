@@ -21,6 +21,7 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 	"github.com/troupe-go/troupe/internal/mpsc"
 	"github.com/troupe-go/troupe/internal/overload"
+	"github.com/troupe-go/troupe/internal/serving"
 	"github.com/troupe-go/troupe/internal/txn"
 )
 
@@ -52,6 +53,8 @@ type Node struct {
 	repeats  loglimit.Limiter // for the log lines of lasting conditions
 	leases   localLeases
 	ids      idPools
+	serving  serving.Monitor
+	savers   []Saver // constant after Start
 	unsaved  unsaved // while it stops
 
 	clientMeta meta // shared by the one-way messages of clients; constant
@@ -130,6 +133,7 @@ func New(cfg Config) (*Node, error) {
 	n.timers = newNodeTimers(n)
 	n.topics.init(n)
 	n.actorTopics.node = n
+	Provide(n, &n.serving)
 	if cfg.Cluster == nil {
 		Provide(n, identity.NewProcess())
 		return n, nil
@@ -215,6 +219,7 @@ func (n *Node) Start(ctx context.Context) error {
 
 func (n *Node) startLocked(ctx context.Context) (err error) {
 	n.findDatabases()
+	n.findSavers()
 	if n.cluster != nil {
 		err = n.cluster.addKinds()
 	} else if err := n.acquireDatabases(ctx); err != nil {
@@ -224,11 +229,12 @@ func (n *Node) startLocked(ctx context.Context) (err error) {
 	go n.calls.run()
 	n.timers.start()
 	if err == nil && n.cluster != nil {
-		err = n.startCluster(ctx)
+		err = n.cluster.start(ctx)
 	}
 	if err != nil {
 		return err
 	}
+	n.watchDatabases()
 	return n.startKinds(ctx)
 }
 
@@ -548,16 +554,6 @@ func (n *Node) nextEpoch() uint64 {
 			return next
 		}
 	}
-}
-
-func (n *Node) startCluster(ctx context.Context) error {
-	if err := n.cluster.start(ctx); err != nil {
-		return err
-	}
-	for _, g := range n.databases.verified {
-		n.databases.watching.Go(func() { n.watchDatabase(g) })
-	}
-	return nil
 }
 
 // leaveCluster hands the actors over, and goes on forwarding for a moment:

@@ -1,7 +1,26 @@
 // SPDX-License-Identifier: MIT
 
-// Store health: a node whose database is down freezes its persistent actors, and later moves
-// them to nodes that can save.
+// A node that is unable to serve, as package internal/serving defines it, leaves its persistent actors
+// to nodes that are able.
+//
+//	pending saves fail for 2 s ──> frozen: actors with an Attachment handle no messages, so that
+//	   │                           they acknowledge no more changes that may be lost
+//	   ▼
+//	unable to serve ──> the node asks whether other nodes are able
+//	   │ another node has been able for confirmTime
+//	   ▼
+//	the node stops hosting the persistent kinds, so new activations go elsewhere.
+//	Without its queue, it hands its actors over. Without its database, it freezes them
+//	   │ UnsavedLimit
+//	   ▼
+//	the node drops the frozen instances as after a crash, and moves their claims
+//
+// While no other node is able either, the actors stay, with their unsaved changes. The node hosts the
+// kinds again when it is able, or when they have no other host.
+//
+// A node asks by writing the key "unsaved/<node>" to the Raft log. Each able node answers with the key
+// "saves/<itself>/<node>" and the same value. The first key also tells the next owners that writes of
+// the previous owner may still arrive (Actor.Undisturbed).
 
 package troupe
 
@@ -11,8 +30,10 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/metastore"
 	"github.com/troupe-go/troupe/internal/metastore/core"
+	"github.com/troupe-go/troupe/internal/serving"
 )
 
 // Saver is implemented by a service that persists the state of actors, such as *orm.DB. The
@@ -29,48 +50,124 @@ type Saver interface {
 	CheckSave(ctx context.Context) error
 }
 
-// A node that cannot save, while others can, must not keep its actors for ever:
-//
-//	cannot save ──> frozen: actors with an Attachment handle nothing, so that nothing
-//	   │            more is acknowledged that may be lost
-//	   │ UnsavedLimit, and another node says that it can save
-//	   ▼
-//	given up: the instances are dropped as after a crash, the claims move to nodes
-//	that can save, and this node hosts their kinds no more until it can save
-//
-// While no other node can save either, the actors stay, with what they have in
-// memory. A node asks the others by a key in the log, "unsaved/<node>", which each
-// that can save answers with "saves/<itself>/<node>" and the same value. By that key the
-// next owners know, too, that writes of the last one may still be under way
-// (Actor.Undisturbed).
 const (
 	saversEvery    = 500 * time.Millisecond
 	askSaveTimeout = 2 * time.Second
+	// confirmTime is how long a node waits after the first answer. At the end of an outage of all nodes, this
+	// node then recovers too, and keeps its actors. Otherwise the answers of the other nodes arrive meanwhile.
+	confirmTime = 3 * time.Second
+
+	// databaseProbeEvery is the time between two probes, and databaseProbeRetry the time after a failed one.
+	databaseProbeEvery = 3 * time.Second
+	databaseProbeRetry = 500 * time.Millisecond
+	// databaseProbeTimeout allows for a connection attempt to a dead host before the one that works.
+	databaseProbeTimeout = 10 * time.Second
 )
 
-// saverWatch is the part of a node that looks after its savers. It belongs to
-// runSavers.
+// probeDatabase checks a database until the node stops.
+func (n *Node) probeDatabase(db identity.Database) {
+	check := n.serving.Add(serving.Database)
+	logged := false
+	for pause := databaseProbeEvery; ; {
+		select {
+		case <-time.After(pause):
+		case <-n.base.Done():
+			return
+		}
+		if n.databases.superseded() != "" { // the database belongs to another owner
+			check.End(nil)
+			return
+		}
+		ctx, cancel := context.WithTimeout(n.base, databaseProbeTimeout)
+		check.Begin()
+		err := db.Probe(ctx, n.name)
+		cancel()
+		if errors.Is(err, identity.ErrClosed) || n.base.Err() != nil {
+			return
+		}
+		unable := check.End(err) >= serving.DatabasePatience
+		switch {
+		case unable && !logged:
+			n.log.Error("troupe: node cannot read and write its database", "err", err)
+		case !unable && logged:
+			n.log.Info("troupe: node can read and write its database again")
+		}
+		logged, pause = unable, databaseProbeEvery
+		if err != nil {
+			pause = databaseProbeRetry
+		}
+	}
+}
+
+// findSavers lists the Savers that were passed to Provide.
+func (n *Node) findSavers() {
+	for _, v := range *n.services.Load() {
+		if saver, ok := v.(Saver); ok {
+			n.savers = append(n.savers, saver)
+		}
+	}
+}
+
+// cannotSaveSince returns the earliest result of the Savers, or zero if all of them can save.
+func (n *Node) cannotSaveSince() (since time.Time) {
+	for _, saver := range n.savers {
+		var t time.Time
+		n.guard("Saver.CannotSaveSince", func() { t = saver.CannotSaveSince() })
+		if !t.IsZero() && (since.IsZero() || t.Before(since)) {
+			since = t
+		}
+	}
+	return since
+}
+
+// servingStatus combines the node's checks with its pending saves. The node must have started.
+func (n *Node) servingStatus() serving.Status {
+	status := n.serving.Status()
+	since := n.cannotSaveSince()
+	if since.IsZero() {
+		return status
+	}
+	status.Failing = true
+	patience := serving.DatabasePatience
+	if n.cluster != nil && n.cluster.cfg.UnsavedLimit > 0 {
+		patience = min(patience, n.cluster.cfg.UnsavedLimit)
+	}
+	hasCause := status.Unable != "" && status.Need == serving.Database
+	switch {
+	case time.Since(since) < patience:
+	case !hasCause:
+		status.Unable, status.Need = serving.Database.Describe("saves are failing"), serving.Database
+		status.Since, status.LastFailed = since, time.Now()
+	case since.Before(status.Since):
+		status.Since = since
+	}
+	return status
+}
+
+// saverWatch acts on the serving status of a cluster member. It belongs to runSavers.
 type saverWatch struct {
-	cl      *cluster
-	savers  []Saver
-	h       *handOff
-	since   time.Time      // zero: saving works
-	unhosts map[*kind]bool // not hosted because of that; true: as everybody knows
-	asked   time.Time      // when the others were, in this trouble
-	warned  bool
+	cl *cluster
+	h  *handOff
+	// savesFail reports that pending saves were failing at the last look.
+	savesFail bool
+	// unhosts has the kinds that the node has stopped hosting. The value reports that the cluster knows it.
+	unhosts map[*kind]bool
+
+	// question is the value of the node's key while it is unable, and otherwise "".
+	question string
+	// hasKey reports that the Raft log may have the node's key.
+	hasKey bool
+	// answered is when the first answer to the question was seen, or zero.
+	answered time.Time
+	warned   bool
 }
 
 // runSavers ends with the cluster, or when the node drains.
 func (cl *cluster) runSavers() {
-	s := &saverWatch{cl: cl, h: newHandOff(cl)}
-	for _, v := range *cl.node.services.Load() {
-		if saver, ok := v.(Saver); ok {
-			s.savers = append(s.savers, saver)
-		}
-	}
-	if len(s.savers) == 0 {
+	if len(cl.node.savers) == 0 {
 		return
 	}
+	s := &saverWatch{cl: cl, h: newHandOff(cl)}
 	cl.wg.Go(func() { s.h.run(cl.ctx) })
 	tick := time.NewTicker(saversEvery)
 	defer tick.Stop()
@@ -81,7 +178,7 @@ func (cl *cluster) runSavers() {
 			return
 		}
 		if cl.draining.Load() {
-			s.thaw() // what can be done is to try
+			s.thaw() // the actors try to save
 			return
 		}
 		s.look()
@@ -89,33 +186,68 @@ func (cl *cluster) runSavers() {
 }
 
 func (s *saverWatch) look() {
-	var since time.Time
-	for _, saver := range s.savers {
-		var t time.Time
-		s.cl.node.guard("Saver.CannotSaveSince", func() { t = saver.CannotSaveSince() })
-		if !t.IsZero() && (since.IsZero() || t.Before(since)) {
-			since = t
+	s.watchSaves()
+	status := s.cl.node.servingStatus()
+	if status.Unable == "" {
+		s.question, s.answered, s.warned = "", time.Time{}, false
+		s.setFrozen(s.savesFail)
+		s.host() // again, if the cluster could not be told
+		if !status.Failing {
+			s.answer()
+		}
+		return
+	}
+	ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)
+	defer cancel()
+	if s.savesFail {
+		s.freeze() // before the question, which can block
+	}
+	able := s.ask(ctx)
+	lacksDatabase := status.Need == serving.Database
+	s.setFrozen(s.savesFail || lacksDatabase && len(able) > 0)
+	if s.hasOrphanedKind() {
+		s.question, s.answered = "", time.Time{} // the answers are outdated
+		s.host()
+		return
+	}
+	limit := s.cl.cfg.UnsavedLimit
+	// An attempt that began before the answer may have failed because of an outage that has ended since.
+	failedAlone := status.LastFailed.After(s.answered)
+	expired := limit > 0 && time.Since(status.Since) >= limit && failedAlone
+	for _, k := range s.cl.node.sortedKinds() {
+		hosts := s.ableHosts(k, able)
+		if len(hosts) == 0 || !s.unhost(ctx, k) {
+			continue
+		}
+		switch {
+		case lacksDatabase && expired:
+			s.logLoss(k, status.Since)
+			s.moveAway(k, hosts, (*cell).giveUpUnsaved)
+			s.cl.node.transactions.abandon(k)
+		case !lacksDatabase:
+			s.moveAway(k, hosts, (*cell).beginHandOff)
 		}
 	}
-	was := s.since
-	s.since = since
+}
+
+// watchSaves updates savesFail, and logs each change.
+func (s *saverWatch) watchSaves() {
+	failed := s.savesFail
+	s.savesFail = !s.cl.node.cannotSaveSince().IsZero()
 	switch {
-	case since.IsZero() && !was.IsZero():
+	case s.savesFail && !failed:
+		s.cl.log.Error("troupe: cannot save actors, pausing message handling")
+	case failed && !s.savesFail:
 		s.cl.log.Info("troupe: actors can be saved again")
-		s.thaw()
-		s.host()
-	case since.IsZero():
-		s.host() // again, if it could not be told
-		s.answer()
-	default:
-		if was.IsZero() {
-			s.warned, s.asked = false, time.Time{}
-			s.cl.log.Error("troupe: cannot save actors, pausing message handling")
-		}
+	}
+}
+
+func (s *saverWatch) setFrozen(frozen bool) {
+	switch {
+	case frozen:
 		s.freeze()
-		if limit := s.cl.cfg.UnsavedLimit; limit > 0 && time.Since(since) >= limit {
-			s.giveUp()
-		}
+	case s.cl.frozen.Load():
+		s.thaw()
 	}
 }
 
@@ -163,38 +295,38 @@ func (c *cell) freeze() {
 	}
 }
 
-// giveUp moves the actors that cannot be saved to nodes that can.
-func (s *saverWatch) giveUp() {
+// ask returns the nodes that are able to serve, or none until confirmTime after the first answer.
+func (s *saverWatch) ask(ctx context.Context) map[string]bool {
 	cl := s.cl
-	ctx, cancel := context.WithTimeout(cl.ctx, askSaveTimeout)
-	defer cancel()
-	key, value := core.UnsavedPrefix+cl.node.name, strconv.FormatInt(s.since.UnixNano(), 10)
-	if !s.put(ctx, key, value) {
-		return
+	if s.question == "" {
+		s.question = strconv.FormatInt(time.Now().UnixNano(), 10)
 	}
-	if s.asked.IsZero() {
-		s.asked = time.Now()
+	s.hasKey = true
+	if !s.put(ctx, s.key(), s.question) {
+		return nil
 	}
 	able := make(map[string]bool)
-	members := cl.view.Load().members
-	for _, m := range members {
-		if kv, ok := cl.meta.Get("saves/" + m.Name + "/" + cl.node.name); ok && string(kv.Value) == value {
+	for _, m := range cl.view.Load().members {
+		kv, ok := cl.meta.Get("saves/" + m.Name + "/" + cl.node.name)
+		_, asksToo := cl.meta.Get(core.UnsavedPrefix + m.Name)
+		if ok && string(kv.Value) == s.question && !asksToo {
 			able[m.Name] = true
 		}
 	}
-	if len(able) < len(members)-1 && time.Since(s.asked) < askSaveTimeout {
-		return // not all to the one that was first to answer
+	switch {
+	case len(able) == 0:
+		s.answered = time.Time{}
+		return nil
+	case s.answered.IsZero():
+		s.answered = time.Now()
 	}
-	for _, k := range cl.node.sortedKinds() {
-		hosts := s.ableHosts(k, able)
-		known, ours := s.unhosts[k]
-		if len(hosts) == 0 || (k.hosted.Load() || ours && !known) && !s.unhost(ctx, k, key, value) {
-			continue
-		}
-		s.moveAway(k, hosts)
-		cl.node.transactions.abandon(k)
+	if time.Since(s.answered) < confirmTime {
+		return nil
 	}
+	return able
 }
+
+func (s *saverWatch) key() string { return core.UnsavedPrefix + s.cl.node.name }
 
 // put writes a key of this session, and reports whether it has that value.
 func (s *saverWatch) put(ctx context.Context, key, value string) bool {
@@ -209,19 +341,37 @@ func (s *saverWatch) write(ctx context.Context, key, value string) bool {
 	return err == nil
 }
 
-// unhost lets no more actors of a kind come here. Then it writes the key once more, which
-// has to be newer than the claims that are given away.
-func (s *saverWatch) unhost(ctx context.Context, k *kind, key, value string) bool {
-	k.hosted.Store(false)
-	if s.unhosts == nil {
-		s.unhosts = make(map[*kind]bool)
+// unhost stops new actors of a kind from coming here, and reports whether the cluster knows that. It then
+// writes the node's key again, because that key must be newer than the claims that the node gives away.
+func (s *saverWatch) unhost(ctx context.Context, k *kind) bool {
+	known, ours := s.unhosts[k]
+	neverHosted := !ours && !k.hosted.Load()
+	if known || neverHosted {
+		return true
 	}
-	s.unhosts[k] = s.cl.tell(ctx, nil) == nil && s.write(ctx, key, value)
+	if len(s.unhosts) == 0 {
+		s.unhosts = make(map[*kind]bool)
+		s.cl.log.Warn("troupe: node is unable to serve, other nodes get its new actors")
+	}
+	k.hosted.Store(false)
+	s.unhosts[k] = s.cl.tell(ctx, nil) == nil && s.write(ctx, s.key(), s.question)
 	return s.unhosts[k]
 }
 
+// hasOrphanedKind reports whether a kind that this node has stopped hosting has no other host.
+func (s *saverWatch) hasOrphanedKind() bool {
+	for k := range s.unhosts {
+		if len(s.cl.view.Load().hosts[k.name]) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// ableHosts returns the nodes that can take over a kind, or none if the kind is not persistent.
 func (s *saverWatch) ableHosts(k *kind, able map[string]bool) []Host {
-	if !k.unsaved.Load() {
+	persistent := len(k.documentTypes) > 0 || k.unsaved.Load()
+	if !persistent {
 		return nil
 	}
 	var hosts []Host
@@ -233,19 +383,23 @@ func (s *saverWatch) ableHosts(k *kind, able map[string]bool) []Host {
 	return hosts
 }
 
-func (s *saverWatch) moveAway(k *kind, hosts []Host) {
-	cl := s.cl
-	if !s.warned {
+// logLoss logs an error, once per question, if the node is about to drop frozen actors of a kind.
+func (s *saverWatch) logLoss(k *kind, since time.Time) {
+	if !s.warned && k.unsaved.Load() {
 		s.warned = true
-		cl.log.Error("troupe: moving actors to nodes that can save, unsaved changes are lost", "since", s.since)
+		s.cl.log.Error("troupe: moving actors to nodes that can save, unsaved changes are lost", "since", since)
 	}
-	session := cl.view.Load().session
+}
+
+// moveAway calls move on the turn of each actor of a kind that this node owns.
+func (s *saverWatch) moveAway(k *kind, hosts []Host, move func(c *cell, h *handOff, target uint64)) {
+	session := s.cl.view.Load().session
 	k.registry.each(func(c *cell) {
 		if c.where.Load() != whereHere {
 			return
 		}
 		target := session[hosts[PlaceHash(c.ref(), hosts, -1)].Node]
-		if s.h.begin(c, target) && !c.pushSystem(func(c *cell) { c.giveUpUnsaved(s.h, target) }) {
+		if s.h.begin(c, target) && !c.pushSystem(func(c *cell) { move(c, s.h, target) }) {
 			s.h.done(c)
 		}
 	})
@@ -263,26 +417,26 @@ func (c *cell) giveUpUnsaved(h *handOff, target uint64) {
 	h.arrive(c, target)
 }
 
-// host takes the kinds back that were not hosted because they could not be saved.
+// host resumes hosting the kinds of unhosts, and withdraws the node's question.
 func (s *saverWatch) host() {
-	if len(s.unhosts) == 0 {
+	if !s.hasKey {
 		return
 	}
 	ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)
 	defer cancel()
 	for k := range s.unhosts {
 		k.hosted.Store(true)
+		s.unhosts[k] = false
 	}
-	if s.cl.tell(ctx, nil) != nil {
+	if len(s.unhosts) > 0 && s.cl.tell(ctx, nil) != nil {
 		return
 	}
-	err := s.cl.session.Load().Delete(ctx, core.UnsavedPrefix+s.cl.node.name, 0)
-	if err == nil || errors.Is(err, metastore.ErrAbsent) { // by an earlier try, whose answer was lost
-		s.unhosts = nil
-	}
+	s.unhosts = nil
+	err := s.cl.session.Load().Delete(ctx, s.key(), 0)
+	s.hasKey = err != nil && !errors.Is(err, metastore.ErrAbsent) // the response to an earlier attempt may have been lost
 }
 
-// answer tells nodes that cannot save that this one can.
+// answer tells the nodes that are unable to serve that this node is able.
 func (s *saverWatch) answer() {
 	const prefix = core.UnsavedPrefix
 	for _, kv := range s.cl.meta.List(prefix) {
@@ -293,7 +447,7 @@ func (s *saverWatch) answer() {
 		}
 		ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)
 		ok := true
-		for _, saver := range s.savers {
+		for _, saver := range s.cl.node.savers {
 			err := ErrPanic
 			s.cl.node.guard("Saver.CheckSave", func() { err = saver.CheckSave(ctx) })
 			ok = ok && err == nil

@@ -50,6 +50,7 @@ const (
 // rules look at a whole picture. None depends on another, or on the time of day but by At.
 var rules = []func(c *Cluster) []Finding{
 	supersededNodes,
+	unableNodes,
 	silentNodes, goneNodes, quorum, missingVoters, twoVoters, leases, failedStores, disks, certificates, stuckActors, slowActors, lateNodes, busyNodes,
 	slowWays, unsaved, panics, drops, activations, restless, clocks, slowBuilds, builds, queueProblems, doubts, reported,
 }

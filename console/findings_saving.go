@@ -8,6 +8,24 @@ import (
 	"fmt"
 )
 
+// unableNodes omits a node that unsaved reports.
+func unableNodes(c *Cluster) []Finding {
+	return each(c, func(n *Node) *Finding {
+		cannotSave := n.Saving != nil && !n.Saving.Since.IsZero()
+		if n.Health.Unable == "" || cannotSave {
+			return nil
+		}
+		return &Finding{
+			Rule: "unable", Weight: 93,
+			What: Text{n.Name + " is unable to serve players.", n.Name + " 无法为玩家提供服务。"},
+			Why: Text{
+				"The node is not ready, and continues by itself when the cause is fixed. Details: " + n.Health.Unable,
+				"该节点未就绪，故障排除后会自动恢复。详情：" + n.Health.Unable,
+			},
+		}
+	})
+}
+
 func unsaved(c *Cluster) []Finding {
 	return each(c, func(n *Node) *Finding {
 		s := n.Saving

@@ -114,6 +114,7 @@ func TestRules(t *testing.T) {
 		{"lease", "n2 has lost its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "fenced" }},
 		{"lease", "n2 is waiting for its lease", func(c *Cluster) { c.Nodes[1].Health.Lease = "hold" }},
 		{"store", "failed permanently", func(c *Cluster) { c.Nodes[1].Health.Error = "input/output error" }},
+		{"unable", "is unable to serve players", func(c *Cluster) { c.Nodes[1].Health.Unable = "no queue" }},
 		{"superseded", "another cluster or server owns its database", func(c *Cluster) { c.Nodes[1].Health.Superseded = "generation 2" }},
 		{"disk", "is full", func(c *Cluster) { c.Nodes[0].Health.Disk, c.Nodes[0].Health.DiskFree = "full", 9<<20 }},
 		{"disk", "disk write on n1 took 2.5 s", func(c *Cluster) { c.Nodes[0].Health.DiskWrite = 2500 * time.Millisecond }},

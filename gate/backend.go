@@ -157,6 +157,8 @@ type Info struct {
 	// Clock is the gate's time in Unix milliseconds, or 0 if unknown. LoginHandler dates
 	// tokens by this clock, not by the clock of the login server.
 	Clock int64 `troupe:"6" json:"-"`
+	// Unable reports that the gate's node is unable to serve; see troupe.Health.Unable.
+	Unable bool `troupe:"7" json:"-"`
 }
 
 // LeastLoaded returns the gate with the fewest sessions. It skips draining gates and the

@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -126,7 +127,7 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 
 // Gates returns the gates of cluster members that announced themselves within the last 2.5
 // s, for LoginConfig.Gates. If there are none, as under heavy load, it returns those of
-// the last 10 s.
+// the last 10 s. A gate whose node is unable to serve counts as draining, unless no other gate is open.
 func (c *Cluster) Gates(context.Context) ([]Info, error) {
 	now := time.Now()
 	c.mu.Lock()
@@ -148,9 +149,20 @@ func (c *Cluster) Gates(context.Context) ([]Info, error) {
 		}
 	}
 	if len(fresh) == 0 {
-		return late, nil
+		return avoidUnable(late), nil
 	}
-	return fresh, nil
+	return avoidUnable(fresh), nil
+}
+
+func avoidUnable(gates []Info) []Info {
+	hasAble := slices.ContainsFunc(gates, func(g Info) bool { return !g.Draining && !g.Unable })
+	if !hasAble {
+		return gates
+	}
+	for i := range gates {
+		gates[i].Draining = gates[i].Draining || gates[i].Unable
+	}
+	return gates
 }
 
 // Listen subscribes this node to gate announcements. A node with a gate subscribes
@@ -162,6 +174,7 @@ func (c *Cluster) Listen() error {
 // announce tells all nodes about the local gate. It tells nobody before the
 // node is a member; the next announcement is infoInterval away.
 func (c *Cluster) announce(i Info) {
+	i.Unable = c.node.Health().Unable != ""
 	c.hear(i)
 	if c.member(c.node.Name()) {
 		_ = c.Listen()

@@ -92,7 +92,9 @@ func (p *part) chooser(g *Gate, s *server.Server) gateChooser {
 func (c gateChooser) choose(r *http.Request, gates []Info) (Info, bool) {
 	secure := c.secure || c.overTLS(r)
 	best, ok := spread(gates, "")
-	if own := c.g.Info(); c.keep && !own.Draining {
+	own := c.g.Info()
+	avoided := slices.ContainsFunc(gates, func(g Info) bool { return g.Name == own.Name && g.Unable })
+	if c.keep && !own.Draining && !avoided {
 		best, ok = own, true
 	}
 	if ok && c.byHost && r.Host != "" && r.Context().Value(http.LocalAddrContextKey) != nil {

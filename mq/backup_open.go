@@ -98,7 +98,7 @@ func (q *Queue) awaitStart(ctx context.Context) {
 		return
 	}
 	for end := time.Now().Add(maxStartWait); !q.triedStart.Load() && time.Now().Before(end); {
-		if !q.node.Health().Ready || !sleep(ctx, q.ctx, 10*time.Millisecond) {
+		if q.node.Health().State != "running" || !sleep(ctx, q.ctx, 10*time.Millisecond) {
 			return
 		}
 	}

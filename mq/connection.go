@@ -21,7 +21,7 @@ const (
 	writeTimeout = 3 * time.Second
 )
 
-// connect connects to next's server, or without one to its addresses, and puts next in place. It
+// connect connects to next's addresses, or without any to its server, and puts next in place. It
 // stops the server if that fails.
 func (q *Queue) connect(next site) (err error) {
 	defer func() {
@@ -43,14 +43,9 @@ func (q *Queue) connect(next site) (err error) {
 			}
 		}),
 	}
-	switch {
-	case next.server != nil:
-		// A server in this process cannot fall silent by itself, so a stall must not end the connection.
-		options = append(options, inProcess(next.server), nats.PingInterval(nats.DefaultPingInterval), nats.FlusherTimeout(nats.DefaultFlusherTimeout))
-	case len(q.cfg.Servers) > 0 && q.cfg.TLS != nil:
-		options = append(options, nats.Secure(q.cfg.TLS.Clone()))
-	case len(q.cfg.Servers) == 0 && q.cfg.Credentials != nil:
-		options = append(options, nats.Secure(forServer(q.cfg.Credentials)))
+	options = append(options, q.transportOptions(next)...)
+	if next.ordered {
+		options = append(options, nats.DontRandomize())
 	}
 	if next.nc, err = nats.Connect(next.addresses, options...); err != nil {
 		return fmt.Errorf("mq: connect: %w", err)
@@ -63,6 +58,20 @@ func (q *Queue) connect(next site) (err error) {
 	defer q.mu.Unlock()
 	q.site = next
 	clear(q.streams[:])
+	return nil
+}
+
+// transportOptions returns the options with which a connection reaches a site.
+func (q *Queue) transportOptions(to site) []nats.Option {
+	switch {
+	case to.server != nil && to.addresses == "":
+		// A server in this process cannot fall silent by itself, so a stall must not end the connection.
+		return []nats.Option{inProcess(to.server), nats.PingInterval(nats.DefaultPingInterval), nats.FlusherTimeout(nats.DefaultFlusherTimeout)}
+	case len(q.cfg.Servers) > 0 && q.cfg.TLS != nil:
+		return []nats.Option{nats.Secure(q.cfg.TLS.Clone())}
+	case len(q.cfg.Servers) == 0 && q.cfg.Credentials != nil:
+		return []nats.Option{nats.Secure(forServer(q.cfg.Credentials))}
+	}
 	return nil
 }
 

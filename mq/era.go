@@ -31,19 +31,11 @@ func (r *reading) begin(s *stream) error {
 		return err
 	}
 	old := s.era < data.Era // somebody has put older files in place
-	for looks := 0; !old; looks++ {
-		if old, err = s.isOld(r.ctx, state, data.Read, data.ReadAt); err != nil || !old {
-			return err
-		}
-		if looks < lagLooks && s.letters.CachedInfo().Config.Replicas > 1 { // one that begins to lead may lag
-			old = false
-			if !sleep(r.ctx, nil, readLater) {
-				return r.ctx.Err()
-			}
-			if state, _, err = s.state(r.ctx); err != nil {
-				return err
-			}
-		}
+	if !old {
+		old, state, err = r.hasLostEnd(s, state, &data)
+	}
+	if err != nil || !old {
+		return err
 	}
 	floor, err := s.before(r.ctx, state, data.ReadAt)
 	if err != nil {
@@ -64,6 +56,31 @@ func (r *reading) begin(s *stream) error {
 		return err
 	}
 	return errEra
+}
+
+// hasLostEnd reports whether the stream lacks the last message that was read, and returns its newest state.
+// One of several servers may be behind, or cut off. So the stream counts as old only after lagLooks, and
+// after a barrier, which needs a leader with a majority and with its whole log.
+func (r *reading) hasLostEnd(s *stream, state jetstream.StreamState, data *ReaderData) (bool, jetstream.StreamState, error) {
+	replicated := s.letters.CachedInfo().Config.Replicas > 1
+	for looks := 0; ; looks++ {
+		old, err := s.isOld(r.ctx, state, data.Read, data.ReadAt)
+		certain := !replicated || looks > lagLooks
+		if err != nil || !old || certain {
+			return old, state, err
+		}
+		if looks == lagLooks {
+			err = s.catchUp(r.ctx)
+		} else if !sleep(r.ctx, nil, readLater) {
+			err = r.ctx.Err()
+		}
+		if err == nil {
+			state, _, err = s.state(r.ctx)
+		}
+		if err != nil {
+			return false, state, err
+		}
+	}
 }
 
 // buryOld dead-letters the messages up to end that were pending when the stream lost its end. Offsets

@@ -26,8 +26,10 @@ type site struct {
 	server ownServer
 	nc     *nats.Conn // nil: it has not found it yet
 	js     jetstream.JetStream
-	// addresses are those to which nc has connected at first.
+	// addresses are those to which nc has connected at first, or "" for this node's server. With ordered, nc
+	// has tried them in their order, and otherwise at random.
 	addresses string
+	ordered   bool
 	// replicas is how many copies a stream gets that this node makes; see the constants.
 	replicas int
 	// backup is nil except on a standalone node with a shared database.
@@ -54,12 +56,14 @@ const (
 	beginEvery = 50 * time.Millisecond
 	// lookEvery is how often it looks whether the servers are where they were.
 	lookEvery = 2 * time.Second
+	// recheckEvery replaces lookEvery while the node does not reach the queue.
+	recheckEvery = time.Second
 )
 
 // host sees to this node's server, if it has one, and to its connection.
 func (q *Queue) host() {
 	every := cmp.Or(q.cfg.lookEvery, lookEvery)
-	for {
+	for checked := (time.Time{}); ; {
 		settled, err := q.settle()
 		if q.ctx.Err() != nil {
 			return
@@ -73,7 +77,12 @@ func (q *Queue) host() {
 			pause = min(every, time.Second)
 		case settled && q.here().layout.From == "": // else all nodes wait for the copy
 			pause = every
-			q.checkAvailable()
+		}
+		if pause != beginEvery || time.Since(checked) >= every {
+			if q.checkReach(err) != nil {
+				pause = min(pause, recheckEvery)
+			}
+			checked = time.Now()
 		}
 		t := time.NewTimer(pause)
 		select {
@@ -85,21 +94,6 @@ func (q *Queue) host() {
 		if t.Stop(); q.ctx.Err() != nil {
 			return
 		}
-	}
-}
-
-// checkAvailable opens the streams, also if this node has no senders, and reports a lasting failure.
-func (q *Queue) checkAvailable() {
-	err := q.notConnected(q.here().nc)
-	if err == nil {
-		_, err = q.open(q.ctx)
-	}
-	f := faultUnavailable
-	if err != nil && len(q.cfg.Servers) > 0 && remedyFor(err) != "" {
-		f.after = 3 * time.Second // no election will cure that
-	}
-	if q.ctx.Err() == nil {
-		q.problems.set(f, err)
 	}
 }
 
@@ -133,7 +127,9 @@ func (q *Queue) settle() (bool, error) {
 		return false, errExpired
 	case health.Lease != "":
 		return q.follow(full)
-	case now.nc != nil || !health.Ready: // it has begun, or will, or stops
+	case q.process == nil: // a cluster member that has not opened its metadata store yet
+		return false, nil
+	case now.nc != nil || health.State != "running": // it has begun, or will, or stops
 		return now.nc != nil, nil
 	case full:
 		q.triedStart.Store(true)
@@ -141,7 +137,7 @@ func (q *Queue) settle() (bool, error) {
 	}
 	err := q.startStandalone()
 	q.triedStart.Store(true)
-	if err != nil && !q.node.Health().Ready { // the node has ended meanwhile, and its database may be closed
+	if err != nil && q.node.Health().State != "running" { // the node has ended meanwhile, and its database may be closed
 		return false, nil //nolint:nilerr // it is no fault of the queue
 	}
 	return err == nil, err

@@ -3,6 +3,7 @@
 package mq
 
 import (
+	"cmp"
 	"context"
 	"embed"
 	"errors"
@@ -59,10 +60,23 @@ func Handler(q *Queue) http.Handler {
 	files, _ := fs.Sub(pageFiles, "page") // the folder is there, or this does not compile
 	mux.Handle("GET /", http.FileServerFS(files))
 	mux.HandleFunc("GET /overview", func(w http.ResponseWriter, r *http.Request) { admin.WriteJSON(w, q.overview(r.Context())) })
-	mux.HandleFunc("GET /dead", q.serveDead)
-	mux.HandleFunc("POST /again", func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "send again", q.retry) })
-	mux.HandleFunc("POST /away", func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "throw away", q.ThrowAway) })
+	mux.HandleFunc("GET /dead", q.withAdmin(q.serveDead))
+	mux.HandleFunc("POST /again", q.withAdmin(func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "send again", q.retry) }))
+	mux.HandleFunc("POST /away", q.withAdmin(func(w http.ResponseWriter, r *http.Request) { q.serveAct(w, r, "throw away", q.ThrowAway) }))
 	return mux
+}
+
+var errNoAdmin = errors.New("this node has no admin server, which checks permissions and asks the other nodes; call admin.Join")
+
+// withAdmin refuses requests on a node without an admin server.
+func (q *Queue) withAdmin(serve http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if admin.Of(q.node) == nil {
+			admin.WriteError(w, errNoAdmin)
+			return
+		}
+		serve(w, r)
+	}
 }
 
 // figures is what this node knows.
@@ -90,8 +104,12 @@ func (q *Queue) overview(ctx context.Context) Overview {
 	if o.Reader != "" && len(q.readings()) == missing {
 		return o
 	}
-	o.Status = Status{}
 	d := admin.Of(q.node)
+	if d == nil {
+		o.Trouble = cmp.Or(o.Trouble, errNoAdmin.Error())
+		return o
+	}
+	o.Status = Status{}
 	answers, err := d.AskAll(ctx, "queue", nil)
 	for _, a := range answers {
 		var there nodeStatus

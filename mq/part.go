@@ -103,7 +103,7 @@ func checkPorts(s *server.Server, cfg Config) error {
 	if err != nil || self.port == 0 {
 		return nil //nolint:nilerr // Node.Start reports a bad address
 	}
-	bind := self.local(cc.Listen)
+	bind := self.local(cc.Listen, &cfg)
 	remedy := fmt.Sprintf("the queue needs the node's port plus %d and plus %d; choose another port in -peers, or set mq.Config.RoutePort and ClientPort",
 		cfg.RoutePort, cfg.ClientPort)
 	for _, offset := range []int{cfg.RoutePort, cfg.ClientPort} {

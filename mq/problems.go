@@ -41,7 +41,10 @@ func (f fault) in(p partition) fault {
 }
 
 const (
-	faultLasts  = 15 * time.Second
+	faultLasts = 15 * time.Second
+	// refusalPatience replaces the delay of faultUnavailable for a refusal, which no election will cure.
+	refusalPatience = 3 * time.Second
+
 	checkServer = "check that a majority of the queue's servers runs and is reachable"
 	raiseLimit  = "raise mq.Config.MaxBytes and restart the nodes"
 )
@@ -78,12 +81,16 @@ var (
 // The error codes of the server that this package knows.
 const (
 	codeAccountResources = 10002
+	codeIncomplete       = 10004
 	codeNoPeers          = 10005 // the cluster has, or knows so far, too few servers for the replicas
+	codeUnavailable      = 10008
+	codeNotLeader        = 10009
 	codeMaxConsumers     = 10026
 	codeMaxStreams       = 10027
 	codeStorage          = 10047
 	codeNoCluster        = 10074
 	codeStoreFailed      = 10077
+	codeOffline          = 10118
 	codeNoLimits         = 10120
 	codeMaxAckPending    = 10121
 	codeMaxStreamBytes   = 10122
@@ -211,6 +218,11 @@ func (c consoleProblems) Problems() []Problem {
 func isRefused(err error, codes ...jetstream.ErrorCode) bool {
 	var refused *jetstream.APIError
 	return errors.As(err, &refused) && (len(codes) == 0 || slices.Contains(codes, refused.ErrorCode))
+}
+
+// isUnavailable reports whether the server has responded that it has no leader or no majority at the moment.
+func isUnavailable(err error) bool {
+	return isRefused(err, codeIncomplete, codeUnavailable, codeNotLeader, codeOffline)
 }
 
 // noRoom reports whether a stream has refused a message because it is full.

@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/internal/postman"
+	"github.com/troupe-go/troupe/internal/serving"
 	"github.com/troupe-go/troupe/internal/wallclock"
 	"github.com/troupe-go/troupe/orm"
 )
@@ -42,6 +43,9 @@ type Queue struct {
 	copied  uint64                      // host's: the cluster to which it has copied what an only server had
 	wake    chan struct{}               // holds a token when host should look now
 	joined  time.Time
+	reach   *serving.Check
+	// unavailable is host's: the last check of the queue has failed.
+	unavailable bool
 	// triedStart: the first start of a standalone node's server has succeeded or failed.
 	triedStart atomic.Bool
 	// inherited and hasOldBackup are host's; see inheritBackup.
@@ -87,6 +91,8 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 	}
 	cfg.clock = clustertime.Require(node)
 	q := &Queue{node: node, log: node.Logger(), cfg: cfg, disk: disk{dir: cfg.DataDir, marks: ballast.Marks{Low: leastDisk}}}
+	monitor, _ := troupe.Service[*serving.Monitor](node)
+	q.reach = monitor.Add(serving.Queue)
 	q.wake, q.joined = make(chan struct{}, 1), time.Now()
 	q.view.reading, q.comparing.running = make(chan struct{}, 1), make(chan struct{}, 1)
 	for p := range q.opening {

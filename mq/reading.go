@@ -108,7 +108,9 @@ func (r *reading) run() {
 		if r.ctx.Err() != nil {
 			return
 		}
-		if time.Since(logged) > time.Minute && !errors.Is(err, ErrNotReady) {
+		// begin logs an error if errShort is not from a server that is merely behind.
+		routine := errors.Is(err, ErrNotReady) || errors.Is(err, errShort) || errors.Is(err, errMoved)
+		if time.Since(logged) > time.Minute && !routine {
 			logged = time.Now()
 			r.q.log.Warn("mq: reader restarts", "err", err)
 		}
@@ -179,13 +181,18 @@ func (r *reading) current() *delivery {
 // well under the minute for which package orm keeps them.
 const redeliveryTime = 20 * time.Second
 
-// applySettings updates the streams from Config. A refusal does not stop delivery.
+// applySettings updates the streams from Config. A refusal does not stop delivery. An outage is
+// reported as faultUnavailable.
 func (r *reading) applySettings(ctx context.Context, s *stream) {
-	if err := s.applySettings(ctx); ctx.Err() == nil {
-		f := faultLimits.in(r.part)
-		if isRefused(err) || errors.Is(err, ErrConfig) {
-			f.after = 0
-		}
+	err := s.applySettings(ctx)
+	refused := isRefused(err) && !isUnavailable(err)
+	f := faultLimits.in(r.part)
+	switch {
+	case ctx.Err() != nil:
+	case refused || errors.Is(err, ErrConfig):
+		f.after = 0
+		r.q.problems.set(f, err)
+	case err == nil || remedyFor(err) != "":
 		r.q.problems.set(f, err)
 	}
 }
@@ -256,8 +263,8 @@ func (r *reading) follow(s *stream) error {
 // errMoved: the connection was replaced, or the servers have moved, see Layout.
 var errMoved = errors.New("the connection was replaced")
 
-// errShort: the stream has lost its end.
-var errShort = errors.New("the stream ends before what was read: its servers have an old copy")
+// errShort: the server that has responded is behind, or the stream has lost its end.
+var errShort = errors.New("a server reports that the stream ends before the last message that was read")
 
 func (r *reading) setDelivery(d *delivery) {
 	r.mu.Lock()

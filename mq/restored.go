@@ -67,7 +67,7 @@ func (s *stream) barrier(ctx context.Context, subject string) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	_, err := s.js.Publish(ctx, subject, nil)
-	if isRefused(err) {
+	if isRefused(err) && !isUnavailable(err) {
 		return nil
 	}
 	return err

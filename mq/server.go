@@ -42,20 +42,22 @@ func hostOf(name, addr string) (host, error) {
 // at returns the address of the port that is offset above the node's.
 func (h host) at(offset int) string { return net.JoinHostPort(h.ip, strconv.Itoa(h.port+offset)) }
 
-// local returns where this node's server listens: at the advertised address h if that belongs to
-// this machine, and otherwise, as behind NAT or a port mapping, where the node listens.
-func (h host) local(listen string) host {
-	if l, err := net.Listen("tcp", net.JoinHostPort(h.ip, "0")); err == nil {
-		_ = l.Close() // it was only a probe
+// local returns the address from which the ports of this node's server are derived: the node's listen address,
+// which differs from the advertised address h behind NAT or a port mapping. A server without credentials listens
+// only on loopback.
+func (h host) local(listen string, cfg *Config) host {
+	local, err := hostOf(h.name, listen)
+	if err != nil { // a custom transport has addresses of its own
 		return h
 	}
-	local, err := hostOf(h.name, listen)
-	if err != nil {
-		return h // a custom transport has addresses of its own
+	if cfg.Credentials == nil && !local.isLoopback() {
+		return h
 	}
 	local.ip, local.port = cmp.Or(local.ip, "0.0.0.0"), cmp.Or(local.port, h.port)
 	return local
 }
+
+func (h host) isLoopback() bool { return h.ip == "localhost" || net.ParseIP(h.ip).IsLoopback() }
 
 // hostsOf returns the nodes of those names, as far as this one knows where they are.
 func hostsOf(node *troupe.Node, names []string) ([]host, error) {
@@ -105,13 +107,10 @@ func startOnly(cfg *Config, log *slog.Logger) (*server.Server, error) {
 // startMember starts this node's server in a cluster. hosts are those of all servers, and listen is
 // the node's ClusterConfig.Listen.
 func startMember(cfg *Config, self host, listen string, hosts []host, l Layout, log *slog.Logger) (*server.Server, error) {
-	if ip := net.ParseIP(self.ip); cfg.Credentials == nil && self.ip != "localhost" && (ip == nil || !ip.IsLoopback()) {
+	if cfg.Credentials == nil && !self.isLoopback() {
 		return nil, errPlain
 	}
-	bind := self
-	if cfg.Credentials != nil {
-		bind = self.local(listen)
-	}
+	bind := self.local(listen, cfg)
 	o := &server.Options{ServerName: self.name, StoreDir: cfg.onlyFolder(), Host: bind.ip, Port: bind.port + cfg.ClientPort}
 	if bind != self {
 		o.ClientAdvertise = self.at(cfg.ClientPort)

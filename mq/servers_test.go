@@ -16,6 +16,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe/transport"
 )
 
 // configuredServer starts a server from the text of a configuration file, in which DIR is its folder.
@@ -50,7 +52,7 @@ func TestRefusalsAreReported(t *testing.T) {
 	for setting, w := range worlds {
 		require.True(t, assertSoon(func() bool { return strings.Contains(w.log.String(), "mq: queue unavailable") }), "%s: %s", setting, &w.log)
 		require.Contains(t, w.problem(faultUnavailable).Remedy, setting)
-		w.queue.checkAvailable()
+		require.Error(t, w.queue.checkAvailable())
 		require.Equal(t, 1, strings.Count(w.log.String(), "mq: queue unavailable"), "%s", &w.log)
 	}
 }
@@ -162,10 +164,13 @@ func TestSilentServer(t *testing.T) {
 	}
 }
 
-// TestBindAddress: a server listens where its node does if the advertised address is not this machine's.
+// TestBindAddress: a server listens where its node does.
 func TestBindAddress(t *testing.T) {
 	own, foreign := host{"n1", "127.0.0.1", 17000}, host{"n1", "192.0.2.1", 17000}
-	require.Equal(t, own, own.local(":7000"))
-	require.Equal(t, host{"n1", "0.0.0.0", 7000}, foreign.local(":7000"))
-	require.Equal(t, host{"n1", "127.0.0.1", 7000}, foreign.local("127.0.0.1:7000"))
+	secure, plain := &Config{Credentials: new(transport.Credentials)}, new(Config)
+	require.Equal(t, host{"n1", "0.0.0.0", 7000}, own.local(":7000", secure), "the node's name may resolve to a loopback address")
+	require.Equal(t, host{"n1", "0.0.0.0", 7000}, foreign.local(":7000", secure))
+	require.Equal(t, host{"n1", "127.0.0.1", 7000}, foreign.local("127.0.0.1:7000", secure))
+	require.Equal(t, host{"n1", "127.0.0.1", 7000}, own.local("127.0.0.1:7000", plain), "behind a port mapping")
+	require.Equal(t, own, own.local(":7000", plain), "a server without credentials stays on loopback")
 }

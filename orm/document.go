@@ -216,6 +216,7 @@ func (db *DB) load(ctx context.Context, typ *Type, owner Owner, key string, live
 	start := time.Now()
 	row, in, err := db.readFence(ctx, owner, typ.table, key, FirstToken(fence, db.loads.next(key)))
 	if err != nil {
+		db.trouble.loadFailed(err)
 		return nil, err
 	}
 	db.stats.add(CountLoads, 1)

@@ -47,7 +47,7 @@ func (s *identityStore) Read(ctx context.Context) (r identity.Record, err error)
 	if errors.Is(err, ErrSchema) {
 		return r, identity.ErrNoTable
 	}
-	if err == nil && len(rows) > 0 {
+	if err == nil && len(rows) > 0 && rows[0].Key == identity.Key {
 		err = decodeRecord(rows[0].Data, &r)
 	}
 	return r, err
@@ -63,14 +63,20 @@ func decodeRecord(data []byte, r *identity.Record) error {
 	return nil
 }
 
-func (s *identityStore) Swap(ctx context.Context, was, next identity.Record) (bool, error) {
-	// A load of generation 0 is durable, and makes the saves of all earlier loads fail.
-	row, err := s.db.store.LoadFence(ctx, s.table, identity.Key, FirstToken(Fence{}, 1))
-	if errors.Is(err, ErrSchema) { // a store may need Migrate in each process before it writes
-		if err = s.Create(ctx); err == nil {
-			row, err = s.db.store.LoadFence(ctx, s.table, identity.Key, FirstToken(Fence{}, 1))
-		}
+// loadFence loads a row with generation 0. That is durable, and makes the saves of all earlier loads fail.
+func (s *identityStore) loadFence(ctx context.Context, key string) (Row, error) {
+	row, err := s.db.store.LoadFence(ctx, s.table, key, FirstToken(Fence{}, 1))
+	if !errors.Is(err, ErrSchema) {
+		return row, err
 	}
+	if err := s.Create(ctx); err != nil { // a store may need Migrate in each process before it writes
+		return Row{}, err
+	}
+	return s.db.store.LoadFence(ctx, s.table, key, FirstToken(Fence{}, 1))
+}
+
+func (s *identityStore) Swap(ctx context.Context, was, next identity.Record) (bool, error) {
+	row, err := s.loadFence(ctx, identity.Key)
 	if err != nil {
 		return false, err
 	}

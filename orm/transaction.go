@@ -246,12 +246,16 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 			return now, err
 		}
 		db.stats.add(CountRetries, 1)
-		if pause == db.cfg.RetryMin {
+		first := pause == db.cfg.RetryMin
+		switch {
+		case first && locked(err): // the lock is usually that of the transaction's own commit
+			db.log.Info("orm: waiting for the outcome of a slow commit", "owner", p.unit.key)
+		case first:
 			db.log.Error("orm: cannot resolve a transaction, retrying", "owner", p.unit.key, "err", err)
-		} else if locked(err) || db.takesOthers() { // one locked row is not an outage
+		case locked(err) || db.takesOthers(): // one locked row is not an outage
 			endOutage()
 			down = false
-		} else if !down {
+		case !down:
 			endOutage, down = db.trouble.begin(), true
 		}
 		sleepUntil(ctx.Done(), pause)

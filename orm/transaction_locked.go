@@ -52,9 +52,6 @@ func (p *participant) awaitUnlessLocked(ctx context.Context, done <-chan struct{
 	return fmt.Errorf("save %s: %w", p.unit.key, ErrLocked)
 }
 
-// lockCheckKey is the key of a row that does not exist. The key of an actor has a slash.
-const lockCheckKey = "troupe:lock-check"
-
 // CheckLocks implements txn.Participant. It sends the writes together with one that is always fenced, so
 // the database takes the locks of a commit and then applies nothing.
 func (p *participant) CheckLocks(ctx context.Context, writes []byte) error {
@@ -63,8 +60,7 @@ func (p *participant) CheckLocks(ctx context.Context, writes []byte) error {
 	if err != nil {
 		return err
 	}
-	table := group[0].Table
-	group = append(group, Write{Table: table, Key: lockCheckKey, Token: Token{Generation: maxTokenPart}, Index: table.ZeroIndex()})
+	group = append(group, fencedWrite(group[0].Table))
 	_, err = db.queueTransaction(ctx, group, &db.txQueue, &db.txQueue.retries)
 	if errors.Is(err, errGroupFenced) {
 		return nil

@@ -4,8 +4,10 @@ package orm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -20,6 +22,10 @@ const troubleAfter = 2 * time.Second
 
 // trouble knows since when nothing could be saved.
 type trouble struct {
+	// suspected is set from a failed load or probe until a probe succeeds. A store that is not shared gets
+	// probes only then.
+	suspected atomic.Bool
+
 	mu     sync.Mutex
 	next   int
 	begun  map[int]time.Time // of the commits that go on, tries included
@@ -48,6 +54,13 @@ func (t *trouble) answered() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.answer = time.Now()
+}
+
+// loadFailed notes an error of a load.
+func (t *trouble) loadFailed(err error) {
+	if !errors.Is(err, ErrFenced) && !permanent(err) {
+		t.suspected.Store(true)
+	}
 }
 
 func (t *trouble) since(now time.Time) time.Time {

@@ -15,8 +15,13 @@ import (
 	"github.com/troupe-go/troupe/internal/identity"
 )
 
-// isAlive is true also without a quorum, because a restart would not help the node.
-func isAlive(h troupe.Health) bool { return h.Error == "" }
+// isAlive is false if the node has stopped serving for good. It is true without a quorum, a database or a queue,
+// because a restart would not help the node. It is also true after a handover, because the platform is about to
+// stop that process, which otherwise serves again when its successor ends.
+func (s *Server) isAlive(h troupe.Health) bool {
+	superseded := h.Superseded != "" && !s.handover.isRetired()
+	return h.Error == "" && !superseded
+}
 
 func isReady(h troupe.Health) bool { return h.Ready }
 
@@ -54,7 +59,13 @@ func (s *Server) servePublicHealth(w http.ResponseWriter, r *http.Request) bool 
 		return false
 	}
 	h := s.health()
-	writeStatus(w, path == "/health" && isAlive(h) || isReady(h))
+	// Some platforms restart a server that fails their only check, which would lose its unsaved changes.
+	waitsAlone := h.Unable != "" && s.cfg.Node.Cluster == nil && s.ready.Load()
+	if path == "/health" {
+		writeStatus(w, s.isAlive(h))
+	} else {
+		writeStatus(w, isReady(h) || waitsAlone)
+	}
 	return true
 }
 

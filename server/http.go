@@ -162,7 +162,7 @@ func (s *Server) addAdminRoutes() {
 	s.HandleAdmin("/admin/", pages)
 	s.publicAdmin.Handle("/admin/", pages) // without the routes of HandleAdmin, which have no authentication
 	s.HandleAdmin("GET /{$}", http.RedirectHandler("admin/", http.StatusFound))
-	s.HandleAdmin("GET /health", s.healthHandler(isAlive))
+	s.HandleAdmin("GET /health", s.healthHandler(s.isAlive))
 	s.HandleAdmin("GET /ready", s.healthHandler(isReady))
 }
 

@@ -17,6 +17,9 @@ import (
 // database of another cluster. It knows only the node's directory and what other nodes report.
 // Node.Start has the Raft state, and decides the remaining cases.
 func (s *Server) checkOwner(ctx context.Context, db identity.Database) error {
+	if db.Shared() && db.CheckWritable(ctx) != nil { // a standby may have an outdated owner
+		return nil //nolint:nilerr // the migration or Node.Start reports it
+	}
 	record, err := identity.Read(ctx, db)
 	if err != nil {
 		return nil //nolint:nilerr // the migration reports a failing database, with the store's remedies

@@ -94,7 +94,11 @@ func (s *Server) checkNodes(ctx context.Context) (reasons []string) {
 }
 
 func (s *Server) answerRestartQuery(ctx context.Context, _ admin.Question) (any, error) {
-	if !s.ready.Load() || !s.node.Health().Ready {
+	health := s.node.Health()
+	if health.Unable != "" {
+		return nil, errors.New(health.Unable)
+	}
+	if !s.ready.Load() || !health.Ready {
 		return nil, errors.New("the node is not ready")
 	}
 	if queue, ok := Shared[restartChecker](s); ok {

@@ -38,6 +38,8 @@ var Exceptions = map[string]Exception{
 	"orm: save failed, retrying":                           cannotSave,
 	"orm: writing fences failed, retrying":                 cannotSave,
 
+	"troupe: node cannot read and write its database": {Rule: "unable", Reason: "the finding lasts until a check succeeds"},
+
 	"orm: database is behind, refusing loads":          {Rule: "unsaved", Reason: "loads resume when the database has caught up"},
 	"orm: cannot resolve a transaction, retrying":      {Rule: "doubt", Reason: "the finding lasts until the outcome is known"},
 	"history: expiry failed, retrying":                 {Rule: "history-expiry", Reason: "the finding lasts until an attempt succeeds"},
@@ -86,6 +88,8 @@ var Losses = map[string]string{
 	"orm: cannot send a durable message of OnActivate":                      "correct the cause, and repeat the effect of the message",
 	"orm: durable handler failed after saving, message counts as processed": "check whether the effect of the message is complete",
 	"jobs: dropping an open job whose document is missing":                  "check which actors the job has changed before you start another",
+
+	"troupe: database has gone back in time, later changes are lost": "",
 
 	"account: database was restored from a backup, erased accounts may exist again":    "",
 	"mq: database was restored from a backup, queue repaired":                          "",

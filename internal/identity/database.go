@@ -3,6 +3,7 @@
 package identity
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"reflect"
@@ -31,6 +32,12 @@ type Database interface {
 	// Swap replaces was with next, and reports false if another writer has interfered. The zero
 	// Record stands for none.
 	Swap(ctx context.Context, was, next Record) (bool, error)
+	// CheckWritable fails on a server that accepts no writes, such as a standby. It changes nothing.
+	CheckWritable(ctx context.Context) error
+	// CheckTables is CheckWritable for each document table of a shared store.
+	CheckTables(ctx context.Context) error
+	// Probe reads and writes a large row of this node in the Table.
+	Probe(ctx context.Context, node string) error
 	// Scan returns the first page of each document table, by name.
 	Scan(ctx context.Context) (map[string]Page, error)
 	// Indexes returns a text that changes with the indexed fields of the documents.
@@ -73,6 +80,27 @@ func prepare(ctx context.Context, db Database) (Record, error) {
 		return r, err
 	}
 	return db.Read(ctx)
+}
+
+// confirm returns verdict, unless that is a refusal and the record r may be from a standby, which can lag.
+func confirm(ctx context.Context, db Database, r Record, verdict error) error {
+	if !IsRefusal(verdict) {
+		return verdict
+	}
+	return cmp.Or(isFromPrimary(ctx, db, r), verdict)
+}
+
+// isFromPrimary returns nil if the server accepts writes, and still has the owner of r.
+func isFromPrimary(ctx context.Context, db Database, r Record) error {
+	if err := db.CheckWritable(ctx); err != nil {
+		return err
+	}
+	now, err := db.Read(ctx)
+	sameOwner := now.ID == r.ID && now.Newest() == r.Newest()
+	if err == nil && !sameOwner {
+		return errChanged
+	}
+	return err
 }
 
 var errChanged = errors.New("another process has changed the owner of the database")

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -35,9 +36,13 @@ type Guard struct {
 	// Cluster and Node are names.
 	Cluster, Node string
 	Roles         []string
+	Logger        *slog.Logger
 
 	own  Cluster
 	last Record // as last read or written
+	// newest is the last heartbeat of this cluster that the database has had. reported is the newest at the
+	// time of the last report that the database has gone back.
+	newest, reported Record
 	// stray is a record of this cluster that the Raft log does not explain. It was first seen at strayAt.
 	stray   Record
 	strayAt time.Time
@@ -64,7 +69,7 @@ func (g *Guard) Claim(ctx context.Context, log Log) error {
 			if errors.Is(err, context.Canceled) {
 				cause = err
 			}
-			return fmt.Errorf("check the owner of the database: %w", cause)
+			return fmt.Errorf("check the database: %w", cause)
 		}
 	}
 }
@@ -85,6 +90,9 @@ func (g *Guard) tryClaim(ctx context.Context, log Log) error {
 	if err := g.own.Check(r); err != nil {
 		return err
 	}
+	if err := g.DB.CheckTables(ctx); err != nil {
+		return err
+	}
 	if r.Lease.isHeld() && g.standalone.observe(r) < stoppedAfter {
 		return errors.New("a standalone node is using it; stop that node first, or correct -db")
 	}
@@ -95,11 +103,17 @@ func (g *Guard) tryClaim(ctx context.Context, log Log) error {
 	case !current && r.Heartbeat != "":
 		err = g.verifyBackup(ctx, log, r)
 	}
+	if current {
+		g.newest = r
+	}
 	if err == nil && (len(scoped) == 0 || scoped[len(scoped)-1].Generation != g.own.Generation) {
 		err = g.propose(ctx, log, r)
 	}
 	if err == nil && !current {
 		err = g.beat(ctx, log, r)
+	}
+	if err == nil {
+		err = g.DB.Probe(ctx, g.Node)
 	}
 	if err != nil {
 		return err
@@ -177,7 +191,8 @@ func (g *Guard) noteStray(ctx context.Context, r Record) error {
 	if err := g.unchanged(ctx, r); err != nil { // a slow node may have compared an outdated record
 		return err
 	}
-	if r.ID == g.stray.ID && r.Index > g.stray.Index && time.Since(g.strayAt) < 2*Silence {
+	advances := r.ID == g.stray.ID && r.Index > g.stray.Index && time.Since(g.strayAt) < 2*Silence
+	if advances && !r.precedes(g.newest) { // a replica that replays its log shows this cluster's own heartbeats again
 		return refuse("the database is in use by %v, and this node belongs to a separate copy, %v; %s", r, g.own, remedies)
 	}
 	if !r.Same(g.stray) {
@@ -202,8 +217,15 @@ func (g *Guard) Check(ctx context.Context, log Log) error {
 	if err != nil {
 		return err
 	}
+	return confirm(ctx, g.DB, r, g.check(ctx, log, r))
+}
+
+func (g *Guard) check(ctx context.Context, log Log, r Record) error {
 	// A missing record is not written again: the row would collide with a restore in progress.
 	if err := g.own.Check(r); err != nil || log == nil || r.ID == "" || !g.DB.Shared() {
+		return err
+	}
+	if err := g.reportIfOlder(ctx, r); err != nil {
 		return err
 	}
 	due := r.Same(g.last)
@@ -215,6 +237,9 @@ func (g *Guard) Check(ctx context.Context, log Log) error {
 	}
 	if g.isCurrent(log, r) {
 		g.stray = Record{}
+		if r.Index > g.newest.Index {
+			g.newest = r
+		}
 	} else if err := g.noteStray(ctx, r); err != nil || time.Since(g.strayAt) < Silence {
 		return err
 	}
@@ -222,6 +247,29 @@ func (g *Guard) Check(ctx context.Context, log Log) error {
 		return nil
 	}
 	return g.beat(ctx, log, r)
+}
+
+// reportIfOlder logs an error, once, if the database has lost a heartbeat that this node has seen in it.
+func (g *Guard) reportIfOlder(ctx context.Context, r Record) error {
+	if !r.precedes(g.newest) || g.reported.Same(g.newest) {
+		return nil
+	}
+	if err := g.DB.CheckWritable(ctx); err != nil { // a standby may still catch up
+		return err
+	}
+	if err := g.unchanged(ctx, r); err != nil {
+		return err
+	}
+	g.reported = g.newest
+	logGoneBack(g.Logger, r.At, g.newest.At)
+	return nil
+}
+
+// logGoneBack reports lost commits. The times are those of two heartbeats, in milliseconds since 1970.
+func logGoneBack(log *slog.Logger, to, from int64) {
+	format := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
+	log.Error("troupe: database has gone back in time, later changes are lost", "to", format(to), "from", format(from),
+		"remedy", "check which players have lost progress since then; use synchronous replication, and stop all nodes before a restore")
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

@@ -107,6 +107,8 @@ type Record struct {
 	// Heartbeat is random, and Index is its position in the Raft log. Both are zero after Reserve.
 	Heartbeat string `json:"heartbeat,omitempty"`
 	Index     uint64 `json:"index,omitempty"`
+	// At is the time of the heartbeat by the writer's clock, in milliseconds since 1970. Older versions omit it.
+	At int64 `json:"at,omitempty"`
 	// Noted is the generation in the row that recover and adopt write in all versions.
 	Noted uint64 `json:"-"`
 	// Lease is set if a standalone node has written the record. The other stored fields are then zero.
@@ -123,6 +125,13 @@ func (r Record) MayRun() bool { return r.Heartbeat != "" || r.Lease.isHeld() }
 
 // Same reports whether both records stem from one write of a cluster, or both from none.
 func (r Record) Same(other Record) bool { return r.ID == other.ID && r.Heartbeat == other.Heartbeat }
+
+// precedes reports whether r is an earlier heartbeat of the cluster that wrote other. A cluster on copies of its
+// disks can write a lower index too, but only after Silence. The comparison allows for clocks that differ by half of that.
+func (r Record) precedes(other Record) bool {
+	earlierIndex := r.ID == other.ID && r.Index < other.Index
+	return earlierIndex && r.At != 0 && r.At < other.At+(Silence/2).Milliseconds()
+}
 
 // Newest returns the generation that owns the database, or 0.
 func (r Record) Newest() uint64 { return max(r.Generation, r.Noted) }

@@ -145,7 +145,10 @@ func TestDatabaseOutage(t *testing.T) {
 	inProduction(t, false, func(t *testing.T, production *site, live *database) {
 		live.Down.Store(true)
 		time.Sleep(3 * identity.Silence)
-		require.True(t, production.node.Health().Ready)
+		health := production.node.Health()
+		require.False(t, health.Ready)
+		require.Contains(t, health.Unable, storetest.ErrDown.Error())
+		require.Empty(t, health.Superseded)
 		live.Down.Store(false)
 		production.requireServing(true)
 		live.Down.Store(true)

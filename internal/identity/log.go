@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
@@ -114,7 +115,7 @@ func (g *Guard) isCurrent(log Log, r Record) bool {
 
 // beat replaces the record was with a new heartbeat.
 func (g *Guard) beat(ctx context.Context, log Log, was Record) (err error) {
-	next := Record{Cluster: g.own, Node: g.Node, Heartbeat: randomID()}
+	next := Record{Cluster: g.own, Node: g.Node, Heartbeat: randomID(), At: time.Now().UnixMilli()}
 	next.Index, err = log.Put(ctx, g.heartbeatKey(g.Node), []byte(next.Heartbeat+" "+was.Heartbeat), false)
 	if err != nil {
 		return err
@@ -122,7 +123,7 @@ func (g *Guard) beat(ctx context.Context, log Log, was Record) (err error) {
 	if err := swap(ctx, g.DB, was, next); err != nil {
 		return err
 	}
-	g.last = next
+	g.last, g.newest = next, next
 	return nil
 }
 

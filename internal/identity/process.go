@@ -131,6 +131,7 @@ func (p *Process) Renew(log *slog.Logger, lost func(error)) {
 func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) error {
 	tick := time.NewTicker(checkEvery)
 	defer tick.Stop()
+	var stored int64 // see check
 	for written := time.Now(); ; {
 		select {
 		case <-tick.C:
@@ -139,7 +140,7 @@ func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) erro
 		}
 		began := time.Now()
 		due := began.Sub(written) > beatEvery-checkEvery/2
-		err := p.check(ctx, db, due)
+		err := p.check(ctx, db, due, &stored, log)
 		switch {
 		case IsRefusal(err), errors.Is(err, ErrReplaced):
 			return err
@@ -153,8 +154,9 @@ func (p *Process) renew(ctx context.Context, db Database, log *slog.Logger) erro
 	}
 }
 
-// check reads the row, and writes a heartbeat if beat is set.
-func (p *Process) check(ctx context.Context, db Database, beat bool) error {
+// check reads the row, and writes a heartbeat if beat is set. stored is at most the Lease.Until of the last heartbeat that
+// the database has confirmed.
+func (p *Process) check(ctx context.Context, db Database, beat bool, stored *int64, log *slog.Logger) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	r, err := db.Read(ctx)
@@ -162,15 +164,17 @@ func (p *Process) check(ctx context.Context, db Database, beat bool) error {
 		return err
 	}
 	if err := (Cluster{}).Check(r); err != nil {
-		return err
+		return confirm(ctx, db, r, err)
 	}
-	switch {
-	case r.Lease == nil: // it is not written again: the row would collide with a restore in progress
+	if r.Lease == nil { // it is not written again: the row would collide with a restore in progress
 		p.ceiling.Store(p.nextCeiling())
 		return nil
+	}
+	next := *r.Lease
+	switch {
 	case r.Lease.Holder != p.id && r.Lease.Term < p.term.Load():
 		// A failover or a restore has brought back the lease of a predecessor.
-		return p.beat(ctx, db, r, Lease{Indexes: db.Indexes()})
+		next, beat = Lease{Indexes: db.Indexes()}, true
 	case r.Lease.Holder != p.id:
 		return ErrReplaced
 	case r.Lease.Successor != "" && p.OnAsked != nil:
@@ -179,7 +183,16 @@ func (p *Process) check(ctx context.Context, db Database, beat bool) error {
 	if !beat {
 		return nil
 	}
-	return p.beat(ctx, db, r, *r.Lease)
+	until := p.nextCeiling() + idMargin.Milliseconds()
+	if err := p.beat(ctx, db, r, next); err != nil {
+		return err
+	}
+	if r.Lease.Until < *stored {
+		ahead := (leaseTime + idMargin).Milliseconds()
+		logGoneBack(log, r.Lease.Until-ahead, *stored-ahead)
+	}
+	*stored = until
+	return nil
 }
 
 func (p *Process) nextCeiling() int64 {

@@ -95,7 +95,7 @@ func (p *Process) Acquire(ctx context.Context, db Database, log *slog.Logger) er
 		case err == nil, errors.Is(err, errChanged):
 			responded = time.Now()
 		case !s.waiting && time.Since(responded) > requestTimeout:
-			return fmt.Errorf("check the owner of the database: %w", err)
+			return fmt.Errorf("check the database: %w", err)
 		default: // the holder may be unable to write too
 			s.watcher.since = time.Time{}
 		}
@@ -112,7 +112,7 @@ func (s *successor) interrupted(cause error) error {
 	if s.waiting {
 		return fmt.Errorf("%w: %w; stop that node, or correct the database's address", ErrWaiting, cause)
 	}
-	return fmt.Errorf("check the owner of the database: %w", cause)
+	return fmt.Errorf("check the database: %w", cause)
 }
 
 // successor is one call of Acquire.
@@ -123,6 +123,8 @@ type successor struct {
 	watcher watcher
 	older   olderVersion
 	waiting bool
+	// canWrite reports that Database.CheckTables has succeeded.
+	canWrite bool
 	// probed is when the successor last rewrote the row because the holder was silent.
 	probed time.Time
 }
@@ -131,6 +133,12 @@ type successor struct {
 func (s *successor) step(ctx context.Context) (done bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+	if !s.canWrite { // a process on a standby must not wait as a successor, which counts as ready
+		if err := s.db.CheckTables(ctx); err != nil {
+			return false, err
+		}
+		s.canWrite = true
+	}
 	r, err := s.db.Read(ctx)
 	if errors.Is(err, ErrNoTable) {
 		r, err = s.create(ctx, r)

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -85,12 +87,31 @@ type site struct {
 	dir  string
 	old  bool // behave like a version without identities
 	node *troupe.Node
+	logs errorLines
+}
+
+// errorLines collects the logged errors of a node.
+type errorLines struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *errorLines) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(p)
+}
+
+func (l *errorLines) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
 }
 
 func newSite(t *testing.T) *site { return &site{t: t, dir: t.TempDir()} }
 
 func (s *site) config() troupe.Config {
-	cfg := troupe.Config{Name: "n1", Logger: slog.New(slog.DiscardHandler)}
+	cfg := troupe.Config{Name: "n1", Logger: slog.New(slog.NewTextHandler(&s.logs, &slog.HandlerOptions{Level: slog.LevelError}))}
 	if s.dir != "" {
 		begin := time.Now()
 		cfg.Cluster = &troupe.ClusterConfig{

@@ -6,6 +6,7 @@ package storetest
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/troupe-go/troupe/orm"
@@ -23,6 +24,10 @@ type Shared struct {
 	*ormtest.Memory
 	// Down makes all requests fail, and ReadOnly those that write.
 	Down, ReadOnly atomic.Bool
+	// MaxBytes, unless it is zero, makes a save of a larger document hang, as on a path that drops large packets.
+	MaxBytes atomic.Int64
+	// Standby, unless it is nil, answers Find in place of the database.
+	Standby atomic.Pointer[ormtest.Memory]
 }
 
 // New returns a connection to a new database.
@@ -54,6 +59,12 @@ func (s *Shared) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 	if err := s.fault(true); err != nil {
 		return nil, err
 	}
+	limit := s.MaxBytes.Load()
+	tooLarge := func(w orm.Write) bool { return limit > 0 && int64(len(w.Data)) > limit }
+	if slices.ContainsFunc(slices.Concat(groups...), tooLarge) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
 	return s.Memory.Save(ctx, groups)
 }
 
@@ -61,6 +72,9 @@ func (s *Shared) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, e
 func (s *Shared) Find(ctx context.Context, t *orm.Table, q orm.Query) ([]orm.Row, error) {
 	if err := s.fault(false); err != nil {
 		return nil, err
+	}
+	if standby := s.Standby.Load(); standby != nil {
+		return standby.Find(ctx, t, q)
 	}
 	return s.Memory.Find(ctx, t, q)
 }
