@@ -125,7 +125,7 @@ ci: ci-static ci-tests ci-servers ci-faults ## the full suite; its four stages c
 ci-static: node-modules static lint-slow api old-modules vet
 ci-tests: node-modules test-all test-386 bench-once
 ci-servers: node-modules databases web proxies
-ci-faults: node-modules model drill proof fuzz race
+ci-faults: node-modules model drill proof hosts fuzz race
 
 .PHONY: old-modules
 old-modules: ## compile the modules of all released commits against the current root module
@@ -199,6 +199,10 @@ proof: ## two minutes of real faults of all classes, and three mutants
 		-faults kill,stop-three-ttl,isolate,lose-quorum -seed 1 -json
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; go run ./chaos -duration 1m -faults all -seed 11 -json
 	@go run ./chaos/mutants -fast
+
+.PHONY: hosts
+hosts: ## a cluster on hosts in network namespaces: database failovers, firewalls and outdated DNS; needs root
+	@$(TEST) $(TESTFLAGS) ./chaos/hosts -hosts
 
 # Longer checks and measurements, run by hand.
 

@@ -4,12 +4,15 @@ package gate
 
 import (
 	"context"
+	"io"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/internal/serving"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
@@ -66,5 +69,35 @@ func TestClusterWithoutAQuorum(t *testing.T) {
 		_, err := c.Call(t.Context(), 1, encodedText("hello"))
 		require.NoError(t, err)
 		require.Equal(t, client.Stats{Connects: 1}, c.Stats())
+	})
+}
+
+func TestGateOfAnUnableNodeGetsNoLogins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := startCluster(t)
+		requireOpen := func(want ...string) {
+			t.Helper()
+			time.Sleep(serving.DatabasePatience + 2*infoInterval)
+			for _, joined := range w.joins {
+				gates, err := joined.Gates(t.Context())
+				require.NoError(t, err)
+				var open []string
+				for _, g := range gates {
+					if !g.Draining {
+						open = append(open, g.Name)
+					}
+				}
+				require.ElementsMatch(t, want, open)
+			}
+		}
+		fail := func(node int) {
+			monitor, _ := troupe.Service[*serving.Monitor](w.c.Node(node))
+			monitor.Add(serving.Database).End(io.EOF)
+		}
+		fail(1)
+		requireOpen("n0", "n2")
+		fail(0)
+		fail(2)
+		requireOpen("n0", "n1", "n2") // no gate is better than another
 	})
 }

@@ -4,12 +4,16 @@ package mq
 
 import (
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/proctest"
 )
 
 // TestPage: the page and its figures; a dead letter is sent again and thrown away by whoever
@@ -56,4 +60,19 @@ func TestPage(t *testing.T) {
 	require.Equal(t, http.StatusOK, ask("POST", "away", `{"number": 2}`, nil))
 	require.Equal(t, http.StatusOK, ask("GET", "dead", "", &dead))
 	require.Empty(t, dead)
+}
+
+func TestPageWithoutAnAdminServer(t *testing.T) {
+	t.Parallel()
+	node, err := troupe.New(troupe.Config{Logger: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	queue, err := Join(node, Config{Servers: []string{"nats://" + proctest.Addr(freePorts(t, 1)[0])}, ServersSync: true})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, queue.Stop(t.Context())) }()
+	for path, want := range map[string]string{"GET /overview": `"trouble"`, "GET /dead": "admin.Join", "POST /again": "admin.Join"} {
+		method, target, _ := strings.Cut(path, " ")
+		response := httptest.NewRecorder()
+		Handler(queue).ServeHTTP(response, httptest.NewRequest(method, target, nil))
+		require.Contains(t, response.Body.String(), want, path)
+	}
 }

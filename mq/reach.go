@@ -112,6 +112,10 @@ func (q *Queue) changeServer(at site, err error) bool {
 		return false
 	}
 	others := q.otherServers(at)
+	knowsOnlyByDiscovery := len(q.cfg.Servers) == 1 && len(at.nc.DiscoveredServers()) > 0
+	if knowsOnlyByDiscovery && at.nc.IsConnected() && remedyFor(err) == "" {
+		_ = at.nc.ForceReconnect() // the client takes the next server; the next check shows the result
+	}
 	for i, address := range others {
 		if !q.works(site{addresses: address}) {
 			continue

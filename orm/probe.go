@@ -43,6 +43,9 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 	}
 	for _, t := range s.db.sortedTables() {
 		_, err := s.db.store.Save(WithNoLockWait(ctx), []Group{{fencedWrite(t)}})
+		if errors.Is(err, ErrRefused) {
+			err = fmt.Errorf("%w; %w", err, identity.ErrForbidden)
+		}
 		if err != nil && !locked(err) {
 			return fmt.Errorf("this node cannot write the documents %q: %w", t.Name, err)
 		}

@@ -18,6 +18,9 @@ const (
 // ErrNoTable reports that the database has no Table.
 var ErrNoTable = errors.New("the database has no table " + Table)
 
+// ErrForbidden reports that the database permanently refuses the node's writes to a table.
+var ErrForbidden = errors.New("check the privileges of the database role")
+
 // ErrClosed reports that the Database has been closed.
 var ErrClosed = errors.New("the database is closed")
 

@@ -54,12 +54,12 @@ type Guard struct {
 func IsRefusal(err error) bool { return errors.As(err, new(*RefusalError)) }
 
 // Claim makes sure that the database belongs to the node's cluster, and records that if it has no
-// owner. It retries until ctx ends, except after a refusal or ErrNoTable.
+// owner. It retries until ctx ends, except after a refusal, ErrNoTable or ErrForbidden.
 func (g *Guard) Claim(ctx context.Context, log Log) error {
 	var cause error
 	for pause := time.Millisecond; ; pause = min(2*pause, maxRetryPause) {
 		err := g.tryClaim(ctx, log)
-		if err == nil || IsRefusal(err) || errors.Is(err, ErrNoTable) {
+		if err == nil || IsRefusal(err) || errors.Is(err, ErrNoTable) || errors.Is(err, ErrForbidden) {
 			return err
 		}
 		if cause == nil || ctx.Err() == nil {
@@ -268,8 +268,9 @@ func (g *Guard) reportIfOlder(ctx context.Context, r Record) error {
 // logGoneBack reports lost commits. The times are those of two heartbeats, in milliseconds since 1970.
 func logGoneBack(log *slog.Logger, to, from int64) {
 	format := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339) }
-	log.Error("troupe: database has gone back in time, later changes are lost", "to", format(to), "from", format(from),
-		"remedy", "check which players have lost progress since then; use synchronous replication, and stop all nodes before a restore")
+	log.Error("troupe: database has gone back in time, later changes are lost", "to", format(to),
+		"why", fmt.Sprintf("it has the state of %s, but has had that of %s", format(to), format(from)),
+		"remedy", "check which players have lost progress since that state; use synchronous replication, and stop all nodes before a restore")
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

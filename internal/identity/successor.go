@@ -92,6 +92,8 @@ func (p *Process) Acquire(ctx context.Context, db Database, log *slog.Logger) er
 			return nil
 		case IsRefusal(err), errors.Is(err, ErrNoTable), errors.Is(err, ErrClosed):
 			return err
+		case errors.Is(err, ErrForbidden):
+			return fmt.Errorf("check the database: %w", err)
 		case err == nil, errors.Is(err, errChanged):
 			responded = time.Now()
 		case !s.waiting && time.Since(responded) > requestTimeout:

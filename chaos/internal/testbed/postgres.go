@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -25,8 +26,12 @@ const DatabasePort = 18300
 var ErrNoPostgres = errors.New("no PostgreSQL server is installed: initdb is neither in PATH nor in /usr/lib/postgresql/*/bin, or there is no user postgres")
 
 // PostgresURL returns the URL of the server of StartPostgres.
-func PostgresURL() string {
-	return fmt.Sprintf("postgres://postgres@%s:%d/postgres?sslmode=disable", DatabaseIP(), DatabasePort)
+func PostgresURL() string { return PostgresURLOf(DatabaseIP()) }
+
+// PostgresURLOf returns a URL with other hosts, such as DriverIP for the server of StartStandby.
+func PostgresURLOf(hosts ...string) string {
+	port := ":" + strconv.Itoa(DatabasePort)
+	return "postgres://postgres@" + strings.Join(hosts, port+",") + port + "/postgres?sslmode=disable"
 }
 
 // StartPostgres starts a PostgreSQL server with its files in Dir, and waits until it responds. The
@@ -41,15 +46,36 @@ func (b *Bed) StartPostgres(ctx context.Context, log string) (*proctest.Process,
 			return nil, err
 		}
 	}
+	return b.run(ctx, pg, DatabaseIP(), log)
+}
+
+// StandbyName is the application_name of the server of StartStandby.
+const StandbyName = "standby"
+
+// StartStandby starts a streaming replica of the server of StartPostgres, at DriverIP. Call it once, inside Enter.
+func (b *Bed) StartStandby(ctx context.Context, log string) (*proctest.Process, error) {
+	pg, err := findPostgres(filepath.Join(b.Dir, StandbyName))
+	if err != nil {
+		return nil, err
+	}
+	source := fmt.Sprintf("host=%s port=%d user=postgres application_name=%s", DatabaseIP(), DatabasePort, StandbyName)
+	if err := pg.create(ctx, "pg_basebackup", "-D", "data", "-N", "-c", "fast", "-R", "-d", source); err != nil {
+		return nil, err
+	}
+	return b.run(ctx, pg, DriverIP(), log)
+}
+
+// run starts a server that listens at ip, and waits until it responds.
+func (b *Bed) run(ctx context.Context, pg *postgres, ip, log string) (*proctest.Process, error) {
 	port := strconv.Itoa(DatabasePort)
 	for range 20 { // the children of a killed server may hold its shared memory for a moment
-		p, err := b.Start(pg.command(ctx, "postgres", "-D", "data", "-p", port, "-k", pg.dir, "-c", "listen_addresses="+DatabaseIP(),
+		p, err := b.Start(pg.command(ctx, "postgres", "-D", "data", "-p", port, "-k", pg.dir, "-c", "listen_addresses="+ip,
 			"-c", "shared_buffers=64MB", "-c", "max_connections=600", "-c", "max_wal_size=256MB"), log)
 		if err != nil {
 			return nil, err
 		}
 		for try := 0; try < 300 && p.State() == nil; try++ {
-			if pg.command(ctx, "pg_isready", "-q", "-h", DatabaseIP(), "-p", port).Run() == nil {
+			if pg.command(ctx, "pg_isready", "-q", "-h", ip, "-p", port).Run() == nil {
 				return p, nil
 			}
 			Pause(ctx, 100*time.Millisecond)
@@ -93,7 +119,8 @@ func (pg *postgres) command(ctx context.Context, name string, args ...string) *e
 	return cmd
 }
 
-func (pg *postgres) initialize(ctx context.Context) error {
+// create makes the server's directory, and runs the program that fills it.
+func (pg *postgres) create(ctx context.Context, program string, args ...string) error {
 	if err := errors.Join(os.Chmod(filepath.Dir(pg.dir), 0o711), os.Mkdir(pg.dir, 0o700)); err != nil {
 		return err
 	}
@@ -102,9 +129,16 @@ func (pg *postgres) initialize(ctx context.Context) error {
 			return err
 		}
 	}
-	if out, err := pg.command(ctx, "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-N", "-E", "UTF8").CombinedOutput(); err != nil {
-		return fmt.Errorf("initdb: %w\n%s", err, out)
+	if out, err := pg.command(ctx, program, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", program, err, out)
 	}
-	hba := []byte("local all all trust\nhost all all 0.0.0.0/0 trust\n")
+	return nil
+}
+
+func (pg *postgres) initialize(ctx context.Context) error {
+	if err := pg.create(ctx, "initdb", "-D", "data", "-U", "postgres", "-A", "trust", "-N", "-E", "UTF8"); err != nil {
+		return err
+	}
+	hba := []byte("local all all trust\nhost all all 0.0.0.0/0 trust\nhost replication all 0.0.0.0/0 trust\n")
 	return os.WriteFile(filepath.Join(pg.dir, "data", "pg_hba.conf"), hba, 0o644) //nolint:gosec // the server's user reads it; there is nothing secret
 }

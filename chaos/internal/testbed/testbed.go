@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 // Package testbed runs a cluster of real processes on one Linux machine, for the commands chaos,
-// letters and soak. Each node has a network namespace with a link to one bridge, and a certificate.
+// letters and soak, and for the tests in hosts. Each node has a network namespace with a link to one bridge, and a certificate.
 // The network and the mounts belong to the run's own namespaces and disappear with it; see Enter.
 package testbed
 
