@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
@@ -91,10 +92,26 @@ func (q *Queue) ping(nc *nats.Conn) error {
 		return fmt.Errorf("%w: %w", ErrNotReady, err)
 	case info.Error != nil:
 		return fmt.Errorf("%w: %w", ErrNotReady, info.Error)
-	case info.Cluster != nil && info.Cluster.Leader == "":
-		return fmt.Errorf("%w: the stream has no leader", ErrNotReady)
+	case info.Cluster != nil && !hasMajority(info.Cluster):
+		return fmt.Errorf("%w: the stream has no leader with a majority", ErrNotReady)
 	}
 	return nil
+}
+
+// followerSilence is several heartbeats of a stream's leader.
+const followerSilence = 4 * time.Second
+
+// hasMajority reports whether a stream has a leader that its followers respond to. A leader that is cut off
+// keeps its role for up to 20 s.
+func hasMajority(c *jetstream.ClusterInfo) bool {
+	responding := 1
+	for _, follower := range c.Replicas {
+		everSeen := follower.Current || follower.Active > 0
+		if everSeen && follower.Active < followerSilence {
+			responding++
+		}
+	}
+	return c.Leader != "" && 2*responding > len(c.Replicas)+1
 }
 
 // changeServer connects to a better server, and reports whether it has. err is the result of checkAvailable.
