@@ -3,6 +3,7 @@
 package troupe
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -28,6 +29,10 @@ var ErrEdited = errors.New("troupe: the field has another value by now")
 // is parsed as the field's type. Secret fields, and fields that are not a number, string, bool,
 // time or duration, are refused with ErrBadArguments.
 //
+// The elements of a list can move. For a field inside an element, pass the outermost element as old, or
+// only the members that identify it: {"ID": "potion"}. For an element that is a single value, pass the list. If old is
+// only the field's value, and another element has that value too, Edit fails with ErrEdited.
+//
 // If the document's type has a method CheckEdit(next *T) error, that method can reject the
 // edit. After the edit, the actor is saved if its document is persistent, and is passivated, so
 // that OnActivate recomputes derived state. If the save fails, the old value is restored.
@@ -39,7 +44,10 @@ func (i Inspector) Edit(ctx context.Context, ref Ref, field string, old json.Raw
 	return i.onField(ctx, ref, field, func(c *cell, f *docField, now reflect.Value) error {
 		defer attribute(c, attribute(c, doing{describe: func() cause.Cause { return editCause(ctx) }}))
 		defer observe(c, cause.TurnEnd) // a failed save restores the field
-		value, err := editedValue(field, now, old, string(next))
+		if err := f.checkUnchanged(field, now, old); err != nil {
+			return err
+		}
+		value, err := editedValue(field, now, string(next))
 		if err == nil {
 			err = f.check(value)
 		}
@@ -105,13 +113,30 @@ func (i Inspector) onField(ctx context.Context, ref Ref, field string, use func(
 	return cmp.Or(err, failed)
 }
 
-// editedValue parses next, provided that the field still has the value old.
-func editedValue(field string, now reflect.Value, old json.RawMessage, next string) (reflect.Value, error) {
-	var seen, shown any
-	present := show.Value(now, documentRoom)
-	if json.Unmarshal(old, &seen) != nil || json.Unmarshal(present, &shown) != nil || !reflect.DeepEqual(seen, shown) {
-		return reflect.Value{}, fmt.Errorf("%w: %s is %s", ErrEdited, field, present)
+// elementRoom bounds the JSON of a list element in an error.
+const elementRoom = 300
+
+// checkUnchanged returns ErrEdited unless old describes the field, whose value is now; see Edit.
+func (f *docField) checkUnchanged(field string, now reflect.Value, old json.RawMessage) error {
+	element := f.path.Element(f.doc.data())
+	isOld := func(v reflect.Value) bool { return show.Matches(v, old) }
+	describesElement := element.IsValid() && bytes.IndexAny(bytes.TrimSpace(old), "{[") == 0
+	switch {
+	case describesElement && !isOld(element):
+		return fmt.Errorf("%w: the list has changed, and %s now belongs to %s", ErrEdited, field, show.Value(element, elementRoom))
+	case describesElement:
+		return nil
+	case !isOld(now):
+		return fmt.Errorf("%w: %s is %s", ErrEdited, field, show.Value(now, documentRoom))
+	case slices.ContainsFunc(f.path.Siblings(f.doc.data()), isOld):
+		return fmt.Errorf("%w, or may belong to another element, because several have this value: %s is in %s; identify the element, as with troupe edit -seen",
+			ErrEdited, field, show.Value(element, elementRoom))
 	}
+	return nil
+}
+
+// editedValue parses next as the new value of a field.
+func editedValue(field string, now reflect.Value, next string) (reflect.Value, error) {
 	value := reflect.New(now.Type()).Elem()
 	if err := typed.Text(value, next); err != nil {
 		return value, fmt.Errorf("%w: %s: %w", ErrBadArguments, field, typed.Quote(err, next))

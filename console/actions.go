@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -63,13 +62,15 @@ func (c *console) call(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	name := typed.Trim(body.Method)
+	method := c.method(ref.Kind, name)
+	body.Args = c.plainArgs(method, body.Args)
 	args := make([]any, len(body.Args))
 	for i, a := range body.Args {
 		args[i] = troupe.Text(a)
 	}
 	var result any
-	name := typed.Trim(body.Method)
-	method := c.method(ref.Kind, name)
+	var refusal error // can quote an argument, so only the operator gets it
 	act := admin.Act{Right: admin.Change, Do: "call", Ref: ref, Method: name, Detail: auditedArgs(method, body.Args), Why: body.Why}
 	act.Support = method != nil && method.Info().Support
 	err = c.do(r, act, func(ctx context.Context) (string, error) {
@@ -77,8 +78,13 @@ func (c *console) call(r *http.Request) (any, error) {
 			return "", err
 		}
 		err := c.node.Call(ctx, ref, name, &result, args...)
+		if act.Detail == notRecorded && errors.Is(err, troupe.ErrBadArguments) {
+			refusal = err
+			return "", troupe.ErrBadArguments
+		}
 		return string(show.JSON(result, 1<<10)), err
 	})
+	err = cmp.Or(refusal, err)
 	var failed *troupe.CallError
 	if errors.As(err, &failed) {
 		err = failed.Err // the user knows the actor and the handler
@@ -101,46 +107,6 @@ func (c *console) method(kind, name string) troupe.AnyMethod {
 	return nil
 }
 
-// misfit is an error about arguments, which it calls by their names.
-type misfit struct {
-	error
-	names []string
-}
-
-func (m *misfit) Error() string {
-	text := m.error.Error()
-	for i, name := range m.names {
-		text = strings.Replace(text, fmt.Sprintf("argument %d:", i+1), name+":", 1)
-	}
-	return text
-}
-
-func (m *misfit) Unwrap() error { return m.error }
-
-// auditedArgs writes the arguments of a call without their secrets. If they do not fit the handler,
-// any of them may be a secret, and the call is refused anyway.
-func auditedArgs(m troupe.AnyMethod, args []string) string {
-	if len(args) == 0 {
-		return ""
-	}
-	if m == nil || len(args) != m.ArgsType().NumField() {
-		return notRecorded
-	}
-	shown := slices.Clone(args)
-	for i, p := range parameters(m) {
-		value := reflect.New(m.ArgsType().Field(i).Type).Elem()
-		switch {
-		case typed.Text(value, args[i]) != nil:
-			return notRecorded
-		case slices.Contains(m.Info().Secret, p.Name):
-			shown[i] = "(secret)"
-		case p.Secret:
-			shown[i] = string(show.Value(value, 16<<10))
-		}
-	}
-	return strings.Join(shown, ", ")
-}
-
 // edit is a field of a document with the value that the user saw, and the new one.
 type edit struct {
 	Ref   string          `json:"ref"`
@@ -148,6 +114,8 @@ type edit struct {
 	Old   json.RawMessage `json:"old"`
 	New   string          `json:"new"`
 	Why   string          `json:"why"`
+	// Seen is the list element that contained the field, or the list that the field was an element of.
+	Seen json.RawMessage `json:"seen,omitempty"`
 }
 
 func (c *console) edit(r *http.Request) (any, error) {

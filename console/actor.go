@@ -259,13 +259,8 @@ type Method struct {
 	Results []string    `json:"results"`
 	// Support reports that the support role may call the handler.
 	Support bool `json:"support,omitempty"`
-}
-
-// Parameter describes a parameter of a handler.
-type Parameter struct {
-	Name   string `json:"name"`
-	Type   string `json:"type"`
-	Secret bool   `json:"secret,omitempty"` // the value is secret or contains a secret field
+	// Fields has the fields of each parameter that is a struct, by the parameter's name.
+	Fields map[string][]Parameter `json:"fields,omitempty"`
 }
 
 func (c *console) methods(r *http.Request) (any, error) {
@@ -277,6 +272,7 @@ func (c *console) methods(r *http.Request) (any, error) {
 	for _, m := range kind.Methods {
 		info := m.Info()
 		method := Method{Name: info.Name, Access: info.Access.String(), Args: parameters(m), Results: []string{}, Support: info.Support}
+		method.Fields = structFields(m)
 		for result := range m.ReplyType().Fields() {
 			method.Results = append(method.Results, result.Type.String())
 		}
@@ -284,20 +280,6 @@ func (c *console) methods(r *http.Request) (any, error) {
 	}
 	slices.SortFunc(list, func(a, b Method) int { return cmp.Compare(a.Name, b.Name) })
 	return list, nil
-}
-
-func parameters(m troupe.AnyMethod) []Parameter {
-	info, list := m.Info(), []Parameter{}
-	for i := range m.ArgsType().NumField() {
-		t := m.ArgsType().Field(i).Type
-		p := Parameter{Name: strconv.Itoa(i + 1), Type: t.String()}
-		if i < len(info.ArgNames) {
-			p.Name = info.ArgNames[i]
-		}
-		p.Secret = slices.Contains(info.Secret, p.Name) || show.HasSecrets(t)
-		list = append(list, p)
-	}
-	return list
 }
 
 // heardRoom is how many bytes of messages a node sends: the oldest are left out.

@@ -133,6 +133,9 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 		if err := q.Read(&e); err != nil {
 			return nil, err
 		}
+		if e.Seen != nil {
+			e.Old = e.Seen
+		}
 		return nil, c.node.Inspect().Edit(ctx, q.Ref, e.Field, e.Old, troupe.Text(e.New))
 	})
 	desk.Answer(askField, c.answerField)

@@ -128,6 +128,42 @@ func (p Path) Get(v reflect.Value) reflect.Value {
 	return copyOf(v)
 }
 
+// Element returns the outermost element of a list or array in v that contains the end of the path. If the
+// end is such an element itself, Element returns the list. It returns the zero Value for a path outside of lists.
+// Get must have found the path in v.
+func (p Path) Element(v reflect.Value) reflect.Value {
+	for _, s := range p.Steps {
+		inner := s.in(v)
+		switch {
+		case v.Kind() != reflect.Slice && v.Kind() != reflect.Array:
+			v = inner
+		case reflect.Indirect(inner).Type() == p.Type:
+			return v
+		default:
+			return inner
+		}
+	}
+	return reflect.Value{}
+}
+
+// Siblings returns the values that the path finds in the other elements of the lists that it passes. It omits the
+// neighbors of a value that is an element itself. Get must have found the path in v.
+func (p Path) Siblings(v reflect.Value) (values []reflect.Value) {
+	for n, s := range p.Steps {
+		inner := s.in(v)
+		if v.Kind() == reflect.Slice && reflect.Indirect(inner).Type() != p.Type {
+			rest := Path{Steps: p.Steps[n+1:]}
+			for i := range v.Len() {
+				if value := rest.Get(v.Index(i)); value.IsValid() && i != s.index {
+					values = append(values, value)
+				}
+			}
+		}
+		v = inner
+	}
+	return values
+}
+
 func (s Step) in(v reflect.Value) reflect.Value {
 	switch {
 	case v.Kind() == reflect.Pointer:

@@ -6,12 +6,13 @@ import { quoted } from "../kit/ask";
 import { get, post, type About } from "../kit/desk";
 import { clock, span, zone } from "../kit/format";
 import { useName } from "../kit/names";
-import { Panel, Ref, Sign, Trouble, useAsk, useWatched, type Place, type Plan } from "../kit/screen";
+import { Panel, Ref, Sign, Trouble, useAsk, useWatched, type Place } from "../kit/screen";
 import { say } from "../kit/text";
 import { AuditEntries } from "./audit";
+import { Call, SupportCalls } from "./call";
 import { Messages, plain } from "./messages";
 import { Silent } from "./trouble";
-import type { Actor, Cluster, Fault, Method, Silence } from "./types";
+import type { Actor, Cluster, Fault, Silence } from "./types";
 import { Fields } from "./value";
 import { t } from "./words";
 
@@ -71,12 +72,12 @@ export function ActorScreen({ of, about, all, place, account, history }: Props):
     title: `${ban} ${title}`, button: ban, children: <p>{t("blockNote")}</p>, command: () => `troupe block ${quoted(of)}`,
     run: async (why) => { await post("api/act", { do: "block", ref: of, why }); },
   });
-  const edit = (document: string) => (field: string, value: unknown): void => {
+  const edit = (document: string) => (field: string, value: unknown, seen?: object): void => {
     const into = { text: value === null ? "" : plain(value) };
     ask({
-      title: `${title}: ${field}`, button: t("edit"), children: <><p>{t("editNote")}</p><NewValue value={value} into={into} /></>,
-      command: () => `troupe edit ${quoted(of)} ${quoted(`${document}.${field}=${into.text}`)}`,
-      run: async (why) => { await post("api/edit", { ref: of, field: `${document}.${field}`, old: value, new: into.text, why }); },
+      title: `${title}: ${field}`, button: t("edit"), children: <><p>{t("editNote")}</p>{seen && <p class="seen"><code>{plain(seen)}</code></p>}<NewValue value={value} into={into} /></>,
+      command: () => `troupe edit ${quoted(of)} ${quoted(`${document}.${field}=${into.text}`)}${seen ? ` -seen ${quoted(JSON.stringify(seen))}` : ""}`,
+      run: async (why) => { await post("api/edit", { ref: of, field: `${document}.${field}`, old: value, seen, new: into.text, why }); },
     });
   };
   const find = (): void => {
@@ -96,7 +97,7 @@ export function ActorScreen({ of, about, all, place, account, history }: Props):
           {may("change") && <button class="main" onClick={() => setCalling(true)}>{t("call")}…</button>}
           {supports && actor?.block && <button onClick={block}>{ban}…</button>}
           {may("operate") && actor?.running && <button onClick={find}>{t("where")}</button>}
-          {supports && actor && !actor.personal && actor.stored !== "missing" && <SupportCalls of={of} title={title} ask={ask} />}
+          {supports && actor && !actor.personal && actor.stored !== "missing" && <SupportCalls of={of} title={title} about={about} ask={ask} />}
         </p>
       </section>
       {calling && <Call of={of} about={about} close={() => setCalling(false)} />}
@@ -130,62 +131,6 @@ export function ActorScreen({ of, about, all, place, account, history }: Props):
         {technical && actor.active && may("read") && <Messages of={of} place={place} />}
       </details>}
     </div>
-  );
-}
-
-const methodsOf = (actor: string): Promise<Method[]> => get(`api/methods/${encodeURIComponent(actor.slice(0, actor.search(/[@/]/)))}`);
-
-const callCommand = (actor: string, method: Method, args: string[]): string =>
-  `troupe call ${[actor, method.name, ...args.map((a, i) => (method.args[i]?.secret ? "…" : a))].map(quoted).join(" ")}`;
-
-/** A button for each handler with //troupe:support. */
-function SupportCalls({ of, title, ask }: { of: string; title: string; ask: (plan: Plan) => void }): JSX.Element {
-  const [methods, setMethods] = useState<Method[]>([]), [status, setStatus] = useState("");
-  useEffect(() => { methodsOf(of).then(setMethods, (why: Error) => setStatus(why.message)); }, [of]);
-  const call = (method: Method): void => {
-    const args = method.args.map(() => "");
-    ask({
-      title: `${method.name}: ${title}`, button: method.name, command: () => callCommand(of, method, args),
-      children: method.args.map((a, i) => (
-        <label key={a.name}>{a.name}<small>{a.type}</small><input type={a.secret ? "password" : "text"} autocomplete="off" onInput={(e) => { args[i] = e.currentTarget.value; }} /></label>
-      )),
-      run: async (why) => {
-        const { result } = await post<{ result: unknown }>("api/call", { ref: of, method: method.name, args, why });
-        setStatus(`${t("done")} ${method.name}${result === null ? "" : ` → ${plain(result)}`}`);
-      },
-    });
-  };
-  return <>{methods.filter((m) => m.support).map((m) => <button key={m.name} onClick={() => call(m)}>{m.name}…</button>)}{status && <span role="status">{status}</span>}</>;
-}
-
-/** The form for a call: handlers, their parameters with types, and the same as a command. */
-function Call({ of, about, close }: { of: string; about: About; close: () => void }): JSX.Element | null {
-  const [methods, setMethods] = useState<Method[]>(), [name, setName] = useState(""), [args, setArgs] = useState<string[]>([]);
-  const [result, setResult] = useState<unknown>();
-  const [trouble, setTrouble] = useState<Error>();
-  const [dialogue, ask] = useAsk(about);
-  useEffect(() => {
-    methodsOf(of).then((all) => {
-      setMethods(all);
-      setName(all[0]?.name ?? "");
-    }, setTrouble);
-  }, [of]);
-  const method = methods?.find((m) => m.name === name);
-  const values = (method?.args ?? []).map((_, i) => args[i] ?? "");
-  const go = (): void => method && ask({
-    title: `${name} ${of}`, button: t("call"), command: () => callCommand(of, method, values),
-    run: async (why) => { setResult((await post<{ result: unknown }>("api/call", { ref: of, method: name, args: values, why })).result); },
-  });
-  return (
-    <section class="panel call">{dialogue}<Trouble why={trouble} />
-      <header><h2>{t("call")}</h2><button class="plain" onClick={close} aria-label="×">×</button></header>
-      <form onSubmit={(e) => { e.preventDefault(); go(); }}>
-        <label>{t("handler")}<select value={name} onChange={(e) => { setName(e.currentTarget.value); setArgs([]); setResult(undefined); }}>{methods?.map((m) => <option key={m.name} value={m.name}>{m.name}</option>)}</select></label>
-        {method?.args.map((a, i) => <label key={name + i}>{a.name} <small>{a.type}</small><input type={a.secret ? "password" : "text"} autocomplete="off" value={values[i]} onInput={(e) => setArgs(values.with(i, e.currentTarget.value))} /></label>)}
-        <button class="main" disabled={!method}>{t("call")}…</button>
-      </form>
-      {result !== undefined && <p>{t("result")}: <code>{plain(result)}</code></p>}
-    </section>
   );
 }
 

@@ -21,6 +21,8 @@ import { t } from "./words";
 const here = { base: "" };
 const links: Pick<Place, "actor"> = { actor: (ref) => `#/actor/${encodeURIComponent(ref)}` };
 
+const openActor = (ref: string): void => { location.hash = `/actor/${encodeURIComponent(ref)}`; };
+
 const parts = (): string[] => location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
 
 /** A page of another package, which brings its own screen. */
@@ -74,15 +76,18 @@ function App(): JSX.Element {
     addEventListener("hashchange", moved);
     return () => removeEventListener("hashchange", moved);
   }, []);
-  const name = all?.name || about?.node || "troupe", found = trouble ? 0 : all?.findings.length ?? 0;
+  const name = all?.name || about?.node || "troupe";
+  const isSupport = !!about?.support && !about.may?.includes("change"), isStart = isSupport && screen === "";
+  const found = trouble || isSupport ? 0 : all?.findings.length ?? 0;
   useEffect(() => {
-    document.title = `${found ? `(${found}) ` : ""}${screen === "actor" ? of : name} · ${about?.label || t("cluster")}`;
+    document.title = `${found ? `(${found}) ` : ""}${screen === "actor" ? of : name} · ${about?.label || t(isSupport ? "findPlayer" : "cluster")}`;
   }, [found, name, about, screen, of, lang]);
   const tab = (to: string, title: string, badge = 0): JSX.Element => (
     <a href={`#/${to}`} aria-current={to === (screen === "page" ? `page/${of}` : screen) ? "page" : undefined}>{title}{badge > 0 && <b>{badge}</b>}</a>
   );
   const body = (): JSX.Element | null => {
     if (!about) return null;
+    if (isStart) return <section class="start"><h1>{t("findPlayer")}</h1><p class="dim">{t("findNote")}</p><Search shortcut focused go={openActor} /></section>;
     if (screen === "actor") {
       const part = (page: string): JSX.Element | false => about.pages.includes(page) && <Module name={page} path={`actor/${of}`} about={about} lang={lang} />;
       return <ActorScreen key={of} of={of} about={about} all={all} place={links} account={part("accounts")} history={part("history")} />;
@@ -106,14 +111,15 @@ function App(): JSX.Element {
     <>
       <header class="top">
         <a class="home" href="#/">{name}{about?.label && <small>{about.label}</small>}</a>
-        <Search shortcut go={(ref) => { location.hash = `/actor/${encodeURIComponent(ref)}`; }} />
+        {about && !isStart && <Search shortcut go={openActor} />}
         <span class="rest" />
         {all && <time class="wide" dateTime={all.at}>{clock(all.at, true)} <small>{zone()}</small></time>}
         <button class="plain" onClick={translate}>{lang === "en" ? "中文" : "English"}</button>
         <button class="plain" aria-label={say("Switch between light and dark theme", "浅色或深色")} onClick={turn}>{theme === "dark" ? "☀" : "☾"}</button>
       </header>
       <nav aria-label={say("Screens", "页面")}>
-        {tab("", t("cluster"), found)}{tab("kinds", t("kinds"))}{tab("faults", t("faults"))}{tab("calls", t("calls"))}{tab("documents", t("documents"))}
+        {isSupport && <>{tab("", t("findPlayer"))}{tab("cluster", t("cluster"))}</>}
+        {about && !isSupport && <>{tab("", t("cluster"), found)}{tab("kinds", t("kinds"))}{tab("faults", t("faults"))}{tab("calls", t("calls"))}{tab("documents", t("documents"))}</>}
         {about?.may?.includes("read") && tab("audit", t("audit"))}
         {(about?.pages.length ?? 0) > 0 && <span>{t("pages")}</span>}
         {about?.pages.map((page) => <span key={page} class="tab">{tab(`page/${page}`, titles.get(page)?.[lang] ?? page)}</span>)}

@@ -10,14 +10,17 @@ interface Found { ref: string; name?: string }
 /** maxFound in console/players.go. */
 const MAX_FOUND = 20;
 
-/** The search field. Enter leads to the selected result. With `shortcut`, "/" leads to the field. */
-export function Search({ go, shortcut }: { go: (ref: string) => void; shortcut?: boolean }): JSX.Element {
+/** The search field. Enter leads to the selected result. With `shortcut`, "/" leads to the field. With `focused`, the field gets the focus. */
+export function Search({ go, shortcut, focused }: { go: (ref: string) => void; shortcut?: boolean; focused?: boolean }): JSX.Element {
   const [text, setText] = useState(""), [row, setRow] = useState(0), [open, setOpen] = useState(false);
   const [last, setLast] = useState<{ text: string; found: Found[]; error?: string }>();
   // Enter must not open a player that an earlier text has found.
   const result = last?.text === text ? last : undefined, found = result?.found ?? [];
   const note = result?.error ?? (found.length === 0 ? t("noMatch") : found.length >= MAX_FOUND && t("manyMatches"));
   const box = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    if (focused) box.current?.focus();
+  }, [focused]);
   useEffect(() => {
     if (!shortcut) return;
     const key = (e: KeyboardEvent): void => {

@@ -93,4 +93,8 @@ export interface Actor {
   account?: boolean;
 }
 
-export interface Method { name: string; access: string; args: { name: string; type: string; secret?: boolean }[]; results: string[]; support?: boolean }
+export type Form = "integer" | "number" | "text" | "bool" | "time" | "duration" | "bytes" | "actor" | "struct" | "json";
+
+export interface Parameter { name: string; type: string; secret?: boolean; form: Form }
+
+export interface Method { name: string; access: string; args: Parameter[]; results: string[]; support?: boolean; fields?: Record<string, Parameter[]> }

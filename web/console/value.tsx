@@ -37,7 +37,9 @@ export interface Source {
   place: Pick<Place, "actor">;
   /** The value comes from the whole document, so another request would not show more. */
   whole?: boolean;
-  edit?: (field: string, value: unknown) => void;
+  /** The outermost list element that contains the value, or the list if that element is the value. */
+  seen?: object;
+  edit?: (field: string, value: unknown, seen?: object) => void;
 }
 
 interface Props<T> { of: T; source: Source }
@@ -95,13 +97,13 @@ export function Fields({ of, source }: Props<unknown>): JSX.Element {
   );
 }
 
-function Scalar({ of, source: { edit, path } }: Props<unknown>): JSX.Element {
+function Scalar({ of, source: { edit, path, seen } }: Props<unknown>): JSX.Element {
   const text = of === null ? "–" : plain(of), field = fieldOf(path);
   const isTime = TIME.test(text) && !Number.isNaN(Date.parse(text));
   return (
     <>
       {isTime ? <time dateTime={text} title={text}>{moment(text)}</time> : text.length < FOLD ? <bdi>{text}</bdi> : <details><summary>{text.slice(0, FOLD - 20)}…</summary>{text}</details>}
-      {edit && path.at(-1) !== "…" && <button class="plain edit" data-label={t("edit")} aria-label={`${t("edit")} ${field}`} onClick={() => edit(field, of)} />}
+      {edit && path.at(-1) !== "…" && <button class="plain edit" data-label={t("edit")} aria-label={`${t("edit")} ${field}`} onClick={() => edit(field, of, seen)} />}
     </>
   );
 }
@@ -135,6 +137,10 @@ function Entries({ of, source }: Props<object>): JSX.Element {
     return words.every((word) => text.includes(word));
   });
   const columns = columnsOf(entries);
+  const sourceOf = (key: string, value: unknown): Source => {
+    if (source.seen || !Array.isArray(of)) return inside(source, key);
+    return { ...inside(source, key), seen: typeof value === "object" && value !== null ? value : of };
+  };
   return (
     <div class="entries">
       {entries.length > SHORT && <p><input type="search" aria-label={t("filter")} placeholder={t("filter")} value={search} onInput={(e) => setSearch(e.currentTarget.value)} /><small role="status">{found.length} / {entries.length}</small></p>}
@@ -142,8 +148,8 @@ function Entries({ of, source }: Props<object>): JSX.Element {
         {columns.length > 0 && <thead><tr><th>#</th>{columns.map((name) => <th key={name}>{name}</th>)}</tr></thead>}
         <tbody>{found.slice(0, rows).map(([key, value]) => (
           <tr key={key}><th>{key}</th>{columns.length > 0 && isRecord(value)
-            ? columns.map((name) => <td key={name}><Value of={value[name]} source={inside(source, key, name)} /></td>)
-            : <td><Value of={value} source={inside(source, key)} /></td>}</tr>
+            ? columns.map((name) => <td key={name}><Value of={value[name]} source={inside(sourceOf(key, value), name)} /></td>)
+            : <td><Value of={value} source={sourceOf(key, value)} /></td>}</tr>
         ))}</tbody>
       </table></div>
       {found.length > rows && <button onClick={() => setRows(2 * rows)}>{t("showMore")}</button>}

@@ -32,6 +32,10 @@ export const t = words(
     noMatch: "Nothing found. A guest has no name: ask for the ID. Former names and the part after @ are not searched.", manyMatches: "There may be more. Type more of the name.",
     nothingPending: "No pending messages or reminders.", reminder: "Reminder", message: "Message", event: "Event",
     notPlayed: "No game data is stored for this player.",
+    findPlayer: "Find a player", findNote: "Type a part of the name or e-mail address, or a whole ID.",
+    fromHistory: "Item from the history", typeIn: "None: fill in the fields", removed: "removed", added: "added", yes: "yes", no: "no",
+    integer: "a whole number or an ID", number: "a number", text: "text", time: "such as 2026-03-04 10:00 (UTC)", duration: "such as 30m or 7d",
+    bytes: "such as text:hi or hex:6869", actor: "such as player/42", json: "JSON",
   },
   {
     cluster: "集群", kinds: "类型", faults: "故障", pages: "页面", jump: "名称、邮箱或 player/42",
@@ -62,5 +66,9 @@ export const t = words(
     noMatch: "未找到。游客没有名称，请询问其 ID。曾用名和 @ 之后的部分不在搜索范围内。", manyMatches: "可能还有更多结果，请输入更完整的名称。",
     nothingPending: "没有待发送的消息或提醒。", reminder: "提醒", message: "消息", event: "事件",
     notPlayed: "该玩家没有已保存的游戏数据。",
+    findPlayer: "查找玩家", findNote: "请输入名称或邮箱的一部分，或完整的 ID。",
+    fromHistory: "历史记录中的物品", typeIn: "不选择：手动填写", removed: "移除", added: "新增", yes: "是", no: "否",
+    integer: "整数或 ID", number: "数字", text: "文本", time: "例如 2026-03-04 10:00（UTC）", duration: "例如 30m 或 7d",
+    bytes: "例如 text:hi 或 hex:6869", actor: "例如 player/42", json: "JSON",
   },
 );

@@ -75,9 +75,35 @@ async function run(url, browser) {
   /** @type {() => Promise<string>} the ID of the account that the page's reset token opens */
   const useToken = async () => String((await must("/account/reset", { ticket: await page.textContent(".outcome code"), newPassword: "another horse" })).account.id);
 
+  await step("support starts on the search", async () => {
+    await page.waitForSelector(".start input:focus");
+    assert.doesNotMatch(await page.textContent("main"), /account\.Config/);
+  });
   await ticket("a lost item", "queen", async () => {
     await page.click(".entry:has-text('removed'):has-text('Golden Hoe') .link");
     await page.locator(".whereabouts", { hasText: `Held now by ${zoe.name} ${zoe.ref}` }).waitFor();
+  });
+  await step("a button takes the holder as the trail prints it, and the item from the history", async () => {
+    const holder = await page.textContent(".whereabouts b");
+    await page.goBack();
+    await page.click("text=GiveTool…");
+    await page.getByLabel("Item from the history").selectOption({ index: 1 });
+    await page.waitForSelector("dialog .term:has-text('GiveTool 7000')");
+    await page.click("dialog button:text-is('Cancel')");
+    await page.click("text=Reclaim…");
+    await page.getByLabel("holder").fill(holder);
+    await page.getByLabel("Item from the history").selectOption({ index: 1 });
+    assert.doesNotMatch(await page.textContent("dialog"), /int64|main\.Tool/);
+    await shoot(page, "support-button");
+    await confirm("ticket 1");
+    await page.waitForSelector(".fields tr:has-text('Store.Tools'):has-text('Golden Hoe')");
+  });
+  await step("a button takes the fields of a struct", async () => {
+    await page.click("text=Reclaim…");
+    for (const [label, text] of [["holder", star.ref], ["UID", "#7051"], ["Name", 'Old "Sickle"']]) await page.locator("dialog").getByLabel(new RegExp(`^${label}`)).fill(text);
+    await confirm("ticket 1");
+    await page.waitForSelector(`.fields tr:has-text('7051'):has-text('Old "Sickle"')`);
+    for (let i = 0; i < 2; i++) await must("api/call", { ref: queen.ref, method: "Lend", args: [zoe.ref], why: "setup" }, as("admin"));
   });
   await ticket("a forgotten password", "getful", async () => {
     await page.click("text=Reset password…");
@@ -171,6 +197,15 @@ async function run(url, browser) {
     }
     await admin.waitForSelector(".entry:has-text('Operator admin'):has-text('set 4321')");
     await shoot(admin, "support-admin");
+    await admin.getByLabel("Edit Store.Tools[0].Name").click();
+    await admin.fill("dialog input", "Spade");
+    await must("api/call", { ref: zoe.ref, method: "GiveTool", args: ["9000", "Golden Hoe"], why: "setup" }, as("admin"));
+    for (const uid of ["7010", "7011", "7001"]) await must("api/call", { ref: zoe.ref, method: "RemoveTool", args: [uid], why: "setup" }, as("admin"));
+    await admin.getByLabel("Reason (for the audit log)").fill("another hoe is first by now");
+    await admin.click("dialog button.main");
+    await admin.waitForSelector("dialog .bad:has-text('the list has changed')");
+    await shoot(admin, "support-moved-element");
+    await admin.click("dialog button:text-is('Cancel')");
     await admin.click("nav a:text-is('Jobs')");
     assert.equal(await admin.getByLabel("Step").inputValue(), "-1");
     assert.deepEqual(await admin.locator("main option").allTextContents(), ["Choose…", "player.Compensate"]);
@@ -186,12 +221,16 @@ async function run(url, browser) {
           assert.ok(await overflow(view) <= 0, `${name} ${size} ${locale}`);
           await shoot(view, `support-${size}-${locale}-${name}`);
         };
+        await look("start", ".start");
         await view.fill(".search input", "farmer");
         await look("search", ".search [role=option]");
         await view.click(".search li:has-text('speed')");
         await view.waitForSelector(".entry");
         await look("player", ".ban");
         await look("history", ".audit li");
+        await view.click("text=Reclaim…");
+        await look("button", "dialog select");
+        await view.click("dialog footer button[type=button]");
         await view.click(".actions button:nth-child(5)");
         await look("repair", "dialog .check");
         for (const [name, path, selector] of [["audit", "audit", ".audit .player"], ["trail", "page/history/item%2F7000", ".whereabouts .player"], ["accounts", "page/accounts", "textarea"]]) {

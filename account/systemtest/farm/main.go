@@ -126,6 +126,13 @@ func (p *Player) GiveTool(_ context.Context, uid int64, name string) error {
 	return nil
 }
 
+// Reclaim takes a lent tool back from its holder.
+//
+//troupe:support
+func (p *Player) Reclaim(ctx context.Context, holder int64, tool Tool) error {
+	return troupe.Atomically(ctx, p, PlayerOf(p, holder).StepRemoveTool(tool.UID), PlayerOf(p, p.ID()).StepGiveTool(tool.UID, tool.Name))
+}
+
 // Compensate pays up to 1,000 coins.
 //
 //troupe:step

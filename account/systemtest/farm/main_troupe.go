@@ -157,6 +157,19 @@ func (r PlayerRef) StepGiveTool(uid int64, name string) troupe.Step {
 	return troupe.StepOf(r.Handle, &playerGiveTool, playerGiveToolArgs{Uid: uid, Name: name})
 }
 
+// Reclaim calls the handler Player.Reclaim and waits for its reply.
+//
+// Reclaim takes a lent tool back from its holder.
+func (r PlayerRef) Reclaim(ctx context.Context, holder int64, tool Tool) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReclaim, playerReclaimArgs{Holder: holder, Tool: tool})
+	return err
+}
+
+// SendReclaim sends a one-way message to Player.Reclaim without waiting.
+func (r PlayerRef) SendReclaim(holder int64, tool Tool) error {
+	return troupe.Post(r.Handle, &playerReclaim, playerReclaimArgs{Holder: holder, Tool: tool})
+}
+
 // Compensate calls the handler Player.Compensate and waits for its reply.
 //
 // Compensate pays up to 1,000 coins.
@@ -198,6 +211,7 @@ type playerHandlers interface {
 	Lend(ctx context.Context, to int64) error
 	RemoveTool(ctx context.Context, uid int64) error
 	GiveTool(ctx context.Context, uid int64, name string) error
+	Reclaim(ctx context.Context, holder int64, tool Tool) error
 	Compensate(ctx context.Context, coins int64) error
 }
 
@@ -205,7 +219,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerErase, &playerBegin, &playerHarvest, &playerLend, &playerRemoveTool, &playerGiveTool, &playerCompensate}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerErase, &playerBegin, &playerHarvest, &playerLend, &playerRemoveTool, &playerGiveTool, &playerCompensate, &playerReclaim}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -390,6 +404,34 @@ var playerGiveTool = troupe.Method[playerGiveToolArgs, playerGiveToolReply]{
 
 func playerInvokeGiveTool(ctx context.Context, self any, args *playerGiveToolArgs, _ *playerGiveToolReply) (err error) {
 	err = self.(playerHandlers).GiveTool(ctx, args.Uid, args.Name)
+	return err
+}
+
+type playerReclaimArgs struct {
+	Holder int64 `troupe:"1"`
+	Tool   Tool  `troupe:"2"`
+}
+
+type playerReclaimReply struct {
+}
+
+var playerReclaim = troupe.Method[playerReclaimArgs, playerReclaimReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Reclaim",
+		Number:   9,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"holder", "tool"},
+		Support:  true,
+	},
+	Invoke:      playerInvokeReclaim,
+	AppendArgs:  playerReclaimAppendArgs,
+	ParseArgs:   playerReclaimParseArgs,
+	AppendReply: playerReclaimAppendReply,
+	ParseReply:  playerReclaimParseReply,
+}
+
+func playerInvokeReclaim(ctx context.Context, self any, args *playerReclaimArgs, _ *playerReclaimReply) (err error) {
+	err = self.(playerHandlers).Reclaim(ctx, args.Holder, args.Tool)
 	return err
 }
 
@@ -782,6 +824,70 @@ func playerGiveToolParseReply(b []byte, m *playerGiveToolReply) error {
 	return nil
 }
 
+func playerReclaimAppendArgs(b []byte, m *playerReclaimArgs) []byte {
+	if m.Holder != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Holder))
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendTool(b, &m.Tool, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerReclaimParseArgs(b []byte, m *playerReclaimArgs) error {
+	*m = playerReclaimArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Holder
+			m.Holder = int64(v)
+		case 0x12: // Tool
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseTool(content, &m.Tool, 2); err != nil {
+					return wire.InField("playerReclaimArgs.Tool", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerReclaimArgs 1:Holder 2:Tool", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReclaimAppendReply(b []byte, _ *playerReclaimReply) []byte {
+	return b
+}
+
+func playerReclaimParseReply(b []byte, m *playerReclaimReply) error {
+	*m = playerReclaimReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerReclaimReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerCompensateAppendArgs(b []byte, m *playerCompensateArgs) []byte {
 	if m.Coins != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Coins))
@@ -828,6 +934,38 @@ func playerCompensateParseReply(b []byte, m *playerCompensateReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerCompensateReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func troupeAppendTool(b []byte, m *Tool, _ int) []byte {
+	if m.UID != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.UID))
+	}
+	if m.Name != "" {
+		b = wire.PutString(b, 0x12, m.Name)
+	}
+	return b
+}
+
+func troupeParseTool(b []byte, m *Tool, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // UID
+			m.UID = int64(v)
+		case 0x12: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("Tool 1:UID 2:Name", tag, i)
 		}
 	}
 	return nil

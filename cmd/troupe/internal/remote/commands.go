@@ -49,7 +49,7 @@ var commands = map[string]command{
 }
 
 // ownFlags has the flags that only one command takes.
-var ownFlags = map[string][]ownFlag{"history": historyFlags, "account": accountFlags, "audit": auditFlags}
+var ownFlags = map[string][]ownFlag{"history": historyFlags, "account": accountFlags, "audit": auditFlags, "edit": editFlags}
 
 // check refuses words and flags that the command would ignore or misread.
 func (c command) check(o options) error {

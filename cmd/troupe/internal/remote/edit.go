@@ -16,6 +16,8 @@ import (
 	"github.com/troupe-go/troupe/internal/typed"
 )
 
+var editFlags = []ownFlag{{"seen", `'{"ID":"axe"}'`, "refuse the edit unless the list element still has these members"}}
+
 // edit assigns a field of an actor's document. It reads the present value first, and the actor
 // refuses if that has changed meanwhile.
 func edit(ctx context.Context, c *client, o options, out io.Writer) error {
@@ -28,6 +30,12 @@ func edit(ctx context.Context, c *client, o options, out io.Writer) error {
 		return err
 	}
 	body := map[string]any{"ref": o.rest[1], "field": field, "old": old, "new": next, "why": o.why}
+	if seen, ok := o.own["seen"]; ok {
+		if !json.Valid([]byte(seen)) {
+			return errors.New(`-seen takes JSON, such as '{"ID":"axe"}'`)
+		}
+		body["seen"] = json.RawMessage(seen)
+	}
 	if o.json {
 		return raw(ctx, c, "/api/edit", body, out)
 	}

@@ -179,6 +179,18 @@ func TestEditEntries(t *testing.T) {
 	}
 }
 
+func TestEditOfSeenElement(t *testing.T) {
+	d := &desk{t: t}
+	server := httptest.NewServer(d)
+	defer server.Close()
+	if code, _, errs := run(t, "edit", "player/42", "Gold=1", "-seen", "axe", "-to", server.URL); code != 1 || !strings.Contains(errs, "takes JSON") {
+		t.Errorf("%d, %q", code, errs)
+	}
+	if code, _, errs := run(t, "edit", "player/42", "Gold=1", "-seen", `{"ID":"axe"}`, "-to", server.URL); code != 0 || fmt.Sprint(d.body["seen"]) != "map[ID:axe]" {
+		t.Errorf("%d, %q, sent %v", code, errs, d.body)
+	}
+}
+
 func TestUnclearCommandsSendNothing(t *testing.T) {
 	d := &desk{t: t}
 	server := httptest.NewServer(d)

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MIT
+
+import type { JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { quoted } from "../kit/ask";
+import { get, post, type About } from "../kit/desk";
+import { Trouble, useAsk, type Plan } from "../kit/screen";
+import { Arguments } from "./arguments";
+import { plain } from "./messages";
+import type { Method } from "./types";
+import { t } from "./words";
+
+const methodsOf = (actor: string): Promise<Method[]> => get(`api/methods/${encodeURIComponent(actor.slice(0, actor.search(/[@/]/)))}`);
+
+const callCommand = (actor: string, method: Method, args: string[]): string =>
+  `troupe call ${[actor, method.name, ...args.map((a, i) => (method.args[i]?.secret ? "…" : a))].map(quoted).join(" ")}`;
+
+/** A button for each handler with //troupe:support. */
+export function SupportCalls({ of, title, about, ask }: { of: string; title: string; about: About; ask: (plan: Plan) => void }): JSX.Element {
+  const [methods, setMethods] = useState<Method[]>([]), [status, setStatus] = useState("");
+  useEffect(() => { methodsOf(of).then(setMethods, (why: Error) => setStatus(why.message)); }, [of]);
+  const call = (method: Method): void => {
+    const args = method.args.map(() => "");
+    ask({
+      title: `${method.name}: ${title}`, button: method.name, command: () => callCommand(of, method, args),
+      children: <Arguments actor={of} method={method} hasHistory={about.pages.includes("history")} into={args} />,
+      run: async (why) => {
+        const { result } = await post<{ result: unknown }>("api/call", { ref: of, method: method.name, args, why });
+        setStatus(`${t("done")} ${method.name}${result === null ? "" : ` → ${plain(result)}`}`);
+      },
+    });
+  };
+  return <>{methods.filter((m) => m.support).map((m) => <button key={m.name} onClick={() => call(m)}>{m.name}…</button>)}{status && <span role="status">{status}</span>}</>;
+}
+
+/** The form for a call: handlers, their parameters with types, and the same as a command. */
+export function Call({ of, about, close }: { of: string; about: About; close: () => void }): JSX.Element | null {
+  const [methods, setMethods] = useState<Method[]>(), [name, setName] = useState(""), [args, setArgs] = useState<string[]>([]);
+  const [result, setResult] = useState<unknown>();
+  const [trouble, setTrouble] = useState<Error>();
+  const [dialogue, ask] = useAsk(about);
+  useEffect(() => {
+    methodsOf(of).then((all) => {
+      setMethods(all);
+      setName(all[0]?.name ?? "");
+    }, setTrouble);
+  }, [of]);
+  const method = methods?.find((m) => m.name === name);
+  const values = (method?.args ?? []).map((_, i) => args[i] ?? "");
+  const go = (): void => method && ask({
+    title: `${name} ${of}`, button: t("call"), command: () => callCommand(of, method, values),
+    run: async (why) => { setResult((await post<{ result: unknown }>("api/call", { ref: of, method: name, args: values, why })).result); },
+  });
+  return (
+    <section class="panel call">{dialogue}<Trouble why={trouble} />
+      <header><h2>{t("call")}</h2><button class="plain" onClick={close} aria-label="×">×</button></header>
+      <form onSubmit={(e) => { e.preventDefault(); go(); }}>
+        <label>{t("handler")}<select value={name} onChange={(e) => { setName(e.currentTarget.value); setArgs([]); setResult(undefined); }}>{methods?.map((m) => <option key={m.name} value={m.name}>{m.name}</option>)}</select></label>
+        {method?.args.map((a, i) => <label key={name + i}>{a.name} <small>{a.type}</small><input type={a.secret ? "password" : "text"} autocomplete="off" value={values[i]} onInput={(e) => setArgs(values.with(i, e.currentTarget.value))} /></label>)}
+        <button class="main" disabled={!method}>{t("call")}…</button>
+      </form>
+      {result !== undefined && <p>{t("result")}: <code>{plain(result)}</code></p>}
+    </section>
+  );
+}
