@@ -67,6 +67,9 @@ func (s *schema) tableOf(name string, data []byte) (t *tableType, skipped bool) 
 	if t := s.table(tablefile.TableOf(name)); t != nil {
 		return t, false
 	}
+	if t := s.table(n.title); t != nil { // the name of its file lacks characters such as |
+		return t, false
+	}
 	if t := s.table(tablefile.TableOf(n.title)); t != nil && !s.isOtherSheet(data) {
 		return t, false
 	}

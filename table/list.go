@@ -35,6 +35,9 @@ func isASCII(text string) bool { return utf8.RuneCountInString(text) == len(text
 
 // split returns the values of a cell. Only the separator itself splits text.
 func (n *notation) split(f *field, text, separator string) ([]string, *report.Problem) {
+	if isBracketedList(f, text, separator) {
+		n.bracketed = separator
+	}
 	if isASCII(text) || !f.holdsText() || n.rules.released {
 		return splitCell(f, text, separator, true), nil
 	}

@@ -62,6 +62,7 @@ type sheet struct {
 	notation             notation
 	rows                 int            // the result of scan
 	lastSkipped          int            // the last row above the option data that is not a note
+	lastKeyed            int            // the last row with a key
 	lastNote             int            // the last row of data that starts with #
 	unnamedNoted         bool           // see checkUnnamed
 	longest              map[*field]int // see observeList
@@ -75,6 +76,8 @@ type sheet struct {
 	keyless          int             // see checkContinuation
 	wasEmpty         map[*field]bool // see failEmpty
 	unsplitNoted     bool            // see noteUnsplit
+	lastMerged       int             // the last row that continues an entry under a merged key
+	totals           totals
 }
 
 // openSheet finds and binds the header. It returns nil if the rows cannot be read.
@@ -172,6 +175,9 @@ func (s *sheet) scan(limit int) bool {
 			s.lastSkipped = r.Row
 			continue
 		}
+		if !isEmpty(r.Cell(s.keyColumn)) {
+			s.lastKeyed = r.Row
+		}
 		for column, f := range s.columns[:min(len(s.columns), len(r.Cells))] {
 			if f == nil {
 				continue
@@ -235,6 +241,9 @@ func (s *sheet) read(rows store) {
 				open.skip(r.Row)
 			} else {
 				open.keyless = !s.hasMergedKey(&r)
+				if !open.keyless {
+					s.lastMerged = r.Row
+				}
 				s.clearMerged(&r)
 				open.add(&r)
 			}
@@ -341,6 +350,7 @@ func (s *sheet) readEntry(e entry, rows store) {
 	switch {
 	case len(s.loader.problems) == before:
 		s.checkDescription(&e[0])
+		s.checkTotals(e)
 	case e[0].Row <= s.lastDescription:
 		s.suggestData(&s.loader.problems[before])
 	}
@@ -408,6 +418,7 @@ func (s *sheet) readStruct(e entry, parent *binding, dst reflect.Value) {
 		last := s.lastFilled(e, b)
 		if f.list {
 			s.checkGaps(e[:last+1], parent, b)
+			s.checkPairs(e[:last+1], parent, b)
 		}
 		switch blank := last < 0; {
 		case blank && f.optional:
@@ -455,6 +466,7 @@ func (s *sheet) readCell(r *tablefile.Reader, f *field, dst reflect.Value, colum
 		s.fail(p, column, r.Row)
 		return false
 	}
+	s.checkBrackets(column, r.Row)
 	s.refer(f, dst, column, r.Row)
 	return true
 }

@@ -200,13 +200,64 @@ func (s *sheet) gapIn(r *tablefile.Reader, parent, list *binding, continues bool
 	return noColumn
 }
 
+// checkPairs doubts a cell with several values, if its list continues beside another list that has fewer values
+// in that row. The values of such lists belong together row by row.
+func (s *sheet) checkPairs(e entry, parent, list *binding) {
+	if len(e) < 2 {
+		return
+	}
+	for _, other := range parent.children {
+		if other == list || !other.field.list {
+			continue
+		}
+		shared, column, row := 0, noColumn, 0
+		for i := range e {
+			own, crowded := s.valuesInRow(&e[i], list)
+			theirs, _ := s.valuesInRow(&e[i], other)
+			if own == 0 || theirs == 0 {
+				continue
+			}
+			shared++
+			if own > theirs && column == noColumn {
+				column, row = crowded, e[i].Row
+			}
+		}
+		if shared > 1 && column != noColumn {
+			s.doubt(problemf("the cell has more values than the list %s has in this row, so the two lists would not match; give each value a row of its own",
+				"此单元格的值多于列表 %s 在这一行的值，两个列表将无法对应；请让每个值单独占一行", other.field.name), column, row)
+			return
+		}
+	}
+}
+
+// valuesInRow returns the number of a list's elements in a row, and a column with several of them, or noColumn.
+func (s *sheet) valuesInRow(r *tablefile.Reader, list *binding) (count, crowded int) {
+	crowded = noColumn
+	for _, at := range list.slots {
+		if !s.filled(r, at) {
+			continue
+		}
+		n := valuesIn(r, list, at)
+		count += n
+		if n > 1 {
+			crowded = at.column
+		}
+	}
+	return count, crowded
+}
+
 // valuesIn returns the number of elements in a filled slot.
 func valuesIn(r *tablefile.Reader, list *binding, at slot) int {
-	if list.field.kind == kindStruct {
+	if at.element != nil {
 		return 1
 	}
-	separator, _ := firstSeparator(list.field.sep)
-	return len(splitCell(list.field, r.Cell(at.column), separator, !list.field.holdsText()))
+	f := list.field
+	separator, inner := firstSeparator(f.sep)
+	count := len(splitCell(f, r.Cell(at.column), separator, !f.holdsText()))
+	if f.kind == kindStruct && inner == "" {
+		return (count + len(f.fields) - 1) / len(f.fields)
+	}
+	return count
 }
 
 func gapProblem(list *binding) *report.Problem {

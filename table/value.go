@@ -30,6 +30,7 @@ type notation struct {
 	location  *time.Location
 	rules     *rules
 	unsplit   string // a separator whose full-width form was kept in text that is not a sentence
+	bracketed string // the separator of a list of texts in brackets, if the last cell had one
 
 	point, comma         bool // the decimal marks that occur
 	dayFirst, monthFirst bool // the date orders that occur
@@ -68,6 +69,7 @@ func (n *notation) read(f *field, dst reflect.Value, cell string) *report.Proble
 		}
 	}
 	own := *n
+	own.bracketed = ""
 	if n.isCanonical(f, text, escaped) || strings.Contains(f.sep, ",") {
 		own.separator, own.point, own.comma = ',', true, false
 	}
@@ -80,7 +82,7 @@ func (n *notation) read(f *field, dst reflect.Value, cell string) *report.Proble
 	default:
 		p = own.readOne(f, dst, text, false)
 	}
-	n.unsplit = own.unsplit
+	n.unsplit, n.bracketed = own.unsplit, own.bracketed
 	return p
 }
 

@@ -150,6 +150,84 @@ func TestContinuedRows(t *testing.T) {
 	require.Equal(t, "entries that continue in rows without a key: 1 (2-3)", r.Notes[0].Text)
 }
 
+type loot[I any] struct {
+	ID     int `table:"key"`
+	Name   string
+	Item   []I       `table:"client,optional"`
+	Weight []float64 `table:"client"`
+}
+
+func TestTotalsRow(t *testing.T) {
+	const head, total = "ID¦Name¦Item¦Weight\n", "seems to be a total"
+	const two = head + "1¦a¦7¦0.1\n2¦b¦9¦0.2\n"
+	numbers, texts := rowsWith[plain[int, loot[int]]], rowsWith[plain[int, loot[string]]]
+	single, structs := rowsWith[plain[int, stage[int]]], rowsWith[plain[int, stage[reward]]]
+	testSheets(t, map[string]sheetCase{
+		"sum":               {load: numbers, sheet: head + "1¦a¦7|8¦30|70\n2¦b¦9¦100\n¦¦¦200", refusal: "A4 (ID): the row has no key and " + total, never: "option"},
+		"average":           {load: numbers, sheet: two + "¦¦¦0.15", refusal: total},
+		"all columns":       {load: numbers, sheet: two + "¦¦16¦0.3", refusal: total},
+		"above a note":      {load: numbers, sheet: two + "¦¦16¦0.3\n#end", refusal: total},
+		"label":             {load: texts, sheet: two + "¦¦合计¦0.3", refusal: total},
+		"of an entry":       {load: numbers, sheet: head + "1¦a¦7¦30\n¦¦8¦70\n¦¦¦100\n2¦b¦9¦5", refusal: "A4 (ID): the row has no key"},
+		"of a group":        {load: numbers, sheet: two + "¦¦¦0.3\n3¦c¦9¦5", refusal: "A4 (ID): the row has no key"},
+		"one list":          {load: single, sheet: "ID¦Name¦V\n1¦a¦5\n¦¦6\n2¦b¦7\n¦¦18", refusal: "A5 (ID): the row has no key"},
+		"structs":           {load: structs, sheet: "ID¦Name¦Item¦Count\n1¦a¦7¦2\n2¦b¦8¦3\n¦¦15¦5", refusal: total},
+		"marked":            {load: numbers, sheet: two + "#¦¦¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9],Weight:[0.2]}]"},
+		"merged":            {load: numbers, sheet: two + "^¦^¦¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9],Weight:[0.2,0.3]}]"},
+		"sum by accident":   {load: numbers, sheet: two + "¦¦8¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9,8],Weight:[0.2,0.3]}]"},
+		"shares of a whole": {load: single, sheet: "ID¦Name¦V\n1¦a¦9\n2¦b¦20\n¦¦30\n¦¦50", want: "[{ID:1,V:[9]},{ID:2,V:[20,30,50]}]"},
+		"unrelated lists":   {load: numbers, sheet: head + "1¦a¦7¦1\n¦¦¦4\n2¦b¦9¦2\n¦¦¦4", want: "[{ID:1,Item:[7],Weight:[1,4]},{ID:2,Item:[9],Weight:[2,4]}]"},
+	})
+}
+
+func TestSeveralValuesInContinuedRow(t *testing.T) {
+	const head = "ID¦Name¦Item¦Weight\n"
+	lists := rowsWith[plain[int, loot[int]]]
+	testSheets(t, map[string]sheetCase{
+		"first row":  {load: lists, sheet: head + "1¦a¦7|9¦30\n¦¦8¦70", refusal: "C2 (Item): the cell has more values than the list Weight", never: anyAdvice},
+		"last row":   {load: lists, sheet: head + "1¦a¦7¦30\n¦¦8¦60|10", refusal: "D3 (Weight): the cell has more values"},
+		"same total": {load: lists, sheet: head + "1¦a¦7|9¦30\n¦¦8¦60|10", refusal: "more values"},
+		"both lists": {load: lists, sheet: head + "1¦a¦7|9¦30|10\n¦¦8¦60", want: "[{ID:1,Item:[7,9,8],Weight:[30,10,60]}]"},
+		"one list":   {load: lists, sheet: head + "1¦a¦7|9¦30\n¦¦8", want: "[{ID:1,Item:[7,9,8],Weight:[30]}]"},
+		"packed structs": {load: rowsWith[plain[int, struct {
+			ID      int `table:"key"`
+			Name    string
+			Rewards []reward `table:"sep=;:"`
+			Weight  []int
+		}]], sheet: "ID¦Name¦Rewards¦Weight\n1¦a¦7:1;9:1¦30\n¦¦8:1¦70", refusal: "more values"},
+	})
+}
+
+func TestTextsInBrackets(t *testing.T) {
+	const refusal = "the brackets and quotes"
+	commas, bars := rowsWith[plain[int, dialogue]], rowsWith[plain[int, valued[[]string]]]
+	cases := map[string]sheetCase{
+		"struct": {load: rowsWith[plain[int, struct {
+			ID   int                        `table:"key"`
+			Line struct{ Who, Text string } `table:"sep=,"`
+		}]], sheet: `ID¦Line` + "\n" + `1¦["Ann","Hi"]`, refusal: refusal},
+	}
+	for _, cell := range []string{`["fire","ice"]`, `['fire', 'ice']`, `[fire,ice]`, `["fire"]`, `[]`, `{"a]","b"}`} {
+		cases["commas "+cell] = sheetCase{load: commas, sheet: "ID¦Lines\n1¦" + cell, refusal: refusal, never: anyAdvice}
+		cases["bars "+cell] = sheetCase{load: bars, sheet: "ID¦V\n1¦" + cell, refusal: refusal, never: anyAdvice}
+	}
+	for _, cell := range []string{`(fire,ice)`, `【火,冰】`, `[fire,ice],`, `[[a,b],[c]]`} {
+		cases[cell] = sheetCase{load: commas, sheet: "ID¦Lines\n1¦" + cell, refusal: refusal}
+	}
+	for _, cell := range []string{`[Boss]`, `{name}`, `[b]Hi[/b],[i]Bye[/i]`, `(sighs) Hi,Bye (waves)`} {
+		cases[cell] = sheetCase{load: commas, sheet: "ID¦Lines\n1¦" + cell, want: "[{ID:1,Lines:[" + cell + "]}]"}
+	}
+	testSheets(t, cases)
+}
+
+func TestSheetNameThatNoFileCanHave(t *testing.T) {
+	tables, err := table.Load[struct {
+		Rules table.One[struct{ Level int }] `table:"name=Caption|Rules"`
+	}](converted(t, files{"game.xlsx": draw(t, "=Caption|Rules\nLevel\n3")}))
+	require.NoError(t, err)
+	require.Equal(t, 3, tables.Rules.Get().Level)
+}
+
 func TestAdvice(t *testing.T) {
 	crops, texts, heroes := rowsWith[plain[string, crop]], rowsWith[plain[string, text]], rowsWith[plain[int, hero]]
 	const types = "ID¦English\nstring¦string\n"
