@@ -106,6 +106,9 @@ func (a *Accounts) register(ctx context.Context, q *request) (_ any, err error) 
 		return nil, taken(err, "the name or e-mail address belongs to another account")
 	}
 	a.sendConfirmation(r, confirmation)
+	if p.user != (link{}) { // the account had an owner before this request
+		a.sendNotice(r, "register")
+	}
 	return respond(r, issued, nil)
 }
 
@@ -174,6 +177,9 @@ func (a *Accounts) changePassword(ctx context.Context, q *request) (any, error) 
 		}
 		return nil
 	})
+	if err == nil {
+		a.sendNotice(r, "password")
+	}
 	return respond(r, issued, err)
 }
 

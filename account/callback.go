@@ -49,12 +49,15 @@ func callGame[T any](ctx context.Context, a *Accounts, name string, f func(ctx c
 	return value, nil
 }
 
-// redact returns the text of a game's error without a secret, and without the URL of a failed request,
-// which often has an API key.
-func redact(err error, secret string) string {
-	text := err.Error()
-	if request := (*url.Error)(nil); errors.As(err, &request) {
-		text = request.Op + ": " + request.Err.Error()
+// withoutURL returns the text of a game's error without the URL of a failed request, which often has an API key.
+func withoutURL(err error) string {
+	if request, ok := errors.AsType[*url.Error](err); ok {
+		return request.Op + ": " + request.Err.Error()
 	}
-	return strings.NewReplacer(secret, "(secret)", url.QueryEscape(secret), "(secret)").Replace(text)
+	return err.Error()
+}
+
+// redact is withoutURL, and also removes a secret.
+func redact(err error, secret string) string {
+	return strings.NewReplacer(secret, "(secret)", url.QueryEscape(secret), "(secret)").Replace(withoutURL(err))
 }

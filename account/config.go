@@ -40,6 +40,10 @@ type Config struct {
 	// Until then, the address neither signs in nor gets resets, and is not reserved. SendConfirm runs like
 	// SendReset. By default, an address is used without a confirmation.
 	SendConfirm func(ctx context.Context, account Account, token string) error
+	// SendNotice tells the owner, normally at account.Email, that the account has a new password. action is the
+	// action that has set it: "password", "reset", or "register" for an account that had only providers.
+	// SendNotice runs like SendReset. Optional.
+	SendNotice func(ctx context.Context, account Account, action string) error
 
 	// Passwords is the policy for new passwords. The default accepts the same as AnyPassword, and is a
 	// finding on a production server.

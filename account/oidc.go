@@ -136,6 +136,7 @@ func (v *verifier) readDiscovery(ctx context.Context) (*discovery, error) {
 
 // verify returns the user of an ID token.
 func (v *verifier) verify(ctx context.Context, t ticket) (string, error) {
+	received := time.Now()
 	keys, err := v.discover(ctx)
 	if err != nil {
 		return "", err
@@ -150,11 +151,17 @@ func (v *verifier) verify(ctx context.Context, t ticket) (string, error) {
 	switch {
 	case keysUnavailable(err):
 		return "", err
+	case badSignature(err) && keys.downloads.mayLackKey(t.text, received):
+		return "", errors.New("the token's key is unknown, and the limit on downloads of the provider's keys is reached")
 	case err != nil:
 		// The library's errors have no types. They begin with a constant text.
 		return "", &ticketError{topic: fmt.Sprintf("%.24s", err), cause: err.Error()}
 	}
 	return v.userOf(t, token, keys)
+}
+
+func badSignature(err error) bool {
+	return err != nil && strings.HasPrefix(err.Error(), "failed to verify signature")
 }
 
 // keysUnavailable compares the text, because the library does not wrap the cause.

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -111,7 +112,10 @@ func TestKeyDownloadsAreLimited(t *testing.T) {
 	verify := p.provider("a", "")
 	for i := range 200 {
 		_, err := verify(t.Context(), p.sign(members{"kid": fmt.Sprint(i)}, nil))
-		require.ErrorIs(t, err, ErrTicket)
+		if !errors.Is(err, ErrTicket) {
+			require.ErrorContains(t, err, "limit on downloads")
+			require.Positive(t, i)
+		}
 	}
 	_, err := verify(t.Context(), p.sign(nil, nil))
 	require.NoError(t, err)

@@ -4,11 +4,13 @@ package account
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +30,7 @@ type keyDownloads struct {
 	mu      sync.Mutex
 	full    time.Time // when a whole burst is allowed again
 	failure error     // of the last download
+	begun   time.Time // of the last download
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -36,6 +39,7 @@ func (k *keyDownloads) RoundTrip(r *http.Request) (*http.Response, error) {
 	defer k.mu.Unlock()
 	if debt := max(0, time.Until(k.full)); debt <= (downloadBurst-1)*downloadEvery {
 		k.full = time.Now().Add(debt + downloadEvery)
+		k.begun = time.Now()
 		k.failure = k.download(r)
 	}
 	if k.failure != nil {
@@ -64,14 +68,35 @@ func (k *keyDownloads) download(r *http.Request) error {
 	return nil
 }
 
+// signingKey is a key of the last successful download.
+type signingKey struct{ Kid, Issuer string }
+
+func (k *keyDownloads) known() []signingKey {
+	var set struct{ Keys []signingKey }
+	if keys := k.keys.Load(); keys == nil || json.Unmarshal(*keys, &set) != nil {
+		return nil
+	}
+	return set.Keys
+}
+
 // maySign reports whether a downloaded key is valid for a tenant. Microsoft Entra restricts some to one issuer.
 func (k *keyDownloads) maySign(id, issuer, tenant string) bool {
-	type key struct{ Kid, Issuer string }
-	var set struct{ Keys []key }
-	if json.Unmarshal(*k.keys.Load(), &set) != nil {
-		return false
-	}
-	return slices.ContainsFunc(set.Keys, func(k key) bool {
+	return slices.ContainsFunc(k.known(), func(k signingKey) bool {
 		return k.Kid == id && (k.Issuer == "" || withTenant(k.Issuer, tenant) == issuer)
 	})
+}
+
+// mayLackKey reports whether the provider may have published the key of a token after the last download.
+// received is when the token arrived.
+func (k *keyDownloads) mayLackKey(token string, received time.Time) bool {
+	var header struct{ Kid string }
+	encoded, _, _ := strings.Cut(token, ".")
+	data, err := base64.RawURLEncoding.DecodeString(encoded)
+	if err != nil || json.Unmarshal(data, &header) != nil {
+		return false
+	}
+	isKnown := header.Kid != "" && slices.ContainsFunc(k.known(), func(k signingKey) bool { return k.Kid == header.Kid })
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return !isKnown && k.begun.Before(received)
 }

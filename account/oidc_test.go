@@ -53,3 +53,42 @@ func TestKnownKeysOutlastRenewal(t *testing.T) {
 	keysDown.Store(false)
 	require.Eventually(t, func() bool { return errors.Is(verify(), ErrTicket) }, time.Minute, time.Millisecond, "the key is withdrawn")
 }
+
+func TestNewKeyAfterDownloadsAreUsedUp(t *testing.T) {
+	handler := &oidctest.Server{Algorithms: []string{"EdDSA"}}
+	s := httptest.NewServer(handler)
+	defer s.Close()
+	handler.SetIssuer(s.URL)
+	v, err := newVerifier(OIDC{Issuer: s.URL, ClientIDs: []string{"game"}})
+	require.NoError(t, err)
+	// issue returns a token with a new key, which replaces the provider's keys if it is published.
+	issue := func(id string, published bool) string {
+		public, private, err := ed25519.GenerateKey(nil)
+		require.NoError(t, err)
+		if published {
+			handler.PublicKeys = []oidctest.PublicKey{{PublicKey: public, KeyID: id, Algorithm: "EdDSA"}}
+		}
+		return oidctest.SignIDToken(private, id, "EdDSA", fmt.Sprintf(`{"iss":%q,"aud":"game","sub":"ann","exp":%d}`, s.URL, time.Now().Add(time.Hour).Unix()))
+	}
+	verify := func(token string) error {
+		_, err := v.verify(t.Context(), ticket{text: token})
+		return err
+	}
+	withdrawn := issue("1", true)
+	issue("2", true)
+	require.ErrorIs(t, verify(withdrawn), ErrTicket)
+	nextDownload := func(at time.Time) {
+		downloads := v.current.Load().downloads
+		downloads.mu.Lock()
+		defer downloads.mu.Unlock()
+		downloads.full = at
+	}
+	nextDownload(time.Now().Add(time.Hour))
+
+	valid := issue("3", true)
+	require.ErrorContains(t, verify(valid), "limit on downloads")
+	require.NotErrorIs(t, verify(valid), ErrTicket)
+	require.ErrorIs(t, verify(issue("2", false)), ErrTicket, "a wrong signature with a known key")
+	nextDownload(time.Time{})
+	require.Eventually(t, func() bool { return verify(valid) == nil }, time.Minute, time.Millisecond)
+}

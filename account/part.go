@@ -34,7 +34,7 @@ type Accounts struct {
 	log        *slog.Logger
 	providers  map[string]provider
 	hasher     hasher
-	deliveries chan func(context.Context) // of reset and confirmation tokens
+	deliveries chan func(context.Context) // of tokens and notices
 	common     string                     // see readCommonPasswords
 	index      searchIndex
 	findings   atomic.Pointer[[]admin.Finding]
@@ -112,7 +112,7 @@ func (a *Accounts) start(ctx context.Context, s *server.Server) error {
 		s.Handle("POST /account/{action}", handler)
 		s.Handle("OPTIONS /account/{action}", handler)
 	}
-	if a.cfg.SendReset != nil || a.cfg.SendConfirm != nil {
+	if a.cfg.SendReset != nil || a.cfg.SendConfirm != nil || a.cfg.SendNotice != nil {
 		for range deliveryWorkers {
 			s.Go(a.deliverUntilStop)
 		}

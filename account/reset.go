@@ -108,5 +108,8 @@ func (a *Accounts) reset(ctx context.Context, q *request) (r *record, issued str
 		issued = r.setPassword(hash)
 		return nil
 	})
+	if err == nil {
+		a.sendNotice(r, "reset")
+	}
 	return r, issued, err
 }

@@ -31,7 +31,7 @@ const shows = (page, id, text) => page.waitForSelector(`#${id}:text-is("${text}"
 
 /** Opens the form of an action, and submits it. @type {(page: Page, action: string, fields?: Record<string, string>) => Promise<void>} */
 async function submit(page, action, fields = {}) {
-  const button = `button[value=${action}]`, closed = page.locator(`details:not([open]):has(${button}) summary`);
+  const button = action === "register" ? "#register" : `button[value=${action}]`, closed = page.locator(`details:not([open]):has(${button}) summary`);
   if (await closed.count() > 0) await closed.click();
   for (const [name, value] of Object.entries(fields)) await page.fill(`form:has(${button}) [name=${name}]`, value);
   await page.click(button);
@@ -108,6 +108,7 @@ try {
       await submitAsGuest(other, "accept", "reset", { newPassword });
       await shows(other, "miners", 1);
       assert.equal(new URL(other.url()).hash, "");
+      await dev.prints(new RegExp(`Mail to new-${email}: Your account has a new password`));
 
       await page.reload();
       await page.waitForSelector("#refused");

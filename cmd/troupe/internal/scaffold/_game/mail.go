@@ -30,21 +30,32 @@ func sendReset(ctx context.Context, a account.Account, token string) error {
 	return sendLink(ctx, a.Email, "Choose a new password", "reset", token)
 }
 
-// sendLink delivers a link for page/account.js. The link gives access to an account, so only a development
-// server prints it. The token follows "#", which keeps it out of the logs of proxies.
+func sendNotice(ctx context.Context, a account.Account, _ string) error {
+	if a.Email == "" {
+		return nil
+	}
+	return sendMail(ctx, a.Email, "Your account has a new password", "If you have not set it, contact the game's support at once.")
+}
+
+// sendLink delivers a link for page/account.js. The token follows "#", which keeps it out of the logs of proxies.
 func sendLink(ctx context.Context, to, subject, action, token string) error {
+	link := server.FromContext(ctx).URL() + "/#" + action + "=" + url.QueryEscape(token)
+	return sendMail(ctx, to, subject, link+"\n\nIf you have not asked for this link, ignore it.")
+}
+
+// sendMail prints the mail only on a development server, because a link gives access to an account.
+func sendMail(ctx context.Context, to, subject, text string) error {
 	s := server.FromContext(ctx)
-	link := s.URL() + "/#" + action + "=" + url.QueryEscape(token)
 	if s.Dev() {
-		log.Printf("Mail to %s: %s: %s", to, subject, link)
+		log.Printf("Mail to %s: %s: %s", to, subject, text)
 		return nil
 	}
 	m, err := newMailer(s)
 	if err != nil {
 		return err
 	}
-	message := fmt.Sprintf("From: %s\nTo: %s\nDate: %s\nSubject: mygame: %s\n\n%s\n\nIf you have not asked for this link, ignore it.\n",
-		m.from, &mail.Address{Address: to}, time.Now().Format(time.RFC1123Z), subject, link)
+	message := fmt.Sprintf("From: %s\nTo: %s\nDate: %s\nSubject: mygame: %s\n\n%s\n",
+		m.from, &mail.Address{Address: to}, time.Now().Format(time.RFC1123Z), subject, text)
 	return smtp.SendMail(m.addr, m.auth, m.from.Address, []string{to}, []byte(message))
 }
 

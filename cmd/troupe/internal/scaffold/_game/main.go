@@ -45,7 +45,10 @@ func assembly() server.Config {
 		Documents: game.Documents(),
 		Parts: []server.Part{
 			gate.Part(gate.PartConfig{}), // serves /login and /gate
-			account.Part(account.Config{Passwords: account.StrongPasswords, SendConfirm: sendConfirm, SendReset: sendReset}),
+			account.Part(account.Config{
+				Passwords:   account.StrongPasswords,
+				SendConfirm: sendConfirm, SendReset: sendReset, SendNotice: sendNotice,
+			}),
 			{Name: "mail", Start: checkMail},
 			console.Part(console.Config{}),
 			postgres.Part(postgres.Options{}), // opens postgres:// in DATABASE_URL or -db

@@ -8,6 +8,16 @@ const $ = (id) => document.getElementById(id);
 /** This browser's account. Its first login creates a guest. */
 export const account = new Account();
 
+/**
+ * The providers that this page can sign in with, by name. Each function asks the player to sign in there.
+ * See "Sign in with X" in troupe's docs/accounts.md.
+ * @type {Record<string, () => Promise<{ ticket: string, nonce?: string }>>}
+ */
+export const providers = {};
+
+/** The provider that proves a change, if the account has no password. @type {string | undefined} */
+let proofProvider;
+
 /** @type {(notice: string, problem?: string) => void} */
 function report(notice, problem = "") {
   $("notice").textContent = notice;
@@ -16,14 +26,14 @@ function report(notice, problem = "") {
 }
 
 /** @type {(err: Error) => void} */
-const showProblem = (err) => report("", err.message);
+export const showProblem = (err) => report("", err.message);
 
 /**
  * Returns the account, or undefined if the server refuses the token. Never erase that token: it is a
  * guest's only credential, and the server may be running on the wrong database.
  * @returns {Promise<import("@troupe/client").AccountInfo | undefined>}
  */
-function loadAccount() {
+export function loadAccount() {
   return account.do("info").catch((err) => { if (err.code !== "token") throw err; });
 }
 
@@ -32,9 +42,17 @@ const canMail = async () => (await fetch("can-mail")).json();
 
 /** @type {(info?: import("@troupe/client").AccountInfo) => Promise<string>} */
 async function describeAddress(info) {
-  if (!info?.pendingEmail) return info?.email ?? "Without an e-mail address, you cannot reset your password.";
+  if (!info?.pendingEmail) return info?.email ?? (info?.hasPassword ? "Without an e-mail address, you cannot reset your password." : "");
   return await canMail() ? `To confirm ${info.pendingEmail}, open the link in our mail, or request a new link.`
     : `This server cannot send mail, so ${info.pendingEmail} is not confirmed, and you cannot reset your password.`;
+}
+
+/** Shows the settings that the player can change here. @param {import("@troupe/client").AccountInfo} info */
+function showSettings(info) {
+  proofProvider = info.hasPassword ? undefined : info.providers.find((name) => Object.hasOwn(providers, name));
+  for (const setting of $("member").querySelectorAll("details")) setting.hidden = !info.hasPassword && !proofProvider;
+  for (const input of $("member").querySelectorAll("[autocomplete=current-password]")) input.hidden = input.disabled = !info.hasPassword;
+  $(info.hasPassword ? "addPassword" : "changePassword").hidden = true;
 }
 
 /** Shows who is playing. */
@@ -48,7 +66,8 @@ export function showAccount() {
     $("register").type = refused ? "button" : "submit"; // Enter presses the first submit button, even a hidden one
     $("invitation").textContent = info ? "Playing as a guest. Register to keep your progress." : "Sign in";
     $("warning").hidden = !info;
-    $("name").textContent = info?.name ?? "";
+    $("name").textContent = info?.name ?? (info?.providers.length ? `Signed in with ${info.providers.join(", ")}` : "");
+    if (info) showSettings(info);
     $("address").textContent = await describeAddress(info);
   }).catch(showProblem);
 }
@@ -102,14 +121,21 @@ function followLink() {
   });
 }
 
-// The value of a form's button names its action.
+/** The value of the button names the action. @type {(form: HTMLFormElement, button: HTMLButtonElement) => Promise<void>} */
+async function submit(form, button) {
+  const fields = Object.fromEntries(new FormData(form));
+  if (proofProvider && form.closest("[name=setting]")) {
+    const { ticket, nonce } = await providers[proofProvider](); // the button stays enabled, because the player may never finish
+    Object.assign(fields, { proofProvider, proofTicket: ticket, proofNonce: nonce });
+  }
+  button.disabled = true;
+  const done = await perform(button.value, fields).finally(() => { button.disabled = false; });
+  if (done) form.reset();
+}
+
 $("account").onsubmit = (event) => {
   event.preventDefault();
-  const form = event.target, button = event.submitter;
-  button.disabled = true;
-  perform(button.value, Object.fromEntries(new FormData(form)))
-    .then((done) => { if (done) form.reset(); }, showProblem)
-    .finally(() => { button.disabled = false; });
+  submit(event.target, event.submitter).catch(showProblem);
 };
 globalThis.onhashchange = followLink;
 followLink();
