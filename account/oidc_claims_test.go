@@ -8,7 +8,6 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"

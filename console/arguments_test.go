@@ -18,7 +18,7 @@ import (
 type parcel struct {
 	To   int64
 	From troupe.Ref
-	Note string `json:"note"`
+	Note string `json:"a_note"`
 }
 
 type courier struct{ troupe.Actor }
@@ -61,7 +61,7 @@ func TestArgumentsAsTheConsolePrintsThem(t *testing.T) {
 		var methods []console.Method
 		s.get("/api/methods/player", &methods)
 		require.Equal(t, []console.Parameter{
-			{Name: "To", Type: "int64", Form: "integer"}, {Name: "From", Type: "troupe.Ref", Form: "actor"}, {Name: "note", Type: "string", Form: "text"},
+			{Name: "To", Type: "int64", Form: "integer"}, {Name: "From", Type: "troupe.Ref", Form: "actor"}, {Name: "Note", Type: "string", Form: "text"},
 		}, methods[2].Fields["1"])
 	}, troupe.Virtual[courier]("player"), troupe.Virtual[courier]("guild"))
 }

@@ -27,13 +27,16 @@ type sums map[int]sum
 type sum struct {
 	total, first float64
 	terms        int // other than zero
+	// packed is the part of total from cells with several numbers. They are text to a spreadsheet, whose sum omits them.
+	packed float64
 }
 
 // isTotal reports whether n is a sum of several numbers. It is false for the 3 of 1, 2, 3.
 func (s sum) isTotal(n float64) bool {
 	const tolerance = 1e-9
 	counts := s.terms == 2 && n == 3*s.first
-	return s.terms > 1 && !counts && math.Abs(n-s.total) <= tolerance*math.Abs(n)
+	equals := func(total float64) bool { return n != 0 && math.Abs(n-total) <= tolerance*math.Abs(n) }
+	return s.terms > 1 && !counts && (equals(s.total) || equals(s.total-s.packed))
 }
 
 // areTotals reports whether each number is the sum of its column.
@@ -56,6 +59,9 @@ func (s sums) add(numbers map[int][]float64) {
 			if n != 0 {
 				c.total += n
 				c.terms++
+			}
+			if len(values) > 1 {
+				c.packed += n
 			}
 		}
 		s[column] = c

@@ -30,12 +30,10 @@ func Form(t reflect.Type) string {
 	return "json"
 }
 
-// Fields returns the fields of a struct that Text can set, with their names in JSON.
+// Fields returns the fields of a struct that Text can set, including those of embedded structs.
 func Fields(t reflect.Type) (all []reflect.StructField) {
 	for _, f := range fieldsOf(t) {
-		field := t.FieldByIndex(f.index)
-		field.Name = f.name
-		all = append(all, field)
+		all = append(all, t.FieldByIndex(f.index))
 	}
 	return all
 }

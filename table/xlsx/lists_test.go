@@ -163,20 +163,21 @@ func TestTotalsRow(t *testing.T) {
 	numbers, texts := rowsWith[plain[int, loot[int]]], rowsWith[plain[int, loot[string]]]
 	single, structs := rowsWith[plain[int, stage[int]]], rowsWith[plain[int, stage[reward]]]
 	testSheets(t, map[string]sheetCase{
-		"sum":               {load: numbers, sheet: head + "1¦a¦7|8¦30|70\n2¦b¦9¦100\n¦¦¦200", refusal: "A4 (ID): the row has no key and " + total, never: "option"},
-		"average":           {load: numbers, sheet: two + "¦¦¦0.15", refusal: total},
-		"all columns":       {load: numbers, sheet: two + "¦¦16¦0.3", refusal: total},
-		"above a note":      {load: numbers, sheet: two + "¦¦16¦0.3\n#end", refusal: total},
-		"label":             {load: texts, sheet: two + "¦¦合计¦0.3", refusal: total},
-		"of an entry":       {load: numbers, sheet: head + "1¦a¦7¦30\n¦¦8¦70\n¦¦¦100\n2¦b¦9¦5", refusal: "A4 (ID): the row has no key"},
-		"of a group":        {load: numbers, sheet: two + "¦¦¦0.3\n3¦c¦9¦5", refusal: "A4 (ID): the row has no key"},
-		"one list":          {load: single, sheet: "ID¦Name¦V\n1¦a¦5\n¦¦6\n2¦b¦7\n¦¦18", refusal: "A5 (ID): the row has no key"},
-		"structs":           {load: structs, sheet: "ID¦Name¦Item¦Count\n1¦a¦7¦2\n2¦b¦8¦3\n¦¦15¦5", refusal: total},
-		"marked":            {load: numbers, sheet: two + "#¦¦¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9],Weight:[0.2]}]"},
-		"merged":            {load: numbers, sheet: two + "^¦^¦¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9],Weight:[0.2,0.3]}]"},
-		"sum by accident":   {load: numbers, sheet: two + "¦¦8¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9,8],Weight:[0.2,0.3]}]"},
-		"shares of a whole": {load: single, sheet: "ID¦Name¦V\n1¦a¦9\n2¦b¦20\n¦¦30\n¦¦50", want: "[{ID:1,V:[9]},{ID:2,V:[20,30,50]}]"},
-		"unrelated lists":   {load: numbers, sheet: head + "1¦a¦7¦1\n¦¦¦4\n2¦b¦9¦2\n¦¦¦4", want: "[{ID:1,Item:[7],Weight:[1,4]},{ID:2,Item:[9],Weight:[2,4]}]"},
+		"sum":                {load: numbers, sheet: head + "1¦a¦7|8¦30|70\n2¦b¦9¦100\n¦¦¦200", refusal: "A4 (ID): the row has no key and " + total, never: "option"},
+		"average":            {load: numbers, sheet: two + "¦¦¦0.15", refusal: total},
+		"all columns":        {load: numbers, sheet: two + "¦¦16¦0.3", refusal: total},
+		"above a note":       {load: numbers, sheet: two + "¦¦16¦0.3\n#end", refusal: total},
+		"label":              {load: texts, sheet: two + "¦¦合计¦0.3", refusal: total},
+		"of an entry":        {load: numbers, sheet: head + "1¦a¦7¦30\n¦¦8¦70\n¦¦¦100\n2¦b¦9¦5", refusal: "A4 (ID): the row has no key"},
+		"of a group":         {load: numbers, sheet: two + "¦¦¦0.3\n3¦c¦9¦5", refusal: "A4 (ID): the row has no key"},
+		"one list":           {load: single, sheet: "ID¦Name¦V\n1¦a¦5\n¦¦6\n2¦b¦7\n¦¦18", refusal: "A5 (ID): the row has no key"},
+		"without text cells": {load: single, sheet: "ID¦Name¦V\n1¦a¦5|6\n2¦b¦7\n3¦c¦8\n¦¦15", refusal: total},
+		"structs":            {load: structs, sheet: "ID¦Name¦Item¦Count\n1¦a¦7¦2\n2¦b¦8¦3\n¦¦15¦5", refusal: total},
+		"marked":             {load: numbers, sheet: two + "#¦¦¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9],Weight:[0.2]}]"},
+		"merged":             {load: numbers, sheet: two + "^¦^¦¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9],Weight:[0.2,0.3]}]"},
+		"sum by accident":    {load: numbers, sheet: two + "¦¦8¦0.3", want: "[{ID:1,Item:[7],Weight:[0.1]},{ID:2,Item:[9,8],Weight:[0.2,0.3]}]"},
+		"shares of a whole":  {load: single, sheet: "ID¦Name¦V\n1¦a¦9\n2¦b¦20\n¦¦30\n¦¦50", want: "[{ID:1,V:[9]},{ID:2,V:[20,30,50]}]"},
+		"unrelated lists":    {load: numbers, sheet: head + "1¦a¦7¦1\n¦¦¦4\n2¦b¦9¦2\n¦¦¦4", want: "[{ID:1,Item:[7],Weight:[1,4]},{ID:2,Item:[9],Weight:[2,4]}]"},
 	})
 }
 

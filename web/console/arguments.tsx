@@ -121,6 +121,12 @@ export function Arguments({ actor, method, hasHistory, into }: { actor: string; 
     if (hasHistory) get<Page>(`history/entries?quoted&limit=${ENTRIES}&ref=${encodeURIComponent(actor)}`).then(setHistory, setTrouble);
   }, [actor, hasHistory]);
   const fieldsOf = (p: Parameter): Parameter[] | undefined => method.fields?.[p.name];
+  useEffect(() => {
+    method.args.forEach((p, i) => {
+      const fields = fieldsOf(p);
+      if (fields) into[i] ||= structOf(fields, {});
+    });
+  }, [method]);
   const plain = method.args.filter((p) => !fieldsOf(p));
   const setPlain = (texts: Texts): void => {
     for (const p of plain) into[method.args.indexOf(p)] = texts[p.name] ?? "";

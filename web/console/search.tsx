@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { post } from "../kit/desk";
 import { t } from "./words";
 
@@ -18,10 +18,10 @@ export function Search({ go, shortcut, focused }: { go: (ref: string) => void; s
   const result = last?.text === text ? last : undefined, found = result?.found ?? [];
   const note = result?.error ?? (found.length === 0 ? t("noMatch") : found.length >= MAX_FOUND && t("manyMatches"));
   const box = useRef<HTMLInputElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (focused) box.current?.focus();
   }, [focused]);
-  useEffect(() => {
+  useLayoutEffect(() => { // useEffect waits for a frame, and would miss keys
     if (!shortcut) return;
     const key = (e: KeyboardEvent): void => {
       const typing = document.activeElement?.matches("input, select, textarea") ?? false;
