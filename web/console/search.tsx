@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { post } from "../kit/desk";
 import { t } from "./words";
 
@@ -10,15 +10,18 @@ interface Found { ref: string; name?: string }
 /** maxFound in console/players.go. */
 const MAX_FOUND = 20;
 
-/** The search field. Enter leads to the selected result. With `shortcut`, "/" leads to the field. */
-export function Search({ go, shortcut }: { go: (ref: string) => void; shortcut?: boolean }): JSX.Element {
+/** The search field. Enter leads to the selected result. With `shortcut`, "/" leads to the field. With `focused`, the field gets the focus. */
+export function Search({ go, shortcut, focused }: { go: (ref: string) => void; shortcut?: boolean; focused?: boolean }): JSX.Element {
   const [text, setText] = useState(""), [row, setRow] = useState(0), [open, setOpen] = useState(false);
   const [last, setLast] = useState<{ text: string; found: Found[]; error?: string }>();
   // Enter must not open a player that an earlier text has found.
   const result = last?.text === text ? last : undefined, found = result?.found ?? [];
   const note = result?.error ?? (found.length === 0 ? t("noMatch") : found.length >= MAX_FOUND && t("manyMatches"));
   const box = useRef<HTMLInputElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
+    if (focused) box.current?.focus();
+  }, [focused]);
+  useLayoutEffect(() => { // useEffect waits for a frame, and would miss keys
     if (!shortcut) return;
     const key = (e: KeyboardEvent): void => {
       const typing = document.activeElement?.matches("input, select, textarea") ?? false;
