@@ -208,7 +208,12 @@ func (c *cell) runActivate() (err error) {
 	if m := t.meta; m != nil && m.trace != nil && !cause.IsAction(*m.trace) { // OnActivate is the game's own work
 		ctx = t.enter(ctx, c.kind.node.beginSpan(&SpanInfo{Kind: SpanActivate, To: c.ref(), Parent: *m.trace}))
 	}
-	if err := a.OnActivate(ctx); err != nil {
+	if visit != nil {
+		err = activateForVisit(ctx, a, visit)
+	} else {
+		err = a.OnActivate(ctx)
+	}
+	if err != nil {
 		return err
 	}
 	if x := c.ext.Load(); x != nil {
@@ -465,7 +470,7 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 	ctx, cancel := c.hookContext()
 	defer cancel()
 	defer attribute(c, attribute(c, doing{kind: cause.Deactivate}))
-	if d, ok := c.actor.(Deactivator); ok {
+	if d, ok := c.actor.(Deactivator); ok && !isIncomplete(c) {
 		err = d.OnDeactivate(ctx)
 		if observe(c, cause.TurnEnd); err != nil && mayStay {
 			return err

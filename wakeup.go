@@ -4,7 +4,11 @@
 
 package troupe
 
-import "github.com/troupe-go/troupe/internal/wakeup"
+import (
+	"context"
+
+	"github.com/troupe-go/troupe/internal/wakeup"
+)
 
 // wakeupFor describes the activation for a message of the library. It returns nil for one of the game.
 func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
@@ -29,6 +33,26 @@ func wakeupFor(c *cell, e *envelope) *wakeup.Visit {
 		return nil
 	}
 	return &wakeup.Visit{Cause: why, Actor: c.ref(), Letters: letters, Documents: c.kind.documentTypes}
+}
+
+// activateForVisit runs OnActivate. It ignores the error or panic with which an interrupted one ends.
+func activateForVisit(ctx context.Context, a Activator, visit *wakeup.Visit) (err error) {
+	completed := false
+	defer func() {
+		if visit.Interrupted && !completed {
+			_ = recover() // the game has turned the error of the load into a panic
+			visit.Incomplete, err = true, nil
+		}
+	}()
+	err = a.OnActivate(ctx)
+	completed = err == nil
+	return err
+}
+
+// isIncomplete reports whether the OnActivate of the cell's instance was interrupted.
+func isIncomplete(c *cell) bool {
+	x := c.ext.Load()
+	return x != nil && x.wakeup != nil && x.wakeup.Incomplete
 }
 
 // endProvisional ends an instance whose changes are not saved, after the message that has activated

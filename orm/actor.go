@@ -11,6 +11,8 @@
 // it creates no document, history entry or durable message, and its instance ends before the next
 // message. So is the queue's visit to the tombstone of a stored actor, until the actor saves or sends.
 //
+// The queue's visit of a deleted actor needs only the outbox, so the load of that document ends OnActivate.
+//
 // Changes are never saved in part. A provisional visit that changes an existing document, or takes
 // part in a transaction, becomes an ordinary activation with all of its changes.
 
@@ -18,6 +20,7 @@ package orm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -163,6 +166,24 @@ func (u *unit) joinVisit(ctx context.Context, b *binding) error {
 		u.visit.keep() // beginVisit has not seen it: it is in another database, or was saved since
 	}
 	return nil
+}
+
+var errCleanup = errors.New("orm: the actor is deleted, and the queue only cleans up its row; return this error from OnActivate")
+
+// interruptCleanup ends the OnActivate of a deleted actor as soon as the queue has the outbox that it has come for.
+// The rest of that hook may contact other actors, whose responses would create the actor again.
+func (u *unit) interruptCleanup(ctx context.Context, b *binding) error {
+	v := u.visit
+	isCleanup := v.Provisional() && v.deleted && v.cause == wakeup.Queue
+	if !isCleanup || b.key != u.key || !b.typ.hasOutbox() {
+		return nil
+	}
+	w := wakeup.From(ctx)
+	if w == nil {
+		return nil
+	}
+	w.Interrupted = true
+	return errCleanup
 }
 
 // beginVisit decides at the owner's first load whether a visit is provisional. It reads the other

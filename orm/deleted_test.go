@@ -31,8 +31,27 @@ type knight struct {
 	doc orm.Doc[knightData]
 }
 
+// greeting is a service that makes each activation send a message to its own actor, as a guild's response would.
+type greeting struct {
+	// panics makes OnActivate panic after a failed load.
+	panics                 bool
+	activated, deactivated int
+}
+
+func (h *knight) OnDeactivate(context.Context) error {
+	if g, ok := troupe.Service[*greeting](h); ok {
+		g.deactivated++
+	}
+	return nil
+}
+
 func (h *knight) OnActivate(ctx context.Context) error {
-	if err := h.doc.Load(ctx, h); err != nil {
+	g, greets := troupe.Service[*greeting](h)
+	err := h.doc.Load(ctx, h)
+	if err != nil && greets && g.panics {
+		panic(err)
+	}
+	if err != nil {
 		return err
 	}
 	if !h.doc.Exists() {
@@ -41,7 +60,11 @@ func (h *knight) OnActivate(ctx context.Context) error {
 	if h.doc.Data.Items == nil {
 		h.doc.Data.Items = map[string]int{}
 	}
-	return nil
+	if !greets {
+		return nil
+	}
+	g.activated++
+	return troupe.Post(troupe.HandleOf(h, h.Ref()), knightRun, knightScript{func(context.Context, *knight) error { return nil }})
 }
 
 type knightArgs struct{ Gold int64 }
@@ -140,6 +163,24 @@ func TestQueueDoesNotCreateADeletedDocumentAgain(t *testing.T) {
 		}
 		require.Empty(t, g.store.Documents("knight"))
 	})
+}
+
+func TestCleanupDoesNotRunTheRestOfOnActivate(t *testing.T) {
+	for _, panics := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			g, hello := newGrave(t), &greeting{panics: panics}
+			troupe.Provide(g.node, hello)
+			time.Sleep(2 * time.Minute)
+			require.Empty(t, g.store.Documents("knight"))
+			require.Zero(t, g.node.Active("knight"))
+			require.Equal(t, &greeting{panics: panics}, hello)
+
+			g.run(func(context.Context, *knight) error { return nil })
+			time.Sleep(time.Minute)
+			require.Equal(t, &greeting{panics, 1, 1}, hello)
+			g.requireFound(100)
+		})
+	}
 }
 
 // The row stays until its message to another actor is due, also when its owner leaves memory.

@@ -140,7 +140,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	if u.tx != nil {
 		return u.tx.capture(b)
 	}
-	return nil
+	return u.interruptCleanup(ctx, b)
 }
 
 // awaitEarlier waits for what must be in the database before owner may load: the last

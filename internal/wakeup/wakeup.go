@@ -29,11 +29,16 @@ type Visit struct {
 	Documents []reflect.Type
 	// State is set by package orm at the first load.
 	State interface{ Provisional() bool }
+	// Interrupted is set by package orm when a load returns an error only to end OnActivate early. The visit then
+	// goes on. Incomplete is set by the node if OnActivate has ended that way, so that OnDeactivate does not run.
+	Interrupted, Incomplete bool
 }
 
-// Provisional reports whether the changes of the instance are not saved. It must then end before the
-// actor's next message. v may be nil.
-func (v *Visit) Provisional() bool { return v != nil && v.State != nil && v.State.Provisional() }
+// Provisional reports whether the instance must end before the actor's next message, because its changes are
+// not saved or its OnActivate is incomplete. v may be nil.
+func (v *Visit) Provisional() bool {
+	return v != nil && (v.Incomplete || v.State != nil && v.State.Provisional())
+}
 
 type key struct{}
 
