@@ -36,8 +36,8 @@ type Actor struct {
 	cell *cell
 	// ended is set when the instance is dropped: its timers are void.
 	ended atomic.Bool
-	// later counts the timers of After that have yet to fire.
-	later atomic.Int32
+	// pendingTimers counts the timers of After that have yet to fire.
+	pendingTimers atomic.Int32
 }
 
 func (a *Actor) actorBase() *Actor { return a }
@@ -157,7 +157,7 @@ func (a *Actor) Do(fn func(ctx context.Context)) error {
 		return errNoSender
 	}
 	ok := c.pushSystem(func(c *cell) {
-		c.whenOpen(func(c *cell) {
+		c.whenLeaseLive(func(c *cell) {
 			if c.isInstance(a) {
 				fn((*cellContext)(c))
 			}
@@ -221,7 +221,7 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 		defer func() {
 			c.pushSystem(func(c *cell) {
 				c.extra().pending--
-				c.whenOpen(func(c *cell) {
+				c.whenLeaseLive(func(c *cell) {
 					if c.isInstance(base) {
 						c.continueSpan(span, func() { done(v, err) })
 					}

@@ -213,9 +213,9 @@ func (f *fenceTable) pass(cl *cluster, k *kind, ref Ref, epoch uint64, held bool
 	return checkFence(ref, epoch, max(newest, seen))
 }
 
-// spoke notes that an activation on this node sends its first one-way message:
+// noteLocalSender notes that an activation on this node sends its first one-way message:
 // actors here hear it without any check, and nothing of an earlier one afterwards.
-func (f *fenceTable) spoke(ref Ref, epoch uint64) {
+func (f *fenceTable) noteLocalSender(ref Ref, epoch uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.noteLocked(ref, epoch)

@@ -68,7 +68,7 @@ const (
 	callDone // and so a free call stays
 	callAbandoned
 	callMoving // waiting, between two tries to reach an owner that changes
-	callPutOff // waiting, until a node that was late is asked again
+	callShed   // waiting, until a node that was late is asked again
 )
 
 func (c *call) phase() uint32 { return uint32(c.state.Load() & 0xff) }
@@ -105,16 +105,16 @@ func (c *call) waiting() bool { return isWaiting(c.state.Load()) }
 
 func isWaiting(word uint64) bool {
 	p := uint32(word & 0xff)
-	return p == callWaiting || p == callMoving || p == callPutOff
+	return p == callWaiting || p == callMoving || p == callShed
 }
 
-// errPutOff is the end of a call that a late node has not looked at.
-var errPutOff = &refusal{ErrBusy}
+// errShed is the end of a call that a late node has not looked at.
+var errShed = &refusal{ErrBusy}
 
 // endOf is why a call ends at its deadline whose state is word.
 func endOf(word uint64) error {
-	if uint32(word&0xff) == callPutOff {
-		return errPutOff
+	if uint32(word&0xff) == callShed {
+		return errShed
 	}
 	return ErrTimeout
 }
@@ -138,7 +138,7 @@ func (c *call) giveUpAt(word uint64) bool {
 	return c.state.CompareAndSwap(word, word&^0xff|uint64(callAbandoned))
 }
 
-// again begins another try of a call that waits, which is callMoving or callPutOff until then:
+// again begins another try of a call that waits, which is callMoving or callShed until then:
 // answers to earlier tries do not find it any more. It reports false when the call has ended
 // meanwhile.
 func (c *call) again(serial, phase uint32) bool {
@@ -167,8 +167,8 @@ type callTable struct {
 
 	shards [callShards]callShard
 
-	crowd func()                        // many calls are under way
-	beat  func(late int64) (again bool) // nanoseconds; see overload.Monitor.Sample
+	onBurst       func()                        // many calls are under way
+	sampleLatency func(late int64) (again bool) // nanoseconds; see overload.Monitor.Sample
 
 	parked atomic.Bool
 	wake   chan struct{}
@@ -177,9 +177,9 @@ type callTable struct {
 }
 
 const (
-	callShards   = 64
-	crowdedShard = 32                    // calls in one shard: 2,048 in all
-	sweepPeriod  = overload.SamplePeriod // the sweeper also samples scheduler latency
+	callShards  = 64
+	burstCalls  = 32                    // calls in one shard: 2,048 in all
+	sweepPeriod = overload.SamplePeriod // the sweeper also samples scheduler latency
 )
 
 type callShard struct {
@@ -259,8 +259,8 @@ func (t *callTable) newCallLocked(s *callShard, shard uint32) *call {
 		s.all[slot] = c
 		return c
 	}
-	if len(s.all) == crowdedShard && t.crowd != nil {
-		t.crowd()
+	if len(s.all) == burstCalls && t.onBurst != nil {
+		t.onBurst()
 	}
 	c.index = uint32(len(s.all))*callShards + shard
 	s.all = append(s.all, c)
@@ -271,7 +271,7 @@ func (t *callTable) newCallLocked(s *callShard, shard uint32) *call {
 func (n *Node) release(m erased, r result) {
 	switch {
 	case r.turn != nil:
-		n.giveTurn(r.turn)
+		n.putRunner(r.turn)
 		return
 	case r.call == nil || r.at != pointer(&r.call.room):
 		m.putReply(r.at)
@@ -358,10 +358,10 @@ func (t *callTable) run() {
 		case <-ticker.C:
 		}
 		again := false
-		if t.beat != nil {
+		if t.sampleLatency != nil {
 			begun := t.now()
 			runtime.Gosched() // behind all that are ready to run
-			again = t.beat(t.now() - begun)
+			again = t.sampleLatency(t.now() - begun)
 		}
 		if t.sweep() > 0 || again {
 			continue
@@ -527,9 +527,9 @@ func (c *cell) waitsIn(l *chainLink) bool {
 	return false
 }
 
-// rests reports whether the actor is certainly here and has no turn under way, so that
+// idleHere reports whether the actor is certainly here and has no turn under way, so that
 // it cannot wait for a call.
-func (c *cell) rests() bool {
+func (c *cell) idleHere() bool {
 	if x := c.ext.Load(); x != nil && (x.foreign != "" || x.ring != nil) {
 		return false
 	}

@@ -30,11 +30,11 @@ import (
 type cell struct {
 	mailbox // first: see mailbox.cell
 
-	actor ActorHolder // turn; nil unless active
-	turn  *runner     // turn; the turn that runs, for calls from the handler
-	state cellState   // turn
-	timed bool        // turn; the instance has had timers
-	crowd uint8       // turn; above 0: several call at the same time, see worker.gather
+	actor     ActorHolder // turn; nil unless active
+	turn      *runner     // turn; the turn that runs, for calls from the handler
+	state     cellState   // turn
+	timed     bool        // turn; the instance has had timers
+	contended uint8       // turn; above 0: several call at the same time, see worker.gather
 	// observed: the instance has a cause.Observer. Turn.
 	observed bool
 	where    atomic.Uint32 // in a cluster: a hint for senders, see directory.go
@@ -55,11 +55,11 @@ const (
 	// In these a cell waits, and its messages with it. All but the first are for
 	// cells in a cluster.
 
-	waitsBackoff // after a panic: for the restart
-	waitsGate    // for the lease's gate, or a store that takes no writes; often with an instance
-	waitsOwner   // for the id's owner to be found, made by a claim, or reached
-	waitsFlush   // for what went to the last owner to arrive, then as waitsOwner (D3)
-	waitsParting // for the claim to leave; the instance is gone
+	waitsBackoff  // after a panic: for the restart
+	waitsLease    // for the lease's gate, or a store that takes no writes; often with an instance
+	waitsOwner    // for the id's owner to be found, made by a claim, or reached
+	waitsFlush    // for what went to the last owner to arrive, then as waitsOwner (D3)
+	waitsClaimEnd // for the claim to leave; the instance is gone
 )
 
 // waits reports whether the cell waits; its state says for what.
@@ -105,8 +105,8 @@ func (c *cell) close(reason Counter, err error) {
 			c.discard(&x.again[i], reason, err)
 		}
 		x.again = nil
-		if l := x.line.Load(); l != nil {
-			l.sendAway(&c.mailbox)
+		if l := x.waitQueue.Load(); l != nil {
+			l.releaseSenders(&c.mailbox)
 		}
 	}
 	for {
@@ -163,7 +163,7 @@ type cellExt struct {
 
 	mailboxExt   // mailbox.go
 	lifeExt      // virtual.go, supervisor.go
-	residenceExt // directory.go: in a cluster
-	relativesExt // watch.go, topic.go
+	locationExt  // directory.go: in a cluster
+	relationsExt // watch.go, topic.go
 	useExt       // virtual.go: for the kind's lru
 }

@@ -165,9 +165,9 @@ func (q *releaseQueue) run() {
 		}
 		q.cl.sleep(releasePause)
 		for cells := q.take(); len(cells) > 0; cells = q.take() {
-			var batch []departure
+			var batch []outgoingClaim
 			for _, c := range cells {
-				if l, ok := c.part(); ok {
+				if l, ok := c.awaitRelease(); ok {
 					batch = append(batch, l)
 				}
 			}
@@ -187,9 +187,9 @@ func (q *releaseQueue) take() []*cell {
 	return cells
 }
 
-// part makes an idle cell wait for its claim to leave. It reports false if the actor is
+// awaitRelease makes an idle cell wait for its claim to leave. It reports false if the actor is
 // there again, or the claim is lost.
-func (c *cell) part() (l departure, ok bool) {
+func (c *cell) awaitRelease() (l outgoingClaim, ok bool) {
 	x := c.extra()
 	x.releasing.Store(false) // from now on add takes the cell again
 	if !c.tryAcquire() {
@@ -200,8 +200,8 @@ func (c *cell) part() (l departure, ok bool) {
 	case c.sys.Load() != nil:
 		c.pushSystemOwned((*cell).releaseIdle)
 	case c.state == stateFresh && c.owned() && !c.hasSubscribers():
-		l, ok = departure{c, x.session, c.epoch.Load()}, true
-		if c.state = waitsParting; c.hold() {
+		l, ok = outgoingClaim{c, x.session, c.epoch.Load()}, true
+		if c.state = waitsClaimEnd; c.hold() {
 			return l, true
 		}
 	}
@@ -223,7 +223,7 @@ func (c *cell) spare() bool {
 		!c.hasSubscribers()
 }
 
-func (q *releaseQueue) release(batch []departure) {
+func (q *releaseQueue) release(batch []outgoingClaim) {
 	bySession := map[*metastore.Session][]core.IDEpoch{}
 	for _, l := range batch {
 		bySession[l.session] = append(bySession[l.session], core.IDEpoch{ID: l.coreID(), Epoch: l.claim})
@@ -275,11 +275,11 @@ func (c *cell) startRelease() {
 	}
 }
 
-// endParting is called when a claim has left, or is lost, or that is in doubt. Until then
+// endClaimWait is called when a claim has left, or is lost, or that is in doubt. Until then
 // the cell must stay: another one would find itself the owner and activate. Whoever has
 // asked for a stop meanwhile was too late, since the instance was gone: what waits is for
 // the next one.
-func (c *cell) endParting() {
+func (c *cell) endClaimWait() {
 	x := c.extra()
 	if req := x.stopping; req != nil && !req.passive && !c.kind.node.stopping.Load() {
 		x.stopping = nil
@@ -292,10 +292,10 @@ func (c *cell) endParting() {
 // released is called when the claim under s was given up, or that is in doubt.
 func (c *cell) released(s *metastore.Session) {
 	x := c.extra()
-	if c.state != waitsParting || x.session != s {
+	if c.state != waitsClaimEnd || x.session != s {
 		return
 	}
-	c.endParting()
+	c.endClaimWait()
 	x.session = nil
 	c.where.Store(whereUnknown)
 	c.state = stateFresh

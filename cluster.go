@@ -32,26 +32,26 @@ type cluster struct {
 	cfg  ClusterConfig
 	log  *slog.Logger
 
-	ep      *transport.Endpoint
-	meta    *metastore.Node
-	opened  atomic.Pointer[metastore.Node] // meta, for who may ask before there is a session
-	rpc     *metarpc.RPC
-	session atomic.Pointer[metastore.Session]
-	byHash  map[uint32]*kind
+	ep         *transport.Endpoint
+	meta       *metastore.Node
+	openedMeta atomic.Pointer[metastore.Node] // meta, for who may ask before there is a session
+	rpc        *metarpc.RPC
+	session    atomic.Pointer[metastore.Session]
+	byHash     map[uint32]*kind
 
 	view     atomic.Pointer[view] // the members, as of the last change
 	changed  chan struct{}        // capacity 1: the view is to be made anew
 	watchers watchList
 
-	claims   claimQueue
-	releases releaseQueue
-	topics   clusterTopics
-	watches  clusterWatches
-	fences   fenceTable
-	unused   unusedClaims
-	reserved reservations
-	backlog  startBacklog
-	ways     atomic.Uint64 // newest number of a way, see order.go
+	claims    claimQueue
+	releases  releaseQueue
+	topics    clusterTopics
+	watches   clusterWatches
+	fences    fenceTable
+	unused    unusedClaims
+	reserved  reservations
+	backlog   startBacklog
+	lastRoute atomic.Uint64 // newest number of a way, see order.go
 
 	endedBy sessionIndexes // of ended sessions: an index at which they had ended
 	synced  sessionIndexes // of members: an index that they have applied
@@ -60,30 +60,30 @@ type cluster struct {
 	links map[uint64]*peerLink        // by session
 	up    map[transport.Link]struct{} // with a connection for messages
 	// closing are connections that closeDeadLinks is about to close.
-	closing map[transport.Link]struct{}
-	atGate  []*cell // waiting for the lease's gate
-	ids     []*idLease
-	ended   bool // no new goroutines
+	closing      map[transport.Link]struct{}
+	leaseWaiters []*cell // waiting for the lease's gate
+	ids          []*idLease
+	ended        bool // no new goroutines
 
 	buffers sync.Pool // of *frameBuffer
 	streaks sync.Pool // of *streak
 
 	refresh     sync.Mutex    // one refreshView at a time
-	telling     chan struct{} // capacity 1: one Update of the session at a time
+	updating    chan struct{} // capacity 1: one Update of the session at a time
 	incarnation uint64        // of the process, on the transport
 
-	ctx       context.Context
-	cancel    context.CancelFunc
-	wg        sync.WaitGroup
-	lost      lostPeers
-	noRouteTo atomic.Value // string, for Health
-	alone     atomic.Bool  // it stops without a majority: its session expires
-	unsaved   shutdown.Losses
-	finalSave finalSave
-	draining  atomic.Bool
-	frozen    atomic.Bool // actors handle nothing because they cannot be saved
-	leaving   atomic.Bool
-	untold    atomic.Bool // an Update failed, and may be heard late
+	ctx          context.Context
+	cancel       context.CancelFunc
+	wg           sync.WaitGroup
+	lost         lostPeers
+	noRouteTo    atomic.Value // string, for Health
+	noQuorum     atomic.Bool  // it stops without a majority: its session expires
+	unsaved      shutdown.Losses
+	finalSave    finalSave
+	draining     atomic.Bool
+	frozen       atomic.Bool // actors handle nothing because they cannot be saved
+	leaving      atomic.Bool
+	updateFailed atomic.Bool // an Update failed, and may be heard late
 }
 
 func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
@@ -95,8 +95,8 @@ func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
 		return nil, err
 	}
 	cl := &cluster{
-		telling: make(chan struct{}, 1),
-		node:    n, cfg: cfg, log: n.log,
+		updating: make(chan struct{}, 1),
+		node:     n, cfg: cfg, log: n.log,
 		byHash:  make(map[uint32]*kind),
 		links:   make(map[uint64]*peerLink),
 		up:      make(map[transport.Link]struct{}),
@@ -331,7 +331,7 @@ func (cl *cluster) openMeta(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cl.opened.Store(cl.meta)
+	cl.openedMeta.Store(cl.meta)
 	cl.rpc.Handle = cl.meta.Handle
 	cl.meta.Subscribe(cl.onChanges)
 	cl.topics.reload() // the store may have restored a snapshot or applied entries already
@@ -345,7 +345,7 @@ func (cl *cluster) nodeAt(addr string) string {
 			return m.Name
 		}
 	}
-	meta := cl.opened.Load()
+	meta := cl.openedMeta.Load()
 	if meta == nil {
 		return ""
 	}
@@ -420,17 +420,17 @@ func (cl *cluster) info() core.Info {
 	return info
 }
 
-// tell tells the cluster what this node hosts, and its load. also, if it is not nil, is a
+// updateInfo tells the cluster what this node hosts, and its load. also, if it is not nil, is a
 // kind that is hosted from then on, unless that fails.
-func (cl *cluster) tell(ctx context.Context, also *kind) error {
-	cl.telling <- struct{}{} // it waits for the network, so this is no mutex
-	defer func() { <-cl.telling }()
+func (cl *cluster) updateInfo(ctx context.Context, also *kind) error {
+	cl.updating <- struct{}{} // it waits for the network, so this is no mutex
+	defer func() { <-cl.updating }()
 	if also != nil && also.hosted.Swap(true) {
 		return nil
 	}
 	err := cl.session.Load().Update(ctx, cl.info())
 	if err != nil {
-		cl.untold.Store(true)
+		cl.updateFailed.Store(true)
 		if also != nil {
 			also.hosted.Store(false)
 		}
@@ -499,7 +499,7 @@ func (cl *cluster) idLeases() []*idLease {
 // node is leaving. The old session's activations notice at their next message or
 // timer, or are told.
 func (cl *cluster) runSession() {
-	ticker := time.NewTicker(gatePeriod)
+	ticker := time.NewTicker(leaseCheckPeriod)
 	defer ticker.Stop()
 	s := cl.session.Load()
 	lost := s.Done()
@@ -509,7 +509,7 @@ func (cl *cluster) runSession() {
 			return
 		case <-ticker.C:
 			cl.saveBeforeExpiry(s)
-			cl.openGate(s)
+			cl.wakeLeaseWaiters(s)
 			continue
 		case <-lost:
 		}
@@ -522,8 +522,8 @@ func (cl *cluster) runSession() {
 		if lost = s.Done(); s.Gate() == core.GateFenced && cl.draining.Load() {
 			lost = nil // it stays the last one
 		}
-		cl.openGate(s)
-		ticker.Reset(gatePeriod) // drops the tick that came due meanwhile
+		cl.wakeLeaseWaiters(s)
+		ticker.Reset(leaseCheckPeriod) // drops the tick that came due meanwhile
 	}
 }
 
@@ -551,8 +551,8 @@ func (cl *cluster) spawn(f func()) {
 	}
 }
 
-// gatePeriod is how often cells that wait for the gate are looked at.
-const gatePeriod = 50 * time.Millisecond
+// leaseCheckPeriod is how often cells that wait for the gate are looked at.
+const leaseCheckPeriod = 50 * time.Millisecond
 
 // sleep reports false if the cluster stops first.
 func (cl *cluster) sleep(d time.Duration) bool {
@@ -583,23 +583,23 @@ func (cl *cluster) fenceAll(s *metastore.Session) {
 	}
 }
 
-// waitAtGate keeps a cell waiting until the gate opens or the session is lost.
-func (cl *cluster) waitAtGate(c *cell) {
+// addLeaseWaiter keeps a cell waiting until the gate opens or the session is lost.
+func (cl *cluster) addLeaseWaiter(c *cell) {
 	cl.mu.Lock()
-	cl.atGate = append(cl.atGate, c)
+	cl.leaseWaiters = append(cl.leaseWaiters, c)
 	cl.mu.Unlock()
 }
 
-func (cl *cluster) openGate(s *metastore.Session) {
+func (cl *cluster) wakeLeaseWaiters(s *metastore.Session) {
 	if s.Gate() == core.GateHold {
 		return
 	}
 	cl.mu.Lock()
-	held := cl.atGate
-	cl.atGate = nil
+	held := cl.leaseWaiters
+	cl.leaseWaiters = nil
 	cl.mu.Unlock()
 	for _, c := range held {
-		c.pushSystem((*cell).passedGate)
+		c.pushSystem((*cell).endLeaseWait)
 	}
 }
 
@@ -610,9 +610,9 @@ func (cl *cluster) onFatal(err error) {
 	}
 }
 
-// leastGoodbye is how long a node tries to end its session even if Stop has no time left:
+// minLeaveTime is how long a node tries to end its session even if Stop has no time left:
 // otherwise the others wait for its lease to run out.
-const leastGoodbye = 500 * time.Millisecond
+const minLeaveTime = 500 * time.Millisecond
 
 // stop leaves the cluster. Everything that could be handed over has been.
 func (cl *cluster) stop(ctx context.Context) error {
@@ -620,15 +620,15 @@ func (cl *cluster) stop(ctx context.Context) error {
 	cl.leaving.Store(true)
 	if s := cl.session.Load(); s != nil && !cl.node.aborted.Load() {
 		lost := s.Gate() == core.GateFenced // then closing it is a courtesy
-		if left, ok := ctx.Deadline(); ok && time.Until(left) < leastGoodbye || ctx.Err() != nil {
+		if left, ok := ctx.Deadline(); ok && time.Until(left) < minLeaveTime || ctx.Err() != nil {
 			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), leastGoodbye)
+			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), minLeaveTime)
 			defer cancel()
 		}
 		hadOthers := len(cl.view.Load().members) > 1
 		closing, cancel := context.WithTimeout(ctx, 2*time.Second)
 		switch e := s.Close(closing); {
-		case e == nil, lost, cl.alone.Load(), errors.Is(e, metastore.ErrClosed):
+		case e == nil, lost, cl.noQuorum.Load(), errors.Is(e, metastore.ErrClosed):
 		case errors.Is(e, metastore.ErrNoQuorum), errors.Is(e, metastore.ErrInDoubt):
 			// The other voters stop as well, or cannot be reached. The actors are
 			// saved, nothing is lost but time.

@@ -179,19 +179,19 @@ func TestRelayBook(t *testing.T) {
 	require.Empty(t, allowed("x", "c:1"))
 
 	// A node that lost its session because of the broken way comes back through others.
-	cl.watchers.tell(cl.node, MemberEvent{Member: Member{Name: "x", Addr: "x:1"}, Left: true})
+	cl.watchers.notify(cl.node, MemberEvent{Member: Member{Name: "x", Addr: "x:1"}, Left: true})
 	require.Equal(t, "c", allowed("x", "c:1"))
 	require.Equal(t, "x", allowed("c", "x:1"))
-	cl.watchers.tell(cl.node, MemberEvent{Member: Member{Name: "x", Addr: "x:2"}})
+	cl.watchers.notify(cl.node, MemberEvent{Member: Member{Name: "x", Addr: "x:2"}})
 	require.Empty(t, allowed("c", "x:1"))
 }
 
 // waitingAt builds what came to a node from one sender: each message with the
 // number of the sender's way and those of the nodes between.
 func waitingAt(from int64, ways ...uint64) envelope {
-	m := &meta{from: Ref{Kind: "desk", ID: from}, hops: uint64(len(ways)), way: ways[0]}
+	m := &meta{from: Ref{Kind: "desk", ID: from}, hops: uint64(len(ways)), route: ways[0]}
 	for _, way := range ways[1:] {
-		m.path = m.onWay(way)
+		m.path = m.pathWith(way)
 	}
 	return envelope{m: hearMethod, meta: m}
 }
@@ -220,7 +220,7 @@ func TestSentBefore(t *testing.T) {
 	if round := waitingAt(1, 1, 9).meta; !round.sentBefore(here) || here.sentBefore(round) || here.sentBefore(here) {
 		t.Error("what waits here was sent before what went round")
 	}
-	old, successor := &meta{fromEpoch: 5, way: 100}, &meta{fromEpoch: 7, way: 90}
+	old, successor := &meta{fromEpoch: 5, route: 100}, &meta{fromEpoch: 7, route: 90}
 	if !old.sentBefore(successor) || successor.sentBefore(old) {
 		t.Error("an activation sent after its successor")
 	}
@@ -252,10 +252,10 @@ func TestArrange(t *testing.T) {
 				flushed = true
 				continue
 			}
-			if e.meta.way < last[e.meta.from] {
-				t.Fatalf("%v: way %d behind way %d", e.meta.from, e.meta.way, last[e.meta.from])
+			if e.meta.route < last[e.meta.from] {
+				t.Fatalf("%v: way %d behind way %d", e.meta.from, e.meta.route, last[e.meta.from])
 			}
-			last[e.meta.from] = e.meta.way
+			last[e.meta.from] = e.meta.route
 			if flushed && slices.ContainsFunc(before, func(b envelope) bool { return b.meta == e.meta }) {
 				t.Fatal("a flush overtook a message")
 			}

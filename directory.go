@@ -62,13 +62,13 @@ func (c *cell) ready(t *runner) bool {
 		if x := c.ext.Load(); x.session.Live() {
 			return c.checkEpoch(t)
 		}
-		return c.passGate(t) && c.checkEpoch(t)
+		return c.checkLease(t) && c.checkEpoch(t)
 	case stateRemote:
 		if c.extra().mustPause() {
 			c.setAside(t)
 			return false
 		}
-		if err := c.early(t.env.meta); err != nil {
+		if err := c.forwardBlocker(t.env.meta); err != nil {
 			c.setAside(t)
 			c.where.Store(whereUnknown)
 			c.locateLater(err)
@@ -97,7 +97,7 @@ func (c *cell) ready(t *runner) bool {
 		c.locate()
 		return false
 	}
-	return c.passGate(t) && c.activate(t)
+	return c.checkLease(t) && c.activate(t)
 }
 
 // allowed reports whether ready would let an active actor handle a message with
@@ -109,11 +109,11 @@ func (c *cell) allowed(x *cellExt, m *meta, row *metastore.Row) bool {
 	return x.session.LiveIn(row)
 }
 
-// early says why a message may not be passed on yet, if so. Its sender knows of a
+// forwardBlocker says why a message may not be passed on yet, if so. Its sender knows of a
 // later owner, maybe of us: back to the one that is known here the message would go
 // round, and what comes behind it could overtake it. Or this node has lost its
 // session, and will only know with the next one whether the message is late (D4).
-func (c *cell) early(m *meta) error {
+func (c *cell) forwardBlocker(m *meta) error {
 	if m == nil || m.hops == 0 {
 		return nil
 	}
@@ -189,32 +189,32 @@ func (c *cell) resume() {
 	x.gathered.Store(false)
 }
 
-// passGate reports whether the lease allows the turn of the message in t.env.
+// checkLease reports whether the lease allows the turn of the message in t.env.
 // If not, the message waits for the gate to open, or for the next owner.
-func (c *cell) passGate(t *runner) bool {
+func (c *cell) checkLease(t *runner) bool {
 	x := c.extra()
-	gate := x.session.Gate()
-	if gate == core.GateLive {
+	lease := x.session.Gate()
+	if lease == core.GateLive {
 		return true
 	}
 	c.setAside(t)
-	if gate == core.GateHold {
-		c.waitAtGate()
+	if lease == core.GateHold {
+		c.waitForLease()
 	} else {
 		c.loseOwnership()
 	}
 	return false
 }
 
-func (c *cell) waitAtGate() {
+func (c *cell) waitForLease() {
 	c.listChanges()
-	c.state = waitsGate
-	c.kind.node.cluster.waitAtGate(c)
+	c.state = waitsLease
+	c.kind.node.cluster.addLeaseWaiter(c)
 }
 
-// passedGate is called when the gate has opened, or fenced.
-func (c *cell) passedGate() {
-	if c.state != waitsGate {
+// endLeaseWait is called when the gate has opened, or fenced.
+func (c *cell) endLeaseWait() {
+	if c.state != waitsLease {
 		return
 	}
 	x := c.extra()
@@ -225,34 +225,34 @@ func (c *cell) passedGate() {
 		c.loseOwnership()
 		return
 	}
-	opened := x.opened
-	x.opened = nil
-	for _, f := range opened { // each may panic, or take until the lease is over
-		c.runOneSystem(&sysMsg{run: func(c *cell) { c.whenOpen(f) }})
+	deferred := x.deferred
+	x.deferred = nil
+	for _, f := range deferred { // each may panic, or take until the lease is over
+		c.runOneSystem(&sysMsg{run: func(c *cell) { c.whenLeaseLive(f) }})
 	}
 	c.resume()
 }
 
-// whenOpen runs f on the turn if the lease allows it, now or when the gate has
+// whenLeaseLive runs f on the turn if the lease allows it, now or when the gate has
 // opened. If the activation is lost before, f is called then, and must see that for
 // itself.
-func (c *cell) whenOpen(f func(c *cell)) {
+func (c *cell) whenLeaseLive(f func(c *cell)) {
 	if !c.kind.clustered || c.state != stateActive && !c.waits() {
 		f(c)
 		return
 	}
 	x := c.extra()
 	switch {
-	case c.state == waitsGate:
-		x.opened = append(x.opened, f)
+	case c.state == waitsLease:
+		x.deferred = append(x.deferred, f)
 	case c.waits() || x.session.Live():
 		f(c)
 	case x.session.Gate() == core.GateFenced:
 		c.loseOwnership()
 		f(c)
 	case x.session.Gate() == core.GateHold:
-		x.opened = append(x.opened, f)
-		c.waitAtGate()
+		x.deferred = append(x.deferred, f)
+		c.waitForLease()
 	default:
 		f(c)
 	}
@@ -278,10 +278,10 @@ func (c *cell) loseOwnership() {
 	if c.actor != nil {
 		c.noteDropped()
 		c.endActivation()
-		c.tellWatchers(ErrFenced)
+		c.notifyWatchers(ErrFenced)
 	}
-	if c.state == waitsParting {
-		c.endParting()
+	if c.state == waitsClaimEnd {
+		c.endClaimWait()
 	}
 	x.session = nil
 	c.where.Store(whereUnknown)
@@ -304,7 +304,7 @@ func (cl *cluster) ownerChanged(change *core.Change) {
 	}
 	c := k.registry.get(change.ID.Key, change.ID.Name)
 	if c != nil && c.where.Load() == whereLost {
-		c.pushSystem((*cell).lookAgain)
+		c.pushSystem((*cell).recheckOwner)
 	}
 	s := cl.session.Load()
 	claimed := change.Type == core.ChangeClaimed || change.Type == core.ChangeSlotClaimed
@@ -319,7 +319,7 @@ func (cl *cluster) ownerChanged(change *core.Change) {
 	}
 	epoch := change.Epoch
 	c.pushSystem(func(c *cell) {
-		if c.state == waitsParting || !c.owned() || epoch < c.epoch.Load() {
+		if c.state == waitsClaimEnd || !c.owned() || epoch < c.epoch.Load() {
 			return // a release or transfer of its own
 		}
 		c.kind.node.log.Warn("troupe: activation superseded by a newer one", "actor", c.ref(), "epoch", c.epoch.Load())
@@ -342,7 +342,7 @@ func (c *cell) checkEpoch(t *runner) bool {
 	known := *m                           // other messages may share m
 	known.toEpoch, t.env.meta = 0, &known // a renewal that commits after this proves us right
 	c.extra().session.Suspect()
-	return c.passGate(t)
+	return c.checkLease(t)
 }
 
 // The values of cell.where, a hint for senders.
@@ -364,13 +364,13 @@ func (c *cell) waitForOwner() {
 	link.add(c)
 	// It may be back, or have left, since the message was refused.
 	if err := link.dial(); err == nil && !link.down.Load() || !c.kind.node.cluster.alive(link.session) {
-		c.pushSystem((*cell).lookAgain)
+		c.pushSystem((*cell).recheckOwner)
 	}
 }
 
-// lookAgain ends waitForOwner if there is a reason. To the same owner what waits goes the same
+// recheckOwner ends waitForOwner if there is a reason. To the same owner what waits goes the same
 // way: something may be under way there.
-func (c *cell) lookAgain() {
+func (c *cell) recheckOwner() {
 	x := c.extra()
 	switch {
 	case c.state != waitsOwner || c.where.Load() != whereLost:
@@ -502,7 +502,7 @@ func (c *cell) ownFound(s *metastore.Session, epoch uint64) {
 func (c *cell) own(s *metastore.Session, epoch, disturbed uint64) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.disturbed = s, nil, core.Owner{}, disturbed
-	x.passed, x.aside, x.tries = false, false, 0
+	x.passed, x.passedToNext, x.tries = false, false, 0
 	c.epoch.Store(epoch)
 	c.state = stateFresh
 	c.where.Store(whereHere)
@@ -526,10 +526,10 @@ func (c *cell) goRemote(owner core.Owner) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.ownerAt = nil, link, owner, 0
 	x.tries = 0
-	x.towards.Store(link)
+	x.lastLink.Store(link)
 	c.state = stateRemote
 	c.where.Store(whereRemote)
-	c.nextWay()
+	c.nextRoute()
 	x.again = c.gather()
 	c.resume()
 }
@@ -564,7 +564,7 @@ func (c *cell) refuseLocating(err error) {
 func (c *cell) claimed(s *metastore.Session, g metastore.Grant) {
 	switch {
 	case c.state == waitsFlush:
-		c.electedBy(g)
+		c.claimedEarly(g)
 	case c.state != waitsOwner: // what came of an earlier one is settled
 	case g.Err == nil:
 		if s != c.kind.node.cluster.session.Load() {
@@ -612,27 +612,27 @@ func (c *cell) wakeShard() {
 	}
 }
 
-// residenceExt is where the actor lives, as this node knows. It belongs to the turn,
+// locationExt is where the actor lives, as this node knows. It belongs to the turn,
 // session also to the lease.
-type residenceExt struct {
-	session   *metastore.Session       // under which this node owns the id; nil: it does not
-	link      *peerLink                // to the owner, in stateRemote
-	towards   atomic.Pointer[peerLink] // the last link; any goroutine, if where is whereRemote
-	remote    core.Owner
-	way       uint64 // number of the way over link, see order.go
-	ownerAt   uint64 // log index at which remote was seen to be the owner
-	posted    *postHead
-	open      atomic.Pointer[openWay] // written on the turn
-	passed    bool                    // something from another node went over link
-	aside     bool                    // the same in waitsFlush, to the next owner already
-	elected   uint64                  // epoch of a claim that was made in waitsFlush
-	disturbed uint64                  // what the claim knew of core.State.Disturbed
-	moving    *move
-	tries     int
-	opened    []func(*cell)        // to be run when the gate opens
-	releasing atomic.Bool          // in the queue of the releases; any goroutine
-	answered  atomic.Uint64        // newest epoch of a reply from another node; any goroutine
-	stamped   atomic.Pointer[meta] // of one-way messages from this activation; any goroutine
-	came      atomic.Pointer[meta] // of the last one-way message from another node; any goroutine
-	unused    atomic.Uint32        // sweeps since the last message to another node
+type locationExt struct {
+	session      *metastore.Session       // under which this node owns the id; nil: it does not
+	link         *peerLink                // to the owner, in stateRemote
+	lastLink     atomic.Pointer[peerLink] // the last link; any goroutine, if where is whereRemote
+	remote       core.Owner
+	route        uint64 // number of the way over link, see order.go
+	ownerAt      uint64 // log index at which remote was seen to be the owner
+	posted       *postHead
+	direct       atomic.Pointer[directRoute] // written on the turn
+	passed       bool                        // something from another node went over link
+	passedToNext bool                        // the same in waitsFlush, to the next owner already
+	earlyClaim   uint64                      // epoch of a claim that was made in waitsFlush
+	disturbed    uint64                      // what the claim knew of core.State.Disturbed
+	moving       *move
+	tries        int
+	deferred     []func(*cell)        // to be run when the gate opens
+	releasing    atomic.Bool          // in the queue of the releases; any goroutine
+	answered     atomic.Uint64        // newest epoch of a reply from another node; any goroutine
+	stamped      atomic.Pointer[meta] // of one-way messages from this activation; any goroutine
+	lastIncoming atomic.Pointer[meta] // of the last one-way message from another node; any goroutine
+	unused       atomic.Uint32        // sweeps since the last message to another node
 }

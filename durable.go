@@ -231,7 +231,7 @@ func letterFor[A, R any](h *Handle, m *Method[A, R], args *A) (Letter, Postbox, 
 	}
 	switch {
 	case h.kind == nil:
-		return Letter{}, nil, h.nowhere()
+		return Letter{}, nil, h.noKindError()
 	case h.ref.Node != "" || !h.kind.outlives():
 		return Letter{}, nil, fmt.Errorf("%w: %s actors end with their node: durable messages are for virtual actors, stubs and singletons",
 			ErrNoActor, classNames[h.kind.class])

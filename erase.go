@@ -59,5 +59,5 @@ func endIfDeleted(c *cell) {
 	for _, documents := range all {
 		documents.StayDeleted(x.wakeup)
 	}
-	c.pushSystem(func(c *cell) { c.whenOpen(endProvisional) })
+	c.pushSystem(func(c *cell) { c.whenLeaseLive(endProvisional) })
 }

@@ -421,10 +421,10 @@ func parseError(b []byte) error {
 // The texts of errors that are mostly mistakes in a program, and say what to do.
 // Messages from clients and other nodes do not get them: they tell no names.
 var (
-	errNotStarted = fmt.Errorf("%w: call Start first", ErrStopped)
-	errNoSender   = fmt.Errorf("%w: the sender is nil, or an actor that no node has activated yet", ErrNoActor)
-	errBlindWait  = fmt.Errorf("%w: possible call cycle: the calling handler passed neither its context nor its actor", ErrTimeout)
-	errNotSpawned = fmt.Errorf("%w: local actors are created by Spawn, and no longer exist once they stop", ErrNoActor)
+	errNotStarted  = fmt.Errorf("%w: call Start first", ErrStopped)
+	errNoSender    = fmt.Errorf("%w: the sender is nil, or an actor that no node has activated yet", ErrNoActor)
+	errHiddenCycle = fmt.Errorf("%w: possible call cycle: the calling handler passed neither its context nor its actor", ErrTimeout)
+	errNotSpawned  = fmt.Errorf("%w: local actors are created by Spawn, and no longer exist once they stop", ErrNoActor)
 )
 
 // explainTimeout returns err, or that a handler has hidden who waits for whom (U3).
@@ -432,7 +432,7 @@ func (h *Handle) explainTimeout(ctx context.Context, err error) error {
 	if err != ErrTimeout || h.from != nil || h.node.inherit(ctx).cell != nil || !insideTurn() { //nolint:errorlint // the sweeper's own
 		return err
 	}
-	return errBlindWait
+	return errHiddenCycle
 }
 
 // unknownKind is the error for the name of a kind that is not registered.

@@ -42,14 +42,14 @@ func (f *finalSave) allFlushers() []expiry.Flusher {
 	return f.flushers
 }
 
-// saveBeforeExpiry is called every gatePeriod. It flushes each time, because a handler that was running
+// saveBeforeExpiry is called every leaseCheckPeriod. It flushes each time, because a handler that was running
 // can leave further changes, and an actor has only one write in flight.
 func (cl *cluster) saveBeforeExpiry(s *metastore.Session) {
 	f := &cl.finalSave
-	gate, left, flushers := s.Gate(), s.Left(), f.allFlushers()
-	expiresSoon := gate != core.GateFenced && left < cl.cfg.TTL/saveShare
+	lease, left, flushers := s.Gate(), s.Left(), f.allFlushers()
+	expiresSoon := lease != core.GateFenced && left < cl.cfg.TTL/saveShare
 	if !expiresSoon || len(flushers) == 0 {
-		if gate != core.GateHold {
+		if lease != core.GateHold {
 			f.active.Store(false)
 		}
 		return
@@ -58,7 +58,7 @@ func (cl *cluster) saveBeforeExpiry(s *metastore.Session) {
 	if !wasActive {
 		cl.log.Warn("troupe: node lease about to expire, pausing message handling to save actors", "lease_left", left)
 	}
-	if gate == core.GateLive {
+	if lease == core.GateLive {
 		s.Suspect()
 	}
 	for _, flusher := range flushers {
@@ -79,13 +79,13 @@ func (t *flushTurns) Do(fn func(context.Context)) error {
 
 // runFlush runs fn for the instance a, on the turn.
 func (c *cell) runFlush(a *Actor, fn func(context.Context)) {
-	activeOrHeld := c.state == stateActive || c.state == waitsGate
+	activeOrHeld := c.state == stateActive || c.state == waitsLease
 	hasInstance := activeOrHeld && c.actor != nil && c.actor.actorBase() == a
 	if hasInstance && c.kind.node.cluster.finalSave.active.Load() && !c.leaseOver() {
 		fn((*cellContext)(c))
 		return
 	}
-	c.whenOpen(func(c *cell) {
+	c.whenLeaseLive(func(c *cell) {
 		if c.isInstance(a) {
 			fn((*cellContext)(c))
 		}
@@ -129,7 +129,7 @@ func (c *cell) noteDropped() {
 		expired = s.Epoch()
 	}
 	n.cluster.unsaved.Add(expired)
-	if n.given.mayLog("dropped", time.Duration(n.now())) {
+	if n.callbacks.mayLog("dropped", time.Duration(n.now())) {
 		n.log.Error("troupe: actor dropped with unsaved changes or without its OnDeactivate", "actor", c.ref())
 	}
 }

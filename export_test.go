@@ -71,7 +71,7 @@ func Leftovers(n *Node) map[string]int {
 		s.mu.Unlock()
 	}
 	cl.mu.Lock()
-	left["links"], left["held"] = len(cl.links), len(cl.atGate)
+	left["links"], left["held"] = len(cl.links), len(cl.leaseWaiters)
 	cl.mu.Unlock()
 	for _, m := range cl.meta.Members() {
 		left["claims"] += len(cl.meta.ClaimsOf(m.Epoch))

@@ -33,7 +33,7 @@ type Fault struct {
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Faults() []Fault {
-	b := i.node.notebook()
+	b := i.node.diagnostics()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	faults := make([]Fault, 0, len(b.faults))
@@ -77,24 +77,24 @@ const (
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) OnFailure(f func(from Ref, err *CallError)) {
 	if i.node.state.Load() == nodeNew {
-		i.node.notebook().failures = &failures{hear: f}
+		i.node.diagnostics().failures = &failureHook{report: f}
 	}
 }
 
-// failures tells somebody of some failures. Those who fail share a load, and seldom more.
-type failures struct {
-	due  atomic.Int64 // node time from which on the next one is told
-	hear func(from Ref, err *CallError)
+// failureHook tells somebody of some failures. Those who fail share a load, and seldom more.
+type failureHook struct {
+	due    atomic.Int64 // node time from which on the next one is told
+	report func(from Ref, err *CallError)
 }
 
 const failurePause = time.Millisecond
 
-// noted returns err, of which somebody may want to hear.
-func (h *Handle) noted(err *CallError) error {
+// reportFailure returns err, of which somebody may want to hear.
+func (h *Handle) reportFailure(err *CallError) error {
 	if h.node == nil {
 		return err
 	}
-	w := h.node.notebook().failures
+	w := h.node.diagnostics().failures
 	if w == nil || err.Sent && !isFailure(err.Err) || err.Method == flushMethod.Info().Name || err.Method == txProbeMethod.Name {
 		return err
 	}
@@ -106,7 +106,7 @@ func (h *Handle) noted(err *CallError) error {
 	if h.from != nil {
 		from = h.from.ref()
 	}
-	h.node.guard("Inspector.OnFailure", func() { w.hear(from, err) })
+	h.node.guard("Inspector.OnFailure", func() { w.report(from, err) })
 	return err
 }
 
@@ -117,12 +117,12 @@ func isFailure(err error) bool {
 	case *sentinel, *remoteError, *panicError, *poisonError, *activationError, *CycleError:
 		return err != ErrCanceled //nolint:errorlint // as contextError returns it
 	}
-	return err == errBlindWait //nolint:errorlint // as explainTimeout returns it
+	return err == errHiddenCycle //nolint:errorlint // as explainTimeout returns it
 }
 
-// notebook is what a node keeps for those who look: its last faults, and who is listened to.
-type notebook struct {
-	failures *failures // constant after Start; nil: nobody wants to hear
+// diagnostics is what a node keeps for those who look: its last faults, and who is listened to.
+type diagnostics struct {
+	failures *failureHook // constant after Start; nil: nobody wants to hear
 
 	mu     sync.Mutex
 	faults []Fault
@@ -130,15 +130,15 @@ type notebook struct {
 	taps   map[*cell]*tap
 }
 
-// notebook returns that of the node, which hangs on its logger.
-func (n *Node) notebook() *notebook {
+// diagnostics returns that of the node, which hangs on its logger.
+func (n *Node) diagnostics() *diagnostics {
 	if r, ok := n.log.Handler().(*faultKeeper); ok {
-		return r.book
+		return r.diagnostics
 	}
-	return new(notebook) // cannot be: see New
+	return new(diagnostics) // cannot be: see New
 }
 
-func (b *notebook) add(f Fault) {
+func (b *diagnostics) add(f Fault) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.faults) < keptFaults {
@@ -153,14 +153,14 @@ func (b *notebook) add(f Fault) {
 // everything on.
 type faultKeeper struct {
 	*errorlog.Handler
-	book   *notebook
-	prefix string // of open groups
-	about  []slog.Attr
+	diagnostics *diagnostics
+	prefix      string // of open groups
+	about       []slog.Attr
 }
 
 // recorded returns a logger that writes to log and keeps what Faults returns.
 func recorded(log *slog.Logger) *slog.Logger {
-	return slog.New(&faultKeeper{Handler: errorlog.Wrap(log.Handler()), book: new(notebook)})
+	return slog.New(&faultKeeper{Handler: errorlog.Wrap(log.Handler()), diagnostics: new(diagnostics)})
 }
 
 // Enabled implements slog.Handler.
@@ -181,7 +181,7 @@ func (r *faultKeeper) Handle(ctx context.Context, line slog.Record) error {
 		for _, a := range r.about {
 			f.About[a.Key] = a.Value.String()
 		}
-		r.book.add(f)
+		r.diagnostics.add(f)
 	}
 	if !r.Handler.Enabled(ctx, line.Level) {
 		return nil
@@ -195,10 +195,10 @@ func (r *faultKeeper) WithAttrs(attrs []slog.Attr) slog.Handler {
 	for _, a := range attrs {
 		about = append(about, slog.String(r.prefix+a.Key, a.Value.Resolve().String()))
 	}
-	return &faultKeeper{errorlog.Wrap(r.Handler.WithAttrs(attrs)), r.book, r.prefix, about}
+	return &faultKeeper{errorlog.Wrap(r.Handler.WithAttrs(attrs)), r.diagnostics, r.prefix, about}
 }
 
 // WithGroup implements slog.Handler.
 func (r *faultKeeper) WithGroup(name string) slog.Handler {
-	return &faultKeeper{errorlog.Wrap(r.Handler.WithGroup(name)), r.book, r.prefix + name + ".", r.about}
+	return &faultKeeper{errorlog.Wrap(r.Handler.WithGroup(name)), r.diagnostics, r.prefix + name + ".", r.about}
 }

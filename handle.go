@@ -187,19 +187,19 @@ func (h *Handle) failed(e envelope, err error) error {
 	if err == ErrBusy { //nolint:errorlint // admissionError does not wrap it
 		failed.After = h.node.monitor.RetryAfter(h.node.now())
 	}
-	return h.noted(failed)
+	return h.reportFailure(failed)
 }
 
 // admit refuses what cannot be sent at all.
 func (h *Handle) admit() error {
 	if h.kind == nil { // else there is a node, and a name of a kind
-		return h.nowhere()
+		return h.noKindError()
 	}
 	return h.node.admit(h.whileDraining)
 }
 
-// nowhere says why h leads to no kind.
-func (h *Handle) nowhere() error {
+// noKindError says why h leads to no kind.
+func (h *Handle) noKindError() error {
 	switch {
 	case h.ref.IsZero():
 		return ErrNoActor
@@ -234,12 +234,12 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 		}
 		switch r := c.push(e); r {
 		case mpsc.Full:
-			if closed, err := c.full(e, bearer{senderWaits, ctx, h.from}); !closed {
+			if closed, err := c.full(e, pusher{senderWaits, ctx, h.from}); !closed {
 				return err
 			}
 		case mpsc.Closed:
 		default:
-			c.pushedUncommonly(r, h.from)
+			c.afterPush(r, h.from)
 			return nil
 		}
 		// The cell is gone: virtual actors and stubs get a new one.
@@ -264,14 +264,14 @@ func (h *Handle) stamp(e *envelope) {
 
 // waiting is a call that was sent.
 type waiting struct {
-	call    *call  // nil: inline is the result
-	inline  result // of a call that needed no waiting
-	done    <-chan struct{}
-	release func()               // takes the turn of a reentrant actor again
-	came    bool                 // call.ch has been received from
-	err     error                // it was not sent, or has failed on this goroutine
-	slots   [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
-	span    *span                // of a traced call to another node
+	call     *call  // nil: inline is the result
+	inline   result // of a call that needed no waiting
+	done     <-chan struct{}
+	release  func()               // takes the turn of a reentrant actor again
+	received bool                 // call.ch has been received from
+	err      error                // it was not sent, or has failed on this goroutine
+	slots    [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
+	span     *span                // of a traced call to another node
 }
 
 // leave releases the limiter slots that the call holds.
@@ -297,7 +297,7 @@ func (h *Handle) call(ctx context.Context, e *envelope) (result, error) {
 // ask sends e, which it takes over. If it returns a call, its ch is to be received from; then
 // answered has the outcome.
 func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
-	if h.alone(ctx) {
+	if h.isSimpleCall(ctx) {
 		// For an idle actor the message is written where the worker finds it.
 		c := h.to
 		w.call = h.begin(e.m)
@@ -316,13 +316,13 @@ func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
 	if w.err != nil || w.call == nil || w.done != nil {
 		return nil
 	}
-	w.came = true
+	w.received = true
 	return w.call
 }
 
-// alone reports whether a call needs nothing of what request does: it goes to an actor
+// isSimpleCall reports whether a call needs nothing of what request does: it goes to an actor
 // of this node, from a caller that passes nothing on.
-func (h *Handle) alone(ctx context.Context) bool {
+func (h *Handle) isSimpleCall(ctx context.Context) bool {
 	if h.from != nil || typeOf(ctx) != background || h.kind == nil {
 		return false
 	}
@@ -382,7 +382,7 @@ func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 			return h.failed(*e, err)
 		}
 	}
-	if chain != nil && !c.rests() && (c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)) {
+	if chain != nil && !c.idleHere() && (c.waitsIn(chain) || h.kind.clustered && chain.contains(h.ref)) {
 		if !h.kind.reentrant {
 			return h.failed(*e, &CycleError{Chain: append(chain.refs(), h.ref)})
 		}
@@ -435,7 +435,7 @@ func (h *Handle) acquireSlots(ctx context.Context, w *waiting) error {
 		h.to = h.kind.find(h.ref)
 	}
 	if h.to != nil && h.to.where.Load() == whereRemote {
-		limiters[0] = &h.to.extra().towards.Load().limiter
+		limiters[0] = &h.to.extra().lastLink.Load().limiter
 	}
 	for i, l := range limiters {
 		if l == nil || !l.Active() {
@@ -483,7 +483,7 @@ func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, er
 	}
 	calls := h.node.calls
 	r, err := result{}, error(nil)
-	if w.came || calls.wait(w.call, w.done) {
+	if w.received || calls.wait(w.call, w.done) {
 		r, err = calls.outcome(w.call)
 	} else if err = contextError(ctx); err == ErrTimeout { //nolint:errorlint // as it is
 		err = w.call.err
@@ -511,10 +511,10 @@ func (h *Handle) callFailed(m erased, err error) error {
 		err = ErrTimeout // the handler noticed before the caller
 	}
 	failed := &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}
-	if ok && err == ErrBusy { //nolint:errorlint // as in errPutOff
+	if ok && err == ErrBusy { //nolint:errorlint // as in errShed
 		failed.After = h.node.monitor.RetryAfter(h.node.now())
 	}
-	return h.noted(failed)
+	return h.reportFailure(failed)
 }
 
 // shardHint spreads calls over the table's shards: by the actor that calls, or by

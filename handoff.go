@@ -26,26 +26,26 @@ type handOff struct {
 	cl *cluster
 
 	mu       sync.Mutex
-	underWay map[*cell]*passage     // until the claim is transferred or that was given up
-	crowd    map[uint64]int         // by target session: how many of them count, see room
-	freed    chan struct{}          // capacity 1: crowd has changed
-	idle     chan struct{}          // closed while nothing is under way
-	ready    map[uint64][]departure // by target session
-	busy     map[uint64]bool        // targets with a transfer under way
+	underWay map[*cell]*handOffState    // until the claim is transferred or that was given up
+	counted  map[uint64]int             // by target session: how many of them count, see room
+	freed    chan struct{}              // capacity 1: crowd has changed
+	idle     chan struct{}              // closed while nothing is under way
+	ready    map[uint64][]outgoingClaim // by target session
+	busy     map[uint64]bool            // targets with a transfer under way
 	ended    bool
 	wake     chan struct{}
 }
 
-// passage is the hand-off of one cell.
-type passage struct {
+// handOffState is the hand-off of one cell.
+type handOffState struct {
 	target uint64 // session
 	away   bool   // the instance is gone, messages wait
 	slow   bool   // it does not count in crowd: it takes its time, and goes on working meanwhile
 }
 
-// departure is a cell whose instance is gone, and the claim that is to move: by the time of
+// outgoingClaim is a cell whose instance is gone, and the claim that is to move: by the time of
 // the transfer the cell may have lost that one, and be active again under another.
-type departure struct {
+type outgoingClaim struct {
 	*cell
 	session *metastore.Session
 	claim   uint64 // its epoch
@@ -56,9 +56,9 @@ const transferBatch = 256
 
 func newHandOff(cl *cluster) *handOff {
 	h := &handOff{
-		cl: cl, underWay: make(map[*cell]*passage), idle: make(chan struct{}),
-		crowd: make(map[uint64]int), freed: make(chan struct{}, 1),
-		ready: make(map[uint64][]departure), busy: make(map[uint64]bool), wake: make(chan struct{}, 1),
+		cl: cl, underWay: make(map[*cell]*handOffState), idle: make(chan struct{}),
+		counted: make(map[uint64]int), freed: make(chan struct{}, 1),
+		ready: make(map[uint64][]outgoingClaim), busy: make(map[uint64]bool), wake: make(chan struct{}, 1),
 	}
 	close(h.idle)
 	return h
@@ -86,8 +86,8 @@ func (h *handOff) begin(c *cell, target uint64) bool {
 	if len(h.underWay) == 0 {
 		h.idle = make(chan struct{})
 	}
-	h.underWay[c] = &passage{target: target}
-	h.crowd[target]++
+	h.underWay[c] = &handOffState{target: target}
+	h.counted[target]++
 	return true
 }
 
@@ -106,14 +106,14 @@ func (h *handOff) done(c *cell) {
 	}
 }
 
-func (h *handOff) uncountLocked(p *passage) {
+func (h *handOff) uncountLocked(p *handOffState) {
 	if p.slow {
 		return
 	}
-	if p.slow = true; h.crowd[p.target] > 1 {
-		h.crowd[p.target]--
+	if p.slow = true; h.counted[p.target] > 1 {
+		h.counted[p.target]--
 	} else {
-		delete(h.crowd, p.target)
+		delete(h.counted, p.target)
 	}
 	select {
 	case h.freed <- struct{}{}:
@@ -121,10 +121,10 @@ func (h *handOff) uncountLocked(p *passage) {
 	}
 }
 
-// ahead is how many actors are under way to a session at a time, if many are to go: as
+// maxHandOffs is how many actors are under way to a session at a time, if many are to go: as
 // many as two log entries carry, so that one gathers while the other is written. More
 // would only wait for their turn, without an instance.
-const ahead = 2 * transferBatch
+const maxHandOffs = 2 * transferBatch
 
 // room waits until there is room for one more on the way to a session, but no longer than
 // drainRound. After that, those that still work do not count any more.
@@ -133,7 +133,7 @@ func (h *handOff) room(ctx context.Context, target uint64) bool {
 	defer t.Stop()
 	for {
 		h.mu.Lock()
-		full := h.crowd[target] >= ahead
+		full := h.counted[target] >= maxHandOffs
 		h.mu.Unlock()
 		if !full {
 			return true
@@ -150,7 +150,7 @@ func (h *handOff) room(ctx context.Context, target uint64) bool {
 					h.uncountLocked(p)
 				}
 			}
-			return h.crowd[target] < ahead
+			return h.counted[target] < maxHandOffs
 		}
 	}
 }
@@ -174,11 +174,11 @@ func (h *handOff) moving() (to map[uint64]int64, all int) {
 
 // wait returns when nothing is under way, or ctx has ended, but no later than
 // patience: a cell whose handler takes its time must not hold up the others.
-func (h *handOff) wait(ctx context.Context, patience time.Duration) {
+func (h *handOff) wait(ctx context.Context, timeout time.Duration) {
 	h.mu.Lock()
 	idle := h.idle
 	h.mu.Unlock()
-	t := time.NewTimer(patience)
+	t := time.NewTimer(timeout)
 	defer t.Stop()
 	select {
 	case <-idle:
@@ -238,7 +238,7 @@ func (c *cell) finishMove(empty bool) bool {
 	x.moving = nil
 	if c.state == stateActive {
 		if err := c.runDeactivate(true); err != nil {
-			if n := c.kind.node; n.given.mayLog("hand-off", time.Duration(n.now())) { // a node that stops tries again at once
+			if n := c.kind.node; n.callbacks.mayLog("hand-off", time.Duration(n.now())) { // a node that stops tries again at once
 				n.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 			}
 			m.h.done(c)
@@ -246,7 +246,7 @@ func (c *cell) finishMove(empty bool) bool {
 		}
 		c.suspendInterests()
 		c.endActivation()
-		c.tellWatchers(nil)
+		c.notifyWatchers(nil)
 	}
 	m.h.arrive(c, m.target)
 	return true
@@ -264,15 +264,15 @@ func (c *cell) endMove() {
 // arrive queues a cell whose instance is gone for the transfer. It is called on the turn.
 func (h *handOff) arrive(c *cell, target uint64) {
 	x := c.extra()
-	c.state = waitsParting
-	l := departure{c, x.session, c.epoch.Load()}
+	c.state = waitsClaimEnd
+	l := outgoingClaim{c, x.session, c.epoch.Load()}
 	if !c.handOverTopics(target, func() { h.queue(target, l) }) {
 		h.queue(target, l)
 	}
 }
 
 // queue makes l ready for the transfer.
-func (h *handOff) queue(target uint64, l departure) {
+func (h *handOff) queue(target uint64, l outgoingClaim) {
 	h.mu.Lock()
 	ended := h.ended
 	if p := h.underWay[l.cell]; p != nil {
@@ -286,11 +286,11 @@ func (h *handOff) queue(target uint64, l departure) {
 		h.transferred(target, l, metastore.Grant{Err: metastore.ErrClosed})
 		return
 	}
-	h.look()
+	h.wakeRun()
 }
 
-// look makes run look for what is ready.
-func (h *handOff) look() {
+// wakeRun makes run look for what is ready.
+func (h *handOff) wakeRun() {
 	select {
 	case h.wake <- struct{}{}:
 	default:
@@ -337,7 +337,7 @@ func (h *handOff) run(ctx context.Context) {
 }
 
 // take returns what is ready for a target to which nothing is under way.
-func (h *handOff) take() (uint64, []departure) {
+func (h *handOff) take() (uint64, []outgoingClaim) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for target, cells := range h.ready {
@@ -362,15 +362,15 @@ func (h *handOff) free(target uint64) {
 	h.mu.Lock()
 	delete(h.busy, target)
 	h.mu.Unlock()
-	h.look()
+	h.wakeRun()
 }
 
 // transfer moves the claims of cells to another session: all at a time, so that
 // a node with many shards waits for one log entry and not for one after another.
-func (h *handOff) transfer(target uint64, cells []departure) {
+func (h *handOff) transfer(target uint64, cells []outgoingClaim) {
 	s := h.cl.session.Load()
 	var moves sync.WaitGroup
-	var ids []departure
+	var ids []outgoingClaim
 	for _, l := range cells {
 		switch {
 		case l.session != s: // its claim is over
@@ -387,7 +387,7 @@ func (h *handOff) transfer(target uint64, cells []departure) {
 	moves.Wait()
 }
 
-func (h *handOff) transferShard(s *metastore.Session, target uint64, l departure) {
+func (h *handOff) transferShard(s *metastore.Session, target uint64, l outgoingClaim) {
 	var g metastore.Grant
 	g.Err = h.cl.untilKnown(s, func(ctx context.Context) (err error) {
 		g.Epoch, err = s.MoveSlot(ctx, l.kind.name, uint32(l.id), l.claim, target)
@@ -396,7 +396,7 @@ func (h *handOff) transferShard(s *metastore.Session, target uint64, l departure
 	h.transferred(target, l, g)
 }
 
-func (h *handOff) transferIDs(s *metastore.Session, target uint64, cells []departure) {
+func (h *handOff) transferIDs(s *metastore.Session, target uint64, cells []outgoingClaim) {
 	items := make([]core.IDEpoch, 0, len(cells))
 	for _, l := range cells {
 		items = append(items, core.IDEpoch{ID: l.coreID(), Epoch: l.claim})
@@ -416,7 +416,7 @@ func (h *handOff) transferIDs(s *metastore.Session, target uint64, cells []depar
 }
 
 // transferred tells a cell how its transfer ended.
-func (h *handOff) transferred(target uint64, l departure, g metastore.Grant) {
+func (h *handOff) transferred(target uint64, l outgoingClaim, g metastore.Grant) {
 	l.pushSystem(func(c *cell) { c.moved(l.session, target, g) })
 	h.done(l.cell)
 }
@@ -424,10 +424,10 @@ func (h *handOff) transferred(target uint64, l departure, g metastore.Grant) {
 // moved is called on the turn with the outcome of a transfer of the claim under s.
 func (c *cell) moved(s *metastore.Session, target uint64, g metastore.Grant) {
 	x := c.extra()
-	if c.state != waitsParting || x.session != s {
+	if c.state != waitsClaimEnd || x.session != s {
 		return
 	}
-	c.endParting()
+	c.endClaimWait()
 	x.session = nil
 	c.where.Store(whereUnknown)
 	if g.Err != nil {
@@ -507,8 +507,8 @@ func (cl *cluster) drain(ctx context.Context) error {
 	defer stop()
 	cl.wg.Go(func() { h.run(run) })
 	// Actors with work under way wait for it, and some of it waits for its context.
-	patience := time.AfterFunc(offTurnPatience(ctx), cl.node.offTurn.cancel)
-	defer patience.Stop()
+	timeout := time.AfterFunc(offTurnTimeout(ctx), cl.node.offTurn.cancel)
+	defer timeout.Stop()
 	majority := func() bool { return s.Left() >= cl.cfg.TTL/leaseKept-slack(took) }
 	for ctx.Err() == nil {
 		begun := time.Now()
@@ -530,8 +530,8 @@ func (cl *cluster) drain(ctx context.Context) error {
 	return fmt.Errorf("drain: %w", context.Cause(ctx))
 }
 
-// lingerMost bounds how long a voter waits for other members to leave.
-const lingerMost = 10 * time.Second
+// maxLinger bounds how long a voter waits for other members to leave.
+const maxLinger = 10 * time.Second
 
 // lastReplyWait is how long a voter stays after the last release is committed. A member that gets
 // no reply to its release retries without a quorum, and then reports a failure.
@@ -547,8 +547,8 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 		// The caller may stop the other members next, with the same context.
 		waitForStops = min(waitForStops, time.Until(deadline)/2)
 	}
-	for begun := time.Now(); cl.cfg.Voter && time.Since(begun) < max(lingerMost, cl.cfg.Linger); {
-		if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && time.Until(deadline) < goodbyeMost || !cl.meta.Status().Quorum {
+	for begun := time.Now(); cl.cfg.Voter && time.Since(begun) < max(maxLinger, cl.cfg.Linger); {
+		if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && time.Until(deadline) < maxLeaveReserve || !cl.meta.Status().Quorum {
 			return
 		}
 		others, draining, staying := 0, 0, 0
@@ -566,24 +566,24 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 		if others == 0 && hadOthers {
 			cl.sleep(lastReplyWait)
 		}
-		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= waitForStops || !cl.sleep(gatePeriod) {
+		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= waitForStops || !cl.sleep(leaseCheckPeriod) {
 			return
 		}
 	}
 }
 
-// offTurnPatience is how long a node that stops lets the work of Go end by itself: 5 s, or
+// offTurnTimeout is how long a node that stops lets the work of Go end by itself: 5 s, or
 // half of the time that it has.
-func offTurnPatience(ctx context.Context) time.Duration {
-	patience := 5 * time.Second
+func offTurnTimeout(ctx context.Context) time.Duration {
+	timeout := 5 * time.Second
 	if d, ok := ctx.Deadline(); ok {
-		patience = min(patience, time.Until(d)/2)
+		timeout = min(timeout, time.Until(d)/2)
 	}
-	return patience
+	return timeout
 }
 
 // giveUpDrain leaves the actors to be saved here.
-func (cl *cluster) giveUpDrain() { cl.alone.Store(true) }
+func (cl *cluster) giveUpDrain() { cl.noQuorum.Store(true) }
 
 // moveAll asks every owned cell to move, some at a time, and returns how many there were:
 // none if there is nobody to move to, since their claims end with the session. It ends

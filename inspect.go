@@ -60,7 +60,7 @@ func (i Inspector) Where(ref Ref) (node string, ok bool) {
 		_, member := n.cluster.view.Load().session[ref.Node]
 		return ref.Node, member
 	case k.clustered:
-		if n.cluster.opened.Load() == nil {
+		if n.cluster.openedMeta.Load() == nil {
 			return "", false
 		}
 		owner, ok := n.cluster.ownerOf(k, ref.ID, ref.Name)
@@ -209,7 +209,7 @@ func (i Inspector) describe(ctx context.Context, ref Ref, documents bool) (Actor
 		}
 		info.Fence = i.node.fenceOf(c)
 		info.Since = c.begun()
-		info.Timers = int(c.actor.actorBase().later.Load())
+		info.Timers = int(c.actor.actorBase().pendingTimers.Load())
 		if !documents {
 			return
 		}
@@ -430,7 +430,7 @@ const (
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (i Inspector) Messages(ctx context.Context, ref Ref, after uint64) ([]Message, error) {
-	book := i.node.notebook()
+	book := i.node.diagnostics()
 	var t *tap
 	err := i.onTurn(ctx, ref, func(c *cell) { t = book.listen(c) })
 	if err != nil {
@@ -446,7 +446,7 @@ func (i Inspector) Messages(ctx context.Context, ref Ref, after uint64) ([]Messa
 // the messages out of the mailbox itself, and hands them to the actor with a method that notes
 // them. So nothing else has to know of it.
 type tap struct {
-	book  *notebook
+	book  *diagnostics
 	pause time.Duration // turn; the next one
 
 	mu      sync.Mutex
@@ -459,7 +459,7 @@ type tap struct {
 }
 
 // listen returns the tap of a cell, on its turn; nil if there are too many.
-func (b *notebook) listen(c *cell) *tap {
+func (b *diagnostics) listen(c *cell) *tap {
 	b.mu.Lock()
 	t := b.taps[c]
 	if t == nil && len(b.taps) < mostTaps {

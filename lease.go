@@ -172,7 +172,7 @@ func (cl *cluster) askLease(ctx context.Context, s *metastore.Session, name stri
 		case <-cl.ctx.Done():
 		}
 		if doubt {
-			cl.refuseLease(s, name, ttl, epoch, err)
+			cl.releaseAbandoned(s, name, ttl, epoch, err)
 		}
 	})
 	select {
@@ -185,9 +185,9 @@ func (cl *cluster) askLease(ctx context.Context, s *metastore.Session, name stri
 	}
 }
 
-// refuseLease gives back what a request got that nobody waits for. While that is in
+// releaseAbandoned gives back what a request got that nobody waits for. While that is in
 // doubt, it asks again.
-func (cl *cluster) refuseLease(s *metastore.Session, name string, ttl time.Duration, epoch uint64, err error) {
+func (cl *cluster) releaseAbandoned(s *metastore.Session, name string, ttl time.Duration, epoch uint64, err error) {
 	var no *metastore.RefusedError
 	for err != nil && !errors.As(err, &no) {
 		if cl.sleep(100 * time.Millisecond); cl.ctx.Err() != nil || s.Gate() == core.GateFenced {

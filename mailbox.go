@@ -123,8 +123,8 @@ func (b *mailbox) extra() *cellExt {
 	return b.ext.Load()
 }
 
-// pushedUncommonly follows up on a push that has succeeded.
-func (b *mailbox) pushedUncommonly(r mpsc.PushResult, from *cell) {
+// afterPush follows up on a push that has succeeded.
+func (b *mailbox) afterPush(r mpsc.PushResult, from *cell) {
 	switch r {
 	case mpsc.PushedFirst:
 		b.cell().start(nil, from)
@@ -143,7 +143,7 @@ func (b *mailbox) pushedUncommonly(r mpsc.PushResult, from *cell) {
 // push appends e under all the bounds of the kind.
 func (b *mailbox) push(e *envelope) mpsc.PushResult {
 	if b.kind.overflow == Wait {
-		if x := b.ext.Load(); x != nil && x.crowded() {
+		if x := b.ext.Load(); x != nil && x.hasWaiters() {
 			return mpsc.Full // K1
 		}
 	}
@@ -179,34 +179,34 @@ func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 	return r
 }
 
-// bearer is who brings a message to a full mailbox.
-type bearer struct {
-	waits patience
+// pusher is who brings a message to a full mailbox.
+type pusher struct {
+	waits waitPolicy
 	ctx   context.Context // that of a sender, or nil
 	from  *cell           // the actor that sends, or nil
 }
 
-// patience says who waits for room, if the kind says Wait.
-type patience uint8
+// waitPolicy says who waits for room, if the kind says Wait.
+type waitPolicy uint8
 
 const (
-	nobodyWaits patience = iota
+	noWait waitPolicy = iota
 	senderWaits
 	messageWaits
 )
 
 // full deals with a message for which there is no room. If the cell was closed
 // meanwhile, or with an error, the message is still the caller's.
-func (b *mailbox) full(e *envelope, by bearer) (closed bool, err error) {
+func (b *mailbox) full(e *envelope, by pusher) (closed bool, err error) {
 	k := b.kind
 	switch {
 	case !k.everFits(e):
 		return false, b.refuse(e, fmt.Errorf("%w: the message exceeds MailboxBytes, %d", ErrTooLarge, k.limitBytes))
-	case k.overflow != Wait || by.waits == nobodyWaits || by.from == b.cell():
+	case k.overflow != Wait || by.waits == noWait || by.from == b.cell():
 	case by.waits == senderWaits:
 		return b.waitForRoom(by.ctx, by.from, e)
 	default:
-		switch b.standInLine(&waiter{e: *e, bytes: e.payloadBytes()}) {
+		switch b.addWaiter(&waiter{e: *e, bytes: e.payloadBytes()}) {
 		case mpsc.Closed:
 			return true, nil
 		case mpsc.Pushed:
@@ -240,7 +240,7 @@ func (b *mailbox) deliver(e envelope) error {
 		case mpsc.PushedFirst:
 			b.cell().schedule()
 		case mpsc.Full:
-			closed, err = b.full(&e, bearer{waits: messageWaits})
+			closed, err = b.full(&e, pusher{waits: messageWaits})
 		case mpsc.Closed:
 			closed = true
 		}
@@ -270,16 +270,16 @@ func (b *mailbox) deliver(e envelope) error {
 func (b *mailbox) offer(e envelope) {
 	switch r := b.push(&e); r {
 	case mpsc.Full:
-		_, err := b.full(&e, bearer{})
+		_, err := b.full(&e, pusher{})
 		e.refused(err)
 	case mpsc.Closed:
 		b.discard(&e, CountDropStopped, ErrActorStopped)
 	default:
-		b.pushedUncommonly(r, nil)
+		b.afterPush(r, nil)
 	}
 }
 
-// line is where messages wait for room in a full mailbox, if the kind says Wait, in the
+// waitQueue is where messages wait for room in a full mailbox, if the kind says Wait, in the
 // order in which they came: those of this node with their senders, those of other nodes
 // by themselves, because the reader of their connection has others to bring.
 //
@@ -289,72 +289,72 @@ func (b *mailbox) offer(e envelope) {
 // line after it has made room, at the latest when it has become idle, and a timer does it
 // for one that has slowed down: so nobody waits beside an empty mailbox. K3: a mailbox is
 // closed under the line's lock, and only while nobody waits.
-type line struct {
-	mu     sync.Mutex
-	queue  []*waiter
-	bytes  int64        // of messages from other nodes
-	closed bool         // with the mailbox
-	timed  bool         // look will run
-	since  atomic.Int64 // node time when the first has joined, or room was given; written under mu
-	looked int64        // node time of the consumer's last look
+type waitQueue struct {
+	mu        sync.Mutex
+	queue     []*waiter
+	bytes     int64        // of messages from other nodes
+	closed    bool         // with the mailbox
+	timed     bool         // look will run
+	since     atomic.Int64 // node time when the first has joined, or room was given; written under mu
+	checkedAt int64        // node time of the consumer's last look
 }
 
 // waiter is a message in a line.
 type waiter struct {
 	e envelope
-	// in tells the sender, who waits as well, whether the message is in the mailbox: if
+	// admitted tells the sender, who waits as well, whether the message is in the mailbox: if
 	// not, the cell is gone. It is nil for a message that waits by itself.
-	in    chan bool
-	bytes int64
+	admitted chan bool
+	bytes    int64
 }
 
-// crowded reports whether somebody waits for room.
-func (x *cellExt) crowded() bool { return x.inLine.Load() > 0 }
+// hasWaiters reports whether somebody waits for room.
+func (x *cellExt) hasWaiters() bool { return x.waiters.Load() > 0 }
 
-// standInLine lets a message wait for room. The result is Full if too many wait already,
+// addWaiter lets a message wait for room. The result is Full if too many wait already,
 // Closed if the cell is gone, and Pushed otherwise.
-func (b *mailbox) standInLine(w *waiter) mpsc.PushResult {
+func (b *mailbox) addWaiter(w *waiter) mpsc.PushResult {
 	x := b.extra()
-	if x.line.Load() == nil {
-		x.line.CompareAndSwap(nil, new(line))
+	if x.waitQueue.Load() == nil {
+		x.waitQueue.CompareAndSwap(nil, new(waitQueue))
 	}
-	l := x.line.Load()
+	l := x.waitQueue.Load()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
 		return mpsc.Closed
 	}
-	if w.in == nil && !b.mayStand(l, w.bytes) {
+	if w.admitted == nil && !b.canAddWaiter(l, w.bytes) {
 		return mpsc.Full
 	}
 	if len(l.queue) == 0 {
 		l.since.Store(b.kind.node.now())
 	}
 	l.queue = append(l.queue, w)
-	x.inLine.Store(int32(len(l.queue)))
+	x.waiters.Store(int32(len(l.queue)))
 	l.bytes += w.bytes
-	l.lookLater(b)
+	l.admitLater(b)
 	if asQueue(&b.queue).Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
-		l.letIn(b) // K2
+		l.admit(b) // K2
 	}
-	if l.closed && w.in == nil {
+	if l.closed && w.admitted == nil {
 		return mpsc.Closed // not by way of the line, which was new
 	}
 	return mpsc.Pushed
 }
 
-// mayStand bounds what other nodes may have in line: each is told when to go on (see
+// canAddWaiter bounds what other nodes may have in line: each is told when to go on (see
 // lead), but for those of version 1, and what a node passes on when it has to.
-func (b *mailbox) mayStand(l *line, bytes int64) bool {
+func (b *mailbox) canAddWaiter(l *waitQueue, bytes int64) bool {
 	k, nodes := b.kind, 1
 	if cl := k.node.cluster; cl != nil {
 		nodes += len(cl.view.Load().session)
 	}
-	return len(l.queue) < nodes*leadMessages+k.limit && (k.limitBytes < 0 || l.bytes+bytes <= int64(nodes)*leadBytes+k.limitBytes)
+	return len(l.queue) < nodes*windowMessages+k.limit && (k.limitBytes < 0 || l.bytes+bytes <= int64(nodes)*windowBytes+k.limitBytes)
 }
 
-// letIn moves messages into the mailbox while there is room. The caller holds the lock.
-func (l *line) letIn(b *mailbox) {
+// admit moves messages into the mailbox while there is room. The caller holds the lock.
+func (l *waitQueue) admit(b *mailbox) {
 	n, first := 0, false
 	for ; n < len(l.queue); n++ {
 		w := l.queue[n]
@@ -371,8 +371,8 @@ func (l *line) letIn(b *mailbox) {
 		}
 		first = first || r == mpsc.PushedFirst
 		l.bytes -= w.bytes
-		if w.in != nil {
-			w.in <- r.OK()
+		if w.admitted != nil {
+			w.admitted <- r.OK()
 		}
 	}
 	if n == 0 {
@@ -382,93 +382,93 @@ func (l *line) letIn(b *mailbox) {
 	if l.queue = l.queue[n:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	b.extra().inLine.Store(int32(len(l.queue)))
+	b.extra().waiters.Store(int32(len(l.queue)))
 	if first {
 		b.cell().schedule()
 	}
 }
 
-// lookLater lets those in line in after a while, if the consumer has not: one that was quick
+// admitLater lets those in line in after a while, if the consumer has not: one that was quick
 // looks seldom, also when its next turns take long. The caller holds the lock.
-func (l *line) lookLater(b *mailbox) {
+func (l *waitQueue) admitLater(b *mailbox) {
 	if l.timed || len(l.queue) == 0 {
 		return
 	}
 	l.timed = true
-	time.AfterFunc(4*giveRoomEvery, func() {
+	time.AfterFunc(4*admitEvery, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.timed = false
-		l.letIn(b)
-		l.lookLater(b)
+		l.admit(b)
+		l.admitLater(b)
 	})
 }
 
 // leave takes a message whose sender has given up out of the line. It reports false if
 // it has left before.
-func (l *line) leave(b *mailbox, w *waiter) bool {
+func (l *waitQueue) leave(b *mailbox, w *waiter) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, other := range l.queue {
 		if other == w {
 			l.queue = append(l.queue[:i:i], l.queue[i+1:]...)
-			b.extra().inLine.Store(int32(len(l.queue)))
+			b.extra().waiters.Store(int32(len(l.queue)))
 			return true
 		}
 	}
 	return false
 }
 
-// sendAway makes the senders in line look for the next cell of the id, and lets the
+// releaseSenders makes the senders in line look for the next cell of the id, and lets the
 // other messages share the fate of those in the mailbox.
-func (l *line) sendAway(b *mailbox) {
+func (l *waitQueue) releaseSenders(b *mailbox) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	left := l.queue[:0]
 	for _, w := range l.queue {
-		if w.in == nil {
+		if w.admitted == nil {
 			left = append(left, w)
 		} else {
-			w.in <- false
+			w.admitted <- false
 		}
 	}
 	clear(l.queue[len(left):])
 	l.queue = left
-	b.extra().inLine.Store(int32(len(left)))
+	b.extra().waiters.Store(int32(len(left)))
 }
 
-// giveRoom lets in who waits for room. It is called by the consumer.
-func (x *cellExt) giveRoom(b *mailbox) {
-	l := x.line.Load()
+// admitWaiters lets in who waits for room. It is called by the consumer.
+func (x *cellExt) admitWaiters(b *mailbox) {
+	l := x.waitQueue.Load()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.since.Store(b.kind.node.now())
-	l.letIn(b)
+	l.admit(b)
 }
 
-// giveRoomEvery is how long those in line wait while less than half of the room is free.
+// admitEvery is how long those in line wait while less than half of the room is free.
 // With more they are let in at once: in groups, because each may take a switch of goroutines.
-const giveRoomEvery = 5 * time.Millisecond
+const admitEvery = 5 * time.Millisecond
 
-// madeRoom is called by the consumer for each message that it has taken out while
+// maybeAdmitWaiters is called by the consumer for each message that it has taken out while
 // somebody waits. To look costs as much as a short turn: a quick actor looks once in some
 // 64 messages, a slow one each time.
-func (x *cellExt) madeRoom(b *mailbox) {
-	l := x.line.Load()
+func (x *cellExt) maybeAdmitWaiters(b *mailbox) {
+	l := x.waitQueue.Load()
 	now := b.kind.node.now()
 	x.stride = 0
-	if now-l.looked < int64(giveRoomEvery/64) {
+	if now-l.checkedAt < int64(admitEvery/64) {
 		x.stride = int32(min(64, b.kind.limit/4))
 	}
 	x.skip = x.stride
-	l.looked = now
-	if asQueue(&b.queue).Len() <= b.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
-		x.giveRoom(b)
+	l.checkedAt = now
+	if asQueue(&b.queue).Len() <= b.kind.limit/2 || now-l.since.Load() > int64(admitEvery) {
+		x.admitWaiters(b)
 	}
 }
 
 // tryClose closes a mailbox that has a line (K3).
-func (l *line) tryClose(b *mailbox) bool {
+func (l *waitQueue) tryClose(b *mailbox) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.queue) > 0 || !asQueue(&b.queue).TryClose() {
@@ -481,29 +481,29 @@ func (l *line) tryClose(b *mailbox) bool {
 // waitForRoom is for senders on this node. It reports that the cell is gone, and the
 // message is still the caller's.
 func (b *mailbox) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed bool, err error) {
-	ctx, cancel := b.kind.node.patience(ctx)
+	ctx, cancel := b.kind.node.waitContext(ctx)
 	defer cancel()
 	if from != nil {
 		from.turn.handOn()
 	}
-	w := &waiter{e: *e, in: make(chan bool, 1)}
-	if b.standInLine(w) == mpsc.Closed {
+	w := &waiter{e: *e, admitted: make(chan bool, 1)}
+	if b.addWaiter(w) == mpsc.Closed {
 		return true, nil
 	}
 	select {
-	case in := <-w.in:
+	case in := <-w.admitted:
 		return !in, nil
 	case <-ctx.Done():
 	}
-	if !b.extra().line.Load().leave(b, w) {
-		return !<-w.in, nil
+	if !b.extra().waitQueue.Load().leave(b, w) {
+		return !<-w.admitted, nil
 	}
-	return false, b.noRoomUntil(e)
+	return false, b.refuseAfterWait(e)
 }
 
-// patience bounds how long a sender waits for room: until ctx ends, which may be nil,
+// waitContext bounds how long a sender waits for room: until ctx ends, which may be nil,
 // or for Config.CallTimeout.
-func (n *Node) patience(ctx context.Context) (context.Context, context.CancelFunc) {
+func (n *Node) waitContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	if ctx == nil {
 		ctx = n.base
 	}
@@ -513,8 +513,8 @@ func (n *Node) patience(ctx context.Context) (context.Context, context.CancelFun
 	return context.WithTimeout(ctx, n.cfg.CallTimeout)
 }
 
-// noRoomUntil refuses e to a sender that has waited long enough.
-func (b *mailbox) noRoomUntil(e *envelope) error {
+// refuseAfterWait refuses e to a sender that has waited long enough.
+func (b *mailbox) refuseAfterWait(e *envelope) error {
 	err := b.refuse(e, ErrMailboxFull)
 	if b.kind.node.base.Err() != nil {
 		return ErrStopped
@@ -585,10 +585,10 @@ type meta struct {
 	// to have; hops counts the nodes on the way here.
 	toEpoch uint64
 	hops    uint64
-	// way is the number of its sender's way, path those of the nodes that have
+	// route is the number of its sender's way, path those of the nodes that have
 	// passed it on, eight bytes each; see order.go.
-	way  uint64
-	path string
+	route uint64
+	path  string
 	// trace is the W3C trace context, nil when there is none.
 	trace *TraceContext
 	// queued is the node time at which a traced message was sent or has arrived.
@@ -672,8 +672,8 @@ func (b *mailbox) tryClose() bool {
 		return false
 	case x.ring != nil:
 		return asRing(x.ring).TryClose()
-	case x.line.Load() != nil:
-		return x.line.Load().tryClose(b)
+	case x.waitQueue.Load() != nil:
+		return x.waitQueue.Load().tryClose(b)
 	}
 	return asQueue(&b.queue).TryClose()
 }
@@ -743,7 +743,7 @@ func (b *mailbox) depth() int {
 	case x.ring != nil:
 		return asRing(x.ring).Len() + x.backlog.Load().len()
 	}
-	return asQueue(&b.queue).Len() + int(x.inLine.Load()) + x.backlog.Load().len()
+	return asQueue(&b.queue).Len() + int(x.waiters.Load()) + x.backlog.Load().len()
 }
 
 // pop is mailbox.pop for one with an ext.
@@ -752,8 +752,8 @@ func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 		return asRing(x.ring).Pop(e)
 	}
 	r := asQueue(&b.queue).Pop(e)
-	if r == mpsc.Empty && x.crowded() {
-		x.giveRoom(b)
+	if r == mpsc.Empty && x.hasWaiters() {
+		x.admitWaiters(b)
 		r = asQueue(&b.queue).Pop(e)
 	}
 	if r == mpsc.Popped {
@@ -775,8 +775,8 @@ func (x *cellExt) took(b *mailbox, e *envelope) {
 	}
 	if x.skip > 0 {
 		x.skip--
-	} else if x.crowded() {
-		x.madeRoom(b)
+	} else if x.hasWaiters() {
+		x.maybeAdmitWaiters(b)
 	} else {
 		x.skip = x.stride / 4
 	}
@@ -800,7 +800,7 @@ func (b *mailbox) deliverMany(es []envelope) {
 // it took. The rest is to be pushed one by one, which tells why.
 func (b *mailbox) pushMany(es []envelope) int {
 	size, limit, x := int64(0), b.kind.limitBytes, b.extra()
-	if x.crowded() {
+	if x.hasWaiters() {
 		return 0 // K1
 	}
 	if limit >= 0 {
@@ -839,16 +839,16 @@ type mailboxExt struct {
 	// of it the consumer has taken and not given back yet.
 	bytes atomic.Int64
 	freed int64
-	// inLine is how many messages wait for room; written under the line's lock. It stands
+	// waiters is how many messages wait for room; written under the line's lock. It stands
 	// here because the consumer looks at it for each message.
-	inLine atomic.Int32
+	waiters atomic.Int32
 	// skip is how many messages the consumer may take out before it looks again, and
 	// stride how many it may in general: none if its turns are long.
 	skip, stride int32
-	// line is where messages wait for room, and lead how far this node is ahead of an
+	// waitQueue is where messages wait for room, and lead how far this node is ahead of an
 	// actor on another one; nil until they are needed. See remote.go.
-	line atomic.Pointer[line]
-	lead atomic.Pointer[lead]
+	waitQueue atomic.Pointer[waitQueue]
+	window    atomic.Pointer[sendWindow]
 	// backlog is nil unless the kind has StepsLast.
 	backlog atomic.Pointer[txBacklog]
 	// gathered says that again has what was in the mailbox. So there is room in that, but

@@ -115,9 +115,9 @@ func (w *watchList) add(f func(MemberEvent)) func() {
 	}
 }
 
-// tell calls the functions without the lock, so that they may do anything but
+// notify calls the functions without the lock, so that they may do anything but
 // block. The caller tells one event at a time.
-func (w *watchList) tell(n *Node, e MemberEvent) {
+func (w *watchList) notify(n *Node, e MemberEvent) {
 	w.mu.Lock()
 	fs := make([]func(MemberEvent), 0, len(w.fs))
 	for _, f := range w.fs {
@@ -182,12 +182,12 @@ func (cl *cluster) refreshView() {
 	for i := range v.members {
 		m := &v.members[i]
 		if before := old.bySess[m.Session]; before == nil || !before.same(m) {
-			cl.watchers.tell(cl.node, MemberEvent{Member: *m})
+			cl.watchers.notify(cl.node, MemberEvent{Member: *m})
 		}
 	}
 	for i := range old.members {
 		if m := &old.members[i]; v.bySess[m.Session] == nil {
-			cl.watchers.tell(cl.node, MemberEvent{Member: *m, Left: true})
+			cl.watchers.notify(cl.node, MemberEvent{Member: *m, Left: true})
 		}
 	}
 	cl.watches.endDead(cl)
@@ -341,7 +341,7 @@ func (l *peerLink) wake() {
 	l.waiting = nil
 	l.mu.Unlock()
 	for c := range cells {
-		c.pushSystem((*cell).lookAgain)
+		c.pushSystem((*cell).recheckOwner)
 	}
 }
 
@@ -370,7 +370,7 @@ func (cl *cluster) noteConnection(link transport.Link, up bool) {
 		if up {
 			l.wake()
 		} else {
-			cl.spawn(func() { cl.endWays(l) })
+			cl.spawn(func() { cl.closeDirectRoutes(l) })
 		}
 	}
 }
@@ -559,7 +559,7 @@ func (n *Node) Quorum() (q Quorum) {
 	if n.cluster == nil {
 		return q
 	}
-	if meta := n.cluster.opened.Load(); meta != nil {
+	if meta := n.cluster.openedMeta.Load(); meta != nil {
 		for _, v := range meta.Roster() {
 			q.Voters = append(q.Voters, VoterStatus{v.ID, v.Addr, voterState(v), v.Voting, v.Leader, v.Since})
 		}
@@ -791,11 +791,11 @@ func recoverError(err error) error {
 	return err
 }
 
-// relayBook says who passes connections on to whom while the way between two nodes is
+// relayPolicy says who passes connections on to whom while the way between two nodes is
 // broken: members, to members. A node that has lost its session because of that very way
 // is none any more, and needs the others to come back. So voters count, and for a while
 // those who have left.
-type relayBook struct {
+type relayPolicy struct {
 	cl *cluster
 
 	mu   sync.Mutex
@@ -812,12 +812,12 @@ const leftFor = time.Hour
 
 // relay is for transport.Config.Relay.
 func (cl *cluster) relay() *transport.Relay {
-	b := &relayBook{cl: cl, left: make(map[string]leftMember)}
+	b := &relayPolicy{cl: cl, left: make(map[string]leftMember)}
 	cl.watchers.add(b.note)
 	return &transport.Relay{Through: b.through, Allow: b.allow}
 }
 
-func (b *relayBook) note(e MemberEvent) {
+func (b *relayPolicy) note(e MemberEvent) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
@@ -832,13 +832,13 @@ func (b *relayBook) note(e MemberEvent) {
 }
 
 // each calls f for the name and the address of everybody who counts, until it returns true.
-func (b *relayBook) each(f func(name, addr string) bool) bool {
+func (b *relayPolicy) each(f func(name, addr string) bool) bool {
 	for _, m := range b.cl.view.Load().members {
 		if f(m.Name, m.Addr) {
 			return true
 		}
 	}
-	if meta := b.cl.opened.Load(); meta != nil {
+	if meta := b.cl.openedMeta.Load(); meta != nil {
 		for _, v := range meta.Voters() {
 			if f(v.ID, v.Addr) {
 				return true
@@ -856,7 +856,7 @@ func (b *relayBook) each(f func(name, addr string) bool) bool {
 }
 
 // at returns the name of the node at addr.
-func (b *relayBook) at(addr string) (node string, ok bool) {
+func (b *relayPolicy) at(addr string) (node string, ok bool) {
 	ok = addr != "" && b.each(func(name, at string) bool {
 		if at == addr {
 			node = name
@@ -867,7 +867,7 @@ func (b *relayBook) at(addr string) (node string, ok bool) {
 }
 
 // allow is transport.Relay.Allow.
-func (b *relayBook) allow(from transport.Peer, addr string) (node string, ok bool) {
+func (b *relayPolicy) allow(from transport.Peer, addr string) (node string, ok bool) {
 	if !b.each(func(name, _ string) bool { return name == from.NodeID }) {
 		return "", false
 	}
@@ -876,16 +876,16 @@ func (b *relayBook) allow(from transport.Peer, addr string) (node string, ok boo
 
 // through is transport.Relay.Through: the other members, those first that this node has
 // not lost, and in another order for each address, so that no node carries all.
-func (b *relayBook) through(addr string) []string {
+func (b *relayPolicy) through(addr string) []string {
 	target, ok := b.at(addr)
 	if !ok {
 		return nil
 	}
-	type way struct {
+	type candidate struct {
 		addr string
 		rank uint64
 	}
-	var ways []way
+	var candidates []candidate
 	for _, m := range b.cl.view.Load().members {
 		if m.Name == target || m.Addr == addr || m.Name == b.cl.node.name {
 			continue
@@ -894,11 +894,11 @@ func (b *relayBook) through(addr string) []string {
 		if _, lost := b.cl.lost.since.Load(m.Name); lost || m.Draining {
 			rank |= 1 << 63
 		}
-		ways = append(ways, way{m.Addr, rank})
+		candidates = append(candidates, candidate{m.Addr, rank})
 	}
-	slices.SortFunc(ways, func(a, b way) int { return cmp.Compare(a.rank, b.rank) })
-	addrs := make([]string, len(ways))
-	for i, w := range ways {
+	slices.SortFunc(candidates, func(a, b candidate) int { return cmp.Compare(a.rank, b.rank) })
+	addrs := make([]string, len(candidates))
+	for i, w := range candidates {
 		addrs[i] = w.addr
 	}
 	return addrs

@@ -195,18 +195,18 @@ func (n *Node) Health() Health {
 	if c := cl.cfg.Credentials; c != nil {
 		h.CertificateEnds = c.NotAfter()
 	}
-	meta := cl.opened.Load()
+	meta := cl.openedMeta.Load()
 	if meta == nil {
 		h.Ready = false
 		return h
 	}
 	st := meta.Status()
 	h.Quorum, h.Leader, h.Members = st.Quorum, st.Leader, len(cl.view.Load().members)
-	gate := core.GateFenced
+	lease := core.GateFenced
 	if s := cl.session.Load(); s != nil {
-		gate, h.LeaseLow = s.Gate(), s.Left() < cl.cfg.TTL/leaseKept
+		lease, h.LeaseLow = s.Gate(), s.Left() < cl.cfg.TTL/leaseKept
 	}
-	h.Lease = gate.String()
+	h.Lease = lease.String()
 	if st.Err != nil {
 		h.Error = st.Err.Error()
 	}
@@ -214,7 +214,7 @@ func (n *Node) Health() Health {
 	if st.DiskFree > 0 || st.Disk != ballast.OK {
 		h.Disk, h.DiskFree = st.Disk.String(), st.DiskFree
 	}
-	h.Ready = h.Ready && h.Quorum && st.Disk != ballast.Full && gate == core.GateLive
+	h.Ready = h.Ready && h.Quorum && st.Disk != ballast.Full && lease == core.GateLive
 	h.NoRouteTo, _ = cl.noRouteTo.Load().(string)
 	if cl.certificateExpired() || h.NoRouteTo != "" && !cl.cfg.Voter {
 		h.Ready = false

@@ -40,22 +40,22 @@ type Node struct {
 	kinds    map[string]*kind                     // written before Start only
 	services atomic.Pointer[map[reflect.Type]any] // copied on write
 
-	segments *mpsc.Pool[envelope]
-	turns    sync.Pool // of *runner, for turns on callers' goroutines
-	sched    scheduler
-	sampler  sampler
-	calls    *callTable
-	monitor  overload.Monitor
-	timers   *nodeTimers
-	topics   topicTable
-	offTurn  offTurnWork
-	given    given
-	repeats  loglimit.Limiter // for the log lines of lasting conditions
-	leases   localLeases
-	ids      idPools
-	serving  serving.Monitor
-	savers   []Saver // constant after Start
-	unsaved  unsaved // while it stops
+	segments  *mpsc.Pool[envelope]
+	turns     sync.Pool // of *runner, for turns on callers' goroutines
+	sched     scheduler
+	sampler   sampler
+	calls     *callTable
+	monitor   overload.Monitor
+	timers    *nodeTimers
+	topics    topicTable
+	offTurn   offTurnWork
+	callbacks callbacks
+	repeats   loglimit.Limiter // for the log lines of lasting conditions
+	leases    localLeases
+	ids       idPools
+	serving   serving.Monitor
+	savers    []Saver // constant after Start
+	unsaved   unsaved // while it stops
 
 	clientMeta meta // shared by the one-way messages of clients; constant
 
@@ -123,13 +123,13 @@ func New(cfg Config) (*Node, error) {
 	n.sampler.watch(nil)
 	n.calls = newCallTable(n.now, cfg.CallTimeout)
 	n.monitor.SetThresholds(cfg.Late, cfg.FullAt)
-	n.calls.beat = func(late int64) bool {
+	n.calls.sampleLatency = func(late int64) bool {
 		if n.monitor.Peers.Load() > 0 {
 			n.cluster.samplePeerLimiters(n.now())
 		}
 		return n.monitor.Sample(late, n.now(), n.log)
 	}
-	n.calls.crowd = func() { n.monitor.Burst(n.now()) }
+	n.calls.onBurst = func() { n.monitor.Burst(n.now()) }
 	n.timers = newNodeTimers(n)
 	n.topics.init(n)
 	n.actorTopics.node = n
@@ -364,11 +364,11 @@ func (n *Node) stopLocked(ctx context.Context) error {
 // saving needs. So a handler that does not return, and actors that always send each other
 // something, get a part of it:
 const (
-	handOverShare = 2.0 / 3 // to hand the actors over to other nodes
-	finishShare   = 1.0 / 2 // of the rest, until no actor has anything to do, but
-	finishMost    = 10 * time.Second
-	goodbyeShare  = 1.0 / 10 // of the rest is kept to leave the cluster, but
-	goodbyeMost   = time.Second
+	handOverShare   = 2.0 / 3 // to hand the actors over to other nodes
+	finishShare     = 1.0 / 2 // of the rest, until no actor has anything to do, but
+	maxFinishTime   = 10 * time.Second
+	leaveShare      = 1.0 / 10 // of the rest is kept to leave the cluster, but
+	maxLeaveReserve = time.Second
 )
 
 // shareOf returns a context that ends when a share of the time that ctx has is over.
@@ -393,7 +393,7 @@ func (n *Node) finishWork(ctx context.Context) error {
 	n.timers.stop() // first: those of many actors leave no moment without work
 	share, cancel := shareOf(ctx, finishShare)
 	defer cancel()
-	limit := time.NewTimer(finishMost)
+	limit := time.NewTimer(maxFinishTime)
 	defer limit.Stop()
 	select {
 	case <-n.sched.waitQuiet():
@@ -413,13 +413,13 @@ func (n *Node) stopCells(ctx context.Context) error {
 	if d, ok := ctx.Deadline(); ok {
 		if n.cluster != nil {
 			left := time.Until(d)
-			saving, cancel = context.WithTimeout(ctx, left-min(time.Duration(float64(left)*goodbyeShare), goodbyeMost))
+			saving, cancel = context.WithTimeout(ctx, left-min(time.Duration(float64(left)*leaveShare), maxLeaveReserve))
 			d, _ = saving.Deadline()
 		}
 		n.hooksUntil.Store(int64(d.Sub(n.begin)))
 	}
 	defer cancel()
-	r := newRetirement(n)
+	r := newCellStopper(n)
 	if r.run(saving) {
 		if err := n.unsaved.error(); err != nil {
 			return fmt.Errorf("stop node %q: %w", n.name, err)
@@ -510,7 +510,7 @@ func (n *Node) Kinds() []KindInfo {
 // CountPanics counts the panics of callbacks that belong to no actor; see Config.
 func (n *Node) Count(kindName string, c Counter) int64 {
 	if kindName == "" && c == CountPanics {
-		return n.given.panics.Load()
+		return n.callbacks.panics.Load()
 	}
 	k := n.kindOf(kindName)
 	if k == nil || c >= numCounters {
@@ -572,7 +572,7 @@ func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 		n.log.Warn("troupe: stopping busy actors without hand-over", "err", err)
 		return false, nil
 	}
-	if n.cluster.alone.Load() {
+	if n.cluster.noQuorum.Load() {
 		return false, nil
 	}
 	if len(n.cluster.view.Load().members) > 1 {
@@ -636,25 +636,25 @@ func takenWhileDraining(from Caller, c *cell) bool {
 	return late
 }
 
-// given looks after the functions that a program gives to its node beside its
+// callbacks looks after the functions that a program gives to its node beside its
 // actors: those of Config and ClusterConfig, and those that watch members. They are
 // called amid the node's own work, which goes on when one of them panics.
-type given struct {
-	panics  atomic.Int64
-	letters atomic.Int32 // calls of Config.DeadLetter under way
+type callbacks struct {
+	panics      atomic.Int64
+	deadLetters atomic.Int32 // calls of Config.DeadLetter under way
 
 	mu     sync.Mutex
 	logged map[string]time.Duration // by function, or other trouble: node time of the last log
 }
 
 const (
-	// givenLogEvery is how often the trouble with a function is logged: one of Metrics
+	// callbackLogEvery is how often the trouble with a function is logged: one of Metrics
 	// may be called a million times in a second.
-	givenLogEvery = time.Second
-	// maxLetters is how many calls of Config.DeadLetter may be under way. There are as
+	callbackLogEvery = time.Second
+	// maxDeadLetterCalls is how many calls of Config.DeadLetter may be under way. There are as
 	// many as processors, unless the function blocks, or sends messages that are dead
 	// letters themselves, which would use up the stack.
-	maxLetters = 1000
+	maxDeadLetterCalls = 1000
 )
 
 // guard calls f, which calls the function that the program knows by name, and
@@ -662,7 +662,7 @@ const (
 func (n *Node) guard(name string, f func(), about ...any) (returned bool) {
 	defer func() {
 		if v := recover(); v != nil {
-			n.givenPanicked(name, v, about...)
+			n.callbackPanicked(name, v, about...)
 			n.metrics.Add(CountPanics, "", 1)
 		}
 	}()
@@ -670,19 +670,19 @@ func (n *Node) guard(name string, f func(), about ...any) (returned bool) {
 	return true
 }
 
-// givenPanicked counts a panic and logs it with its stack. It is called by the
+// callbackPanicked counts a panic and logs it with its stack. It is called by the
 // deferred function that has recovered it.
-func (n *Node) givenPanicked(name string, value any, about ...any) {
-	panics := n.given.panics.Add(1)
-	if n.given.mayLog(name, time.Duration(n.now())) {
+func (n *Node) callbackPanicked(name string, value any, about ...any) {
+	panics := n.callbacks.panics.Add(1)
+	if n.callbacks.mayLog(name, time.Duration(n.now())) {
 		n.log.Error("troupe: panic in "+name, append(about, "panic", fmt.Sprint(value), "panics", panics, "stack", stack())...)
 	}
 }
 
-func (g *given) mayLog(name string, now time.Duration) bool {
+func (g *callbacks) mayLog(name string, now time.Duration) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if last, ok := g.logged[name]; ok && now-last < givenLogEvery {
+	if last, ok := g.logged[name]; ok && now-last < callbackLogEvery {
 		return false
 	}
 	if g.logged == nil {
@@ -701,20 +701,20 @@ func stack() string {
 // deadLetter tells the configured function, and the log at debug level.
 func (n *Node) deadLetter(d DeadLetter) {
 	if n.cfg.DeadLetter != nil {
-		n.tellDeadLetter(d)
+		n.reportDeadLetter(d)
 	}
 	if n.log.Enabled(context.Background(), slog.LevelDebug) {
 		n.log.Debug("troupe: dead letter", "to", d.To, "method", d.Method, "from", d.From, "reason", d.Reason)
 	}
 }
 
-func (n *Node) tellDeadLetter(d DeadLetter) {
-	defer n.given.letters.Add(-1)
-	if n.given.letters.Add(1) <= maxLetters {
+func (n *Node) reportDeadLetter(d DeadLetter) {
+	defer n.callbacks.deadLetters.Add(-1)
+	if n.callbacks.deadLetters.Add(1) <= maxDeadLetterCalls {
 		n.guard("Config.DeadLetter", func() { n.cfg.DeadLetter(d) }, "to", d.To, "method", d.Method, "reason", d.Reason)
-	} else if n.given.mayLog("letters", time.Duration(n.now())) {
+	} else if n.callbacks.mayLog("letters", time.Duration(n.now())) {
 		n.log.Error("troupe: Config.DeadLetter skipped, it blocks or causes more dead letters",
-			"calls", maxLetters, "to", d.To, "method", d.Method, "reason", d.Reason)
+			"calls", maxDeadLetterCalls, "to", d.To, "method", d.Method, "reason", d.Reason)
 	}
 }
 
@@ -738,7 +738,7 @@ func (g *guardedMetrics) Observe(s Sample, kind string, value float64) {
 // guard is deferred.
 func (g *guardedMetrics) guard() {
 	if v := recover(); v != nil {
-		g.node.givenPanicked("Config.Metrics", v)
+		g.node.callbackPanicked("Config.Metrics", v)
 	}
 }
 
@@ -747,7 +747,7 @@ func (g *guardedMetrics) guard() {
 // wait for it. A context tells of the handler that it belongs to, and costs nothing;
 // this is for those who have none, and are about to wait for long.
 func inside() bool {
-	return insideTurn() || calledBy((*offTurnWork).run, (*watchList).tell, (*cluster).seeds)
+	return insideTurn() || calledBy((*offTurnWork).run, (*watchList).notify, (*cluster).seeds)
 }
 
 // insideTurn reports whether the caller was called by an actor on its turn.
@@ -777,10 +777,10 @@ func calledBy(functions ...any) bool {
 	}
 }
 
-// retirement stops the actors of a node that ends, some thousand at a time: each has a
+// cellStopper stops the actors of a node that ends, some thousand at a time: each has a
 // goroutine while it saves, and a database serves them one after the other anyway.
 // It is made when nothing new is accepted any more, so that no actor is added.
-type retirement struct {
+type cellStopper struct {
 	node  *Node
 	cells []*cell       // not asked yet
 	room  int64         // how many may be under way
@@ -790,18 +790,18 @@ type retirement struct {
 }
 
 const (
-	// retireAtOnce is how many actors are deactivated at the same time.
-	retireAtOnce = 4096
-	// retireMore is how many begin beside those when none of them has ended for a while:
+	// stopAtOnce is how many actors are deactivated at the same time.
+	stopAtOnce = 4096
+	// stopMore is how many begin beside those when none of them has ended for a while:
 	// they may hang on something that the others do not need.
-	retireMore = 1024
-	// retireStall is which part of the time that there is for all of them is such a while.
+	stopMore = 1024
+	// stopStallShare is which part of the time that there is for all of them is such a while.
 	// It is HookTimeout at most.
-	retireStall = 10
+	stopStallShare = 10
 )
 
-func newRetirement(n *Node) *retirement {
-	r := &retirement{node: n, room: retireAtOnce, ended: make(chan struct{}, 1)}
+func newCellStopper(n *Node) *cellStopper {
+	r := &cellStopper{node: n, room: stopAtOnce, ended: make(chan struct{}, 1)}
 	for _, k := range n.sortedKinds() {
 		k.registry.each(func(c *cell) { r.cells = append(r.cells, c) })
 	}
@@ -810,12 +810,12 @@ func newRetirement(n *Node) *retirement {
 
 // run stops the actors that are left, and reports whether all are gone. It gives up when
 // ctx ends.
-func (r *retirement) run(ctx context.Context) bool {
-	patience := r.node.cfg.HookTimeout
+func (r *cellStopper) run(ctx context.Context) bool {
+	stallTimeout := r.node.cfg.HookTimeout
 	if d, ok := ctx.Deadline(); ok {
-		patience = max(time.Millisecond, min(patience, time.Until(d)/retireStall))
+		stallTimeout = max(time.Millisecond, min(stallTimeout, time.Until(d)/stopStallShare))
 	}
-	stall := time.NewTicker(patience)
+	stall := time.NewTicker(stallTimeout)
 	defer stall.Stop()
 	for {
 		for len(r.cells) > 0 && r.asked-r.gone.Load() < r.room {
@@ -827,16 +827,16 @@ func (r *retirement) run(ctx context.Context) bool {
 		}
 		select {
 		case <-r.ended:
-			stall.Reset(patience)
+			stall.Reset(stallTimeout)
 		case <-stall.C:
-			r.room += retireMore
+			r.room += stopMore
 		case <-ctx.Done():
 			return false
 		}
 	}
 }
 
-func (r *retirement) next() *cell {
+func (r *cellStopper) next() *cell {
 	last := len(r.cells) - 1
 	c := r.cells[last]
 	r.cells[last], r.cells = nil, r.cells[:last]
@@ -844,7 +844,7 @@ func (r *retirement) next() *cell {
 }
 
 // oneGone is called by any goroutine.
-func (r *retirement) oneGone() {
+func (r *cellStopper) oneGone() {
 	r.gone.Add(1)
 	select {
 	case r.ended <- struct{}{}:
@@ -854,7 +854,7 @@ func (r *retirement) oneGone() {
 
 // drop ends the actors that were not asked for want of time: whoever waits for one of
 // them gets an answer. It returns how many actors are not gone in good order.
-func (r *retirement) drop() int64 {
+func (r *cellStopper) drop() int64 {
 	left := r.asked - r.gone.Load() + int64(len(r.cells))
 	for len(r.cells) > 0 {
 		r.next().pushSystem(func(c *cell) { c.terminate(nil, false) })

@@ -349,7 +349,7 @@ func TestStopAndWorkWithoutEnd(t *testing.T) {
 				return SendFrom(p, ID("probe", (p.ID()+1)%rooms), "Run", pass)
 			}
 			return pass(ctx, p)
-		}, finishMost + time.Second},
+		}, maxFinishTime + time.Second},
 	} {
 		for _, patience := range []time.Duration{time.Hour, 5 * time.Second} {
 			t.Run(name+" "+patience.String(), func(t *testing.T) {
@@ -388,7 +388,7 @@ func TestStopAndHandlerWithoutEnd(t *testing.T) {
 // TestStopInGroups: an actor's time to save begins when it is its turn, so many are saved
 // as few are.
 func TestStopInGroups(t *testing.T) {
-	const actors = 2*retireAtOnce + 100
+	const actors = 2*stopAtOnce + 100
 	retiring(t, DefaultHookTimeout*9/10, func(t *testing.T, n *Node, saved *atomic.Int64) {
 		for id := range int64(actors) {
 			require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1))
@@ -417,7 +417,7 @@ func TestStopSaysWhatIsNotSaved(t *testing.T) {
 		require.ErrorIs(t, err, errFull)
 		require.ErrorContains(t, err, "5 actors")
 	})
-	const actors = 5 * retireAtOnce
+	const actors = 5 * stopAtOnce
 	retiring(t, time.Minute, func(t *testing.T, n *Node, saved *atomic.Int64) {
 		for id := range int64(actors) {
 			require.NoError(t, n.Call(bg, ID("probe", id), "Note", nil, 1))
@@ -480,7 +480,7 @@ func TestDeadLetterThatSends(t *testing.T) {
 	for told == 0 {
 		_ = n.Send(one, "Attached")
 	}
-	require.Equal(t, maxLetters, told)
+	require.Equal(t, maxDeadLetterCalls, told)
 	free() // before the node stops, whose dead letters would be told, too
 }
 

@@ -40,7 +40,7 @@ func (c *cell) follow() {
 		c.locate()
 		return
 	}
-	c.state, x.elected = waitsFlush, 0
+	c.state, x.earlyClaim = waitsFlush, 0
 	link, epoch := x.link, x.toEpoch()
 	cl.spawn(func() {
 		arrived := cl.confirm(link, c, func(timeout time.Duration) error { return cl.flush(link, c, epoch, 0, timeout) })
@@ -91,7 +91,7 @@ func (s *sessionIndexes) set(session, index uint64) {
 func (cl *cluster) catchUp(c *cell, owner core.Owner) {
 	x := c.extra()
 	c.where.Store(whereUnknown)
-	c.state, x.elected, x.passed = waitsFlush, 0, false
+	c.state, x.earlyClaim, x.passed = waitsFlush, 0, false
 	index := cl.meta.Applied()
 	cl.spawn(func() {
 		defer c.pushSystem(func(c *cell) { c.followed(false) })
@@ -112,13 +112,13 @@ func (c *cell) followed(ended bool) {
 	if c.state != waitsFlush {
 		return
 	}
-	x.passed, x.aside = x.aside, false
+	x.passed, x.passedToNext = x.passedToNext, false
 	if !ended { // else mustCatchUp needs the link
 		x.link, x.remote = nil, core.Owner{} // nothing is under way on it any more
 	}
 	x.again = c.gather()
-	if s := c.kind.node.cluster.session.Load(); x.elected > s.Epoch() && s.Gate() != core.GateFenced {
-		c.own(s, x.elected, x.disturbed)
+	if s := c.kind.node.cluster.session.Load(); x.earlyClaim > s.Epoch() && s.Gate() != core.GateFenced {
+		c.own(s, x.earlyClaim, x.disturbed)
 		return
 	}
 	c.locate()
@@ -162,7 +162,7 @@ var flushMethod = (&Method[struct{}, struct{}]{
 // with link's session, or after flushLimit.
 func (cl *cluster) confirm(link *peerLink, c *cell, request func(timeout time.Duration) error) bool {
 	limit := cl.node.now() + int64(flushLimit)
-	for patience := flushFirst; request(patience) != nil; patience = min(2*patience, flushTimeout) {
+	for timeout := flushFirst; request(timeout) != nil; timeout = min(2*timeout, flushTimeout) {
 		if !cl.alive(link.session) || cl.ctx.Err() != nil {
 			return false
 		}
@@ -375,11 +375,11 @@ func (c *cell) flushed(e envelope) {
 		}
 	case waitsFlush:
 		switch {
-		case ours, s.Gate() != core.GateFenced && x.elected > own:
+		case ours, s.Gate() != core.GateFenced && x.earlyClaim > own:
 			e.meta.remote.reply(flushMethod, nil, nil)
 			return
 		case !ok:
-			c.elect()
+			c.claimEarly()
 		case !x.passed && c.passOn(owner, &e):
 			return
 		}
@@ -389,8 +389,8 @@ func (c *cell) flushed(e envelope) {
 	}
 }
 
-// elect claims the id while the cell waits for a flush (D8).
-func (c *cell) elect() {
+// claimEarly claims the id while the cell waits for a flush (D8).
+func (c *cell) claimEarly() {
 	cl := c.kind.node.cluster
 	s := cl.session.Load()
 	if s.Gate() == core.GateLive && c.hostedHere() {
@@ -398,14 +398,14 @@ func (c *cell) elect() {
 	}
 }
 
-// electedBy is called with the outcome of the claim: as the owner, this node
+// claimedEarly is called with the outcome of the claim: as the owner, this node
 // answers the flushes that wait here.
-func (c *cell) electedBy(g metastore.Grant) {
+func (c *cell) claimedEarly(g metastore.Grant) {
 	if g.Err != nil {
 		return // the next flush finds out who was faster
 	}
 	x := c.extra()
-	x.elected, x.disturbed = g.Epoch, g.Disturbed
+	x.earlyClaim, x.disturbed = g.Epoch, g.Disturbed
 	for _, e := range c.gather() {
 		if e.m == flushMethod && e.meta.remote != nil && !e.wantsRoom() {
 			e.meta.remote.reply(flushMethod, nil, nil)
@@ -429,7 +429,7 @@ func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 	}
 	x := c.extra()
 	epoch := max(owner.Epoch, owner.Session)
-	c.nextWay()
+	c.nextRoute()
 	all := c.gather()
 	for i, e := range all {
 		if e.passes() == 0 {
@@ -440,7 +440,7 @@ func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 			x.again = append(x.again, all[i:]...)
 			return false
 		}
-		x.aside = x.aside || e.passedOn()
+		x.passedToNext = x.passedToNext || e.passedOn()
 		if err := c.stale(e.meta); err != nil {
 			c.discard(&e, CountDropStale, err)
 		} else if err := c.pass(&e, link, epoch, Ref{}, 0); err != nil {
@@ -462,14 +462,14 @@ func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 // their ways part. If they do not part, but one of them was here before and came
 // back, that is the earlier one: the other one would have gone with it.
 
-// nextWay is called on the turn when the cell begins to send to another node than
+// nextRoute is called on the turn when the cell begins to send to another node than
 // before. Numbers are the node's, so that a cell that leaves and comes back never
 // uses one again.
-func (c *cell) nextWay() { c.extra().way = c.kind.node.cluster.ways.Add(1) }
+func (c *cell) nextRoute() { c.extra().route = c.kind.node.cluster.lastRoute.Add(1) }
 
-// onWay returns the path of a message that the cell passes on by way.
-func (m *meta) onWay(way uint64) string {
-	return string(binary.BigEndian.AppendUint64([]byte(m.path), way))
+// pathWith returns the path of a message that the cell passes on by way.
+func (m *meta) pathWith(route uint64) string {
+	return string(binary.BigEndian.AppendUint64([]byte(m.path), route))
 }
 
 // sentBefore reports whether m was sent before o, which has the same sender. What
@@ -480,8 +480,8 @@ func (m *meta) sentBefore(o *meta) bool {
 		return m.fromEpoch < o.fromEpoch
 	case m.hops == 0 || o.hops == 0:
 		return m.hops != 0
-	case m.way != o.way:
-		return m.way < o.way
+	case m.route != o.route:
+		return m.route < o.route
 	case strings.HasPrefix(m.path, o.path):
 		return len(m.path) > len(o.path)
 	}

@@ -291,7 +291,7 @@ func (cl *cluster) runRebalance() {
 			}
 		}
 		if tick%loadEvery == 0 {
-			if cl.untold.Swap(false) {
+			if cl.updateFailed.Swap(false) {
 				reported = -1
 			}
 			reported = cl.reportLoad(reported)
@@ -320,7 +320,7 @@ func (cl *cluster) reportLoad(reported int64) int64 {
 	}
 	ctx, cancel := context.WithTimeout(cl.ctx, time.Second)
 	defer cancel()
-	if cl.tell(ctx, nil) != nil {
+	if cl.updateInfo(ctx, nil) != nil {
 		return reported
 	}
 	return load

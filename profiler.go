@@ -26,19 +26,19 @@ import (
 //
 // Used by the console and other operations tools; game logic does not need it.
 type Lookout struct {
-	node  *Node
-	met   []met
-	kinds []crowd
-	next  time.Duration // node time of the next lists of kinds
-	found Running
+	node     *Node
+	profiled []profiled
+	kinds    []kindCells
+	next     time.Duration // node time of the next lists of kinds
+	found    Running
 
 	looked time.Duration // for how long, in all
 	until  time.Duration // the node time up to which that is counted
 }
 
-// crowd is all actors that a kind had a moment ago. To walk through a list is three times as fast
+// kindCells is all actors that a kind had a moment ago. To walk through a list is three times as fast
 // as to make it.
-type crowd struct {
+type kindCells struct {
 	kind  string
 	cells []*cell
 }
@@ -53,16 +53,16 @@ type Running struct {
 	Kinds map[string]int64
 }
 
-// met is what a Lookout knows of an actor. Its times count only while somebody looks.
-type met struct {
+// profiled is what a Lookout knows of an actor. Its times count only while somebody looks.
+type profiled struct {
 	cell  *cell
 	since time.Duration // of Lookout.looked
 	ran   time.Duration // without what watch has counted
 	watch *stopwatch
 	from  int64 // what watch showed when this look began
-	// blind: the turn under way is older than that. As long as it lasts, walks count.
-	blind bool
-	busy  time.Duration // node time since when each walk has found it running; 0: the last one did not
+	// unmeasured: the turn under way is older than that. As long as it lasts, walks count.
+	unmeasured bool
+	busy       time.Duration // node time since when each walk has found it running; 0: the last one did not
 }
 
 const (
@@ -110,10 +110,10 @@ func (l *Lookout) Look(ctx context.Context, d time.Duration) {
 	pause := time.NewTimer(time.Hour) // never one that is due: see Reset
 	defer pause.Stop()
 	l.until = l.now()
-	l.watch(l.met)
+	l.watch(l.profiled)
 	defer func() {
 		l.count()
-		l.unwatch(l.met)
+		l.unwatch(l.profiled)
 	}()
 	every := lookoutPause
 	for end := l.until + d; l.until < end; {
@@ -145,7 +145,7 @@ func (l *Lookout) gather() {
 		clear(all)
 		all = all[:0]
 		k.registry.each(func(c *cell) { all = append(all, c) })
-		l.kinds[i] = crowd{k.name, all}
+		l.kinds[i] = kindCells{k.name, all}
 	}
 }
 
@@ -154,19 +154,19 @@ func (l *Lookout) count() {
 	now := l.now()
 	passed := now - l.until
 	l.until, l.looked = now, l.looked+passed
-	l.met = slices.DeleteFunc(l.met, func(m met) bool {
+	l.profiled = slices.DeleteFunc(l.profiled, func(m profiled) bool {
 		gone := m.cell.sys.Load() == &laneClosed
 		if gone {
-			l.unwatch([]met{m})
+			l.unwatch([]profiled{m})
 		}
 		return gone
 	})
-	for i := range l.met {
-		m := &l.met[i]
+	for i := range l.profiled {
+		m := &l.profiled[i]
 		shown := m.watch.read(int64(now))
 		running := isRunning(m.cell)
-		m.blind = m.blind && running && shown == m.from
-		if m.blind {
+		m.unmeasured = m.unmeasured && running && shown == m.from
+		if m.unmeasured {
 			m.ran += passed
 		}
 		m.ran, m.from = m.ran+time.Duration(shown-m.from), shown
@@ -185,7 +185,7 @@ func (l *Lookout) count() {
 // walk finds candidates. The last one was passed ago.
 func (l *Lookout) walk(passed time.Duration) {
 	l.found.Walks++
-	known := len(l.met)
+	known := len(l.profiled)
 	for _, k := range l.kinds {
 		running := int64(0)
 		for _, c := range k.cells {
@@ -193,19 +193,19 @@ func (l *Lookout) walk(passed time.Duration) {
 				continue
 			}
 			running++
-			if !slices.ContainsFunc(l.met[:known], func(m met) bool { return m.cell == c }) {
+			if !slices.ContainsFunc(l.profiled[:known], func(m profiled) bool { return m.cell == c }) {
 				// The walks before did not find it running.
-				l.met = append(l.met, met{cell: c, since: max(0, l.looked-lookoutBefore), ran: passed, busy: l.until})
+				l.profiled = append(l.profiled, profiled{cell: c, since: max(0, l.looked-lookoutBefore), ran: passed, busy: l.until})
 			}
 		}
 		l.found.Kinds[k.kind] += running
 	}
-	l.watch(l.met[known:])
-	if len(l.met) > lookoutKeeps {
+	l.watch(l.profiled[known:])
+	if len(l.profiled) > lookoutKeeps {
 		l.order()
-		l.unwatch(l.met[lookoutKeeps:])
-		clear(l.met[lookoutKeeps:])
-		l.met = l.met[:lookoutKeeps]
+		l.unwatch(l.profiled[lookoutKeeps:])
+		clear(l.profiled[lookoutKeeps:])
+		l.profiled = l.profiled[:lookoutKeeps]
 	}
 }
 
@@ -217,10 +217,10 @@ func isRunning(c *cell) bool {
 // order puts the busiest first. The first moments of an actor count little, but who is new comes
 // before those that hardly ever run.
 func (l *Lookout) order() {
-	weight := func(m met) float64 {
+	weight := func(m profiled) float64 {
 		return float64(m.ran+lookoutPause) / float64(l.looked-m.since+20*lookoutPause)
 	}
-	slices.SortFunc(l.met, func(a, b met) int { return cmp.Compare(weight(b), weight(a)) })
+	slices.SortFunc(l.profiled, func(a, b profiled) int { return cmp.Compare(weight(b), weight(a)) })
 }
 
 // Busiest returns the n actors with the greatest shares. Actors that were never found running
@@ -230,7 +230,7 @@ func (l *Lookout) order() {
 func (l *Lookout) Busiest(n int) []Busy {
 	busy := []Busy{}
 	l.order()
-	for _, m := range l.met {
+	for _, m := range l.profiled {
 		if len(busy) >= n || m.ran == 0 {
 			break
 		}
@@ -269,7 +269,7 @@ func (w *stopwatch) begin(now int64) (mark int64) {
 func (w *stopwatch) end(mark, now int64) { w.sum.CompareAndSwap(mark, mark+now) }
 
 // watch begins to measure some actors.
-func (l *Lookout) watch(some []met) {
+func (l *Lookout) watch(some []profiled) {
 	if len(some) == 0 {
 		return
 	}
@@ -288,13 +288,13 @@ func (l *Lookout) watch(some []met) {
 		all[m.cell] = m.watch
 		m.watch.users++
 		m.from = m.watch.read(int64(l.until))
-		m.blind = m.watch.sum.Load() >= 0
+		m.unmeasured = m.watch.sum.Load() >= 0
 	}
 	s.watch(all)
 }
 
 // unwatch ends what watch has begun.
-func (l *Lookout) unwatch(some []met) {
+func (l *Lookout) unwatch(some []profiled) {
 	if len(some) == 0 {
 		return
 	}

@@ -176,12 +176,12 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 			cl.onSync(from, msg.Call, msg.Epoch)
 			return nil
 		}
-		off := false
-		if slot, off = cl.putOff(from, &msg); off {
+		shed := false
+		if slot, shed = cl.shedCall(from, &msg); shed {
 			return nil
 		}
 	}
-	s.look(cl)
+	s.snapshot(cl)
 	e, c, err := cl.accept(from, &msg)
 	if err == nil {
 		s.begin(b, &msg, c, &e)
@@ -210,11 +210,11 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	return nil
 }
 
-// putOff lets a call from outside of actors in, or answers it with "later" before it is decoded,
+// shedCall lets a call from outside of actors in, or answers it with "later" before it is decoded,
 // if this node is late and has as many of them under way as it can do. OL1: what has begun ends,
 // so calls of handlers, flushes and calls of AccessSystem methods go on. slot is the limiter in
 // which the call holds a slot, or nil if the call is not limited.
-func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (slot *overload.Limiter, off bool) {
+func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *overload.Limiter, shed bool) {
 	n := cl.node
 	if n.calls.parked.Load() {
 		n.calls.unpark() // who measures how late the node is
@@ -241,9 +241,9 @@ func (cl *cluster) putOff(from transport.Link, msg *frame.Message) (slot *overlo
 	return nil, from.Send(transport.Meta{Lane: transport.LaneMessages, Key: msg.Call}, b) == nil
 }
 
-// comeLater sends a call again that a late node has not looked at, when that has said, and
+// retryShedCall sends a call again that a late node has not looked at, when that has said, and
 // keeps a line for others who call actors there.
-func (cl *cluster) comeLater(call *call, serial uint32, rest []byte) {
+func (cl *cluster) retryShedCall(call *call, serial uint32, rest []byte) {
 	r := fields.Reader{Rest: rest}
 	after := time.Duration(min(r.Uvarint(), 10_000)) * time.Millisecond
 	if link := call.link.Load(); link != nil {
@@ -252,14 +252,14 @@ func (cl *cluster) comeLater(call *call, serial uint32, rest []byte) {
 			cl.node.monitor.Peers.Add(1)
 		}
 	}
-	if !call.again(serial, callPutOff) {
+	if !call.again(serial, callShed) {
 		return
 	}
 	serial++
 	e, target := call.env, call.target
 	call.env = envelope{}
 	call.link.Store(nil)
-	cl.sendAgain(call, serial, callPutOff, e, target, after+rand.N(after/2+time.Millisecond))
+	cl.sendAgain(call, serial, callShed, e, target, after+rand.N(after/2+time.Millisecond))
 }
 
 // samplePeerLimiters is called every sweepPeriod while the limiter for any peer is active.
@@ -367,7 +367,7 @@ type incoming struct {
 // messages that carry the same share it.
 func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *meta {
 	head := meta{
-		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), way: msg.Way, path: msg.Path,
+		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), route: msg.Way, path: msg.Path,
 		trace: (*TraceContext)(msg.Trace), fromEpoch: msg.FromEpoch, client: msg.Client,
 	}
 	if head.trace != nil {
@@ -377,7 +377,7 @@ func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *met
 		head.from, head.fromSession = cl.refOf(msg.From), cl.sessionOf(from.Peer().NodeID, msg)
 	}
 	if msg.Call == 0 && len(msg.Chain) == 0 {
-		came := &c.extra().came
+		came := &c.extra().lastIncoming
 		if last := came.Load(); last != nil && *last == head {
 			return last
 		}
@@ -425,8 +425,8 @@ func (cl *cluster) receive(c *cell, e envelope) error {
 	case e.wantsRoom():
 		return c.answerRoom(e)
 	case e.m == flushMethod:
-		if c.extra().lead.Load() != nil {
-			c.pushSystem((*cell).hurry)
+		if c.extra().window.Load() != nil {
+			c.pushSystem((*cell).sendUnpaused)
 		}
 		return cl.deliverFlush(c, e)
 	case e.m == erased(&topicHandOverMethod.core):
@@ -458,7 +458,7 @@ func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
 	}
 	c.turnEnd()
 	c.leaveTurn()
-	cl.node.giveTurn(t)
+	cl.node.putRunner(t)
 	return true
 }
 
@@ -482,7 +482,7 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 		cl.retryCall(call, serial, ErrNotOwner, p.Epoch)
 		return nil
 	case frame.ReplyLater:
-		cl.comeLater(call, serial, p.Rest)
+		cl.retryShedCall(call, serial, p.Rest)
 		return nil
 	}
 	if !call.move(serial, callWaiting, callDone) {
@@ -676,9 +676,9 @@ func (cl *cluster) streakView() streakView {
 	return streakView{cl.session.Load(), cl.view.Load(), cl.meta.Applied(), cl.fences.version.Load()}
 }
 
-// look notes on what the checks of the next message are based. It must be called
+// snapshot notes on what the checks of the next message are based. It must be called
 // before them.
-func (s *streak) look(cl *cluster) {
+func (s *streak) snapshot(cl *cluster) {
 	if s != nil {
 		s.head = nil
 		s.seen = cl.streakView()

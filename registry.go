@@ -74,16 +74,16 @@ type registryShard struct {
 	mu    sync.RWMutex
 	ids   map[int64]*cell
 	names map[string]*cell
-	// often is a cell of ids that is looked up again and again, or nil: it is found
+	// hot is a cell of ids that is looked up again and again, or nil: it is found
 	// without the lock. Written under mu, for reading at least, and cleared under mu
 	// before the cell is taken out.
-	often atomic.Pointer[cell]
-	_     [16]byte
+	hot atomic.Pointer[cell]
+	_   [16]byte
 }
 
-// oftenOdds is how many lookups of a cell it takes on average until it is the shard's
+// hotOdds is how many lookups of a cell it takes on average until it is the shard's
 // often: to write that down for each would cost the others more than it saves.
-const oftenOdds = 16
+const hotOdds = 16
 
 func (r *registry) init() {
 	for i := range r.shards {
@@ -121,14 +121,14 @@ func (s *registryShard) putLocked(c *cell) {
 func (r *registry) get(id int64, name string) *cell {
 	s := r.shard(id, name)
 	if name == "" {
-		if c := s.often.Load(); c != nil && c.id == id {
+		if c := s.hot.Load(); c != nil && c.id == id {
 			return c
 		}
 	}
 	s.mu.RLock()
 	c := s.getLocked(id, name) // not deferred: every message may come by here
-	if c != nil && name == "" && rand.Uint32()%oftenOdds == 0 {
-		s.often.Store(c)
+	if c != nil && name == "" && rand.Uint32()%hotOdds == 0 {
+		s.hot.Store(c)
 	}
 	s.mu.RUnlock()
 	return c
@@ -168,7 +168,7 @@ func (r *registry) removeIf(c *cell, cond func() bool) bool {
 	s := r.shard(c.id, name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.often.CompareAndSwap(c, nil) // before cond, which may close c
+	s.hot.CompareAndSwap(c, nil) // before cond, which may close c
 	if s.getLocked(c.id, name) != c {
 		return false
 	}

@@ -226,14 +226,14 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 	}
 	m := frame.Message{Kind: c.kind.hash, ID: c.id, Name: c.name(), Method: e.m.Info().Number, Epoch: epoch, Hops: 1}
 	if e.m != flushMethod { // which is not sent on the turn
-		m.Way = x.way
+		m.Way = x.route
 	}
 	meta := e.meta
 	var waiting *call
 	if meta != nil {
 		if m.Hops = meta.hops + 1; m.Hops > 1 {
 			m.Via = cl.session.Load().Epoch()
-			m.Way, m.Path = meta.way, meta.onWay(m.Way)
+			m.Way, m.Path = meta.route, meta.pathWith(m.Way)
 		}
 		m.Trace, m.Client = (*frame.Trace)(meta.trace), meta.client
 		if !meta.from.IsZero() {
@@ -456,7 +456,7 @@ type postHead struct {
 type postKey struct {
 	method int32
 	epoch  uint64
-	way    uint64
+	route  uint64
 	from   *cell
 	fence  uint64 // epoch of from
 }
@@ -494,7 +494,7 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 	if h.admit() != nil {
 		return false, nil
 	}
-	if w := c.openWay(h.from, info.Number); w != nil {
+	if w := c.directRoute(h.from, info.Number); w != nil {
 		err = m.post(c, args, w.head, w.link, transport.Meta{Lane: transport.LaneMessages, Key: w.key, Over: &w.over})
 		switch {
 		case err == transport.ErrOver: //nolint:errorlint // as it is
@@ -515,7 +515,7 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 			c.sentAhead(x.link, x.toEpoch(), len(head.head)+int(payloadBytes(m.sizing, args.args)))
 		}
 	} else {
-		x.keepOpen(head)
+		x.keepDirectRoute(head)
 	}
 	c.leaveTurn()
 	if unreachable(err) {
@@ -565,8 +565,8 @@ func (c *cell) postFrame(b []byte, link *peerLink, how transport.Meta) error {
 // postHead returns the head of a one-way message by number from an actor, or from
 // the node, to the owner of a remote cell. It is called on the turn.
 func (x *cellExt) postHead(c, from *cell, number int32) *postHead {
-	k := postKey{method: number, epoch: x.toEpoch(), way: x.way}
-	k.from, k.fence = speaker(from)
+	k := postKey{method: number, epoch: x.toEpoch(), route: x.route}
+	k.from, k.fence = remoteSender(from)
 	h := x.posted
 	if h == nil {
 		h = &postHead{key: orderKey(c.kind.hash, c.id, x.name)}
@@ -576,7 +576,7 @@ func (x *cellExt) postHead(c, from *cell, number int32) *postHead {
 		h.uses++
 		return h
 	}
-	m := frame.Message{Kind: c.kind.hash, ID: c.id, Name: x.name, Method: number, Epoch: k.epoch, Hops: 1, Way: x.way}
+	m := frame.Message{Kind: c.kind.hash, ID: c.id, Name: x.name, Method: number, Epoch: k.epoch, Hops: 1, Way: x.route}
 	if k.from != nil {
 		m.From, m.FromEpoch = frameRefOf(from.ref()), k.fence
 	}
@@ -584,16 +584,16 @@ func (x *cellExt) postHead(c, from *cell, number int32) *postHead {
 	return h
 }
 
-// speaker returns the actor that a message to another node names as its sender,
+// remoteSender returns the actor that a message to another node names as its sender,
 // and its epoch: none for an actor that is only known here.
-func speaker(from *cell) (*cell, uint64) {
+func remoteSender(from *cell) (*cell, uint64) {
 	if from == nil || !from.kind.clustered {
 		return nil, 0
 	}
 	return from, from.epoch.Load()
 }
 
-// openWay lets senders of one-way messages by one method write frames to the owner
+// directRoute lets senders of one-way messages by one method write frames to the owner
 // of a remote cell without taking the cell's turn. It is immutable but for its
 // atomic fields.
 //
@@ -601,7 +601,7 @@ func speaker(from *cell) (*cell, uint64) {
 // of the cell sends, because that one declares the way over first, and the
 // connection's queue looks at that under its lock. D6: an open way is used only while
 // the cell rests, so what its sender has put into the mailbox before is out of it.
-type openWay struct {
+type directRoute struct {
 	postKey
 	head []byte
 	key  uint64
@@ -611,28 +611,28 @@ type openWay struct {
 	over    atomic.Bool
 }
 
-// openWay returns the way that a message of from by number may go now, nil if it has
+// directRoute returns the way that a message of from by number may go now, nil if it has
 // to take the turn.
-func (c *cell) openWay(from *cell, number int32) *openWay {
+func (c *cell) directRoute(from *cell, number int32) *directRoute {
 	x := c.ext.Load()
 	if x == nil {
 		return nil
 	}
-	w := x.open.Load()
+	w := x.direct.Load()
 	if w == nil || w.method != number {
 		return nil
 	}
-	from, fence := speaker(from)
+	from, fence := remoteSender(from)
 	if w.from != from || w.fence != fence || w.ownerAt.Load() != c.kind.node.cluster.meta.Applied() || !asQueue(&c.queue).Idle() {
 		return nil
 	}
 	return w
 }
 
-// keepOpen opens a way for messages with the head of the one that was just sent, or
+// keepDirectRoute opens a way for messages with the head of the one that was just sent, or
 // notes that an open one still leads to the owner. It is called on the turn.
-func (x *cellExt) keepOpen(h *postHead) {
-	w := x.open.Load()
+func (x *cellExt) keepDirectRoute(h *postHead) {
+	w := x.direct.Load()
 	if w != nil && w.postKey == h.postKey {
 		w.ownerAt.Store(x.ownerAt)
 		return
@@ -641,15 +641,15 @@ func (x *cellExt) keepOpen(h *postHead) {
 		return
 	}
 	h.uses = 0
-	x.endWay()
-	w = &openWay{postKey: h.postKey, head: slices.Clone(h.head), key: h.key, link: x.link}
+	x.closeDirectRoute()
+	w = &directRoute{postKey: h.postKey, head: slices.Clone(h.head), key: h.key, link: x.link}
 	w.ownerAt.Store(x.ownerAt)
-	x.open.Store(w)
+	x.direct.Store(w)
 }
 
-// endWays ends the open ways over a connection that broke, so that what is sent waits in the
+// closeDirectRoutes ends the open ways over a connection that broke, so that what is sent waits in the
 // cells instead of the connection's queue.
-func (cl *cluster) endWays(l *peerLink) {
+func (cl *cluster) closeDirectRoutes(l *peerLink) {
 	for _, k := range cl.node.sortedKinds() {
 		if !k.clustered {
 			continue
@@ -657,23 +657,23 @@ func (cl *cluster) endWays(l *peerLink) {
 		k.registry.each(func(c *cell) {
 			if x := c.ext.Load(); x == nil {
 				return
-			} else if w := x.open.Load(); w != nil && w.link == l {
+			} else if w := x.direct.Load(); w != nil && w.link == l {
 				c.pushSystem(func(*cell) {}) // whoever runs the cell ends it
 			}
 		})
 	}
 }
 
-// endWay makes senders take the turn again. It is called on the turn, before
+// closeDirectRoute makes senders take the turn again. It is called on the turn, before
 // anything else is done with a cell that may be remote.
-func (x *cellExt) endWay() {
-	if w := x.open.Load(); w != nil {
+func (x *cellExt) closeDirectRoute() {
+	if w := x.direct.Load(); w != nil {
 		w.over.Store(true)
-		x.open.Store(nil)
+		x.direct.Store(nil)
 	}
 }
 
-// lead is how far this node is ahead of an actor on another one, whose kind says Wait:
+// sendWindow is how far this node is ahead of an actor on another one, whose kind says Wait:
 // what was sent and may still wait there for room. Above a bound the node asks, and sends
 // no more until it has the answer, which comes when all before the question is in the
 // mailbox. Meanwhile messages wait here, in the mailbox of the actor's cell, and when
@@ -681,12 +681,12 @@ func (x *cellExt) endWay() {
 //
 // The question is a flush with an argument, which nodes of version 1 do not look at: they
 // answer at once, and refuse what they have no room for.
-type lead struct {
+type sendWindow struct {
 	mu     sync.Mutex
 	link   *peerLink // for which the figures are
 	series int       // counts the changes of link
 	sent   load
-	in     load          // of that, certainly in the mailbox
+	acked  load          // of that, certainly in the mailbox
 	asking bool          // a question is under way
 	room   chan struct{} // closed with the next answer; nil: nobody waits for it
 
@@ -699,17 +699,17 @@ type lead struct {
 type load struct{ messages, bytes int64 }
 
 const (
-	leadMessages = 1024
-	leadBytes    = 1 << 20
+	windowMessages = 1024
+	windowBytes    = 1 << 20
 )
 
 // withinLocked reports whether the lead is less than one in part of the bound.
-func (d *lead) withinLocked(part int64) bool {
-	return part*(d.sent.messages-d.in.messages) < leadMessages && part*(d.sent.bytes-d.in.bytes) < leadBytes
+func (d *sendWindow) withinLocked(part int64) bool {
+	return part*(d.sent.messages-d.acked.messages) < windowMessages && part*(d.sent.bytes-d.acked.bytes) < windowBytes
 }
 
-// far reports whether no more may be sent over link, until room is closed.
-func (d *lead) far(link *peerLink) (room <-chan struct{}, far bool) {
+// full reports whether no more may be sent over link, until room is closed.
+func (d *sendWindow) full(link *peerLink) (room <-chan struct{}, full bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.link != link || d.withinLocked(1) {
@@ -723,13 +723,13 @@ func (d *lead) far(link *peerLink) (room <-chan struct{}, far bool) {
 
 // count adds a message that was sent over link. It reports whether it is time to ask
 // for room, in that series.
-func (d *lead) count(link *peerLink, bytes int) (series int, ask bool) {
+func (d *sendWindow) count(link *peerLink, bytes int) (series int, ask bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.link != link {
-		d.link, d.sent, d.in, d.asking = link, load{}, load{}, false
+		d.link, d.sent, d.acked, d.asking = link, load{}, load{}, false
 		d.series++
-		d.callLocked()
+		d.wakeLocked()
 	}
 	d.sent.messages++
 	d.sent.bytes += int64(bytes)
@@ -742,27 +742,27 @@ func (d *lead) count(link *peerLink, bytes int) (series int, ask bool) {
 
 // answered notes that all of what was sent is in the mailbox. It reports whether to ask
 // again at once.
-func (d *lead) answered(series int, in load) (again bool) {
+func (d *sendWindow) answered(series int, in load) (again bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.series != series {
 		return false
 	}
-	d.in = in
+	d.acked = in
 	d.asking = !d.withinLocked(2)
-	d.callLocked()
+	d.wakeLocked()
 	return d.asking
 }
 
-// callLocked wakes who waits for room.
-func (d *lead) callLocked() {
+// wakeLocked wakes who waits for room.
+func (d *sendWindow) wakeLocked() {
 	if d.room != nil {
 		close(d.room)
 		d.room = nil
 	}
 }
 
-func (d *lead) sentSoFar() load {
+func (d *sendWindow) sentSoFar() load {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.sent
@@ -771,10 +771,10 @@ func (d *lead) sentSoFar() load {
 // sentAhead is called for each message to another node whose kind says Wait.
 func (c *cell) sentAhead(link *peerLink, epoch uint64, bytes int) {
 	x := c.extra()
-	if x.lead.Load() == nil {
-		x.lead.CompareAndSwap(nil, new(lead))
+	if x.window.Load() == nil {
+		x.window.CompareAndSwap(nil, new(sendWindow))
 	}
-	if series, ask := x.lead.Load().count(link, bytes); ask {
+	if series, ask := x.window.Load().count(link, bytes); ask {
 		c.kind.node.cluster.spawn(func() { c.askForRoom(link, epoch, series) })
 	}
 }
@@ -783,7 +783,7 @@ func (c *cell) sentAhead(link *peerLink, epoch uint64, bytes int) {
 func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 	cl, x := c.kind.node.cluster, c.extra()
 	for again := true; again; {
-		sent := x.lead.Load().sentSoFar()
+		sent := x.window.Load().sentSoFar()
 		for {
 			err := cl.ask(envelope{m: flushMethod, words: [3]uint64{askForRoom}}, link, c, epoch, 0, cl.node.cfg.CallTimeout)
 			if !errors.Is(err, ErrTimeout) && !errors.Is(err, ErrBackpressure) || !cl.alive(link.session) || cl.ctx.Err() != nil {
@@ -791,9 +791,9 @@ func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 			}
 			cl.sleep(flushPause)
 		}
-		again = x.lead.Load().answered(series, sent)
+		again = x.window.Load().answered(series, sent)
 		if x.foreign == "" {
-			c.pushSystem((*cell).goOn)
+			c.pushSystem((*cell).resumeSending)
 		}
 	}
 }
@@ -814,7 +814,7 @@ func (c *cell) answerRoom(e envelope) error {
 	if x.gathered.Load() {
 		return c.deliver(e)
 	}
-	if !x.crowded() || c.standInLine(&waiter{e: e}) != mpsc.Pushed {
+	if !x.hasWaiters() || c.addWaiter(&waiter{e: e}) != mpsc.Pushed {
 		e.meta.remote.reply(flushMethod, nil, nil)
 	}
 	return nil
@@ -823,7 +823,7 @@ func (c *cell) answerRoom(e envelope) error {
 // mustPause reports whether a remote cell has to wait before it sends another message.
 // It is called on the turn.
 func (x *cellExt) mustPause() bool {
-	d := x.lead.Load()
+	d := x.window.Load()
 	switch {
 	case d == nil:
 		return false
@@ -832,7 +832,7 @@ func (x *cellExt) mustPause() bool {
 		return false
 	case d.paused != x.link:
 		d.paused = nil
-		if _, far := d.far(x.link); far {
+		if _, full := d.full(x.link); full {
 			d.paused = x.link
 		}
 	}
@@ -841,54 +841,54 @@ func (x *cellExt) mustPause() bool {
 
 // pausing reports whether a remote cell has stopped sending. It is called on the turn.
 func (x *cellExt) pausing() bool {
-	d := x.lead.Load()
+	d := x.window.Load()
 	return d != nil && d.paused != nil && d.paused == x.link
 }
 
-// goOn sends what has waited for the answer.
-func (c *cell) goOn() {
+// resumeSending sends what has waited for the answer.
+func (c *cell) resumeSending() {
 	x := c.extra()
 	if !x.pausing() {
 		return
 	}
-	x.lead.Load().paused = nil
+	x.window.Load().paused = nil
 	if c.state == stateRemote {
 		c.resume()
 	}
 }
 
-// hurry sends all that is here without waiting for room: a flush is behind it, or the
+// sendUnpaused sends all that is here without waiting for room: a flush is behind it, or the
 // cell is to leave.
-func (c *cell) hurry() {
+func (c *cell) sendUnpaused() {
 	if x := c.extra(); x.pausing() {
-		x.lead.Load().urgent = c.depth() + len(x.again)
-		c.goOn()
+		x.window.Load().urgent = c.depth() + len(x.again)
+		c.resumeSending()
 	}
 }
 
 // waitForRoomThere is for senders to an actor that lives on another node only, and whose
 // cell here has no turn.
 func (c *cell) waitForRoomThere(ctx context.Context, link *peerLink, from *cell, e *envelope) error {
-	d := c.extra().lead.Load()
+	d := c.extra().window.Load()
 	if d == nil {
 		return nil
 	}
-	room, far := d.far(link)
-	if !far {
+	room, full := d.full(link)
+	if !full {
 		return nil
 	}
-	ctx, cancel := c.kind.node.patience(ctx)
+	ctx, cancel := c.kind.node.waitContext(ctx)
 	defer cancel()
 	if from != nil {
 		from.turn.handOn()
 	}
-	for far {
+	for full {
 		select {
 		case <-room:
 		case <-ctx.Done():
-			return c.noRoomUntil(e)
+			return c.refuseAfterWait(e)
 		}
-		room, far = d.far(link)
+		room, full = d.full(link)
 	}
 	return nil
 }

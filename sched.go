@@ -32,9 +32,9 @@ type scheduler struct {
 	quiet  chan struct{} // closed when all are parked; nil if nobody waits
 	closed bool
 	users  []*worker // that have used their place lately; see place
-	// lookTimer runs look; nil until it is needed.
-	lookTimer *time.Timer
-	watching  bool // lookTimer is armed, or look runs
+	// checkTimer runs look; nil until it is needed.
+	checkTimer *time.Timer
+	watching   bool // checkTimer is armed, or look runs
 
 	workers sync.WaitGroup
 }
@@ -50,9 +50,9 @@ type worker struct {
 	at    time.Duration // when the job was given, 0 unless sampled
 	clean bool          // the goroutine ends because it was told to
 	wakes uint32        // how often it was woken
-	lent  func()        // scheduler.standIn for this worker; nil until it is needed
+	lent  func()        // scheduler.runLent for this worker; nil until it is needed
 
-	place  place       // a cell to be run when the turn is over; see place
+	next   nextSlot    // a cell to be run when the turn is over; see place
 	listed atomic.Bool // in scheduler.users
 	seen   uint32      // place.hops at the last look; guarded by the scheduler
 	yield  atomic.Bool // look asks the worker to let others run
@@ -157,7 +157,7 @@ func (s *scheduler) work(w *worker) {
 				w.cell.run(&w.turn)
 			}
 		}
-		if w.cell = w.place.take(&w.turn.env); w.cell != nil {
+		if w.cell = w.next.take(&w.turn.env); w.cell != nil {
 			w.yieldIfAsked()
 			continue
 		}
@@ -172,8 +172,8 @@ func (s *scheduler) work(w *worker) {
 			w.clean = true
 			return
 		}
-		if w.wakes++; w.cell != nil && (w.cell.crowd > 0 || w.wakes%crowdProbe == 0) {
-			w.gather()
+		if w.wakes++; w.cell != nil && (w.cell.contended > 0 || w.wakes%contentionProbe == 0) {
+			w.yieldToCallers()
 		}
 	}
 }
@@ -188,7 +188,7 @@ func (s *scheduler) lend(c *cell, first *envelope) func() {
 		return nil
 	}
 	if w.lent == nil {
-		w.lent = func() { s.standIn(w) }
+		w.lent = func() { s.runLent(w) }
 	}
 	return w.lent
 }
@@ -197,8 +197,8 @@ func (s *scheduler) lend(c *cell, first *envelope) func() {
 // for ever.
 const lentCells = 2
 
-// standIn is work on the goroutine of who was lent w.
-func (s *scheduler) standIn(w *worker) {
+// runLent is work on the goroutine of who was lent w.
+func (s *scheduler) runLent(w *worker) {
 	returned := false
 	defer func() {
 		if !returned {
@@ -217,7 +217,7 @@ func (s *scheduler) standIn(w *worker) {
 		if !w.cell.runOne(&w.turn) {
 			w.cell.run(&w.turn)
 		}
-		w.cell = w.place.take(&w.turn.env)
+		w.cell = w.next.take(&w.turn.env)
 	}
 	returned = true
 }
@@ -226,17 +226,17 @@ func (s *scheduler) standIn(w *worker) {
 // and would answer one after the other, with two switches of goroutines for each call.
 // So its worker lets the others run first: then their calls wait together.
 const (
-	crowdRuns  = 8    // how often that is done after a run that had several messages
-	crowdProbe = 1024 // and else at one in how many wake-ups, to find out
+	contendedRuns   = 8    // how often that is done after a run that had several messages
+	contentionProbe = 1024 // and else at one in how many wake-ups, to find out
 )
 
-// gather lets other goroutines run, which are likely to call the worker's cell.
-func (w *worker) gather() {
+// yieldToCallers lets other goroutines run, which are likely to call the worker's cell.
+func (w *worker) yieldToCallers() {
 	if w.turn.env.meta == nil {
 		return // a plain send: its sender does not wait
 	}
-	if w.cell.crowd > 0 {
-		w.cell.crowd--
+	if w.cell.contended > 0 {
+		w.cell.contended--
 	}
 	runtime.Gosched()
 }
@@ -321,8 +321,8 @@ func (s *scheduler) close() {
 	}
 	s.total -= len(s.parked)
 	s.parked = nil
-	if s.lookTimer != nil {
-		s.lookTimer.Stop()
+	if s.checkTimer != nil {
+		s.checkTimer.Stop()
 	}
 	s.mu.Unlock()
 }
@@ -363,25 +363,25 @@ func (s *scheduler) wait(ctx context.Context) error {
 // A worker that goes from place to place lets other goroutines run at each look:
 // what a yield costs, mostly the switch to another processor, is lost in 500 us.
 
-// lookPeriod is how often cells that wait for a turn to end are looked at.
-const lookPeriod = 500 * time.Microsecond
+// slotCheckPeriod is how often cells that wait for a turn to end are looked at.
+const slotCheckPeriod = 500 * time.Microsecond
 
-// place is where a cell waits for the end of a worker's turn, with the message
+// nextSlot is where a cell waits for the end of a worker's turn, with the message
 // to be handled first, if that has a method.
-type place struct {
+type nextSlot struct {
 	cell  atomic.Pointer[cell]
 	first envelope      // written by the worker while the place is free
 	hops  atomic.Uint32 // uses of the place
 }
 
-// leaving is in a place whose cell somebody else takes out.
-var leaving cell
+// slotEmptying is in a place whose cell somebody else takes out.
+var slotEmptying cell
 
 // keep puts c, of which the caller is the consumer, into the worker's place. It
 // reports false if the place is taken. It is called by the handler that runs on
 // the worker.
 func (w *worker) keep(c *cell, first *envelope) bool {
-	p := &w.place
+	p := &w.next
 	if p.cell.Load() != nil {
 		return false
 	}
@@ -398,9 +398,9 @@ func (w *worker) keep(c *cell, first *envelope) bool {
 
 // take returns the cell in the place, and its message in *first, or nil. It is
 // called by the worker.
-func (p *place) take(first *envelope) *cell {
+func (p *nextSlot) take(first *envelope) *cell {
 	c := p.cell.Load()
-	if c == nil || c == &leaving || !p.cell.CompareAndSwap(c, nil) {
+	if c == nil || c == &slotEmptying || !p.cell.CompareAndSwap(c, nil) {
 		return nil
 	}
 	p.empty(first)
@@ -408,9 +408,9 @@ func (p *place) take(first *envelope) *cell {
 }
 
 // takeAway is take for others than the worker.
-func (p *place) takeAway(first *envelope) *cell {
+func (p *nextSlot) takeAway(first *envelope) *cell {
 	c := p.cell.Load()
-	if c == nil || c == &leaving || !p.cell.CompareAndSwap(c, &leaving) {
+	if c == nil || c == &slotEmptying || !p.cell.CompareAndSwap(c, &slotEmptying) {
 		return nil
 	}
 	p.empty(first)
@@ -418,7 +418,7 @@ func (p *place) takeAway(first *envelope) *cell {
 	return c
 }
 
-func (p *place) empty(first *envelope) {
+func (p *nextSlot) empty(first *envelope) {
 	if p.first.m != nil {
 		*first, p.first = p.first, envelope{}
 	}
@@ -426,7 +426,7 @@ func (p *place) empty(first *envelope) {
 
 // handOn gives the cell that waits for the end of the turn to another worker.
 func (t *runner) handOn() {
-	if t == nil || t.worker == nil || t.worker.place.cell.Load() == nil {
+	if t == nil || t.worker == nil || t.worker.next.cell.Load() == nil {
 		return
 	}
 	t.worker.handOn()
@@ -434,7 +434,7 @@ func (t *runner) handOn() {
 
 func (w *worker) handOn() {
 	var first envelope
-	if c := w.place.take(&first); c != nil {
+	if c := w.next.take(&first); c != nil {
 		c.kind.node.sched.give(c, &first)
 	}
 }
@@ -459,10 +459,10 @@ func (s *scheduler) watch(w *worker) {
 		return
 	}
 	s.watching = true
-	if s.lookTimer == nil {
-		s.lookTimer = time.AfterFunc(lookPeriod, s.look)
+	if s.checkTimer == nil {
+		s.checkTimer = time.AfterFunc(slotCheckPeriod, s.checkSlots)
 	} else {
-		s.lookTimer.Reset(lookPeriod)
+		s.checkTimer.Reset(slotCheckPeriod)
 	}
 }
 
@@ -474,26 +474,26 @@ func (s *scheduler) unlist(w *worker) {
 	w.handOn()
 }
 
-// look hands on the cells that have waited for a turn to end since the last
-// look. It runs on the goroutine of lookTimer.
-func (s *scheduler) look() {
+// checkSlots hands on the cells that have waited for a turn to end since the last
+// look. It runs on the goroutine of checkTimer.
+func (s *scheduler) checkSlots() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.users = slices.DeleteFunc(s.users, func(w *worker) (rests bool) {
-		if hops := w.place.hops.Load(); hops != w.seen {
+	s.users = slices.DeleteFunc(s.users, func(w *worker) (unused bool) {
+		if hops := w.next.hops.Load(); hops != w.seen {
 			w.seen = hops
 			w.yield.Store(true)
 			return false
 		}
 		w.listed.Store(false) // N2
 		var first envelope
-		if c := w.place.takeAway(&first); c != nil {
+		if c := w.next.takeAway(&first); c != nil {
 			s.start(s.idleLocked(), c, &first)
 		}
 		return true
 	})
 	if s.watching = len(s.users) > 0 && !s.closed; s.watching {
-		s.lookTimer.Reset(lookPeriod)
+		s.checkTimer.Reset(slotCheckPeriod)
 	}
 }
 
@@ -511,41 +511,41 @@ type batch struct {
 const (
 	// batchItems is the size of a batch: the firings of more than that are several.
 	batchItems = 4096
-	// batchLook is after how many items a worker looks at the clock; sooner at first.
-	batchLook = 16
+	// batchCheck is after how many items a worker looks at the clock; sooner at first.
+	batchCheck = 16
 	// batchSlow is how long the items between two looks take when help is called.
 	batchSlow = int64(50 * time.Microsecond)
 )
 
 // work takes items until none is left.
 func (b *batch) work(s *scheduler, t *runner) {
-	warm, done, look := int64(0), int64(0), int64(1)
+	prefetched, done, checkAt := int64(0), int64(0), int64(1)
 	begun := s.node.now()
 	for {
 		i := b.next.Add(1) - 1
 		if i >= int64(len(b.items)) {
 			break
 		}
-		if i >= warm {
-			warm = b.warm(i)
+		if i >= prefetched {
+			prefetched = b.prefetch(i)
 		}
 		done += b.fire(t, i)
-		if done >= look {
+		if done >= checkAt {
 			now := s.node.now()
 			if now-begun > batchSlow && !b.done() && b.workers.Load() < int32(runtime.GOMAXPROCS(0)) {
 				s.giveBatch(b)
 			}
-			begun, look = now, done+min(done, batchLook)
+			begun, checkAt = now, done+min(done, batchCheck)
 		}
 	}
 	b.workers.Add(-1) // not if a handler ends the goroutine: another one takes over
 }
 
-// warm reads what the next items need, so that the processor fetches all of it from
+// prefetch reads what the next items need, so that the processor fetches all of it from
 // memory at the same time, before they are handled one after the other. It returns
 // the first item that it has left out.
-func (b *batch) warm(from int64) int64 {
-	to := min(from+batchLook, int64(len(b.items)))
+func (b *batch) prefetch(from int64) int64 {
+	to := min(from+batchCheck, int64(len(b.items)))
 	for _, f := range b.items[from:to] {
 		c := f.Value.base.cell
 		_, _, _ = c.ext.Load(), c.held.Load(), f.Timer.Touch()

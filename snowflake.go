@@ -61,16 +61,16 @@ const (
 	// chose and github.com/bwmarrin/snowflake kept.
 	defaultSnowflakeOrigin = 1288834974657
 
-	// bubbleBegin is when time begins in testing/synctest, 2000-01-01, where the default
+	// synctestStart is when time begins in testing/synctest, 2000-01-01, where the default
 	// origin would be in the future. Only tests have it: outside, such a clock is wrong.
-	bubbleBegin = 946684800000
+	synctestStart = 946684800000
 
 	defaultMaxBackwards = time.Second // a leap second that is stepped, most NTP corrections
 	defaultMaxBorrow    = 100 * time.Millisecond
 )
 
-// snowflakeLine is the length of a cache line on amd64 and most arm64.
-const snowflakeLine = 64
+// cacheLineBytes is the length of a cache line on amd64 and most arm64.
+const cacheLineBytes = 64
 
 // SnowflakeConfig configures NewSnowflakes. Only Worker has no default: no two
 // generators may have one worker number at a time, see After and Until.
@@ -141,7 +141,7 @@ type Snowflakes struct {
 	// last is the latest id minted, without the worker: time << sequenceBits |
 	// sequence. It only grows (S1); adding 1 borrows from the next millisecond.
 	last atomic.Int64
-	_    [snowflakeLine - 8]byte // every call writes last; the rest is hardly written
+	_    [cacheLineBytes - 8]byte // every call writes last; the rest is hardly written
 
 	// seen is the latest time that any call read from the clock, plus ahead. It only
 	// grows, and decides about errors only.
@@ -177,7 +177,7 @@ func NewSnowflakes(c SnowflakeConfig) (*Snowflakes, error) {
 	// The date alone does not identify virtual time: a hardware clock that lost power often
 	// restarts at 2000-01-01 too, and ids from that origin would be issued again later.
 	if c.Origin.IsZero() && g.origin > now && flag.Lookup("test.v") != nil {
-		g.origin = bubbleBegin
+		g.origin = synctestStart
 	}
 	if g.origin > now {
 		return nil, fmt.Errorf("%w: Origin is %v in the future", ErrSnowflakeConfig, snowflakeMillis(g.origin-now))
@@ -260,7 +260,7 @@ func (g *Snowflakes) NextN(dst []int64) error {
 
 // reserve takes n consecutive numbers (time and sequence) and returns the first.
 func (g *Snowflakes) reserve(n int64) (int64, error) {
-	now, seen, err := g.look()
+	now, seen, err := g.readClock()
 	if err != nil {
 		return 0, err
 	}
@@ -277,8 +277,8 @@ func (g *Snowflakes) reserve(n int64) (int64, error) {
 	}
 }
 
-// look reads the clock. It returns its time, not before Origin, and the latest one seen.
-func (g *Snowflakes) look() (now, seen int64, err error) {
+// readClock reads the clock. It returns its time, not before Origin, and the latest one seen.
+func (g *Snowflakes) readClock() (now, seen int64, err error) {
 	for {
 		// ahead and seen are read before the clock: a call that is paused in between must
 		// not take the progress of others for a step backwards of its own.
@@ -627,7 +627,7 @@ func (l *idLease) acquire(ctx context.Context, s *metastore.Session) error {
 		return metaError(err)
 	}
 	after := time.UnixMilli(l.cl.node.ids.firstMark(w))
-	until := l.ahead(after)
+	until := l.nextMark(after)
 	if w, err = s.MarkWorker(ctx, w, until.UnixMilli(), false); err != nil {
 		return metaError(err)
 	}
@@ -646,8 +646,8 @@ func (l *idLease) acquire(ctx context.Context, s *metastore.Session) error {
 	return nil
 }
 
-// ahead is the mark to set now, never below the present one.
-func (l *idLease) ahead(mark time.Time) time.Time {
+// nextMark is the mark to set now, never below the present one.
+func (l *idLease) nextMark(mark time.Time) time.Time {
 	now := time.Now()
 	if l.cfg.Clock != nil {
 		now = l.cfg.Clock()
@@ -721,7 +721,7 @@ func (l *idLease) renew(ctx context.Context, s *metastore.Session) error {
 }
 
 func (l *idLease) extend(ctx context.Context) error {
-	until := l.ahead(time.Time{})
+	until := l.nextMark(time.Time{})
 	if wallclock.Wrong(time.UnixMilli(l.worker.Mark), until) {
 		// Its ids are of a time that the clock will reach in an hour, or in a month. Other
 		// numbers have none of that time.

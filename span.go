@@ -67,7 +67,7 @@ func (s *span) finish(err error) {
 // guardTracer is deferred around calls of the Tracer.
 func (n *Node) guardTracer() {
 	if v := recover(); v != nil {
-		n.givenPanicked("Config.Tracer", v)
+		n.callbackPanicked("Config.Tracer", v)
 		n.metrics.Add(CountPanics, "", 1)
 	}
 }

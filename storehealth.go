@@ -128,13 +128,13 @@ func (n *Node) servingStatus() serving.Status {
 		return status
 	}
 	status.Failing = true
-	patience := serving.DatabasePatience
+	tolerance := serving.DatabasePatience
 	if n.cluster != nil && n.cluster.cfg.UnsavedLimit > 0 {
-		patience = min(patience, n.cluster.cfg.UnsavedLimit)
+		tolerance = min(tolerance, n.cluster.cfg.UnsavedLimit)
 	}
 	hasCause := status.Unable != "" && status.Need == serving.Database
 	switch {
-	case time.Since(since) < patience:
+	case time.Since(since) < tolerance:
 	case !hasCause:
 		status.Unable, status.Need = serving.Database.Describe("saves are failing"), serving.Database
 		status.Since, status.LastFailed = since, time.Now()
@@ -181,11 +181,11 @@ func (cl *cluster) runSavers() {
 			s.thaw() // the actors try to save
 			return
 		}
-		s.look()
+		s.check()
 	}
 }
 
-func (s *saverWatch) look() {
+func (s *saverWatch) check() {
 	s.watchSaves()
 	status := s.cl.node.servingStatus()
 	if status.Unable == "" {
@@ -276,7 +276,7 @@ func (s *saverWatch) thaw() {
 	s.cl.frozen.Store(false)
 	for _, k := range s.cl.node.sortedKinds() {
 		if k.clustered && k.unsaved.Swap(false) {
-			s.eachOwned(k, (*cell).passedGate)
+			s.eachOwned(k, (*cell).endLeaseWait)
 		}
 	}
 }
@@ -291,7 +291,7 @@ func (c *cell) freeze() {
 		if !c.kind.node.cluster.frozen.Load() {
 			return
 		}
-		c.state = waitsGate
+		c.state = waitsLease
 	}
 }
 
@@ -354,7 +354,7 @@ func (s *saverWatch) unhost(ctx context.Context, k *kind) bool {
 		s.cl.log.Warn("troupe: node is unable to serve, other nodes get its new actors")
 	}
 	k.hosted.Store(false)
-	s.unhosts[k] = s.cl.tell(ctx, nil) == nil && s.write(ctx, s.key(), s.question)
+	s.unhosts[k] = s.cl.updateInfo(ctx, nil) == nil && s.write(ctx, s.key(), s.question)
 	return s.unhosts[k]
 }
 
@@ -408,12 +408,12 @@ func (s *saverWatch) moveAway(k *kind, hosts []Host, move func(c *cell, h *handO
 // giveUpUnsaved drops the instance and moves the claim. An actor that is not frozen
 // leaves in good order.
 func (c *cell) giveUpUnsaved(h *handOff, target uint64) {
-	if c.state != waitsGate || c.actor == nil || !c.owned() || c.leaseOver() {
+	if c.state != waitsLease || c.actor == nil || !c.owned() || c.leaseOver() {
 		c.beginHandOff(h, target)
 		return
 	}
 	c.endActivation()
-	c.tellWatchers(ErrFenced)
+	c.notifyWatchers(ErrFenced)
 	h.arrive(c, target)
 }
 
@@ -428,7 +428,7 @@ func (s *saverWatch) host() {
 		k.hosted.Store(true)
 		s.unhosts[k] = false
 	}
-	if len(s.unhosts) > 0 && s.cl.tell(ctx, nil) != nil {
+	if len(s.unhosts) > 0 && s.cl.updateInfo(ctx, nil) != nil {
 		return
 	}
 	s.unhosts = nil

@@ -198,5 +198,5 @@ func (cl *cluster) hasRole(k *kind) bool {
 // enable tells the cluster. A session that opens meanwhile may tell it too; if
 // this fails, the next load report takes it back.
 func (cl *cluster) enable(ctx context.Context, k *kind) error {
-	return cl.tell(ctx, k)
+	return cl.updateInfo(ctx, k)
 }

@@ -202,10 +202,10 @@ func (c *cell) dropInstance() {
 		child.stop(ErrActorStopped)
 	}
 	c.actor = nil
-	if x := c.ext.Load(); x != nil && x.opened != nil {
-		opened := x.opened
-		x.opened = nil
-		for _, f := range opened {
+	if x := c.ext.Load(); x != nil && x.deferred != nil {
+		deferred := x.deferred
+		x.deferred = nil
+		for _, f := range deferred {
 			f(c) // it finds nobody
 		}
 	}

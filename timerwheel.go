@@ -123,7 +123,7 @@ func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Durati
 	}
 	a.cell.timed = true
 	if period == 0 {
-		a.later.Add(1) // before it can fire
+		a.pendingTimers.Add(1) // before it can fire
 	}
 	t := Timer{timers: a.cell.kind.node.timers}
 	t.place, t.gen = driverOf(t.timers).Add(uint64(a.cell.id), timerTarget{base: a, fn: fn}, first, period, wheel.Policy(c))
@@ -138,7 +138,7 @@ func (t Timer) Stop() bool {
 		return false
 	}
 	if t.owner != nil {
-		t.owner.later.Add(-1)
+		t.owner.pendingTimers.Add(-1)
 	}
 	return true
 }
@@ -173,7 +173,7 @@ const (
 func newNodeTimers(n *Node) *nodeTimers {
 	nt := &nodeTimers{node: n, filling: &batch{}}
 	nt.driver = wheel.NewDriver(n.cfg.WheelTick, 0, nt.deliver)
-	nt.watch.Value = timerTarget{fn: func(context.Context) { nt.lookAtBatches() }}
+	nt.watch.Value = timerTarget{fn: func(context.Context) { nt.checkBatches() }}
 	nt.sweep.Value = timerTarget{fn: func(context.Context) { nt.sweepOrphans() }}
 	return nt
 }
@@ -256,8 +256,8 @@ func (nt *nodeTimers) watchLocked() {
 	}
 }
 
-// lookAtBatches gives stalled batches to one more worker.
-func (nt *nodeTimers) lookAtBatches() {
+// checkBatches gives stalled batches to one more worker.
+func (nt *nodeTimers) checkBatches() {
 	nt.mu.Lock()
 	defer nt.mu.Unlock()
 	nt.armed = false
@@ -307,7 +307,7 @@ func (c *cell) runTimer(f timerFiring) {
 		return
 	}
 	if f.Timer.Begin(f.Gen) > 0 {
-		c.whenOpen(func(c *cell) { c.runDue(f) })
+		c.whenLeaseLive(func(c *cell) { c.runDue(f) })
 	}
 }
 
@@ -335,7 +335,7 @@ func (c *cell) runDue(f timerFiring) {
 	}
 	if f.Last() {
 		if driver.CancelLife(f.Timer, f.Gen) { // else Timer.Stop did
-			f.Value.base.later.Add(-1)
+			f.Value.base.pendingTimers.Add(-1)
 		}
 	} else if driver.End(f, ran) {
 		c.pushSystemOwned(func(c *cell) { c.runTimer(f) })
@@ -387,11 +387,11 @@ type CronTimer struct {
 }
 
 const (
-	// cronLook is how often a CronTimer that waits looks at the wall clock, which may have
+	// cronCheck is how often a CronTimer that waits looks at the wall clock, which may have
 	// been set.
-	cronLook = 20 * time.Second
+	cronCheck = 20 * time.Second
 	// cronNear is how long before its time the timer that runs on the turn is set.
-	cronNear = 2 * cronLook
+	cronNear = 2 * cronCheck
 )
 
 // Cron calls fn on the actor's turn at the times of a cron specification; see ParseCron. loc
@@ -418,7 +418,7 @@ func (a *Actor) Cron(spec string, loc *time.Location, fn func(ctx context.Contex
 	a.cell.timed = true
 	t := &CronTimer{schedule: schedule, fn: fn}
 	t.timer.Value = timerTarget{base: a, fn: t.fire}
-	t.far.Value = timerTarget{fn: t.lookAgain}
+	t.far.Value = timerTarget{fn: t.checkFar}
 	t.arm()
 	if schedule.schedule.Every() == 0 && t.due.IsZero() {
 		a.Logger().Warn("troupe: cron specification never fires", "spec", spec)
@@ -449,7 +449,7 @@ func (t *CronTimer) wait(now time.Time) {
 	switch left := t.due.Sub(now); {
 	case t.due.IsZero():
 	case left > cronNear:
-		t.after(&t.far, min(cronLook, left-cronNear))
+		t.after(&t.far, min(cronCheck, left-cronNear))
 	default:
 		t.after(&t.timer, left)
 	}
@@ -461,16 +461,16 @@ func (t *CronTimer) after(timer *wheel.Timer[timerTarget], d time.Duration) {
 	}
 }
 
-// lookAgain runs on the driver's goroutine while the time is far away.
-func (t *CronTimer) lookAgain(context.Context) {
+// checkFar runs on the driver's goroutine while the time is far away.
+func (t *CronTimer) checkFar(context.Context) {
 	if t.timer.Value.base.ended.Load() {
 		return
 	}
-	t.look(t.node().wall())
+	t.recheck(t.node().wall())
 }
 
-// look goes on waiting, for another time if the clock was wrong when that was found.
-func (t *CronTimer) look(now time.Time) {
+// recheck goes on waiting, for another time if the clock was wrong when that was found.
+func (t *CronTimer) recheck(now time.Time) {
 	if wallclock.Wrong(t.seen, now) {
 		last := now.Add(-time.Duration(t.node().now() - t.seenAt)) // by the clock that is right
 		t.due, _ = t.schedule.Next(last)
@@ -484,7 +484,7 @@ func (t *CronTimer) fire(ctx context.Context) {
 	}
 	if t.schedule.schedule.Every() == 0 {
 		if now := t.node().wall(); now.Before(t.due) {
-			t.look(now)
+			t.recheck(now)
 			return
 		}
 	}

@@ -143,7 +143,7 @@ type subscription struct {
 	typed  any // the *Method[topicArgs[M], struct{}]
 	method erased
 	ended  atomic.Bool
-	place  int // in topic.subs, guarded by the topicTable
+	index  int // in topic.subs, guarded by the topicTable
 }
 
 // cancel ends the subscription. Any goroutine may call it, and again.
@@ -198,7 +198,7 @@ func (t *topicTable) add(name string, typ reflect.Type, s *subscription) error {
 	if tp.typ != typ {
 		return fmt.Errorf("subscribe %q: %w: others subscribed with %v, not %v", name, ErrBadArguments, tp.typ, typ)
 	}
-	s.place = len(tp.subs)
+	s.index = len(tp.subs)
 	tp.subs, tp.shared = append(tp.subs, s), nil
 	return nil
 }
@@ -207,13 +207,13 @@ func (t *topicTable) remove(name string, s *subscription) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tp := t.topics[name]
-	if tp == nil || s.place < 0 {
+	if tp == nil || s.index < 0 {
 		return // removed before
 	}
 	end := len(tp.subs) - 1
 	last := tp.subs[end]
-	tp.subs[s.place], last.place = last, s.place
-	tp.subs[end], s.place = nil, -1
+	tp.subs[s.index], last.index = last, s.index
+	tp.subs[end], s.index = nil, -1
 	tp.subs, tp.shared = tp.subs[:end], nil
 	if end == 0 {
 		delete(t.topics, name)
@@ -260,11 +260,11 @@ type clusterTopics struct {
 	nodes     map[string][]uint64            // topic -> sessions with subscribers
 	bySession map[uint64]map[string]struct{} // the inverse of nodes
 
-	ownMu sync.Mutex          // of the next three
-	want  map[string]bool     // topics with subscribers here
-	told  map[string]bool     // as announced under the present session
-	dirty map[string]struct{} // topics for which want and told may differ
-	wake  chan struct{}       // capacity 1
+	ownMu     sync.Mutex          // of the next three
+	want      map[string]bool     // topics with subscribers here
+	announced map[string]bool     // as announced under the present session
+	dirty     map[string]struct{} // topics for which want and told may differ
+	wake      chan struct{}       // capacity 1
 }
 
 const topicPrefix = "topic/"
@@ -272,7 +272,7 @@ const topicPrefix = "topic/"
 func (t *clusterTopics) init(cl *cluster) {
 	t.cl = cl
 	t.nodes, t.bySession = make(map[string][]uint64), make(map[uint64]map[string]struct{})
-	t.want, t.told, t.dirty = make(map[string]bool), make(map[string]bool), make(map[string]struct{})
+	t.want, t.announced, t.dirty = make(map[string]bool), make(map[string]bool), make(map[string]struct{})
 	t.wake = make(chan struct{}, 1)
 }
 
@@ -292,7 +292,7 @@ func (t *clusterTopics) set(topic string, subscribed bool) {
 // reannounce tells a new session's keys from the start.
 func (t *clusterTopics) reannounce() {
 	t.ownMu.Lock()
-	t.told = make(map[string]bool)
+	t.announced = make(map[string]bool)
 	for topic := range t.want {
 		t.dirty[topic] = struct{}{}
 	}
@@ -338,7 +338,7 @@ const announceAtOnce = 256
 // announce writes the keys of topics that came or went. Its error is that of one of
 // those that are still to be written.
 func (t *clusterTopics) announce() error {
-	changed := t.untold()
+	changed := t.unannounced()
 	s := t.cl.session.Load()
 	var next atomic.Int64
 	var failed atomic.Pointer[error]
@@ -346,7 +346,7 @@ func (t *clusterTopics) announce() error {
 	for range min(announceAtOnce, len(changed)) {
 		writers.Go(func() {
 			for i := next.Add(1) - 1; i < int64(len(changed)); i = next.Add(1) - 1 {
-				if err := t.tell(s, changed[i]); err != nil {
+				if err := t.writeKey(s, changed[i]); err != nil {
 					failed.Store(&err)
 					t.ownMu.Lock()
 					t.dirty[changed[i]] = struct{}{}
@@ -362,13 +362,13 @@ func (t *clusterTopics) announce() error {
 	return nil
 }
 
-// untold returns the topics whose key has to be written or deleted. It examines only the topics
+// unannounced returns the topics whose key has to be written or deleted. It examines only the topics
 // that changed since the previous call.
-func (t *clusterTopics) untold() (changed []string) {
+func (t *clusterTopics) unannounced() (changed []string) {
 	t.ownMu.Lock()
 	defer t.ownMu.Unlock()
 	for topic := range t.dirty {
-		if t.want[topic] != t.told[topic] {
+		if t.want[topic] != t.announced[topic] {
 			changed = append(changed, topic)
 		}
 	}
@@ -376,8 +376,8 @@ func (t *clusterTopics) untold() (changed []string) {
 	return changed
 }
 
-// tell writes or deletes the key of a topic.
-func (t *clusterTopics) tell(s *metastore.Session, topic string) error {
+// writeKey writes or deletes the key of a topic.
+func (t *clusterTopics) writeKey(s *metastore.Session, topic string) error {
 	ctx, cancel := context.WithTimeout(t.cl.ctx, t.cl.node.cfg.CallTimeout)
 	defer cancel()
 	t.ownMu.Lock()
@@ -397,9 +397,9 @@ func (t *clusterTopics) tell(s *metastore.Session, topic string) error {
 	switch {
 	case t.cl.session.Load() != s: // whose keys are gone: see reannounce
 	case want:
-		t.told[topic] = true
+		t.announced[topic] = true
 	default:
-		delete(t.told, topic)
+		delete(t.announced, topic)
 	}
 	return nil
 }

@@ -74,7 +74,7 @@ func (t *actorTopics) add(owner Ref, s subscriber) bool {
 	n := t.node
 	k := n.kindOf(s.Actor.Kind)
 	if k == nil {
-		if n.given.mayLog("subscriber kind", time.Duration(n.now())) {
+		if n.callbacks.mayLog("subscriber kind", time.Duration(n.now())) {
 			n.log.Warn("troupe: subscription refused, the subscriber's kind is not registered on this node",
 				"actor", owner, "topic", s.Topic, "subscriber", s.Actor)
 		}

@@ -69,7 +69,7 @@ func (c *cell) handOverTopics(target uint64, transfer func()) bool {
 	cl.spawn(func() {
 		t.awaitSubscribers(ref, list)
 		err := cl.sendHandOver(c.kind.newCell(ref.ID, ref.Name), target, list, resume)
-		if n := t.node; err != nil && n.given.mayLog("topic hand-over", time.Duration(n.now())) {
+		if n := t.node; err != nil && n.callbacks.mayLog("topic hand-over", time.Duration(n.now())) {
 			n.log.Warn("troupe: failed to hand over subscriptions, topic messages may be lost", "actor", ref, "err", err)
 		}
 		transfer()

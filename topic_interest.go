@@ -234,7 +234,7 @@ func (i *interest) renew() {
 	pause := renewFirst << min(i.tries, renewDoublings)
 	i.tries++
 	i.requests++
-	if i.tries >= renewWarnAt && n.given.mayLog("subscription", time.Duration(n.now())) {
+	if i.tries >= renewWarnAt && n.callbacks.mayLog("subscription", time.Duration(n.now())) {
 		n.log.Warn("troupe: subscription not confirmed, retrying", "actor", c.ref(), "owner", i.owner, "topic", i.topic,
 			"tries", i.tries, "err", c.checkOwner(i.owner))
 	}

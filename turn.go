@@ -20,7 +20,7 @@ func (c *cell) stamp() *meta {
 	if m == nil || m.fromEpoch != epoch {
 		m = &meta{from: c.ref(), fromEpoch: epoch}
 		if cl := c.kind.node.cluster; cl != nil {
-			cl.fences.spoke(m.from, epoch)
+			cl.fences.noteLocalSender(m.from, epoch)
 		}
 		x.stamped.Store(m)
 	}
@@ -132,7 +132,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	if err == nil && reply == nil {
 		return result{at: pointer(&t.scratch), turn: t}, nil, true
 	}
-	n.giveTurn(t)
+	n.putRunner(t)
 	if err != nil {
 		m.putReply(reply)
 		return result{}, h.callFailed(m, err), true
@@ -140,8 +140,8 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	return result{at: reply}, nil, true
 }
 
-// giveTurn takes back what turns has given, without what it refers to but for its slab.
-func (n *Node) giveTurn(t *runner) {
+// putRunner takes back what turns has given, without what it refers to but for its slab.
+func (n *Node) putRunner(t *runner) {
 	slab := t.slab
 	*t = runner{slab: slab}
 	n.turns.Put(t)
@@ -197,7 +197,7 @@ func (c *cell) run(t *runner) {
 	spins := 0
 	c.turn, t.running = t, c
 	if c.where.Load() == whereRemote {
-		c.ext.Load().endWay()
+		c.ext.Load().closeDirectRoute()
 	}
 	handed := t.env.m != nil
 	for {
@@ -230,12 +230,12 @@ func (c *cell) run(t *runner) {
 			return
 		case c.state == stateRemote && c.extra().pausing():
 			if x := c.extra(); x.stopping != nil && !x.stopping.passive {
-				c.hurry()
+				c.sendUnpaused()
 				continue
 			}
 			fallthrough
 		case c.waits():
-			if x := c.extra(); x.stopping != nil && !x.stopping.passive && (c.state != waitsParting || c.kind.node.stopping.Load()) {
+			if x := c.extra(); x.stopping != nil && !x.stopping.passive && (c.state != waitsClaimEnd || c.kind.node.stopping.Load()) {
 				c.terminate(x.stopping.cause, true)
 				continue
 			}
@@ -283,7 +283,7 @@ func (c *cell) runMail(t *runner, most int) (n int, r mpsc.PopResult) {
 			c.panicked(t)
 		}
 		return n, r
-	case c.settled() && !c.onlyVisited():
+	case c.ownedAndPlain() && !c.onlyVisited():
 		n, r = c.serveOwned(t, most)
 		if t.exited != nil {
 			c.panicked(t)
@@ -325,8 +325,8 @@ const pendingSpins = 64
 // to do and the caller is still the consumer.
 func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 	c.turnEnd()
-	if x := c.ext.Load(); x != nil && x.crowded() {
-		x.giveRoom(&c.mailbox)
+	if x := c.ext.Load(); x != nil && x.hasWaiters() {
+		x.admitWaiters(&c.mailbox)
 		return false
 	}
 	if c.finishStop(turns > 0) {
@@ -340,7 +340,7 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 		k.lru.touchAfterRun(c, x, turns)
 	}
 	if turns > 1 {
-		c.crowd = crowdRuns
+		c.contended = contendedRuns
 	}
 	// From tryIdle on another consumer may run the cell.
 	c.turn = nil
@@ -348,7 +348,7 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 		c.turn = t
 		return false
 	}
-	if x := c.ext.Load(); (c.sys.Load() != nil || x != nil && x.crowded()) && c.tryAcquire() { // K2
+	if x := c.ext.Load(); (c.sys.Load() != nil || x != nil && x.hasWaiters()) && c.tryAcquire() { // K2
 		c.turn = t
 		return false
 	}
@@ -407,7 +407,7 @@ func (c *cell) runOne(t *runner) (idle bool) {
 	}
 	c.turn = nil // see goIdle
 	if !asQueue(&c.queue).TryIdle() || c.sys.Load() != nil && asQueue(&c.queue).TryAcquire() {
-		c.crowd = crowdRuns
+		c.contended = contendedRuns
 		return false
 	}
 	return true
@@ -435,9 +435,9 @@ func (c *cell) serveSome(t *runner, most int) (n int, r mpsc.PopResult) {
 	return n, mpsc.Popped
 }
 
-// settled reports whether the actor is active under a claim of this node, stays
+// ownedAndPlain reports whether the actor is active under a claim of this node, stays
 // here, and its messages need nothing but what allowed looks at.
-func (c *cell) settled() bool {
+func (c *cell) ownedAndPlain() bool {
 	return c.kind.inRow && c.state == stateActive && c.ext.Load().moving == nil
 }
 
@@ -447,7 +447,7 @@ func (c *cell) serveOwned(t *runner, most int) (n int, r mpsc.PopResult) {
 	defer c.guard(t)
 	x := c.ext.Load()
 	var row metastore.Row
-	for n < most && c.sys.Load() == nil && c.settled() {
+	for n < most && c.sys.Load() == nil && c.ownedAndPlain() {
 		if !asQueue(&c.queue).Ready() {
 			if r = asQueue(&c.queue).Find(); r != mpsc.Popped {
 				return n, r
@@ -658,16 +658,16 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 //   - E2 A handler is without the turn only while a call made with its context is under
 //     way. Several of its goroutines may call at once: the last one takes it again.
 type reentry struct {
-	mu     sync.Mutex
-	given  *sync.Cond // the turn was given up
-	holder *visit
-	own    *visit   // of the actor's own turn, which its consumer runs
-	inner  []*visit // of handlers that were called back
-	out    int      // how many of all these wait for calls
+	mu       sync.Mutex
+	released *sync.Cond // the turn was given up
+	holder   *handlerCall
+	own      *handlerCall   // of the actor's own turn, which its consumer runs
+	inner    []*handlerCall // of handlers that were called back
+	out      int            // how many of all these wait for calls
 }
 
-// visit is a handler that has begun. Guarded by the mutex of its reentry.
-type visit struct {
+// handlerCall is a handler that has begun. Guarded by the mutex of its reentry.
+type handlerCall struct {
 	chain *chainLink // with which it was called back; nil: the actor's own turn
 	turn  *runner    // while it is out
 	waits int        // calls under way
@@ -680,14 +680,14 @@ func (c *cell) reentry() *reentry {
 		return r
 	}
 	r := &reentry{}
-	r.given = sync.NewCond(&r.mu)
+	r.released = sync.NewCond(&r.mu)
 	x.turns.CompareAndSwap(nil, r)
 	return x.turns.Load()
 }
 
 // beginTurn takes the turn of a reentrant actor for its consumer. It returns nil if
 // there is nothing for endTurn to give back: for other kinds, and in a turn under way.
-func (c *cell) beginTurn() *visit {
+func (c *cell) beginTurn() *handlerCall {
 	if !c.kind.reentrant {
 		return nil
 	}
@@ -698,33 +698,33 @@ func (c *cell) beginTurn() *visit {
 		return nil
 	}
 	for r.holder != nil {
-		r.given.Wait()
+		r.released.Wait()
 	}
-	r.own = &visit{}
+	r.own = &handlerCall{}
 	r.holder = r.own
 	return r.own
 }
 
 // beginInner takes the turn for a handler that is called back with chain. It returns nil
 // if no handler waits any more: its call has timed out.
-func (c *cell) beginInner(chain *chainLink) *visit {
+func (c *cell) beginInner(chain *chainLink) *handlerCall {
 	r := c.reentry()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for r.holder != nil {
-		r.given.Wait()
+		r.released.Wait()
 	}
 	if r.out == 0 {
 		return nil
 	}
-	v := &visit{chain: chain}
+	v := &handlerCall{chain: chain}
 	r.inner = append(r.inner, v)
 	r.holder = v
 	return v
 }
 
 // endTurn ends what beginTurn or beginInner has begun.
-func (c *cell) endTurn(v *visit) {
+func (c *cell) endTurn(v *handlerCall) {
 	if v == nil {
 		return
 	}
@@ -751,7 +751,7 @@ func (c *cell) endTurn(v *visit) {
 
 func (r *reentry) giveLocked() {
 	r.holder = nil
-	r.given.Broadcast()
+	r.released.Broadcast()
 }
 
 // releaseTurn lets a reentrant actor be called back while its handler, which was itself
@@ -782,7 +782,7 @@ func (c *cell) releaseTurn(chain *chainLink) func() {
 	return func() { c.resumeTurn(r, v) }
 }
 
-func (c *cell) resumeTurn(r *reentry, v *visit) {
+func (c *cell) resumeTurn(r *reentry, v *handlerCall) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	v.waits--
@@ -793,7 +793,7 @@ func (c *cell) resumeTurn(r *reentry, v *visit) {
 			c.turn = v.turn
 			return
 		}
-		r.given.Wait()
+		r.released.Wait()
 	}
 }
 

@@ -239,7 +239,7 @@ func TestWokenActorDoesNotWait(t *testing.T) {
 				<-ran
 				return err
 			}
-		}, 2 * lookPeriod},
+		}, 2 * slotCheckPeriod},
 		"by a call": {func(_ *Node, ran chan struct{}) runFunc {
 			return func(ctx context.Context, p *probe) error {
 				if err := SendFrom(p, b, "Run", signals(ran)); err != nil {
@@ -343,7 +343,7 @@ func TestWokenActorsHammer(t *testing.T) {
 			}
 			err := SendFrom(p, ID("probe", rand.Int64N(actors)), "Run", throw(left-1))
 			if left%500 == 0 {
-				time.Sleep(2 * lookPeriod)
+				time.Sleep(2 * slotCheckPeriod)
 			}
 			return err
 		}

@@ -31,7 +31,7 @@ func (c *cell) fenced() {
 	}
 	c.endActivation()
 	c.terminateCell(CountDropStale, ErrFenced)
-	c.tellWatchers(ErrFenced)
+	c.notifyWatchers(ErrFenced)
 	if k := c.kind; k.class == classStub && !k.clustered { // in a cluster, runShards does this
 		k.restartShard(c.id, shardPeriod)
 	}
@@ -91,7 +91,7 @@ func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	c.tryAcquire()
 	k.registry.add(c)
 	t := n.turns.Get().(*runner)
-	defer n.giveTurn(t)
+	defer n.putRunner(t)
 	c.turn = t
 	if parent != nil && parent.turn != nil {
 		t.meta = &meta{chain: &chainLink{ref: parent.ref(), cell: parent, epoch: parent.epoch.Load()}}
@@ -154,7 +154,7 @@ func (c *cell) activate(t *runner) bool {
 		c.dropInstance()
 		t.failure = &activationError{err}
 		c.refuseFresh(t, CountDropActivation, t.failure)
-		c.tellWatchers(t.failure)
+		c.notifyWatchers(t.failure)
 		return false
 	}
 	k.count(CountActivations, 1)
@@ -290,7 +290,7 @@ func (c *cell) passivate() {
 // has promised itself something for later, with After, stays.
 func (c *cell) passivateIdle() {
 	c.pushSystem(func(c *cell) {
-		if x := c.extra(); x.stopping == nil && (c.state != stateActive || c.actor.actorBase().later.Load() == 0) {
+		if x := c.extra(); x.stopping == nil && (c.state != stateActive || c.actor.actorBase().pendingTimers.Load() == 0) {
 			x.stopping = &stopRequest{passive: true, idle: true}
 		}
 	})
@@ -376,7 +376,7 @@ func (c *cell) leave() bool {
 	c.state = stateGone
 	c.endMove()
 	c.closeLane()
-	c.tellWatchers(nil)
+	c.notifyWatchers(nil)
 	c.forget()
 	return true
 }
@@ -394,7 +394,7 @@ func (c *cell) terminate(cause error, graceful bool) {
 		return
 	}
 	if c.actor != nil {
-		if c.state == waitsGate {
+		if c.state == waitsLease {
 			c.state = stateActive // leaseOver decides now
 		}
 		switch {
@@ -409,7 +409,7 @@ func (c *cell) terminate(cause error, graceful bool) {
 		c.endActivation()
 	}
 	c.terminateCell(CountDropStopped, stopError(c.kind.node))
-	c.tellWatchers(cause)
+	c.notifyWatchers(cause)
 }
 
 // notDeactivated tells of an actor that ends though its last hook has failed. A node that
@@ -418,7 +418,7 @@ func (c *cell) notDeactivated(err error) {
 	n := c.kind.node
 	if n.stopping.Load() {
 		n.unsaved.add(c, err)
-		if !n.given.mayLog("deactivation", time.Duration(n.now())) {
+		if !n.callbacks.mayLog("deactivation", time.Duration(n.now())) {
 			return
 		}
 	}
@@ -664,7 +664,7 @@ func (l *lru) sweepLater(k *kind) {
 // sweep asks actors that were idle for long enough to leave. There is none while the kind
 // has no actors.
 func (l *lru) sweep(k *kind) {
-	l.ask(k.node.offTurn.ctx, l.idle(k))
+	l.passivateAll(k.node.offTurn.ctx, l.idle(k))
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.armed = l.count > 0; l.armed {
@@ -698,18 +698,18 @@ func (l *lru) idle(k *kind) (leave []*cell) {
 
 // Idle actors leave in groups: each has a worker while it does, and something to save
 // perhaps. The next group is asked when half of the last one is gone, or after
-// leavePatience, since some may stay.
+// leaveTimeout, since some may stay.
 const (
-	leaveGroup    = 512
-	leavePatience = 100 * time.Millisecond
+	leaveGroup   = 512
+	leaveTimeout = 100 * time.Millisecond
 )
 
-func (l *lru) ask(ctx context.Context, leave []*cell) {
+func (l *lru) passivateAll(ctx context.Context, leave []*cell) {
 	for group := range slices.Chunk(leave, leaveGroup) {
 		for _, c := range group {
 			c.passivateIdle()
 		}
-		for waited := time.Duration(0); waited < leavePatience && l.countIn(group) > len(group)/2; waited += time.Millisecond {
+		for waited := time.Duration(0); waited < leaveTimeout && l.countIn(group) > len(group)/2; waited += time.Millisecond {
 			time.Sleep(time.Millisecond)
 		}
 		if ctx.Err() != nil {

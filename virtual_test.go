@@ -366,7 +366,7 @@ func TestRegistryForgetsOftenUsed(t *testing.T) {
 	for range 500 {
 		c := &cell{mailbox: mailbox{id: 7}}
 		r.add(c)
-		for range 4 * oftenOdds {
+		for range 4 * hotOdds {
 			require.Same(t, c, r.get(7, ""))
 		}
 		for id := range int64(2 * registryShards) {

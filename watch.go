@@ -35,7 +35,7 @@ func (a *Actor) Watch(ref Ref) error {
 	case n.cluster != nil && ref.Node != "" && ref.Node != n.name:
 		n.cluster.watchLocal(ref, w)
 	case !k.addWatcher(ref, w):
-		n.tellWatcher(w, ref, ErrNoActor)
+		n.notifyWatcher(w, ref, ErrNoActor)
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (c *cell) addWatcher(w watcher) bool {
 	}
 	x.watchers[w] = struct{}{}
 	if c.sys.Load() != &laneClosed {
-		return true // tellWatchers, which comes after the closing, will see it
+		return true // notifyWatchers, which comes after the closing, will see it
 	}
 	if _, waits := x.watchers[w]; !waits {
 		return true
@@ -90,8 +90,8 @@ func (n *Node) dropGone(watchers map[watcher]struct{}) {
 	}
 }
 
-// tellWatchers tells everybody who watches the cell that its actor ended.
-func (c *cell) tellWatchers(cause error) {
+// notifyWatchers tells everybody who watches the cell that its actor ended.
+func (c *cell) notifyWatchers(cause error) {
 	x := c.ext.Load()
 	if x == nil {
 		return
@@ -101,20 +101,20 @@ func (c *cell) tellWatchers(cause error) {
 	x.watchers = nil
 	x.mu.Unlock()
 	for w := range watchers {
-		c.kind.node.tellWatcher(w, c.ref(), cause)
+		c.kind.node.notifyWatcher(w, c.ref(), cause)
 	}
 }
 
-func (n *Node) tellWatcher(w watcher, ref Ref, cause error) {
+func (n *Node) notifyWatcher(w watcher, ref Ref, cause error) {
 	if w.session != 0 {
-		n.cluster.tellEnded(w, ref, cause)
+		n.cluster.sendEnded(w, ref, cause)
 		return
 	}
-	n.tellTerminated(w.ref, ref, cause)
+	n.notifyTerminated(w.ref, ref, cause)
 }
 
-// tellTerminated runs OnTerminated on the turn of a watcher of this node.
-func (n *Node) tellTerminated(watcher, ref Ref, cause error) {
+// notifyTerminated runs OnTerminated on the turn of a watcher of this node.
+func (n *Node) notifyTerminated(watcher, ref Ref, cause error) {
 	k := n.kindOf(watcher.Kind)
 	if k == nil {
 		return
@@ -124,7 +124,7 @@ func (n *Node) tellTerminated(watcher, ref Ref, cause error) {
 		return
 	}
 	c.pushSystem(func(c *cell) {
-		c.whenOpen(func(c *cell) {
+		c.whenLeaseLive(func(c *cell) {
 			if w, ok := c.actor.(TerminationWatcher); ok {
 				w.OnTerminated((*cellContext)(c), ref, cause)
 			}
@@ -223,14 +223,14 @@ func (t *clusterWatches) endDead(cl *cluster) {
 	t.mu.Unlock()
 	for _, targets := range ended {
 		for target, watchers := range targets {
-			cl.tellAll(once(watchers), target, ErrUnreachable)
+			cl.notifyAll(once(watchers), target, ErrUnreachable)
 		}
 	}
 }
 
-func (cl *cluster) tellAll(watchers []Ref, target Ref, cause error) {
+func (cl *cluster) notifyAll(watchers []Ref, target Ref, cause error) {
 	for _, w := range watchers {
-		cl.node.tellTerminated(w, target, cause)
+		cl.node.notifyTerminated(w, target, cause)
 	}
 }
 
@@ -251,7 +251,7 @@ func (cl *cluster) watchLocal(ref Ref, w watcher) {
 		cl.watch(session, ref, w.ref)
 		return
 	}
-	cl.node.tellWatcher(w, ref, ErrNoActor)
+	cl.node.notifyWatcher(w, ref, ErrNoActor)
 }
 
 // watchID watches the activation of an id. A cell that this node has of it knows
@@ -267,7 +267,7 @@ func (cl *cluster) watchID(k *kind, ref Ref, w watcher) {
 	case k.isShard(ref) && len(cl.view.Load().hosts[k.name]) > 0:
 		cl.watchLater(k, ref, w) // it is about to be there
 	default:
-		cl.node.tellWatcher(w, ref, ErrNoActor)
+		cl.node.notifyWatcher(w, ref, ErrNoActor)
 	}
 }
 
@@ -291,7 +291,7 @@ func (c *cell) watchedBy(w watcher) {
 	case c.waits(), fresh && (c.depth() > 0 || len(x.again) > 0), fresh && c.kind.class == classStub:
 		cl.watchLater(c.kind, c.ref(), w) // it is being looked for, claimed or activated
 	default:
-		cl.node.tellWatcher(w, c.ref(), ErrNoActor)
+		cl.node.notifyWatcher(w, c.ref(), ErrNoActor)
 	}
 }
 
@@ -342,8 +342,8 @@ func parseWatch(b []byte, f *watchFrame) error {
 	return nil
 }
 
-// tellEnded tells a watcher on another node that ref has ended.
-func (cl *cluster) tellEnded(w watcher, ref Ref, cause error) {
+// sendEnded tells a watcher on another node that ref has ended.
+func (cl *cluster) sendEnded(w watcher, ref Ref, cause error) {
 	f := watchFrame{what: watchEnded, to: w.session, watcher: w.far, target: frameRefOf(ref)}
 	if cause != nil {
 		f.what, f.rest = watchFailed, appendError(nil, cause)
@@ -397,11 +397,11 @@ func (cl *cluster) onWatch(peer transport.Peer, b []byte) error {
 	}
 	switch w := (watcher{far: f.watcher, session: f.from}); {
 	case !k.trusts(peer.Granted):
-		cl.tellEnded(w, ref, ErrAccess)
+		cl.sendEnded(w, ref, ErrAccess)
 	case k.clustered:
 		cl.watchID(k, ref, w)
 	case !k.addWatcher(ref, w):
-		cl.tellEnded(w, ref, ErrNoActor)
+		cl.sendEnded(w, ref, ErrNoActor)
 	}
 	return nil
 }
@@ -418,12 +418,12 @@ func (cl *cluster) onEnded(peer transport.Peer, k *kind, ref Ref, f *watchFrame)
 	if !k.clustered {
 		ref.Node = peer.NodeID
 	}
-	cl.tellAll(cl.watches.take(f.from, ref), ref, cause)
+	cl.notifyAll(cl.watches.take(f.from, ref), ref, cause)
 	return nil
 }
 
-// relativesExt are the other actors that this one has to do with, guarded by mu.
-type relativesExt struct {
+// relationsExt are the other actors that this one has to do with, guarded by mu.
+type relationsExt struct {
 	mu         sync.Mutex
 	children   map[*cell]struct{}
 	subscribed map[*subscription]struct{}

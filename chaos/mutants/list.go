@@ -103,7 +103,7 @@ var extra = []mutant{
 	{name: "model-fence", layer: "L1", ablation: true, check: []string{"./internal/model", "-run", "TestFenceAblations"}},
 	{name: "core-in-simulation", layer: "L2", ablation: true, check: []string{"./internal/coresim", "-run", "TestCoreMutants"}},
 	{name: "turn-without-lease", layer: "L0", edits: []edit{
-		{"directory.go", "\tif gate == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
+		{"directory.go", "\tif lease == core.GateLive {\n\t\treturn true", "\tif true {\n\t\treturn true"},
 	}, check: []string{".", "-run", "TestClusterNoTurnWithoutLease"}},
 	{name: "no-epoch-in-documents", layer: "L2", edits: []edit{
 		{"node.go", "n.cluster.meta.Generation() + 1", "n.cluster.meta.Generation()"},
