@@ -34,9 +34,9 @@ import (
 // not create, the actor has no node: Ref is zero and messages are refused with ErrNoActor.
 type Actor struct {
 	cell *cell
-	// ended is set when the instance is dropped: its timers are void.
+	// ended is set when the instance is dropped. Its timers no longer fire.
 	ended atomic.Bool
-	// pendingTimers counts the timers of After that have yet to fire.
+	// pendingTimers counts the timers of After that have not fired yet.
 	pendingTimers atomic.Int32
 }
 
@@ -233,15 +233,15 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 	return nil
 }
 
-// errWorkExited is what done gets from work that never returned.
+// errWorkExited is the error that done receives if work ended without returning.
 var errWorkExited = fmt.Errorf("%w: off-turn work ended its goroutine (runtime.Goexit)", ErrPanic)
 
 // ActorHolder is implemented by every actor.
 type ActorHolder interface{ actorBase() *Actor }
 
-// offTurnWork counts the goroutines of Go, for which the node waits.
+// offTurnWork tracks the goroutines that Go starts, so that Stop can wait for them.
 type offTurnWork struct {
-	ctx    context.Context // of the work
+	ctx    context.Context // passed to the work
 	cancel context.CancelFunc
 
 	mu     sync.Mutex
@@ -259,14 +259,14 @@ func (o *offTurnWork) enter() bool {
 	return true
 }
 
-// run is the goroutine of one piece of work.
+// run is the body of a goroutine that enter has accepted.
 func (o *offTurnWork) run(work func()) {
 	defer o.wg.Done()
 	work()
 }
 
-// close refuses new work and waits, not longer than ctx and stopGrace, for what
-// runs, whose context has ended.
+// close refuses new work and waits for the running work, whose context is already canceled. It
+// waits until ctx ends, and then for another stopGrace.
 func (o *offTurnWork) close(ctx context.Context) error {
 	o.mu.Lock()
 	o.closed = true

@@ -9,14 +9,14 @@ import (
 	"unsafe"
 )
 
-// cell is the place of one actor on a node: its mailbox, and the actor itself
-// while it is active.
+// cell is one actor's entry on a node. It holds the mailbox and, while the actor is active, the
+// instance.
 //
-// The mailbox is also the lock of the cell. Whoever made it non-empty or won
-// tryAcquire is its consumer: the only one who reads and writes the fields
-// marked "turn", until tryIdle or tryClose gives the cell away. The pop that
-// returns a message and the tryAcquire that follows a tryIdle synchronize
-// after everything the previous consumer did.
+// The mailbox is also the cell's lock. The goroutine that makes the mailbox non-empty, or wins
+// tryAcquire, becomes the cell's consumer. Only the consumer may access the fields marked "turn".
+// It keeps that role until it passes the cell to a worker, or until tryIdle, tryClose or hold
+// succeeds. A pop that returns a message, and a tryAcquire that follows a tryIdle, synchronize with
+// everything that the previous consumer did.
 //
 //	            activate             deactivate
 //	fresh ───────────────> active ───────────────> fresh (passivated, or
@@ -24,50 +24,54 @@ import (
 //	  │ └──OnActivate failed─┼─┴─stop──> gone
 //	  └──────waitsBackoff <──┘ panic
 //
-// Invariants: A1 one consumer at a time; A2 a gone cell's mailbox is closed,
-// or will be by its consumer, and everything in it is answered; A3 a cell that
-// is in the registry is not gone.
+// Invariants:
+//
+//   - A1: A cell has at most one consumer at a time.
+//   - A2: The mailbox of a cell in stateGone is closed, or its consumer is about to close it. Every
+//     message that was still in it is refused, so no caller is left waiting.
+//   - A3: A cell leaves the registry before it enters stateGone. A sender that finds a closed
+//     mailbox therefore gets a different cell, or an error, when it repeats the lookup.
 type cell struct {
-	mailbox // first: see mailbox.cell
+	mailbox // must be the first field; see mailbox.cell
 
 	actor     ActorHolder // turn; nil unless active
-	turn      *runner     // turn; the turn that runs, for calls from the handler
+	turn      *runner     // turn; the runner of the current turn, for calls from the handler
 	state     cellState   // turn
 	timed     bool        // turn; the instance has had timers
-	contended uint8       // turn; above 0: several call at the same time, see worker.gather
-	// observed: the instance has a cause.Observer. Turn.
+	contended uint8       // turn; above 0 after concurrent calls, see worker.yieldToCallers
+	// observed reports that the instance has a cause.Observer. Turn.
 	observed bool
 	where    atomic.Uint32 // in a cluster: a hint for senders, see directory.go
-	held     atomic.Uint32 // 1: waiting without a consumer, see hold; or tapWaits
+	held     atomic.Uint32 // 1 while the cell waits without a consumer (see hold), or tapWaits
 	since    uint32        // turn; in a cluster: node time of the activation in seconds, see begun
-	init     initFunc      // Spawn's, nil: none; constant
+	init     initFunc      // the init function passed to Spawn, or nil; constant
 	epoch    atomic.Uint64 // fencing epoch of the activation; written on the turn
 }
 
 type cellState uint8
 
 const (
-	stateFresh cellState = iota // no instance; the next message makes one
+	stateFresh cellState = iota // no instance; the next message creates one
 	stateActive
 	stateRemote // in a cluster: another node owns the id
 	stateGone
 
-	// In these a cell waits, and its messages with it. All but the first are for
-	// cells in a cluster.
+	// In the following states the cell waits, and its messages stay queued. All but the first occur
+	// only in a cluster.
 
-	waitsBackoff  // after a panic: for the restart
-	waitsLease    // for the lease's gate, or a store that takes no writes; often with an instance
-	waitsOwner    // for the id's owner to be found, made by a claim, or reached
-	waitsFlush    // for what went to the last owner to arrive, then as waitsOwner (D3)
-	waitsClaimEnd // for the claim to leave; the instance is gone
+	waitsBackoff  // for the restart after a panic
+	waitsLease    // for a lease in doubt, or a database that refuses writes; often with an instance
+	waitsOwner    // until the id's owner is found, claimed or reachable
+	waitsFlush    // until messages sent to the previous owner have arrived (D3), then as waitsOwner
+	waitsClaimEnd // for the release or transfer of the claim; the instance is gone
 )
 
-// waits reports whether the cell waits; its state says for what.
+// waits reports whether the cell is in one of the waiting states.
 func (c *cell) waits() bool { return c.state >= waitsBackoff }
 
-// begun returns when the actor was activated, for consoles. A node by itself numbers its
-// activations by the clock, which may have been ahead then; to read it again for this would be
-// a twentieth of a spawn.
+// begun returns when the actor was activated, for the console. A standalone node derives the time
+// from the epoch, which is a clock reading: a second reading would add 5% to the cost of Spawn. The
+// clock may have been ahead then, so the result is capped at the present time.
 func (c *cell) begun() time.Time {
 	n := c.kind.node
 	if c.kind.clustered {
@@ -80,12 +84,11 @@ func (c *cell) begun() time.Time {
 	return at
 }
 
-// schedule hands the cell to a worker. The caller is its consumer and is not
-// any more.
+// schedule passes the cell to a worker. The caller must be the consumer, and gives up that role.
 func (c *cell) schedule() { c.kind.node.sched.give(c, nil) }
 
-// hold leaves a waiting cell without a consumer until unhold. It reports false
-// when the system lane has something for it.
+// hold leaves a waiting cell without a consumer until unhold. It reports false if the system lane
+// is not empty; the caller is then still the consumer.
 func (c *cell) hold() bool {
 	c.held.Store(1)
 	if c.sys.Load() == nil {
@@ -97,7 +100,7 @@ func (c *cell) hold() bool {
 // unhold makes the caller the consumer of a held cell.
 func (c *cell) unhold() bool { return c.held.Load() == 1 && c.held.CompareAndSwap(1, 0) }
 
-// close ends a gone cell: it answers what is left and closes both lanes.
+// close moves the cell to stateGone, refuses its remaining messages and closes both lanes (A2).
 func (c *cell) close(reason Counter, err error) {
 	c.state = stateGone
 	if x := c.ext.Load(); x != nil {
@@ -118,8 +121,8 @@ func (c *cell) close(reason Counter, err error) {
 	c.closeLane()
 }
 
-// closeLane closes the system lane of a gone cell. Entries that came too late
-// still run: each looks at the state first, and stop requests are answered.
+// closeLane closes the system lane of a gone cell. Entries that are still queued run first, so an
+// entry must check the cell's state. closeLane then completes the pending stop requests.
 func (c *cell) closeLane() {
 	for {
 		c.runSystem()
@@ -137,8 +140,8 @@ func (c *cell) closeLane() {
 	x.stopping.done = nil
 }
 
-// hookContext bounds OnActivate and OnDeactivate. When the node stops, an actor has no
-// other chance to save: then it has as much time as Stop.
+// hookContext returns the context of OnActivate and OnDeactivate. While the node stops, it lasts as
+// long as Stop allows, because this is the actor's last chance to save.
 func (c *cell) hookContext() (context.Context, context.CancelFunc) {
 	n := c.kind.node
 	limit := n.cfg.HookTimeout
@@ -150,15 +153,15 @@ func (c *cell) hookContext() (context.Context, context.CancelFunc) {
 
 type pointer = unsafe.Pointer
 
-// cellExt is the part of a cell that most actors never need, so that an idle
-// actor stays small. It is made on first use and stays until the cell is gone.
+// cellExt holds the fields that most actors never need, so that an idle cell stays small. It is
+// allocated on first use and is never replaced.
 type cellExt struct {
 	// name is the string key. Constant.
 	name string
-	// foreign is the node of an actor that lives on that node only; the cell
-	// is then no more than its address. Constant.
+	// foreign names the other node of a Local actor or pool member. Such a cell is only an address:
+	// its mailbox is not used. Constant.
 	foreign string
-	// turns is made on first use, in reentrant kinds. Any goroutine.
+	// turns is allocated on first use, for Reentrant kinds. Any goroutine may access it.
 	turns atomic.Pointer[reentry]
 
 	mailboxExt   // mailbox.go

@@ -97,7 +97,7 @@ func (n *Node) WaitLease(ctx context.Context, name string, ttl time.Duration) (*
 		if !errors.Is(err, ErrLeaseHeld) {
 			return l, err
 		}
-		for n.leaseHeld(name) { // a memory read, where each try is an entry of the log
+		for n.leaseHeld(name) { // polling reads memory, while each AcquireLease writes a log entry
 			select {
 			case <-ticker.C:
 			case <-ctx.Done():
@@ -109,7 +109,7 @@ func (n *Node) WaitLease(ctx context.Context, name string, ttl time.Duration) (*
 	}
 }
 
-// leasePoll is how often WaitLease looks.
+// leasePoll is how often WaitLease checks whether the lease is free.
 const leasePoll = 20 * time.Millisecond
 
 func (n *Node) leaseHeld(name string) bool {
@@ -129,7 +129,8 @@ func (cl *cluster) acquireLease(ctx context.Context, name string, ttl time.Durat
 	if s == nil { // Start is still joining
 		return nil, fmt.Errorf("lease %q: %w", name, errNotStarted)
 	}
-	// The log knows nodes only: it would give a second one here the same lease.
+	// The log records only which node holds a lease, so it would also grant the lease to a second
+	// caller on this node. The local reservation prevents that.
 	if !cl.node.leases.reserve(name) {
 		return nil, fmt.Errorf("lease %q: %w: by this node", name, ErrLeaseHeld)
 	}
@@ -151,14 +152,15 @@ func (cl *cluster) acquireLease(ctx context.Context, name string, ttl time.Durat
 	return l, nil
 }
 
-// askLease asks the log for a lease whose name is reserved, and frees the name if there
-// is none. The request outlives ctx: it may be granted when nobody waits any more.
+// askLease requests a lease from the log. The caller has reserved the name, and askLease frees it
+// if the lease is not granted. The request outlives ctx, so the log may grant it after the caller
+// has left; releaseAbandoned handles that case.
 func (cl *cluster) askLease(ctx context.Context, s *metastore.Session, name string, ttl time.Duration) (uint64, error) {
 	type answer struct {
 		epoch uint64
 		err   error
 	}
-	got := make(chan answer) // without room: what is sent has been taken
+	got := make(chan answer) // unbuffered: a completed send proves that the caller has the result
 	cl.spawn(func() {
 		epoch, err := s.AcquireLease(cl.ctx, name, ttl)
 		doubt := errors.Is(err, metastore.ErrInDoubt)
@@ -185,8 +187,8 @@ func (cl *cluster) askLease(ctx context.Context, s *metastore.Session, name stri
 	}
 }
 
-// releaseAbandoned gives back what a request got that nobody waits for. While that is in
-// doubt, it asks again.
+// releaseAbandoned releases a lease that the log has granted, or may have granted, without the
+// caller receiving it. While the outcome is in doubt, it repeats the request to learn the epoch.
 func (cl *cluster) releaseAbandoned(s *metastore.Session, name string, ttl time.Duration, epoch uint64, err error) {
 	var no *metastore.RefusedError
 	for err != nil && !errors.As(err, &no) {
@@ -202,9 +204,9 @@ func (cl *cluster) releaseAbandoned(s *metastore.Session, name string, ttl time.
 	cl.releaseLater(&Lease{name: name, epoch: epoch}, s)
 }
 
-// releaseLater tries until the log knows that the lease is over, or the session is.
-// Before that the log would give it to this node again, as the answer to a repeated
-// request, and let it expire when it would have.
+// releaseLater retries the release until it is committed or the session ends, and then frees the
+// name. The name stays reserved until then, because the log would treat a new request from this
+// node as a retry: it would return the old lease, with the old expiry time.
 func (cl *cluster) releaseLater(l *Lease, s *metastore.Session) {
 	defer cl.node.leases.free(l.name)
 	for {
@@ -225,11 +227,11 @@ func (cl *cluster) releaseLater(l *Lease, s *metastore.Session) {
 	}
 }
 
-// keepLease renews a lease until it is lost. The deadline counts from before
-// each request, less a margin for the drift of clocks.
+// keepLease renews a lease until it is lost or released. The local deadline counts from before each
+// request was sent, minus a margin for clock drift, so the holder gives up before the log does.
 func (cl *cluster) keepLease(l *Lease, s *metastore.Session, ttl time.Duration, asked int64) {
 	lost := func() {
-		if l.lose(ErrLeaseLost) { // otherwise Release sees to the rest
+		if l.lose(ErrLeaseLost) { // otherwise Release has ended the lease, and cleans up
 			cl.releaseLater(l, s)
 		}
 	}
@@ -272,8 +274,8 @@ func (cl *cluster) keepLease(l *Lease, s *metastore.Session, ttl time.Duration, 
 	}
 }
 
-// renewLease sends one renewal and waits for the answer, for as long as the lease
-// lasts: others may have it when the session is over, whatever is left of its own TTL.
+// renewLease sends one renewal and waits for the response, at most for left. It also returns when
+// the session ends, because another node may then acquire the lease regardless of its TTL.
 func (cl *cluster) renewLease(l *Lease, s *metastore.Session, seq uint64, left time.Duration) error {
 	var watch sync.WaitGroup
 	defer watch.Wait()
@@ -290,15 +292,15 @@ func (cl *cluster) renewLease(l *Lease, s *metastore.Session, seq uint64, left t
 	return s.RenewLease(ctx, l.name, l.epoch, seq)
 }
 
-// localLeases are the leases of a node by itself; in a cluster, the names of those
-// that this node has.
+// localLeases holds the leases of a standalone node in held. In a cluster only names is used: it
+// lists the leases that this node holds, requests or is releasing.
 type localLeases struct {
 	mu    sync.Mutex
 	held  map[string]*Lease
 	names map[string]struct{}
 }
 
-// reserve reports false if this node has the lease of that name, or asks for it.
+// reserve adds name to names. It reports false if the name is already there.
 func (t *localLeases) reserve(name string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -1,5 +1,16 @@
 // SPDX-License-Identifier: MIT
 
+// Mailboxes: the bounded queue of each actor, and what happens when it is full.
+//
+// A mailbox has two lanes. Messages go into a lock-free queue, or into a ring if the kind has
+// DropOldest, and are bounded by count and by bytes. The node's own work, such as timers and stop
+// requests, goes into the system lane, which is unbounded and runs first. Any goroutine may push.
+// Only the cell's consumer pops (A1 in cell.go).
+//
+// A push can fail in two ways. If the mailbox is closed, the actor has ended, and the sender looks
+// up the cell again. If it is full, the kind's Overflow policy decides. Under Wait, the message
+// joins a waitQueue, which must neither reorder a sender's messages nor miss a wake-up (K1 to K3).
+
 package troupe
 
 import (
@@ -55,22 +66,21 @@ func OnFull(o Overflow) Option {
 	})
 }
 
-// everFits reports whether an empty mailbox of the kind has room for e.
+// everFits reports whether e would fit into an empty mailbox of the kind.
 func (k *kind) everFits(e *envelope) bool {
 	return k.limitBytes < 0 || e.ptr == nil || e.payloadBytes() <= k.limitBytes
 }
 
-// mailbox is the address of an actor and all that waits for it: a queue or a ring, bounded by
-// count and bytes, the line of those who wait for room, and the system lane. It is always the
-// first field of a cell. Any goroutine may push; to take out is the consumer's part (A1).
+// mailbox holds an actor's address and everything that is queued for the actor. It is always the
+// first field of a cell.
 type mailbox struct {
 	queue queueState
-	// sys is the system lane: continuations, timers of one's own, stop. It has
-	// no bound, is never refused and goes before the queue.
+	// sys is the system lane, a stack of continuations, timer firings and stop requests. It is
+	// unbounded and runs before the queue.
 	sys  atomic.Pointer[sysMsg]
-	kind *kind // has the bounds, and says what a full one does
+	kind *kind // has the bounds and the overflow policy
 	id   int64
-	ext  atomic.Pointer[cellExt] // what most actors do not need; mailboxExt is the mailbox's part
+	ext  atomic.Pointer[cellExt] // rarely needed fields, including mailboxExt
 }
 
 // queueState and ringState have the fields of the generic types, but not their methods, which every
@@ -87,7 +97,7 @@ type (
 	asRing  = *mpsc.Ring[envelope]
 )
 
-// cell returns the cell that begins with b: a pointer to it would cost every actor 16 bytes.
+// cell returns the cell whose first field is b. Storing a pointer would cost 16 bytes per actor.
 func (b *mailbox) cell() *cell { return (*cell)(unsafe.Pointer(b)) }
 
 // This does not compile unless a cell begins with its mailbox.
@@ -105,7 +115,7 @@ func (b *mailbox) ref() Ref {
 	return r
 }
 
-// name is the string key, empty when id is the key.
+// name returns the string key, or "" if id is the key.
 func (b *mailbox) name() string {
 	if x := b.ext.Load(); x != nil {
 		return x.name
@@ -123,24 +133,24 @@ func (b *mailbox) extra() *cellExt {
 	return b.ext.Load()
 }
 
-// afterPush follows up on a push that has succeeded.
+// afterPush schedules the cell or yields, as the result of a successful push requires.
 func (b *mailbox) afterPush(r mpsc.PushResult, from *cell) {
 	switch r {
 	case mpsc.PushedFirst:
 		b.cell().start(nil, from)
 	case mpsc.PushedAhead:
-		// A sender in a tight loop: let the actor run before its mailbox
-		// leaves the cache.
+		// The sender is far ahead of the actor. Let the actor run while its messages are still in
+		// the CPU cache.
 		runtime.Gosched()
 	}
 }
 
-// A message comes into a mailbox by push, and by full if push says Full: there stands
-// what the kind's Overflow means, for all who bring messages. They differ in who waits
-// for room: route blocks its caller, deliver lets the message wait, offer lets nobody.
-// The fast paths of Post, and pushMany, push by themselves and leave the rest to these.
+// Every sender calls push, and then full if the result is Full. full applies the kind's Overflow
+// policy. The callers differ in what waits under the Wait policy: Handle.route blocks the sender,
+// deliver queues only the message, and offer refuses the message. The fast path of Post and
+// pushMany push directly, and fall back to these functions.
 
-// push appends e under all the bounds of the kind.
+// push appends e if the kind's bounds allow it and no other message waits for space.
 func (b *mailbox) push(e *envelope) mpsc.PushResult {
 	if b.kind.overflow == Wait {
 		if x := b.ext.Load(); x != nil && x.hasWaiters() {
@@ -150,7 +160,7 @@ func (b *mailbox) push(e *envelope) mpsc.PushResult {
 	return b.insert(e)
 }
 
-// insert is push for those whose turn it is to get room.
+// insert is push without the check for waiters.
 func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 	k := b.kind
 	if k.direct {
@@ -179,14 +189,14 @@ func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 	return r
 }
 
-// pusher is who brings a message to a full mailbox.
+// pusher describes the origin of a message that has found the mailbox full.
 type pusher struct {
 	waits waitPolicy
-	ctx   context.Context // that of a sender, or nil
-	from  *cell           // the actor that sends, or nil
+	ctx   context.Context // the sender's context, or nil
+	from  *cell           // the sending actor, or nil
 }
 
-// waitPolicy says who waits for room, if the kind says Wait.
+// waitPolicy says what waits for space if the kind's Overflow is Wait.
 type waitPolicy uint8
 
 const (
@@ -195,8 +205,9 @@ const (
 	messageWaits
 )
 
-// full deals with a message for which there is no room. If the cell was closed
-// meanwhile, or with an error, the message is still the caller's.
+// full applies the overflow policy to a message that did not fit. If it returns closed (the cell
+// has ended meanwhile) or an error, the caller still owns the message. An actor never waits for its
+// own mailbox.
 func (b *mailbox) full(e *envelope, by pusher) (closed bool, err error) {
 	k := b.kind
 	switch {
@@ -216,10 +227,10 @@ func (b *mailbox) full(e *envelope, by pusher) (closed bool, err error) {
 	return false, b.refuse(e, ErrMailboxFull)
 }
 
-// refuse counts a message that did not get into the mailbox, and returns err.
+// refuse counts and dead-letters a message that the mailbox did not accept, and returns err.
 func (b *mailbox) refuse(e *envelope, err error) error {
 	if e.m == flushMethod || e.isTopicTouch() {
-		return err // which is no message of a user, and comes again
+		return err // an internal message, which its sender repeats
 	}
 	letter := DeadLetter{To: b.ref(), Method: e.m.Info().Name, Reason: err}
 	if e.meta != nil {
@@ -230,9 +241,10 @@ func (b *mailbox) refuse(e *envelope, err error) error {
 	return err
 }
 
-// deliver puts a message into the mailbox for somebody who must not wait: the reader of
-// a connection, a timer. It takes the message over and answers it if there is no room.
-// An error says that there is no such actor any more; nobody was told.
+// deliver queues a message for a caller that must not block, such as a connection's reader or a
+// timer. It takes ownership of the message, and refuses it if there is no space. An error means
+// that the actor no longer exists. The message is then dropped, and the caller of deliver must
+// report that.
 func (b *mailbox) deliver(e envelope) error {
 	for {
 		closed, err := false, error(nil)
@@ -266,7 +278,7 @@ func (b *mailbox) deliver(e envelope) error {
 	}
 }
 
-// offer puts a message into the mailbox if there is room.
+// offer queues a message if there is space, and otherwise refuses it. It never waits.
 func (b *mailbox) offer(e envelope) {
 	switch r := b.push(&e); r {
 	case mpsc.Full:
@@ -279,39 +291,42 @@ func (b *mailbox) offer(e envelope) {
 	}
 }
 
-// waitQueue is where messages wait for room in a full mailbox, if the kind says Wait, in the
-// order in which they came: those of this node with their senders, those of other nodes
-// by themselves, because the reader of their connection has others to bring.
+// waitQueue holds the messages that wait for space in a full mailbox under the Wait policy, in
+// arrival order. A local sender blocks while its message waits. A message from another node waits
+// without a goroutine, because the connection's reader must go on serving other actors.
 //
-// K1: while somebody waits, nobody else gets room, but by the fast path of Post. So
-// messages of one sender stay in order. K2: whoever joins tries again once it can be
-// seen that he waits, unless half of the room is taken, and the consumer looks at the
-// line after it has made room, at the latest when it has become idle, and a timer does it
-// for one that has slowed down: so nobody waits beside an empty mailbox. K3: a mailbox is
-// closed under the line's lock, and only while nobody waits.
+//   - K1: While the wait queue is not empty, push treats the mailbox as full, so a new message
+//     cannot overtake a waiting one from the same sender. The fast path of Post skips this check.
+//     That is safe because a local sender is blocked for as long as its earlier message waits.
+//   - K2: No message keeps waiting while the mailbox is empty. A new waiter first becomes visible
+//     in mailboxExt.waiters, and then retries if the mailbox is at most half full. The consumer
+//     checks for waiters while it pops, and again after it has gone idle. So one of the two sees
+//     the other. A timer admits waiters if the consumer has slowed down between two checks.
+//   - K3: A mailbox that has a wait queue is closed only under that queue's lock, and only while
+//     the queue is empty. Closing therefore never strands a waiter.
 type waitQueue struct {
 	mu        sync.Mutex
 	queue     []*waiter
-	bytes     int64        // of messages from other nodes
-	closed    bool         // with the mailbox
-	timed     bool         // look will run
-	since     atomic.Int64 // node time when the first has joined, or room was given; written under mu
-	checkedAt int64        // node time of the consumer's last look
+	bytes     int64        // total size of the messages from other nodes
+	closed    bool         // the mailbox is closed
+	timed     bool         // the timer of admitLater is armed
+	since     atomic.Int64 // node time of the first waiter or of the last admitWaiters; written under mu
+	checkedAt int64        // node time of the consumer's last maybeAdmitWaiters
 }
 
-// waiter is a message in a line.
+// waiter is a message in a waitQueue.
 type waiter struct {
 	e envelope
-	// admitted tells the sender, who waits as well, whether the message is in the mailbox: if
-	// not, the cell is gone. It is nil for a message that waits by itself.
+	// admitted wakes a blocked sender: true means that the message is in the mailbox, and false
+	// that the cell is gone. It is nil for a message without a blocked sender.
 	admitted chan bool
 	bytes    int64
 }
 
-// hasWaiters reports whether somebody waits for room.
+// hasWaiters reports whether a message waits for space.
 func (x *cellExt) hasWaiters() bool { return x.waiters.Load() > 0 }
 
-// addWaiter lets a message wait for room. The result is Full if too many wait already,
+// addWaiter adds a message to the wait queue. It returns Full if too many messages wait already,
 // Closed if the cell is gone, and Pushed otherwise.
 func (b *mailbox) addWaiter(w *waiter) mpsc.PushResult {
 	x := b.extra()
@@ -334,17 +349,18 @@ func (b *mailbox) addWaiter(w *waiter) mpsc.PushResult {
 	x.waiters.Store(int32(len(l.queue)))
 	l.bytes += w.bytes
 	l.admitLater(b)
-	if asQueue(&b.queue).Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
+	if asQueue(&b.queue).Len() <= b.kind.limit/2 { // otherwise the consumer has messages to pop before it goes idle
 		l.admit(b) // K2
 	}
 	if l.closed && w.admitted == nil {
-		return mpsc.Closed // not by way of the line, which was new
+		return mpsc.Closed // the mailbox was closed before this wait queue existed
 	}
 	return mpsc.Pushed
 }
 
-// canAddWaiter bounds what other nodes may have in line: each is told when to go on (see
-// lead), but for those of version 1, and what a node passes on when it has to.
+// canAddWaiter bounds the waiting messages from other nodes. Each node normally stays within its
+// sendWindow. The extra allowance of one mailbox is for nodes of protocol version 1, which have no
+// window, and for messages that a node must forward without a pause.
 func (b *mailbox) canAddWaiter(l *waitQueue, bytes int64) bool {
 	k, nodes := b.kind, 1
 	if cl := k.node.cluster; cl != nil {
@@ -353,7 +369,7 @@ func (b *mailbox) canAddWaiter(l *waitQueue, bytes int64) bool {
 	return len(l.queue) < nodes*windowMessages+k.limit && (k.limitBytes < 0 || l.bytes+bytes <= int64(nodes)*windowBytes+k.limitBytes)
 }
 
-// admit moves messages into the mailbox while there is room. The caller holds the lock.
+// admit moves waiting messages into the mailbox while there is space. The caller holds l.mu.
 func (l *waitQueue) admit(b *mailbox) {
 	n, first := 0, false
 	for ; n < len(l.queue); n++ {
@@ -388,8 +404,9 @@ func (l *waitQueue) admit(b *mailbox) {
 	}
 }
 
-// admitLater lets those in line in after a while, if the consumer has not: one that was quick
-// looks seldom, also when its next turns take long. The caller holds the lock.
+// admitLater arms a timer that admits waiters if the consumer does not. After fast turns the
+// consumer checks rarely (see maybeAdmitWaiters), even if its next turns are slow. The caller holds
+// l.mu.
 func (l *waitQueue) admitLater(b *mailbox) {
 	if l.timed || len(l.queue) == 0 {
 		return
@@ -404,8 +421,8 @@ func (l *waitQueue) admitLater(b *mailbox) {
 	})
 }
 
-// leave takes a message whose sender has given up out of the line. It reports false if
-// it has left before.
+// leave removes a waiter whose sender has given up. It reports false if the waiter is no longer in
+// the queue.
 func (l *waitQueue) leave(b *mailbox, w *waiter) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -419,8 +436,8 @@ func (l *waitQueue) leave(b *mailbox, w *waiter) bool {
 	return false
 }
 
-// releaseSenders makes the senders in line look for the next cell of the id, and lets the
-// other messages share the fate of those in the mailbox.
+// releaseSenders is called when the cell ends. Blocked senders wake up and look up the next cell of
+// the id. The other waiters stay, and are refused together with the messages in the mailbox.
 func (l *waitQueue) releaseSenders(b *mailbox) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -437,7 +454,7 @@ func (l *waitQueue) releaseSenders(b *mailbox) {
 	b.extra().waiters.Store(int32(len(left)))
 }
 
-// admitWaiters lets in who waits for room. It is called by the consumer.
+// admitWaiters moves waiting messages into the mailbox. Only the consumer calls it.
 func (x *cellExt) admitWaiters(b *mailbox) {
 	l := x.waitQueue.Load()
 	l.mu.Lock()
@@ -446,13 +463,14 @@ func (x *cellExt) admitWaiters(b *mailbox) {
 	l.admit(b)
 }
 
-// admitEvery is how long those in line wait while less than half of the room is free.
-// With more they are let in at once: in groups, because each may take a switch of goroutines.
+// admitEvery is how often waiters are admitted while the mailbox is more than half full. Otherwise
+// they are admitted at once. Admitting in groups is cheaper, because each admission may cause a
+// goroutine switch.
 const admitEvery = 5 * time.Millisecond
 
-// maybeAdmitWaiters is called by the consumer for each message that it has taken out while
-// somebody waits. To look costs as much as a short turn: a quick actor looks once in some
-// 64 messages, a slow one each time.
+// maybeAdmitWaiters is called by the consumer after a pop, while there are waiters. The check costs
+// as much as a short turn, so a fast actor makes it once in about 64 messages, and a slow actor
+// after every message.
 func (x *cellExt) maybeAdmitWaiters(b *mailbox) {
 	l := x.waitQueue.Load()
 	now := b.kind.node.now()
@@ -467,7 +485,7 @@ func (x *cellExt) maybeAdmitWaiters(b *mailbox) {
 	}
 }
 
-// tryClose closes a mailbox that has a line (K3).
+// tryClose closes the mailbox if both it and the wait queue are empty (K3).
 func (l *waitQueue) tryClose(b *mailbox) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -478,8 +496,8 @@ func (l *waitQueue) tryClose(b *mailbox) bool {
 	return true
 }
 
-// waitForRoom is for senders on this node. It reports that the cell is gone, and the
-// message is still the caller's.
+// waitForRoom blocks a local sender until e is in the mailbox or the wait times out. It reports
+// closed if the cell is gone. After closed or an error, the caller still owns the message.
 func (b *mailbox) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed bool, err error) {
 	ctx, cancel := b.kind.node.waitContext(ctx)
 	defer cancel()
@@ -501,8 +519,8 @@ func (b *mailbox) waitForRoom(ctx context.Context, from *cell, e *envelope) (clo
 	return false, b.refuseAfterWait(e)
 }
 
-// waitContext bounds how long a sender waits for room: until ctx ends, which may be nil,
-// or for Config.CallTimeout.
+// waitContext returns the context of a sender's wait for mailbox space. If ctx is nil or has no
+// deadline, the wait ends after Config.CallTimeout.
 func (n *Node) waitContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	if ctx == nil {
 		ctx = n.base
@@ -513,7 +531,7 @@ func (n *Node) waitContext(ctx context.Context) (context.Context, context.Cancel
 	return context.WithTimeout(ctx, n.cfg.CallTimeout)
 }
 
-// refuseAfterWait refuses e to a sender that has waited long enough.
+// refuseAfterWait refuses e after its sender's wait has timed out or was canceled.
 func (b *mailbox) refuseAfterWait(e *envelope) error {
 	err := b.refuse(e, ErrMailboxFull)
 	if b.kind.node.base.Err() != nil {
@@ -527,19 +545,17 @@ func (b *mailbox) refuseAfterWait(e *envelope) error {
 // one 64-byte cache line.
 const inlineBytes = 24
 
-// envelope is one message in a mailbox. It is copied by value; the arguments
-// belong to whoever holds the envelope and are released by Method.invoke or
-// Method.drop, exactly once.
+// envelope is one message in a mailbox. It is copied by value. The holder of the envelope owns the
+// arguments, and must release them exactly once, by Method.invoke or Method.drop.
 type envelope struct {
 	m erased
 	// meta is nil for a plain local send: no reply, no chain, no trace.
 	meta *meta
-	// ptr is the argument struct, from the method's pool unless words[0] is
-	// slabArgs. It is nil when the arguments are inline, and part of them when
-	// they are inline and begin with a pointer.
+	// ptr points to the argument struct, which comes from the method's pool unless words[0] is
+	// slabArgs. For inline arguments, ptr is their leading pointer, or nil if they have none.
 	ptr unsafe.Pointer
-	// words holds pointer-free arguments of at most inlineBytes, or what follows
-	// the one pointer of others: one string or slice, for example, and a number.
+	// words holds inline arguments: up to inlineBytes without pointers, which follow the leading
+	// pointer if there is one. For example, a string or slice and a number fit.
 	words [inlineBytes / 8]uint64
 }
 
@@ -551,21 +567,20 @@ const slabArgs = 1
 // pooled reports whether the arguments go back to the method's pool.
 func (e *envelope) pooled() bool { return e.ptr != nil && e.words[0] != slabArgs }
 
-// argSlab is room for the arguments of the next messages by one method. They come
-// from another node in rows: for those a slab is cheaper than the pool, which the
-// worker that handles them fills on another processor.
+// argSlab is preallocated space for the arguments of consecutive messages from another node to one
+// method. A slab is cheaper than the method's pool here, because the worker returns arguments to
+// the pool on a different CPU than the one that decodes them.
 type argSlab struct {
-	next unsafe.Pointer // a zero *A
-	left int            // how many there are, with next
-	want int            // how many more messages there may be
+	next unsafe.Pointer // the next free *A, zeroed
+	left int            // free entries, including next
+	want int            // upper bound on the messages still to be decoded
 }
 
-// maxSlab is the most arguments in a slab: one message keeps all alive.
+// maxSlab limits the entries of a slab, because one queued message keeps the whole slab alive.
 const maxSlab = 32
 
-// meta is what a message carries beside its arguments. It is immutable once
-// the message was sent, except for call, whose protocol is in call.go: one-way
-// messages of the same sender share one.
+// meta is the metadata of a message. It is immutable once the message is sent, because the one-way
+// messages of a sender share one meta. The exception is call, whose protocol is in call.go.
 type meta struct {
 	// call is the local caller that waits for the reply, nil otherwise.
 	call *call
@@ -575,18 +590,17 @@ type meta struct {
 	chain *chainLink
 	// deadline is in node time (Node.now), 0 when there is none yet.
 	deadline int64
-	// from names the sender when it is an actor; fromEpoch is its fence, and
-	// fromSession, if the message came from another node, the session under
-	// which that node sent it.
+	// from names the sender if it is an actor, and fromEpoch is the epoch of its activation. For a
+	// message from another node, fromSession is the session under which the sender's node sent it.
 	from        Ref
 	fromEpoch   uint64
 	fromSession uint64
-	// toEpoch is the epoch that a sender on another node believes the target
-	// to have; hops counts the nodes on the way here.
+	// toEpoch is the target's epoch as the sending node knows it. hops counts the connections that
+	// the message has crossed; it is 0 for a local message.
 	toEpoch uint64
 	hops    uint64
-	// route is the number of its sender's way, path those of the nodes that have
-	// passed it on, eight bytes each; see order.go.
+	// route is the route number at the sender's node. path has the route numbers of the nodes that
+	// forwarded the message, eight bytes each. See D9 in order.go.
 	route uint64
 	path  string
 	// trace is the W3C trace context, nil when there is none.
@@ -599,11 +613,11 @@ type meta struct {
 	client bool
 }
 
-// replier sends the outcome of a call back to another node. It takes over the
-// reply; err is nil on success.
+// replier sends the outcome of a call back to another node. It takes ownership of the reply; err is
+// nil on success.
 type replier interface {
 	reply(m erased, reply unsafe.Pointer, err error)
-	// moved tells the caller to look for the owner again.
+	// moved makes the caller look up the owner again and repeat the call.
 	moved(m erased)
 }
 
@@ -613,8 +627,8 @@ type sysMsg struct {
 	run  func(c *cell)
 }
 
-// pushSystem appends to the system lane and sees to it that it runs. It
-// reports false when the cell is gone; run is then not called.
+// pushSystem appends run to the system lane, and schedules the cell if it has no consumer. It
+// reports false if the cell is gone; run is then not called.
 func (b *mailbox) pushSystem(run func(c *cell)) bool {
 	m := &sysMsg{run: run}
 	for {
@@ -627,16 +641,16 @@ func (b *mailbox) pushSystem(run func(c *cell)) bool {
 			break
 		}
 	}
-	// The entry is visible before the check: a consumer that goes idle after
-	// it looks at the lane once more (see run).
+	// The entry is stored before this check, and a consumer checks the lane again after it has gone
+	// idle (see goIdle). So one of the two sees the other.
 	if b.tryAcquire() || b.cell().unhold() {
 		b.cell().schedule()
 	}
 	return true
 }
 
-// pushSystemOwned is pushSystem for the consumer itself, who will look at the
-// lane before it gives the cell up.
+// pushSystemOwned is pushSystem for the consumer. It schedules nothing, because the consumer checks
+// the lane before it gives up the cell.
 func (b *mailbox) pushSystemOwned(run func(c *cell)) {
 	m := &sysMsg{run: run}
 	for {
@@ -647,7 +661,7 @@ func (b *mailbox) pushSystemOwned(run func(c *cell)) {
 	}
 }
 
-// laneClosed ends the system lane of a cell that is gone.
+// laneClosed is the value of mailbox.sys once the cell is gone.
 var laneClosed sysMsg
 
 func (b *mailbox) tryAcquire() bool {
@@ -689,7 +703,7 @@ func (b *mailbox) pop(e *envelope) mpsc.PopResult {
 	return x.pop(b, e)
 }
 
-// discard refuses one message that is not going to be handled.
+// discard refuses, counts and dead-letters a message that will not be handled.
 func (b *mailbox) discard(e *envelope, reason Counter, err error) {
 	b.kind.discard(b.ref(), e, reason, err)
 }
@@ -709,7 +723,7 @@ func (k *kind) discard(to Ref, e *envelope, reason Counter, err error) {
 	k.node.deadLetter(letter)
 }
 
-// refused tells who waits for a message that is not going to be handled, and releases it.
+// refused reports err to the caller that waits for e, if there is one, and releases e.
 func (e *envelope) refused(err error) {
 	if e.meta != nil {
 		answer(e.m, e.meta, nil, &refusal{err})
@@ -718,8 +732,8 @@ func (e *envelope) refused(err error) {
 	*e = envelope{}
 }
 
-// refuseAll answers everything in the mailbox with err. Pending messages are
-// waited for: their producers are about to write them.
+// refuseAll refuses every message in the mailbox with err. It waits for pending slots, whose
+// producers are about to write them.
 func (b *mailbox) refuseAll(reason Counter, err error) {
 	var e envelope
 	for {
@@ -734,7 +748,7 @@ func (b *mailbox) refuseAll(reason Counter, err error) {
 	}
 }
 
-// depth is the number of messages that wait, for metrics.
+// depth returns the number of queued messages, including those that wait for space.
 func (b *mailbox) depth() int {
 	x := b.ext.Load()
 	switch {
@@ -746,7 +760,7 @@ func (b *mailbox) depth() int {
 	return asQueue(&b.queue).Len() + int(x.waiters.Load()) + x.backlog.Load().len()
 }
 
-// pop is mailbox.pop for one with an ext.
+// pop is mailbox.pop for a mailbox that has a cellExt.
 func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 	if x.ring != nil {
 		return asRing(x.ring).Pop(e)
@@ -762,11 +776,11 @@ func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 	return r
 }
 
-// took counts a message that was popped.
+// took updates the byte count and checks for waiters after a pop.
 func (x *cellExt) took(b *mailbox, e *envelope) {
 	if x.bytes.Load() != 0 {
-		// Given back in groups of what is known to have come, a few
-		// messages, unless a sender could notice.
+		// Freed bytes are subtracted in batches, to save atomic operations. A batch ends when no
+		// further message is ready, or before it is large enough for a sender to notice.
 		x.freed += e.payloadBytes()
 		if x.freed > 0 && (!asQueue(&b.queue).Ready() || x.freed > b.kind.limitBytes/64) {
 			x.bytes.Add(-x.freed)
@@ -782,7 +796,7 @@ func (x *cellExt) took(b *mailbox, e *envelope) {
 	}
 }
 
-// deliverMany is deliver for one-way messages.
+// deliverMany is deliver for several one-way messages.
 func (b *mailbox) deliverMany(es []envelope) {
 	n := 0
 	if b.kind.direct {
@@ -796,8 +810,8 @@ func (b *mailbox) deliverMany(es []envelope) {
 	}
 }
 
-// pushMany puts messages into the mailbox of a direct kind, and returns how many
-// it took. The rest is to be pushed one by one, which tells why.
+// pushMany pushes messages into the mailbox of a direct kind, and returns how many it accepted. The
+// caller pushes the rest one by one, which yields the reason for each refusal.
 func (b *mailbox) pushMany(es []envelope) int {
 	size, limit, x := int64(0), b.kind.limitBytes, b.extra()
 	if x.hasWaiters() {
@@ -818,7 +832,7 @@ func (b *mailbox) pushMany(es []envelope) int {
 		b.cell().schedule()
 	}
 	if r == mpsc.PushedAhead {
-		runtime.Gosched() // let the actor run before its mailbox leaves the cache
+		runtime.Gosched() // let the actor run while its messages are still in the CPU cache
 	}
 	return n
 }
@@ -830,30 +844,30 @@ func payloadSum(es []envelope) (n int64) {
 	return n
 }
 
-// mailboxExt is what a mailbox has that is bounded by bytes, drops the oldest, or has
-// messages waiting for room.
+// mailboxExt holds the mailbox fields for byte limits, DropOldest and waiting messages.
 type mailboxExt struct {
 	// ring replaces the queue in kinds that drop the oldest. Constant.
 	ring *ringState
-	// bytes is what the queued messages are charged for MailboxBytes, and freed what
-	// of it the consumer has taken and not given back yet.
+	// bytes is the amount charged against MailboxBytes. freed is the part of it that the consumer
+	// has popped but not yet subtracted.
 	bytes atomic.Int64
 	freed int64
-	// waiters is how many messages wait for room; written under the line's lock. It stands
-	// here because the consumer looks at it for each message.
+	// waiters is the length of the wait queue, written under its lock. It is stored here because
+	// the consumer reads it on the hot path.
 	waiters atomic.Int32
-	// skip is how many messages the consumer may take out before it looks again, and
-	// stride how many it may in general: none if its turns are long.
+	// skip is how many more messages the consumer pops before it checks for waiters. stride is the
+	// value that skip is reset to; it is 0 if turns are slow.
 	skip, stride int32
-	// waitQueue is where messages wait for room, and lead how far this node is ahead of an
-	// actor on another one; nil until they are needed. See remote.go.
+	// waitQueue and window are nil until they are needed. window limits what this node sends to an
+	// actor on another node; see remote.go.
 	waitQueue atomic.Pointer[waitQueue]
 	window    atomic.Pointer[sendWindow]
 	// backlog is nil unless the kind has StepsLast.
 	backlog atomic.Pointer[txBacklog]
-	// gathered says that again has what was in the mailbox. So there is room in that, but
-	// none for those who ask: they would fill it once more.
+	// gathered reports that gather has moved the mailbox's messages into again. The mailbox then
+	// has space, but capacity requests of other nodes must wait: those nodes would fill it a second
+	// time.
 	gathered atomic.Bool
-	again    []envelope // to be handled first when the cell stops waiting
-	rest     []envelope // what a resume that is under way has yet to handle
+	again    []envelope // messages to handle first when the cell stops waiting
+	rest     []envelope // messages that a running resume has not handled yet
 }

@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: MIT
 
+// Unique IDs. Snowflakes is the generator, and IDSource adds a worker number that is unique in the
+// cluster.
+//
+// Duplicates could arise if the clock steps back, or if a worker number passes to another node
+// while its previous holder still runs. S1 to S4 cover the clock. For worker numbers, the metadata
+// store keeps a mark per number: a time that no ID with that number has passed. A holder commits a
+// higher mark before it generates IDs up to that time, and the next holder starts after the mark.
+
 package troupe
 
 import (
@@ -61,19 +69,20 @@ const (
 	// chose and github.com/bwmarrin/snowflake kept.
 	defaultSnowflakeOrigin = 1288834974657
 
-	// synctestStart is when time begins in testing/synctest, 2000-01-01, where the default
-	// origin would be in the future. Only tests have it: outside, such a clock is wrong.
+	// synctestStart is 2000-01-01, where the virtual time of testing/synctest begins and the
+	// default origin is still in the future. It is the origin only in tests; elsewhere such a clock
+	// is wrong.
 	synctestStart = 946684800000
 
-	defaultMaxBackwards = time.Second // a leap second that is stepped, most NTP corrections
+	defaultMaxBackwards = time.Second // covers a stepped leap second and most NTP corrections
 	defaultMaxBorrow    = 100 * time.Millisecond
 )
 
 // cacheLineBytes is the length of a cache line on amd64 and most arm64.
 const cacheLineBytes = 64
 
-// SnowflakeConfig configures NewSnowflakes. Only Worker has no default: no two
-// generators may have one worker number at a time, see After and Until.
+// SnowflakeConfig configures NewSnowflakes. Only Worker has no default. Two generators must not use
+// the same worker number at the same time; see After and Until.
 type SnowflakeConfig struct {
 	// Worker is the number in every id, in [0, 1<<WorkerBits).
 	Worker int64
@@ -86,8 +95,8 @@ type SnowflakeConfig struct {
 	// ErrSnowflakeConfig, because its clock is wrong.
 	Origin time.Time
 
-	// WorkerBits defaults to 10, -1 means none. SequenceBits defaults to 12, at
-	// least 1. Time has the rest of 63 bits, at least 41.
+	// WorkerBits defaults to 10; -1 means none. SequenceBits defaults to 12 and must be at least 1.
+	// The timestamp gets the rest of the 63 bits, which must be at least 41.
 	WorkerBits, SequenceBits int
 
 	// Clock defaults to time.Now. It must be safe for concurrent use.
@@ -138,16 +147,16 @@ type SnowflakeConfig struct {
 // All methods are safe for concurrent use, lock-free, and do not allocate unless they fail. A
 // Snowflakes must not be copied.
 type Snowflakes struct {
-	// last is the latest id minted, without the worker: time << sequenceBits |
-	// sequence. It only grows (S1); adding 1 borrows from the next millisecond.
+	// last is the latest ID without its worker bits: time<<sequenceBits | sequence. It only grows
+	// (S1). When the sequence overflows, it carries into the next millisecond.
 	last atomic.Int64
-	_    [cacheLineBytes - 8]byte // every call writes last; the rest is hardly written
+	_    [cacheLineBytes - 8]byte // every call writes last, and rarely the other fields
 
-	// seen is the latest time that any call read from the clock, plus ahead. It only
-	// grows, and decides about errors only.
+	// seen is the latest clock reading of any call, plus ahead. It only grows. It decides whether a
+	// call fails, and never which ID it returns.
 	seen atomic.Int64
 
-	// ahead is how far the clock was ahead when it was wrong, all such times together (S4).
+	// ahead is the sum of all backward steps that S4 has accepted, in milliseconds.
 	ahead atomic.Int64
 
 	until atomic.Int64 // exclusive
@@ -203,7 +212,7 @@ func NewSnowflakes(c SnowflakeConfig) (*Snowflakes, error) {
 	return g, nil
 }
 
-// layout validates and sets what concerns bits.
+// layout validates and sets the bit layout and the worker number.
 func (g *Snowflakes) layout(c SnowflakeConfig) error {
 	workerBits, sequenceBits := c.WorkerBits, c.SequenceBits
 	switch workerBits {
@@ -258,7 +267,7 @@ func (g *Snowflakes) NextN(dst []int64) error {
 	return nil
 }
 
-// reserve takes n consecutive numbers (time and sequence) and returns the first.
+// reserve reserves n consecutive values of last, and returns the first.
 func (g *Snowflakes) reserve(n int64) (int64, error) {
 	now, seen, err := g.readClock()
 	if err != nil {
@@ -267,7 +276,7 @@ func (g *Snowflakes) reserve(n int64) (int64, error) {
 	for {
 		last := g.last.Load()
 		first := max(last+1, now<<g.sequenceBits)
-		// Others may have seen a later clock while this call was paused.
+		// Other calls may have seen a later time while this one was paused.
 		if err := g.allow((first+n-1)>>g.sequenceBits, max(seen, g.seen.Load())); err != nil {
 			return 0, err
 		}
@@ -277,11 +286,12 @@ func (g *Snowflakes) reserve(n int64) (int64, error) {
 	}
 }
 
-// readClock reads the clock. It returns its time, not before Origin, and the latest one seen.
+// readClock returns the current time and the latest time seen, in milliseconds since Origin. now is
+// never negative.
 func (g *Snowflakes) readClock() (now, seen int64, err error) {
 	for {
-		// ahead and seen are read before the clock: a call that is paused in between must
-		// not take the progress of others for a step backwards of its own.
+		// ahead and seen are read before the clock. Otherwise a call that is paused in between
+		// would mistake the progress of other calls for a backward step.
 		ahead := g.ahead.Load()
 		seen = g.seen.Load()
 		now = g.clock().UnixMilli() - g.origin
@@ -305,8 +315,8 @@ func (g *Snowflakes) readClock() (now, seen int64, err error) {
 	}
 }
 
-// allow reports why an id must not carry a time, when the clock was seen at
-// seen. It is what makes S2 hold.
+// allow returns an error if an ID must not have the timestamp t, given the latest time seen. It
+// enforces the upper bounds of S2.
 func (g *Snowflakes) allow(t, seen int64) error {
 	switch {
 	case t > g.maxTime:
@@ -367,8 +377,7 @@ func snowflakeDefault(d, byDefault time.Duration) time.Duration {
 	return max(0, d)
 }
 
-// snowflakeMillis returns milliseconds as a duration, the longest one if there
-// are too many.
+// snowflakeMillis converts milliseconds to a Duration, saturating on overflow.
 func snowflakeMillis(ms int64) time.Duration {
 	return time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
 }
@@ -402,8 +411,8 @@ func (s *IDSource) NextN(dst []int64) error {
 // Decompose splits an id.
 func (s *IDSource) Decompose(id int64) (SnowflakeParts, bool) { return s.current.Load().Decompose(id) }
 
-// idWindow is how far ahead of the clock ids may be minted before the mark in
-// the metadata store is raised: one commit per half of it.
+// idWindow is how far ahead of the clock a node sets the mark of its worker number. The node raises
+// the mark every idWindow/4, with one commit.
 const idWindow = 10 * time.Second
 
 // NewIDSource leases a worker number in the named pool and returns a source of IDs. The lease
@@ -437,7 +446,7 @@ func (n *Node) NewIDSource(ctx context.Context, pool string, cfg SnowflakeConfig
 			return nil, fmt.Errorf("ids %q: %w: %w", pool, ErrNoQuorum, ctx.Err())
 		}
 		switch {
-		case p.err != nil: // of another call, whose context may have ended
+		case p.err != nil: // another call failed, possibly because of its own context; try again
 		case !p.like.alike(like):
 			return nil, fmt.Errorf("ids %q: %w: this node already has a source for the pool with a different configuration", pool, ErrBadConfig)
 		default:
@@ -446,7 +455,8 @@ func (n *Node) NewIDSource(ctx context.Context, pool string, cfg SnowflakeConfig
 	}
 }
 
-// unusedIDs returns a generator to compare with, without what the lease will set.
+// unusedIDs returns a generator that serves only to compare configurations. In a cluster it omits
+// the fields that the lease sets.
 func (n *Node) unusedIDs(cfg SnowflakeConfig) (*Snowflakes, error) {
 	if n.cluster != nil {
 		cfg.Worker, cfg.After, cfg.Until = 0, time.Time{}, time.Time{}
@@ -454,25 +464,25 @@ func (n *Node) unusedIDs(cfg SnowflakeConfig) (*Snowflakes, error) {
 	return NewSnowflakes(cfg)
 }
 
-// alike reports whether two generators that have minted nothing would mint the same.
+// alike reports whether two unused generators have the same configuration.
 func (g *Snowflakes) alike(o *Snowflakes) bool {
 	return g.worker == o.worker && g.workerBits == o.workerBits && g.sequenceBits == o.sequenceBits &&
 		g.origin == o.origin && g.last.Load() == o.last.Load() && g.until.Load() == o.until.Load() &&
 		g.maxBackwards == o.maxBackwards && g.maxBorrow == o.maxBorrow
 }
 
-// idPools are the sources of a node, one for each pool. Two would mint the same ids:
-// the log gives a node one number of a pool, however often it asks.
+// idPools holds the IDSources of a node, one per pool. Two sources for one pool would generate the
+// same IDs, because the log returns the same worker number to every request of a node.
 type idPools struct {
 	mu    sync.Mutex
 	pools map[string]*idPool
-	// unused has, by pool, the number that was leased last, as it was leased, until a
-	// generator uses it. It outlives a failed NewIDSource.
+	// unused has, for each pool, the last leased number with its original mark, until a generator
+	// uses that number. The entry outlives a failed NewIDSource.
 	unused map[string]metastore.Worker
 }
 
-// firstMark returns the mark that w had when it was leased, if nothing was minted under
-// that lease yet. The present mark may be from an attempt of this node that timed out.
+// firstMark returns the mark that w had when it was leased, if no ID has been generated under that
+// lease. The current mark may be higher only because of an attempt of this node that timed out.
 func (t *idPools) firstMark(w metastore.Worker) int64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -486,7 +496,7 @@ func (t *idPools) firstMark(w metastore.Worker) int64 {
 	return w.Mark
 }
 
-// use ends what firstMark remembers: ids may be minted up to the present mark.
+// use forgets the original mark, because IDs may now be generated up to the current mark.
 func (t *idPools) use(pool string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -512,7 +522,7 @@ type idPool struct {
 	err    error
 }
 
-// get returns the pool of that name. The first to ask has to make it.
+// get returns the named pool. If first is true, the caller must call make.
 func (t *idPools) get(name string, like *Snowflakes) (p *idPool, first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -527,8 +537,8 @@ func (t *idPools) get(name string, like *Snowflakes) (p *idPool, first bool) {
 	return p, true
 }
 
-// make begins the source. If that fails, also with a panic of the user's clock, the
-// next one who asks tries again.
+// make initializes the pool's source with begin. If begin fails or panics (in the user's Clock),
+// make removes the pool, so that the next caller tries again.
 func (t *idPools) make(p *idPool, name string, begin func() error) (*IDSource, error) {
 	defer func() {
 		if p.err != nil {
@@ -544,7 +554,8 @@ func (t *idPools) make(p *idPool, name string, begin func() error) (*IDSource, e
 	return &p.source, nil
 }
 
-// beginIDs makes source mint, or leaves that to Start.
+// beginIDs gives source a generator. In a cluster that has not started, Start leases the number
+// later.
 func (n *Node) beginIDs(ctx context.Context, pool string, cfg SnowflakeConfig, source *IDSource) error {
 	if n.cluster == nil {
 		source.process = n.process()
@@ -568,7 +579,8 @@ func (n *Node) beginIDs(ctx context.Context, pool string, cfg SnowflakeConfig, s
 	return nil
 }
 
-// leaseAtStart leaves l to Start, if that is yet to come.
+// leaseAtStart defers the lease to Start, and reports true, if the node has not started. Until then
+// the source has a generator whose lease has expired.
 func (n *Node) leaseAtStart(l *idLease) (early bool, err error) {
 	if n.state.Load() != nodeNew {
 		return false, nil
@@ -591,19 +603,19 @@ func (n *Node) leaseAtStart(l *idLease) (early bool, err error) {
 	return true, nil
 }
 
-// idLease keeps the worker number of an IDSource.
+// idLease leases and renews the worker number of an IDSource.
 type idLease struct {
 	cl     *cluster
 	pool   string
 	cfg    SnowflakeConfig
 	source *IDSource
 
-	busy    chan struct{} // capacity 1: the lock of the rest, which is kept over requests
+	busy    chan struct{} // capacity 1; locks the fields below, and is held during requests
 	session *metastore.Session
 	worker  metastore.Worker
 }
 
-// begin leases a number and keeps one.
+// begin leases a worker number and starts the goroutine that renews it.
 func (l *idLease) begin(ctx context.Context) error {
 	s := l.cl.session.Load()
 	if s == nil {
@@ -616,7 +628,7 @@ func (l *idLease) begin(ctx context.Context) error {
 	return nil
 }
 
-// acquire leases a number under s and mints above its mark.
+// acquire leases a worker number under s, and installs a generator that starts after its mark.
 func (l *idLease) acquire(ctx context.Context, s *metastore.Session) error {
 	probe, err := NewSnowflakes(l.cfg)
 	if err != nil {
@@ -646,7 +658,7 @@ func (l *idLease) acquire(ctx context.Context, s *metastore.Session) error {
 	return nil
 }
 
-// nextMark is the mark to set now, never below the present one.
+// nextMark returns the mark to commit now: idWindow after the later of the clock and mark.
 func (l *idLease) nextMark(mark time.Time) time.Time {
 	now := time.Now()
 	if l.cfg.Clock != nil {
@@ -658,11 +670,11 @@ func (l *idLease) nextMark(mark time.Time) time.Time {
 	return now.Add(idWindow)
 }
 
-// idRetry is the pause after a renewal that failed: the window may be over by then.
+// idRetry is the pause after a failed renewal. It is short because the window may be about to end.
 const idRetry = 100 * time.Millisecond
 
-// run raises the mark before it is reached. A new session has leased a number already,
-// see openSession, or does it here.
+// run raises the mark before the clock reaches it. After a change of session it leases a new
+// number, unless openSession has done that already.
 func (l *idLease) run() {
 	timer := time.NewTimer(idWindow / 4)
 	defer timer.Stop()
@@ -697,8 +709,8 @@ func (l *idLease) await(ctx context.Context, s *metastore.Session) error {
 	}
 }
 
-// renew raises the mark, or leases a number under s if the present one is under another
-// session.
+// renew raises the mark. If the current number was leased under another session, it leases one
+// under s instead.
 func (l *idLease) renew(ctx context.Context, s *metastore.Session) error {
 	select {
 	case l.busy <- struct{}{}:
@@ -723,10 +735,11 @@ func (l *idLease) renew(ctx context.Context, s *metastore.Session) error {
 func (l *idLease) extend(ctx context.Context) error {
 	until := l.nextMark(time.Time{})
 	if wallclock.Wrong(time.UnixMilli(l.worker.Mark), until) {
-		// Its ids are of a time that the clock will reach in an hour, or in a month. Other
-		// numbers have none of that time.
+		// The mark is far in the future, because the clock was wrong. IDs with this number would
+		// have timestamps that are hours or months ahead. Release it and lease another number,
+		// whose mark is not affected.
 		session := l.session
-		l.session = nil // whatever becomes of it, acquire comes next
+		l.session = nil // whatever the outcome, the next step is acquire
 		if _, err := session.MarkWorker(ctx, l.worker, l.worker.Mark, true); err != nil {
 			return metaError(err)
 		}

@@ -69,8 +69,8 @@ func Broadcast[A, R any](from Caller, kindName string, m *Method[A, R], args A) 
 	return first
 }
 
-// startShards activates the shards of a stub, so that they are there before
-// the first message and a failing OnActivate fails Start.
+// startShards activates the shards of a stub on a standalone node. They then run before the first
+// message, and a failing OnActivate makes Start fail.
 func (k *kind) startShards(ctx context.Context) error {
 	errs := make(chan error, k.shards)
 	for i := range k.shards {
@@ -130,11 +130,10 @@ func (k *kind) restartShard(shard int64, pause time.Duration) {
 	})
 }
 
-// startPool makes the members of a pool. They are activated by their first
-// message.
+// startPool creates the cells of a pool's members. The first message activates a member.
 func (k *kind) startPool() {
 	for i := range k.size {
-		id := int64(i) // it may be there already: kinds that started earlier can call it
+		id := int64(i) // the cell may exist: a kind that started earlier can call the pool
 		k.registry.getOrAdd(id, "", func() *cell { return k.newCell(id, "") })
 	}
 }
@@ -195,8 +194,8 @@ func (cl *cluster) hasRole(k *kind) bool {
 	return k.mayHost(roles)
 }
 
-// enable tells the cluster. A session that opens meanwhile may tell it too; if
-// this fails, the next load report takes it back.
+// enable announces to the cluster that this node hosts k. A session that opens concurrently may
+// announce k too. If enable fails, the next load report withdraws that announcement.
 func (cl *cluster) enable(ctx context.Context, k *kind) error {
 	return cl.updateInfo(ctx, k)
 }

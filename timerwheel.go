@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: MIT
 
+// Timers of actors: After, Every and Cron.
+//
+// Each node has one timing wheel (internal/wheel), whose driver goroutine collects the timers that
+// expire in a tick into a batch. A worker runs the batch, taking the turn of each actor in sequence
+// (see batch in sched.go). A timer therefore needs no goroutine and no runtime timer.
+//
+// A handler that blocks would delay the rest of its batch, so checkBatches adds a worker to a batch
+// that makes no progress. A timer can outlive its instance: its firings are then ignored, and
+// sweepOrphans frees it. The wheel uses monotonic time, so a CronTimer rechecks the wall clock.
+
 package troupe
 
 import (
@@ -23,11 +33,11 @@ type Timer struct {
 	timers *nodeTimers
 	place  *wheel.Timer[timerTarget]
 	gen    uint32
-	owner  *Actor // that counts it in later, or nil
+	owner  *Actor // the actor whose pendingTimers counts this timer, or nil
 }
 
-// timerTarget is what a timer leads to: fn on the turn of the instance that
-// base is embedded in, or, without base, fn on the driver's goroutine.
+// timerTarget is the callback of a timer. fn runs on the turn of the instance that embeds base or,
+// if base is nil, on the driver's goroutine.
 type timerTarget struct {
 	base *Actor
 	fn   func(ctx context.Context)
@@ -90,7 +100,7 @@ func Housekeep(of ActorHolder, d time.Duration, fn func(ctx context.Context)) Ti
 	}
 	t := Timer{timers: c.kind.node.timers}
 	t.place, t.gen = driverOf(t.timers).Add(uint64(c.id), timerTarget{fn: func(context.Context) {
-		_ = a.Do(turn) // or the actor is gone
+		_ = a.Do(turn) // fails only if the actor is gone
 	}}, d, 0, wheel.Skip)
 	return t
 }
@@ -116,7 +126,7 @@ func (a *Actor) Every(period time.Duration, fn func(ctx context.Context), option
 	return t, nil
 }
 
-// addTimer returns no timer when the actor has no node.
+// addTimer adds a timer to the wheel. It returns the zero Timer if the actor has no node.
 func (a *Actor) addTimer(fn func(ctx context.Context), first, period time.Duration, c Coalesce) Timer {
 	if a.cell == nil {
 		return Timer{}
@@ -143,26 +153,25 @@ func (t Timer) Stop() bool {
 	return true
 }
 
-// nodeTimers drives the timers of a node and brings expired ones to the turns
-// of their actors, in batches.
+// nodeTimers runs the timing wheel of a node, and passes expired timers to workers in batches.
 type nodeTimers struct {
 	node   *Node
 	driver any // see driverOf
 
-	filling *batch // the driver's goroutine alone uses it
+	filling *batch // used only by the driver's goroutine
 
 	mu    sync.Mutex
-	open  []*batch // not worked off at the last look
-	spare []*batch // empty ones, at most maxSpareBatches
+	open  []*batch // batches that were unfinished at the last checkBatches
+	spare []*batch // empty batches, at most maxSpareBatches
 	watch wheel.Timer[timerTarget]
-	armed bool // watch
+	armed bool // watch is armed
 	sweep wheel.Timer[timerTarget]
 	dirty bool // sweep is armed
 }
 
 const (
-	// stallTicks is after how many ticks another worker takes over the rest of
-	// a batch whose worker is held up by a handler.
+	// stallTicks is the period of checkBatches, in ticks. A batch that makes no progress for that
+	// long gets another worker.
 	stallTicks = 2
 	// maxSpareBatches bounds the empty batches that are kept, 64 KiB each.
 	maxSpareBatches = 4
@@ -186,8 +195,8 @@ func driverOf(nt *nodeTimers) *wheel.Driver[timerTarget] {
 
 func (nt *nodeTimers) start() { driverOf(nt).Start() }
 
-// stop lets no firing begin any more, not even of timers that have expired and wait for
-// a worker.
+// stop prevents all further firings, including those of expired timers that still wait for a
+// worker.
 func (nt *nodeTimers) stop() {
 	driverOf(nt).Stop()
 	nt.mu.Lock()
@@ -207,9 +216,9 @@ func (n *Node) afterFunc(delay time.Duration, key uint64, fn func()) {
 	driverOf(n.timers).Add(key, timerTarget{fn: func(context.Context) { fn() }}, delay, 0, wheel.Skip)
 }
 
-// deliver gives expired timers to a worker, those of a tick at once: one is woken,
-// and on the driver's processor as a rule, which has the timers in its cache. It runs
-// on the driver's goroutine.
+// deliver collects expired timers into a batch, and runs the node's own timers directly. It runs on
+// the driver's goroutine. One batch per tick wakes only one worker, usually on the driver's CPU,
+// whose cache already holds the timers.
 func (nt *nodeTimers) deliver(fired []timerFiring) {
 	for _, f := range fired {
 		if f.Value.base != nil {
@@ -226,7 +235,7 @@ func (nt *nodeTimers) deliver(fired []timerFiring) {
 	}
 }
 
-// flush gives away the batch that is being filled.
+// flush passes the batch that is being filled to a worker.
 func (nt *nodeTimers) flush() {
 	b := nt.filling
 	if len(b.items) == 0 {
@@ -256,7 +265,7 @@ func (nt *nodeTimers) watchLocked() {
 	}
 }
 
-// checkBatches gives stalled batches to one more worker.
+// checkBatches recycles finished batches, and adds a worker to each stalled one.
 func (nt *nodeTimers) checkBatches() {
 	nt.mu.Lock()
 	defer nt.mu.Unlock()
@@ -280,7 +289,7 @@ func (nt *nodeTimers) checkBatches() {
 	}
 }
 
-// orphans notes that an instance with timers has ended.
+// orphans schedules sweepOrphans. It is called when an instance with timers has ended.
 func (nt *nodeTimers) orphans() {
 	nt.mu.Lock()
 	defer nt.mu.Unlock()
@@ -290,8 +299,8 @@ func (nt *nodeTimers) orphans() {
 	}
 }
 
-// sweepOrphans takes the timers of ended instances out of the wheel. They would
-// not fire any more, but a long one would hold its memory.
+// sweepOrphans removes the timers of ended instances from the wheel. They would not fire, but a
+// timer with a long delay would keep its instance in memory.
 func (nt *nodeTimers) sweepOrphans() {
 	nt.mu.Lock()
 	nt.dirty = false
@@ -299,8 +308,8 @@ func (nt *nodeTimers) sweepOrphans() {
 	driverOf(nt).Sweep(func(v timerTarget) bool { return v.base != nil && v.base.ended.Load() })
 }
 
-// runTimer runs the firings that wait, on the actor's turn: later, if the lease does
-// not allow it now. More that fall due meanwhile are the policy's business.
+// runTimer runs the pending firings of a timer on the actor's turn. If the node lease is in doubt,
+// it defers them. The timer's Coalesce policy applies to firings that fall due meanwhile.
 func (c *cell) runTimer(f timerFiring) {
 	if c.state == stateActive && (!c.kind.clustered || c.ext.Load().session.Live()) {
 		c.runDue(f)
@@ -311,7 +320,7 @@ func (c *cell) runTimer(f timerFiring) {
 	}
 }
 
-// runDue runs the firings that wait, if the instance that they are for is active.
+// runDue runs the pending firings of a timer, or cancels the timer if its instance is not active.
 func (c *cell) runDue(f timerFiring) {
 	n := f.Timer.Begin(f.Gen)
 	if n == 0 {
@@ -334,7 +343,7 @@ func (c *cell) runDue(f timerFiring) {
 		}
 	}
 	if f.Last() {
-		if driver.CancelLife(f.Timer, f.Gen) { // else Timer.Stop did
+		if driver.CancelLife(f.Timer, f.Gen) { // otherwise Timer.Stop has decremented the count
 			f.Value.base.pendingTimers.Add(-1)
 		}
 	} else if driver.End(f, ran) {
@@ -342,7 +351,7 @@ func (c *cell) runDue(f timerFiring) {
 	}
 }
 
-// runTimerFunc reports false after a panic.
+// runTimerFunc calls fn as one turn. It reports false after a panic.
 func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
 	t := c.turn
 	t.meta, t.doing = nil, doing{kind: cause.Timer, timer: fn}
@@ -373,24 +382,23 @@ func (c *cell) runTimerFunc(fn func(ctx context.Context)) (ok bool) {
 
 // CronTimer is a timer that follows a cron specification.
 type CronTimer struct {
-	timer    wheel.Timer[timerTarget] // on the actor's turn
-	far      wheel.Timer[timerTarget] // on the driver's goroutine: wakes no actor
+	timer    wheel.Timer[timerTarget] // fires on the actor's turn
+	far      wheel.Timer[timerTarget] // fires on the driver's goroutine, without waking the actor
 	schedule CronSchedule
 	fn       func(ctx context.Context)
 	stopped  atomic.Bool
 
-	// The wheel knows nothing of the wall clock. These belong to whoever one of the two
-	// timers has called, or to who sets the first of them.
-	due    time.Time // zero: never
-	seen   time.Time // what the clock said at the last look
-	seenAt int64     // the node time of that
+	// The wheel uses monotonic time, so these fields track the wall clock. At most one of the two
+	// timers is armed, and only its callback accesses them. Before that, Cron does.
+	due    time.Time // the next firing; zero means never
+	seen   time.Time // the wall clock at the last check
+	seenAt int64     // the node time of that check
 }
 
 const (
-	// cronCheck is how often a CronTimer that waits looks at the wall clock, which may have
-	// been set.
+	// cronCheck is how often a waiting CronTimer reads the wall clock, to detect an adjustment.
 	cronCheck = 20 * time.Second
-	// cronNear is how long before its time the timer that runs on the turn is set.
+	// cronNear is how long before the due time a CronTimer switches from far to timer.
 	cronNear = 2 * cronCheck
 )
 
@@ -437,13 +445,13 @@ func (t *CronTimer) arm() {
 	now := t.node().wall()
 	from := now
 	if t.due.After(now) && !wallclock.Wrong(t.due, now) {
-		from = t.due // which the clock has been set back from
+		from = t.due // the clock was set back; do not fire the same time twice
 	}
 	t.due, _ = t.schedule.Next(from)
 	t.wait(now)
 }
 
-// wait sets the timer that is next to look at the clock.
+// wait arms far if the due time is more than cronNear away, and otherwise timer.
 func (t *CronTimer) wait(now time.Time) {
 	t.seen, t.seenAt = now, t.node().now()
 	switch left := t.due.Sub(now); {
@@ -461,7 +469,7 @@ func (t *CronTimer) after(timer *wheel.Timer[timerTarget], d time.Duration) {
 	}
 }
 
-// checkFar runs on the driver's goroutine while the time is far away.
+// checkFar is the callback of far. It runs on the driver's goroutine.
 func (t *CronTimer) checkFar(context.Context) {
 	if t.timer.Value.base.ended.Load() {
 		return
@@ -469,10 +477,11 @@ func (t *CronTimer) checkFar(context.Context) {
 	t.recheck(t.node().wall())
 }
 
-// recheck goes on waiting, for another time if the clock was wrong when that was found.
+// recheck arms the next timer. If the clock was wrong at the last check, it first computes the due
+// time again.
 func (t *CronTimer) recheck(now time.Time) {
 	if wallclock.Wrong(t.seen, now) {
-		last := now.Add(-time.Duration(t.node().now() - t.seenAt)) // by the clock that is right
+		last := now.Add(-time.Duration(t.node().now() - t.seenAt)) // the last check, by the corrected clock
 		t.due, _ = t.schedule.Next(last)
 	}
 	t.wait(now)
@@ -529,7 +538,7 @@ const (
 	CoalesceCatchUp
 )
 
-// The wheel counts its policies alike, or this does not compile.
+// This does not compile unless Coalesce and wheel.Policy have the same values.
 var _ = [1]struct{}{}[CoalesceCatchUp-Coalesce(wheel.CatchUp)]
 
 // CronSchedule is a calendar schedule, created by ParseCron. It is a comparable value that does
@@ -541,9 +550,9 @@ var _ = [1]struct{}{}[CoalesceCatchUp-Coalesce(wheel.CatchUp)]
 //   - CR1: A time that does not exist, because clocks went forward, fires at the first instant
 //     after the gap. Several such times fire once.
 //   - CR2: A time that exists twice, because clocks went back, fires only the first time.
-//   - CR3: A schedule whose hour field matches all 24 hours follows elapsed time instead: "*/5
-//   - * * *" fires every five minutes through a repeated hour, and has no extra firing after
-//     a gap.
+//   - CR3: A schedule whose hour field matches all 24 hours follows elapsed time instead. For
+//     example, a schedule for every five minutes keeps firing through a repeated hour, and has no
+//     extra firing after a gap.
 //
 // An @every schedule is a plain interval, independent of time zones.
 type CronSchedule struct{ schedule cron.Schedule }
@@ -561,8 +570,8 @@ var ErrBadCron = errors.New("troupe: bad cron specification")
 // CronError reports what is wrong with a cron specification, and where. It wraps ErrBadCron.
 type CronError struct {
 	Spec   string // as given to ParseCron, cut to 1,024 bytes
-	Field  string // "minute", "time zone", ...; empty when it concerns the whole
-	Column int    // where in Spec, in bytes from 1
+	Field  string // "minute", "time zone", ...; empty if the error is not in one field
+	Column int    // byte position in Spec, starting at 1
 	Reason string
 }
 
@@ -588,9 +597,9 @@ func (e *CronError) Unwrap() error { return ErrBadCron }
 // or one of these followed by /step; n/step means from n to the end. Months
 // and days of the week have English names of three letters in any case; Sunday
 // is 0 or 7, also at the end of a range, as in FRI-SUN; ? means * in the two day fields.
-// When neither day field begins with * or ?, a day that matches either is enough, as cron
-// has it: "0 0 13 * FRI" is every 13th and every Friday, "0 0 */2 * MON" are the Mondays with an
-// odd date.
+// If neither day field begins with * or ?, a day has to match only one of them, as in cron: "0 0 13
+// * FRI" fires on every 13th and every Friday, but "0 0 */2 * MON" only on Mondays with an odd
+// date.
 //
 // Every error is a *CronError that wraps ErrBadCron. A zone given by name is
 // looked up in the system's database, which can mean reading a file.

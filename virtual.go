@@ -1,5 +1,16 @@
 // SPDX-License-Identifier: MIT
 
+// The lifecycle of an instance: activation, stop and passivation.
+//
+// A message to a fresh cell activates it. Stop and passivation are requests in the system lane,
+// which take effect when the mailbox is empty (finishStop). The lru of a virtual kind requests the
+// passivation of actors that are idle or exceed the kind's bounds.
+//
+// A message can race with a passivation. The cell leaves the registry only if it can atomically
+// close its empty mailbox (leave). If the message wins, the cell activates again. If the close
+// wins, the sender looks up a new cell. An actor whose OnDeactivate or save fails is not
+// passivated, so that its unsaved state is not lost.
+
 package troupe
 
 import (
@@ -24,7 +35,7 @@ func (c *cell) isInstance(a *Actor) bool {
 	return c.state == stateActive && c.actor != nil && c.actor.actorBase() == a
 }
 
-// fenced ends an activation that was overtaken, if it has not ended otherwise.
+// fenced ends an activation that a newer one has superseded, unless it has ended already.
 func (c *cell) fenced() {
 	if c.actor == nil {
 		return
@@ -69,8 +80,8 @@ func Spawn[T any, P ActorPtr[T]](from Caller, kindName string, init func(P)) (Re
 	return c.ref(), nil
 }
 
-// spawn makes the instance on the caller's goroutine: nobody else can know the
-// actor yet.
+// spawn creates and activates the instance on the caller's goroutine. That is safe because no other
+// goroutine has the actor's Ref yet.
 func (k *kind) spawn(parent *cell, init initFunc) (*cell, error) {
 	n := k.node
 	if err := n.admit(parent != nil); err != nil {
@@ -132,8 +143,8 @@ func (e *activationError) Error() string { return fmt.Sprintf("%v: %v", ErrActiv
 
 func (e *activationError) Unwrap() []error { return []error{ErrActivation, e.cause} }
 
-// activate makes the instance. It reports false when that failed or has to
-// wait; the message in t.env is then answered or kept.
+// activate creates the instance and runs OnActivate. It reports false if the cell is not active
+// afterwards. The message in t.env has then been refused, or handled without an instance.
 func (c *cell) activate(t *runner) bool {
 	k := c.kind
 	if k.node.stopping.Load() && k.class != classLocal {
@@ -144,7 +155,7 @@ func (c *cell) activate(t *runner) bool {
 		return false
 	}
 	c.create()
-	// OnActivate works for the message that waits: its calls have that chain.
+	// OnActivate runs on behalf of the activating message, so its calls inherit that call chain.
 	t.meta = t.env.meta
 	err := c.runActivate()
 	t.meta = nil
@@ -170,7 +181,7 @@ func (c *cell) activate(t *runner) bool {
 	return true
 }
 
-// create makes the instance and ties it to the cell.
+// create allocates the instance and binds it to the cell.
 func (c *cell) create() {
 	c.actor = c.kind.create()
 	c.actor.actorBase().cell = c
@@ -225,8 +236,8 @@ func (c *cell) runActivate() (err error) {
 	return nil
 }
 
-// refuseFresh answers the message in t.env, if there is one, and everything
-// queued behind it, and ends the cell. Messages that come later get a new one.
+// refuseFresh refuses the message in t.env, if any, and all queued messages, and ends the cell.
+// Later messages get a new cell.
 func (c *cell) refuseFresh(t *runner, reason Counter, err error) {
 	if t.env.m != nil {
 		c.discard(&t.env, reason, err)
@@ -238,8 +249,8 @@ func (c *cell) refuseFresh(t *runner, reason Counter, err error) {
 // stopRequest is a stop that waits for the mailbox to be empty.
 type stopRequest struct {
 	cause   error
-	passive bool // passivation: keep the actor if more messages come
-	idle    bool // a passivation of one that had nothing to do for IdleAfter
+	passive bool // a passivation: the cell stays if more messages arrive
+	idle    bool // a passivation requested by the lru; it is canceled if a message is handled first
 	visited bool // a passivation of an actor that a job has activated; any other message cancels it
 	done    []func()
 }
@@ -248,10 +259,10 @@ type stopRequest struct {
 // goroutine may call it.
 func (c *cell) stop(cause error) { c.stopThen(cause, nil) }
 
-// stopThen calls done when the actor is gone.
+// stopThen is stop, and calls done when the cell is gone. done may be nil.
 func (c *cell) stopThen(cause error, done func()) {
 	ok := c.pushSystem(func(c *cell) {
-		if c.state == stateGone { // ended by an entry before this one
+		if c.state == stateGone { // an earlier system entry has ended the cell
 			if done != nil {
 				done()
 			}
@@ -277,7 +288,7 @@ func (c *cell) stopThen(cause error, done func()) {
 	}
 }
 
-// passivate asks the actor to leave if it has nothing to do.
+// passivate requests a passivation, which happens when the mailbox is empty.
 func (c *cell) passivate() {
 	c.pushSystem(func(c *cell) {
 		if x := c.extra(); x.stopping == nil || x.stopping.visited {
@@ -286,8 +297,8 @@ func (c *cell) passivate() {
 	})
 }
 
-// passivateIdle is passivate for an actor that nobody uses, see stopRequest.idle. One that
-// has promised itself something for later, with After, stays.
+// passivateIdle is passivate for the lru; see stopRequest.idle. An actor with a pending After timer
+// stays in memory.
 func (c *cell) passivateIdle() {
 	c.pushSystem(func(c *cell) {
 		if x := c.extra(); x.stopping == nil && (c.state != stateActive || c.actor.actorBase().pendingTimers.Load() == 0) {
@@ -296,8 +307,8 @@ func (c *cell) passivateIdle() {
 	})
 }
 
-// finishStop is called with an empty mailbox, and whether the run that has emptied it
-// has handled something. It reports whether it changed the state of the cell.
+// finishStop executes a pending stop request. It is called when the mailbox is empty; worked
+// reports whether this run has handled a message. It reports whether it changed the cell's state.
 func (c *cell) finishStop(worked bool) bool {
 	x := c.ext.Load()
 	if x == nil || x.stopping == nil {
@@ -310,7 +321,7 @@ func (c *cell) finishStop(worked bool) bool {
 	}
 	x.stopping = nil
 	if req.idle && worked {
-		return false // a message was faster
+		return false // the actor is no longer idle
 	}
 	if c.state != stateActive {
 		if c.state != stateFresh {
@@ -364,8 +375,8 @@ func (c *cell) leaveOrRetry() bool {
 	return left
 }
 
-// leave takes a fresh cell out of the registry if no message has come; a
-// message that has keeps the cell and activates it again, so nothing is lost.
+// leave removes a fresh cell from the registry, and reports whether it did. If a message has
+// arrived, the cell stays and that message activates it again, so nothing is lost.
 func (c *cell) leave() bool {
 	if c.sys.Load() != nil {
 		return false
@@ -381,10 +392,10 @@ func (c *cell) leave() bool {
 	return true
 }
 
-// forget ends what others still do with a cell that is gone.
+// forget removes a gone cell from the lru.
 func (c *cell) forget() {
 	if c.ext.Load() != nil && c.kind.tracked() {
-		c.kind.lru.remove(c) // it may have been left there by a restart
+		c.kind.lru.remove(c) // a restart may have left it there
 	}
 }
 
@@ -412,8 +423,8 @@ func (c *cell) terminate(cause error, graceful bool) {
 	c.notifyWatchers(cause)
 }
 
-// notDeactivated tells of an actor that ends though its last hook has failed. A node that
-// stops may have many of them, and returns their number from Stop.
+// notDeactivated logs an actor that ends although its deactivation has failed. A stopping node may
+// have many such actors, so it limits the log rate and reports their number from Stop.
 func (c *cell) notDeactivated(err error) {
 	n := c.kind.node
 	if n.stopping.Load() {
@@ -432,8 +443,8 @@ func stopError(n *Node) error {
 	return ErrActorStopped
 }
 
-// terminateCell takes the cell out of the registry, so that new messages get a
-// new one, and answers what it still holds.
+// terminateCell removes the cell from the registry, so that new messages get a new cell (A3), and
+// refuses its remaining messages.
 func (c *cell) terminateCell(reason Counter, err error) {
 	if c.kind.clustered {
 		c.leaveClaim()
@@ -454,8 +465,9 @@ func (c *cell) terminateCell(reason Counter, err error) {
 	}
 }
 
-// runDeactivate runs the hook and the attachments, and returns all errors. An actor that
-// may stay does so for any of them: after one of the hook, nothing else is asked.
+// runDeactivate runs OnDeactivate and then deactivates the attachments, and returns all errors.
+// mayStay means that any error keeps the actor in memory. In that case the attachments are skipped
+// after an error of OnDeactivate.
 func (c *cell) runDeactivate(mayStay bool) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -481,19 +493,19 @@ func (c *cell) runDeactivate(mayStay bool) (err error) {
 
 func defaultPoolSize() int { return runtime.GOMAXPROCS(0) }
 
-// lru keeps the active virtual actors of a kind in the order of their use, for
-// IdleAfter, MaxActive and MaxActiveBytes.
+// lru orders the active virtual actors of a kind by their last use, for IdleAfter, MaxActive and
+// MaxActiveBytes.
 //
-// For an idle limit alone, order is kept roughly: a run only sets a flag, and
-// the sweep moves flagged actors to the young end (the CLOCK algorithm). With
-// MaxActive or MaxActiveBytes each run moves its actor.
+// With IdleAfter alone, the order is approximate: a run only sets a flag, and the sweep moves
+// flagged actors to the tail (the CLOCK algorithm). With MaxActive or MaxActiveBytes, each run
+// moves its actor to the tail.
 type lru struct {
 	mu    sync.Mutex
 	head  *cell // least recently used
 	tail  *cell
 	count int
 	bytes int64
-	armed bool // the sweep
+	armed bool // a sweep is scheduled or running
 }
 
 // tracked reports whether the kind needs its lru.
@@ -503,8 +515,8 @@ func (k *kind) tracked() bool {
 
 func (k *kind) bounded() bool { return k.maxActive > 0 || k.maxBytes > 0 }
 
-// add puts an activated cell at the young end, and asks others to leave if the
-// kind is over a bound.
+// add appends an activated cell. If the kind then exceeds a bound, add requests the passivation of
+// other actors.
 func (l *lru) add(c *cell) {
 	k, x := c.kind, c.extra()
 	var leave []*cell
@@ -605,7 +617,7 @@ func (l *lru) resizeLocked(x *cellExt, size int64) {
 	x.bytesHeld = size
 }
 
-// stateBytes asks the actor for its size. If that panics, the last one counts.
+// stateBytes returns the actor's StateBytes, or the previous size if that method panics.
 func (c *cell) stateBytes(x *cellExt) (size int64) {
 	if !c.kind.measured {
 		return 0
@@ -622,8 +634,8 @@ func (c *cell) stateBytes(x *cellExt) (size int64) {
 	return size
 }
 
-// overLocked returns the least recently used cells, other than the one that
-// runs, whose leaving brings the kind back under its bounds.
+// overLocked returns the least recently used cells whose passivation brings the kind back within
+// its bounds. It never returns the running cell.
 func (l *lru) overLocked(k *kind, running *cell) []*cell {
 	if !k.bounded() {
 		return nil
@@ -645,13 +657,13 @@ func (l *lru) overLocked(k *kind, running *cell) []*cell {
 	return leave
 }
 
-// sweepPeriod is how often idle actors are looked for.
+// sweepPeriod returns the time between two sweeps for idle actors.
 func (k *kind) sweepPeriod() time.Duration {
 	return min(max(k.idleAfter/8, k.node.cfg.WheelTick), 10*time.Second)
 }
 
-// sweepLater makes the next sweep begin in a while. It has a goroutine of its own, since
-// the timers of all actors wait for whatever theirs does.
+// sweepLater schedules the next sweep. The sweep gets its own goroutine, because it would delay the
+// timers of all actors on the timer driver's goroutine.
 func (l *lru) sweepLater(k *kind) {
 	work := &k.node.offTurn
 	k.node.afterFunc(k.sweepPeriod(), 0, func() {
@@ -661,8 +673,8 @@ func (l *lru) sweepLater(k *kind) {
 	})
 }
 
-// sweep asks actors that were idle for long enough to leave. There is none while the kind
-// has no actors.
+// sweep passivates the actors that have been idle for IdleAfter. It schedules the next sweep only
+// while the kind has active actors.
 func (l *lru) sweep(k *kind) {
 	l.passivateAll(k.node.offTurn.ctx, l.idle(k))
 	l.mu.Lock()
@@ -672,13 +684,13 @@ func (l *lru) sweep(k *kind) {
 	}
 }
 
-// idle returns the actors that had nothing to do for IdleAfter. One that works has not
-// begun to be idle yet, however long it takes.
+// idle returns the actors that have been idle for IdleAfter. An actor that is running is not idle,
+// however long its turn takes.
 func (l *lru) idle(k *kind) (leave []*cell) {
 	now := time.Duration(k.node.now())
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	young := l.tail // those that are moved behind it have been looked at
+	young := l.tail // the scan ends here; cells that it moves to the tail are not visited twice
 	for c, last := l.head, false; c != nil && !last; {
 		x := c.ext.Load()
 		next := x.lruNext
@@ -696,9 +708,9 @@ func (l *lru) idle(k *kind) (leave []*cell) {
 	return leave
 }
 
-// Idle actors leave in groups: each has a worker while it does, and something to save
-// perhaps. The next group is asked when half of the last one is gone, or after
-// leaveTimeout, since some may stay.
+// Idle actors are passivated in groups, because each one occupies a worker and may have to save.
+// The next group starts when half of the previous group is gone, or after leaveTimeout, because
+// some actors may stay.
 const (
 	leaveGroup   = 512
 	leaveTimeout = 100 * time.Millisecond
@@ -718,15 +730,15 @@ func (l *lru) passivateAll(ctx context.Context, leave []*cell) {
 	}
 }
 
-// quiet reports whether the cell has neither mail nor a consumer. Any goroutine may call it.
+// quiet reports whether the cell has neither messages nor a consumer. Any goroutine may call it.
 func (c *cell) quiet() bool {
-	if c.kind.overflow == DropOldest { // not c.ext: a cache miss for each cell of a Lookout's walk
+	if c.kind.overflow == DropOldest { // testing c.ext would cost a cache miss per cell in a Lookout's scan
 		return asRing(c.ext.Load().ring).Idle()
 	}
 	return asQueue(&c.queue).Idle()
 }
 
-// countIn returns how many of some cells are still active, or again.
+// countIn returns how many cells of group are in the lru.
 func (l *lru) countIn(group []*cell) (n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -738,7 +750,7 @@ func (l *lru) countIn(group []*cell) (n int) {
 	return n
 }
 
-// lifeExt belongs to the turn.
+// lifeExt holds the lifecycle state of a cell. Only the consumer accesses it, except for inStep.
 type lifeExt struct {
 	// wakeup is nil unless the instance began as a provisional visit, or was erased.
 	wakeup *wakeup.Visit
@@ -756,14 +768,14 @@ type lifeExt struct {
 	inStep atomic.Bool
 }
 
-// useExt is owned by the kind's lru, under its lock.
+// useExt holds a cell's entry in the kind's lru. The lru's lock guards the first five fields.
 type useExt struct {
 	lruNext, lruPrev *cell
 	lruIn            bool
 	bytesHeld        int64
 	lastRun          time.Duration
 	ran              atomic.Bool
-	inspectors       atomic.Int32 // inspections and taps that are under way
-	inspected        bool         // turn; since the last touch
-	systemRuns       int32        // turn; entries of the system lane since then, other than inspections
+	inspectors       atomic.Int32 // inspections and taps in progress
+	inspected        bool         // turn; an inspection has run since the last touchAfterRun
+	systemRuns       int32        // turn; other system entries that have run since then
 }
