@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: MIT
 
+// A node's membership in a cluster: joining, the node lease, and leaving.
+//
+// Start opens the transport and the metadata store, and then a session, which is the lease under
+// which the node owns actors. The lease is in one of three states (core.Gate). While it is live,
+// actors run. While it is in doubt (hold), their messages wait. Once it has ended (fenced), other
+// nodes may own the actors.
+//
+// Shortly before the lease expires, the node saves its documents (finalSave). When the lease is
+// lost, the node drops every activation and opens a new session (runSession).
+
 package troupe
 
 import (
@@ -22,11 +32,7 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// cluster is a node's part in a cluster: its connections, its copy of the
-// metadata, and its session, the lease under which it hosts actors.
-//
-// Shortly before the session expires, the node saves its documents; see finalSave. When the
-// session is lost, the node drops every activation and opens a new session; see runSession.
+// cluster is a node's cluster state: its connections, its copy of the metadata, and its session.
 type cluster struct {
 	node *Node
 	cfg  ClusterConfig
@@ -34,13 +40,13 @@ type cluster struct {
 
 	ep         *transport.Endpoint
 	meta       *metastore.Node
-	openedMeta atomic.Pointer[metastore.Node] // meta, for who may ask before there is a session
+	openedMeta atomic.Pointer[metastore.Node] // equals meta once that is open; for readers that may run during Start
 	rpc        *metarpc.RPC
 	session    atomic.Pointer[metastore.Session]
 	byHash     map[uint32]*kind
 
 	view     atomic.Pointer[view] // the members, as of the last change
-	changed  chan struct{}        // capacity 1: the view is to be made anew
+	changed  chan struct{}        // capacity 1; requests a refreshView
 	watchers watchList
 
 	claims    claimQueue
@@ -51,25 +57,25 @@ type cluster struct {
 	unused    unusedClaims
 	reserved  reservations
 	backlog   startBacklog
-	lastRoute atomic.Uint64 // newest number of a way, see order.go
+	lastRoute atomic.Uint64 // the latest route number; see D9
 
-	endedBy sessionIndexes // of ended sessions: an index at which they had ended
-	synced  sessionIndexes // of members: an index that they have applied
+	endedBy sessionIndexes // for each ended session, a log index at which it had ended
+	synced  sessionIndexes // for each member, a log index that it has applied
 
 	mu    sync.Mutex
 	links map[uint64]*peerLink        // by session
-	up    map[transport.Link]struct{} // with a connection for messages
+	up    map[transport.Link]struct{} // links whose message connection is up
 	// closing are connections that closeDeadLinks is about to close.
 	closing      map[transport.Link]struct{}
-	leaseWaiters []*cell // waiting for the lease's gate
+	leaseWaiters []*cell // cells that wait while the lease is in doubt
 	ids          []*idLease
-	ended        bool // no new goroutines
+	ended        bool // spawn starts no more goroutines
 
 	buffers sync.Pool // of *frameBuffer
 	streaks sync.Pool // of *streak
 
 	refresh     sync.Mutex    // one refreshView at a time
-	updating    chan struct{} // capacity 1: one Update of the session at a time
+	updating    chan struct{} // capacity 1; serializes updateInfo
 	incarnation uint64        // of the process, on the transport
 
 	ctx          context.Context
@@ -77,13 +83,13 @@ type cluster struct {
 	wg           sync.WaitGroup
 	lost         lostPeers
 	noRouteTo    atomic.Value // string, for Health
-	noQuorum     atomic.Bool  // it stops without a majority: its session expires
+	noQuorum     atomic.Bool  // the node stops without a quorum, and lets its lease expire
 	unsaved      shutdown.Losses
 	finalSave    finalSave
 	draining     atomic.Bool
-	frozen       atomic.Bool // actors handle nothing because they cannot be saved
+	frozen       atomic.Bool // actors handle no messages, because they cannot be saved
 	leaving      atomic.Bool
-	updateFailed atomic.Bool // an Update failed, and may be heard late
+	updateFailed atomic.Bool // updateInfo failed, but the update may still commit
 }
 
 func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
@@ -113,7 +119,8 @@ func newCluster(n *Node, cfg ClusterConfig) (*cluster, error) {
 	return cl, nil
 }
 
-// addKinds comes before anybody can send: whether a kind is clustered must not change.
+// addKinds must run before the node accepts messages, because kind.clustered must not change
+// afterwards.
 func (cl *cluster) addKinds() error {
 	for _, k := range cl.node.sortedKinds() {
 		if err := cl.addKind(k); err != nil {
@@ -140,8 +147,7 @@ func (cl *cluster) addKind(k *kind) error {
 	return nil
 }
 
-// warnUnencodable tells of handlers that work or not depending on where their actor
-// happens to live.
+// warnUnencodable logs the handlers that work only if caller and actor are on the same node.
 func (k *kind) warnUnencodable() {
 	for _, m := range k.methods {
 		if err := m.unencodable(); err != nil {
@@ -158,7 +164,7 @@ func (cl *cluster) start(ctx context.Context) error {
 		ctx, cancel = context.WithTimeout(ctx, cl.cfg.StartTimeout)
 		defer cancel()
 	}
-	ids := cl.idLeases() // those that come later find a session, and need nobody
+	ids := cl.idLeases() // sources that are created later lease their own numbers
 	if err := cl.open(ctx); err != nil {
 		return err
 	}
@@ -194,7 +200,7 @@ func (cl *cluster) start(ctx context.Context) error {
 
 // enter finds the cluster and opens a session.
 func (cl *cluster) enter(ctx context.Context) error {
-	// In this order: a voter hears nothing before the others count it as one.
+	// Join first: a voter receives no log entries until the other voters have added it.
 	if err := cl.join(ctx); err != nil {
 		return err
 	}
@@ -220,8 +226,8 @@ func (cl *cluster) latencyError() error {
 	return nil
 }
 
-// startError says why there is no cluster: this node halted or is refused
-// because of its version, or there is nobody.
+// startError explains why the node could not join: a version mismatch, an expired certificate, or
+// no quorum.
 func (cl *cluster) startError(err error) error {
 	refused := cl.rpc.Refused()
 	switch {
@@ -276,7 +282,7 @@ func (cl *cluster) open(ctx context.Context) error {
 		return err
 	}
 	if err := cl.openMeta(ctx); err != nil {
-		return err // what is open is closed by close
+		return err // close releases what is already open
 	}
 	if err := cl.ep.Start(cl); err != nil {
 		return err
@@ -285,11 +291,11 @@ func (cl *cluster) open(ctx context.Context) error {
 	return nil
 }
 
-// newIncarnation identifies this start of the node on the transport. A later one
-// is greater, so that connections to the one before give way to it at once; if
-// the clock was set back meanwhile, others wait until those have ended, for
-// transport.Config.IdleTimeout. The random part keeps two starts at one reading
-// of the clock apart. Authority comes from sessions, never from this.
+// newIncarnation returns the identifier of this start of the node on the transport. A later start
+// has a greater value, so its connections immediately replace those of the previous start. If the
+// clock was set back in between, peers wait until the old connections end, for up to
+// transport.Config.IdleTimeout. The random bits distinguish two starts with the same clock reading.
+// Ownership depends only on sessions, never on this value.
 func newIncarnation() uint64 {
 	const random = 20 // bits: about a millisecond
 	return uint64(time.Now().UnixNano())>>random<<random | rand.Uint64N(1<<random)
@@ -372,7 +378,7 @@ func (cl *cluster) seeds(ctx context.Context) []string {
 	return seeds
 }
 
-// findSeeds asks for addresses again: no known node answers.
+// findSeeds runs discovery again. It is called when no known node responds.
 func (cl *cluster) findSeeds(ctx context.Context) []string {
 	if cl.cfg.Discover == nil {
 		return nil
@@ -380,7 +386,7 @@ func (cl *cluster) findSeeds(ctx context.Context) []string {
 	return cl.seeds(ctx)
 }
 
-// join gets a new voter its vote, and tells the others when a voter has moved.
+// join adds this node as a voter if it is new, or updates its address if that has changed.
 func (cl *cluster) join(ctx context.Context) error {
 	if !cl.cfg.Voter || !cl.meta.MustJoin() && !cl.moved(ctx) {
 		return nil
@@ -394,20 +400,20 @@ func (cl *cluster) join(ctx context.Context) error {
 	return nil
 }
 
-// moved reports whether the address at which the other voters look for this one leads to
-// it no more. It may be a name that does, while this node advertises an address.
+// moved reports whether the address that the other voters have for this voter no longer reaches it.
+// A different address is not proof: it may be a DNS name for the advertised address.
 func (cl *cluster) moved(ctx context.Context) bool {
 	known := cl.meta.KnownAt()
 	if known == "" || known == cl.ep.Self().Addr {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, 4*metastore.MaxRoundTrip) // ErrWrongPeer comes after three
+	ctx, cancel := context.WithTimeout(ctx, 4*metastore.MaxRoundTrip) // ErrWrongPeer takes three round trips
 	defer cancel()
 	conn, err := cl.rpc.Dial(ctx, known)
 	if err == nil {
 		_ = conn.Close()
 	}
-	return !errors.Is(err, transport.ErrWrongPeer) // which only a node itself answers to this
+	return !errors.Is(err, transport.ErrWrongPeer) // this error means that the node has dialed itself
 }
 
 func (cl *cluster) info() core.Info {
@@ -420,10 +426,10 @@ func (cl *cluster) info() core.Info {
 	return info
 }
 
-// updateInfo tells the cluster what this node hosts, and its load. also, if it is not nil, is a
-// kind that is hosted from then on, unless that fails.
+// updateInfo commits the kinds that this node hosts, and its load. If also is not nil, the node
+// hosts that kind from now on, unless the update fails.
 func (cl *cluster) updateInfo(ctx context.Context, also *kind) error {
-	cl.updating <- struct{}{} // it waits for the network, so this is no mutex
+	cl.updating <- struct{}{} // not a mutex, because it is held during network requests
 	defer func() { <-cl.updating }()
 	if also != nil && also.hosted.Swap(true) {
 		return nil
@@ -495,9 +501,9 @@ func (cl *cluster) idLeases() []*idLease {
 	return slices.Clone(cl.ids)
 }
 
-// runSession opens a new session whenever the present one is lost, unless the
-// node is leaving. The old session's activations notice at their next message or
-// timer, or are told.
+// runSession checks the lease periodically. If the lease is lost, it drops the activations and
+// opens a new session, unless the node is leaving. An activation also detects the loss itself, at
+// its next message or timer.
 func (cl *cluster) runSession() {
 	ticker := time.NewTicker(leaseCheckPeriod)
 	defer ticker.Stop()
@@ -520,15 +526,15 @@ func (cl *cluster) runSession() {
 		cl.fenceAll(s)
 		s = cl.reopenSession(s)
 		if lost = s.Done(); s.Gate() == core.GateFenced && cl.draining.Load() {
-			lost = nil // it stays the last one
+			lost = nil // a draining node opens no further session
 		}
 		cl.wakeLeaseWaiters(s)
 		ticker.Reset(leaseCheckPeriod) // drops the tick that came due meanwhile
 	}
 }
 
-// reopenSession tries until there is a session in place of old, which it returns
-// when the node leaves instead.
+// reopenSession retries until it has a new session, and returns it. It returns old if the node
+// drains or stops first.
 func (cl *cluster) reopenSession(old *metastore.Session) *metastore.Session {
 	for cl.ctx.Err() == nil && !cl.draining.Load() {
 		if err := cl.openSession(cl.ctx); err == nil {
@@ -542,7 +548,7 @@ func (cl *cluster) reopenSession(old *metastore.Session) *metastore.Session {
 	return old
 }
 
-// spawn runs f on a goroutine that close waits for; after that it does nothing.
+// spawn runs f on a goroutine that close waits for. After close, it does nothing.
 func (cl *cluster) spawn(f func()) {
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
@@ -551,7 +557,7 @@ func (cl *cluster) spawn(f func()) {
 	}
 }
 
-// leaseCheckPeriod is how often cells that wait for the gate are looked at.
+// leaseCheckPeriod is how often runSession checks the state of the lease.
 const leaseCheckPeriod = 50 * time.Millisecond
 
 // sleep reports false if the cluster stops first.
@@ -566,8 +572,7 @@ func (cl *cluster) sleep(d time.Duration) bool {
 	}
 }
 
-// fenceAll ends the activations that s held. Messages they have not handled
-// find the next owner.
+// fenceAll ends the activations of session s. Their unhandled messages go to the next owners.
 func (cl *cluster) fenceAll(s *metastore.Session) {
 	for _, k := range cl.node.sortedKinds() {
 		if !k.clustered {
@@ -583,7 +588,7 @@ func (cl *cluster) fenceAll(s *metastore.Session) {
 	}
 }
 
-// addLeaseWaiter keeps a cell waiting until the gate opens or the session is lost.
+// addLeaseWaiter registers a cell that waits until the lease is renewed or lost.
 func (cl *cluster) addLeaseWaiter(c *cell) {
 	cl.mu.Lock()
 	cl.leaseWaiters = append(cl.leaseWaiters, c)
@@ -610,16 +615,16 @@ func (cl *cluster) onFatal(err error) {
 	}
 }
 
-// minLeaveTime is how long a node tries to end its session even if Stop has no time left:
-// otherwise the others wait for its lease to run out.
+// minLeaveTime is how long a node tries to release its lease even if Stop has no time left. Without
+// the release, other nodes must wait for the lease to expire.
 const minLeaveTime = 500 * time.Millisecond
 
-// stop leaves the cluster. Everything that could be handed over has been.
+// stop releases the node lease and closes the cluster. The hand-over has finished by then.
 func (cl *cluster) stop(ctx context.Context) error {
 	var err error
 	cl.leaving.Store(true)
 	if s := cl.session.Load(); s != nil && !cl.node.aborted.Load() {
-		lost := s.Gate() == core.GateFenced // then closing it is a courtesy
+		lost := s.Gate() == core.GateFenced // a failure to close a lost session is not an error
 		if left, ok := ctx.Deadline(); ok && time.Until(left) < minLeaveTime || ctx.Err() != nil {
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), minLeaveTime)
@@ -630,8 +635,8 @@ func (cl *cluster) stop(ctx context.Context) error {
 		switch e := s.Close(closing); {
 		case e == nil, lost, cl.noQuorum.Load(), errors.Is(e, metastore.ErrClosed):
 		case errors.Is(e, metastore.ErrNoQuorum), errors.Is(e, metastore.ErrInDoubt):
-			// The other voters stop as well, or cannot be reached. The actors are
-			// saved, nothing is lost but time.
+			// The other voters are stopping too, or are unreachable. The actors are saved, so this
+			// only delays the takeover.
 			cl.log.Warn("troupe: failed to release the node lease, takeover waits for its expiry", "err", e)
 		default:
 			err = fmt.Errorf("release node lease: %w", metaError(e))
@@ -663,12 +668,12 @@ func (cl *cluster) close() error {
 	return err
 }
 
-// All nodes have to agree what a kind is (U12): a stub with 8 shards here and 4 there
-// keeps each guild twice, and no message ever fails because of it. So each member tells
-// how it has registered its kinds, in its announcement, and who comes later and differs
+// All nodes must register a kind in the same way (U12). If a stub had 8 shards on one node and 4 on
+// another, a key would map to two shards, and no message would report an error. Each member
+// therefore lists its kinds in its announcement, and a node that differs from an earlier member
 // does not start.
 
-// disagreement returns how a kind of this node differs from that of a member.
+// disagreement returns an error if this node and m have registered a kind differently.
 func (cl *cluster) disagreement(m *Member) error {
 	for _, theirs := range m.kindTerms {
 		if k := cl.byHash[theirs.hash]; k != nil && k.clustered && k.term() != theirs {
@@ -693,15 +698,15 @@ func (cl *cluster) checkTerms() error {
 	return nil
 }
 
-// shardsPrefix is where the cluster keeps how many shards each stub has, for a later start
-// of all nodes, which find nobody to disagree with: "shards/<who wrote it>/<kind>", since nodes
-// write only keys of their own, see authorizeKey.
+// shardsPrefix begins the keys that record the shard count of each stub. They reveal a change after
+// a restart of all nodes, when there is no earlier member to compare with. A key is
+// "shards/<node>/<kind>", because a node may write only its own keys; see authorizeKey.
 const shardsPrefix = "shards/"
 
-// shardsNote is what such a key says: the number, and which change of it this is.
+// shardsNote is the value of such a key: the shard count, and a sequence number of its changes.
 type shardsNote struct{ shards, change int }
 
-// noteShards warns if a stub had another number of shards before.
+// noteShards records the shard count of each stub, and logs a warning if it has changed.
 func (cl *cluster) noteShards() {
 	last := make(map[string]shardsNote)
 	for _, kv := range cl.meta.List(shardsPrefix) {
@@ -725,7 +730,8 @@ func (cl *cluster) noteShards() {
 		_, err := cl.session.Load().Put(ctx, shardsPrefix+cl.node.name+"/"+k.name, fmt.Append(nil, k.shards, before.change+1), false)
 		cancel()
 		if err != nil {
-			cl.log.Debug("troupe: failed to record the shard count", "kind", k.name, "err", err) // at the next start
+			// the next start tries again
+			cl.log.Debug("troupe: failed to record the shard count", "kind", k.name, "err", err)
 		}
 	}
 }

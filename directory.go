@@ -11,9 +11,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// In a cluster a cell exists on every node that has something to say to its id,
-// whoever owns it. It is where the messages of this node wait, in order, while
-// the owner is looked up, claimed, or changes:
+// In a cluster, every node that sends to an id has a cell for it, regardless of the owner. The
+// node's messages wait in that cell, in order, while the owner is looked up, claimed or changed:
 //
 //	           locate                      claim granted
 //	fresh ────────────> waiting ──────────────────────────> fresh, owned ─> active
@@ -21,10 +20,21 @@ import (
 //	  │                    v                                     │ hand-off,
 //	  └── owner gone ── remote <──────────────────────────────── ┘ lease lost
 //
-// D1: only the owner of a live session activates. D2: a message is in one
-// cell's mailbox, or sent, never both. D3: when the owner of a remote cell
-// changes while the old one lives, the cell waits until what it sent the old
-// way has arrived (flush).
+// This node's copy of the directory can be behind, and its lease can expire at any time. These
+// invariants keep that from causing a second activation, or lost or reordered messages:
+//
+//   - D1: A node activates an actor and runs its handlers only while it owns the id under a live
+//     session (see ready).
+//   - D2: A message is either held by one cell or has been sent, never both.
+//   - D3: If the owner of a remote cell changes while the old owner is alive, the cell sends a
+//     flush on the old route. It waits until the flush confirms that its earlier messages have
+//     arrived, for at most flushLimit (see follow).
+//   - D4: A message between nodes is bound to the session of its destination. After that session
+//     has ended, the destination neither handles nor forwards it (see stale). A forwarded message
+//     is also refused if the session of the forwarding node has ended (see checkVia). In both cases
+//     the sender may already have sent newer messages to the next owner.
+//
+// D5 and D6 are in remote.go, D7 to D10 in order.go, and D11 in expiry.go.
 
 // owned reports whether this node owns the id under its present session.
 func (c *cell) owned() bool {
@@ -48,8 +58,8 @@ func (cl *cluster) ownerOf(k *kind, id int64, name string) (core.Owner, bool) {
 	return cl.meta.LookupClaim(core.ID{Kind: k.name, Key: id, Name: name})
 }
 
-// ready prepares a cell in a cluster for the message in t.env. It reports false
-// when the message was forwarded, put aside or refused.
+// ready prepares a cell in a cluster for the message in t.env. It reports false if the message was
+// forwarded, set aside or refused.
 func (c *cell) ready(t *runner) bool {
 	if m := t.env.meta; m != nil {
 		if err := c.stale(m); err != nil {
@@ -74,7 +84,7 @@ func (c *cell) ready(t *runner) bool {
 			c.locateLater(err)
 			return false
 		}
-		if m := t.env.meta; m != nil && m.call != nil && !m.call.waiting() { // nobody wants it any more
+		if m := t.env.meta; m != nil && m.call != nil && !m.call.waiting() { // the caller has given up (OL7)
 			c.discard(&t.env, CountDropExpired, ErrTimeout)
 			return false
 		}
@@ -100,8 +110,9 @@ func (c *cell) ready(t *runner) bool {
 	return c.checkLease(t) && c.activate(t)
 }
 
-// allowed reports whether ready would let an active actor handle a message with
-// that meta, the next of row, and do nothing else. The handler is to begin next.
+// allowed is the fast path of ready for an active actor. It reports whether the message with meta m
+// can be handled without further work. row lets consecutive messages share a clock reading, so the
+// handler must start immediately.
 func (c *cell) allowed(x *cellExt, m *meta, row *metastore.Row) bool {
 	if m != nil && (m.toEpoch > c.epoch.Load() || c.stale(m) != nil) {
 		return false
@@ -109,10 +120,13 @@ func (c *cell) allowed(x *cellExt, m *meta, row *metastore.Row) bool {
 	return x.session.LiveIn(row)
 }
 
-// forwardBlocker says why a message may not be passed on yet, if so. Its sender knows of a
-// later owner, maybe of us: back to the one that is known here the message would go
-// round, and what comes behind it could overtake it. Or this node has lost its
-// session, and will only know with the next one whether the message is late (D4).
+// forwardBlocker returns why a message from another node must not be forwarded yet, or nil. There
+// are two reasons:
+//
+//   - The sender knows a newer owner, possibly this node. Forwarding to the owner that is known
+//     here would send the message in a circle, and later messages could overtake it.
+//   - This node has lost its session. Only its next session shows whether the message is stale
+//     (D4).
 func (c *cell) forwardBlocker(m *meta) error {
 	if m == nil || m.hops == 0 {
 		return nil
@@ -128,13 +142,13 @@ func (c *cell) forwardBlocker(m *meta) error {
 	return nil
 }
 
-// stale says why a message that was held up while this node lost a session is
-// not to be handled, if so.
+// stale returns an error if a message was delayed past the end of one of this node's sessions, and
+// must be refused. There are two cases:
 //
-// From another node, and for an activation under that session: its sender may
-// have sent newer messages to the next owner. A call is answered "moved". From
-// an actor that was active here under that session: its successor may have
-// spoken (I2).
+//   - The message came from another node and is addressed to the ended session (D4). Its sender may
+//     have sent newer messages to the next owner. A call gets the reply "moved".
+//   - The sender is an actor that was active here under the ended session, and a newer activation
+//     of it exists, which may have sent messages already (I2).
 func (c *cell) stale(m *meta) error {
 	cl := c.kind.node.cluster
 	if cl.session.Load() == nil {
@@ -168,9 +182,9 @@ func (c *cell) setAside(t *runner) {
 	t.env = envelope{}
 }
 
-// resume handles what was set aside. It is called on the turn, when the cell
-// is not waiting any more. A message may make the cell look for its owner, and find
-// it: the resume in there then goes on with what this one has left.
+// resume handles the messages that were set aside. It is called on the turn, when the cell has
+// stopped waiting. It can be reentered: a message may make the cell locate its owner, which calls
+// resume again. The inner call then continues with the rest of the messages.
 func (c *cell) resume() {
 	x := c.extra()
 	x.rest = append(x.again, x.rest...)
@@ -189,8 +203,8 @@ func (c *cell) resume() {
 	x.gathered.Store(false)
 }
 
-// checkLease reports whether the lease allows the turn of the message in t.env.
-// If not, the message waits for the gate to open, or for the next owner.
+// checkLease reports whether the node lease allows a turn for the message in t.env. Otherwise it
+// sets the message aside, until the lease is renewed or the id has a new owner.
 func (c *cell) checkLease(t *runner) bool {
 	x := c.extra()
 	lease := x.session.Gate()
@@ -212,7 +226,8 @@ func (c *cell) waitForLease() {
 	c.kind.node.cluster.addLeaseWaiter(c)
 }
 
-// endLeaseWait is called when the gate has opened, or fenced.
+// endLeaseWait ends waitsLease. It is called when the lease is live again or has ended, and when a
+// frozen actor may continue (see saverWatch.thaw).
 func (c *cell) endLeaseWait() {
 	if c.state != waitsLease {
 		return
@@ -227,15 +242,15 @@ func (c *cell) endLeaseWait() {
 	}
 	deferred := x.deferred
 	x.deferred = nil
-	for _, f := range deferred { // each may panic, or take until the lease is over
+	for _, f := range deferred { // each one may panic, or outlast the lease
 		c.runOneSystem(&sysMsg{run: func(c *cell) { c.whenLeaseLive(f) }})
 	}
 	c.resume()
 }
 
-// whenLeaseLive runs f on the turn if the lease allows it, now or when the gate has
-// opened. If the activation is lost before, f is called then, and must see that for
-// itself.
+// whenLeaseLive runs f on the turn, immediately or, if the lease is in doubt, after its renewal. f
+// is also called if the activation is lost first, so f must check that its instance is still
+// active.
 func (c *cell) whenLeaseLive(f func(c *cell)) {
 	if !c.kind.clustered || c.state != stateActive && !c.waits() {
 		f(c)
@@ -258,8 +273,8 @@ func (c *cell) whenLeaseLive(f func(c *cell)) {
 	}
 }
 
-// leaseOver reports whether the lease under which the actor is active is over:
-// it must not write anything any more.
+// leaseOver reports whether the lease of the activation has ended. The actor must then write
+// nothing more.
 func (c *cell) leaseOver() bool {
 	if !c.kind.clustered {
 		return false
@@ -268,8 +283,8 @@ func (c *cell) leaseOver() bool {
 	return s == nil || s.Gate() == core.GateFenced
 }
 
-// loseOwnership drops the activation without a word: somebody else may own the
-// id by now. What was not handled goes to the next owner.
+// loseOwnership drops the activation without hooks or saving, because another node may own the id
+// by now. Unhandled messages go to the next owner.
 func (c *cell) loseOwnership() {
 	if c.state == stateGone {
 		return
@@ -295,8 +310,9 @@ func (c *cell) loseOwnership() {
 	}
 }
 
-// ownerChanged is called with every change of the directory. Normally a cell
-// knows before: this is for outcomes that were in doubt.
+// ownerChanged is called for every change of the directory. A cell normally learns of a change from
+// its own request. This function covers requests whose outcome was in doubt, claims that were
+// transferred to this node, and cells that wait for an unreachable owner.
 func (cl *cluster) ownerChanged(change *core.Change) {
 	k := cl.node.kindOf(change.ID.Kind)
 	if k == nil {
@@ -320,15 +336,15 @@ func (cl *cluster) ownerChanged(change *core.Change) {
 	epoch := change.Epoch
 	c.pushSystem(func(c *cell) {
 		if c.state == waitsClaimEnd || !c.owned() || epoch < c.epoch.Load() {
-			return // a release or transfer of its own
+			return // the cell has released or transferred the claim itself, or has a newer one
 		}
 		c.kind.node.log.Warn("troupe: activation superseded by a newer one", "actor", c.ref(), "epoch", c.epoch.Load())
 		c.loseOwnership()
 	})
 }
 
-// checkEpoch looks at the epoch that a sender on another node believes the
-// target to have: a newer one than ours means that our lease is in doubt.
+// checkEpoch reports whether the message in t.env may be handled. If its sender knows a newer epoch
+// of the target than this activation has, the activation is superseded or the lease is in doubt.
 func (c *cell) checkEpoch(t *runner) bool {
 	m := t.env.meta
 	if m == nil || m.toEpoch <= c.epoch.Load() {
@@ -340,7 +356,7 @@ func (c *cell) checkEpoch(t *runner) bool {
 		return false
 	}
 	known := *m                           // other messages may share m
-	known.toEpoch, t.env.meta = 0, &known // a renewal that commits after this proves us right
+	known.toEpoch, t.env.meta = 0, &known // a renewal that commits after this point proves the lease valid
 	c.extra().session.Suspect()
 	return c.checkLease(t)
 }
@@ -353,23 +369,23 @@ const (
 	whereLost // on a node that cannot be reached, see waitForOwner
 )
 
-// waitForOwner keeps what is sent to the actor here, since its node cannot be reached: it may
-// be dead, and then nobody else owns the id before its lease is over. OL6: one question for all
-// who call, when the member has left, the connection is back, or the directory names another
-// owner. Calls end at their deadlines. It is called on the turn of a remote cell.
+// waitForOwner holds the messages of a remote cell whose owner is unreachable. The owner may have
+// crashed, but no other node can own the id before its lease expires. The cell checks again, once
+// for all its callers (OL6), when the member leaves, the connection returns, or the directory names
+// another owner. Calls end at their own deadlines. It is called on the turn.
 func (c *cell) waitForOwner() {
 	link := c.extra().link
 	c.state = waitsOwner
 	c.where.Store(whereLost)
 	link.add(c)
-	// It may be back, or have left, since the message was refused.
+	// The connection may have returned, or the member may have left, since the send failed.
 	if err := link.dial(); err == nil && !link.down.Load() || !c.kind.node.cluster.alive(link.session) {
 		c.pushSystem((*cell).recheckOwner)
 	}
 }
 
-// recheckOwner ends waitForOwner if there is a reason. To the same owner what waits goes the same
-// way: something may be under way there.
+// recheckOwner ends waitForOwner if the owner has changed or is reachable again. If the owner is
+// the same, the cell keeps its route, because earlier messages may still be in transit on it.
 func (c *cell) recheckOwner() {
 	x := c.extra()
 	switch {
@@ -385,8 +401,8 @@ func (c *cell) recheckOwner() {
 	}
 }
 
-// locate finds out who owns the id, or makes somebody its owner. It is called
-// on the turn of a fresh cell that is not owned.
+// locate looks up the owner of the id, or has a node claim it. It is called on the turn of a cell
+// that this node does not own.
 func (c *cell) locate() {
 	cl := c.kind.node.cluster
 	s := cl.session.Load()
@@ -401,9 +417,9 @@ func (c *cell) locate() {
 	case s.Gate() == core.GateFenced:
 		c.locateLater(ErrNoQuorum) // until there is a new session
 	case c.newestSeen() > max(cl.meta.Applied(), owner.Epoch):
-		c.locateLater(ErrNotOwner) // a sender knows more than the directory here
+		c.locateLater(ErrNotOwner) // a sender knows a newer owner than this node's directory
 	case x.link != nil && owner.Session != x.remote.Session && cl.alive(x.remote.Session):
-		c.follow() // it was remote before it had to look again
+		c.follow() // the previous route must be flushed first (D3)
 	case ok && owner.Session == s.Epoch():
 		c.ownFound(s, owner.Epoch)
 	case ok && cl.mustCatchUp(x.link, owner):
@@ -415,7 +431,7 @@ func (c *cell) locate() {
 	}
 }
 
-// place chooses a node for an id that nobody owns.
+// place chooses a node for an id without an owner.
 func (c *cell) place(s *metastore.Session) {
 	cl := c.kind.node.cluster
 	x := c.extra()
@@ -432,7 +448,8 @@ func (c *cell) place(s *metastore.Session) {
 		}
 	}
 	if self >= 0 && (c.fromElsewhere() || x.tries > 2) {
-		// Another node sent the message here: its view chose us.
+		// Claim the id here: another node's placement chose this node, or several attempts have
+		// failed.
 		cl.claims.add(c, s)
 		return
 	}
@@ -452,7 +469,7 @@ func (cl *cluster) choose(c *cell, hosts []Host, self int) int {
 	return min(max(c.placeBy(hosts, self), 0), len(hosts)-1)
 }
 
-// propose assigns the shards of a kind to hosts, from where they are now.
+// propose assigns the shards of a kind to hosts, starting from their current owners.
 func (cl *cluster) propose(k *kind, hosts []Host) []int {
 	v := cl.view.Load()
 	index := make(map[uint64]int, len(hosts))
@@ -471,8 +488,7 @@ func (cl *cluster) propose(k *kind, hosts []Host) []int {
 	return proposeShards(k.name, owners, hosts)
 }
 
-// newestSeen is the newest epoch that senders of waiting messages believe the
-// target to have.
+// newestSeen returns the newest target epoch among the messages that were set aside.
 func (c *cell) newestSeen() uint64 {
 	newest := uint64(0)
 	for _, e := range c.extra().again {
@@ -483,7 +499,7 @@ func (c *cell) newestSeen() uint64 {
 	return newest
 }
 
-// fromElsewhere reports whether a message that waits came from another node.
+// fromElsewhere reports whether a message that was set aside came from another node.
 func (c *cell) fromElsewhere() bool {
 	for _, e := range c.extra().again {
 		if e.meta != nil && e.meta.hops > 0 {
@@ -493,12 +509,12 @@ func (c *cell) fromElsewhere() bool {
 	return false
 }
 
-// ownFound is own with a claim that this node's copy of the directory has.
+// ownFound is own for a claim that was found in this node's copy of the directory.
 func (c *cell) ownFound(s *metastore.Session, epoch uint64) {
 	c.own(s, epoch, c.kind.node.cluster.meta.Disturbed())
 }
 
-// own makes the cell the place of the id under session s.
+// own records that this node owns the id under session s, and handles the waiting messages.
 func (c *cell) own(s *metastore.Session, epoch, disturbed uint64) {
 	x := c.extra()
 	x.session, x.link, x.remote, x.disturbed = s, nil, core.Owner{}, disturbed
@@ -534,11 +550,12 @@ func (c *cell) goRemote(owner core.Owner) {
 	c.resume()
 }
 
-// maxLocateTries bounds the tries to find an owner for the messages that wait;
-// with the growing pauses between them that is about 10 s.
+// maxLocateTries limits the attempts to find an owner. With the growing pauses, they take about 6
+// s.
 const maxLocateTries = 14
 
-// locateLater tries again after a pause, or refuses what waits.
+// locateLater repeats locate after a pause. After maxLocateTries it refuses the waiting messages
+// with cause.
 func (c *cell) locateLater(cause error) {
 	x := c.extra()
 	x.tries++
@@ -555,7 +572,8 @@ func (c *cell) locateLater(cause error) {
 	})
 }
 
-// refuseLocating answers what waits: no owner could be found or made.
+// refuseLocating ends the cell and refuses its messages, because no owner could be found or
+// claimed.
 func (c *cell) refuseLocating(err error) {
 	c.terminateCell(CountDropUnreachable, err)
 }
@@ -565,7 +583,7 @@ func (c *cell) claimed(s *metastore.Session, g metastore.Grant) {
 	switch {
 	case c.state == waitsFlush:
 		c.claimedEarly(g)
-	case c.state != waitsOwner: // what came of an earlier one is settled
+	case c.state != waitsOwner: // the outcome of an earlier claim, which no longer matters
 	case g.Err == nil:
 		if s != c.kind.node.cluster.session.Load() {
 			c.locateLater(ErrFenced)
@@ -575,13 +593,13 @@ func (c *cell) claimed(s *metastore.Session, g metastore.Grant) {
 	case errors.Is(g.Err, metastore.ErrNoQuorum), errors.Is(g.Err, metastore.ErrClosed):
 		c.refuseLocating(metaError(g.Err))
 	default:
-		// Somebody else was faster, the session is going, or the outcome is
-		// in doubt: look again.
+		// Another node claimed first, the session is ending, or the outcome is in doubt. Look the
+		// owner up again.
 		c.locateLater(metaError(g.Err))
 	}
 }
 
-// placeBy asks the kind's Placement. If that panics, the hash decides.
+// placeBy calls the kind's Placement. If that panics, it uses PlaceHash.
 func (c *cell) placeBy(hosts []Host, self int) (i int) {
 	place := c.kind.placement
 	if place == nil {
@@ -596,7 +614,7 @@ func (c *cell) placeBy(hosts []Host, self int) (i int) {
 	return place(c.ref(), hosts, self)
 }
 
-// wakeShard makes an idle shard look for its owner, which is this node.
+// wakeShard activates a shard that belongs on this node, without waiting for a message.
 func (c *cell) wakeShard() {
 	switch c.state {
 	case stateFresh:
@@ -612,27 +630,27 @@ func (c *cell) wakeShard() {
 	}
 }
 
-// locationExt is where the actor lives, as this node knows. It belongs to the turn,
-// session also to the lease.
+// locationExt holds what this node knows about the location of an actor. Only the consumer accesses
+// the fields that are not atomic.
 type locationExt struct {
-	session      *metastore.Session       // under which this node owns the id; nil: it does not
+	session      *metastore.Session       // the session under which this node owns the id, or nil
 	link         *peerLink                // to the owner, in stateRemote
-	lastLink     atomic.Pointer[peerLink] // the last link; any goroutine, if where is whereRemote
+	lastLink     atomic.Pointer[peerLink] // the latest value of link, for senders while where is whereRemote
 	remote       core.Owner
-	route        uint64 // number of the way over link, see order.go
-	ownerAt      uint64 // log index at which remote was seen to be the owner
+	route        uint64 // the number of the route over link; see D9
+	ownerAt      uint64 // the log index at which remote was last confirmed as the owner
 	posted       *postHead
 	direct       atomic.Pointer[directRoute] // written on the turn
-	passed       bool                        // something from another node went over link
-	passedToNext bool                        // the same in waitsFlush, to the next owner already
-	earlyClaim   uint64                      // epoch of a claim that was made in waitsFlush
-	disturbed    uint64                      // what the claim knew of core.State.Disturbed
+	passed       bool                        // a message from another node was forwarded over link
+	passedToNext bool                        // in waitsFlush: such a message was already forwarded to the next owner
+	earlyClaim   uint64                      // the epoch of a claim that was granted in waitsFlush (D8)
+	disturbed    uint64                      // core.State.Disturbed at the time of the claim
 	moving       *move
 	tries        int
-	deferred     []func(*cell)        // to be run when the gate opens
-	releasing    atomic.Bool          // in the queue of the releases; any goroutine
-	answered     atomic.Uint64        // newest epoch of a reply from another node; any goroutine
-	stamped      atomic.Pointer[meta] // of one-way messages from this activation; any goroutine
-	lastIncoming atomic.Pointer[meta] // of the last one-way message from another node; any goroutine
+	deferred     []func(*cell)        // see whenLeaseLive
+	releasing    atomic.Bool          // the cell is in the releaseQueue
+	answered     atomic.Uint64        // the newest epoch in a reply from another node
+	stamped      atomic.Pointer[meta] // shared by the one-way messages of this activation
+	lastIncoming atomic.Pointer[meta] // of the last one-way message from another node
 	unused       atomic.Uint32        // sweeps since the last message to another node
 }

@@ -81,15 +81,16 @@ func (i Inspector) OnFailure(f func(from Ref, err *CallError)) {
 	}
 }
 
-// failureHook tells somebody of some failures. Those who fail share a load, and seldom more.
+// failureHook passes failures to the function of OnFailure, at most one per failurePause. Failing
+// callers share only an atomic load of due, and rarely write it.
 type failureHook struct {
-	due    atomic.Int64 // node time from which on the next one is told
+	due    atomic.Int64 // node time from which the next failure is reported
 	report func(from Ref, err *CallError)
 }
 
 const failurePause = time.Millisecond
 
-// reportFailure returns err, of which somebody may want to hear.
+// reportFailure passes err to the failure hook if it qualifies, and returns err.
 func (h *Handle) reportFailure(err *CallError) error {
 	if h.node == nil {
 		return err
@@ -110,8 +111,8 @@ func (h *Handle) reportFailure(err *CallError) error {
 	return err
 }
 
-// isFailure reports whether a call that has reached its target has failed there otherwise than by
-// the error of a handler. It is quick: some handlers fail often.
+// isFailure reports whether a call that was sent has failed for a reason other than a handler's own
+// error. It must be fast, because some handlers return errors often.
 func isFailure(err error) bool {
 	switch err.(type) { //nolint:errorlint // what a handler has wrapped is its own
 	case *sentinel, *remoteError, *panicError, *poisonError, *activationError, *CycleError:
@@ -120,22 +121,23 @@ func isFailure(err error) bool {
 	return err == errHiddenCycle //nolint:errorlint // as explainTimeout returns it
 }
 
-// diagnostics is what a node keeps for those who look: its last faults, and who is listened to.
+// diagnostics holds a node's data for operations tools: recent faults, the failure hook and the
+// taps.
 type diagnostics struct {
-	failures *failureHook // constant after Start; nil: nobody wants to hear
+	failures *failureHook // constant after Start; nil without OnFailure
 
 	mu     sync.Mutex
 	faults []Fault
-	next   int // where the next one goes, once there are keptFaults
+	next   int // the index to overwrite next, once there are keptFaults
 	taps   map[*cell]*tap
 }
 
-// diagnostics returns that of the node, which hangs on its logger.
+// diagnostics returns the node's diagnostics, which the handler of its logger holds.
 func (n *Node) diagnostics() *diagnostics {
 	if r, ok := n.log.Handler().(*faultKeeper); ok {
 		return r.diagnostics
 	}
-	return new(diagnostics) // cannot be: see New
+	return new(diagnostics) // unreachable: New installs the handler
 }
 
 func (b *diagnostics) add(f Fault) {
@@ -149,8 +151,8 @@ func (b *diagnostics) add(f Fault) {
 	b.next = (b.next + 1) % keptFaults
 }
 
-// faultKeeper is the handler of a node's log: it keeps warnings and errors, and passes
-// everything on.
+// faultKeeper is the slog.Handler of a node's logger. It records warnings and errors, and passes
+// every record on.
 type faultKeeper struct {
 	*errorlog.Handler
 	diagnostics *diagnostics
@@ -158,7 +160,7 @@ type faultKeeper struct {
 	about       []slog.Attr
 }
 
-// recorded returns a logger that writes to log and keeps what Faults returns.
+// recorded returns a logger that writes to log and records the entries for Faults.
 func recorded(log *slog.Logger) *slog.Logger {
 	return slog.New(&faultKeeper{Handler: errorlog.Wrap(log.Handler()), diagnostics: new(diagnostics)})
 }

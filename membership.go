@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
 
+// Membership: the node's view of the members, its links to them, the operator's changes of the
+// voters, and the choice of relays.
+
 package troupe
 
 import (
@@ -58,13 +61,13 @@ type MemberEvent struct {
 	Left bool
 }
 
-// same reports whether two pictures of one stay differ in nothing but the load.
+// same reports whether two snapshots of one session are equal, ignoring Load.
 func (m *Member) same(o *Member) bool {
 	return m.Draining == o.Draining && m.Addr == o.Addr && m.Voter == o.Voter && m.Version == o.Version &&
 		slices.Equal(m.Kinds, o.Kinds) && slices.Equal(m.Roles, o.Roles)
 }
 
-// view is an immutable picture of the members.
+// view is an immutable snapshot of the members.
 type view struct {
 	members []Member
 	bySess  map[uint64]*Member
@@ -115,8 +118,8 @@ func (w *watchList) add(f func(MemberEvent)) func() {
 	}
 }
 
-// notify calls the functions without the lock, so that they may do anything but
-// block. The caller tells one event at a time.
+// notify calls the watchers without holding the lock, so that they may add or cancel watchers.
+// Calls of notify must not overlap.
 func (w *watchList) notify(n *Node, e MemberEvent) {
 	w.mu.Lock()
 	fs := make([]func(MemberEvent), 0, len(w.fs))
@@ -150,7 +153,7 @@ func (cl *cluster) onChanges(changes []core.Change) {
 	}
 }
 
-// refreshSoon lets runView make the view anew, and close the links that nobody needs.
+// refreshSoon makes runView call refreshView. It does not block.
 func (cl *cluster) refreshSoon() {
 	select {
 	case cl.changed <- struct{}{}:
@@ -169,7 +172,7 @@ func (cl *cluster) runView() {
 	}
 }
 
-// refreshView makes the view anew and tells the watchers.
+// refreshView rebuilds the view, closes dead links and notifies the watchers.
 func (cl *cluster) refreshView() {
 	cl.refresh.Lock()
 	defer cl.refresh.Unlock()
@@ -193,7 +196,7 @@ func (cl *cluster) refreshView() {
 	cl.watches.endDead(cl)
 }
 
-// logMembers writes a line for each node that has gone or come since this one is a member.
+// logMembers logs each node that has joined or left. It logs nothing until this node is a member.
 func (cl *cluster) logMembers(old, v *view) {
 	own := cl.node.Name()
 	if old.session[own] == 0 {
@@ -218,9 +221,9 @@ func (cl *cluster) logMembers(old, v *view) {
 // errLeft is why the connections to a member that left are closed.
 var errLeft = errors.New("troupe: the node left the cluster")
 
-// closeDeadLinks drops the links of sessions that ended, and closes the connections
-// whose process is not a member under another session. What was sent to that one is on
-// the same connection, and must not be lost or overtaken.
+// closeDeadLinks drops the links of ended sessions, and closes their connections. A connection
+// stays open if its process is a member under a new session: it also carries the messages for that
+// session, which must not be lost or reordered.
 func (cl *cluster) closeDeadLinks() {
 	dead, over := cl.takeDeadLinks()
 	for _, l := range over {
@@ -242,10 +245,12 @@ func (cl *cluster) closeDeadLinks() {
 	}
 }
 
-// takeDeadLinks looks at the members of this moment, not at a view that others may be
-// ahead of. What it returns is in closing, so that link gives it to nobody. A node that
-// has only called this one has no link in links, but what was answered to it makes the
-// transport look for it when its connection ends. over are the links of sessions that ended.
+// takeDeadLinks returns the connections to close, and the links of ended sessions. It reads the
+// members from the metadata store, because the view may be outdated. It adds the connections to
+// closing, so that link does not return them meanwhile.
+//
+// It also checks the transport's lost links. A node that has only called this one has no entry in
+// links, but the replies to it make the transport redial it after a disconnect.
 func (cl *cluster) takeDeadLinks() (dead map[transport.Link]struct{}, over []*peerLink) {
 	cl.mu.Lock()
 	defer cl.mu.Unlock()
@@ -313,18 +318,18 @@ func newView(sessions []*core.Session) *view {
 type peerLink struct {
 	transport.Link
 	session uint64
-	// down: there is no connection, or not yet. What actors there are to be sent waits in
-	// their cells here, see waitForOwner.
+	// down reports that the connection is broken or not yet established. Messages to the peer's
+	// actors then wait in their cells on this node; see waitForOwner.
 	down atomic.Bool
 	// limiter queues this node's external calls to the peer while the peer sheds calls.
 	limiter overload.Limiter
 	shed    atomic.Bool // whether the peer has shed a call since the last sample
 
 	mu      sync.Mutex
-	waiting map[*cell]struct{} // for the connection, or for the end of the session
+	waiting map[*cell]struct{} // cells that wait for the connection, or for the end of the session
 }
 
-// add makes a cell look again with the next wake.
+// add registers a cell for the next wake.
 func (l *peerLink) add(c *cell) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -334,7 +339,7 @@ func (l *peerLink) add(c *cell) {
 	l.waiting[c] = struct{}{}
 }
 
-// wake lets the cells that wait look for their owners again, each once for all who call it.
+// wake makes each waiting cell check its owner again.
 func (l *peerLink) wake() {
 	l.mu.Lock()
 	cells := l.waiting
@@ -345,12 +350,12 @@ func (l *peerLink) wake() {
 	}
 }
 
-// dial makes the transport look for a connection, if it does not yet. Nobody looks at an empty
-// frame.
+// dial makes the transport connect, unless it is doing so already. It sends an empty frame, which
+// the receiver ignores.
 func (l *peerLink) dial() error { return l.Send(transport.Meta{Lane: transport.LaneMessages}, nil) }
 
-// noteConnection is called when the connection of a link is there or has broken. Several
-// sessions of one process may have had it.
+// noteConnection is called when a connection comes up or breaks. Several peerLinks may share the
+// connection, one for each session of the peer's process.
 func (cl *cluster) noteConnection(link transport.Link, up bool) {
 	var links []*peerLink
 	cl.mu.Lock()
@@ -404,9 +409,9 @@ func (cl *cluster) link(session uint64) (*peerLink, error) {
 	return made, nil
 }
 
-// lostPeers are the nodes that this one has lost its connection to, and when in node
-// time. A connection may have ended for any reason, so nothing is decided by it but
-// where new ids go first.
+// lostPeers records the nodes to which the connection has broken, with the node time. A connection
+// can break for many reasons, so this is only a hint for the placement of new ids and the choice of
+// relays.
 type lostPeers struct{ since syncmap.Map } // name -> int64
 
 func (l *lostPeers) note(node string, up bool, now int64) {
@@ -417,7 +422,7 @@ func (l *lostPeers) note(node string, up bool, now int64) {
 	l.since.Store(node, now)
 }
 
-// forget drops those that are no members any more.
+// forget removes the nodes that are no longer members.
 func (l *lostPeers) forget(v *view) {
 	l.since.Range(func(node, _ any) bool {
 		if _, ok := v.session[node.(string)]; !ok {
@@ -427,11 +432,11 @@ func (l *lostPeers) forget(v *view) {
 	})
 }
 
-// reachable returns the hosts among which to place an id that nobody owns: without
-// those whose connection broke less than a lease ago. They may be dead, and what is
-// sent to them would wait until the log knows that, although any other node may claim
-// the id now. It is for ids only that this node has sent nothing for: what is under way
-// to a node that lives would be overtaken.
+// reachable returns the candidate hosts for an id without an owner. It omits hosts whose connection
+// broke less than one TTL ago, unless none would remain. Such a host may have crashed, and messages
+// to it would wait until its lease expires, although any other node could claim the id now. This
+// applies only if the cell has no route yet: messages in transit to a live node could otherwise be
+// overtaken.
 func (cl *cluster) reachable(c *cell, hosts []Host) []Host {
 	if c.kind.class != classVirtual || c.extra().link != nil {
 		return hosts
@@ -465,9 +470,8 @@ func (cl *cluster) alive(session uint64) bool {
 	return ok && s.Alive()
 }
 
-// What follows is what an operator does to a cluster, rarely and by hand: replace
-// a voter for good, and start again after a majority of them was lost. See
-// docs/recovery.md for the procedures.
+// The following operations are for operators: replacing a voter, and recovering from the loss of a
+// majority of the voters. docs/recovery.md has the procedures.
 
 // Voter is a node that stores the cluster's Raft log, whether it is running or not.
 type Voter struct {
@@ -690,9 +694,9 @@ func (cl *cluster) lacksVoterRole(ctx context.Context, name string) bool {
 	return err == nil && peer.NodeID == name && !slices.Contains(peer.Granted, roleVoter)
 }
 
-// majorityWithout reports whether the other voters that run are a majority of
-// those that would remain: otherwise the removal could never be committed, and
-// would take the majority that there is now with it.
+// majorityWithout returns an error unless a majority of the voters other than name is running.
+// Without that majority, the removal of name could never commit, and would also end the current
+// quorum.
 func (cl *cluster) majorityWithout(name string, present map[string]metastore.Presence) error {
 	remain, running := 0, 0
 	for _, v := range cl.meta.Voters() {
@@ -791,10 +795,10 @@ func recoverError(err error) error {
 	return err
 }
 
-// relayPolicy says who passes connections on to whom while the way between two nodes is
-// broken: members, to members. A node that has lost its session because of that very way
-// is none any more, and needs the others to come back. So voters count, and for a while
-// those who have left.
+// relayPolicy decides which nodes may relay connections when two nodes cannot connect directly.
+// Members relay between members. But a node may have lost its session because of the broken route,
+// and then needs a relay to rejoin. So voters are also accepted as endpoints, and so are former
+// members for leftFor.
 type relayPolicy struct {
 	cl *cluster
 
@@ -807,7 +811,7 @@ type leftMember struct {
 	until time.Time
 }
 
-// leftFor is how long a node that is no member any more may come back through others.
+// leftFor is how long a former member may rejoin through a relay.
 const leftFor = time.Hour
 
 // relay is for transport.Config.Relay.
@@ -831,7 +835,8 @@ func (b *relayPolicy) note(e MemberEvent) {
 	}
 }
 
-// each calls f for the name and the address of everybody who counts, until it returns true.
+// each calls f with the name and address of every accepted endpoint, until f returns true. It
+// reports whether f did.
 func (b *relayPolicy) each(f func(name, addr string) bool) bool {
 	for _, m := range b.cl.view.Load().members {
 		if f(m.Name, m.Addr) {
@@ -874,8 +879,8 @@ func (b *relayPolicy) allow(from transport.Peer, addr string) (node string, ok b
 	return b.at(addr)
 }
 
-// through is transport.Relay.Through: the other members, those first that this node has
-// not lost, and in another order for each address, so that no node carries all.
+// through is transport.Relay.Through. It returns the other members, with lost and draining ones
+// last. The order differs for each target, to spread the relayed traffic.
 func (b *relayPolicy) through(addr string) []string {
 	target, ok := b.at(addr)
 	if !ok {

@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: MIT
 
+// The scheduler: runs each cell that has messages on a worker goroutine.
+//
+// The number of workers is not fixed. A cell takes a parked worker, or starts a new one, so a
+// handler that blocks delays only its own actor. Two optimizations save goroutine wake-ups: an
+// actor that a handler wakes runs next on the same worker (nextSlot), and the timers of one tick
+// share a worker (batch). Both can leave work behind a handler that blocks, so each has a periodic
+// check that passes such work to another worker.
+
 package troupe
 
 import (
@@ -12,55 +20,53 @@ import (
 	"time"
 )
 
-// scheduler runs cells on goroutines ("workers"). A cell gets a worker when its
-// mailbox becomes non-empty, so a handler that blocks holds up nobody but its
-// own actor. Workers without a cell park and are used again, the one that
-// parked last first because its stack is still in the cache.
+// scheduler manages the workers of a node. Workers without a job are parked for reuse. The most
+// recently parked worker is reused first, because its stack is still in the CPU cache.
 type scheduler struct {
 	node      *Node
 	maxParked int
 
-	// hot is a parked worker that is given and parked without the lock. While
-	// strict is set, no worker stays there: park looks at strict after it has
-	// put one in, and whoever sets strict looks at hot afterwards.
+	// hot holds one parked worker, which is taken and parked without the lock. It stays empty once
+	// strict is set: park checks strict after it stores a worker, and the goroutine that sets
+	// strict empties hot afterwards.
 	hot    atomic.Pointer[worker]
 	strict atomic.Bool
 
 	mu     sync.Mutex
 	parked []*worker
 	total  int           // workers that have not ended
-	quiet  chan struct{} // closed when all are parked; nil if nobody waits
+	quiet  chan struct{} // closed when all workers are parked; nil unless waitQuiet was called
 	closed bool
-	users  []*worker // that have used their place lately; see place
-	// checkTimer runs look; nil until it is needed.
+	users  []*worker // workers that have used their nextSlot recently
+	// checkTimer runs checkSlots. It is nil until it is needed.
 	checkTimer *time.Timer
-	watching   bool // checkTimer is armed, or look runs
+	watching   bool // checkTimer is armed, or checkSlots is running
 
 	workers sync.WaitGroup
 }
 
-// worker is one parked or running goroutine. Its job is a cell, of which it
-// becomes the consumer, or a batch: while it is parked, cell, batch, at and
-// turn.env belong to whoever took it from the list.
+// worker is one parked or running goroutine. Its job is a cell, whose consumer it becomes, or a
+// batch. While the worker is parked, the goroutine that has taken it from the scheduler owns cell,
+// batch, at and turn.env.
 type worker struct {
 	wake  chan struct{} // capacity 1: waking a parked worker never blocks
-	turn  runner        // with the message to be handled first, if it has a method
+	turn  runner        // turn.env is the message to handle first, if it has a method
 	cell  *cell
 	batch *batch
-	at    time.Duration // when the job was given, 0 unless sampled
-	clean bool          // the goroutine ends because it was told to
-	wakes uint32        // how often it was woken
-	lent  func()        // scheduler.runLent for this worker; nil until it is needed
+	at    time.Duration // node time at which the job was assigned; 0 unless sampled
+	clean bool          // the goroutine ends normally, and not by runtime.Goexit
+	wakes uint32        // number of wake-ups
+	lent  func()        // calls scheduler.runLent for this worker; nil until it is needed
 
-	next   nextSlot    // a cell to be run when the turn is over; see place
+	next   nextSlot    // the cell to run after the current one
 	listed atomic.Bool // in scheduler.users
-	seen   uint32      // place.hops at the last look; guarded by the scheduler
-	yield  atomic.Bool // look asks the worker to let others run
+	seen   uint32      // next.hops at the last checkSlots; guarded by scheduler.mu
+	yield  atomic.Bool // set by checkSlots to make the worker call runtime.Gosched
 }
 
-// give lets a worker run c, and handle first before what is in the mailbox
-// unless it is nil. The caller is the consumer of c and is not any more. give
-// reports whether a goroutine had to be made because none was parked.
+// give passes c to a worker. If first is not nil, the worker handles it before the mailbox. The
+// caller must be the consumer of c, and gives up that role. give reports whether it had to start a
+// goroutine.
 func (s *scheduler) give(c *cell, first *envelope) (made bool) {
 	return s.start(s.idle(), c, first)
 }
@@ -75,8 +81,8 @@ func (s *scheduler) start(w *worker, c *cell, first *envelope) (made bool) {
 	return made
 }
 
-// ready gives the job of running c to a worker that idle has returned. It may get a
-// message to be handled first, and starts with wake.
+// ready assigns c to the worker that idle has returned, or to a new one if that is nil. The caller
+// may then set a first message, and must start the worker with wake.
 func (s *scheduler) ready(w *worker, c *cell) (_ *worker, made bool) {
 	if made = w == nil; made {
 		w = newWorker()
@@ -85,7 +91,7 @@ func (s *scheduler) ready(w *worker, c *cell) (_ *worker, made bool) {
 	return w, made
 }
 
-// giveBatch lets one more worker work on b.
+// giveBatch adds a worker to b.
 func (s *scheduler) giveBatch(b *batch) {
 	b.workers.Add(1)
 	w := s.idle()
@@ -97,7 +103,8 @@ func (s *scheduler) giveBatch(b *batch) {
 	s.wake(w, made)
 }
 
-// idle returns a parked worker, or nil for a new one, for one more job.
+// idle takes a parked worker. If there is none, it returns nil, and the caller must start a new
+// worker, which total already counts.
 func (s *scheduler) idle() *worker {
 	if s.hot.Load() != nil {
 		if w := s.hot.Swap(nil); w != nil {
@@ -109,7 +116,7 @@ func (s *scheduler) idle() *worker {
 	return s.idleLocked()
 }
 
-// idleLocked is idle without hot, for a caller who holds the lock.
+// idleLocked is idle without the check of hot. The caller holds s.mu.
 func (s *scheduler) idleLocked() *worker {
 	n := len(s.parked)
 	if n == 0 {
@@ -134,8 +141,7 @@ func (s *scheduler) wake(w *worker, made bool) {
 	w.wake <- struct{}{}
 }
 
-// work is the goroutine of a worker. It ends when too many are parked, or at
-// close.
+// work is the goroutine of a worker. It ends if MaxParked workers are parked already, or at close.
 func (s *scheduler) work(w *worker) {
 	defer s.workers.Done()
 	defer func() {
@@ -145,7 +151,7 @@ func (s *scheduler) work(w *worker) {
 	}()
 	for {
 		if w.batch != nil {
-			w.turn.worker = nil // what a timer wakes does not wait for the batch
+			w.turn.worker = nil // actors that a timer wakes must not wait for the whole batch
 			w.batch.work(s, &w.turn)
 			w.batch = nil
 		} else {
@@ -178,8 +184,9 @@ func (s *scheduler) work(w *worker) {
 	}
 }
 
-// lend is give for a caller who does the job itself, by calling what lend returns: the goroutine
-// of the worker stays parked. If no worker is, a new one does the job, and the result is nil.
+// lend is give for a caller that runs the job on its own goroutine, by calling the returned
+// function. The worker's goroutine stays parked. If no worker is parked, a new one runs the job,
+// and lend returns nil.
 func (s *scheduler) lend(c *cell, first *envelope) func() {
 	w, made := s.ready(s.idle(), c)
 	w.turn.env = *first
@@ -193,11 +200,11 @@ func (s *scheduler) lend(c *cell, first *envelope) func() {
 	return w.lent
 }
 
-// lentCells is how many cells somebody runs in a worker's place: actors may wake each other
-// for ever.
+// lentCells limits the cells that run on a borrowed goroutine, because actors may wake each other
+// forever.
 const lentCells = 2
 
-// runLent is work on the goroutine of who was lent w.
+// runLent runs the job of w on the goroutine that called lend.
 func (s *scheduler) runLent(w *worker) {
 	returned := false
 	defer func() {
@@ -206,7 +213,7 @@ func (s *scheduler) runLent(w *worker) {
 			w.cell = nil
 		}
 		if !returned || w.cell != nil || !s.park(w) {
-			w.wake <- struct{}{} // to go on, or without a cell to end
+			w.wake <- struct{}{} // the worker's goroutine continues with w.cell, or ends if that is nil
 		}
 	}()
 	w.turn.worker = w
@@ -222,18 +229,18 @@ func (s *scheduler) runLent(w *worker) {
 	returned = true
 }
 
-// An actor that many call at the same time has its worker woken by the first of them,
-// and would answer one after the other, with two switches of goroutines for each call.
-// So its worker lets the others run first: then their calls wait together.
+// When many goroutines call one actor, the first call wakes the worker. The worker would then
+// answer the calls one at a time, with two goroutine switches each. It therefore yields first, so
+// that the other calls can queue up and are handled in one run.
 const (
-	contendedRuns   = 8    // how often that is done after a run that had several messages
-	contentionProbe = 1024 // and else at one in how many wake-ups, to find out
+	contendedRuns   = 8    // wake-ups that yield after a run with several messages
+	contentionProbe = 1024 // otherwise one in this many wake-ups yields, to detect contention
 )
 
 // yieldToCallers lets other goroutines run, which are likely to call the worker's cell.
 func (w *worker) yieldToCallers() {
 	if w.turn.env.meta == nil {
-		return // a plain send: its sender does not wait
+		return // a plain send, whose sender does not wait
 	}
 	if w.cell.contended > 0 {
 		w.cell.contended--
@@ -241,8 +248,8 @@ func (w *worker) yieldToCallers() {
 	runtime.Gosched()
 }
 
-// park offers the worker for the next job. It reports false when the worker is
-// to end instead.
+// park makes the worker available for the next job. It reports false if the worker must end
+// instead.
 func (s *scheduler) park(w *worker) bool {
 	if s.hot.Load() == nil && !s.strict.Load() && s.hot.CompareAndSwap(nil, w) {
 		if !s.strict.Load() || !s.hot.CompareAndSwap(w, nil) {
@@ -263,7 +270,7 @@ func (s *scheduler) park(w *worker) bool {
 	return true
 }
 
-// beStrictLocked empties hot for good.
+// beStrictLocked permanently disables hot, so that parked lists all parked workers.
 func (s *scheduler) beStrictLocked() {
 	s.strict.Store(true)
 	if w := s.hot.Swap(nil); w != nil {
@@ -271,9 +278,8 @@ func (s *scheduler) beStrictLocked() {
 	}
 }
 
-// replace continues after a handler that ended its goroutine with
-// runtime.Goexit (testing.T.FailNow does that): its message fails like one that
-// panicked, and another goroutine takes over.
+// replace starts a new worker after a handler has ended its goroutine with runtime.Goexit, as
+// testing.T.FailNow does. The message fails as if the handler had panicked.
 func (s *scheduler) replace(w *worker) {
 	next := newWorker()
 	next.cell, next.batch = w.cell, w.batch
@@ -294,8 +300,8 @@ func (s *scheduler) replace(w *worker) {
 	go s.work(next)
 }
 
-// waitQuiet returns a channel that is closed once no cell runs. It is for the end
-// of a node: workers park more slowly from then on.
+// waitQuiet returns a channel that is closed once no cell is running. It is meant for shutdown,
+// because from then on parking a worker always takes the lock.
 func (s *scheduler) waitQuiet() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -327,8 +333,8 @@ func (s *scheduler) close() {
 	s.mu.Unlock()
 }
 
-// wait waits for the workers to end; one whose handler does not return is left
-// behind when ctx and stopGrace are over.
+// wait waits for the workers to end, until ctx ends and then for another stopGrace. A worker whose
+// handler does not return is abandoned.
 func (s *scheduler) wait(ctx context.Context) error {
 	if waitGroup(ctx, &s.workers) {
 		return nil
@@ -341,45 +347,46 @@ func (s *scheduler) wait(ctx context.Context) error {
 	return fmt.Errorf("stop node %q: a handler does not return: %w", s.node.name, ctx.Err())
 }
 
-// An actor that a handler wakes runs next on the handler's own worker, when the
-// turn is over: there its message is in the cache, and no goroutine has to be
-// woken. Each worker has one place for that, worker.place.
+// An actor that a handler wakes runs next on the handler's own worker. Its message is then still in
+// the CPU cache, and no goroutine has to be woken. Each worker has one slot for such a cell,
+// worker.next.
 //
-// The cell that waits there must not wait for long, so it is given to another
-// worker
+// The cell must not wait long in the slot. It is passed to another worker:
 //
-//   - when the actor that runs has another message to handle (run),
-//   - when its handler waits for a call or for room in a mailbox,
-//   - when the handler takes its time, or waits for something else: look finds
-//     out within two lookPeriods. Looking costs nothing while no place is used.
+//   - when the running actor has another message to handle (see run);
+//   - when the running handler waits for a call or for mailbox space;
+//   - when the handler is slow or blocks on anything else. checkSlots detects that within two
+//     slotCheckPeriods, and does not run while no slot is in use.
 //
-// N1: whoever swaps a cell out of a place is its consumer, and runs it or hands
-// it on. Only the worker puts one in, and only while the place is empty: so the
-// message beside it belongs to the worker, then to who took the cell. N2: a
-// place is looked at while a cell is in it: keep stores the cell before it reads
-// listed, and look stores listed before it reads the place.
-// It looks while any worker is listed.
+// Invariants:
 //
-// A worker that goes from place to place lets other goroutines run at each look:
-// what a yield costs, mostly the switch to another processor, is lost in 500 us.
+//   - N1: The goroutine that swaps a cell out of a slot becomes the cell's consumer, and must run
+//     it or pass it on. Only the slot's worker stores a cell, and only into an empty slot. So
+//     nextSlot.first needs no lock: it belongs to the worker while the slot is empty, and then to
+//     the goroutine that takes the cell.
+//   - N2: checkSlots never overlooks an occupied slot. keep stores the cell before it reads
+//     worker.listed, and checkSlots clears listed before it reads the slot. So either checkSlots
+//     sees the cell, or keep lists the worker again. checkSlots repeats while any worker is listed.
+//
+// A worker that runs a chain of such cells yields once per checkSlots. The cost of a yield, mostly
+// a move to another CPU, is negligible once in 500 us.
 
-// slotCheckPeriod is how often cells that wait for a turn to end are looked at.
+// slotCheckPeriod is the period of checkSlots.
 const slotCheckPeriod = 500 * time.Microsecond
 
-// nextSlot is where a cell waits for the end of a worker's turn, with the message
-// to be handled first, if that has a method.
+// nextSlot holds the cell that a worker runs next. If first has a method, it is the message to
+// handle first.
 type nextSlot struct {
 	cell  atomic.Pointer[cell]
-	first envelope      // written by the worker while the place is free
-	hops  atomic.Uint32 // uses of the place
+	first envelope      // written by the worker while the slot is empty
+	hops  atomic.Uint32 // counts the uses of the slot
 }
 
-// slotEmptying is in a place whose cell somebody else takes out.
+// slotEmptying marks a slot while takeAway copies its message out.
 var slotEmptying cell
 
-// keep puts c, of which the caller is the consumer, into the worker's place. It
-// reports false if the place is taken. It is called by the handler that runs on
-// the worker.
+// keep puts c into the worker's slot, and reports false if the slot is occupied. The caller must be
+// the consumer of c, and must be the handler that runs on w.
 func (w *worker) keep(c *cell, first *envelope) bool {
 	p := &w.next
 	if p.cell.Load() != nil {
@@ -396,8 +403,8 @@ func (w *worker) keep(c *cell, first *envelope) bool {
 	return true
 }
 
-// take returns the cell in the place, and its message in *first, or nil. It is
-// called by the worker.
+// take empties the slot. It returns the cell, or nil, and stores the cell's message in *first. Only
+// the slot's worker calls it.
 func (p *nextSlot) take(first *envelope) *cell {
 	c := p.cell.Load()
 	if c == nil || c == &slotEmptying || !p.cell.CompareAndSwap(c, nil) {
@@ -407,7 +414,7 @@ func (p *nextSlot) take(first *envelope) *cell {
 	return c
 }
 
-// takeAway is take for others than the worker.
+// takeAway is take for other goroutines.
 func (p *nextSlot) takeAway(first *envelope) *cell {
 	c := p.cell.Load()
 	if c == nil || c == &slotEmptying || !p.cell.CompareAndSwap(c, &slotEmptying) {
@@ -424,7 +431,7 @@ func (p *nextSlot) empty(first *envelope) {
 	}
 }
 
-// handOn gives the cell that waits for the end of the turn to another worker.
+// handOn passes the cell in the worker's slot, if any, to another worker.
 func (t *runner) handOn() {
 	if t == nil || t.worker == nil || t.worker.next.cell.Load() == nil {
 		return
@@ -439,7 +446,7 @@ func (w *worker) handOn() {
 	}
 }
 
-// yieldIfAsked lets other goroutines run if look has asked for it.
+// yieldIfAsked lets other goroutines run if checkSlots has requested that.
 func (w *worker) yieldIfAsked() {
 	if w.yield.Load() {
 		w.yield.Store(false)
@@ -447,7 +454,7 @@ func (w *worker) yieldIfAsked() {
 	}
 }
 
-// watch sees to it that look runs and knows w.
+// watch lists w for checkSlots, and arms checkTimer if necessary.
 func (s *scheduler) watch(w *worker) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -466,7 +473,7 @@ func (s *scheduler) watch(w *worker) {
 	}
 }
 
-// unlist forgets a worker that ends, and hands on what is in its place.
+// unlist removes a worker that ends, and passes on the cell in its slot.
 func (s *scheduler) unlist(w *worker) {
 	s.mu.Lock()
 	s.users = slices.DeleteFunc(s.users, func(u *worker) bool { return u == w })
@@ -474,8 +481,8 @@ func (s *scheduler) unlist(w *worker) {
 	w.handOn()
 }
 
-// checkSlots hands on the cells that have waited for a turn to end since the last
-// look. It runs on the goroutine of checkTimer.
+// checkSlots passes each cell that has been in a slot since the previous check to another worker.
+// It runs on the goroutine of checkTimer.
 func (s *scheduler) checkSlots() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -497,23 +504,24 @@ func (s *scheduler) checkSlots() {
 	}
 }
 
-// batch is the timers of a tick, that one worker works off: much cheaper than to
-// wake a worker for each actor. When the turns take long another worker helps, and
-// that one calls for another, up to GOMAXPROCS. If a handler blocks, stalled notices
-// and one more worker goes on with the rest.
+// batch holds the timer firings of one tick. One worker runs them in sequence, which is much
+// cheaper than waking a worker per actor. If the turns are slow, workers add further workers, up to
+// GOMAXPROCS. If a handler blocks, stalled detects that, and another worker continues with the
+// rest.
 type batch struct {
 	items   []timerFiring
 	next    atomic.Int64 // the first item that no worker has taken
-	workers atomic.Int32 // that have been given the batch and are not done with it
-	seen    int64        // next at the last look; owned by the one who calls stalled
+	workers atomic.Int32 // workers that were given the batch and have not finished it
+	seen    int64        // next at the last call of stalled; owned by its caller
 }
 
 const (
-	// batchItems is the size of a batch: the firings of more than that are several.
+	// batchItems is the size at which a batch is full. Further firings go into another batch.
 	batchItems = 4096
-	// batchCheck is after how many items a worker looks at the clock; sooner at first.
+	// batchCheck is the number of items between two clock readings of a worker. The first readings
+	// come sooner.
 	batchCheck = 16
-	// batchSlow is how long the items between two looks take when help is called.
+	// batchSlow is the time between two such readings above which a worker adds another one.
 	batchSlow = int64(50 * time.Microsecond)
 )
 
@@ -538,12 +546,11 @@ func (b *batch) work(s *scheduler, t *runner) {
 			begun, checkAt = now, done+min(done, batchCheck)
 		}
 	}
-	b.workers.Add(-1) // not if a handler ends the goroutine: another one takes over
+	b.workers.Add(-1) // skipped after runtime.Goexit: the replacement worker inherits the count
 }
 
-// prefetch reads what the next items need, so that the processor fetches all of it from
-// memory at the same time, before they are handled one after the other. It returns
-// the first item that it has left out.
+// prefetch reads the memory that the next items need, so that their cache misses overlap. It
+// returns the index of the first item that it did not read.
 func (b *batch) prefetch(from int64) int64 {
 	to := min(from+batchCheck, int64(len(b.items)))
 	for _, f := range b.items[from:to] {
@@ -553,9 +560,9 @@ func (b *batch) prefetch(from int64) int64 {
 	return to
 }
 
-// fire brings item i, which the caller has taken, to its actor's turn: at once if
-// the actor is idle, through its system lane otherwise. It goes on with the items
-// behind it while they are of the same actor, and returns how many it has fired.
+// fire runs item i, which the caller has taken, on its actor's turn: directly if the actor is idle,
+// and otherwise through the system lane. It also runs the following items while they belong to the
+// same actor. It returns the number of items.
 func (b *batch) fire(t *runner, i int64) (fired int64) {
 	f := b.items[i]
 	c := f.Value.base.cell
@@ -582,8 +589,7 @@ func (b *batch) fire(t *runner, i int64) (fired int64) {
 	return fired
 }
 
-// stalled reports whether nothing was taken since the last call though there is
-// something left.
+// stalled reports whether items remain and none was taken since the previous call.
 func (b *batch) stalled() bool {
 	next := b.next.Load()
 	stalled := next == b.seen && next < int64(len(b.items))
@@ -593,8 +599,7 @@ func (b *batch) stalled() bool {
 
 func (b *batch) done() bool { return b.next.Load() >= int64(len(b.items)) }
 
-// reuse makes an empty batch of one that is done. It reports false if a worker
-// still looks at it.
+// reuse empties a finished batch. It reports false if a worker still uses the batch.
 func (b *batch) reuse() bool {
 	if b.workers.Load() != 0 {
 		return false

@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: MIT
 
+// Turns: how the consumer of a cell runs handlers.
+//
+// run is the general loop. It runs the system lane, activates the actor if necessary, handles
+// messages and gives up the cell when the mailbox is empty. runOne, serveSome and serveOwned are
+// fast paths for an active actor whose messages need no preparation. callInline and callBack run a
+// turn on the caller's goroutine instead of a worker.
+//
+// A handler may panic or call runtime.Goexit. Every path records that in runner.exited, so that the
+// caller gets an error and the supervisor decides about the actor.
+
 package troupe
 
 import (
@@ -13,7 +23,7 @@ import (
 	"github.com/troupe-go/troupe/internal/turnstile"
 )
 
-// stamp returns the meta of one-way messages from the present activation.
+// stamp returns the meta that the one-way messages of the current activation share.
 func (c *cell) stamp() *meta {
 	x, epoch := c.extra(), c.epoch.Load()
 	m := x.stamped.Load()
@@ -27,31 +37,30 @@ func (c *cell) stamp() *meta {
 	return m
 }
 
-// start runs the cell, of which the caller is the consumer and is not any more.
-// With first, that message goes before those in the mailbox. from is the actor
-// that has sent it, or nil.
+// start schedules the cell. The caller must be its consumer, and gives up that role. If first is
+// not nil, it is handled before the mailbox. from is the sending actor, or nil.
 func (c *cell) start(first *envelope, from *cell) {
 	if from.runNext(c, first) {
 		return
 	}
 	if c.kind.node.sched.give(c, first) {
-		// A sender to many idle actors: let some run, so that they use few
-		// goroutines in turn.
+		// No worker was parked, so the sender may be waking many idle actors. Yield, so that they
+		// reuse a few workers instead of starting one each.
 		runtime.Gosched()
 	}
 }
 
-// failLater is called by those who run a handler beside the one that waits, after a
-// panic: the actor fails when that one has ended.
+// failLater is called after a reentrant call. If that handler panicked, the actor fails once the
+// outer handler has ended.
 func (c *cell) failLater(t *runner) {
 	if p := t.exited; p != nil {
 		c.pushSystem(func(c *cell) { c.fail(p) })
 	}
 }
 
-// callBack runs a call to an actor that waits in the chain, on the goroutine of
-// the innermost callee. The actor's own handler stands still meanwhile. It
-// reports false if no handler waits any more: its call has timed out.
+// callBack runs a call to a Reentrant actor that waits in the call chain, on the goroutine of the
+// innermost callee. The actor's outer handler is suspended meanwhile. callBack reports false if no
+// handler waits any more, because its call has timed out.
 func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) (result, error, bool) {
 	m := e.m
 	if release := from.cell.releaseTurn(from.chain); release != nil {
@@ -81,8 +90,8 @@ func (h *Handle) callBack(c *cell, e envelope, from callFrom, chain *chainLink) 
 // maxInlineDepth bounds the turns that run on one goroutine's stack.
 const maxInlineDepth = 16
 
-// callInline runs the turn of an idle target right here. It reports false if
-// the target is busy; the message is then still the caller's.
+// callInline runs the turn of an idle target on the caller's goroutine. It reports false if that is
+// not possible; the caller then still owns the message.
 func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLink) (result, error, bool) {
 	depth := 0
 	if from.cell != nil {
@@ -96,7 +105,7 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	n := h.node
 	t := n.turns.Get().(*runner)
 	if c.state != stateActive || c.sys.Load() != nil || c.kind.clustered && !c.extra().session.Live() {
-		// Something else is due first: let a worker do it.
+		// The cell needs other work first, which is left to a worker.
 		n.turns.Put(t)
 		c.schedule()
 		return result{}, nil, false
@@ -140,15 +149,15 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	return result{at: reply}, nil, true
 }
 
-// putRunner takes back what turns has given, without what it refers to but for its slab.
+// putRunner returns t to Node.turns. It clears all references except the slab.
 func (n *Node) putRunner(t *runner) {
 	slab := t.slab
 	*t = runner{slab: slab}
 	n.turns.Put(t)
 }
 
-// leaveTurn ends a turn that was run outside of run: it gives the cell up, or to a worker if
-// there is more for it.
+// leaveTurn ends a turn that ran outside of run. It gives up the cell, or passes it to a worker if
+// there is more work.
 func (c *cell) leaveTurn() {
 	c.turn = nil
 	if x := c.ext.Load(); x != nil && c.state == stateActive && c.kind.tracked() {
@@ -160,14 +169,14 @@ func (c *cell) leaveTurn() {
 	}
 }
 
-// runner is what a goroutine needs to run cells. It is reused from cell to cell.
+// runner is the state of a goroutine that runs turns. It is reused from cell to cell.
 type runner struct {
 	env     envelope
-	worker  *worker // whose turn it is and who can run another cell after it, or nil
+	worker  *worker // the worker that runs the turn and can run another cell next, or nil
 	running *cell
 	inline  meta
-	meta    *meta // of the message that is handled; nil for a plain send
-	// at is the message whose handler runs, ctx its context if it has one of its own.
+	meta    *meta // of the current message; nil for a plain send
+	// at is the message whose handler is running. ctx is its context, if it has its own.
 	at  *envelope
 	ctx *turnContext
 	// span is that of the running turn, nil if the turn is not traced.
@@ -178,19 +187,19 @@ type runner struct {
 	exited *panicError
 	// failure is why the last activation failed.
 	failure error
-	// scratch takes small results: for a caller on this goroutine, and what nobody wants.
+	// scratch holds small results: those for a caller on this goroutine, and those that are
+	// discarded.
 	scratch scratch
 	slab    []turnContext
-	depth   int // of turns that callers run inline
-	// counted: the turnstile knows of the running turn.
+	depth   int // nesting depth of inline turns
+	// counted reports that the hotfix turnstile has counted the running turn.
 	counted bool
 	// doing is for history; see cause.go.
 	doing doing
 }
 
-// run consumes the cell until it is idle, gone or waiting. The caller is the
-// consumer when it calls, and is not any more when run returns.
-// A message in t.env was handed over with the cell and is handled first.
+// run processes the cell until it is idle, gone or waiting. The caller must be the consumer, and no
+// longer is when run returns. If t.env has a message, that is handled first.
 func (c *cell) run(t *runner) {
 	sampled := c.kind.node.sampler.begin(c)
 	turns, left := 0, c.kind.budget
@@ -218,7 +227,7 @@ func (c *cell) run(t *runner) {
 				c.handle(t)
 				turns++
 				if c.ext.Load() == nil && c.goIdle(t, turns, &sampled) {
-					return // most often there is no more mail
+					return // the common case: there is no further message
 				}
 			}
 			continue
@@ -270,11 +279,11 @@ func (c *cell) run(t *runner) {
 	}
 }
 
-// plain reports whether a message needs nothing but its handler.
+// plain reports whether the cell's messages need no preparation before their handler runs.
 func (c *cell) plain() bool { return c.kind.plain && c.state == stateActive }
 
-// runMail runs messages from the mailbox, at most that many, and returns how many it
-// has run and what the last pop has found.
+// runMail handles up to most messages from the mailbox. It returns their number and the result of
+// the last pop.
 func (c *cell) runMail(t *runner, most int) (n int, r mpsc.PopResult) {
 	switch {
 	case c.plain() && !c.onlyVisited():
@@ -307,8 +316,8 @@ func (c *cell) runMail(t *runner, most int) (n int, r mpsc.PopResult) {
 	return n + 1, r
 }
 
-// prepare makes the cell ready for the message in t.env. It reports false when
-// the message has been dealt with otherwise.
+// prepare makes the cell ready for the message in t.env. It reports false if the handler must not
+// run; the message has then been consumed in another way.
 func (c *cell) prepare(t *runner) bool {
 	if c.kind.clustered {
 		return c.ready(t)
@@ -316,9 +325,9 @@ func (c *cell) prepare(t *runner) bool {
 	return c.state != stateFresh || c.activate(t)
 }
 
-// pendingSpins is how often a consumer looks again for a message whose producer
-// is between claiming its place and writing it, a few nanoseconds, before it
-// yields because that producer may have been preempted.
+// pendingSpins is how often a consumer polls a slot that a producer has claimed but not yet
+// written. That normally takes a few nanoseconds. Afterwards the consumer yields, because the
+// producer may have been preempted.
 const pendingSpins = 64
 
 // goIdle ends a run whose mailbox is empty. It reports false when there is more
@@ -330,7 +339,7 @@ func (c *cell) goIdle(t *runner, turns int, sampled *runSample) bool {
 		return false
 	}
 	if c.finishStop(turns > 0) {
-		return false // run looks at the state
+		return false // run acts on the new state
 	}
 	if x := c.ext.Load(); x != nil && x.moving != nil && c.finishMove(true) {
 		return false
@@ -372,7 +381,7 @@ func (c *cell) turnEnd() {
 	}
 }
 
-// endAttachments calls TurnEnd. If that panics, the actor fails as by its handler.
+// endAttachments calls TurnEnd of each attachment. A panic there counts like one in a handler.
 func (c *cell) endAttachments(x *cellExt) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -386,9 +395,9 @@ func (c *cell) endAttachments(x *cellExt) {
 	observe(c, cause.BatchEnd)
 }
 
-// runOne is run for a cell that was handed over with a message and needs nothing but its
-// handler: most often there is no other message. It reports whether the cell is idle now;
-// else run goes on with what is left, which may be the message.
+// runOne is the fast path of run for a plain cell that was passed to the worker with a message,
+// usually its only one. It reports whether the cell is now idle. Otherwise the caller must call
+// run, which also handles the message if runOne has not.
 func (c *cell) runOne(t *runner) (idle bool) {
 	if t.env.m == nil || !c.plain() || c.sys.Load() != nil || c.ext.Load() != nil {
 		return false
@@ -403,7 +412,7 @@ func (c *cell) runOne(t *runner) (idle bool) {
 	}
 	t.env.m = nil
 	if c.ext.Load() != nil {
-		return false // the handler has asked for something, see cellExt
+		return false // the handler has created a cellExt, whose requests only run handles
 	}
 	c.turn = nil // see goIdle
 	if !asQueue(&c.queue).TryIdle() || c.sys.Load() != nil && asQueue(&c.queue).TryAcquire() {
@@ -413,9 +422,9 @@ func (c *cell) runOne(t *runner) (idle bool) {
 	return true
 }
 
-// serveSome runs messages of a plain kind, at most that many, where they lie in the
-// mailbox. It returns how many it has run, and Popped if something else is due before the
-// next. If a handler has panicked, panicked is to be called.
+// serveSome handles up to most messages of a plain kind, in place in the queue. It returns their
+// number, and Popped if it stopped for a reason other than an empty queue or a pending slot. If a
+// handler has panicked, the caller must call panicked.
 func (c *cell) serveSome(t *runner, most int) (n int, r mpsc.PopResult) {
 	defer c.guard(t)
 	for n < most && c.sys.Load() == nil && c.state == stateActive {
@@ -430,19 +439,19 @@ func (c *cell) serveSome(t *runner, most int) (n int, r mpsc.PopResult) {
 		}
 		t.handOn()
 		n++
-		c.serve(t, e) // which leaves nothing in e to be cleared but m, and m lives as long as the kind
+		c.serve(t, e) // serve clears e except for m, which lives as long as the kind
 	}
 	return n, mpsc.Popped
 }
 
-// ownedAndPlain reports whether the actor is active under a claim of this node, stays
-// here, and its messages need nothing but what allowed looks at.
+// ownedAndPlain reports whether the actor is active in a cluster, is not moving, and needs only the
+// checks of allowed before each message.
 func (c *cell) ownedAndPlain() bool {
 	return c.kind.inRow && c.state == stateActive && c.ext.Load().moving == nil
 }
 
-// serveOwned is serveSome for a settled actor. A message that is not allowed is
-// left in t.env, for ready to deal with.
+// serveOwned is serveSome for a cell that is ownedAndPlain. It leaves a message that is not allowed
+// in t.env, for ready.
 func (c *cell) serveOwned(t *runner, most int) (n int, r mpsc.PopResult) {
 	defer c.guard(t)
 	x := c.ext.Load()
@@ -493,7 +502,8 @@ func (c *cell) serveGuarded(t *runner) {
 	c.serve(t, &t.env)
 }
 
-// serve calls the handler of e and answers whoever waits for it. guard must be deferred.
+// serve calls the handler of e, and replies if a caller waits. The caller of serve must defer
+// guard.
 func (c *cell) serve(t *runner, e *envelope) {
 	m := e.meta
 	if turnstile.Shut() && !t.counted {
@@ -567,8 +577,8 @@ func (t *runner) count(m *meta, turn func()) {
 	turn()
 }
 
-// guard is deferred by those who call handlers: it notes a panic, and that a handler
-// has ended its goroutine, in t.exited. In that case see scheduler.replace.
+// guard must be deferred around serve. If the handler panicked or called runtime.Goexit, guard
+// records that in t.exited. scheduler.replace continues after a Goexit.
 func (c *cell) guard(t *runner) {
 	e := t.at
 	if e == nil {
@@ -590,7 +600,7 @@ func (t *runner) endContext() {
 	}
 }
 
-// panicked deals with the message in t.env, whose handler did not return.
+// panicked retries or fails the message in t.env, whose handler did not return.
 func (c *cell) panicked(t *runner) {
 	p, e := t.exited, t.env
 	t.exited, t.meta = nil, nil
@@ -599,14 +609,14 @@ func (c *cell) panicked(t *runner) {
 	if again {
 		return
 	}
-	// The caller hears of it when the actor is ready for its next message.
+	// The supervisor acts first, so that the actor is ready for the caller's next message.
 	c.fail(p)
 	if e.meta != nil {
 		answer(e.m, e.meta, nil, err)
 	}
 }
 
-// answer gives the outcome of a message to whoever waits for it.
+// answer passes the outcome of a message to its local or remote caller, if there is one.
 func answer(method erased, m *meta, reply pointer, err error) {
 	switch {
 	case m.call != nil:
@@ -624,8 +634,8 @@ func answer(method erased, m *meta, reply pointer, err error) {
 	}
 }
 
-// invoke calls the handler of t.env for somebody who waits on this goroutine. The results are
-// in room, unless that is nil, if reply is.
+// invoke calls the handler of t.env for a caller on this goroutine. If reply is nil and room is
+// not, the results are in room.
 func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply pointer, err error) {
 	if turnstile.Shut() && !t.counted {
 		t.count(t.meta, func() { reply, err = c.invoke(ctx, t, room) })
@@ -651,27 +661,28 @@ func (c *cell) invoke(ctx context.Context, t *runner, room *scratch) (reply poin
 	return reply, err
 }
 
-// reentry is the turn of an actor of a Reentrant kind. A handler gives it up while it
-// waits for a call, so that the actor can be called back by those it waits for.
+// reentry is the turn of a Reentrant actor, as a lock. A handler releases the turn while it waits
+// for a call, so that its callees can call the actor back.
 //
-//   - E1 Of the handlers that have begun, at most one has the turn.
-//   - E2 A handler is without the turn only while a call made with its context is under
-//     way. Several of its goroutines may call at once: the last one takes it again.
+//   - E1: Of the actor's handlers that have started and not returned, at most one holds the turn.
+//   - E2: A handler is without the turn only while one of its own calls is in flight. If several of
+//     its goroutines call at once, the first call releases the turn, and the last call to return
+//     takes it back.
 type reentry struct {
 	mu       sync.Mutex
-	released *sync.Cond // the turn was given up
+	released *sync.Cond // signaled when holder becomes nil
 	holder   *handlerCall
-	own      *handlerCall   // of the actor's own turn, which its consumer runs
-	inner    []*handlerCall // of handlers that were called back
-	out      int            // how many of all these wait for calls
+	own      *handlerCall   // the outer handler, which the consumer runs
+	inner    []*handlerCall // handlers that were called back
+	out      int            // how many of these handlers have released the turn
 }
 
-// handlerCall is a handler that has begun. Guarded by the mutex of its reentry.
+// handlerCall is a handler that has started. The mutex of its reentry guards it.
 type handlerCall struct {
-	chain *chainLink // with which it was called back; nil: the actor's own turn
-	turn  *runner    // while it is out
-	waits int        // calls under way
-	out   bool       // it has given the turn up for them
+	chain *chainLink // the chain of the call back; nil for the outer handler
+	turn  *runner    // cell.turn, saved while out is set
+	waits int        // calls in flight
+	out   bool       // the handler has released the turn for those calls
 }
 
 func (c *cell) reentry() *reentry {
@@ -685,8 +696,8 @@ func (c *cell) reentry() *reentry {
 	return x.turns.Load()
 }
 
-// beginTurn takes the turn of a reentrant actor for its consumer. It returns nil if
-// there is nothing for endTurn to give back: for other kinds, and in a turn under way.
+// beginTurn takes the turn of a Reentrant actor for its consumer. It returns nil, which endTurn
+// ignores, for other kinds and if the consumer has begun a turn already.
 func (c *cell) beginTurn() *handlerCall {
 	if !c.kind.reentrant {
 		return nil
@@ -705,8 +716,8 @@ func (c *cell) beginTurn() *handlerCall {
 	return r.own
 }
 
-// beginInner takes the turn for a handler that is called back with chain. It returns nil
-// if no handler waits any more: its call has timed out.
+// beginInner takes the turn for a handler that is called back with chain. It returns nil if no
+// handler waits any more, because its call has timed out.
 func (c *cell) beginInner(chain *chainLink) *handlerCall {
 	r := c.reentry()
 	r.mu.Lock()
@@ -723,7 +734,7 @@ func (c *cell) beginInner(chain *chainLink) *handlerCall {
 	return v
 }
 
-// endTurn ends what beginTurn or beginInner has begun.
+// endTurn releases the turn that beginTurn or beginInner has taken.
 func (c *cell) endTurn(v *handlerCall) {
 	if v == nil {
 		return
@@ -740,7 +751,7 @@ func (c *cell) endTurn(v *handlerCall) {
 			break
 		}
 	}
-	if v.out { // it has left a goroutine behind that still waits
+	if v.out { // a goroutine of the handler still waits for a call
 		v.out = false
 		r.out--
 	}
@@ -754,9 +765,9 @@ func (r *reentry) giveLocked() {
 	r.released.Broadcast()
 }
 
-// releaseTurn lets a reentrant actor be called back while its handler, which was itself
-// called with chain, waits for a call. The result is to be called after that, and takes
-// the turn again.
+// releaseTurn releases the turn of a Reentrant actor while a handler waits for a call. chain is the
+// chain with which that handler was called. After the call, the handler must call the returned
+// function, unless it is nil, to take the turn back.
 func (c *cell) releaseTurn(chain *chainLink) func() {
 	if c == nil || !c.kind.reentrant {
 		return nil
@@ -797,8 +808,8 @@ func (c *cell) resumeTurn(r *reentry, v *handlerCall) {
 	}
 }
 
-// runNext makes woken run after the turn of c, which has woken it. It reports
-// false if woken needs another worker. It is called on c's turn; c may be nil.
+// runNext schedules woken to run after the current turn of c, on the same worker. It reports false
+// if woken needs another worker. It is called on c's turn; c may be nil.
 func (c *cell) runNext(woken *cell, first *envelope) bool {
 	if c == nil || c.turn == nil || c.turn.worker == nil {
 		return false
@@ -806,7 +817,7 @@ func (c *cell) runNext(woken *cell, first *envelope) bool {
 	return c.turn.worker.keep(woken, first)
 }
 
-// redeliver runs a message again after a restart.
+// redeliver handles a message that was set aside, or that is retried after a restart.
 func (c *cell) redeliver(e envelope) {
 	t := c.turn
 	t.env = e
@@ -823,16 +834,16 @@ func (c *cell) redeliver(e envelope) {
 	}
 }
 
-// resumeHanded handles a message that was handed over with the cell when the
-// system lane had something to do first.
+// resumeHanded handles the message that came with the cell, if run had to set it aside for the
+// system lane.
 func (c *cell) resumeHanded() {
 	if !c.waits() {
 		c.resume()
 	}
 }
 
-// runReentrant runs a call to an actor that waits for its caller. If it has
-// stopped waiting, the call is a message like any other.
+// runReentrant runs a call from another node to an actor that waits in the call's chain. If the
+// actor no longer waits, the call is queued like any other message.
 func (c *cell) runReentrant(e envelope, m *meta) {
 	v := c.beginInner(m.chain)
 	if v == nil {
@@ -855,7 +866,7 @@ func (c *cell) runReentrant(e envelope, m *meta) {
 	answer(method, m, result, err)
 }
 
-// runSystem runs what is in the system lane, oldest first.
+// runSystem runs the entries of the system lane, oldest first.
 func (c *cell) runSystem() {
 	for {
 		newest := c.sys.Load()
