@@ -18,22 +18,22 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Who may call what between nodes. A message counts as the node's that sends it
-// here, whose roles are those of its certificate (without certificates, those it
-// claims), whatever the message itself says; what it says is checked by admitOrigin.
+// Authorization between nodes. A message is attributed to the node at the other end of the
+// connection, whatever the message says about its origin; admitOrigin checks that separately. A
+// node's roles are those of its certificate or, without certificates, those that it claims.
 //
 //	kind            a node may call everything         any other node may call
 //	no Callers      unless gate is its only role       what is open to gates
 //	Callers(a, b)   with role a or b, or as a host     what is open to gates
 //
-// Open to gates are the methods marked for clients, and those whose argument is
-// a GateCall. AccessSystem methods want one of systemRoles besides.
+// The methods that are open to gates are those marked for clients, and those whose argument is a
+// GateCall. AccessSystem methods also require one of systemRoles.
 
-// roleGate is the role of nodes that serve the open network. One that has no
-// other role is trusted with nothing but what its clients may do.
+// roleGate is the role of gateway nodes, which face the public network. A node with no other role
+// may do only what its clients may do.
 const roleGate = "gate"
 
-// gateTopics begins the names of the topics that such nodes may publish to.
+// gateTopics is the prefix of the topics that such nodes may publish to.
 const gateTopics = "gate."
 
 var systemRoles = []string{"gm", "system"}
@@ -99,26 +99,26 @@ func (k *kind) trusts(roles []string) bool {
 	return shareOne(k.callers, roles) || k.mayHost(roles)
 }
 
-// admit decides about a message from a node with these roles. It does not
-// allocate unless it refuses.
+// admit checks whether a node with these roles may send a message for m. It allocates only if it
+// refuses.
 func (k *kind) admit(node string, roles []string, m erased, msg *frame.Message) error {
 	switch {
 	case m == flushMethod, m == erased(&topicControlMethod.core) && len(msg.Args) == 0: // a topicTouch
-		return nil // says nothing to the actor
+		return nil // these messages reach no handler
 	case !k.trusts(roles):
 		if _, open := k.forGates[msg.Method]; open {
 			return nil
 		}
 	case m.Info().Access != AccessSystem || msg.Hops > 1 || shareOne(systemRoles, roles):
-		return nil // who passed it on, see admitOrigin, has asked its sender for the role
+		return nil // for a forwarded message, the first receiver has checked the role; see admitOrigin
 	}
 	return fmt.Errorf("%w: %s.%s from node %q with roles %q", ErrAccess, k.name, m.Info().Name, node, roles)
 }
 
-// admitOrigin decides whether a node with these roles can have got a message to k from
-// where the message says. Only nodes that may own its target pass messages on, for
-// whatever sender. Others speak for themselves and for actors that they may host: with
-// the epoch of another one, they could have its real messages refused (I2).
+// admitOrigin checks the origin that a message claims. Only a node that may host the target may
+// forward messages, and those can name any sender. Otherwise a node may send only as itself, or as
+// an actor that it may host. If it could name any actor with a high epoch, it could get that
+// actor's real messages fenced (I2).
 func (cl *cluster) admitOrigin(k *kind, node string, roles []string, msg *frame.Message) error {
 	if msg.Hops > 1 {
 		if k.clustered && k.mayHost(roles) {
@@ -133,7 +133,7 @@ func (cl *cluster) admitOrigin(k *kind, node string, roles []string, msg *frame.
 	return fmt.Errorf("%w: node %q with roles %q may not send on behalf of %s", ErrAccess, node, roles, from.name)
 }
 
-// admitTopic decides about a message to a topic.
+// admitTopic checks whether a node with these roles may publish to a topic.
 func admitTopic(topic string, roles []string) error {
 	if onlyGate(roles) && !strings.HasPrefix(topic, gateTopics) {
 		return fmt.Errorf("%w: topic %q from a node with roles %q", ErrAccess, topic, roles)
@@ -141,25 +141,25 @@ func admitTopic(topic string, roles []string) error {
 	return nil
 }
 
-// fenceTable refuses what comes from activations that were overtaken (I2). It
-// knows two reasons:
+// fenceTable refuses messages from superseded activations (I2). A sender is superseded in two
+// cases:
 //
-//   - Something with a newer epoch of the same actor was accepted here before, or
-//     it is active here and has sent something.
-//   - The directory has a newer epoch, and the session under which the sender
-//     was activated is over. If that session lives, the actor was handed over
-//     after it sent this: it is late, not a zombie's.
+//   - This node has accepted a message with a newer epoch of the same actor, or a newer activation
+//     on this node has sent a message.
+//   - The directory has a newer epoch, and the session of the sending activation has ended. If that
+//     session is alive, the actor was handed over after it sent the message, which is then only
+//     delayed and still valid.
 type fenceTable struct {
 	mu      sync.Mutex
 	seen    map[Ref]uint64 // newest epoch accepted
 	version atomic.Uint64  // counts changes of seen
 }
 
-// maxFences bounds the table; when it is full it starts over, and the directory
-// alone decides about senders that are not in it.
+// maxFences bounds the table. A full table is cleared, and the directory alone then decides about
+// senders without an entry.
 const maxFences = 1 << 16
 
-// check refuses a message whose sending actor was overtaken.
+// check refuses a message whose sending activation is superseded.
 func (f *fenceTable) check(cl *cluster, node string, msg *frame.Message) error {
 	if msg.From.Kind == 0 || msg.FromEpoch == 0 {
 		return nil
@@ -170,7 +170,7 @@ func (f *fenceTable) check(cl *cluster, node string, msg *frame.Message) error {
 		return nil
 	}
 	session := cl.sessionOf(node, msg)
-	// A claim is younger than the session it is under.
+	// A claim has a greater epoch than its session.
 	held := session != 0 && session < msg.FromEpoch && cl.alive(session)
 	err := f.pass(cl, k, from, msg.FromEpoch, held)
 	if err != nil {
@@ -179,9 +179,8 @@ func (f *fenceTable) check(cl *cluster, node string, msg *frame.Message) error {
 	return err
 }
 
-// checkVia refuses a message that was passed on under a session that is over: it was
-// held up on its way, and its sender, who knows that, sends to the owner itself by
-// now (D4).
+// checkVia refuses a message that was forwarded under a session that has ended (D4). Its sender may
+// know of that end, and may already be sending directly to the new owner.
 func (cl *cluster) checkVia(k *kind, msg *frame.Message) error {
 	if msg.Hops < 2 || msg.Via > cl.meta.Applied() || cl.alive(msg.Via) {
 		return nil
@@ -190,8 +189,8 @@ func (cl *cluster) checkVia(k *kind, msg *frame.Message) error {
 	return fmt.Errorf("%w: forwarded under node lease %d, which has ended", ErrFenced, msg.Via)
 }
 
-// sessionOf returns the session under which a message left the node of its
-// sender. One that another node has passed on says so itself.
+// sessionOf returns the session under which a message left its sender's node. A forwarded message
+// carries that session in its header.
 func (cl *cluster) sessionOf(node string, msg *frame.Message) uint64 {
 	if msg.Hops > 1 {
 		return msg.FromSession
@@ -213,8 +212,9 @@ func (f *fenceTable) pass(cl *cluster, k *kind, ref Ref, epoch uint64, held bool
 	return checkFence(ref, epoch, max(newest, seen))
 }
 
-// noteLocalSender notes that an activation on this node sends its first one-way message:
-// actors here hear it without any check, and nothing of an earlier one afterwards.
+// noteLocalSender records that an activation on this node sends its first one-way message. Local
+// actors receive its messages without a check, so they must not receive messages of an earlier
+// activation afterwards.
 func (f *fenceTable) noteLocalSender(ref Ref, epoch uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -239,13 +239,13 @@ func checkFence(ref Ref, epoch, newest uint64) error {
 	return fmt.Errorf("%w: from %v with epoch %d, the newest is %d", ErrFenced, ref, epoch, newest)
 }
 
-// checkReply refuses the reply of an activation that was overtaken. The handler
-// may have run: the caller is in doubt. What was accepted before is noted in
-// the cell here, so that replies cost no table.
+// checkReply refuses the reply of a superseded activation. The handler may have run, so the outcome
+// of the call is unknown. The newest accepted epoch is kept in the target's cell, so replies need
+// no table lookup.
 //
-// The reply to a flush is of a cell, not of its actor: a node that was given the
-// id, and waits for that very flush before it activates, still has the epoch of an
-// activation of long ago. What a lost session left behind is refused anyway (D4).
+// The reply to a flush is not checked, because it comes from a cell and not from an activation. A
+// node that has received the id, and waits for that same flush before it activates, still has the
+// epoch of an old activation. Messages of a lost session are refused anyway (D4).
 func (cl *cluster) checkReply(call *call, epoch uint64) error {
 	link, c := call.link.Load(), call.target
 	if epoch == 0 || link == nil || c == nil || !c.kind.clustered || call.m == flushMethod {
@@ -272,14 +272,13 @@ func (cl *cluster) newestEpoch(k *kind, ref Ref) uint64 {
 	return owner.Epoch
 }
 
-// roleVoter is the role of the nodes that keep the log. A certificate with it
-// is a key to everything in the cluster's metadata.
+// roleVoter is the role of the nodes that store the log. A certificate with this role gives full
+// access to the cluster's metadata.
 const roleVoter = "voter"
 
 var errForbidden = errors.New("troupe: not allowed with these roles")
 
-// authorizeMember lets voters alone change who the voters are, and each add
-// only itself.
+// authorizeMember allows only voters to change the set of voters. A voter may add only itself.
 func authorizeMember(from metastore.Peer, add bool, id string) error {
 	switch {
 	case !slices.Contains(from.Roles, roleVoter):
@@ -290,8 +289,8 @@ func authorizeMember(from metastore.Peer, add bool, id string) error {
 	return nil
 }
 
-// authorizeInfo keeps a node to the roles that its certificate grants: neither
-// may it claim others, nor host kinds that are for others.
+// authorizeInfo restricts a node to the roles of its certificate. It may neither announce other
+// roles nor host kinds that require them.
 func (cl *cluster) authorizeInfo(from metastore.Peer, info core.Info) error {
 	for _, role := range info.Roles {
 		if !slices.Contains(from.Roles, role) {
@@ -309,8 +308,8 @@ func (cl *cluster) authorizeInfo(from metastore.Peer, info core.Info) error {
 	return nil
 }
 
-// authorizeClaim lets a node own only actors of kinds that it may host. Of a kind
-// that is not registered on this node, nobody here can say who may.
+// authorizeClaim lets a node own only actors of kinds that it may host. It allows kinds that are
+// not registered on this node, because their roles are unknown here.
 func (cl *cluster) authorizeClaim(from metastore.Peer, kind string) error {
 	k := cl.node.kindOf(kind)
 	if k != nil && !k.mayHost(from.Roles) {
@@ -319,8 +318,8 @@ func (cl *cluster) authorizeClaim(from metastore.Peer, kind string) error {
 	return nil
 }
 
-// authorizeKey keeps a node to the keys "<what>/<its name>" and what is below them:
-// each key has one writer, whose name it has. Some are about voters alone.
+// authorizeKey restricts a node to the keys "<prefix>/<its name>" and those below them, so that
+// each key has one writer. Some prefixes also require the voter role.
 func authorizeKey(from metastore.Peer, key string) error {
 	_, rest, _ := strings.Cut(key, "/")
 	node, _, _ := strings.Cut(rest, "/")

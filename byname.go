@@ -324,8 +324,8 @@ func assignResult(method string, i int, src reflect.Value, pointer any) error {
 	return nil
 }
 
-// checkResults finds out before the call whether the results can fit, so that
-// a wrong pointer costs nothing. Only the value of a number is checked later.
+// checkResults checks the result pointers before the call, so that a wrong pointer fails without
+// running the handler. Only the range of a number is checked afterwards.
 func checkResults(m erased, results any) error {
 	if all, ok := results.(*any); results == nil || ok && all != nil {
 		return nil

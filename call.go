@@ -14,7 +14,7 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// A call is the place where a caller waits for its reply.
+// A call is the record in which a caller waits for its reply.
 //
 //	free ──begin──> waiting ──complete──> done ──finish──> free
 //	                   │
@@ -24,28 +24,34 @@ import (
 //	                                 the callee, or who sends it, may
 //	                                 still hold it)
 //
-// C1: only the CAS from waiting decides; whoever wins it owns the outcome. The
-// word holds the serial too, so a late reply from another node cannot complete
-// a later use of the same call.
-// C2: a callee does not touch the call after complete.
-// C3: reply, err and room are written before ch is signalled.
+// A call is abandoned when its deadline passes, or its context or connection ends. It is then left
+// to the garbage collector instead of being reused, because the callee or the sending goroutine may
+// still refer to it.
+//
+//   - C1: A call ends by one compare-and-swap from a waiting phase, and the goroutine that wins it
+//     sets the outcome. The same word holds the serial, so a late reply from another node cannot
+//     complete a later use of the call.
+//   - C2: A callee does not access the call after complete, because the caller may reuse it at
+//     once.
+//   - C3: reply, err and room are written before ch is signaled, so the caller reads them without a
+//     lock.
 type call struct {
 	meta  meta
 	state atomic.Uint64 // serial<<8 | phase
 	ch    chan struct{} // capacity 1
-	busy  atomic.Bool   // while the call is callShard.hot: somebody uses it
+	busy  atomic.Bool   // the call is in use; meaningful only while it is callShard.hot
 	reply pointer
-	err   error // of the callee, or why the call was abandoned
-	// index is the call's place in the table; with serial it is the
-	// correlation number on the wire.
+	err   error // the callee's error, or why the call was abandoned
+	// index is the call's position in the table. Together with serial it forms the correlation
+	// number on the wire.
 	index  uint32
 	serial uint32
 	// deadline is in node time; 0 until the sweeper stamps the default.
 	deadline atomic.Int64
 
-	// For calls to other nodes. m decodes the reply; env keeps the arguments
-	// for another try, and owns them, while the request is under way; link is
-	// the way it went then, else nil; target is where it started.
+	// These fields are for calls to other nodes. m decodes the reply. While the request is in
+	// flight, env owns the arguments, for a retry, and link is its connection; otherwise link is
+	// nil. target is the local cell of the callee.
 	m      erased
 	env    envelope
 	link   atomic.Pointer[peerLink]
@@ -55,20 +61,20 @@ type call struct {
 	room scratch // for a small result
 }
 
-// result is where the result of a call lies until Node.release.
+// result locates the result of a call, which is valid until Node.release.
 type result struct {
 	at   pointer
 	call *call   // nil: the call was not made through the table
-	turn *runner // of the caller's goroutine, in whose scratch it lies; or nil
+	turn *runner // for an inline call, the runner whose scratch holds the result; otherwise nil
 }
 
 const (
 	_ uint32 = iota
 	callWaiting
-	callDone // and so a free call stays
+	callDone // also the phase of a free call
 	callAbandoned
-	callMoving // waiting, between two tries to reach an owner that changes
-	callShed   // waiting, until a node that was late is asked again
+	callMoving // waiting, between two attempts to reach an owner that has changed
+	callShed   // waiting, until the call is resent to the overloaded node that shed it
 )
 
 func (c *call) phase() uint32 { return uint32(c.state.Load() & 0xff) }
@@ -79,8 +85,8 @@ func (c *call) move(serial, from, to uint32) bool {
 	return c.state.CompareAndSwap(word|uint64(from), word|uint64(to))
 }
 
-// complete hands the outcome to the caller. It reports false when the caller
-// has given up; the reply is then still the callee's to release.
+// complete passes the outcome to the caller. It reports false if the caller has given up; the
+// callee must then release the reply.
 func (c *call) complete(reply pointer, err error) bool {
 	return c.completeSerial(c.serial, reply, err)
 }
@@ -108,10 +114,10 @@ func isWaiting(word uint64) bool {
 	return p == callWaiting || p == callMoving || p == callShed
 }
 
-// errShed is the end of a call that a late node has not looked at.
+// errShed is the error of a shed call that reaches its deadline.
 var errShed = &refusal{ErrBusy}
 
-// endOf is why a call ends at its deadline whose state is word.
+// endOf returns the error of a call that reaches its deadline in the state word.
 func endOf(word uint64) error {
 	if uint32(word&0xff) == callShed {
 		return errShed
@@ -138,9 +144,9 @@ func (c *call) giveUpAt(word uint64) bool {
 	return c.state.CompareAndSwap(word, word&^0xff|uint64(callAbandoned))
 }
 
-// again begins another try of a call that waits, which is callMoving or callShed until then:
-// answers to earlier tries do not find it any more. It reports false when the call has ended
-// meanwhile.
+// again prepares another attempt of a waiting call, and moves it to phase, which is callMoving or
+// callShed. It increments the serial, so that replies to earlier attempts are ignored. It reports
+// false if the call has ended.
 func (c *call) again(serial, phase uint32) bool {
 	if !c.state.CompareAndSwap(uint64(serial)<<8|uint64(callWaiting), uint64(serial+1)<<8|uint64(phase)) {
 		return false
@@ -167,8 +173,8 @@ type callTable struct {
 
 	shards [callShards]callShard
 
-	onBurst       func()                        // many calls are under way
-	sampleLatency func(late int64) (again bool) // nanoseconds; see overload.Monitor.Sample
+	onBurst       func()                        // called when a shard grows past burstCalls
+	sampleLatency func(late int64) (again bool) // late is in nanoseconds; see overload.Monitor.Sample
 
 	parked atomic.Bool
 	wake   chan struct{}
@@ -183,7 +189,7 @@ const (
 )
 
 type callShard struct {
-	// hot is the call that is taken without the lock, unless it is busy.
+	// hot is a call that begin can take without the lock, unless it is busy.
 	hot  atomic.Pointer[call]
 	mu   sync.Mutex
 	all  []*call // by index / callShards; nil where abandoned
@@ -267,7 +273,7 @@ func (t *callTable) newCallLocked(s *callShard, shard uint32) *call {
 	return c
 }
 
-// release gives the result of a call by m back, and recycles the call.
+// release frees the result of a call to m, and recycles the call.
 func (n *Node) release(m erased, r result) {
 	switch {
 	case r.turn != nil:
@@ -305,8 +311,8 @@ func (t *callTable) finish(c *call) {
 	s.mu.Unlock()
 }
 
-// discard ends a call whose request was not sent. One that the sweeper has
-// ended already is left to the garbage collector.
+// discard recycles a call whose request was not sent. If the sweeper has already abandoned the
+// call, it is left to the garbage collector.
 func (t *callTable) discard(c *call) {
 	if c.move(c.serial, callWaiting, callDone) {
 		t.finish(c)
@@ -360,7 +366,7 @@ func (t *callTable) run() {
 		again := false
 		if t.sampleLatency != nil {
 			begun := t.now()
-			runtime.Gosched() // behind all that are ready to run
+			runtime.Gosched() // the time until this returns is the scheduler latency
 			again = t.sampleLatency(t.now() - begun)
 		}
 		if t.sweep() > 0 || again {
@@ -402,7 +408,7 @@ func (t *callTable) sweep() int {
 			if c == nil {
 				continue
 			}
-			word := c.state.Load() // first, so that the deadline is of this use
+			word := c.state.Load() // read first, so that the deadline belongs to this use of the call
 			if !isWaiting(word) {
 				continue
 			}
@@ -439,8 +445,8 @@ func (t *callTable) wait(c *call, done <-chan struct{}) bool {
 	return true
 }
 
-// outcome returns how a call has ended whose ch was received from. The result is
-// to be released if err is nil; the call must not be used afterwards otherwise.
+// outcome returns the result of a call after its ch has been received from. If err is nil, the
+// caller must release the result. Otherwise it must not use the call again.
 func (t *callTable) outcome(c *call) (result, error) {
 	if c.err != nil {
 		return result{}, t.failure(c)
@@ -460,7 +466,7 @@ func (t *callTable) failure(c *call) error {
 	return err
 }
 
-// contextError names the end of a caller's context.
+// contextError returns ErrTimeout or ErrCanceled for a context that has ended.
 func contextError(ctx context.Context) error {
 	if ctx.Err() == context.DeadlineExceeded {
 		return ErrTimeout
@@ -468,8 +474,8 @@ func contextError(ctx context.Context) error {
 	return ErrCanceled
 }
 
-// endSent abandons the calls whose request went over a link that is gone. Their senders
-// may still be about to send them, so they must not be reused.
+// endSent abandons the calls whose request was sent over a broken connection. They must not be
+// reused, because their senders may still be inside send.
 func (t *callTable) endSent(over transport.Link, cause error) {
 	for i := range t.shards {
 		s := &t.shards[i]
@@ -478,7 +484,7 @@ func (t *callTable) endSent(over transport.Link, cause error) {
 			if c == nil {
 				continue
 			}
-			word := c.state.Load() // first, so that the link is of this use
+			word := c.state.Load() // read first, so that the link belongs to this use of the call
 			if uint32(word&0xff) != callWaiting {
 				continue
 			}
@@ -513,7 +519,7 @@ type chainLink struct {
 	cell  *cell // nil when the actor is on another node
 	epoch uint64
 	next  *chainLink
-	depth int // how many they are, with this one
+	depth int // the length of the chain, including this link
 }
 
 // waitsIn reports whether c waits in the chain. It compares pointers only and
@@ -527,8 +533,8 @@ func (c *cell) waitsIn(l *chainLink) bool {
 	return false
 }
 
-// idleHere reports whether the actor is certainly here and has no turn under way, so that
-// it cannot wait for a call.
+// idleHere reports whether the actor is certainly on this node and idle, and so cannot be part of a
+// call chain.
 func (c *cell) idleHere() bool {
 	if x := c.ext.Load(); x != nil && (x.foreign != "" || x.ring != nil) {
 		return false
@@ -536,8 +542,8 @@ func (c *cell) idleHere() bool {
 	return (!c.kind.clustered || c.where.Load() == whereHere) && asQueue(&c.queue).Idle()
 }
 
-// maxCallDepth bounds how many actors may wait for a call: more of them is a recursion
-// without an end. What a chain costs grows with it, too.
+// maxCallDepth limits the length of a call chain. A longer chain indicates infinite recursion, and
+// the cost of checking a chain grows with its length.
 const maxCallDepth = 1000
 
 func (l *chainLink) length() int {
@@ -547,7 +553,7 @@ func (l *chainLink) length() int {
 	return l.depth
 }
 
-// tooDeep says so, with the actors at both ends of the chain.
+// tooDeep returns the error for a chain above maxCallDepth. It names the actors at both ends.
 func (l *chainLink) tooDeep(to Ref) error {
 	refs := append(l.refs(), to)
 	names := func(refs []Ref) string {
@@ -564,8 +570,8 @@ func (l *chainLink) tooDeep(to Ref) error {
 		ErrCallCycle, l.depth, names(refs[:3]), names(refs[len(refs)-4:]))
 }
 
-// withoutCalls returns err, the cause of a call's failure, without the calls in it if they
-// are many: their names would hide it.
+// withoutCalls shortens err, the cause of a failed call, if it nests more than maxCallsShown calls.
+// Their names would hide the root cause.
 func withoutCalls(err error) error {
 	cause, calls := err, 0
 	for {
@@ -582,14 +588,14 @@ func withoutCalls(err error) error {
 	return fmt.Errorf("... %d calls ...: %w", calls, cause)
 }
 
-// maxCallsShown is how many calls inside of another one its error names.
+// maxCallsShown is the number of nested calls that an error names.
 const maxCallsShown = 20
 
 // refs returns the chain from the first caller to the innermost one.
 func (l *chainLink) refs() []Ref {
 	var refs []Ref
 	for ; l != nil; l = l.next {
-		if !l.ref.IsZero() { // else it stands for many, see chainOf
+		if !l.ref.IsZero() { // a zero Ref stands for omitted actors; see chainOf
 			refs = append(refs, l.ref)
 		}
 	}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// What an actor tells its history (package orm) about the code that runs on its turn.
+// Causes: how an actor describes the code that runs on its turn to its history (package orm).
 
 package troupe
 

@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: MIT
 
+// Claims: acquiring and releasing the ownership of ids in the Raft log.
+//
+// Claims and releases are sent in batches, so that one log entry serves many actors. A passivated
+// actor's claim is released a moment later, and a message that arrives before then reuses it. A
+// release whose outcome is in doubt is repeated until it is known, and the cell waits meanwhile: it
+// must not activate under a claim that may be gone. Periodic sweeps remove unused remote cells and
+// claims without a cell.
+
 package troupe
 
 import (
@@ -13,7 +21,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// claimQueue groups claims: while some are under way, others gather.
+// claimQueue batches claims. Requests that arrive while claimInFlight batches are in flight form
+// the next batch.
 type claimQueue struct {
 	cl *cluster
 	in chan claimRequest
@@ -33,14 +42,14 @@ func (q *claimQueue) init(cl *cluster) {
 	q.cl, q.in = cl, make(chan claimRequest, 4096)
 }
 
-// add queues a claim; the outcome comes to the cell's claimed.
+// add queues a claim. The outcome is passed to cell.claimed.
 func (q *claimQueue) add(c *cell, s *metastore.Session) {
 	if !q.ask(c, s) {
 		c.locateLater(ErrBackpressure)
 	}
 }
 
-// ask is add that reports false when too many wait.
+// ask is like add, but only reports false if the queue is full.
 func (q *claimQueue) ask(c *cell, s *metastore.Session) bool {
 	select {
 	case q.in <- claimRequest{c, s}:
@@ -81,7 +90,7 @@ func (q *claimQueue) run() {
 	}
 }
 
-// claim asks for a batch and tells the cells.
+// claim commits a batch, and passes each outcome to its cell.
 func (q *claimQueue) claim(batch []claimRequest) {
 	s := batch[0].session
 	ctx, cancel := context.WithTimeout(q.cl.ctx, q.cl.node.cfg.CallTimeout)
@@ -123,10 +132,9 @@ func (q *claimQueue) claim(batch []claimRequest) {
 	}
 }
 
-// releaseQueue gives up the claims of passivated actors, in groups. Until it is a cell's
-// turn, its next message finds the claim where it was. Then the cell waits until the
-// outcome is known: otherwise that message could claim the id again before the release
-// takes that claim away.
+// releaseQueue releases the claims of passivated actors, in batches. While a cell is only queued,
+// its next message reuses the claim. Once its release starts, the cell waits for the outcome.
+// Otherwise a message could claim the id again just before the release removes that claim.
 type releaseQueue struct {
 	cl   *cluster
 	wake chan struct{}
@@ -153,7 +161,7 @@ func (q *releaseQueue) add(c *cell) {
 	}
 }
 
-// releasePause lets others gather, and the cell of the last one come to rest.
+// releasePause lets a batch fill, and lets the cell that was added last go idle.
 const releasePause = time.Millisecond
 
 func (q *releaseQueue) run() {
@@ -187,11 +195,11 @@ func (q *releaseQueue) take() []*cell {
 	return cells
 }
 
-// awaitRelease makes an idle cell wait for its claim to leave. It reports false if the actor is
-// there again, or the claim is lost.
+// awaitRelease puts an idle cell into waitsClaimEnd, and returns the claim to release. It reports
+// false if the cell is busy, is active again, or has lost the claim.
 func (c *cell) awaitRelease() (l outgoingClaim, ok bool) {
 	x := c.extra()
-	x.releasing.Store(false) // from now on add takes the cell again
+	x.releasing.Store(false) // add may queue the cell again from now on
 	if !c.tryAcquire() {
 		c.pushSystem((*cell).releaseIdle)
 		return l, false
@@ -209,15 +217,16 @@ func (c *cell) awaitRelease() (l outgoingClaim, ok bool) {
 	return l, ok
 }
 
-// releaseIdle is called on the turn of a cell that was busy when it was to part.
+// releaseIdle queues the release of an unused claim. It runs on the turn, for example of a cell
+// that was busy during awaitRelease.
 func (c *cell) releaseIdle() {
 	if c.spare() {
 		c.startRelease()
 	}
 }
 
-// spare reports whether this node owns the id of a virtual actor that nobody needs now.
-// It is called on the turn.
+// spare reports whether this node owns the id of a virtual actor that has no instance, messages or
+// subscribers. It is called on the turn.
 func (c *cell) spare() bool {
 	return c.kind.class == classVirtual && c.state == stateFresh && c.owned() && c.depth() == 0 && len(c.extra().again) == 0 &&
 		!c.hasSubscribers()
@@ -244,9 +253,9 @@ func (q *releaseQueue) release(batch []outgoingClaim) {
 	}
 }
 
-// untilKnown repeats a request that gives ownership away until its outcome is
-// known: an actor must not go on here while its claim may still leave. It ends
-// with the session, which ends the doubt too.
+// untilKnown repeats a request that gives up ownership until its outcome is known, because an actor
+// must not continue here while its claim may still be removed. It also returns when the session
+// ends, which ends all its claims.
 func (cl *cluster) untilKnown(s *metastore.Session, request func(ctx context.Context) error) error {
 	for {
 		ctx, cancel := context.WithTimeout(cl.ctx, cl.node.cfg.CallTimeout)
@@ -265,20 +274,20 @@ func (cl *cluster) untilKnown(s *metastore.Session, request func(ctx context.Con
 	}
 }
 
-// startRelease begins to leave: the instance is gone, the claim is still ours, and the
-// next message uses it if it comes soon.
+// startRelease queues the release of the claim after the instance has ended. A message that arrives
+// before the release reuses the claim.
 func (c *cell) startRelease() {
-	c.endMove() // the next owner is whoever wants the id next
+	c.endMove() // the next message decides the next owner
 	c.state = stateFresh
 	if cl := c.kind.node.cluster; !cl.reserved.has(c.coreID()) { // otherwise the reservation releases it
 		cl.releases.add(c)
 	}
 }
 
-// endClaimWait is called when a claim has left, or is lost, or that is in doubt. Until then
-// the cell must stay: another one would find itself the owner and activate. Whoever has
-// asked for a stop meanwhile was too late, since the instance was gone: what waits is for
-// the next one.
+// endClaimWait is called when the release or transfer of a claim has ended, with any outcome. The
+// cell must not end before that: a new cell would find this node as the owner and activate. A stop
+// that was requested meanwhile is completed without effect, because the instance was already gone.
+// The waiting messages are for the next instance.
 func (c *cell) endClaimWait() {
 	x := c.extra()
 	if req := x.stopping; req != nil && !req.passive && !c.kind.node.stopping.Load() {
@@ -289,7 +298,7 @@ func (c *cell) endClaimWait() {
 	}
 }
 
-// released is called when the claim under s was given up, or that is in doubt.
+// released is called when the claim under s was released, or the outcome is in doubt.
 func (c *cell) released(s *metastore.Session) {
 	x := c.extra()
 	if c.state != waitsClaimEnd || x.session != s {
@@ -306,10 +315,9 @@ func (c *cell) released(s *metastore.Session) {
 	c.leave()
 }
 
-// A cell of an actor on another node stays after its last message, since it
-// knows the way and where its own messages went (D3). runSweep lets go of those
-// that were not used for a while: by then everything they sent has arrived, or
-// never will.
+// A remote cell stays after its last message, because it knows the route that its messages took
+// (D3). runSweep removes the cells that have been unused for a while. By then their messages have
+// arrived, or never will.
 const (
 	// sweepRemoteEvery must be longer than flushLimit.
 	sweepRemoteEvery = 30 * time.Second
@@ -348,8 +356,8 @@ func (c *cell) sweepRemote() {
 	}
 }
 
-// leaveRemote takes the cell out of the registry if it has nothing to do: no
-// message waits, and the actor is not here.
+// leaveRemote removes the cell from the registry if it is still unused, has no messages, and the
+// actor is not on this node.
 func (c *cell) leaveRemote() {
 	x := c.extra()
 	idle := c.state == stateRemote || c.state == stateFresh && !c.owned()
@@ -358,17 +366,16 @@ func (c *cell) leaveRemote() {
 	}
 }
 
-// unusedClaims are ids that this node owns without having a cell for them: an
-// idle actor was handed over to it, or one has stopped, or failed to activate. If no
-// message comes, the claim is given back; otherwise it would stay for as long as the
-// node does.
+// unusedClaims are ids that this node owns without a cell: an idle actor was handed over to this
+// node, or an actor has stopped or failed to activate. If no message arrives, the claim is
+// released. Otherwise it would last as long as the node.
 type unusedClaims struct {
-	// addAll is set when changes were missed.
+	// addAll makes the next sweep check all claims, after changes of the directory were missed.
 	addAll atomic.Bool
 
 	mu    sync.Mutex
-	fresh map[core.ID]struct{} // since the last sweep
-	old   map[core.ID]struct{} // before; the sweep's own
+	fresh map[core.ID]struct{} // added since the last sweep
+	old   map[core.ID]struct{} // added before that; only the sweep uses it
 }
 
 // add may be called by any goroutine.
@@ -381,15 +388,15 @@ func (u *unusedClaims) add(id core.ID) {
 	u.fresh[id] = struct{}{}
 }
 
-// leaveClaim is called with the end of a cell whose claim, if there is one, stays: its
-// next activation may be soon.
+// leaveClaim is called when a cell ends. Its claim, if any, is kept until a later sweep, because
+// the actor may be activated again soon.
 func (c *cell) leaveClaim() {
-	if n := c.kind.node; c.owned() && !n.stopping.Load() { // else it ends with the session
+	if n := c.kind.node; c.owned() && !n.stopping.Load() { // otherwise the claim ends with the session
 		n.cluster.unused.add(c.coreID())
 	}
 }
 
-// sweepUnused gives back what came before the last sweep and is still unused.
+// sweepUnused releases the claims that were added before the previous sweep and are still unused.
 func (cl *cluster) sweepUnused() {
 	s := cl.session.Load()
 	u := &cl.unused
@@ -410,7 +417,7 @@ func (cl *cluster) sweepUnused() {
 	}
 }
 
-// releaseIfUnused gives back a claim of this node that no cell uses.
+// releaseIfUnused releases a claim of this node that no cell uses.
 func (cl *cluster) releaseIfUnused(id core.ID) {
 	s := cl.session.Load()
 	k := cl.node.kindOf(id.Kind)
@@ -426,7 +433,7 @@ func (cl *cluster) releaseIfUnused(id core.ID) {
 	}
 }
 
-// releaseUnused gives back the claim of a cell that does not use it.
+// releaseUnused releases the claim of a cell that does not use it.
 func (c *cell) releaseUnused() {
 	if c.state != stateFresh && c.state != stateRemote || c.owned() {
 		return

@@ -245,7 +245,7 @@ type ClusterConfig struct {
 	// The program should exit; the library does not do that itself.
 	OnFatal func(error)
 
-	versions      core.Formats // zero: those of this build; for tests of upgrades
+	versions      core.Formats // zero means those of this build; for tests of upgrades
 	noHistoryTerm bool         // for tests of upgrades
 }
 
@@ -322,8 +322,8 @@ func (c ClusterConfig) withDefaults() (ClusterConfig, error) {
 	return c, nil
 }
 
-// checkAddresses refuses those that nobody can listen on or dial, unless Transport may bring
-// a network with addresses of another form.
+// checkAddresses refuses malformed addresses. It skips the check if Transport is set, because a
+// custom network may use another format.
 func (c ClusterConfig) checkAddresses() error {
 	if c.Transport != nil {
 		return nil
@@ -347,7 +347,7 @@ func (c ClusterConfig) checkAddresses() error {
 	return nil
 }
 
-// checkNode refuses what does not go together with Config.Name.
+// checkNode checks the node's name, Config.Name, against the cluster configuration.
 func (c ClusterConfig) checkNode(name string) error {
 	if (transport.Peer{NodeID: name, ClusterID: "c", Incarnation: 1}).Validate() != nil {
 		return fmt.Errorf("%w: Config.Name %.130q: too long or invalid", ErrBadConfig, name)
@@ -358,14 +358,15 @@ func (c ClusterConfig) checkNode(name string) error {
 	return nil
 }
 
-// isEverywhere reports whether listen means all interfaces, which nobody can dial.
+// isEverywhere reports whether listen means all interfaces, which is not an address that other
+// nodes can dial.
 func isEverywhere(listen string) bool {
 	host, _, err := net.SplitHostPort(listen)
 	ip := net.ParseIP(host)
 	return err == nil && (host == "" || ip != nil && ip.IsUnspecified())
 }
 
-// clusterID is the identity that the metadata store keeps for ever.
+// clusterID returns the identity that the metadata store records permanently.
 func (c ClusterConfig) clusterID() core.ClusterID {
 	return metastore.ClusterID(c.Name)
 }

@@ -9,14 +9,13 @@ import (
 	"unsafe"
 )
 
-// turnContext is the context of a handler whose message has a deadline or a
-// caller. It costs one small allocation; a runtime timer is only
-// made when somebody asks for Done.
+// turnContext is the context of a handler whose message has a deadline or a caller. It comes from a
+// slab, and starts a runtime timer only if Done is called.
 type turnContext struct {
 	cell     *cell
-	chain    *chainLink    // who waits for this turn
+	chain    *chainLink    // the actors that wait for this turn
 	deadline atomic.Int64  // node time; 0: stamped on first use
-	ended    atomic.Uint32 // turnIsOver, or turnIsAsked: inner is made
+	ended    atomic.Uint32 // 0, turnIsAsked once inner exists, or turnIsOver
 	inner    atomic.Pointer[innerContext]
 }
 
@@ -25,7 +24,7 @@ const (
 	turnIsOver
 )
 
-// innerContext is made when somebody asks for Done.
+// innerContext is the real context behind a turnContext. The first call of Done creates it.
 type innerContext struct {
 	context.Context
 	cancel context.CancelFunc
@@ -110,11 +109,11 @@ func (t *turnContext) context() context.Context {
 	return t.inner.Load()
 }
 
-// end is called after the turn; only goroutines that the handler started and
-// left behind still hold the context then.
+// end cancels the context after the turn. Only goroutines that the handler has left running still
+// hold it then.
 func (t *turnContext) end() {
 	if t.ended.CompareAndSwap(0, turnIsOver) {
-		return // nobody has asked
+		return // Done was never called
 	}
 	t.ended.Store(turnIsOver)
 	t.inner.Load().cancel()
@@ -142,8 +141,8 @@ func (c *cellContext) Value(key any) any {
 	return c.kind.node.base.Value(key)
 }
 
-// isTurnContext reports whether a wait under ctx needs no look at ctx.Done,
-// because the deadline is known and the node ends all calls when it stops.
+// isTurnContext reports whether ctx is a handler's own context. A call under such a context need
+// not select on ctx.Done: the sweeper enforces the deadline, and a stopping node ends all calls.
 func isTurnContext(ctx context.Context) bool {
 	if c, ok := ctx.(*spanContext); ok {
 		ctx = c.Context
@@ -155,9 +154,9 @@ func isTurnContext(ctx context.Context) bool {
 	return false
 }
 
-// background and todo are the types of the two contexts that pass nothing on. They are types of
-// no size, so a context of that type is that context: to compare the values would be a call for
-// each message.
+// background and todo identify the types of context.Background and context.TODO, which carry no
+// deadline or values. Both types have size zero, so the type identifies the context. Comparing the
+// interface values would cost a function call per message.
 var background, todo = typeOf(context.Background()), typeOf(context.TODO())
 
 func typeOf(ctx context.Context) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Pointer(&ctx)) }

@@ -15,19 +15,21 @@ import (
 	"github.com/troupe-go/troupe/internal/cause"
 )
 
-// Durable messages survive crashes of their sender, their receiver and the whole cluster, and
-// take effect once. A message is a Letter in the sender's documents, saved with the state that
-// it was sent with. From there a Carrier takes it, off the turn, and hands it over to its
-// target, whose documents remember with one Mark what they have taken in.
+// Durable messages survive crashes of their sender, their receiver and the whole cluster, and take
+// effect once. A message is first stored as a Letter in the sender's documents, in the same save as
+// the state that it was sent with. A Carrier, the message broker, takes it from there off the turn
+// and delivers it. The receiver's documents record the offset (Mark) of the last message that it
+// has processed.
 //
-// The numbers are used in code and tests.
+// Code and tests cite these invariants:
 //
-//   - Q1: a letter exists if and only if the state that it was sent with was saved.
-//   - Q2: its effect is in the receiver's documents exactly once.
-//   - Q3: letters of one sender to one actor are taken in in the order sent.
-//   - Q4: an actor in trouble holds up its own letters only.
-//   - Q5: a letter is taken in, or somebody who can act is told why not.
-//   - Q6: without the carrier, letters wait in their senders' documents, within bounds.
+//   - Q1: A message exists if and only if the state that it was sent with was saved.
+//   - Q2: The effect of a message is saved in the receiver's documents exactly once.
+//   - Q3: Messages from one sender to one actor are processed in send order.
+//   - Q4: An actor that fails or is slow delays only its own messages.
+//   - Q5: A message is either processed, or an operator is told why it was not.
+//   - Q6: While the broker is unavailable, messages wait in their senders' documents, up to a limit
+//     (ErrOutboxFull).
 
 var (
 	// ErrNoOutbox: the sender of a durable message is not an actor, or has no document with an
@@ -216,14 +218,14 @@ func WithPostbox(ctx context.Context, box Postbox) context.Context {
 func WithdrawDurable[A, R any](h Handle, m *Method[A, R], args A) int {
 	l, box, err := letterFor(&h, m, &args)
 	if err != nil {
-		return 0 // and so it was not sent
+		return 0 // such a message cannot have been sent
 	}
 	return box.Withdraw(func(o *Letter) bool {
 		return o.To == l.To && o.Method == l.Method && bytes.Equal(o.Args, l.Args)
 	})
 }
 
-// letterFor returns a letter without a time, and the outbox for it.
+// letterFor returns the Letter for a message, without its time, and the sender's outbox.
 func letterFor[A, R any](h *Handle, m *Method[A, R], args *A) (Letter, Postbox, error) {
 	box := postboxOf(h.from)
 	if box == nil && h.ctx != nil {
@@ -251,7 +253,7 @@ func letterFor[A, R any](h *Handle, m *Method[A, R], args *A) (Letter, Postbox, 
 	return l, box, err
 }
 
-// outlives reports whether actors of the kind are found again when their node is gone.
+// outlives reports whether actors of the kind can be activated elsewhere when their node is gone.
 func (k *kind) outlives() bool { return k.class == classVirtual || k.class == classStub }
 
 // postboxOf returns the first outbox of an actor's attachments, or nil.
@@ -305,7 +307,7 @@ var takePartitionMethod = &Method[takeArgs, Taken]{
 	Invoke:     takeIn,
 }
 
-// takeIn runs on the target's turn.
+// takeIn processes a batch of durable messages on the receiver's turn.
 func takeIn(ctx context.Context, self any, args *takeArgs, reply *Taken) error {
 	c := self.(ActorHolder).actorBase().cell
 	box := postboxOf(c)
@@ -345,7 +347,7 @@ func (c *cell) refuseDurable(letters []Arrival) (taken Taken) {
 	return taken
 }
 
-// errHopeless marks errors of letters that no try mends.
+// errHopeless marks a permanent failure of a durable message.
 var errHopeless = errors.New("arguments")
 
 // Hopeless reports whether err is a permanent failure of a durable message, which no retry can
@@ -354,7 +356,7 @@ var errHopeless = errors.New("arguments")
 // Used by packages mq and orm for durable messages; applications do not need it.
 func Hopeless(err error) bool { return errors.Is(err, errHopeless) }
 
-// open runs the handler that a letter is for.
+// open runs the handler of a durable message.
 func (k *kind) open(ctx context.Context, self any, a *Arrival) error {
 	if a.Skip {
 		return nil

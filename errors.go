@@ -232,15 +232,15 @@ func (e *CallError) Unwrap() error {
 	return ofHandler(e.Err)
 }
 
-// notDone are the errors that say that a handler did not run (docs/promises.md), but for
-// ErrCallCycle: that is a mistake of all calls in the cycle, and repeating mends none.
+// notDone lists the errors that mean that a handler did not run (docs/promises.md). It omits
+// ErrCallCycle, which is a fault of every call in the cycle, and which no retry fixes.
 var notDone = []error{
 	ErrMailboxFull, ErrStopped, ErrActorStopped, ErrActivation, ErrBadArguments, ErrUnknownKind, ErrUnknownMethod,
 	ErrNoActor, ErrAccess, ErrNotOwner, ErrNoHost, ErrBackpressure, ErrBusy, ErrNotCommitted,
 }
 
-// handlerError is what a handler returned, with errors of its own calls in it. It is and has
-// all that they are and have, but for those of notDone.
+// handlerError wraps a handler's error that contains errors of the handler's own calls. errors.Is
+// and errors.As see through it, except for notDone errors of those inner calls.
 type handlerError struct{ err error }
 
 // ofHandler returns err, or a handlerError if there is a CallError in it.
@@ -277,7 +277,7 @@ func (h *handlerError) As(target any) bool {
 	return true
 }
 
-// isBeforeCalls is errors.Is that does not look into errors of calls.
+// isBeforeCalls is errors.Is, except that it does not look inside a CallError.
 func isBeforeCalls(err, target error) bool {
 	if err == target { //nolint:errorlint // this is errors.Is
 		return true
@@ -338,9 +338,9 @@ func errorCode(err error) (code Code, user int32, text string) {
 	return CodeUser, 0, err.Error()
 }
 
-// soundError returns err, or something in its place if its methods panic: those of a
-// nil pointer that was returned as an error mostly do, and nobody calls them before an
-// error is to cross nodes.
+// soundError returns err, or a substitute if the methods of err panic. That is typical of a nil
+// pointer returned as an error, and would otherwise first happen when the error is encoded for
+// another node.
 func soundError(err error) (sound error) {
 	if err == nil {
 		return nil
@@ -418,8 +418,8 @@ func parseError(b []byte) error {
 	return err
 }
 
-// The texts of errors that are mostly mistakes in a program, and say what to do.
-// Messages from clients and other nodes do not get them: they tell no names.
+// These errors usually indicate a programming mistake, so their texts include the remedy. Clients
+// and other nodes do not get them, because such details could reveal names.
 var (
 	errNotStarted  = fmt.Errorf("%w: call Start first", ErrStopped)
 	errNoSender    = fmt.Errorf("%w: the sender is nil, or an actor that no node has activated yet", ErrNoActor)
@@ -427,7 +427,8 @@ var (
 	errNotSpawned  = fmt.Errorf("%w: local actors are created by Spawn, and no longer exist once they stop", ErrNoActor)
 )
 
-// explainTimeout returns err, or that a handler has hidden who waits for whom (U3).
+// explainTimeout replaces ErrTimeout with errHiddenCycle if a handler made the call without its
+// context or its actor, which hides a call cycle (U3).
 func (h *Handle) explainTimeout(ctx context.Context, err error) error {
 	if err != ErrTimeout || h.from != nil || h.node.inherit(ctx).cell != nil || !insideTurn() { //nolint:errorlint // the sweeper's own
 		return err
@@ -460,7 +461,8 @@ func (k *kind) unknownMethod(name string) error {
 	return fmt.Errorf("%w: %s has no handler %q%s", ErrUnknownMethod, k.name, name, among(name, names))
 }
 
-// among ends an error about a name that is not one of names.
+// among returns the end of the error text for a name that is not in names. It suggests the valid
+// names.
 func among(name string, names []string) string {
 	const most = 12
 	for _, other := range names {
@@ -477,14 +479,14 @@ func among(name string, names []string) string {
 	return ", only " + strings.Join(names, ", ")
 }
 
-// cannotSpawn says why Spawn makes no actors of a kind.
+// cannotSpawn returns the error of Spawn for a kind that is not Local.
 func (k *kind) cannotSpawn() error {
 	return fmt.Errorf("%w: %q is a %s kind, whose actors need no Spawn: send to them; Spawn is for kinds declared with Local",
 		ErrBadConfig, k.name, classNames[k.class])
 }
 
-// misplaced explains a call by name whose first argument stands where the place for
-// the result belongs.
+// misplaced returns a clearer error for a call by name that omits the result parameter, so that its
+// first argument is in that position.
 func misplaced(method string, result any, err error) error {
 	if _, ok := result.(resultList); ok || result == nil || !errors.Is(err, ErrBadArguments) ||
 		reflect.TypeOf(result).Kind() == reflect.Pointer {
@@ -501,7 +503,7 @@ func plural(n int, what string) string {
 	return fmt.Sprint(n, " ", what)
 }
 
-// metaError gives an error of the metadata store its public identity.
+// metaError maps an error of the metadata store to a sentinel error of this package.
 func metaError(err error) error {
 	for _, m := range []struct{ from, to error }{
 		{core.ErrFormat, ErrVersion},

@@ -92,7 +92,8 @@ func (c *cell) runFlush(a *Actor, fn func(context.Context)) {
 	})
 }
 
-// listChanges tells the documents of the turns so far. A run that ends at the gate skips turnEnd.
+// listChanges reports the turns so far to the documents. A run that ends in waitsLease skips
+// turnEnd.
 func (c *cell) listChanges() {
 	for _, a := range c.extra().attachments {
 		if documents, ok := a.(expiry.Attachment); ok {

@@ -30,11 +30,11 @@ type Caller interface {
 type Handle struct {
 	node *Node
 	from *cell // nil when sent from the node
-	to   *cell // where the actor was found; nil: look it up
+	to   *cell // the cached cell of the target; nil if it must be looked up
 	kind *kind
 	ref  Ref
 	ctx  context.Context
-	// whileDraining: the node takes its messages until it stops, see Node.WhileDraining.
+	// whileDraining: a draining node still accepts the messages; see Node.WhileDraining.
 	whileDraining bool
 	// here: the caller's goroutine may run the turn, see Node.CallEncodedHere.
 	here bool
@@ -104,7 +104,7 @@ func Post[A, R any](h Handle, m *Method[A, R], args A) error {
 	return h.post(&m.core, &e)
 }
 
-// post sends e, a message for m, which it takes over.
+// post sends e, a message for m, and takes ownership of it.
 func (h *Handle) post(m *typeless, e *envelope) error {
 	if h.to != nil && h.kind.near && h.ctx == nil && !h.node.draining.Load() && h.from.turnSpan() == nil &&
 		(len(m.sizing) == 0 || h.kind.limitBytes < 0) {
@@ -132,7 +132,7 @@ func (h *Handle) goesOut() bool {
 	if h.kind == nil || !h.kind.clustered || h.ctx != nil || h.from.turnSpan() != nil {
 		return false
 	}
-	if h.to == nil { // the handle is older than the cell
+	if h.to == nil { // the cell may have been created after the handle
 		h.to = h.kind.find(h.ref)
 	}
 	return h.to != nil && h.to.where.Load() == whereRemote
@@ -151,8 +151,8 @@ func Invoke[A, R any](ctx context.Context, h Handle, m *Method[A, R], args A) (r
 	}
 	*(*A)(at) = args
 	if c := h.ask(ctx, &e, &w); c != nil {
-		// Here and not in a function, because each return to a frame from
-		// before the wait is one that the processor could not foresee.
+		// The receive is inlined here. After a goroutine switch, the CPU mispredicts the return to
+		// each frame that was entered before it.
 		<-c.ch
 	}
 	r, err := h.answered(ctx, &m.core, &w)
@@ -190,15 +190,15 @@ func (h *Handle) failed(e envelope, err error) error {
 	return h.reportFailure(failed)
 }
 
-// admit refuses what cannot be sent at all.
+// admit returns an error if the handle is invalid or the node does not accept its messages.
 func (h *Handle) admit() error {
-	if h.kind == nil { // else there is a node, and a name of a kind
+	if h.kind == nil { // a non-nil kind implies a node and a valid Ref
 		return h.noKindError()
 	}
 	return h.node.admit(h.whileDraining)
 }
 
-// noKindError says why h leads to no kind.
+// noKindError returns the reason why h has no kind.
 func (h *Handle) noKindError() error {
 	switch {
 	case h.ref.IsZero():
@@ -209,7 +209,7 @@ func (h *Handle) noKindError() error {
 	return h.node.unknownKind(h.ref.Kind)
 }
 
-// route puts e into the mailbox of the target or on its way to another node.
+// route puts e into the target's mailbox, or sends it to another node.
 func (h *Handle) route(ctx context.Context, e *envelope) error {
 	c := h.to
 	for {
@@ -230,7 +230,7 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 		}
 		if e.meta != nil && e.meta.call != nil && c.kind.everFits(e) && c.tryAcquire() {
 			c.kind.node.sched.give(c, e)
-			return nil // an idle actor needs no mailbox
+			return nil // a call to an idle actor bypasses the queue
 		}
 		switch r := c.push(e); r {
 		case mpsc.Full:
@@ -248,9 +248,9 @@ func (h *Handle) route(ctx context.Context, e *envelope) error {
 	}
 }
 
-// stamp notes the sender on a message that may have to leave the node later,
-// even one to an actor that is here now: the next owner has to know whose it
-// is when this node's lease has ended.
+// stamp records the sender in a one-way message to a clustered actor. Even if the target is on this
+// node now, the message may be forwarded later. The next owner needs the sender's epoch to fence
+// the message after this node's lease has ended.
 func (h *Handle) stamp(e *envelope) {
 	switch {
 	case h.from == nil || !h.from.kind.clustered || e.meta != nil && e.meta.call != nil:
@@ -262,14 +262,14 @@ func (h *Handle) stamp(e *envelope) {
 	}
 }
 
-// waiting is a call that was sent.
+// waiting is the caller's state of a call in progress.
 type waiting struct {
-	call     *call  // nil: inline is the result
-	inline   result // of a call that needed no waiting
+	call     *call  // nil if the call ran inline
+	inline   result // the result of a call that ran inline
 	done     <-chan struct{}
-	release  func()               // takes the turn of a reentrant actor again
+	release  func()               // takes back the turn of a Reentrant caller
 	received bool                 // call.ch has been received from
-	err      error                // it was not sent, or has failed on this goroutine
+	err      error                // the call was not sent, or has failed inline
 	slots    [2]*overload.Limiter // limiters in which the call holds a slot: the target node's, this node's
 	span     *span                // of a traced call to another node
 }
@@ -284,8 +284,8 @@ func (w *waiting) leave() {
 	}
 }
 
-// call sends e, which it takes over, and waits for the reply. The result is to be
-// released if err is nil.
+// call sends e, of which it takes ownership, and waits for the reply. If err is nil, the caller
+// must release the result.
 func (h *Handle) call(ctx context.Context, e *envelope) (result, error) {
 	w, m := waiting{}, e.m
 	if c := h.ask(ctx, e, &w); c != nil {
@@ -294,11 +294,11 @@ func (h *Handle) call(ctx context.Context, e *envelope) (result, error) {
 	return h.answered(ctx, m, &w)
 }
 
-// ask sends e, which it takes over. If it returns a call, its ch is to be received from; then
-// answered has the outcome.
+// ask sends e and takes ownership of it. If it returns a call, the caller must receive from the
+// call's ch. In any case, answered then returns the outcome.
 func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
 	if h.isSimpleCall(ctx) {
-		// For an idle actor the message is written where the worker finds it.
+		// If the actor is idle, write the message directly into the worker's runner.
 		c := h.to
 		w.call = h.begin(e.m)
 		if (c.ext.Load() == nil || c.kind.inRow) && c.kind.everFits(e) && asQueue(&c.queue).TryAcquire() {
@@ -320,28 +320,29 @@ func (h *Handle) ask(ctx context.Context, e *envelope, w *waiting) *call {
 	return w.call
 }
 
-// isSimpleCall reports whether a call needs nothing of what request does: it goes to an actor
-// of this node, from a caller that passes nothing on.
+// isSimpleCall reports whether a call can skip request: the target is on this node, and there is no
+// deadline, call chain or trace to pass on.
 func (h *Handle) isSimpleCall(ctx context.Context) bool {
 	if h.from != nil || typeOf(ctx) != background || h.kind == nil {
 		return false
 	}
-	if h.to == nil { // the handle is older than the cell
+	if h.to == nil { // the cell may have been created after the handle
 		h.to = h.kind.find(h.ref)
 	}
 	c, k := h.to, h.kind
 	return c != nil && !h.node.monitor.Local.Active() && (k.plain || k.inRow && c.where.Load() == whereHere) && !k.inline && h.admit() == nil
 }
 
-// begin returns the record of a call that is alone.
+// begin returns the record of a simple call.
 func (h *Handle) begin(m erased) *call {
 	c := h.node.calls.begin(shardHint(nil), 0)
-	c.m, c.target = m, h.to // for those who answer from another node, or claim to
+	c.m, c.target = m, h.to // needed if the call is forwarded, or a reply from another node names it
 	c.meta.client = h.client
 	return c
 }
 
-// request sends e, which it takes over.
+// request is the general path of ask. It applies admission control, checks for cycles, and runs the
+// call inline or sends it.
 func (h *Handle) request(ctx context.Context, e *envelope, w *waiting) error {
 	if err := h.admit(); err != nil {
 		return h.failed(*e, err)
@@ -457,7 +458,7 @@ func admissionError(err error) error {
 	return ErrBusy
 }
 
-// submit sends e, whose reply is for cl.
+// submit sends e as the request of cl.
 func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 	e.meta = &cl.meta
 	err := h.route(ctx, e)
@@ -469,7 +470,8 @@ func (h *Handle) submit(ctx context.Context, e *envelope, cl *call) error {
 	return nil
 }
 
-// answered returns the result of a call by m, for which it may have to wait.
+// answered returns the result of a call to m. It waits for the reply unless the caller has done
+// that.
 func (h *Handle) answered(ctx context.Context, m erased, w *waiting) (result, error) {
 	if s := w.span; s != nil {
 		w.span = nil
@@ -508,7 +510,7 @@ func (h *Handle) callFailed(m erased, err error) error {
 	case ok:
 		sent, err = false, refused.err
 	case err == context.DeadlineExceeded: //nolint:errorlint // the context's own error, not one that tells a story
-		err = ErrTimeout // the handler noticed before the caller
+		err = ErrTimeout // the handler noticed the deadline before the caller did
 	}
 	failed := &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}
 	if ok && err == ErrBusy { //nolint:errorlint // as in errShed
@@ -517,8 +519,8 @@ func (h *Handle) callFailed(m erased, err error) error {
 	return h.reportFailure(failed)
 }
 
-// shardHint spreads calls over the table's shards: by the actor that calls, or by
-// the goroutine, of which the address of its stack is a sign.
+// shardHint spreads calls over the shards of the call table: by the calling actor, or else by the
+// goroutine, which its stack address identifies.
 func shardHint(from *cell) uint32 {
 	if from != nil {
 		return uint32(from.id)

@@ -14,37 +14,42 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// handOff moves ids to other nodes while messages keep coming:
+// handOff moves actors to other nodes while messages keep arriving:
 //
 //	active ─> (finish the mailbox) ─> deactivate, which flushes ─> waiting
 //	   ─> transfer committed ─> remote: what has arrived meanwhile is forwarded
 //
-// HO1: the claim moves only after the instance is gone and its documents are
-// durable. HO2: messages that arrive during the transfer wait in the cell and
-// are forwarded in order.
+// Invariants:
+//
+//   - HO1: The claim moves only after the instance has ended and its documents are durable. If the
+//     deactivation fails, the actor stays. The exception is giveUpUnsaved, which drops the changes.
+//   - HO2: Messages that arrive during the transfer wait in the cell, and are forwarded in order.
+//   - HO3: Every hand-off that has begun ends with done, even if something else ends the activation
+//     first (see endMove). Otherwise drain would wait for it.
 type handOff struct {
 	cl *cluster
 
 	mu       sync.Mutex
-	underWay map[*cell]*handOffState    // until the claim is transferred or that was given up
-	counted  map[uint64]int             // by target session: how many of them count, see room
-	freed    chan struct{}              // capacity 1: crowd has changed
-	idle     chan struct{}              // closed while nothing is under way
+	underWay map[*cell]*handOffState    // until the claim is transferred or the hand-off is given up
+	counted  map[uint64]int             // by target session: hand-offs that count toward maxHandOffs
+	freed    chan struct{}              // capacity 1; signals a decrease in counted
+	idle     chan struct{}              // closed while no hand-off is in progress
 	ready    map[uint64][]outgoingClaim // by target session
-	busy     map[uint64]bool            // targets with a transfer under way
+	busy     map[uint64]bool            // targets with a transfer in flight
 	ended    bool
 	wake     chan struct{}
 }
 
-// handOffState is the hand-off of one cell.
+// handOffState is the progress of one cell's hand-off.
 type handOffState struct {
 	target uint64 // session
-	away   bool   // the instance is gone, messages wait
-	slow   bool   // it does not count in crowd: it takes its time, and goes on working meanwhile
+	away   bool   // the instance has ended, and messages wait
+	slow   bool   // not included in counted, because the actor is still working
 }
 
-// outgoingClaim is a cell whose instance is gone, and the claim that is to move: by the time of
-// the transfer the cell may have lost that one, and be active again under another.
+// outgoingClaim is a claim to be transferred or released, with its cell. It records the session and
+// epoch, because the cell may lose that claim and be active under another one before the request is
+// sent.
 type outgoingClaim struct {
 	*cell
 	session *metastore.Session
@@ -64,8 +69,8 @@ func newHandOff(cl *cluster) *handOff {
 	return h
 }
 
-// add asks a cell that is owned here to move to the session target. It reports
-// false if it is under way already, or gone.
+// add asks a cell that is owned here to move to the session target. It reports false if the cell is
+// already moving, or is gone.
 func (h *handOff) add(c *cell, target uint64) bool {
 	if target == 0 || !h.begin(c, target) {
 		return false
@@ -91,7 +96,7 @@ func (h *handOff) begin(c *cell, target uint64) bool {
 	return true
 }
 
-// done ends the hand-off of a cell, whatever became of it.
+// done ends the hand-off of a cell, whatever its outcome.
 func (h *handOff) done(c *cell) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -121,13 +126,12 @@ func (h *handOff) uncountLocked(p *handOffState) {
 	}
 }
 
-// maxHandOffs is how many actors are under way to a session at a time, if many are to go: as
-// many as two log entries carry, so that one gathers while the other is written. More
-// would only wait for their turn, without an instance.
+// maxHandOffs limits the concurrent hand-offs to one session. It is two log entries' worth, so that
+// one batch fills while the other is written. Further actors would only wait without an instance.
 const maxHandOffs = 2 * transferBatch
 
-// room waits until there is room for one more on the way to a session, but no longer than
-// drainRound. After that, those that still work do not count any more.
+// room waits, for at most drainRound, until another hand-off to target may begin, and reports
+// whether it may. After that time, actors that are still working no longer count toward the limit.
 func (h *handOff) room(ctx context.Context, target uint64) bool {
 	t := time.NewTimer(drainRound)
 	defer t.Stop()
@@ -161,7 +165,7 @@ func (h *handOff) has(c *cell) bool {
 	return h.underWay[c] != nil
 }
 
-// moving returns how many cells are under way to each session, and in all.
+// moving returns the number of hand-offs in progress, by target session and in total.
 func (h *handOff) moving() (to map[uint64]int64, all int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -172,8 +176,8 @@ func (h *handOff) moving() (to map[uint64]int64, all int) {
 	return to, len(h.underWay)
 }
 
-// wait returns when nothing is under way, or ctx has ended, but no later than
-// patience: a cell whose handler takes its time must not hold up the others.
+// wait returns when no hand-off is in progress, when ctx ends, or after timeout. The timeout keeps
+// one slow handler from delaying the other actors.
 func (h *handOff) wait(ctx context.Context, timeout time.Duration) {
 	h.mu.Lock()
 	idle := h.idle
@@ -194,24 +198,24 @@ func (c *cell) beginHandOff(h *handOff, target uint64) {
 	case !c.owned() || x.moving != nil:
 		h.done(c)
 		return
-	case c.state == waitsBackoff: // it starts again where it goes
+	case c.state == waitsBackoff: // it restarts on the target node
 		h.arrive(c, target)
 		return
 	case c.state != stateActive && c.state != stateFresh:
 		h.done(c)
 		return
 	}
-	if c.spare() { // whoever calls it next finds a place for it
+	if c.spare() { // an unused claim is released; the next message places the actor again
 		h.done(c)
 		c.startRelease()
 		return
 	}
-	// A busy mailbox may never run empty: what is queued now is handled here,
-	// the rest is forwarded.
+	// A busy mailbox may never become empty. The messages that are queued now are handled here, and
+	// later ones are forwarded.
 	x.moving = &move{h: h, target: target, left: c.depth()}
 }
 
-// move is a hand-off under way.
+// move is the state of a hand-off while the actor still handles messages.
 type move struct {
 	h      *handOff
 	target uint64
@@ -229,16 +233,17 @@ func (c *cell) finishMove(empty bool) bool {
 		}
 	}
 	if x.pending > 0 && c.state == stateActive {
-		return false // off-turn work wants to come back to this instance
+		return false // the continuation of Go must run on this instance
 	}
 	if !c.owned() || c.leaseOver() {
 		c.endMove()
-		return false // run finds out
+		return false // run handles the lost ownership
 	}
 	x.moving = nil
 	if c.state == stateActive {
 		if err := c.runDeactivate(true); err != nil {
-			if n := c.kind.node; n.callbacks.mayLog("hand-off", time.Duration(n.now())) { // a node that stops tries again at once
+			// a stopping node retries at once, so limit the log rate
+			if n := c.kind.node; n.callbacks.mayLog("hand-off", time.Duration(n.now())) {
 				n.log.Warn("troupe: deactivation failed, actor stays in memory", "actor", c.ref(), "err", err)
 			}
 			m.h.done(c)
@@ -252,8 +257,8 @@ func (c *cell) finishMove(empty bool) bool {
 	return true
 }
 
-// endMove gives a hand-off up, if there is one. Whatever ends an instance or lets
-// the claim go in another way must call it.
+// endMove cancels the cell's hand-off, if there is one. All other code that ends an instance or
+// gives up the claim must call it (HO3).
 func (c *cell) endMove() {
 	if x := c.ext.Load(); x != nil && x.moving != nil {
 		x.moving.h.done(c)
@@ -289,7 +294,7 @@ func (h *handOff) queue(target uint64, l outgoingClaim) {
 	h.wakeRun()
 }
 
-// wakeRun makes run look for what is ready.
+// wakeRun makes run check for claims that are ready.
 func (h *handOff) wakeRun() {
 	select {
 	case h.wake <- struct{}{}:
@@ -297,7 +302,7 @@ func (h *handOff) wakeRun() {
 	}
 }
 
-// end gives back what was not transferred.
+// end fails the transfers that have not started.
 func (h *handOff) end() {
 	h.mu.Lock()
 	left := h.ready
@@ -310,9 +315,9 @@ func (h *handOff) end() {
 	}
 }
 
-// run transfers what arrives until ctx ends: to all targets at a time, so that no
-// actor is away for longer than one log entry takes, and in groups, since others
-// gather while one is under way.
+// run transfers the queued claims until ctx ends. Targets are served concurrently, so that no actor
+// waits for transfers to other nodes. The claims that queue up during one transfer form the next
+// batch.
 func (h *handOff) run(ctx context.Context) {
 	defer h.end()
 	var transfers sync.WaitGroup
@@ -336,7 +341,7 @@ func (h *handOff) run(ctx context.Context) {
 	}
 }
 
-// take returns what is ready for a target to which nothing is under way.
+// take returns the next batch for a target that has no transfer in flight.
 func (h *handOff) take() (uint64, []outgoingClaim) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -357,7 +362,7 @@ func (h *handOff) take() (uint64, []outgoingClaim) {
 	return 0, nil
 }
 
-// free lets the next group go to a target.
+// free allows the next batch for target.
 func (h *handOff) free(target uint64) {
 	h.mu.Lock()
 	delete(h.busy, target)
@@ -365,15 +370,15 @@ func (h *handOff) free(target uint64) {
 	h.wakeRun()
 }
 
-// transfer moves the claims of cells to another session: all at a time, so that
-// a node with many shards waits for one log entry and not for one after another.
+// transfer moves claims to another session. The requests run concurrently, so that a node with many
+// shards waits for one commit instead of one per shard.
 func (h *handOff) transfer(target uint64, cells []outgoingClaim) {
 	s := h.cl.session.Load()
 	var moves sync.WaitGroup
 	var ids []outgoingClaim
 	for _, l := range cells {
 		switch {
-		case l.session != s: // its claim is over
+		case l.session != s: // the claim has ended with its session
 			h.transferred(target, l, metastore.Grant{Err: metastore.ErrSessionLost})
 		case l.kind.class == classStub:
 			moves.Go(func() { h.transferShard(s, target, l) })
@@ -415,7 +420,7 @@ func (h *handOff) transferIDs(s *metastore.Session, target uint64, cells []outgo
 	}
 }
 
-// transferred tells a cell how its transfer ended.
+// transferred reports the outcome of a transfer to its cell.
 func (h *handOff) transferred(target uint64, l outgoingClaim, g metastore.Grant) {
 	l.pushSystem(func(c *cell) { c.moved(l.session, target, g) })
 	h.done(l.cell)
@@ -431,7 +436,7 @@ func (c *cell) moved(s *metastore.Session, target uint64, g metastore.Grant) {
 	x.session = nil
 	c.where.Store(whereUnknown)
 	if g.Err != nil {
-		// Refused or in doubt: the directory knows, or will know.
+		// The transfer was refused or is in doubt. The directory will show the owner.
 		c.locateLater(metaError(g.Err))
 		return
 	}
@@ -444,31 +449,30 @@ func (c *cell) moved(s *metastore.Session, target uint64, g metastore.Grant) {
 	c.goRemote(core.Owner{Node: to.Node, Session: target, Epoch: g.Epoch})
 }
 
-// drainShare is for which part of what is left of the lease a node that stops asks
-// the majority for leave. The last nodes of a cluster that stops as a whole get no
-// answer: the rest is for their actors to save.
+// drainShare: a stopping node spends at most 1/3 of its remaining lease on committing its draining
+// state. When a whole cluster stops, the last nodes have no quorum for that, and need the rest of
+// the lease to save their actors.
 const drainShare = 3
 
-// leaseKept is which part of the lease has to be left for a node that stops to go
-// on handing over. It is renewed every quarter, so less means that the majority
-// is gone, and what is left is for the actors to save.
+// leaseKept: a stopping node continues the hand-over only while 1/2 of the TTL is left. The lease
+// is renewed every quarter of the TTL, so less than that means that the quorum is lost. The rest of
+// the lease is for saving the actors.
 const leaseKept = 2
 
 // commitRoundTrips is what a request to the majority may take, with a new connection. On a slow
 // network, drainShare and leaseKept allow for that in addition.
 const commitRoundTrips = 8
 
-// Between two rounds of asking what is left lies drainPause; a round waits for
-// those under way, but not longer than drainRound for slow ones.
+// A round of drain starts the hand-offs of all remaining actors, and waits for them for at most
+// drainRound. Rounds are at least drainPause apart.
 const (
 	drainPause = 5 * time.Millisecond
 	drainRound = 50 * time.Millisecond
 )
 
-// drain hands everything over before the node stops. It returns nil when nothing
-// is owned here any more, or when there is no majority to hand over through, or
-// not any more: actors then stop here. It fails with ErrLeaseLost when the session
-// ended, or with ctx.
+// drain hands over all actors before the node stops. It returns nil when no actor is left to hand
+// over. It also returns nil if there is no quorum; the actors then stop on this node. It fails if
+// the session ends (ErrLeaseLost) or ctx ends.
 func (cl *cluster) drain(ctx context.Context) error {
 	cl.draining.Store(true)
 	s := cl.session.Load()
@@ -476,7 +480,7 @@ func (cl *cluster) drain(ctx context.Context) error {
 	defer cancel(nil)
 	cl.spawn(func() {
 		select {
-		case <-s.Done(): // nothing is owned any more
+		case <-s.Done(): // the node no longer owns any actor
 			cancel(ErrLeaseLost)
 		case <-ctx.Done():
 		}
@@ -498,7 +502,7 @@ func (cl *cluster) drain(ctx context.Context) error {
 	case asking.Err() != nil || errors.Is(err, metastore.ErrNoQuorum):
 		cl.log.Warn("troupe: no quorum, stopping actors without hand-over", "err", err)
 		cl.giveUpDrain()
-		return nil // while the lease lasts, they can save
+		return nil // the actors can save while the lease lasts
 	default:
 		return fmt.Errorf("drain: %w", metaError(err))
 	}
@@ -506,7 +510,8 @@ func (cl *cluster) drain(ctx context.Context) error {
 	run, stop := context.WithCancel(cl.ctx)
 	defer stop()
 	cl.wg.Go(func() { h.run(run) })
-	// Actors with work under way wait for it, and some of it waits for its context.
+	// An actor does not move while its off-turn work runs, and some work ends only with its
+	// context.
 	timeout := time.AfterFunc(offTurnTimeout(ctx), cl.node.offTurn.cancel)
 	defer timeout.Stop()
 	majority := func() bool { return s.Left() >= cl.cfg.TTL/leaseKept-slack(took) }
@@ -524,13 +529,13 @@ func (cl *cluster) drain(ctx context.Context) error {
 			cl.giveUpDrain()
 			return nil
 		}
-		// Some may be busy otherwise, or not want to go. To look at all takes a while, too.
+		// Some actors are busy or could not deactivate. Pause at least as long as the scan took.
 		cl.sleep(min(max(drainPause, looked), drainRound))
 	}
 	return fmt.Errorf("drain: %w", context.Cause(ctx))
 }
 
-// maxLinger bounds how long a voter waits for other members to leave.
+// maxLinger limits how long a voter waits for other members to leave.
 const maxLinger = 10 * time.Second
 
 // lastReplyWait is how long a voter stays after the last release is committed. A member that gets
@@ -572,8 +577,8 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 	}
 }
 
-// offTurnTimeout is how long a node that stops lets the work of Go end by itself: 5 s, or
-// half of the time that it has.
+// offTurnTimeout returns how long a stopping node waits before it cancels the work of Go: 5 s, or
+// half of the time that ctx has left.
 func offTurnTimeout(ctx context.Context) time.Duration {
 	timeout := 5 * time.Second
 	if d, ok := ctx.Deadline(); ok {
@@ -582,12 +587,12 @@ func offTurnTimeout(ctx context.Context) time.Duration {
 	return timeout
 }
 
-// giveUpDrain leaves the actors to be saved here.
+// giveUpDrain records that the actors are saved on this node instead of being handed over.
 func (cl *cluster) giveUpDrain() { cl.noQuorum.Store(true) }
 
-// moveAll asks every owned cell to move, some at a time, and returns how many there were:
-// none if there is nobody to move to, since their claims end with the session. It ends
-// early with ctx, or when goOn reports false while there is no room.
+// moveAll starts the hand-off of every owned cell, within the limit of maxHandOffs, and returns the
+// number of those cells. It does not count cells without another host, whose claims end with the
+// session. It returns early if it is waiting at the limit and ctx ends or goOn reports false.
 func (cl *cluster) moveAll(ctx context.Context, h *handOff, goOn func() bool) (count int) {
 	for _, k := range cl.node.sortedKinds() {
 		if !k.clustered {
@@ -621,7 +626,7 @@ func (cl *cluster) moveAll(ctx context.Context, h *handOff, goOn func() bool) (c
 	return count
 }
 
-// otherHosts returns where actors of a kind can move to, and the view that says so.
+// otherHosts returns the current view, and the other hosts of a kind in that view.
 func (cl *cluster) otherHosts(k *kind) (*view, []Host) {
 	v := cl.view.Load()
 	return v, slices.DeleteFunc(slices.Clone(v.hosts[k.name]), func(h Host) bool { return h.Node == cl.node.name })

@@ -233,24 +233,25 @@ func (n *Node) HealthHandler() http.Handler {
 		if !h.Ready {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
-		_ = json.NewEncoder(w).Encode(h) // the client has gone
+		_ = json.NewEncoder(w).Encode(h) // fails only if the client has gone
 	})
 }
 
-// sampler decides which runs of actors are measured: some for Metrics, and all of those that a
-// Lookout looks at. Else it does nothing.
+// sampler decides which runs are measured: a sample for Metrics, and every run of the actors that a
+// Lookout watches.
 type sampler struct {
-	on    bool // there are Metrics
+	on    bool // Config.Metrics is set
 	runs  atomic.Uint32
 	wakes atomic.Uint32
 	now   func() time.Duration
 
-	works   atomic.Uint32 // 0: nothing is measured
-	mu      sync.Mutex    // to replace watches
+	works   atomic.Uint32 // 0 while nothing is measured
+	mu      sync.Mutex    // guards the replacement of watches
 	watches atomic.Pointer[map[*cell]*stopwatch]
 }
 
-// watch is called under mu, or before anything runs. Nobody changes the map from then on.
+// watch replaces the watched cells. It is called under mu, or before the node runs. The map must
+// not be modified afterwards.
 func (s *sampler) watch(all map[*cell]*stopwatch) {
 	s.watches.Store(&all)
 	if len(all) > 0 || s.on {
@@ -260,14 +261,14 @@ func (s *sampler) watch(all map[*cell]*stopwatch) {
 	}
 }
 
-// sampleEvery is one in how many runs is measured: two clock readings cost
-// more than a short turn.
+// sampleEvery: one in this many runs is measured, because two clock readings cost more than a short
+// turn.
 const sampleEvery = 16
 
 // runSample measures one run.
 type runSample struct {
 	on    bool
-	start time.Duration // 0: not for Metrics
+	start time.Duration // 0 unless the run is sampled for Metrics
 	watch *stopwatch    // may be nil
 	mark  int64
 }

@@ -35,7 +35,7 @@ type Node struct {
 	log     *slog.Logger
 	metrics Metrics
 	begin   time.Time        // zero of node time; keeps its monotonic reading
-	wall    func() time.Time // the time of day; for tests
+	wall    func() time.Time // the wall clock; tests replace it
 
 	kinds    map[string]*kind                     // written before Start only
 	services atomic.Pointer[map[reflect.Type]any] // copied on write
@@ -55,7 +55,7 @@ type Node struct {
 	ids       idPools
 	serving   serving.Monitor
 	savers    []Saver // constant after Start
-	unsaved   unsaved // while it stops
+	unsaved   unsaved // actors that could not be saved during Stop
 
 	clientMeta meta // shared by the one-way messages of clients; constant
 
@@ -63,24 +63,24 @@ type Node struct {
 	actorTopics  actorTopics
 	databases    databases
 
-	// hooksUntil is the node time until which the last hooks of a node that stops may
-	// save, if that is later than HookTimeout allows.
+	// hooksUntil is the node time until which hooks may run while the node stops, if that is later
+	// than HookTimeout allows.
 	hooksUntil atomic.Int64
 
 	nextLocal atomic.Int64
 	lastEpoch atomic.Uint64
 	state     atomic.Uint32
-	draining  atomic.Bool // nothing new from outside
+	draining  atomic.Bool // external messages are refused
 	traced    atomic.Bool // a turn has had a span, so sends look for the span of their sender
-	stopping  atomic.Bool // nothing new at all
-	aborted   atomic.Bool // nothing is saved any more
+	stopping  atomic.Bool // all messages are refused
+	aborted   atomic.Bool // no actor is saved any more
 	base      context.Context
 	cancel    context.CancelFunc
 	lifecycle chan struct{}                      // holds a token during Register, Start and Stop; waiting for a mutex would stop virtual time
 	endStart  atomic.Pointer[context.CancelFunc] // cancels a Start that is under way
 	stopped   chan struct{}
 
-	cluster *cluster // nil: a node by itself
+	cluster *cluster // nil on a standalone node
 }
 
 // The states of a node, in this order.
@@ -109,7 +109,8 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.services.Store(&map[reflect.Type]any{})
 	Provide[txn.Visitor[Ref, Step]](n, visitService{n})
-	// Ids of Local actors begin at the clock: a Ref from before a restart leads to nobody.
+	// IDs of Local actors start at the current time, so a Ref from before a restart matches no
+	// actor.
 	n.nextLocal.Store(n.begin.UnixMicro())
 	n.turns.New = func() any { return new(runner) }
 	n.base, n.cancel = context.WithCancel(context.Background())
@@ -164,7 +165,7 @@ func (n *Node) callerOf() (*Node, *cell) { return n, nil }
 func (n *Node) Register(kinds ...Kind) error {
 	begun := fmt.Errorf("register: %w: kinds are registered before Start", ErrStarted)
 	if n.state.Load() != nodeNew {
-		return begun // without waiting for a Start that is under way
+		return begun // do not wait for a running Start
 	}
 	n.lifecycle <- struct{}{}
 	defer func() { <-n.lifecycle }()
@@ -204,7 +205,7 @@ func (n *Node) Start(ctx context.Context) error {
 		return fmt.Errorf("start: %w: a node can start only once, create another with New", ErrStarted)
 	}
 	n.endStart.Store(&cancel)
-	if n.draining.Load() { // Stop came before it could end this
+	if n.draining.Load() { // Stop was called before endStart was set
 		cancel()
 	}
 	if err := n.startLocked(starting); err != nil {
@@ -255,7 +256,7 @@ func (n *Node) startKinds(ctx context.Context) error {
 			k.startPool()
 		case classStub:
 			if k.clustered {
-				continue // runShards brings them up wherever they belong
+				continue // runShards activates them on their hosts
 			}
 			if err := k.startShards(ctx); err != nil {
 				return err
@@ -287,7 +288,7 @@ func (n *Node) startKinds(ctx context.Context) error {
 // that waits for a goroutine that calls Stop; that deadlock lasts until ctx ends.
 func (n *Node) Stop(ctx context.Context) error {
 	if err := n.waitsFor(ctx); err != nil {
-		n.log.Error("troupe: Stop refused, the node keeps running", "err", err) // many callers look at no error
+		n.log.Error("troupe: Stop refused, the node keeps running", "err", err) // many callers ignore the error
 		return err
 	}
 	return n.stop(ctx)
@@ -310,7 +311,7 @@ func (n *Node) waitsFor(ctx context.Context) error {
 func (n *Node) stop(ctx context.Context) error {
 	n.draining.Store(true)
 	if end := n.endStart.Load(); end != nil {
-		(*end)() // it has the lock until then
+		(*end)() // a running Start holds the lifecycle token until it is canceled
 	}
 	n.lifecycle <- struct{}{}
 	defer func() { <-n.lifecycle }()
@@ -360,19 +361,18 @@ func (n *Node) stopLocked(ctx context.Context) error {
 	return err
 }
 
-// Stop has one context for all that it does, and what comes first must not use up what
-// saving needs. So a handler that does not return, and actors that always send each other
-// something, get a part of it:
+// Stop has one context for all its phases, and the early phases must leave time for saving. A
+// blocked handler, or actors that keep messaging each other, therefore get only a share of it.
 const (
-	handOverShare   = 2.0 / 3 // to hand the actors over to other nodes
-	finishShare     = 1.0 / 2 // of the rest, until no actor has anything to do, but
+	handOverShare   = 2.0 / 3 // for the hand-over to other nodes
+	finishShare     = 1.0 / 2 // of the rest, for the actors to become idle; at most maxFinishTime
 	maxFinishTime   = 10 * time.Second
-	leaveShare      = 1.0 / 10 // of the rest is kept to leave the cluster, but
+	leaveShare      = 1.0 / 10 // of the rest, reserved for leaving the cluster; at most maxLeaveReserve
 	maxLeaveReserve = time.Second
 )
 
-// shareOf returns a context that ends when a share of the time that ctx has is over.
-// If ctx has no deadline, it is ctx.
+// shareOf returns a context that ends after the given share of ctx's remaining time. If ctx has no
+// deadline, neither has the result.
 func shareOf(ctx context.Context, share float64) (context.Context, context.CancelFunc) {
 	d, ok := ctx.Deadline()
 	if !ok {
@@ -381,8 +381,8 @@ func shareOf(ctx context.Context, share float64) (context.Context, context.Cance
 	return context.WithTimeout(ctx, time.Duration(float64(time.Until(d))*share))
 }
 
-// finishWork returns when no actor has anything to do, or when there has to be an end of it.
-// In a cluster it hands them over first.
+// finishWork waits until all actors are idle, or its share of the time is over. In a cluster it
+// hands the actors over first.
 func (n *Node) finishWork(ctx context.Context) error {
 	if n.cluster != nil {
 		if over, err := n.leaveCluster(ctx); !over || err != nil {
@@ -390,7 +390,7 @@ func (n *Node) finishWork(ctx context.Context) error {
 			return err
 		}
 	}
-	n.timers.stop() // first: those of many actors leave no moment without work
+	n.timers.stop() // first, because the timers of many actors would never let the node become idle
 	share, cancel := shareOf(ctx, finishShare)
 	defer cancel()
 	limit := time.NewTimer(maxFinishTime)
@@ -426,11 +426,12 @@ func (n *Node) stopCells(ctx context.Context) error {
 		}
 		return nil
 	}
-	// Out of patience: calls end, contexts end, handlers that listen to neither are left behind.
-	// In this order, or a handler that gives up would be followed by the call that waits behind it.
+	// The time is up. End the calls, then cancel the contexts, and abandon the handlers that react
+	// to neither. In the opposite order, a canceled handler would return and the next queued call
+	// would start.
 	n.calls.endAll()
 	n.cancel()
-	n.calls.endAll() // those that were made meanwhile
+	n.calls.endAll() // calls that were made meanwhile
 	grace, cancelGrace := context.WithTimeout(context.Background(), stopGrace)
 	defer cancelGrace()
 	r.run(grace)
@@ -447,8 +448,8 @@ func (n *Node) stopCells(ctx context.Context) error {
 // stopGrace is how long handlers get to notice that their context ended.
 const stopGrace = 100 * time.Millisecond
 
-// admit refuses messages that the node does not take in its present state. Some, such as
-// those of actors, are taken while it drains.
+// admit returns an error if the node does not accept messages in its current state. whileDraining
+// is true for messages that a draining node still accepts, such as those of actors.
 func (n *Node) admit(whileDraining bool) error {
 	if !whileDraining && n.draining.Load() || n.stopping.Load() || n.state.Load() == nodeNew {
 		return n.notRunning()
@@ -526,15 +527,14 @@ func (n *Node) Active(kindName string) int {
 	if k == nil {
 		return 0
 	}
-	if k.clustered { // the registry also has what lives elsewhere
+	if k.clustered { // the registry also has the cells of actors on other nodes
 		return int(k.counts[CountActivations].Load() - k.counts[CountDeactivations].Load())
 	}
 	return int(k.registry.count.Load())
 }
 
-// fenceOf returns the token of c's activation. Generation 0 is that of nodes by
-// themselves, whose epochs are only as good as their clocks; a cluster's
-// generations start at 1.
+// fenceOf returns the token of c's activation. Generation 0 belongs to standalone nodes, whose
+// epochs depend on their clocks. A cluster's generations start at 1.
 func (n *Node) fenceOf(c *cell) Fence {
 	f := Fence{Epoch: c.epoch.Load()}
 	if n.cluster != nil {
@@ -543,8 +543,8 @@ func (n *Node) fenceOf(c *cell) Fence {
 	return f
 }
 
-// nextEpoch numbers the activations of a node by itself: by the clock, so that
-// they go on growing after a restart.
+// nextEpoch returns the next epoch of a standalone node. Epochs are derived from the clock, so that
+// they keep increasing after a restart.
 func (n *Node) nextEpoch() uint64 {
 	now := uint64(time.Now().UnixMicro())
 	for {
@@ -556,8 +556,8 @@ func (n *Node) nextEpoch() uint64 {
 	}
 }
 
-// leaveCluster hands the actors over, and goes on forwarding for a moment:
-// other nodes hear of the change a little later. It reports whether it could.
+// leaveCluster hands the actors over, and then keeps forwarding messages until the other nodes know
+// the new owners. It reports whether the hand-over was completed.
 func (n *Node) leaveCluster(ctx context.Context) (over bool, err error) {
 	s := n.cluster.session.Load()
 	if s == nil || n.aborted.Load() || s.Gate() == core.GateFenced {
@@ -604,7 +604,7 @@ func (n *Node) Abort() {
 	end()
 }
 
-// abort ends the lease here without a word, and cuts the connections.
+// abort gives up the lease locally, without releasing it in the log.
 func (cl *cluster) abort() {
 	cl.leaving.Store(true)
 	if s := cl.session.Load(); s != nil {
@@ -626,8 +626,8 @@ func (d drainingCaller) callerOf() (*Node, *cell) { return d.node, nil }
 // Used by package gate and other entry points; game logic does not need it.
 func (n *Node) WhileDraining() Caller { return drainingCaller{n} }
 
-// takenWhileDraining reports whether messages from a Caller are taken while the node drains:
-// those of actors, which must be able to finish, and of WhileDraining.
+// takenWhileDraining reports whether a draining node accepts messages from a Caller. It does for
+// actors, which must be able to finish their work, and for WhileDraining.
 func takenWhileDraining(from Caller, c *cell) bool {
 	if c != nil {
 		return true
@@ -636,29 +636,29 @@ func takenWhileDraining(from Caller, c *cell) bool {
 	return late
 }
 
-// callbacks looks after the functions that a program gives to its node beside its
-// actors: those of Config and ClusterConfig, and those that watch members. They are
-// called amid the node's own work, which goes on when one of them panics.
+// callbacks tracks the program's functions other than actors: those in Config and ClusterConfig,
+// and those of WatchMembers. The node calls them during its own work, which must continue if one of
+// them panics.
 type callbacks struct {
 	panics      atomic.Int64
-	deadLetters atomic.Int32 // calls of Config.DeadLetter under way
+	deadLetters atomic.Int32 // running calls of Config.DeadLetter
 
 	mu     sync.Mutex
-	logged map[string]time.Duration // by function, or other trouble: node time of the last log
+	logged map[string]time.Duration // node time of the last log line, by function name or other log key
 }
 
 const (
-	// callbackLogEvery is how often the trouble with a function is logged: one of Metrics
-	// may be called a million times in a second.
+	// callbackLogEvery limits the log rate per key. A method of Metrics may be called a million
+	// times per second.
 	callbackLogEvery = time.Second
-	// maxDeadLetterCalls is how many calls of Config.DeadLetter may be under way. There are as
-	// many as processors, unless the function blocks, or sends messages that are dead
-	// letters themselves, which would use up the stack.
+	// maxDeadLetterCalls limits the running calls of Config.DeadLetter. Normally there is at most
+	// one per CPU. There are more if the function blocks, or if it causes further dead letters,
+	// which would overflow the stack.
 	maxDeadLetterCalls = 1000
 )
 
-// guard calls f, which calls the function that the program knows by name, and
-// reports whether it returned. After a panic, which is logged with about, it did not.
+// guard calls f, which calls the program's function with the given name. If f panics, guard logs
+// the panic with the attributes about, and reports false.
 func (n *Node) guard(name string, f func(), about ...any) (returned bool) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -670,8 +670,8 @@ func (n *Node) guard(name string, f func(), about ...any) (returned bool) {
 	return true
 }
 
-// callbackPanicked counts a panic and logs it with its stack. It is called by the
-// deferred function that has recovered it.
+// callbackPanicked counts a panic and logs it with its stack. It must be called by the deferred
+// function that recovered the panic.
 func (n *Node) callbackPanicked(name string, value any, about ...any) {
 	panics := n.callbacks.panics.Add(1)
 	if n.callbacks.mayLog(name, time.Duration(n.now())) {
@@ -698,7 +698,7 @@ func stack() string {
 	return string(b[:runtime.Stack(b, false)])
 }
 
-// deadLetter tells the configured function, and the log at debug level.
+// deadLetter passes d to Config.DeadLetter, and logs it at debug level.
 func (n *Node) deadLetter(d DeadLetter) {
 	if n.cfg.DeadLetter != nil {
 		n.reportDeadLetter(d)
@@ -718,8 +718,8 @@ func (n *Node) reportDeadLetter(d DeadLetter) {
 	}
 }
 
-// guardedMetrics are Config.Metrics. They are called at the end of each run, where no
-// other frame catches a panic.
+// guardedMetrics wraps Config.Metrics and recovers its panics. Metrics are reported at the end of a
+// run, where no other function would recover them.
 type guardedMetrics struct {
 	Metrics
 	node *Node
@@ -735,22 +735,22 @@ func (g *guardedMetrics) Observe(s Sample, kind string, value float64) {
 	g.Metrics.Observe(s, kind, value)
 }
 
-// guard is deferred.
+// guard recovers and logs a panic. It must be deferred.
 func (g *guardedMetrics) guard() {
 	if v := recover(); v != nil {
 		g.node.callbackPanicked("Config.Metrics", v)
 	}
 }
 
-// inside reports whether the caller was called by a node, of whichever of the process:
-// from a handler, from the work of Go, or by a function that watches members. Stop would
-// wait for it. A context tells of the handler that it belongs to, and costs nothing;
-// this is for those who have none, and are about to wait for long.
+// inside reports whether the current goroutine runs code that Stop would wait for, on any node of
+// the process: a handler, the work of Go, a WatchMembers callback or Discover. It inspects the
+// stack, which is slow. Use it only if no context identifies the handler, and only before a long
+// wait.
 func inside() bool {
 	return insideTurn() || calledBy((*offTurnWork).run, (*watchList).notify, (*cluster).seeds)
 }
 
-// insideTurn reports whether the caller was called by an actor on its turn.
+// insideTurn reports whether the current goroutine is running an actor's turn.
 func insideTurn() bool { return calledBy((*scheduler).work, (*cell).invoke) }
 
 // calledBy reports whether one of functions is on the stack.
@@ -777,26 +777,25 @@ func calledBy(functions ...any) bool {
 	}
 }
 
-// cellStopper stops the actors of a node that ends, some thousand at a time: each has a
-// goroutine while it saves, and a database serves them one after the other anyway.
-// It is made when nothing new is accepted any more, so that no actor is added.
+// cellStopper stops the actors of a stopping node, a few thousand at a time. Each actor occupies a
+// goroutine while it saves, and the database limits the throughput anyway. The cellStopper is
+// created after the node refuses all messages, so no actor is added later.
 type cellStopper struct {
 	node  *Node
-	cells []*cell       // not asked yet
-	room  int64         // how many may be under way
-	asked int64         // all that were
-	gone  atomic.Int64  // of those asked
-	ended chan struct{} // capacity 1: gone has grown
+	cells []*cell       // not yet asked to stop
+	room  int64         // the limit of concurrent stops
+	asked int64         // stops requested so far
+	gone  atomic.Int64  // stops completed so far
+	ended chan struct{} // capacity 1; signals that gone has increased
 }
 
 const (
 	// stopAtOnce is how many actors are deactivated at the same time.
 	stopAtOnce = 4096
-	// stopMore is how many begin beside those when none of them has ended for a while:
-	// they may hang on something that the others do not need.
+	// stopMore is how much the limit rises when no stop has completed for a while. The running ones
+	// may be blocked on something that the other actors do not need.
 	stopMore = 1024
-	// stopStallShare is which part of the time that there is for all of them is such a while.
-	// It is HookTimeout at most.
+	// stopStallShare: that while is 1/10 of the available time, and at most HookTimeout.
 	stopStallShare = 10
 )
 
@@ -843,7 +842,7 @@ func (r *cellStopper) next() *cell {
 	return c
 }
 
-// oneGone is called by any goroutine.
+// oneGone counts a completed stop. Any goroutine may call it.
 func (r *cellStopper) oneGone() {
 	r.gone.Add(1)
 	select {
@@ -852,13 +851,13 @@ func (r *cellStopper) oneGone() {
 	}
 }
 
-// drop ends the actors that were not asked for want of time: whoever waits for one of
-// them gets an answer. It returns how many actors are not gone in good order.
+// drop ends, without saving, the actors that there was no time to stop, so that their callers get
+// an error. It returns the number of actors that did not stop cleanly.
 func (r *cellStopper) drop() int64 {
 	left := r.asked - r.gone.Load() + int64(len(r.cells))
 	for len(r.cells) > 0 {
 		r.next().pushSystem(func(c *cell) { c.terminate(nil, false) })
-		runtime.Gosched() // to it, so that there are few goroutines at a time
+		runtime.Gosched() // let it run, so that few workers are needed
 	}
 	return left
 }
@@ -870,7 +869,7 @@ type unsaved struct {
 	first error
 }
 
-// add is called on the turn of an actor whose last hook has failed.
+// add is called on the turn of an actor whose deactivation has failed.
 func (u *unsaved) add(c *cell, err error) {
 	u.count.Add(1)
 	u.mu.Lock()
@@ -880,7 +879,7 @@ func (u *unsaved) add(c *cell, err error) {
 	}
 }
 
-// error returns nil if there are none.
+// error describes the unsaved actors. It returns nil if there are none.
 func (u *unsaved) error() error {
 	count := u.count.Load()
 	if count == 0 {

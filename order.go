@@ -1,5 +1,28 @@
 // SPDX-License-Identifier: MIT
 
+// Message order when an actor changes its owner.
+//
+// After a move, a sender's earlier messages may still be on their way through the old owner, which
+// forwards them. Later messages that went straight to the new owner would overtake them. The
+// sender's cell therefore sends a flush on the old route: an empty message whose reply proves that
+// all earlier messages have arrived. (This flush is unrelated to the flush of documents.)
+//
+//   - D7: While a cell waits for the flush of its old route (D3), it holds back the messages that
+//     were sent on this node. It may still forward those of other nodes (see passOn).
+//   - D8: If a message for an unowned id arrives from another node, a node that hosts the kind
+//     claims the id instead of forwarding the message (see unclaimed). A node that waits for its
+//     own flush claims it too, when it receives another node's flush (see claimEarly). Two nodes
+//     with different views therefore never wait for each other.
+//   - D9: Messages of one sender that meet in a waiting cell are sorted back into send order, by
+//     their route numbers (see nextRoute).
+//   - D10: If the old owner's session has ended, there is nothing to flush. The cell instead waits
+//     until the new owner has applied that end, and so refuses what the old owner forwarded (D4;
+//     see catchUp). A stopping node keeps its session until its forwarded messages have arrived
+//     (see finishForwarding).
+//
+// If the old owner is alive but unreachable for flushLimit, the cell gives up, and messages may be
+// reordered.
+
 package troupe
 
 import (
@@ -20,17 +43,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// A flush here is of the way between two nodes, and has nothing to do with documents.
-//
-// D7: a cell that follows an owner who changed, while the old one lives, keeps
-// what was sent here until what went the old way has arrived (flush). D8: what
-// is passed on to be claimed is claimed by the first node that it comes back
-// to, or that waits for another one's flush: two nodes never wait for each
-// other. D9 is the order of what waits: see way. D10: if the old owner's session has
-// ended, the cell waits until the new owner knows that.
-
-// follow looks for the owner again after a change. If the old one still lives,
-// what was sent to it has to arrive first (D3).
+// follow locates the owner again after a change. If the old owner is alive, the messages that were
+// sent to it must arrive first (D3).
 func (c *cell) follow() {
 	x := c.extra()
 	c.where.Store(whereUnknown)
@@ -105,8 +119,8 @@ func (cl *cluster) catchUp(c *cell, owner core.Owner) {
 	})
 }
 
-// followed is called when what went the old way has arrived, or else the old owner's
-// session has ended.
+// followed ends waitsFlush. ended reports that the flush failed because the old owner's session has
+// ended.
 func (c *cell) followed(ended bool) {
 	x := c.extra()
 	if c.state != waitsFlush {
@@ -114,7 +128,7 @@ func (c *cell) followed(ended bool) {
 	}
 	x.passed, x.passedToNext = x.passedToNext, false
 	if !ended { // else mustCatchUp needs the link
-		x.link, x.remote = nil, core.Owner{} // nothing is under way on it any more
+		x.link, x.remote = nil, core.Owner{} // no message is in transit on it any more
 	}
 	x.again = c.gather()
 	if s := c.kind.node.cluster.session.Load(); x.earlyClaim > s.Epoch() && s.Gate() != core.GateFenced {
@@ -124,20 +138,18 @@ func (c *cell) followed(ended bool) {
 	c.locate()
 }
 
-// passedOn reports whether a cell that forwards e passes it on. A call is given
-// back to its caller, and a flush waits for what went before.
+// passedOn reports whether e is a one-way message from another node, which a remote cell forwards.
+// A call is returned to its caller instead, and a flush waits for the messages before it.
 func (e *envelope) passedOn() bool {
 	return e.meta != nil && e.meta.hops > 0 && e.meta.remote == nil
 }
 
-// A flush is answered within a round trip, or, while a transfer is under way,
-// when that is over. One that fails is repeated for flushLimit: only a node that
-// this one cannot reach for so long, and the others can, is given up while its
-// session lives, and what it still holds may then be overtaken.
+// A flush is answered within one round trip or, during a transfer, when the transfer ends. A failed
+// flush is repeated for flushLimit. That limit is reached only if this node cannot reach a node
+// whose session is alive. The messages that such a node still holds may then be overtaken.
 //
-// The first ones are not waited for so long: two nodes that have yet to learn
-// that the id has moved between them may wait for each other's flush, and the
-// next one finds them wiser.
+// The first attempts have short timeouts. Two nodes that have not yet learned of a move between
+// them may wait for each other's flush. By the next attempt, their directories have caught up.
 const (
 	flushFirst   = 50 * time.Millisecond
 	flushTimeout = time.Second
@@ -145,8 +157,8 @@ const (
 	flushLimit   = 15 * time.Second
 )
 
-// flushMethod is an empty message: when its reply comes, everything that was
-// sent before it on the same way has reached the actor's mailbox.
+// flushMethod is an empty message. Its reply proves that all earlier messages on the same route
+// have reached the actor's mailbox.
 var flushMethod = (&Method[struct{}, struct{}]{
 	MethodInfo: MethodInfo{Name: "flush", Number: flushNumber, Access: AccessSystem},
 	Invoke:     func(context.Context, any, *struct{}, *struct{}) error { return nil },
@@ -176,20 +188,21 @@ func (cl *cluster) confirm(link *peerLink, c *cell, request func(timeout time.Du
 	return true
 }
 
-// flush waits until what was sent to c's id over link has arrived, at most
-// timeout.
+// flush waits, for at most timeout, until the messages that were sent to c's id over link have
+// arrived.
 func (cl *cluster) flush(link *peerLink, c *cell, epoch, hops uint64, timeout time.Duration) error {
 	return cl.ask(envelope{m: flushMethod}, link, c, epoch, hops, timeout)
 }
 
-// ask sends a flush and waits for the answer, at most timeout.
+// ask sends e, a flush or another request without a result, and waits for the reply for at most
+// timeout.
 func (cl *cluster) ask(e envelope, link *peerLink, c *cell, epoch, hops uint64, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(cl.ctx, timeout)
 	defer cancel()
 	n := cl.node
 	call := n.calls.begin(0, n.now()+int64(timeout))
 	call.m, call.target = flushMethod, c
-	// Not the call's own meta: it would keep the hops for its next user.
+	// call.meta is not used, because finish does not reset hops for the next call.
 	e.meta = &meta{call: call, hops: hops}
 	if err := cl.send(link, c, &e, epoch, Ref{}, 0); err != nil {
 		n.calls.discard(call)
@@ -340,8 +353,7 @@ func (n *Node) AwaitHandled(ctx context.Context, ref Ref) error {
 	}
 }
 
-// deliverFlush answers a flush if the id is active here: what was sent before it
-// is in the cell already. Otherwise it has to follow on that way.
+// deliverFlush passes a flush from another node to the cell's system lane; see flushed.
 func (cl *cluster) deliverFlush(c *cell, e envelope) error {
 	if e.meta == nil || e.meta.remote == nil {
 		return fmt.Errorf("%w: flush request without a remote caller", ErrBadArguments)
@@ -352,11 +364,13 @@ func (cl *cluster) deliverFlush(c *cell, e envelope) error {
 	return nil
 }
 
-// flushed is called on the turn with a flush from another node.
+// flushed handles a flush from another node, on the turn. If the actor lives here, the earlier
+// messages are already in its cell, so flushed replies at once. Otherwise the flush has to follow
+// those messages.
 func (c *cell) flushed(e envelope) {
-	// While a transfer is under way, or when it is over, what came before
-	// may have to be passed on. A cell that looks for the owner, and will
-	// find itself, must not wait: it may wait for the sender in turn.
+	// During and after a transfer, the earlier messages may have to be forwarded, so the flush
+	// queues behind them. But a cell that is about to find itself the owner must reply now: it may
+	// be waiting for a flush through the sender's node.
 	cl := c.kind.node.cluster
 	x := c.extra()
 	s := cl.session.Load()
@@ -394,15 +408,15 @@ func (c *cell) claimEarly() {
 	cl := c.kind.node.cluster
 	s := cl.session.Load()
 	if s.Gate() == core.GateLive && c.hostedHere() {
-		_ = cl.claims.ask(c, s) // the next flush asks again
+		_ = cl.claims.ask(c, s) // if the queue is full, the next flush tries again
 	}
 }
 
-// claimedEarly is called with the outcome of the claim: as the owner, this node
-// answers the flushes that wait here.
+// claimedEarly is called with the outcome of claimEarly. If this node is now the owner, it replies
+// to the flushes that wait in the cell.
 func (c *cell) claimedEarly(g metastore.Grant) {
 	if g.Err != nil {
-		return // the next flush finds out who was faster
+		return // the next flush looks up the node that claimed first
 	}
 	x := c.extra()
 	x.earlyClaim, x.disturbed = g.Epoch, g.Disturbed
@@ -415,9 +429,9 @@ func (c *cell) claimedEarly(g metastore.Grant) {
 	}
 }
 
-// passOn sends what came from other nodes to the owner, while what was sent
-// here goes on waiting, and then the flush. It reports false if that is not
-// possible yet. Nothing from elsewhere went the way that this cell flushes.
+// passOn forwards the messages of other nodes to owner, followed by flush. Messages from this node
+// keep waiting (D7). It reports false if that is not possible yet. The caller has checked that no
+// message of another node took the route that this cell is flushing.
 func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 	cl := c.kind.node.cluster
 	link, err := cl.link(owner.Session)
@@ -425,7 +439,7 @@ func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 		err = errors.Join(link.dial(), errDown)
 	}
 	if err != nil || flush.meta.toEpoch > cl.meta.Applied() || cl.session.Load().Gate() == core.GateFenced {
-		return false // see early
+		return false // see forwardBlocker
 	}
 	x := c.extra()
 	epoch := max(owner.Epoch, owner.Session)
@@ -436,7 +450,7 @@ func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 			x.again = append(x.again, e)
 			continue
 		}
-		if e.meta.toEpoch > cl.meta.Applied() { // its sender knows of a later owner
+		if e.meta.toEpoch > cl.meta.Applied() { // its sender knows a newer owner
 			x.again = append(x.again, all[i:]...)
 			return false
 		}
@@ -449,31 +463,32 @@ func (c *cell) passOn(owner core.Owner, flush *envelope) bool {
 			return false
 		}
 	}
-	_ = c.pass(flush, link, epoch, Ref{}, 0) // a flush is answered, come what may
+	_ = c.pass(flush, link, epoch, Ref{}, 0) // pass always replies to a flush, and cannot fail
 	return true
 }
 
-// A cell numbers its ways: each time it has chosen a node to send to, what it
-// sends carries a greater number, also what it only passes on. So messages tell
-// how they came, and those that meet where they have to wait can be put into the
-// order in which they were sent, whichever ways they took.
+// Route numbers (D9). Each time a cell starts to send to another node, it takes a greater number.
+// Every message that it sends or forwards records that number, so a message carries one number per
+// hop.
 //
-// D9: of two messages of one sender, the earlier one has the smaller number where
-// their ways part. If they do not part, but one of them was here before and came
-// back, that is the earlier one: the other one would have gone with it.
+// Of two messages of one sender, the earlier one is, in this order:
+//
+//  1. the one from the earlier activation of the sender;
+//  2. the one that has left the sender's node, if the other has not;
+//  3. the one with the smaller number at the first hop where their numbers differ;
+//  4. the one with more hops. It has been in this cell before and has come back. If the other
+//     message were older, it would have been forwarded too.
 
-// nextRoute is called on the turn when the cell begins to send to another node than
-// before. Numbers are the node's, so that a cell that leaves and comes back never
-// uses one again.
+// nextRoute is called on the turn when the cell starts to send to another node. The counter belongs
+// to the node, so a cell that is removed and created again never reuses a number.
 func (c *cell) nextRoute() { c.extra().route = c.kind.node.cluster.lastRoute.Add(1) }
 
-// pathWith returns the path of a message that the cell passes on by way.
+// pathWith returns the path of a message that is forwarded on route.
 func (m *meta) pathWith(route uint64) string {
 	return string(binary.BigEndian.AppendUint64([]byte(m.path), route))
 }
 
-// sentBefore reports whether m was sent before o, which has the same sender. What
-// was sent here, and still is, has no way yet.
+// sentBefore reports whether m was sent before o, which has the same sender (D9).
 func (m *meta) sentBefore(o *meta) bool {
 	switch {
 	case m.fromEpoch != o.fromEpoch:
@@ -488,11 +503,11 @@ func (m *meta) sentBefore(o *meta) bool {
 	return m.path < o.path && !strings.HasPrefix(o.path, m.path)
 }
 
-// gather returns everything that waits, in the order in which it is to be handled
-// or sent on.
+// gather removes all waiting messages from the cell, and returns them in the order in which they
+// must be handled or forwarded.
 func (c *cell) gather() []envelope {
 	x := c.extra()
-	x.gathered.Store(true) // before the mailbox has room
+	x.gathered.Store(true) // set before the pops free any space
 	all := append(x.again, x.rest...)
 	x.again, x.rest = nil, nil
 	var e envelope
@@ -510,11 +525,11 @@ func (c *cell) gather() []envelope {
 	return all
 }
 
-// sentHere stands for the meta of a message that has none.
+// sentHere is used in place of a nil meta.
 var sentHere = new(meta)
 
-// arrange moves messages forward that came after later ones of their sender.
-// Nothing moves back, so a flush stays behind what it follows.
+// arrange moves each message ahead of the later messages of its sender (D9). A flush is never moved
+// forward, so it stays behind the messages that it follows.
 func arrange(all []envelope) {
 	metaOf := func(e envelope) *meta {
 		if e.meta == nil {
@@ -544,7 +559,7 @@ func arrange(all []envelope) {
 	}
 }
 
-// passes is how many nodes the message came through, 0 if it was sent here.
+// passes returns the message's hops, which is 0 if it was sent on this node.
 func (e *envelope) passes() uint64 {
 	if e.meta == nil {
 		return 0

@@ -50,7 +50,7 @@ func PlaceLocal(id Ref, hosts []Host, self int) int {
 func PlaceLeastLoaded(id Ref, hosts []Host, _ int) int {
 	key := hashKey(id)
 	a := int(mix64(key) % uint64(len(hosts)))
-	b := a // another one, if there is one
+	b := a // a different host, if there is one
 	if others := len(hosts) - 1; others > 0 {
 		b = (a + 1 + int(mix64(key+1)%uint64(others))) % len(hosts)
 	}
@@ -60,16 +60,15 @@ func PlaceLeastLoaded(id Ref, hosts []Host, _ int) int {
 	return a
 }
 
-// balanceSlack is how many actors more than the mean, and more than a quarter of
-// it, a host may have before it gives some away. It is more than loads may
-// change without being reported, so that a host that was filled up to the mean
-// gives nothing back.
+// balanceSlack: a host gives actors away only if its load exceeds the mean by more than this
+// number, and by more than a quarter of the mean. That margin is larger than an unreported change
+// of load, so a host that was filled up to the mean gives nothing back.
 const balanceSlack = 16
 
-// evenOut decides how many actors the host self gives to each other one: nothing
-// until it has clearly more than the mean, then what it has above. Hosts below
-// the mean are filled up to it; if several hosts give, each fills its part, so
-// that none needs to know of the others' moves. It is pure.
+// evenOut returns how many actors the host self moves to each other host. It moves none until its
+// load is clearly above the mean, and then its excess over the mean. Hosts below the mean are
+// filled up to it. If several hosts are above it, each fills a proportional part, so none needs to
+// know the others' moves. It is a pure function.
 func evenOut(loads []int64, self int) []int64 {
 	var total, surplus, room int64
 	for _, load := range loads {
@@ -97,16 +96,15 @@ func evenOut(loads []int64, self int) []int64 {
 	return moves
 }
 
-// proposeShards assigns the shards of a stub kind to hosts. owners are the
-// present owners, as indexes into hosts, or -1. It is pure: nodes with the same
-// view propose the same; the slot claim decides.
+// proposeShards assigns the shards of a stub kind to hosts. owners are the current owners, as
+// indexes into hosts, or -1. It is a pure function, so nodes with the same view make the same
+// proposal. The claim of the slot decides.
 //
-// Shards without owner go to the best host with room, in rendezvous order. Then
-// shards move from the host with the most to the one with the least until they
-// differ by one at most, so that a host that comes gets K/n shards, one that
-// goes gives up its own, and no other shard moves (I14). Consistent hashing with
-// bounded loads (Mirrokni, Thorup, Zadimoghaddam, 2016) without memory of the
-// owners moves more, because a changed bound makes shards spill over and back.
+// Each shard without an owner goes to the host with the best rendezvous score that has capacity.
+// Shards then move from the fullest host to the emptiest until their counts differ by at most one.
+// So a new host gets K/n shards, a leaving host gives up its own, and no other shard moves (I14).
+// Consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam, 2016) ignores the current
+// owners and moves more shards, because each change of the bound makes shards spill over and back.
 func proposeShards(kindName string, owners []int, hosts []Host) []int {
 	assigned := append([]int(nil), owners...)
 	if len(hosts) == 0 {
@@ -151,8 +149,8 @@ func (p *shardProposal) move(shard, host int) {
 	p.load[host]++
 }
 
-// best is the host with the highest score of those that have room: for K/n
-// shards, rounded down, and some for one more, so that there is room for all.
+// best returns the host with the highest score among those with capacity. Each host can take K/n
+// shards, rounded down, and K%n hosts can take one more.
 func (p *shardProposal) best(shard int) int {
 	fair, more := len(p.assigned)/len(p.hosts), len(p.assigned)%len(p.hosts)
 	for _, load := range p.load {
@@ -181,7 +179,7 @@ func (p *shardProposal) extremes() (most, least int) {
 	return most, least
 }
 
-// lightest is the shard of a host that fits another host best.
+// lightest returns the shard of the host from that has the highest score on the host to.
 func (p *shardProposal) lightest(from, to int) int {
 	shard := -1
 	for s, host := range p.assigned {
@@ -192,10 +190,10 @@ func (p *shardProposal) lightest(from, to int) int {
 	return shard
 }
 
-// runShards keeps the shards of the stubs this node hosts where the proposal
-// wants them: it claims those that nobody owns and moves its own, one after the
-// other, when the members changed. One whose handler takes long leaves within its
-// own time; the others, and the claims, go on after shardPeriod.
+// runShards keeps the shards of the stubs that this node hosts where proposeShards assigns them. It
+// claims shards without an owner, and moves its own shards one at a time after a membership change.
+// It waits at most shardPeriod for each move, so a slow handler does not block the other moves and
+// claims.
 func (cl *cluster) runShards() {
 	h := newHandOff(cl)
 	cl.wg.Go(func() { h.run(cl.ctx) })
@@ -213,8 +211,8 @@ func (cl *cluster) runShards() {
 	}
 }
 
-// shardPeriod is how often stubs are looked at: a shard of a dead node waits
-// this long for its next owner at most, if no message asks for it earlier.
+// shardPeriod is how often runShards checks the shards. After its owner's lease has ended, a shard
+// waits at most this long for a new owner. A message makes that happen sooner.
 const shardPeriod = 250 * time.Millisecond
 
 func (cl *cluster) placeShards(k *kind, h *handOff) {
@@ -251,25 +249,25 @@ func (cl *cluster) placeShards(k *kind, h *handOff) {
 	}
 }
 
-// Virtual actors that are active move when the members have changed, a few per
-// second. How depends on the placement of their kind:
+// After a membership change, active virtual actors move at a limited rate. Their kind's placement
+// decides where to:
 //
-//   - PlaceHash: to the node that the hash prefers. Only a change of the members
-//     changes that, and each actor has one such node, so it ends.
-//   - BalanceLoad: from nodes with clearly more actors than the mean to those
-//     with fewer, see evenOut.
-//   - Any other: not at all. Under PlaceLocal an actor is where its messages come
-//     from, which no load and no member tells; a function of the user's may pin
-//     actors, or prefer something else at every look.
+//   - PlaceHash: to the node that the hash prefers. Each actor has one such node, which changes
+//     only with the members, so the moves come to an end.
+//   - BalanceLoad: from nodes with clearly more actors than the mean to nodes with fewer; see
+//     evenOut.
+//   - Any other placement: they do not move. PlaceLocal depends on where the messages come from,
+//     which neither load nor membership shows. A custom function may pin actors, or return a
+//     different host each time.
 
-// runRebalance moves virtual actors and reports this node's load. It does not wait
-// for those under way: one whose handler takes long leaves within its own time.
+// runRebalance moves virtual actors and reports this node's load. It does not wait for the moves,
+// so a slow handler delays only its own actor.
 func (cl *cluster) runRebalance() {
 	h := newHandOff(cl)
 	cl.wg.Go(func() { h.run(cl.ctx) })
 	reported := int64(-1)
 	var plan []quota
-	uneven := false // at the last plan
+	uneven := false // the previous plan had moves
 	for tick := 0; cl.sleep(time.Second); tick++ {
 		if cl.draining.Load() {
 			continue
@@ -278,8 +276,8 @@ func (cl *cluster) runRebalance() {
 			limit = cl.rebalance(h, limit)
 			switch at := tick % balanceEvery; {
 			case at == 0:
-				// Twice in a row: a node that was filled just now sees that the
-				// others were filled, too, when they have told it.
+				// Act only on two uneven plans in a row. A node that has just received actors may
+				// not have the new load reports of the others yet.
 				next := cl.planBalance(h)
 				if plan = nil; uneven {
 					plan = next
@@ -299,8 +297,8 @@ func (cl *cluster) runRebalance() {
 	}
 }
 
-// loadEvery is how many seconds lie between load reports, which are only sent
-// when the load has changed by a tenth.
+// loadEvery is the number of seconds between load reports. A report is sent only if the load has
+// changed by more than a tenth.
 const loadEvery = 3
 
 func (cl *cluster) load() int64 {
@@ -350,9 +348,8 @@ func (cl *cluster) rebalance(h *handOff, limit int) int {
 	return limit
 }
 
-// balanceEvery is how many seconds lie between two plans of what to move to even
-// loads out. Nothing moves in the last loadEvery of them, so that the next plan
-// sees what this one has done.
+// balanceEvery is the number of seconds between two balancing plans. No actor moves in the last
+// loadEvery seconds, so that the next plan sees the effect of this one.
 const balanceEvery = 3 * loadEvery
 
 // quota is how many actors of a kind are to move to a session.
@@ -362,7 +359,7 @@ type quota struct {
 	count   int64
 }
 
-// planBalance decides what this node gives away, beside what is under way.
+// planBalance decides which actors this node gives away, in addition to the moves in progress.
 func (cl *cluster) planBalance(h *handOff) []quota {
 	v := cl.view.Load()
 	loads := make(map[string]int64, len(v.members))
@@ -401,7 +398,7 @@ func (cl *cluster) planBalance(h *handOff) []quota {
 	return plan
 }
 
-// balance moves up to limit actors of what is left of a plan.
+// balance starts up to limit of the remaining moves of a plan.
 func (cl *cluster) balance(h *handOff, plan []quota, limit int) {
 	for i := range plan {
 		q := &plan[i]

@@ -29,15 +29,15 @@ type Lookout struct {
 	node     *Node
 	profiled []profiled
 	kinds    []kindCells
-	next     time.Duration // node time of the next lists of kinds
+	next     time.Duration // node time at which kinds is rebuilt next
 	found    Running
 
-	looked time.Duration // for how long, in all
-	until  time.Duration // the node time up to which that is counted
+	looked time.Duration // total sampling time
+	until  time.Duration // the node time up to which looked is counted
 }
 
-// kindCells is all actors that a kind had a moment ago. To walk through a list is three times as fast
-// as to make it.
+// kindCells is a recent list of a kind's cells. Scanning the list is three times as fast as
+// building it.
 type kindCells struct {
 	kind  string
 	cells []*cell
@@ -53,25 +53,26 @@ type Running struct {
 	Kinds map[string]int64
 }
 
-// profiled is what a Lookout knows of an actor. Its times count only while somebody looks.
+// profiled is a Lookout's record of one actor. Its times advance only during Look.
 type profiled struct {
 	cell  *cell
-	since time.Duration // of Lookout.looked
-	ran   time.Duration // without what watch has counted
+	since time.Duration // the value of Lookout.looked at which the measurement starts
+	ran   time.Duration // running time, without what watch has counted since from
 	watch *stopwatch
-	from  int64 // what watch showed when this look began
-	// unmeasured: the turn under way is older than that. As long as it lasts, walks count.
+	from  int64 // the reading of watch at the last update
+	// unmeasured: the current turn began before watch was installed. Until it ends, the scans
+	// estimate its time.
 	unmeasured bool
-	busy       time.Duration // node time since when each walk has found it running; 0: the last one did not
+	busy       time.Duration // node time since which every scan has found it running; 0 if the last one did not
 }
 
 const (
-	lookoutKeeps  = 100                   // actors that are measured
-	lookoutPause  = 40 * time.Millisecond // between walks, on average
-	lookoutShare  = 500                   // walks take one part in so many of the time
-	lookoutBefore = 5 * time.Second       // in which the walks count for an actor that they did not find
-	lookoutForget = 30 * time.Second      // after which what was before counts half
-	listLeast     = time.Second           // between lists
+	lookoutKeeps  = 100                   // the number of actors that are measured
+	lookoutPause  = 40 * time.Millisecond // mean time between scans
+	lookoutShare  = 500                   // scans take at most 1/500 of the time
+	lookoutBefore = 5 * time.Second       // a newly found actor counts as idle for this long before
+	lookoutForget = 30 * time.Second      // the window after which older samples count half
+	listLeast     = time.Second           // minimum time between two rebuilds of the lists
 	// pauseMost limits both pauses. They are multiples of a measured time, which includes preemption,
 	// and an old list misses new actors and keeps ended ones in memory.
 	pauseMost = 20 * time.Second
@@ -107,7 +108,7 @@ type Busy struct {
 //
 // Used by the console and other operations tools; game logic does not need it.
 func (l *Lookout) Look(ctx context.Context, d time.Duration) {
-	pause := time.NewTimer(time.Hour) // never one that is due: see Reset
+	pause := time.NewTimer(time.Hour) // must not fire before the first Reset
 	defer pause.Stop()
 	l.until = l.now()
 	l.watch(l.profiled)
@@ -117,7 +118,7 @@ func (l *Lookout) Look(ctx context.Context, d time.Duration) {
 	}()
 	every := lookoutPause
 	for end := l.until + d; l.until < end; {
-		pause.Reset(every/2 + rand.N(every)) // never in step with a game's ticks
+		pause.Reset(every/2 + rand.N(every)) // jitter avoids running in step with a game's ticks
 		select {
 		case <-ctx.Done():
 			return
@@ -149,7 +150,7 @@ func (l *Lookout) gather() {
 	}
 }
 
-// count adds the time since it was called last.
+// count adds the time since its previous call to the measurements.
 func (l *Lookout) count() {
 	now := l.now()
 	passed := now - l.until
@@ -182,7 +183,8 @@ func (l *Lookout) count() {
 	}
 }
 
-// walk finds candidates. The last one was passed ago.
+// walk scans all cells for running actors that are not measured yet. passed is the time since the
+// previous scan.
 func (l *Lookout) walk(passed time.Duration) {
 	l.found.Walks++
 	known := len(l.profiled)
@@ -194,7 +196,7 @@ func (l *Lookout) walk(passed time.Duration) {
 			}
 			running++
 			if !slices.ContainsFunc(l.profiled[:known], func(m profiled) bool { return m.cell == c }) {
-				// The walks before did not find it running.
+				// Earlier scans did not find it running.
 				l.profiled = append(l.profiled, profiled{cell: c, since: max(0, l.looked-lookoutBefore), ran: passed, busy: l.until})
 			}
 		}
@@ -214,8 +216,8 @@ func isRunning(c *cell) bool {
 	return !c.quiet() && c.held.Load() == 0 && c.where.Load() != whereRemote && c.sys.Load() != &laneClosed
 }
 
-// order puts the busiest first. The first moments of an actor count little, but who is new comes
-// before those that hardly ever run.
+// order sorts the busiest actors first. The weights are smoothed, so that an actor's first samples
+// count little, but a new actor still ranks above those that hardly ever run.
 func (l *Lookout) order() {
 	weight := func(m profiled) float64 {
 		return float64(m.ran+lookoutPause) / float64(l.looked-m.since+20*lookoutPause)
@@ -243,11 +245,12 @@ func (l *Lookout) Busiest(n int) []Busy {
 	return busy
 }
 
-// stopwatch adds up for how long an actor runs, in nanoseconds. While it runs, it shows the sum
-// less the node time at which it began, which is negative. Only the actor's consumer writes it.
+// stopwatch sums an actor's running time, in nanoseconds. While the actor runs, sum holds the total
+// minus the node time at the start of the run, which is negative. Only the actor's consumer writes
+// it.
 type stopwatch struct {
 	sum   atomic.Int64
-	users int // Lookouts that look; under sampler.mu
+	users int // Lookouts that use it; guarded by sampler.mu
 }
 
 func (w *stopwatch) read(now int64) int64 {
@@ -258,14 +261,15 @@ func (w *stopwatch) read(now int64) int64 {
 	return sum
 }
 
-// begin returns what end has to be given.
+// begin starts a run, and returns the mark to pass to end.
 func (w *stopwatch) begin(now int64) (mark int64) {
 	mark = w.read(now) - now
 	w.sum.Store(mark)
 	return mark
 }
 
-// end may come late, when the actor has its next consumer: then that one has counted this run.
+// end ends a run. It may be called after the next consumer has begun, whose begin has then counted
+// this run.
 func (w *stopwatch) end(mark, now int64) { w.sum.CompareAndSwap(mark, mark+now) }
 
 // watch begins to measure some actors.
@@ -293,7 +297,7 @@ func (l *Lookout) watch(some []profiled) {
 	s.watch(all)
 }
 
-// unwatch ends what watch has begun.
+// unwatch undoes watch.
 func (l *Lookout) unwatch(some []profiled) {
 	if len(some) == 0 {
 		return
@@ -354,7 +358,7 @@ func (i Inspector) Deepest(n int) []Depth {
 	return deepest
 }
 
-// maxStacks bounds the text of all goroutines that Stack goes through.
+// maxStacks limits the size of the goroutine dump that Stack searches.
 const maxStacks = 64 << 20
 
 // Stack returns the stack of the goroutine that runs an actor of this node, or "" if the actor

@@ -1,5 +1,12 @@
 // SPDX-License-Identifier: MIT
 
+// Receiving messages and replies from other nodes.
+//
+// These functions run on the reader goroutine of a connection, which serves many actors and must
+// never block. A message is checked (authorize.go), decoded and put into its target's mailbox. A
+// call that cannot be accepted gets a reply that says why, and such a one-way message becomes a
+// dead letter. A reply of "moved" or "later" makes the calling node send the call again.
+
 package troupe
 
 import (
@@ -160,7 +167,7 @@ func (cl *cluster) onFrame(from transport.Link, b []byte, s *streak) {
 	}
 	cl.node.repeats.Warn(cl.log, "troupe: frame ignored", "from", from.Peer().NodeID, "err", err)
 	if errors.Is(err, frame.ErrMalformed) {
-		from.Refuse(transport.LaneMessages) // no version sends what another cannot read
+		from.Refuse(transport.LaneMessages) // no version sends frames that another cannot parse
 	}
 }
 
@@ -210,14 +217,16 @@ func (cl *cluster) onMessage(from transport.Link, b []byte, s *streak) error {
 	return nil
 }
 
-// shedCall lets a call from outside of actors in, or answers it with "later" before it is decoded,
-// if this node is late and has as many of them under way as it can do. OL1: what has begun ends,
-// so calls of handlers, flushes and calls of AccessSystem methods go on. slot is the limiter in
-// which the call holds a slot, or nil if the call is not limited.
+// shedCall applies admission control to an external call, before it is decoded. If this node is
+// overloaded and at its concurrency limit, shedCall replies "later" and reports shed. slot is the
+// limiter in which an admitted call holds a slot, or nil if the call is not limited.
+//
+// OL1: work that has started completes, so calls from handlers, flushes and calls of AccessSystem
+// methods are never shed.
 func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *overload.Limiter, shed bool) {
 	n := cl.node
 	if n.calls.parked.Load() {
-		n.calls.unpark() // who measures how late the node is
+		n.calls.unpark() // the sweeper measures the scheduler latency
 	}
 	limiter := &n.monitor.Remote
 	if !limiter.Active() || msg.Method == flushNumber || msg.From.Kind != 0 || len(msg.Chain) > 0 {
@@ -241,8 +250,8 @@ func (cl *cluster) shedCall(from transport.Link, msg *frame.Message) (slot *over
 	return nil, from.Send(transport.Meta{Lane: transport.LaneMessages, Key: msg.Call}, b) == nil
 }
 
-// retryShedCall sends a call again that a late node has not looked at, when that has said, and
-// keeps a line for others who call actors there.
+// retryShedCall sends a call again after the delay that the overloaded peer has requested. It also
+// starts the limiter that queues this node's other external calls to that peer.
 func (cl *cluster) retryShedCall(call *call, serial uint32, rest []byte) {
 	r := fields.Reader{Rest: rest}
 	after := time.Duration(min(r.Uvarint(), 10_000)) * time.Millisecond
@@ -283,13 +292,13 @@ func (k *kind) lost(to Ref, method int32, err error) {
 	k.node.deadLetter(DeadLetter{To: to, Method: deadLetterMethod(method), Reason: err})
 }
 
-// errReentrantCall says that a call was taken over by a goroutine of its own.
+// errReentrantCall reports that a new goroutine has taken over the call; see checkChain.
 var errReentrantCall = errors.New("troupe: reentrant call")
 
 // accept checks and decodes a message.
 func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *cell, error) {
 	if cl.session.Load() == nil {
-		return envelope{}, nil, ErrStopped // the connection is older than the session
+		return envelope{}, nil, ErrStopped // the node has no session yet
 	}
 	k := cl.byHash[msg.Kind]
 	if k == nil {
@@ -342,7 +351,7 @@ func (cl *cluster) accept(from transport.Link, msg *frame.Message) (envelope, *c
 	return e, c, nil
 }
 
-// checkChain looks for the target among those that wait for the call.
+// checkChain detects a call cycle: the target is among the actors that wait for the call.
 func (cl *cluster) checkChain(c *cell, e *envelope) error {
 	ref := c.ref()
 	if !e.meta.chain.contains(ref) {
@@ -351,20 +360,20 @@ func (cl *cluster) checkChain(c *cell, e *envelope) error {
 	if !c.kind.reentrant {
 		return &CycleError{Chain: append(e.meta.chain.refs(), ref)}
 	}
-	// The handler that waits in the chain stands still: run beside it.
+	// The target's handler is suspended in the chain, so the call runs on another goroutine.
 	env, m := *e, *e.meta
 	cl.spawn(func() { c.runReentrant(env, &m) })
 	return errReentrantCall
 }
 
-// incoming is a meta with the way back to the caller, in one piece.
+// incoming combines a meta and its remoteReply in one allocation.
 type incoming struct {
 	meta  meta
 	reply remoteReply
 }
 
-// metaOf returns what the message carries beside its arguments. One-way
-// messages that carry the same share it.
+// metaOf returns the meta of a received message. Consecutive one-way messages with equal metadata
+// share one.
 func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *meta {
 	head := meta{
 		toEpoch: msg.Epoch, hops: max(msg.Hops, 1), route: msg.Way, path: msg.Path,
@@ -402,15 +411,14 @@ func (cl *cluster) metaOf(from transport.Link, msg *frame.Message, c *cell) *met
 		}
 		link := &chainLink{ref: cl.refOf(msg.Chain[i]), next: m.chain, depth: m.chain.length() + 1}
 		if k := cl.node.kindOf(link.ref.Kind); k != nil {
-			link.cell = k.find(link.ref) // it waits here, if it does
+			link.cell = k.find(link.ref) // nil unless the actor has a cell on this node
 		}
 		m.chain = link
 	}
 	return m
 }
 
-// refOf returns the Ref of a decoded frame.Ref; kinds that this node does not
-// know have no name here.
+// refOf converts a decoded frame.Ref. Kind is empty if this node does not know the kind.
 func (cl *cluster) refOf(f frame.Ref) Ref {
 	r := Ref{ID: f.ID, Name: f.Name}
 	if k := cl.byHash[f.Kind]; k != nil {
@@ -439,8 +447,8 @@ func (cl *cluster) receive(c *cell, e envelope) error {
 	return c.deliver(e)
 }
 
-// deliverInline runs the turn of an idle actor whose handlers never block on
-// the connection's reader, which saves two goroutine switches.
+// deliverInline runs the turn of an idle Inline actor on the connection's reader, which saves two
+// goroutine switches. It reports false if the message has to be queued.
 func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
 	if !c.tryAcquire() {
 		return false
@@ -462,8 +470,8 @@ func (cl *cluster) deliverInline(c *cell, e *envelope) bool {
 	return true
 }
 
-// onReply completes a call to another node. Numbers of calls can be guessed: only the
-// node that was asked may answer.
+// onReply completes a call to another node. Call numbers can be guessed, so it accepts a reply only
+// from the node that was called.
 func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	var p frame.Reply
 	if err := frame.ParseReply(b, &p); err != nil {
@@ -474,7 +482,7 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 		return nil // its caller has given up
 	}
 	if asked := call.link.Load(); asked == nil || asked.Link != from && asked.Peer().NodeID != from.Peer().NodeID {
-		return nil // or it was sent again, to another node
+		return nil // also if the call has been resent to another node
 	}
 	serial := uint32(p.Call)
 	switch p.Status {
@@ -488,7 +496,7 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	if !call.move(serial, callWaiting, callDone) {
 		return nil
 	}
-	// The call stays as it is until settle. A second reply finds it done.
+	// The call cannot be reused before settle. A duplicate reply finds it done.
 	if err := cl.checkReply(call, p.Epoch); err != nil {
 		call.settle(nil, err)
 		return nil
@@ -509,17 +517,17 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	return nil
 }
 
-// behindFor bounds how long a call waits for this node's copy of the log. A node that is
-// no voter leaves one without a majority after 2 to 3 s.
+// behindFor limits how long a call waits for this node's copy of the log to catch up. It exceeds
+// the 2 to 3 s after which a non-voter stops following a voter that has no majority.
 const behindFor = 5 * time.Second
 
 // maxMoves bounds how often a call follows an owner that changes.
 const maxMoves = 10
 
-// retryCall sends a call again that certainly did not reach the owner of its
-// target: the owner has changed, or there is none yet. why is the error when it
-// has been tried often enough. Who said so knows the log up to index at: this node
-// may be behind, and would send the call there again and again.
+// retryCall resends a call that certainly did not reach its target's owner, because the owner has
+// changed or does not exist yet. After maxMoves the call fails with why. at is the log index of the
+// node that refused the call. The retry waits for that index, because an outdated directory would
+// send the call to the same node again.
 func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
 	if !call.again(serial, callMoving) {
 		return
@@ -529,7 +537,7 @@ func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
 	call.env = envelope{}
 	call.link.Store(nil)
 	call.moves++
-	if call.moves > maxMoves || call.m == flushMethod { // which is bound to its way
+	if call.moves > maxMoves || call.m == flushMethod { // a flush is valid only on its own route
 		if call.move(serial, callMoving, callWaiting) {
 			e.m.drop(e)
 			call.completeSerial(serial, nil, &refusal{why})
@@ -540,8 +548,8 @@ func (cl *cluster) retryCall(call *call, serial uint32, why error, at uint64) {
 	cl.whenApplied(at, func() { cl.sendAgain(call, serial, callMoving, e, target, pause) })
 }
 
-// sendAgain gives a call back to the cell of its target after a pause, if it is still in that
-// phase then.
+// sendAgain returns a call to the cell of its target after a pause, if the call is then still in
+// the given phase.
 func (cl *cluster) sendAgain(call *call, serial, phase uint32, e envelope, target *cell, pause time.Duration) {
 	cl.node.afterFunc(pause, uint64(target.id), func() {
 		if !call.move(serial, phase, callWaiting) {
@@ -556,7 +564,7 @@ func (cl *cluster) sendAgain(call *call, serial, phase uint32, e envelope, targe
 		c, err := target.kind.resolve(target.ref())
 		if err != nil {
 			e.m.drop(e)
-		} else if x := c.ext.Load(); x != nil && x.foreign != "" { // no more than an address
+		} else if x := c.ext.Load(); x != nil && x.foreign != "" { // a foreign cell has no consumer
 			cl.spawn(func() {
 				err := c.sendForeign(cl.ctx, x.foreign, nil, &e)
 				if err != nil {
@@ -608,9 +616,9 @@ func (cl *cluster) HandleDrop(_ transport.Link, _ transport.Lane, b []byte, reas
 	}
 }
 
-// callDropped ends a call whose request did not leave this node. If the node it was for is
-// gone, or cannot be reached and the target may move, the call goes back to the cell of its
-// target, to wait for the owner there.
+// callDropped handles a call whose request never left this node. If the destination has left the
+// cluster, or is unreachable and the target can move, the call returns to the target's cell and
+// waits for an owner. Otherwise it fails.
 func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
 	call := cl.node.calls.find(number)
 	if call == nil {
@@ -623,11 +631,11 @@ func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
 	call.completeSerial(uint32(number), nil, &refusal{reason})
 }
 
-// HandlePeer implements transport.Handler: calls on a connection that broke are
-// in doubt.
+// HandlePeer implements transport.Handler. When a connection breaks, the calls in flight on it fail
+// with an unknown outcome.
 func (cl *cluster) HandlePeer(ev transport.PeerEvent) {
 	if !ev.Up {
-		cl.refreshSoon() // it may have left before
+		cl.refreshSoon() // the peer may have left the cluster already
 	}
 	if ev.Lane != transport.LaneMessages {
 		return
@@ -640,35 +648,35 @@ func (cl *cluster) HandlePeer(ev transport.PeerEvent) {
 	cl.node.calls.endSent(ev.Link, fmt.Errorf("%w: %w", ErrUnreachable, ev.Err))
 }
 
-// streak is a row of one-way messages, from one actor or node to one actor, that
-// a single read has brought. They have the same head, byte by byte, so what was
-// found and checked for the first one holds for the others as long as nothing has
-// changed that the checks look at. They go into the mailbox in groups.
+// streak is a sequence of one-way messages in one read whose headers are identical, so they have
+// the same sender, target and method. The lookup and checks of the first message also hold for the
+// others, as long as the streakView is unchanged. The messages enter the mailbox in groups. A
+// streak belongs to the reader of a connection.
 //
-// A streak belongs to the reader of a connection. B1: what was taken is delivered,
-// by flush, before any frame behind it is looked at.
+// B1: flush delivers the messages of a streak before any later frame is processed, so batching
+// never reorders messages.
 type streak struct {
-	head []byte // of a frame that is still in the read buffer; nil: no streak
+	head []byte // points into the read buffer; nil if there is no streak
 	cell *cell
 	meta *meta
 	m    erased
 	seen streakView
 	slab argSlab
 
-	// Taken, and not delivered yet.
+	// The messages that are decoded and not yet delivered.
 	n     int
 	taken [streakGroup]envelope
 }
 
-// streakGroup is how many messages are delivered at a time: all that the transport
-// hands on together, because the actor's worker may have to be woken for each group.
+// streakGroup is the maximum number of messages per delivery. It covers everything that the
+// transport passes in one call, because each group may have to wake the actor's worker.
 const streakGroup = 128
 
-// streakView is everything beside the head that accept depends on.
+// streakView is the state that accept depends on, apart from the header.
 type streakView struct {
 	session *metastore.Session
 	view    *view
-	applied uint64 // of the log: claims and sessions
+	applied uint64 // the log index, which covers claims and sessions
 	fences  uint64
 }
 
@@ -676,8 +684,8 @@ func (cl *cluster) streakView() streakView {
 	return streakView{cl.session.Load(), cl.view.Load(), cl.meta.Applied(), cl.fences.version.Load()}
 }
 
-// snapshot notes on what the checks of the next message are based. It must be called
-// before them.
+// snapshot records the state on which the checks of the next message are based. It must be called
+// before those checks.
 func (s *streak) snapshot(cl *cluster) {
 	if s != nil {
 		s.head = nil
@@ -685,10 +693,10 @@ func (s *streak) snapshot(cl *cluster) {
 	}
 }
 
-// begin makes a message that was accepted the first of a streak, if it can be.
+// begin starts a streak with an accepted message, if that is eligible.
 func (s *streak) begin(b []byte, msg *frame.Message, c *cell, e *envelope) {
 	if s == nil || msg.Call != 0 || !c.kind.clustered || e.m == flushMethod {
-		return // calls differ in their numbers, a pool's actors take turns
+		return // each call has its own number, and only clustered kinds are batched
 	}
 	if s.m != e.m {
 		s.slab = argSlab{want: s.slab.want}
@@ -697,24 +705,23 @@ func (s *streak) begin(b []byte, msg *frame.Message, c *cell, e *envelope) {
 	s.cell, s.m, s.meta = c, e.m, e.meta
 }
 
-// take takes a frame that continues the streak. It reports false if the frame is
-// to be looked at in full. There must be room for it.
+// take decodes a frame that continues the streak. It reports false if the frame needs the full
+// checks. s.taken must have a free entry.
 func (s *streak) take(b []byte) bool {
 	if s.head == nil || !bytes.HasPrefix(b, s.head) {
 		return false
 	}
 	e := &s.taken[s.n]
 	if s.m.decodeNext(b[len(s.head):], e, &s.slab) != nil {
-		return false // for the error's sake
+		return false // the full path reports the error
 	}
 	e.meta = s.meta
 	s.n++
 	return true
 }
 
-// flush delivers what was taken, of which the frames are the last of before. If
-// anything has changed since the checks of the first message, each is looked at in
-// full instead.
+// flush delivers the taken messages, whose frames are the last ones of before. If the streakView
+// has changed since the first message was checked, each frame goes through the full checks instead.
 func (s *streak) flush(cl *cluster, from transport.Link, before [][]byte) {
 	n := s.n
 	if n == 0 {
@@ -735,7 +742,7 @@ func (s *streak) flush(cl *cluster, from transport.Link, before [][]byte) {
 	clear(s.taken[:n])
 }
 
-// end forgets everything, so that the pool keeps nothing alive.
+// end clears the references, so that a pooled streak keeps nothing alive.
 func (s *streak) end() {
 	s.head, s.cell, s.meta, s.m, s.slab, s.seen = nil, nil, nil, nil, argSlab{}, streakView{}
 }

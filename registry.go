@@ -61,8 +61,8 @@ func hashKey(ref Ref) uint64 {
 	return mix64(uint64(ref.ID))
 }
 
-// registry holds the cells of a kind by key. It is sharded by a mix of the key
-// so that lookups from many goroutines rarely meet.
+// registry holds the cells of a kind by key. It is sharded by a hash of the key, to reduce lock
+// contention.
 type registry struct {
 	shards [registryShards]registryShard
 	count  atomic.Int64
@@ -74,15 +74,14 @@ type registryShard struct {
 	mu    sync.RWMutex
 	ids   map[int64]*cell
 	names map[string]*cell
-	// hot is a cell of ids that is looked up again and again, or nil: it is found
-	// without the lock. Written under mu, for reading at least, and cleared under mu
-	// before the cell is taken out.
+	// hot is a frequently used cell of ids, or nil. get finds it without the lock. It is stored
+	// under at least a read lock of mu, and cleared under mu before the cell is removed.
 	hot atomic.Pointer[cell]
 	_   [16]byte
 }
 
-// hotOdds is how many lookups of a cell it takes on average until it is the shard's
-// often: to write that down for each would cost the others more than it saves.
+// hotOdds: one in this many locked lookups makes its cell the hot one. Storing it on every lookup
+// would cost other CPUs more than it saves.
 const hotOdds = 16
 
 func (r *registry) init() {
@@ -126,7 +125,7 @@ func (r *registry) get(id int64, name string) *cell {
 		}
 	}
 	s.mu.RLock()
-	c := s.getLocked(id, name) // not deferred: every message may come by here
+	c := s.getLocked(id, name) // the unlock is not deferred, because this is a hot path
 	if c != nil && name == "" && rand.Uint32()%hotOdds == 0 {
 		s.hot.Store(c)
 	}
@@ -151,7 +150,7 @@ func (r *registry) getOrAdd(id int64, name string, create func() *cell) *cell {
 	return c
 }
 
-// add puts c in, whose key is not taken.
+// add inserts c, whose key must be unused.
 func (r *registry) add(c *cell) {
 	name := c.name()
 	s := r.shard(c.id, name)
@@ -161,8 +160,8 @@ func (r *registry) add(c *cell) {
 	r.count.Add(1)
 }
 
-// removeIf takes c out if it is still the cell of its key and cond, called
-// under the lock that lookups take, holds.
+// removeIf removes c if it is still the cell of its key and cond is nil or returns true. cond runs
+// under the shard's lock.
 func (r *registry) removeIf(c *cell, cond func() bool) bool {
 	name := c.name()
 	s := r.shard(c.id, name)
@@ -213,8 +212,8 @@ func mix64(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// hashName is FNV-1a with mix64 behind it. It is the same on every node and in
-// every version: stub shards are found by it.
+// hashName is FNV-1a followed by mix64. It must be the same on every node and in every version,
+// because it maps keys to stub shards.
 func hashName(s string) uint64 {
 	h := uint64(14695981039346656037)
 	for i := range len(s) {
@@ -223,9 +222,8 @@ func hashName(s string) uint64 {
 	return mix64(h)
 }
 
-// Local actors and pool members live on one node only, whose name is in their
-// Ref. Messages to them from other nodes need no directory: they go to that
-// node, and wait there in the mailbox like any other.
+// Local actors and pool members are bound to one node, whose name is in their Ref. Messages from
+// other nodes go straight to that node, without the directory.
 
 // resolveForeign returns the address cell of such an actor.
 func (k *kind) resolveForeign(ref Ref) (*cell, error) {
@@ -241,7 +239,7 @@ func (k *kind) resolveForeign(ref Ref) (*cell, error) {
 	c := k.newCell(ref.ID, ref.Name)
 	c.extra().foreign = ref.Node
 	if k.foreignCount.Add(1) > maxForeign {
-		k.foreign.Clear() // addresses only: they are made again when needed
+		k.foreign.Clear() // the cells are only addresses, and are created again on demand
 		k.foreignCount.Store(1)
 	}
 	stored, _ := k.foreign.LoadOrStore(ref, c)
@@ -262,7 +260,7 @@ func (k *kind) pick(ref Ref) (*cell, error) {
 	if k.node.stopping.Load() {
 		return nil, ErrStopped
 	}
-	// The member was stopped by its supervisor: make a new one.
+	// The member was stopped, so create a new cell.
 	c := k.registry.getOrAdd(ref.ID, "", func() *cell { return k.newCell(ref.ID, "") })
 	return c, nil
 }

@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: MIT
 
+// Sending messages and replies to other nodes.
+//
+// A remote cell forwards its mailbox to the owner, on its turn, which keeps the messages in order.
+// Two fast paths avoid the worker: a sender takes the turn of an idle cell itself (takeRemote), and
+// repeated one-way messages skip the turn altogether (directRoute). For kinds with the Wait policy,
+// a sendWindow carries backpressure across nodes.
+//
+// If the owner changes or is unreachable, the message stays in the cell; see order.go and
+// waitForOwner. receive.go is the receiving side.
+
 package troupe
 
 import (
@@ -45,7 +55,7 @@ func (c *cell) sendForeign(ctx context.Context, node string, from *cell, e *enve
 // connection's queue. It is pooled, so that a remote send allocates nothing.
 type frameBuffer struct{ b []byte }
 
-// headBytes is what the head of a message may add to its arguments.
+// headBytes is the allowance for a message's header, in addition to MaxMessageBytes.
 const headBytes = 4 << 10
 
 // maxSpareFrame is the largest buffer that is kept for the next frame.
@@ -58,7 +68,8 @@ func (cl *cluster) buffer() *frameBuffer {
 	return &frameBuffer{b: make([]byte, 0, 256)}
 }
 
-// finish checks the size of a frame that was encoded into w with its error.
+// finish keeps the buffer b in w for reuse. It returns err, the error of the encoding, or else an
+// error if the frame is too large.
 func (cl *cluster) finish(w *frameBuffer, b []byte, err error) error {
 	w.b = b[:0]
 	if err == nil {
@@ -67,7 +78,7 @@ func (cl *cluster) finish(w *frameBuffer, b []byte, err error) error {
 	return err
 }
 
-// checkSize refuses a message that no node would take.
+// checkSize refuses a frame that exceeds the size limit.
 func (cl *cluster) checkSize(b []byte) error {
 	if limit := cl.node.cfg.MaxMessageBytes; len(b) > limit+headBytes {
 		return fmt.Errorf("%w: a message of %d bytes, Config.MaxMessageBytes is %d", ErrTooLarge, len(b), limit)
@@ -89,23 +100,22 @@ func orderKey(kind uint32, id int64, name string) uint64 {
 	return mix64(uint64(id)) ^ uint64(kind)
 }
 
-// frameRefOf returns ref as it travels.
+// frameRefOf returns the wire form of ref.
 func frameRefOf(ref Ref) frame.Ref {
 	return frame.Ref{Kind: kindHash(ref.Kind), ID: ref.ID, Name: ref.Name}
 }
 
-// forward sends e to the owner of a remote cell. It is called on the turn. When
-// it returns an error the message is still the caller's.
+// forward sends e to the owner of a remote cell. It is called on the turn. After an error, the
+// caller still owns the message.
 func (c *cell) forward(e *envelope, from Ref, fromEpoch uint64) error {
 	x := c.extra()
-	if e.m != flushMethod && e.m.Info().Number == 0 { // of a topic: the subscription has ended here
+	if e.m != flushMethod && e.m.Info().Number == 0 { // a topic message; the subscription has ended with the instance
 		c.discard(e, CountDropStopped, ErrActorStopped)
 		*e = envelope{}
 		return nil
 	}
 	if e.meta != nil && e.meta.toEpoch > c.kind.node.cluster.meta.Applied() {
-		// The sender knows of a later owner than the directory here, which
-		// may well be this node.
+		// The sender knows a newer owner than this node's directory. That owner may be this node.
 		x.again = append(x.again, *e)
 		*e = envelope{}
 		c.locateLater(ErrNotOwner)
@@ -122,7 +132,7 @@ func (c *cell) forward(e *envelope, from Ref, fromEpoch uint64) error {
 	}
 	err := c.pass(e, x.link, x.toEpoch(), from, fromEpoch)
 	if err != nil && !c.sameOwner() {
-		x.again = append(x.again, *e) // it went away just now
+		x.again = append(x.again, *e) // the owner changed during the send
 		*e = envelope{}
 		c.follow()
 		return nil
@@ -130,25 +140,24 @@ func (c *cell) forward(e *envelope, from Ref, fromEpoch uint64) error {
 	return err
 }
 
-// pass sends e on over link. When it returns an error the message is still the
-// caller's.
+// pass sends e over link. After an error, the caller still owns the message.
 func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpoch uint64) error {
 	cl := c.kind.node.cluster
 	switch m := e.meta; {
 	case m == nil:
 	case e.m == flushMethod && m.remote != nil:
-		// What came before it was passed on: it is through when a flush of
-		// our own is.
+		// The messages before this flush were forwarded. They have arrived when a flush from this
+		// node completes.
 		waiter, hops := m.remote, m.hops
 		*e = envelope{}
 		if hops >= maxHops {
-			waiter.reply(flushMethod, nil, nil) // going round in a circle
+			waiter.reply(flushMethod, nil, nil) // the flush is going in a circle
 			return nil
 		}
 		cl.spawn(func() { waiter.reply(flushMethod, nil, cl.flush(link, c, epoch, hops, flushTimeout)) })
 		return nil
 	case m.remote != nil:
-		// A call from another node: let its caller find the owner itself.
+		// A call from another node is not forwarded. Its caller looks up the owner again.
 		m.remote.moved(e.m)
 		e.m.drop(*e)
 		*e = envelope{}
@@ -162,10 +171,9 @@ func (c *cell) pass(e *envelope, link *peerLink, epoch uint64, from Ref, fromEpo
 	return cl.send(link, c, e, epoch, from, fromEpoch)
 }
 
-// unclaimed reports whether e, from another node, waits for this one to claim
-// the id: passed on to the node that was to do it, by our lights, it might come
-// back, and so on for ever. A node that may not claim it, because it drains,
-// passes it on.
+// unclaimed reports whether this node must claim the id for e, a message from another node (D8). If
+// it forwarded e to the node that its own placement prefers, e could come back forever. A node that
+// cannot claim, because it is draining, does forward e.
 func (c *cell) unclaimed(e *envelope) bool {
 	if e.m == flushMethod || e.meta == nil || e.meta.hops == 0 {
 		return false
@@ -174,37 +182,35 @@ func (c *cell) unclaimed(e *envelope) bool {
 	return !ok && c.hostedHere()
 }
 
-// hostedHere reports whether this node is one of those that may own the id, by
-// its own view of the members.
+// hostedHere reports whether this node is a host of the cell's kind, according to its own view.
 func (c *cell) hostedHere() bool {
 	cl := c.kind.node.cluster
 	return slices.ContainsFunc(cl.view.Load().hosts[c.kind.name], func(h Host) bool { return h.Node == cl.node.name })
 }
 
-// toEpoch is the epoch that messages to the owner of a remote cell carry: of its
-// claim, which is younger than the session, or, when it is to claim the id with
-// this message, of the session. Either way the message is late, and is not
-// handled or passed on, when the node at the other end has another session.
+// toEpoch returns the epoch that messages to the owner of a remote cell carry. That is the epoch of
+// the owner's claim or, if the owner has yet to claim the id, of its session. A claim is newer than
+// its session, so in both cases the receiver can tell that a message is meant for an earlier
+// session (D4).
 func (x *cellExt) toEpoch() uint64 { return max(x.remote.Epoch, x.remote.Session) }
 
-// maxHops bounds how often a one-way message is passed on.
+// maxHops limits how often a one-way message is forwarded.
 const maxHops = 8
 
-// sameOwner reports whether the owner that a remote cell forwards to is still
-// the right one, as far as the directory knows here.
+// sameOwner reports whether a remote cell's owner is still the owner in this node's directory.
 func (c *cell) sameOwner() bool {
 	x := c.extra()
-	applied := c.kind.node.cluster.meta.Applied() // before the lookup: what it finds is no older
+	applied := c.kind.node.cluster.meta.Applied() // read first, so that the lookup is at least as recent
 	if x.knowsOwner(applied) {
 		return true
 	}
 	owner, ok := c.lookup()
 	if !ok {
-		// Nobody owns it yet: it was sent there to be claimed.
+		// The id has no owner yet. The messages go to the node that is to claim it.
 		m := c.kind.node.cluster.view.Load().bySess[x.remote.Session]
 		return m != nil && !m.Draining
 	}
-	if owner.Epoch >= x.remote.Epoch { // else the directory here is behind
+	if owner.Epoch >= x.remote.Epoch { // otherwise this node's directory is behind
 		if owner.Session != x.remote.Session {
 			return false
 		}
@@ -214,18 +220,18 @@ func (c *cell) sameOwner() bool {
 	return true
 }
 
-// knowsOwner reports whether nothing has been applied since the last look.
+// knowsOwner reports whether no log entry was applied since the owner was last confirmed.
 func (x *cellExt) knowsOwner(applied uint64) bool { return x.ownerAt == applied && applied != 0 }
 
-// send writes e to link. On success the arguments are released, or kept by the
-// call that waits; on an error e is still the caller's.
+// send writes e to link. On success, the arguments are released, or kept by the waiting call. After
+// an error, the caller still owns e.
 func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from Ref, fromEpoch uint64) error {
 	x := c.extra()
 	if x.unused.Load() != 0 {
 		x.unused.Store(0)
 	}
 	m := frame.Message{Kind: c.kind.hash, ID: c.id, Name: c.name(), Method: e.m.Info().Number, Epoch: epoch, Hops: 1}
-	if e.m != flushMethod { // which is not sent on the turn
+	if e.m != flushMethod { // a flush is sent off the turn, and must not read x.route
 		m.Way = x.route
 	}
 	meta := e.meta
@@ -258,8 +264,8 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 	}
 	if err = cl.finish(w, b, err); err == nil {
 		if waiting != nil {
-			// From now on the arguments are the call's. Once it is sent it
-			// may be answered, and used for another call, at any time.
+			// The call owns the arguments from now on. Once the frame is sent, the call may be
+			// completed and reused at any time.
 			waiting.env = *e
 			waiting.link.Store(link)
 		}
@@ -284,8 +290,8 @@ func (cl *cluster) send(link *peerLink, c *cell, e *envelope, epoch uint64, from
 	return nil
 }
 
-// chainOf returns who waits for a call, as it travels: frame.MaxChain actors at most. Of
-// more, the last entry says how many the others are, as an actor that does not exist.
+// chainOf returns the wire form of a call chain, with at most frame.MaxChain entries. If the chain
+// is longer, the last entry has no kind, and its ID is the number of omitted actors.
 func chainOf(l *chainLink) (chain []frame.Ref) {
 	for ; l != nil; l = l.next {
 		if len(chain) == frame.MaxChain-1 && l.next != nil {
@@ -296,7 +302,7 @@ func chainOf(l *chainLink) (chain []frame.Ref) {
 	return chain
 }
 
-// sendError gives an error of the transport its public identity.
+// sendError maps an error of the transport to a sentinel error of this package.
 func sendError(err error) error {
 	switch {
 	case errors.Is(err, transport.ErrBackpressure):
@@ -309,17 +315,17 @@ func sendError(err error) error {
 	return &linkError{ErrUnreachable, err}
 }
 
-// linkError is an error of the transport as one of this package. Its text is
-// made when somebody asks for it: a sender that is too fast tries often.
+// linkError wraps a transport error with a sentinel. Its text is built lazily, because a sender
+// that hits backpressure retries often.
 type linkError struct{ kind, cause error }
 
 func (e *linkError) Error() string { return e.kind.Error() + ": " + e.cause.Error() }
 
 func (e *linkError) Unwrap() []error { return []error{e.kind, e.cause} }
 
-// takeRemote makes the caller the consumer of a remote cell, if it is idle and
-// messages may go straight to the owner: nothing waits that has to go before. It
-// returns the cell's ext, or nil if not.
+// takeRemote makes the caller the consumer of a remote cell, if the cell is idle and no earlier
+// message or other work is pending. It returns the cell's cellExt, or nil if the message has to be
+// queued.
 func (c *cell) takeRemote() *cellExt {
 	if c.where.Load() != whereRemote || !c.tryAcquire() {
 		return nil
@@ -348,7 +354,7 @@ func (c *cell) sendDirect(from *cell, e *envelope) (sent bool, err error) {
 	}
 	err = c.kind.node.cluster.send(x.link, c, e, x.toEpoch(), ref, epoch)
 	c.leaveTurn()
-	return !unreachable(err), err // else it waits for the owner in the mailbox
+	return !unreachable(err), err // if the owner is unreachable, the caller queues the message
 }
 
 // remoteReply answers a call from another node.
@@ -385,14 +391,14 @@ func (r *remoteReply) reply(m erased, result pointer, err error) {
 	}
 }
 
-// replyStatus returns how an error is told to a caller on another node.
+// replyStatus returns the status and error of the reply to a call that failed with err.
 func replyStatus(err error) (byte, error) {
 	var refused *refusal
 	switch {
 	case !errors.As(err, &refused):
 		return frame.ReplyFailed, ofHandler(err)
 	case errors.Is(refused.err, ErrStopped):
-		// The node leaves, the id does not: let the caller find its next owner.
+		// The node is stopping, but the actor will have another owner. The caller looks that up.
 		return frame.ReplyMoved, nil
 	}
 	return frame.ReplyRefused, refused.err
@@ -410,7 +416,7 @@ func (r *remoteReply) send(p *frame.Reply, m erased, result pointer, cause error
 		return
 	}
 	if errors.Is(err, ErrEncoding) || errors.Is(err, ErrTooLarge) || errors.Is(err, transport.ErrFrameTooLarge) {
-		// The result cannot travel; say so instead of letting the caller wait.
+		// The result cannot be sent. Report that, so that the caller does not wait for its timeout.
 		p.Status = frame.ReplyFailed
 		err = r.sendOnce(p, nil, nil, sendError(err))
 	}
@@ -435,24 +441,24 @@ func (r *remoteReply) sendOnce(p *frame.Reply, m erased, result pointer, cause e
 	return r.link.Send(transport.Meta{Lane: transport.LaneMessages, Key: r.call, Now: true}, b)
 }
 
-// outgoing is what a one-way message to another node is made of: its arguments
-// and its frame. It is pooled, so that such a send takes one thing from a pool.
+// outgoing holds the arguments and the frame buffer of a one-way message to another node. They are
+// pooled together, so that a send needs one pool operation.
 type outgoing struct {
 	args  pointer // to an A
-	room  pointer // for one that comes inside of an envelope
+	room  pointer // storage for arguments that were inline in the envelope
 	frame []byte
 }
 
-// postHead is the head of the last one-way message that was sent on the turn of a
-// remote cell to its owner, and what it was made from.
+// postHead caches the encoded header of the last one-way message that a remote cell sent on its
+// turn.
 type postHead struct {
 	postKey
 	head []byte
-	key  uint64 // the same for all messages to the cell
-	uses int    // since it was made, or the way was opened
+	key  uint64 // the orderKey, which is the same for all messages of the cell
+	uses int    // reuses since head was encoded or a directRoute was opened
 }
 
-// postKey is what the head of a one-way message depends on.
+// postKey holds the values that determine the header of a one-way message.
 type postKey struct {
 	method int32
 	epoch  uint64
@@ -461,7 +467,7 @@ type postKey struct {
 	fence  uint64 // epoch of from
 }
 
-// postOut is postDirect for the message in e, which it takes over if it reports true.
+// postOut is postDirect for the message in e. It takes ownership of e if it reports sent.
 func (m *typeless) postOut(h *Handle, e *envelope) (sent bool, err error) {
 	o, ok := m.out.Get().(*outgoing)
 	if !ok {
@@ -486,9 +492,8 @@ func (m *typeless) postOut(h *Handle, e *envelope) (sent bool, err error) {
 	return sent, err
 }
 
-// postDirect encodes args into a frame to the owner of h.to. It reports false if
-// the message has to queue behind others, or to take the long way for another
-// reason.
+// postDirect encodes args into a frame and sends it to the owner of h.to. It reports false if the
+// message has to take the slow path, for example because it must queue behind others.
 func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) {
 	c, info := h.to, &m.whole().MethodInfo
 	if h.admit() != nil {
@@ -519,16 +524,16 @@ func (m *typeless) postDirect(h *Handle, args *outgoing) (sent bool, err error) 
 	}
 	c.leaveTurn()
 	if unreachable(err) {
-		return false, nil // it waits for the owner in the mailbox
+		return false, nil // the message will wait for the owner in the mailbox
 	}
 	return true, h.postError(info.Name, err)
 }
 
-// errDown is why nothing is sent over a link without a connection.
+// errDown is the error of a send over a link without a connection.
 var errDown error = &linkError{ErrUnreachable, transport.ErrPeerUnreachable}
 
-// unreachable reports whether a message was not sent because of the way, and not because of
-// what it is: it may be sent when there is one again.
+// unreachable reports whether a send failed because of the connection, and not because of the
+// message. Such a message can be sent again later.
 func unreachable(err error) bool {
 	return err != nil && (errors.Is(err, transport.ErrPeerUnreachable) || errors.Is(err, transport.ErrClosed))
 }
@@ -540,8 +545,8 @@ func (h *Handle) postError(method string, err error) error {
 	return &CallError{To: h.ref, Method: method, Err: sendError(err)}
 }
 
-// post sends a one-way message to the owner of a remote cell. It is called on the
-// turn, or under an open way.
+// post sends a one-way message to the owner of a remote cell. It is called on the turn, or with a
+// directRoute.
 func (m *typeless) post(c *cell, o *outgoing, head []byte, link *peerLink, how transport.Meta) error {
 	b, err := m.appendArgs(append(o.frame[:0], head...), o.args)
 	o.frame = b[:0]
@@ -562,8 +567,8 @@ func (c *cell) postFrame(b []byte, link *peerLink, how transport.Meta) error {
 	return link.Send(how, b)
 }
 
-// postHead returns the head of a one-way message by number from an actor, or from
-// the node, to the owner of a remote cell. It is called on the turn.
+// postHead returns the header of a one-way message for the method number. from is the sending
+// actor, or nil. It is called on the turn.
 func (x *cellExt) postHead(c, from *cell, number int32) *postHead {
 	k := postKey{method: number, epoch: x.toEpoch(), route: x.route}
 	k.from, k.fence = remoteSender(from)
@@ -584,8 +589,8 @@ func (x *cellExt) postHead(c, from *cell, number int32) *postHead {
 	return h
 }
 
-// remoteSender returns the actor that a message to another node names as its sender,
-// and its epoch: none for an actor that is only known here.
+// remoteSender returns the sender and epoch that a message to another node names. It returns nil
+// for an actor that is bound to this node.
 func remoteSender(from *cell) (*cell, uint64) {
 	if from == nil || !from.kind.clustered {
 		return nil, 0
@@ -593,26 +598,27 @@ func remoteSender(from *cell) (*cell, uint64) {
 	return from, from.epoch.Load()
 }
 
-// directRoute lets senders of one-way messages by one method write frames to the owner
-// of a remote cell without taking the cell's turn. It is immutable but for its
-// atomic fields.
+// directRoute lets one sender's one-way messages for one method go to the connection without taking
+// the turn of the remote cell. It is immutable except for its atomic fields.
 //
-// D5: a frame that went an open way is in front of everything that a later consumer
-// of the cell sends, because that one declares the way over first, and the
-// connection's queue looks at that under its lock. D6: an open way is used only while
-// the cell rests, so what its sender has put into the mailbox before is out of it.
+//   - D5: A frame on a direct route precedes everything that a later consumer of the cell sends, in
+//     particular a flush (D3). That consumer first sets over, and the connection's queue checks
+//     over under its lock.
+//   - D6: A direct route is used only while the cell is idle, so the sender's earlier messages have
+//     left the mailbox.
 type directRoute struct {
 	postKey
 	head []byte
 	key  uint64
 	link *peerLink
-	// ownerAt is cellExt.ownerAt: a way waits for the next look when the log moves on.
+	// ownerAt is a copy of locationExt.ownerAt. After any new log entry, the route is unusable
+	// until a turn has confirmed the owner.
 	ownerAt atomic.Uint64
 	over    atomic.Bool
 }
 
-// directRoute returns the way that a message of from by number may go now, nil if it has
-// to take the turn.
+// directRoute returns the route for a message of from with that method number, or nil if the sender
+// has to take the turn.
 func (c *cell) directRoute(from *cell, number int32) *directRoute {
 	x := c.ext.Load()
 	if x == nil {
@@ -629,8 +635,8 @@ func (c *cell) directRoute(from *cell, number int32) *directRoute {
 	return w
 }
 
-// keepDirectRoute opens a way for messages with the head of the one that was just sent, or
-// notes that an open one still leads to the owner. It is called on the turn.
+// keepDirectRoute is called on the turn after a message with the header h was sent. It confirms the
+// direct route for h, or opens one if h has been used often enough.
 func (x *cellExt) keepDirectRoute(h *postHead) {
 	w := x.direct.Load()
 	if w != nil && w.postKey == h.postKey {
@@ -647,8 +653,8 @@ func (x *cellExt) keepDirectRoute(h *postHead) {
 	x.direct.Store(w)
 }
 
-// closeDirectRoutes ends the open ways over a connection that broke, so that what is sent waits in the
-// cells instead of the connection's queue.
+// closeDirectRoutes closes the direct routes over a broken connection, so that further messages
+// wait in their cells instead of in the connection's queue.
 func (cl *cluster) closeDirectRoutes(l *peerLink) {
 	for _, k := range cl.node.sortedKinds() {
 		if !k.clustered {
@@ -658,14 +664,14 @@ func (cl *cluster) closeDirectRoutes(l *peerLink) {
 			if x := c.ext.Load(); x == nil {
 				return
 			} else if w := x.direct.Load(); w != nil && w.link == l {
-				c.pushSystem(func(*cell) {}) // whoever runs the cell ends it
+				c.pushSystem(func(*cell) {}) // run closes the route
 			}
 		})
 	}
 }
 
-// closeDirectRoute makes senders take the turn again. It is called on the turn, before
-// anything else is done with a cell that may be remote.
+// closeDirectRoute makes senders take the turn again. The consumer calls it before it does anything
+// else with a remote cell (D5).
 func (x *cellExt) closeDirectRoute() {
 	if w := x.direct.Load(); w != nil {
 		w.over.Store(true)
@@ -673,26 +679,29 @@ func (x *cellExt) closeDirectRoute() {
 	}
 }
 
-// sendWindow is how far this node is ahead of an actor on another one, whose kind says Wait:
-// what was sent and may still wait there for room. Above a bound the node asks, and sends
-// no more until it has the answer, which comes when all before the question is in the
-// mailbox. Meanwhile messages wait here, in the mailbox of the actor's cell, and when
-// that is full as well so do their senders.
+// sendWindow is flow control for an actor on another node whose kind has the Wait policy. It counts
+// the messages that were sent and may still be waiting for mailbox space there.
 //
-// The question is a flush with an argument, which nodes of version 1 do not look at: they
-// answer at once, and refuse what they have no room for.
+// When the window is half full, this node sends a capacity request, which the owner answers when
+// all earlier messages are in the mailbox. When the window is full, this node stops sending until
+// that reply. Messages then queue in the local cell, and senders block when that mailbox is full
+// too.
+//
+// A capacity request is a flush with an argument. Nodes of protocol version 1 ignore the argument:
+// they reply at once, and refuse messages that do not fit.
 type sendWindow struct {
 	mu     sync.Mutex
-	link   *peerLink // for which the figures are
+	link   *peerLink // the link to which the counts apply
 	series int       // counts the changes of link
 	sent   load
-	acked  load          // of that, certainly in the mailbox
-	asking bool          // a question is under way
-	room   chan struct{} // closed with the next answer; nil: nobody waits for it
+	acked  load          // the part of sent that is known to be in the mailbox
+	asking bool          // a capacity request is in flight
+	room   chan struct{} // closed at the next reply; nil if no sender waits
 
-	// For cells with a turn, on which these are used.
-	paused *peerLink // over which nothing is sent until the answer has come
-	urgent int       // how many messages are sent all the same
+	// Only the consumer accesses these fields. A foreign cell has no consumer and does not use
+	// them.
+	paused *peerLink // the link on which sending is paused until the reply
+	urgent int       // how many messages may be sent despite a full window
 }
 
 // load is an amount of messages.
@@ -703,12 +712,13 @@ const (
 	windowBytes    = 1 << 20
 )
 
-// withinLocked reports whether the lead is less than one in part of the bound.
+// withinLocked reports whether less than 1/part of the window is in use.
 func (d *sendWindow) withinLocked(part int64) bool {
 	return part*(d.sent.messages-d.acked.messages) < windowMessages && part*(d.sent.bytes-d.acked.bytes) < windowBytes
 }
 
-// full reports whether no more may be sent over link, until room is closed.
+// full reports whether the window for link is full. If so, room is closed when that may have
+// changed.
 func (d *sendWindow) full(link *peerLink) (room <-chan struct{}, full bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -721,8 +731,8 @@ func (d *sendWindow) full(link *peerLink) (room <-chan struct{}, full bool) {
 	return d.room, true
 }
 
-// count adds a message that was sent over link. It reports whether it is time to ask
-// for room, in that series.
+// count adds a message that was sent over link. It reports whether the caller must start a capacity
+// request, and the series to which that request belongs.
 func (d *sendWindow) count(link *peerLink, bytes int) (series int, ask bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -740,8 +750,8 @@ func (d *sendWindow) count(link *peerLink, bytes int) (series int, ask bool) {
 	return d.series, true
 }
 
-// answered notes that all of what was sent is in the mailbox. It reports whether to ask
-// again at once.
+// answered records that the amount in has reached the mailbox. It reports whether another request
+// is needed at once.
 func (d *sendWindow) answered(series int, in load) (again bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -754,7 +764,7 @@ func (d *sendWindow) answered(series int, in load) (again bool) {
 	return d.asking
 }
 
-// wakeLocked wakes who waits for room.
+// wakeLocked wakes the senders that wait for the window.
 func (d *sendWindow) wakeLocked() {
 	if d.room != nil {
 		close(d.room)
@@ -768,7 +778,8 @@ func (d *sendWindow) sentSoFar() load {
 	return d.sent
 }
 
-// sentAhead is called for each message to another node whose kind says Wait.
+// sentAhead counts a message to another node in the cell's window. It is called for kinds with the
+// Wait policy.
 func (c *cell) sentAhead(link *peerLink, epoch uint64, bytes int) {
 	x := c.extra()
 	if x.window.Load() == nil {
@@ -779,7 +790,7 @@ func (c *cell) sentAhead(link *peerLink, epoch uint64, bytes int) {
 	}
 }
 
-// askForRoom asks the node at the end of link until the lead is small.
+// askForRoom sends capacity requests over link until less than half of the window is in use.
 func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 	cl, x := c.kind.node.cluster, c.extra()
 	for again := true; again; {
@@ -787,7 +798,7 @@ func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 		for {
 			err := cl.ask(envelope{m: flushMethod, words: [3]uint64{askForRoom}}, link, c, epoch, 0, cl.node.cfg.CallTimeout)
 			if !errors.Is(err, ErrTimeout) && !errors.Is(err, ErrBackpressure) || !cl.alive(link.session) || cl.ctx.Err() != nil {
-				break // any other error says that nothing of it waits there
+				break // after any other error, none of the messages is still waiting there
 			}
 			cl.sleep(flushPause)
 		}
@@ -798,14 +809,14 @@ func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 	}
 }
 
-// askForRoom is words[0] of the flush that asks.
+// askForRoom in words[0] marks a flush as a capacity request.
 const askForRoom = 1
 
-// wantsRoom reports whether e is the question of another node for room.
+// wantsRoom reports whether e is a capacity request.
 func (e *envelope) wantsRoom() bool { return e.m == flushMethod && e.words[0] == askForRoom }
 
-// answerRoom answers such a question when all that came before it is in the mailbox, or
-// has been handled if it was taken out while the actor's place was found.
+// answerRoom replies to a capacity request when all earlier messages are in the mailbox. If gather
+// has taken them out, it replies when they have been handled.
 func (c *cell) answerRoom(e envelope) error {
 	if e.meta.remote == nil {
 		return fmt.Errorf("%w: mailbox capacity request without a remote caller", ErrBadArguments)
@@ -845,7 +856,7 @@ func (x *cellExt) pausing() bool {
 	return d != nil && d.paused != nil && d.paused == x.link
 }
 
-// resumeSending sends what has waited for the answer.
+// resumeSending ends the pause after a reply to a capacity request.
 func (c *cell) resumeSending() {
 	x := c.extra()
 	if !x.pausing() {
@@ -857,8 +868,8 @@ func (c *cell) resumeSending() {
 	}
 }
 
-// sendUnpaused sends all that is here without waiting for room: a flush is behind it, or the
-// cell is to leave.
+// sendUnpaused sends all queued messages regardless of the window, because a flush waits behind
+// them or the cell has to stop.
 func (c *cell) sendUnpaused() {
 	if x := c.extra(); x.pausing() {
 		x.window.Load().urgent = c.depth() + len(x.again)
@@ -866,8 +877,8 @@ func (c *cell) sendUnpaused() {
 	}
 }
 
-// waitForRoomThere is for senders to an actor that lives on another node only, and whose
-// cell here has no turn.
+// waitForRoomThere blocks the sender while the window of a foreign cell is full. Such a cell has no
+// consumer, so it cannot queue messages.
 func (c *cell) waitForRoomThere(ctx context.Context, link *peerLink, from *cell, e *envelope) error {
 	d := c.extra().window.Load()
 	if d == nil {

@@ -148,7 +148,7 @@ func (n *Node) servingStatus() serving.Status {
 type saverWatch struct {
 	cl *cluster
 	h  *handOff
-	// savesFail reports that pending saves were failing at the last look.
+	// savesFail reports that pending saves were failing at the last check.
 	savesFail bool
 	// unhosts has the kinds that the node has stopped hosting. The value reports that the cluster knows it.
 	unhosts map[*kind]bool
@@ -281,9 +281,9 @@ func (s *saverWatch) thaw() {
 	}
 }
 
-// freeze keeps an actor that has something to save from handling messages, in
-// the way of a lease in doubt. It may be called again, and late, by an actor that was
-// busy: thaw sees what is noted here, or is seen here.
+// freeze stops an actor with attachments from handling messages, using the state of a lease in
+// doubt. It may run repeatedly, and on a busy actor even after thaw. It sets kind.unsaved before it
+// reads cluster.frozen, and thaw clears frozen before it reads unsaved, so no actor stays frozen.
 func (c *cell) freeze() {
 	x := c.extra()
 	if c.state == stateActive && c.owned() && x.moving == nil && len(x.attachments) > 0 {
@@ -405,8 +405,8 @@ func (s *saverWatch) moveAway(k *kind, hosts []Host, move func(c *cell, h *handO
 	})
 }
 
-// giveUpUnsaved drops the instance and moves the claim. An actor that is not frozen
-// leaves in good order.
+// giveUpUnsaved drops a frozen instance and moves its claim. An actor that is not frozen is handed
+// over normally.
 func (c *cell) giveUpUnsaved(h *handOff, target uint64) {
 	if c.state != waitsLease || c.actor == nil || !c.owned() || c.leaseOver() {
 		c.beginHandOff(h, target)

@@ -65,9 +65,9 @@ func (s Supervision) withDefaults() (Supervision, error) {
 
 // restartState is the failure history of one actor.
 type restartState struct {
-	count int           // restarts since windowStart
-	row   int           // restarts without a quiet time between
-	start time.Duration // node time of the first restart that counts
+	count int           // restarts since start
+	row   int           // consecutive restarts, each at most Within after the previous one
+	start time.Duration // node time of the first restart in count
 	last  time.Duration
 }
 
@@ -99,9 +99,9 @@ func (s Supervision) decide(r *restartState, now time.Duration) (Directive, time
 	return Restart, min(delay, s.MaxBackoff)
 }
 
-// retry puts a message that panicked aside for another try after the restart.
-// It reports false, with the error for the caller, when the message has used
-// up its tries or its kind grants none; fail is then the caller's duty.
+// retry queues a message whose handler panicked for another attempt after the restart. It reports
+// false, with the error for the message's sender, if the kind has no Retries or they are used up.
+// The caller must then call fail.
 func (c *cell) retry(t *runner, p *panicError) (again bool, err error) {
 	if c.kind.retries == 0 {
 		return false, p
@@ -122,7 +122,7 @@ func (c *cell) retry(t *runner, p *panicError) (again bool, err error) {
 	m.tries++
 	kept.meta = m
 	c.fail(p)
-	if c.state == stateGone { // it was one too many: there is nobody to try again
+	if c.state == stateGone { // the supervisor has stopped the actor, so there is no retry
 		kept.m.drop(kept)
 		return false, p
 	}
@@ -185,8 +185,8 @@ func (c *cell) fail(cause error) {
 	}
 }
 
-// restart activates a new instance at once: actors other than virtual ones may
-// have timers or subscriptions to set up, without a message to wait for.
+// restart activates a new instance without waiting for a message. Actors that are not virtual need
+// that to set up their timers and subscriptions.
 func (c *cell) restart() {
 	if c.state == stateFresh && (!c.kind.clustered || c.owned()) {
 		c.turn.env = envelope{}
@@ -194,8 +194,8 @@ func (c *cell) restart() {
 	}
 }
 
-// dropInstance ends what belongs to the instance and forgets it, without
-// OnDeactivate: its memory is not to be trusted.
+// dropInstance discards the instance and everything that belongs to it. It does not run
+// OnDeactivate, because the instance's state may be corrupt.
 func (c *cell) dropInstance() {
 	c.endInstance()
 	for _, child := range c.takeChildren() {
@@ -206,12 +206,13 @@ func (c *cell) dropInstance() {
 		deferred := x.deferred
 		x.deferred = nil
 		for _, f := range deferred {
-			f(c) // it finds nobody
+			f(c) // f finds that the instance is gone
 		}
 	}
 }
 
-// endActivation drops the instance of an actor that does not start again here by itself.
+// endActivation drops the instance, and counts the deactivation. Unlike a restart, it removes the
+// actor from the lru.
 func (c *cell) endActivation() {
 	c.dropInstance()
 	c.kind.count(CountDeactivations, 1)

@@ -146,7 +146,7 @@ type subscription struct {
 	index  int // in topic.subs, guarded by the topicTable
 }
 
-// cancel ends the subscription. Any goroutine may call it, and again.
+// cancel ends the subscription. Any goroutine may call it, more than once.
 func (s *subscription) cancel() {
 	s.ended.Store(true)
 	s.cell.kind.node.topics.remove(s.topic, s)
@@ -171,12 +171,12 @@ type topicTable struct {
 	topics map[string]*topic
 }
 
-// topic keeps its subscribers in two lists, so that coming and going costs nothing that
-// grows with their number, and Publish needs no lock while it delivers.
+// topic keeps its subscribers in two lists, so that subscribing and unsubscribing take constant
+// time, and Publish holds no lock while it delivers.
 type topic struct {
 	typ    reflect.Type
-	subs   []*subscription // each knows its place
-	shared []*subscription // a copy for publishers, never changed; nil: subs are others now
+	subs   []*subscription // each subscription stores its index
+	shared []*subscription // an immutable copy for publishers; nil after subs has changed
 }
 
 func (t *topicTable) init(n *Node) {
@@ -239,7 +239,7 @@ func (t *topicTable) subscribers(name string) ([]*subscription, reflect.Type) {
 	return shared, tp.typ
 }
 
-// share makes the list for publishers anew, unless another one has done so.
+// share rebuilds the copy for publishers, unless another goroutine has done so.
 func (t *topicTable) share(tp *topic) []*subscription {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -256,14 +256,14 @@ type clusterTopics struct {
 	cl     *cluster
 	codecs wire.Cache
 
-	mu        sync.Mutex                     // of the next two; Publish takes it
+	mu        sync.Mutex                     // guards the next two fields; Publish takes it
 	nodes     map[string][]uint64            // topic -> sessions with subscribers
 	bySession map[uint64]map[string]struct{} // the inverse of nodes
 
-	ownMu     sync.Mutex          // of the next three
+	ownMu     sync.Mutex          // guards the next three fields
 	want      map[string]bool     // topics with subscribers here
 	announced map[string]bool     // as announced under the present session
-	dirty     map[string]struct{} // topics for which want and told may differ
+	dirty     map[string]struct{} // topics for which want and announced may differ
 	wake      chan struct{}       // capacity 1
 }
 
@@ -289,7 +289,7 @@ func (t *clusterTopics) set(topic string, subscribed bool) {
 	t.poke()
 }
 
-// reannounce tells a new session's keys from the start.
+// reannounce writes the keys of all topics again, for a new session.
 func (t *clusterTopics) reannounce() {
 	t.ownMu.Lock()
 	t.announced = make(map[string]bool)
@@ -331,12 +331,12 @@ func (t *clusterTopics) run() {
 	}
 }
 
-// announceAtOnce is how many keys are written at a time. The voters write what waits
-// together, so that all of them take little longer than one.
+// announceAtOnce is how many keys are written concurrently. The voters commit concurrent writes
+// together, so they take little longer than one.
 const announceAtOnce = 256
 
-// announce writes the keys of topics that came or went. Its error is that of one of
-// those that are still to be written.
+// announce writes or deletes the keys of the topics that have changed. If some writes fail, it
+// returns one of their errors, and those topics stay dirty.
 func (t *clusterTopics) announce() error {
 	changed := t.unannounced()
 	s := t.cl.session.Load()
@@ -387,7 +387,7 @@ func (t *clusterTopics) writeKey(s *metastore.Session, topic string) error {
 	if want {
 		_, err = s.Put(ctx, t.key(topic), nil, true)
 	} else if err = s.Delete(ctx, t.key(topic), 0); errors.Is(err, metastore.ErrAbsent) {
-		err = nil // an earlier try, whose answer was lost, has deleted it
+		err = nil // an earlier attempt, whose response was lost, has deleted it
 	}
 	if err != nil {
 		return err
@@ -395,7 +395,7 @@ func (t *clusterTopics) writeKey(s *metastore.Session, topic string) error {
 	t.ownMu.Lock()
 	defer t.ownMu.Unlock()
 	switch {
-	case t.cl.session.Load() != s: // whose keys are gone: see reannounce
+	case t.cl.session.Load() != s: // the keys of s are gone; see reannounce
 	case want:
 		t.announced[topic] = true
 	default:

@@ -40,8 +40,9 @@ func (a *Actor) Watch(ref Ref) error {
 	return nil
 }
 
-// watcher is an actor that watches another: one of this node, or, under the session
-// of another node, all of that one (far is none), see clusterWatches.
+// watcher is an actor that watches another. If session is 0, ref names an actor of this node.
+// Otherwise the watcher stands for all watchers on the node with that session, and far is zero
+// unless that node runs an older version; see clusterWatches.
 type watcher struct {
 	ref     Ref
 	far     frame.Ref
@@ -67,7 +68,7 @@ func (c *cell) addWatcher(w watcher) bool {
 	}
 	x.watchers[w] = struct{}{}
 	if c.sys.Load() != &laneClosed {
-		return true // notifyWatchers, which comes after the closing, will see it
+		return true // notifyWatchers runs after the lane is closed, and will see w
 	}
 	if _, waits := x.watchers[w]; !waits {
 		return true
@@ -76,12 +77,11 @@ func (c *cell) addWatcher(w watcher) bool {
 	return false
 }
 
-// minWatched is how many watchers an actor has before it looks for those that have
-// ended. It does so again whenever their number has doubled.
+// minWatched is the number of watchers at which ended ones are first removed. That is repeated
+// whenever the number has doubled.
 const minWatched = 16
 
-// dropGone removes the watchers that have ended: those of this node, and all of
-// nodes that have left.
+// dropGone removes local watchers that have ended, and the watchers of nodes that have left.
 func (n *Node) dropGone(watchers map[watcher]struct{}) {
 	for w := range watchers {
 		if w.session != 0 && !n.cluster.alive(w.session) || w.session == 0 && n.kindOf(w.ref.Kind).find(w.ref) == nil {
@@ -90,7 +90,7 @@ func (n *Node) dropGone(watchers map[watcher]struct{}) {
 	}
 }
 
-// notifyWatchers tells everybody who watches the cell that its actor ended.
+// notifyWatchers reports the end of the cell's actor to all its watchers.
 func (c *cell) notifyWatchers(cause error) {
 	x := c.ext.Load()
 	if x == nil {
@@ -132,22 +132,22 @@ func (n *Node) notifyTerminated(watcher, ref Ref, cause error) {
 	})
 }
 
-// Watching an actor on another node takes two frames: one that asks, and one that
-// tells of the end. Both name the sessions of the two nodes. A node asks for all its
-// watchers at a time, without their names: the other one remembers it once for each actor,
-// however many have come and gone.
+// Watching an actor on another node takes two frames: a request, and a notification of the end.
+// Both name the sessions of the two nodes. A request does not name its watcher, so the target's
+// node stores one entry per actor and watching node, however many watchers there are.
 //
-//   - V1 The watcher's node remembers what it has asked for under which session,
-//     and tells the watchers itself when that session has ended.
-//   - V2 An answer counts once, and only if it was asked for.
-//   - V3 A node with a new session asks again: answers to the old one get lost.
+//   - V1: The watcher's node records each request under the session of the target's node. If that
+//     session ends, the watcher's node notifies the watchers itself.
+//   - V2: A notification has an effect only if it was requested, and only once.
+//   - V3: A node that opens a new session repeats its requests, because notifications for its old
+//     session are dropped.
 
-// clusterWatches are the actors on other nodes that actors here watch.
+// clusterWatches records the actors on other nodes that actors of this node watch.
 type clusterWatches struct {
 	mu    sync.Mutex
 	asked map[uint64]map[Ref][]Ref // watchers, by the session of the target's node and target
-	count int                      // of watchers
-	most  int                      // how many there may be before those are dropped that have ended
+	count int                      // the total number of watchers
+	most  int                      // the count at which ended watchers are removed
 }
 
 func (t *clusterWatches) add(n *Node, session uint64, target, watcher Ref) {
@@ -167,7 +167,7 @@ func (t *clusterWatches) add(n *Node, session uint64, target, watcher Ref) {
 	t.count++
 }
 
-// dropGoneLocked removes the watchers that have ended, and those that are there twice.
+// dropGoneLocked removes ended and duplicate watchers.
 func (t *clusterWatches) dropGoneLocked(n *Node) {
 	t.count = 0
 	for session, targets := range t.asked {
@@ -185,7 +185,7 @@ func (t *clusterWatches) dropGoneLocked(n *Node) {
 	}
 }
 
-// once returns the watchers without those that have asked before.
+// once removes the duplicates from watchers.
 func once(watchers []Ref) []Ref {
 	seen := make(map[Ref]struct{}, len(watchers))
 	return slices.DeleteFunc(watchers, func(w Ref) bool {
@@ -207,7 +207,7 @@ func (t *clusterWatches) take(session uint64, target Ref) []Ref {
 	return once(watchers)
 }
 
-// endDead tells the watchers of actors whose node's session has ended (V1).
+// endDead notifies the watchers of actors whose node's session has ended (V1).
 func (t *clusterWatches) endDead(cl *cluster) {
 	t.mu.Lock()
 	var ended []map[Ref][]Ref
@@ -234,7 +234,7 @@ func (cl *cluster) notifyAll(watchers []Ref, target Ref, cause error) {
 	}
 }
 
-// askAgain asks for everything once more, under a new session (V3).
+// askAgain repeats all requests under a new session (V3).
 func (t *clusterWatches) askAgain(cl *cluster) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -254,8 +254,8 @@ func (cl *cluster) watchLocal(ref Ref, w watcher) {
 	cl.node.notifyWatcher(w, ref, ErrNoActor)
 }
 
-// watchID watches the activation of an id. A cell that this node has of it knows
-// better where that is than the directory, which may be a moment behind.
+// watchID watches the activation of an id. It prefers this node's cell, if there is one, because
+// the directory may be slightly behind.
 func (cl *cluster) watchID(k *kind, ref Ref, w watcher) {
 	if c := k.registry.get(ref.ID, ref.Name); c != nil && c.pushSystem(func(c *cell) { c.watchedBy(w) }) {
 		return
@@ -265,7 +265,7 @@ func (cl *cluster) watchID(k *kind, ref Ref, w watcher) {
 	case w.session == 0 && owner.Session != 0 && owner.Session != cl.session.Load().Epoch():
 		cl.watch(owner.Session, ref, w.ref)
 	case k.isShard(ref) && len(cl.view.Load().hosts[k.name]) > 0:
-		cl.watchLater(k, ref, w) // it is about to be there
+		cl.watchLater(k, ref, w) // the shard is about to be activated
 	default:
 		cl.node.notifyWatcher(w, ref, ErrNoActor)
 	}
@@ -280,7 +280,7 @@ func (k *kind) isShard(ref Ref) bool {
 	return k.class == classStub && ref.Name == "" && ref.ID >= 0 && ref.ID < int64(k.shards)
 }
 
-// watchedBy is called on the turn.
+// watchedBy adds w to the cell's actor, wherever that lives. It is called on the turn.
 func (c *cell) watchedBy(w watcher) {
 	cl, x := c.kind.node.cluster, c.extra()
 	switch fresh := c.state == stateFresh; {
@@ -289,13 +289,13 @@ func (c *cell) watchedBy(w watcher) {
 	case c.state == stateRemote && w.session == 0:
 		cl.watch(x.remote.Session, c.ref(), w.ref)
 	case c.waits(), fresh && (c.depth() > 0 || len(x.again) > 0), fresh && c.kind.class == classStub:
-		cl.watchLater(c.kind, c.ref(), w) // it is being looked for, claimed or activated
+		cl.watchLater(c.kind, c.ref(), w) // the actor is being located, claimed or activated
 	default:
 		cl.node.notifyWatcher(w, c.ref(), ErrNoActor)
 	}
 }
 
-// watch asks the node that holds a session to tell of the end of target.
+// watch asks the node that holds session to report the end of target.
 func (cl *cluster) watch(session uint64, target, watcher Ref) {
 	cl.watches.add(cl.node, session, target, watcher)
 	cl.askWatch(session, target)
@@ -308,16 +308,16 @@ func (cl *cluster) askWatch(session uint64, target Ref) {
 	cl.postWatch(watchFrame{what: watchAsk, to: session, target: frameRefOf(target)})
 }
 
-// watchFrame asks a node to tell of the end of an actor, or tells of it.
+// watchFrame is a watch request or a notification.
 type watchFrame struct {
 	what     byte
 	to, from uint64    // sessions
-	watcher  frame.Ref // none; nodes of older builds name one, and want it back
+	watcher  frame.Ref // zero, unless an older version has named a watcher, which it expects back
 	target   frame.Ref
-	rest     []byte // points into the frame: why it ended
+	rest     []byte // the encoded cause of the end; points into the frame
 }
 
-// What a watch frame says.
+// The values of watchFrame.what.
 const (
 	watchAsk    byte = 0
 	watchEnded  byte = 1
@@ -342,7 +342,7 @@ func parseWatch(b []byte, f *watchFrame) error {
 	return nil
 }
 
-// sendEnded tells a watcher on another node that ref has ended.
+// sendEnded notifies a watcher on another node that ref has ended.
 func (cl *cluster) sendEnded(w watcher, ref Ref, cause error) {
 	f := watchFrame{what: watchEnded, to: w.session, watcher: w.far, target: frameRefOf(ref)}
 	if cause != nil {
@@ -353,16 +353,16 @@ func (cl *cluster) sendEnded(w watcher, ref Ref, cause error) {
 	}
 }
 
-// watchPause is how long a watch that cannot be asked for or answered waits.
+// watchPause is the delay before a watch request or notification is retried.
 const watchPause = 20 * time.Millisecond
 
-// postWatch sends a frame, again and again if need be, while the session that it is
-// for may live: this node's copy of the log may be behind the one that knows it.
+// postWatch sends a frame, and retries while the destination session may be alive. That includes a
+// session that is newer than this node's copy of the log.
 func (cl *cluster) postWatch(f watchFrame) {
 	link, err := cl.link(f.to)
 	if err == nil {
 		f.from = cl.session.Load().Epoch()
-		key := orderKey(f.target.Kind, f.target.ID, f.target.Name) // behind the messages to it
+		key := orderKey(f.target.Kind, f.target.ID, f.target.Name) // ordered after the messages to the target
 		err = link.Send(transport.Meta{Lane: transport.LaneMessages, Key: key}, f.bytes())
 	}
 	if err != nil && (cl.alive(f.to) || f.to > cl.meta.Applied()) {
@@ -378,14 +378,14 @@ func (cl *cluster) watchDropped(b []byte) {
 	}
 }
 
-// onWatch takes a watch frame from another node.
+// onWatch handles a watch frame from another node.
 func (cl *cluster) onWatch(peer transport.Peer, b []byte) error {
 	var f watchFrame
 	if err := parseWatch(b, &f); err != nil {
 		return err
 	}
 	if s := cl.session.Load(); s == nil || s.Epoch() != f.to {
-		return nil // V1, V3: the other node knows, or will
+		return nil // meant for an earlier session; V1 and V3 cover that
 	}
 	k := cl.byHash[f.target.Kind]
 	if k == nil {
@@ -406,7 +406,7 @@ func (cl *cluster) onWatch(peer transport.Peer, b []byte) error {
 	return nil
 }
 
-// onEnded tells the watchers here that ref, of kind k, has ended on another node.
+// onEnded notifies the local watchers that ref, of kind k, has ended on another node.
 func (cl *cluster) onEnded(peer transport.Peer, k *kind, ref Ref, f *watchFrame) error {
 	if s, ok := cl.meta.SessionByEpoch(f.from); !ok || s.Node != peer.NodeID {
 		return fmt.Errorf("%w: node %q may not send for node lease %d", ErrAccess, peer.NodeID, f.from)
@@ -422,7 +422,7 @@ func (cl *cluster) onEnded(peer transport.Peer, k *kind, ref Ref, f *watchFrame)
 	return nil
 }
 
-// relationsExt are the other actors that this one has to do with, guarded by mu.
+// relationsExt holds an actor's children, subscriptions and watchers, guarded by mu.
 type relationsExt struct {
 	mu         sync.Mutex
 	children   map[*cell]struct{}
@@ -430,5 +430,5 @@ type relationsExt struct {
 	watchers   map[watcher]struct{}
 	interests  map[*interest]struct{} // turn, not mu
 	suspended  *suspension            // turn, not mu
-	watched    int                    // how many watchers there may be before some are looked for that have ended
+	watched    int                    // the number of watchers at which ended ones are removed
 }
