@@ -49,7 +49,7 @@ func (c *causes) code() cause.Cause {
 	return cause.Cause{Kind: cause.Background}
 }
 
-// senderName returns the actor that has sent a message, or "" if the message does not tell.
+// senderName returns the actor that has sent a message, or "" if the message does not name one.
 func senderName(m *meta) string {
 	switch {
 	case m == nil:

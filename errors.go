@@ -376,7 +376,7 @@ func errorFromCode(code Code, user int32, text string) error {
 	return &UserError{Code: user, Text: text}
 }
 
-// A frame marks an error for which txn.RolledBack holds, in ways that older nodes ignore.
+// These values mark an encoded error for which txn.RolledBack holds. Older nodes ignore them.
 const (
 	codeRolledBack Code  = 37 // replaces CodeUser if there is no user code
 	userRolledBack int32 = 1  // the user code beside the code of a sentinel

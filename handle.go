@@ -509,7 +509,7 @@ func (h *Handle) callFailed(m erased, err error) error {
 	switch {
 	case ok:
 		sent, err = false, refused.err
-	case err == context.DeadlineExceeded: //nolint:errorlint // the context's own error, not one that tells a story
+	case err == context.DeadlineExceeded: //nolint:errorlint // only the context's own error, and not one that wraps it
 		err = ErrTimeout // the handler noticed the deadline before the caller did
 	}
 	failed := &CallError{To: h.ref, Method: m.Info().Name, Sent: sent, Err: err}

@@ -26,7 +26,7 @@ type Lease struct {
 	done  chan struct{}
 	once  sync.Once
 	err   error
-	end   func(ctx context.Context) error // gives it back
+	end   func(ctx context.Context) error // releases the lease
 }
 
 // Name returns the lease's name.
@@ -57,7 +57,7 @@ func (l *Lease) Release(ctx context.Context) error {
 	return l.end(ctx)
 }
 
-// lose reports whether the lease was held until now.
+// lose marks the lease as ended. It reports whether this call ended it.
 func (l *Lease) lose(err error) (first bool) {
 	l.once.Do(func() {
 		l.err = err

@@ -328,7 +328,7 @@ func TestTurnContextEnds(t *testing.T) {
 }
 
 // TestWokenActorsHammer has balls thrown from actor to actor, now and then by a
-// handler that is slow, so that workers and look take cells from each other.
+// handler that is slow, so that workers and checkSlots take cells from each other.
 func TestWokenActorsHammer(t *testing.T) {
 	const actors, balls, throws = 20, 8, 1500
 	n := startNode(t, Config{}, Virtual[probe]("probe"))

@@ -364,8 +364,8 @@ func (c *cell) finishStop(worked bool) bool {
 	return true
 }
 
-// leaveOrRetry is leave. If a system entry, such as an inspection, is in the way, the cell tries again
-// after it: a cell without an instance is not swept, and would stay in the registry.
+// leaveOrRetry is leave. If a pending system entry, such as an inspection, prevents that, the cell
+// tries again afterwards: a cell without an instance is not swept, and would stay in the registry.
 // It is a method of cell because it is a transition of the cell's own state.
 func (c *cell) leaveOrRetry() bool {
 	left := c.leave()
