@@ -92,7 +92,10 @@ type Fence struct {
 
 // Less orders tokens lexicographically.
 func (f Fence) Less(g Fence) bool {
-	return f.Generation < g.Generation || f.Generation == g.Generation && f.Epoch < g.Epoch
+	if f.Generation != g.Generation {
+		return f.Generation < g.Generation
+	}
+	return f.Epoch < g.Epoch
 }
 
 // Fence returns the token of this activation.
@@ -115,7 +118,8 @@ func (a *Actor) Undisturbed(since Fence) bool {
 		return false
 	}
 	own, x := a.Fence(), a.cell.extra()
-	return since.Generation == own.Generation && since.Epoch < own.Epoch && since.Epoch > x.disturbed
+	isPredecessor := since.Generation == own.Generation && since.Epoch < own.Epoch
+	return isPredecessor && since.Epoch > x.disturbed
 }
 
 // Stop stops the actor once its mailbox is empty, and runs OnDeactivate. Messages that arrive

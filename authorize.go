@@ -248,7 +248,9 @@ func checkFence(ref Ref, epoch, newest uint64) error {
 // epoch of an old activation. Messages of a lost session are refused anyway (D4).
 func (cl *cluster) checkReply(call *call, epoch uint64) error {
 	link, c := call.link.Load(), call.target
-	if epoch == 0 || link == nil || c == nil || !c.kind.clustered || call.m == flushMethod {
+	toClusteredActor := c != nil && c.kind.clustered
+	fromActivation := epoch != 0 && call.m != flushMethod
+	if link == nil || !toClusteredActor || !fromActivation {
 		return nil
 	}
 	x := c.extra()

@@ -228,8 +228,12 @@ func (c *cell) releaseIdle() {
 // spare reports whether this node owns the id of a virtual actor that has no instance, messages or
 // subscribers. It is called on the turn.
 func (c *cell) spare() bool {
-	return c.kind.class == classVirtual && c.state == stateFresh && c.owned() && c.depth() == 0 && len(c.extra().again) == 0 &&
-		!c.hasSubscribers()
+	ownedWithoutInstance := c.kind.class == classVirtual && c.state == stateFresh && c.owned()
+	if !ownedWithoutInstance {
+		return false
+	}
+	hasMessages := c.depth() != 0 || len(c.extra().again) > 0
+	return !hasMessages && !c.hasSubscribers()
 }
 
 func (q *releaseQueue) release(batch []outgoingClaim) {
@@ -262,7 +266,9 @@ func (cl *cluster) untilKnown(s *metastore.Session, request func(ctx context.Con
 		err := request(ctx)
 		cancel()
 		var refused *metastore.RefusedError
-		if err == nil || errors.As(err, &refused) || errors.Is(err, metastore.ErrClosed) || cl.ctx.Err() != nil {
+		known := err == nil || errors.As(err, &refused)
+		closed := errors.Is(err, metastore.ErrClosed) || cl.ctx.Err() != nil
+		if known || closed {
 			return err
 		}
 		select {
@@ -360,7 +366,8 @@ func (c *cell) sweepRemote() {
 // actor is not on this node.
 func (c *cell) leaveRemote() {
 	x := c.extra()
-	idle := c.state == stateRemote || c.state == stateFresh && !c.owned()
+	unowned := c.state == stateFresh && !c.owned()
+	idle := c.state == stateRemote || unowned
 	if idle && len(x.again) == 0 && x.unused.Load() > sweepRemoteAfter {
 		c.leave()
 	}
@@ -425,7 +432,10 @@ func (cl *cluster) releaseIfUnused(id core.ID) {
 		return
 	}
 	owner, ok := cl.meta.LookupClaim(id)
-	if c := k.registry.get(id.Key, id.Name); !ok || owner.Session != s.Epoch() || c != nil && c.where.Load() == whereHere {
+	claimedHere := ok && owner.Session == s.Epoch()
+	user := k.registry.get(id.Key, id.Name)
+	inUse := user != nil && user.where.Load() == whereHere
+	if !claimedHere || inUse {
 		return
 	}
 	if c, err := k.resolve(Ref{Kind: k.name, ID: id.Key, Name: id.Name}); err == nil {
@@ -435,7 +445,8 @@ func (cl *cluster) releaseIfUnused(id core.ID) {
 
 // releaseUnused releases the claim of a cell that does not use it.
 func (c *cell) releaseUnused() {
-	if c.state != stateFresh && c.state != stateRemote || c.owned() {
+	idle := c.state == stateFresh || c.state == stateRemote
+	if !idle || c.owned() {
 		return
 	}
 	s := c.kind.node.cluster.session.Load()

@@ -388,7 +388,11 @@ func (cl *cluster) findSeeds(ctx context.Context) []string {
 
 // join adds this node as a voter if it is new, or updates its address if that has changed.
 func (cl *cluster) join(ctx context.Context) error {
-	if !cl.cfg.Voter || !cl.meta.MustJoin() && !cl.moved(ctx) {
+	if !cl.cfg.Voter {
+		return nil
+	}
+	upToDate := !cl.meta.MustJoin() && !cl.moved(ctx)
+	if upToDate {
 		return nil
 	}
 	if err := cl.meta.Join(ctx); err != nil {
@@ -625,7 +629,9 @@ func (cl *cluster) stop(ctx context.Context) error {
 	cl.leaving.Store(true)
 	if s := cl.session.Load(); s != nil && !cl.node.aborted.Load() {
 		lost := s.Gate() == core.GateFenced // a failure to close a lost session is not an error
-		if left, ok := ctx.Deadline(); ok && time.Until(left) < minLeaveTime || ctx.Err() != nil {
+		deadline, hasDeadline := ctx.Deadline()
+		endsSoon := hasDeadline && time.Until(deadline) < minLeaveTime
+		if endsSoon || ctx.Err() != nil {
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), minLeaveTime)
 			defer cancel()

@@ -252,7 +252,8 @@ func (c *cell) endLeaseWait() {
 // is also called if the activation is lost first, so f must check that its instance is still
 // active.
 func (c *cell) whenLeaseLive(f func(c *cell)) {
-	if !c.kind.clustered || c.state != stateActive && !c.waits() {
+	needsLease := c.kind.clustered && (c.state == stateActive || c.waits())
+	if !needsLease {
 		f(c)
 		return
 	}
@@ -325,12 +326,14 @@ func (cl *cluster) ownerChanged(change *core.Change) {
 	s := cl.session.Load()
 	claimed := change.Type == core.ChangeClaimed || change.Type == core.ChangeSlotClaimed
 	if s != nil && claimed && change.Session == s.Epoch() {
-		if change.Type == core.ChangeClaimed && (c == nil || c.where.Load() == whereRemote) && !cl.reserved.has(change.ID) {
+		unused := c == nil || c.where.Load() == whereRemote
+		if change.Type == core.ChangeClaimed && unused && !cl.reserved.has(change.ID) {
 			cl.unused.add(change.ID) // it was transferred to us
 		}
 		return
 	}
-	if s == nil || c == nil || c.where.Load() != whereHere || change.Epoch < c.epoch.Load() {
+	ownedHere := s != nil && c != nil && c.where.Load() == whereHere
+	if !ownedHere || change.Epoch < c.epoch.Load() {
 		return
 	}
 	epoch := change.Epoch
@@ -379,7 +382,9 @@ func (c *cell) waitForOwner() {
 	c.where.Store(whereLost)
 	link.add(c)
 	// The connection may have returned, or the member may have left, since the send failed.
-	if err := link.dial(); err == nil && !link.down.Load() || !c.kind.node.cluster.alive(link.session) {
+	err := link.dial()
+	connected := err == nil && !link.down.Load()
+	if connected || !c.kind.node.cluster.alive(link.session) {
 		c.pushSystem((*cell).recheckOwner)
 	}
 }
@@ -447,14 +452,15 @@ func (c *cell) place(s *metastore.Session) {
 			self = i
 		}
 	}
-	if self >= 0 && (c.fromElsewhere() || x.tries > 2) {
+	isHost, keepsFailing := self >= 0, x.tries > 2
+	if isHost && (c.fromElsewhere() || keepsFailing) {
 		// Claim the id here: another node's placement chose this node, or several attempts have
 		// failed.
 		cl.claims.add(c, s)
 		return
 	}
 	chosen := cl.choose(c, hosts, self)
-	if chosen == self && self >= 0 {
+	if isHost && chosen == self {
 		cl.claims.add(c, s)
 		return
 	}

@@ -53,7 +53,12 @@ type Mark struct {
 // Less orders offsets in the order in which their messages were stored.
 //
 // Used by packages mq and orm for durable messages; applications do not need it.
-func (m Mark) Less(o Mark) bool { return m.Era < o.Era || m.Era == o.Era && m.Seq < o.Seq }
+func (m Mark) Less(o Mark) bool {
+	if m.Era != o.Era {
+		return m.Era < o.Era
+	}
+	return m.Seq < o.Seq
+}
 
 // Letter is a durable message in its sender's documents.
 //

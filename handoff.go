@@ -553,7 +553,9 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 		waitForStops = min(waitForStops, time.Until(deadline)/2)
 	}
 	for begun := time.Now(); cl.cfg.Voter && time.Since(begun) < max(maxLinger, cl.cfg.Linger); {
-		if deadline, ok := ctx.Deadline(); ctx.Err() != nil || ok && time.Until(deadline) < maxLeaveReserve || !cl.meta.Status().Quorum {
+		deadline, hasDeadline := ctx.Deadline()
+		endsSoon := hasDeadline && time.Until(deadline) < maxLeaveReserve
+		if ctx.Err() != nil || endsSoon || !cl.meta.Status().Quorum {
 			return
 		}
 		others, draining, staying := 0, 0, 0
@@ -571,7 +573,9 @@ func (cl *cluster) linger(ctx context.Context, hadOthers bool) {
 		if others == 0 && hadOthers {
 			cl.sleep(lastReplyWait)
 		}
-		if staying >= needed || others == 0 || draining == 0 && time.Since(begun) >= waitForStops || !cl.sleep(leaseCheckPeriod) {
+		voteNeeded := others > 0 && staying < needed
+		othersMayStop := draining > 0 || time.Since(begun) < waitForStops
+		if !voteNeeded || !othersMayStop || !cl.sleep(leaseCheckPeriod) {
 			return
 		}
 	}

@@ -295,7 +295,7 @@ func (cl *cluster) finishForwarding(ctx context.Context) {
 func (cl *cluster) holdsMessages() (found bool) {
 	for _, k := range cl.node.sortedKinds() {
 		if k.clustered {
-			k.registry.each(func(c *cell) { found = found || c.where.Load() == whereUnknown && !c.quiet() })
+			k.registry.each(func(c *cell) { found = found || (c.where.Load() == whereUnknown && !c.quiet()) })
 		}
 	}
 	return found

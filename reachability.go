@@ -203,7 +203,8 @@ func (r *reachability) checkSelf() {
 	}
 	for m, report := range r.reporters {
 		// A fault of all nodes must not end a quorum that old connections still carry.
-		dispensable := !cl.cfg.Voter || report.Connects && cl.node.Quorum().Spare() > 0
+		spareVoter := cl.cfg.Voter && report.Connects && cl.node.Quorum().Spare() > 0
+		dispensable := !cl.cfg.Voter || spareVoter
 		if dispensable && slices.Contains(down, m.Session) {
 			cl.node.repeats.Warn(cl.log, "troupe: cannot connect to any node, giving up the node lease", "err", err)
 			cl.rpc.Disconnect()

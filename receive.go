@@ -481,7 +481,9 @@ func (cl *cluster) onReply(from transport.Link, b []byte) error {
 	if call == nil {
 		return nil // its caller has given up
 	}
-	if asked := call.link.Load(); asked == nil || asked.Link != from && asked.Peer().NodeID != from.Peer().NodeID {
+	asked := call.link.Load()
+	fromAskedNode := asked != nil && (asked.Link == from || asked.Peer().NodeID == from.Peer().NodeID)
+	if !fromAskedNode {
 		return nil // also if the call has been resent to another node
 	}
 	serial := uint32(p.Call)
@@ -624,7 +626,8 @@ func (cl *cluster) callDropped(number uint64, reason error, mayMove bool) {
 	if call == nil {
 		return
 	}
-	if link := call.link.Load(); link != nil && (!cl.alive(link.session) || mayMove && !errors.Is(reason, ErrTooLarge)) {
+	canWaitForOwner := mayMove && !errors.Is(reason, ErrTooLarge)
+	if link := call.link.Load(); link != nil && (!cl.alive(link.session) || canWaitForOwner) {
 		cl.retryCall(call, uint32(number), reason, 0)
 		return
 	}

@@ -331,8 +331,10 @@ func (c *cell) takeRemote() *cellExt {
 		return nil
 	}
 	x := c.extra()
-	if c.state != stateRemote || c.sys.Load() != nil || len(x.again) > 0 || x.link.down.Load() || x.mustPause() ||
-		!x.knowsOwner(c.kind.node.cluster.meta.Applied()) && !c.sameOwner() {
+	nothingPending := c.state == stateRemote && c.sys.Load() == nil && len(x.again) == 0
+	canSend := nothingPending && !x.link.down.Load() && !x.mustPause()
+	canSendToOwner := canSend && (x.knowsOwner(c.kind.node.cluster.meta.Applied()) || c.sameOwner())
+	if !canSendToOwner {
 		c.schedule()
 		return nil
 	}
@@ -629,7 +631,8 @@ func (c *cell) directRoute(from *cell, number int32) *directRoute {
 		return nil
 	}
 	from, fence := remoteSender(from)
-	if w.from != from || w.fence != fence || w.ownerAt.Load() != c.kind.node.cluster.meta.Applied() || !asQueue(&c.queue).Idle() {
+	sameSender := w.from == from && w.fence == fence
+	if !sameSender || w.ownerAt.Load() != c.kind.node.cluster.meta.Applied() || !asQueue(&c.queue).Idle() {
 		return nil
 	}
 	return w
@@ -797,7 +800,8 @@ func (c *cell) askForRoom(link *peerLink, epoch uint64, series int) {
 		sent := x.window.Load().sentSoFar()
 		for {
 			err := cl.ask(envelope{m: flushMethod, words: [3]uint64{askForRoom}}, link, c, epoch, 0, cl.node.cfg.CallTimeout)
-			if !errors.Is(err, ErrTimeout) && !errors.Is(err, ErrBackpressure) || !cl.alive(link.session) || cl.ctx.Err() != nil {
+			transient := errors.Is(err, ErrTimeout) || errors.Is(err, ErrBackpressure)
+			if !transient || !cl.alive(link.session) || cl.ctx.Err() != nil {
 				break // after any other error, none of the messages is still waiting there
 			}
 			cl.sleep(flushPause)

@@ -204,7 +204,8 @@ func (s *saverWatch) check() {
 	}
 	able := s.ask(ctx)
 	lacksDatabase := status.Need == serving.Database
-	s.setFrozen(s.savesFail || lacksDatabase && len(able) > 0)
+	othersHaveDatabase := lacksDatabase && len(able) > 0
+	s.setFrozen(s.savesFail || othersHaveDatabase)
 	if s.hasOrphanedKind() {
 		s.question, s.answered = "", time.Time{} // the answers are outdated
 		s.host()
@@ -286,7 +287,8 @@ func (s *saverWatch) thaw() {
 // reads cluster.frozen, and thaw clears frozen before it reads unsaved, so no actor stays frozen.
 func (c *cell) freeze() {
 	x := c.extra()
-	if c.state == stateActive && c.owned() && x.moving == nil && len(x.attachments) > 0 {
+	staysActive := c.state == stateActive && c.owned() && x.moving == nil
+	if staysActive && len(x.attachments) > 0 {
 		c.kind.unsaved.Store(true)
 		if !c.kind.node.cluster.frozen.Load() {
 			return
@@ -408,7 +410,8 @@ func (s *saverWatch) moveAway(k *kind, hosts []Host, move func(c *cell, h *handO
 // giveUpUnsaved drops a frozen instance and moves its claim. An actor that is not frozen is handed
 // over normally.
 func (c *cell) giveUpUnsaved(h *handOff, target uint64) {
-	if c.state != waitsLease || c.actor == nil || !c.owned() || c.leaseOver() {
+	frozen := c.state == waitsLease && c.actor != nil
+	if !frozen || !c.owned() || c.leaseOver() {
 		c.beginHandOff(h, target)
 		return
 	}
@@ -442,7 +445,9 @@ func (s *saverWatch) answer() {
 	for _, kv := range s.cl.meta.List(prefix) {
 		node := kv.Key[len(prefix):]
 		key := "saves/" + s.cl.node.name + "/" + node
-		if old, ok := s.cl.meta.Get(key); node == s.cl.node.name || ok && string(old.Value) == string(kv.Value) {
+		old, exists := s.cl.meta.Get(key)
+		answered := exists && string(old.Value) == string(kv.Value)
+		if node == s.cl.node.name || answered {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)

@@ -275,7 +275,12 @@ func (t *actorTopics) reviewAudience(owner Ref, a *audience) {
 	}
 	for _, s := range list {
 		k := n.kindOf(s.Actor.Kind)
-		if s.Epoch <= cl.meta.Applied() && (k.clustered && cl.newestEpoch(k, s.Actor) == 0 || !k.clustered && !cl.alive(s.Epoch)) {
+		if s.Epoch > cl.meta.Applied() {
+			continue // this node's copy of the log is behind
+		}
+		claimEnded := k.clustered && cl.newestEpoch(k, s.Actor) == 0
+		leaseEnded := !k.clustered && !cl.alive(s.Epoch)
+		if claimEnded || leaseEnded {
 			t.remove(owner, s)
 		}
 	}

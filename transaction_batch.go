@@ -115,7 +115,10 @@ func (b *txBatch) join(ctx context.Context, request *txRequest) (rollBack func()
 func (b *txBatch) addFollower() (more bool) {
 	c := b.cell
 	request, m := b.backlog.peek()
-	if request == nil || c.kind.clustered && !c.allowed(c.extra(), m, new(metastore.Row)) {
+	if request == nil {
+		return false
+	}
+	if c.kind.clustered && !c.allowed(c.extra(), m, new(metastore.Row)) {
 		return false
 	}
 	if m.call != nil && !m.call.waiting() {

@@ -104,7 +104,9 @@ func (h *Handle) callInline(c *cell, e *envelope, from callFrom, chain *chainLin
 	}
 	n := h.node
 	t := n.turns.Get().(*runner)
-	if c.state != stateActive || c.sys.Load() != nil || c.kind.clustered && !c.extra().session.Live() {
+	ready := c.state == stateActive && c.sys.Load() == nil
+	mayRun := ready && (!c.kind.clustered || c.extra().session.Live())
+	if !mayRun {
 		// The cell needs other work first, which is left to a worker.
 		n.turns.Put(t)
 		c.schedule()
@@ -244,7 +246,10 @@ func (c *cell) run(t *runner) {
 			}
 			fallthrough
 		case c.waits():
-			if x := c.extra(); x.stopping != nil && !x.stopping.passive && (c.state != waitsClaimEnd || c.kind.node.stopping.Load()) {
+			x := c.extra()
+			stopRequested := x.stopping != nil && !x.stopping.passive
+			mustStay := c.state == waitsClaimEnd && !c.kind.node.stopping.Load() // see endClaimWait
+			if stopRequested && !mustStay {
 				c.terminate(x.stopping.cause, true)
 				continue
 			}
@@ -525,7 +530,9 @@ func (c *cell) serve(t *runner, e *envelope) {
 		}
 		return
 	}
-	if m.call != nil && !m.call.waiting() || m.remote != nil && m.deadline != 0 && c.kind.node.now() > m.deadline {
+	abandoned := m.call != nil && !m.call.waiting()
+	expired := m.remote != nil && m.deadline != 0 && c.kind.node.now() > m.deadline
+	if abandoned || expired {
 		c.discard(e, CountDropExpired, ErrTimeout)
 		return
 	}

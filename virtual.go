@@ -301,7 +301,12 @@ func (c *cell) passivate() {
 // stays in memory.
 func (c *cell) passivateIdle() {
 	c.pushSystem(func(c *cell) {
-		if x := c.extra(); x.stopping == nil && (c.state != stateActive || c.actor.actorBase().pendingTimers.Load() == 0) {
+		x := c.extra()
+		if x.stopping != nil {
+			return
+		}
+		hasTimers := c.state == stateActive && c.actor.actorBase().pendingTimers.Load() != 0
+		if !hasTimers {
 			x.stopping = &stopRequest{passive: true, idle: true}
 		}
 	})
@@ -567,7 +572,9 @@ func (l *lru) touch(c *cell, x *cellExt) {
 // keep an actor in memory.
 func (l *lru) touchAfterRun(c *cell, x *cellExt, turns int) {
 	x.housekeeping = x.housekeeping && turns == 0
-	if turns > 0 || !x.housekeeping && (!x.inspected || x.systemRuns > 0) {
+	onlyInspected := x.inspected && x.systemRuns <= 0
+	onlyMaintenance := x.housekeeping || onlyInspected
+	if turns > 0 || !onlyMaintenance {
 		l.touch(c, x)
 	}
 	x.inspected, x.systemRuns = false, 0
@@ -643,7 +650,9 @@ func (l *lru) overLocked(k *kind, running *cell) []*cell {
 	var leave []*cell
 	count, bytes := l.count, l.bytes
 	for c := l.head; c != nil; {
-		if (k.maxActive <= 0 || count <= k.maxActive) && (k.maxBytes <= 0 || bytes <= k.maxBytes) {
+		countFits := k.maxActive <= 0 || count <= k.maxActive
+		bytesFit := k.maxBytes <= 0 || bytes <= k.maxBytes
+		if countFits && bytesFit {
 			break
 		}
 		x := c.ext.Load()

@@ -84,7 +84,9 @@ const minWatched = 16
 // dropGone removes local watchers that have ended, and the watchers of nodes that have left.
 func (n *Node) dropGone(watchers map[watcher]struct{}) {
 	for w := range watchers {
-		if w.session != 0 && !n.cluster.alive(w.session) || w.session == 0 && n.kindOf(w.ref.Kind).find(w.ref) == nil {
+		nodeLeft := w.session != 0 && !n.cluster.alive(w.session)
+		actorEnded := w.session == 0 && n.kindOf(w.ref.Kind).find(w.ref) == nil
+		if nodeLeft || actorEnded {
 			delete(watchers, w)
 		}
 	}
