@@ -18,11 +18,7 @@ import (
 //
 //	free ──begin──> waiting ──complete──> done ──finish──> free
 //	                   │
-//	                   └──abandon──> abandoned (the deadline passed, the context
-//	                                 or the connection ended: the call is given to the
-//	                                 garbage collector, not reused, because
-//	                                 the callee, or who sends it, may
-//	                                 still hold it)
+//	                   └──abandon──> abandoned
 //
 // A call is abandoned when its deadline passes, or its context or connection ends. It is then left
 // to the garbage collector instead of being reused, because the callee or the sending goroutine may

@@ -23,8 +23,10 @@ import (
 // This node's copy of the directory can be behind, and its lease can expire at any time. These
 // invariants keep that from causing a second activation, or lost or reordered messages:
 //
-//   - D1: A node activates an actor and runs its handlers only while it owns the id under a live
-//     session (see ready).
+//   - D1: A node activates an actor only if it owns the id under its current session, and starts
+//     a handler only while that session is live (see ready). Two paths do not check that it is
+//     live: the activation of a shard without a message (see restart), and a call back to a
+//     Reentrant actor, which is part of a turn that has already begun.
 //   - D2: A message is either held by one cell or has been sent, never both.
 //   - D3: If the owner of a remote cell changes while the old owner is alive, the cell sends a
 //     flush on the old route. It waits until the flush confirms that its earlier messages have

@@ -19,8 +19,11 @@ import (
 // is one FlushEvery. The lease is renewed every quarter, so a renewal is then overdue by half of the TTL.
 const saveShare = 5
 
-// finalSave saves the documents of a node whose lease is about to expire (D11). The node holds all
-// messages meanwhile, as for a lease in doubt. After a renewal, the same activations continue.
+// finalSave saves the documents of a node whose lease is about to expire.
+//
+// D11: In the last 1/5 of its lease, a node with documents holds all messages of its clustered actors,
+// as for a lease in doubt, and flushes their changes. It starts no flush after the expiry. After a
+// renewal, the same activations continue.
 type finalSave struct {
 	active atomic.Bool
 

@@ -303,7 +303,8 @@ func (b *mailbox) offer(e envelope) {
 //     checks for waiters while it pops, and again after it has gone idle. So one of the two sees
 //     the other. A timer admits waiters if the consumer has slowed down between two checks.
 //   - K3: A mailbox that has a wait queue is closed only under that queue's lock, and only while
-//     the queue is empty. Closing therefore never strands a waiter.
+//     the queue is empty. Closing therefore never strands a waiter. If the wait queue is created
+//     during the close, its first waiter finds the mailbox closed (see addWaiter).
 type waitQueue struct {
 	mu        sync.Mutex
 	queue     []*waiter

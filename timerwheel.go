@@ -597,9 +597,10 @@ func (e *CronError) Unwrap() error { return ErrBadCron }
 // or one of these followed by /step; n/step means from n to the end. Months
 // and days of the week have English names of three letters in any case; Sunday
 // is 0 or 7, also at the end of a range, as in FRI-SUN; ? means * in the two day fields.
-// If neither day field begins with * or ?, a day has to match only one of them, as in cron: "0 0 13
-// * FRI" fires on every 13th and every Friday, but "0 0 */2 * MON" only on Mondays with an odd
-// date.
+//
+// If neither day field begins with * or ?, a day has to match only one of them, as in cron.
+// "0 0 13 * FRI" fires on every 13th and every Friday, but "0 0 */2 * MON" only on Mondays with
+// an odd date.
 //
 // Every error is a *CronError that wraps ErrBadCron. A zone given by name is
 // looked up in the system's database, which can mean reading a file.

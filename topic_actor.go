@@ -129,8 +129,8 @@ func (k *kind) checkTopicOwner() error {
 //     confirmed it (interest). This repairs every loss of an audience.
 //   - AT3 Before an owner's claim moves, its messages are handled and the next node has the
 //     audience. This makes a graceful move lossless.
-//   - AT4 A built-in message activates a virtual actor only if it is a subscriber whose instance
-//     ended by a move or a restart.
+//   - AT4 A topic's message or control message activates a virtual actor only if that actor is a
+//     subscriber whose instance ended by a move or a restart.
 //   - AT5 A subscriber leaves an audience when it unsubscribes, gets a message that it does not
 //     want, or has neither a claim nor a node lease.
 //
