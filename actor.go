@@ -34,10 +34,10 @@ import (
 // not create, the actor has no node: Ref is zero and messages are refused with ErrNoActor.
 type Actor struct {
 	cell *cell
-	// ended is set when the instance is dropped: its timers are void.
+	// ended is set when the instance is dropped. Its timers no longer fire.
 	ended atomic.Bool
-	// later counts the timers of After that have yet to fire.
-	later atomic.Int32
+	// pendingTimers counts the timers of After that have not fired yet.
+	pendingTimers atomic.Int32
 }
 
 func (a *Actor) actorBase() *Actor { return a }
@@ -92,7 +92,10 @@ type Fence struct {
 
 // Less orders tokens lexicographically.
 func (f Fence) Less(g Fence) bool {
-	return f.Generation < g.Generation || f.Generation == g.Generation && f.Epoch < g.Epoch
+	if f.Generation != g.Generation {
+		return f.Generation < g.Generation
+	}
+	return f.Epoch < g.Epoch
 }
 
 // Fence returns the token of this activation.
@@ -115,7 +118,8 @@ func (a *Actor) Undisturbed(since Fence) bool {
 		return false
 	}
 	own, x := a.Fence(), a.cell.extra()
-	return since.Generation == own.Generation && since.Epoch < own.Epoch && since.Epoch > x.disturbed
+	isPredecessor := since.Generation == own.Generation && since.Epoch < own.Epoch
+	return isPredecessor && since.Epoch > x.disturbed
 }
 
 // Stop stops the actor once its mailbox is empty, and runs OnDeactivate. Messages that arrive
@@ -157,7 +161,7 @@ func (a *Actor) Do(fn func(ctx context.Context)) error {
 		return errNoSender
 	}
 	ok := c.pushSystem(func(c *cell) {
-		c.whenOpen(func(c *cell) {
+		c.whenLeaseLive(func(c *cell) {
 			if c.isInstance(a) {
 				fn((*cellContext)(c))
 			}
@@ -221,7 +225,7 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 		defer func() {
 			c.pushSystem(func(c *cell) {
 				c.extra().pending--
-				c.whenOpen(func(c *cell) {
+				c.whenLeaseLive(func(c *cell) {
 					if c.isInstance(base) {
 						c.continueSpan(span, func() { done(v, err) })
 					}
@@ -233,15 +237,15 @@ func Go[T any](a ActorHolder, work func(ctx context.Context) (T, error), done fu
 	return nil
 }
 
-// errWorkExited is what done gets from work that never returned.
+// errWorkExited is the error that done receives if work ended without returning.
 var errWorkExited = fmt.Errorf("%w: off-turn work ended its goroutine (runtime.Goexit)", ErrPanic)
 
 // ActorHolder is implemented by every actor.
 type ActorHolder interface{ actorBase() *Actor }
 
-// offTurnWork counts the goroutines of Go, for which the node waits.
+// offTurnWork tracks the goroutines that Go starts, so that Stop can wait for them.
 type offTurnWork struct {
-	ctx    context.Context // of the work
+	ctx    context.Context // passed to the work
 	cancel context.CancelFunc
 
 	mu     sync.Mutex
@@ -259,14 +263,14 @@ func (o *offTurnWork) enter() bool {
 	return true
 }
 
-// run is the goroutine of one piece of work.
+// run is the body of a goroutine that enter has accepted.
 func (o *offTurnWork) run(work func()) {
 	defer o.wg.Done()
 	work()
 }
 
-// close refuses new work and waits, not longer than ctx and stopGrace, for what
-// runs, whose context has ended.
+// close refuses new work and waits for the running work, whose context is already canceled. It
+// waits until ctx ends, and then for another stopGrace.
 func (o *offTurnWork) close(ctx context.Context) error {
 	o.mu.Lock()
 	o.closed = true

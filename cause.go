@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// What an actor tells its history (package orm) about the code that runs on its turn.
+// Causes: how an actor describes the code that runs on its turn to its history (package orm).
 
 package troupe
 
@@ -49,7 +49,7 @@ func (c *causes) code() cause.Cause {
 	return cause.Cause{Kind: cause.Background}
 }
 
-// senderName returns the actor that has sent a message, or "" if the message does not tell.
+// senderName returns the actor that has sent a message, or "" if the message does not name one.
 func senderName(m *meta) string {
 	switch {
 	case m == nil:

@@ -1,5 +1,16 @@
 // SPDX-License-Identifier: MIT
 
+// Mailboxes: the bounded queue of each actor, and what happens when it is full.
+//
+// A mailbox has two lanes. Messages go into a lock-free queue, or into a ring if the kind has
+// DropOldest, and are bounded by count and by bytes. The node's own work, such as timers and stop
+// requests, goes into the system lane, which is unbounded and runs first. Any goroutine may push.
+// Only the cell's consumer pops (A1 in cell.go).
+//
+// A push can fail in two ways. If the mailbox is closed, the actor has ended, and the sender looks
+// up the cell again. If it is full, the kind's Overflow policy decides. Under Wait, the message
+// joins a waitQueue, which must neither reorder a sender's messages nor miss a wake-up (K1 to K3).
+
 package troupe
 
 import (
@@ -55,22 +66,21 @@ func OnFull(o Overflow) Option {
 	})
 }
 
-// everFits reports whether an empty mailbox of the kind has room for e.
+// everFits reports whether e would fit into an empty mailbox of the kind.
 func (k *kind) everFits(e *envelope) bool {
 	return k.limitBytes < 0 || e.ptr == nil || e.payloadBytes() <= k.limitBytes
 }
 
-// mailbox is the address of an actor and all that waits for it: a queue or a ring, bounded by
-// count and bytes, the line of those who wait for room, and the system lane. It is always the
-// first field of a cell. Any goroutine may push; to take out is the consumer's part (A1).
+// mailbox holds an actor's address and everything that is queued for the actor. It is always the
+// first field of a cell.
 type mailbox struct {
 	queue queueState
-	// sys is the system lane: continuations, timers of one's own, stop. It has
-	// no bound, is never refused and goes before the queue.
+	// sys is the system lane, a stack of continuations, timer firings and stop requests. It is
+	// unbounded and runs before the queue.
 	sys  atomic.Pointer[sysMsg]
-	kind *kind // has the bounds, and says what a full one does
+	kind *kind // has the bounds and the overflow policy
 	id   int64
-	ext  atomic.Pointer[cellExt] // what most actors do not need; mailboxExt is the mailbox's part
+	ext  atomic.Pointer[cellExt] // rarely needed fields, including mailboxExt
 }
 
 // queueState and ringState have the fields of the generic types, but not their methods, which every
@@ -87,7 +97,7 @@ type (
 	asRing  = *mpsc.Ring[envelope]
 )
 
-// cell returns the cell that begins with b: a pointer to it would cost every actor 16 bytes.
+// cell returns the cell whose first field is b. Storing a pointer would cost 16 bytes per actor.
 func (b *mailbox) cell() *cell { return (*cell)(unsafe.Pointer(b)) }
 
 // This does not compile unless a cell begins with its mailbox.
@@ -105,7 +115,7 @@ func (b *mailbox) ref() Ref {
 	return r
 }
 
-// name is the string key, empty when id is the key.
+// name returns the string key, or "" if id is the key.
 func (b *mailbox) name() string {
 	if x := b.ext.Load(); x != nil {
 		return x.name
@@ -123,34 +133,34 @@ func (b *mailbox) extra() *cellExt {
 	return b.ext.Load()
 }
 
-// pushedUncommonly follows up on a push that has succeeded.
-func (b *mailbox) pushedUncommonly(r mpsc.PushResult, from *cell) {
+// afterPush schedules the cell or yields, as the result of a successful push requires.
+func (b *mailbox) afterPush(r mpsc.PushResult, from *cell) {
 	switch r {
 	case mpsc.PushedFirst:
 		b.cell().start(nil, from)
 	case mpsc.PushedAhead:
-		// A sender in a tight loop: let the actor run before its mailbox
-		// leaves the cache.
+		// The sender is far ahead of the actor. Let the actor run while its messages are still in
+		// the CPU cache.
 		runtime.Gosched()
 	}
 }
 
-// A message comes into a mailbox by push, and by full if push says Full: there stands
-// what the kind's Overflow means, for all who bring messages. They differ in who waits
-// for room: route blocks its caller, deliver lets the message wait, offer lets nobody.
-// The fast paths of Post, and pushMany, push by themselves and leave the rest to these.
+// Every sender calls push, and then full if the result is Full. full applies the kind's Overflow
+// policy. The callers differ in what waits under the Wait policy: Handle.route blocks the sender,
+// deliver queues only the message, and offer refuses the message. The fast path of Post and
+// pushMany push directly, and fall back to these functions.
 
-// push appends e under all the bounds of the kind.
+// push appends e if the kind's bounds allow it and no other message waits for space.
 func (b *mailbox) push(e *envelope) mpsc.PushResult {
 	if b.kind.overflow == Wait {
-		if x := b.ext.Load(); x != nil && x.crowded() {
+		if x := b.ext.Load(); x != nil && x.hasWaiters() {
 			return mpsc.Full // K1
 		}
 	}
 	return b.insert(e)
 }
 
-// insert is push for those whose turn it is to get room.
+// insert is push without the check for waiters.
 func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 	k := b.kind
 	if k.direct {
@@ -179,34 +189,35 @@ func (b *mailbox) insert(e *envelope) mpsc.PushResult {
 	return r
 }
 
-// bearer is who brings a message to a full mailbox.
-type bearer struct {
-	waits patience
-	ctx   context.Context // that of a sender, or nil
-	from  *cell           // the actor that sends, or nil
+// pusher describes the origin of a message that has found the mailbox full.
+type pusher struct {
+	waits waitPolicy
+	ctx   context.Context // the sender's context, or nil
+	from  *cell           // the sending actor, or nil
 }
 
-// patience says who waits for room, if the kind says Wait.
-type patience uint8
+// waitPolicy says what waits for space if the kind's Overflow is Wait.
+type waitPolicy uint8
 
 const (
-	nobodyWaits patience = iota
+	noWait waitPolicy = iota
 	senderWaits
 	messageWaits
 )
 
-// full deals with a message for which there is no room. If the cell was closed
-// meanwhile, or with an error, the message is still the caller's.
-func (b *mailbox) full(e *envelope, by bearer) (closed bool, err error) {
+// full applies the overflow policy to a message that did not fit. If it returns closed (the cell
+// has ended meanwhile) or an error, the caller still owns the message. An actor never waits for its
+// own mailbox.
+func (b *mailbox) full(e *envelope, by pusher) (closed bool, err error) {
 	k := b.kind
 	switch {
 	case !k.everFits(e):
 		return false, b.refuse(e, fmt.Errorf("%w: the message exceeds MailboxBytes, %d", ErrTooLarge, k.limitBytes))
-	case k.overflow != Wait || by.waits == nobodyWaits || by.from == b.cell():
+	case k.overflow != Wait || by.waits == noWait || by.from == b.cell():
 	case by.waits == senderWaits:
 		return b.waitForRoom(by.ctx, by.from, e)
 	default:
-		switch b.standInLine(&waiter{e: *e, bytes: e.payloadBytes()}) {
+		switch b.addWaiter(&waiter{e: *e, bytes: e.payloadBytes()}) {
 		case mpsc.Closed:
 			return true, nil
 		case mpsc.Pushed:
@@ -216,10 +227,10 @@ func (b *mailbox) full(e *envelope, by bearer) (closed bool, err error) {
 	return false, b.refuse(e, ErrMailboxFull)
 }
 
-// refuse counts a message that did not get into the mailbox, and returns err.
+// refuse counts and dead-letters a message that the mailbox did not accept, and returns err.
 func (b *mailbox) refuse(e *envelope, err error) error {
 	if e.m == flushMethod || e.isTopicTouch() {
-		return err // which is no message of a user, and comes again
+		return err // an internal message, which its sender repeats
 	}
 	letter := DeadLetter{To: b.ref(), Method: e.m.Info().Name, Reason: err}
 	if e.meta != nil {
@@ -230,9 +241,10 @@ func (b *mailbox) refuse(e *envelope, err error) error {
 	return err
 }
 
-// deliver puts a message into the mailbox for somebody who must not wait: the reader of
-// a connection, a timer. It takes the message over and answers it if there is no room.
-// An error says that there is no such actor any more; nobody was told.
+// deliver queues a message for a caller that must not block, such as a connection's reader or a
+// timer. It takes ownership of the message, and refuses it if there is no space. An error means
+// that the actor no longer exists. The message is then dropped, and the caller of deliver must
+// report that.
 func (b *mailbox) deliver(e envelope) error {
 	for {
 		closed, err := false, error(nil)
@@ -240,7 +252,7 @@ func (b *mailbox) deliver(e envelope) error {
 		case mpsc.PushedFirst:
 			b.cell().schedule()
 		case mpsc.Full:
-			closed, err = b.full(&e, bearer{waits: messageWaits})
+			closed, err = b.full(&e, pusher{waits: messageWaits})
 		case mpsc.Closed:
 			closed = true
 		}
@@ -266,95 +278,100 @@ func (b *mailbox) deliver(e envelope) error {
 	}
 }
 
-// offer puts a message into the mailbox if there is room.
+// offer queues a message if there is space, and otherwise refuses it. It never waits.
 func (b *mailbox) offer(e envelope) {
 	switch r := b.push(&e); r {
 	case mpsc.Full:
-		_, err := b.full(&e, bearer{})
+		_, err := b.full(&e, pusher{})
 		e.refused(err)
 	case mpsc.Closed:
 		b.discard(&e, CountDropStopped, ErrActorStopped)
 	default:
-		b.pushedUncommonly(r, nil)
+		b.afterPush(r, nil)
 	}
 }
 
-// line is where messages wait for room in a full mailbox, if the kind says Wait, in the
-// order in which they came: those of this node with their senders, those of other nodes
-// by themselves, because the reader of their connection has others to bring.
+// waitQueue holds the messages that wait for space in a full mailbox under the Wait policy, in
+// arrival order. A local sender blocks while its message waits. A message from another node waits
+// without a goroutine, because the connection's reader must go on serving other actors.
 //
-// K1: while somebody waits, nobody else gets room, but by the fast path of Post. So
-// messages of one sender stay in order. K2: whoever joins tries again once it can be
-// seen that he waits, unless half of the room is taken, and the consumer looks at the
-// line after it has made room, at the latest when it has become idle, and a timer does it
-// for one that has slowed down: so nobody waits beside an empty mailbox. K3: a mailbox is
-// closed under the line's lock, and only while nobody waits.
-type line struct {
-	mu     sync.Mutex
-	queue  []*waiter
-	bytes  int64        // of messages from other nodes
-	closed bool         // with the mailbox
-	timed  bool         // look will run
-	since  atomic.Int64 // node time when the first has joined, or room was given; written under mu
-	looked int64        // node time of the consumer's last look
+//   - K1: While the wait queue is not empty, push treats the mailbox as full, so a new message
+//     cannot overtake a waiting one from the same sender. The fast path of Post skips this check.
+//     That is safe because a local sender is blocked for as long as its earlier message waits.
+//   - K2: No message keeps waiting while the mailbox is empty. A new waiter first becomes visible
+//     in mailboxExt.waiters, and then retries if the mailbox is at most half full. The consumer
+//     checks for waiters while it pops, and again after it has gone idle. So one of the two sees
+//     the other. A timer admits waiters if the consumer has slowed down between two checks.
+//   - K3: A mailbox that has a wait queue is closed only under that queue's lock, and only while
+//     the queue is empty. Closing therefore never strands a waiter. If the wait queue is created
+//     during the close, its first waiter finds the mailbox closed (see addWaiter).
+type waitQueue struct {
+	mu        sync.Mutex
+	queue     []*waiter
+	bytes     int64        // total size of the messages from other nodes
+	closed    bool         // the mailbox is closed
+	timed     bool         // the timer of admitLater is armed
+	since     atomic.Int64 // node time of the first waiter or of the last admitWaiters; written under mu
+	checkedAt int64        // node time of the consumer's last maybeAdmitWaiters
 }
 
-// waiter is a message in a line.
+// waiter is a message in a waitQueue.
 type waiter struct {
 	e envelope
-	// in tells the sender, who waits as well, whether the message is in the mailbox: if
-	// not, the cell is gone. It is nil for a message that waits by itself.
-	in    chan bool
-	bytes int64
+	// admitted wakes a blocked sender: true means that the message is in the mailbox, and false
+	// that the cell is gone. It is nil for a message without a blocked sender.
+	admitted chan bool
+	bytes    int64
 }
 
-// crowded reports whether somebody waits for room.
-func (x *cellExt) crowded() bool { return x.inLine.Load() > 0 }
+// hasWaiters reports whether a message waits for space.
+func (x *cellExt) hasWaiters() bool { return x.waiters.Load() > 0 }
 
-// standInLine lets a message wait for room. The result is Full if too many wait already,
+// addWaiter adds a message to the wait queue. It returns Full if too many messages wait already,
 // Closed if the cell is gone, and Pushed otherwise.
-func (b *mailbox) standInLine(w *waiter) mpsc.PushResult {
+func (b *mailbox) addWaiter(w *waiter) mpsc.PushResult {
 	x := b.extra()
-	if x.line.Load() == nil {
-		x.line.CompareAndSwap(nil, new(line))
+	if x.waitQueue.Load() == nil {
+		x.waitQueue.CompareAndSwap(nil, new(waitQueue))
 	}
-	l := x.line.Load()
+	l := x.waitQueue.Load()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
 		return mpsc.Closed
 	}
-	if w.in == nil && !b.mayStand(l, w.bytes) {
+	if w.admitted == nil && !b.canAddWaiter(l, w.bytes) {
 		return mpsc.Full
 	}
 	if len(l.queue) == 0 {
 		l.since.Store(b.kind.node.now())
 	}
 	l.queue = append(l.queue, w)
-	x.inLine.Store(int32(len(l.queue)))
+	x.waiters.Store(int32(len(l.queue)))
 	l.bytes += w.bytes
-	l.lookLater(b)
-	if asQueue(&b.queue).Len() <= b.kind.limit/2 { // otherwise there are messages to be taken out before it can be idle
-		l.letIn(b) // K2
+	l.admitLater(b)
+	if asQueue(&b.queue).Len() <= b.kind.limit/2 { // otherwise the consumer has messages to pop before it goes idle
+		l.admit(b) // K2
 	}
-	if l.closed && w.in == nil {
-		return mpsc.Closed // not by way of the line, which was new
+	if l.closed && w.admitted == nil {
+		return mpsc.Closed // the mailbox was closed before this wait queue existed
 	}
 	return mpsc.Pushed
 }
 
-// mayStand bounds what other nodes may have in line: each is told when to go on (see
-// lead), but for those of version 1, and what a node passes on when it has to.
-func (b *mailbox) mayStand(l *line, bytes int64) bool {
+// canAddWaiter bounds the waiting messages from other nodes. Each node normally stays within its
+// sendWindow. The extra allowance of one mailbox is for nodes of protocol version 1, which have no
+// window, and for messages that a node must forward without a pause.
+func (b *mailbox) canAddWaiter(l *waitQueue, bytes int64) bool {
 	k, nodes := b.kind, 1
 	if cl := k.node.cluster; cl != nil {
 		nodes += len(cl.view.Load().session)
 	}
-	return len(l.queue) < nodes*leadMessages+k.limit && (k.limitBytes < 0 || l.bytes+bytes <= int64(nodes)*leadBytes+k.limitBytes)
+	return len(l.queue) < nodes*windowMessages+k.limit && (k.limitBytes < 0 || l.bytes+bytes <= int64(nodes)*windowBytes+k.limitBytes)
 }
 
-// letIn moves messages into the mailbox while there is room. The caller holds the lock.
-func (l *line) letIn(b *mailbox) {
+// admit moves waiting messages into the mailbox while there is space. The caller holds l.mu.
+func (l *waitQueue) admit(b *mailbox) {
 	n, first := 0, false
 	for ; n < len(l.queue); n++ {
 		w := l.queue[n]
@@ -371,8 +388,8 @@ func (l *line) letIn(b *mailbox) {
 		}
 		first = first || r == mpsc.PushedFirst
 		l.bytes -= w.bytes
-		if w.in != nil {
-			w.in <- r.OK()
+		if w.admitted != nil {
+			w.admitted <- r.OK()
 		}
 	}
 	if n == 0 {
@@ -382,93 +399,95 @@ func (l *line) letIn(b *mailbox) {
 	if l.queue = l.queue[n:]; len(l.queue) == 0 {
 		l.queue = nil
 	}
-	b.extra().inLine.Store(int32(len(l.queue)))
+	b.extra().waiters.Store(int32(len(l.queue)))
 	if first {
 		b.cell().schedule()
 	}
 }
 
-// lookLater lets those in line in after a while, if the consumer has not: one that was quick
-// looks seldom, also when its next turns take long. The caller holds the lock.
-func (l *line) lookLater(b *mailbox) {
+// admitLater arms a timer that admits waiters if the consumer does not. After fast turns the
+// consumer checks rarely (see maybeAdmitWaiters), even if its next turns are slow. The caller holds
+// l.mu.
+func (l *waitQueue) admitLater(b *mailbox) {
 	if l.timed || len(l.queue) == 0 {
 		return
 	}
 	l.timed = true
-	time.AfterFunc(4*giveRoomEvery, func() {
+	time.AfterFunc(4*admitEvery, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.timed = false
-		l.letIn(b)
-		l.lookLater(b)
+		l.admit(b)
+		l.admitLater(b)
 	})
 }
 
-// leave takes a message whose sender has given up out of the line. It reports false if
-// it has left before.
-func (l *line) leave(b *mailbox, w *waiter) bool {
+// leave removes a waiter whose sender has given up. It reports false if the waiter is no longer in
+// the queue.
+func (l *waitQueue) leave(b *mailbox, w *waiter) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, other := range l.queue {
 		if other == w {
 			l.queue = append(l.queue[:i:i], l.queue[i+1:]...)
-			b.extra().inLine.Store(int32(len(l.queue)))
+			b.extra().waiters.Store(int32(len(l.queue)))
 			return true
 		}
 	}
 	return false
 }
 
-// sendAway makes the senders in line look for the next cell of the id, and lets the
-// other messages share the fate of those in the mailbox.
-func (l *line) sendAway(b *mailbox) {
+// releaseSenders is called when the cell ends. Blocked senders wake up and look up the next cell of
+// the id. The other waiters stay, and are refused together with the messages in the mailbox.
+func (l *waitQueue) releaseSenders(b *mailbox) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	left := l.queue[:0]
 	for _, w := range l.queue {
-		if w.in == nil {
+		if w.admitted == nil {
 			left = append(left, w)
 		} else {
-			w.in <- false
+			w.admitted <- false
 		}
 	}
 	clear(l.queue[len(left):])
 	l.queue = left
-	b.extra().inLine.Store(int32(len(left)))
+	b.extra().waiters.Store(int32(len(left)))
 }
 
-// giveRoom lets in who waits for room. It is called by the consumer.
-func (x *cellExt) giveRoom(b *mailbox) {
-	l := x.line.Load()
+// admitWaiters moves waiting messages into the mailbox. Only the consumer calls it.
+func (x *cellExt) admitWaiters(b *mailbox) {
+	l := x.waitQueue.Load()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.since.Store(b.kind.node.now())
-	l.letIn(b)
+	l.admit(b)
 }
 
-// giveRoomEvery is how long those in line wait while less than half of the room is free.
-// With more they are let in at once: in groups, because each may take a switch of goroutines.
-const giveRoomEvery = 5 * time.Millisecond
+// admitEvery is how often waiters are admitted while the mailbox is more than half full. Otherwise
+// they are admitted at once. Admitting in groups is cheaper, because each admission may cause a
+// goroutine switch.
+const admitEvery = 5 * time.Millisecond
 
-// madeRoom is called by the consumer for each message that it has taken out while
-// somebody waits. To look costs as much as a short turn: a quick actor looks once in some
-// 64 messages, a slow one each time.
-func (x *cellExt) madeRoom(b *mailbox) {
-	l := x.line.Load()
+// maybeAdmitWaiters is called by the consumer after a pop, while there are waiters. The check costs
+// as much as a short turn, so a fast actor makes it once in about 64 messages, and a slow actor
+// after every message.
+func (x *cellExt) maybeAdmitWaiters(b *mailbox) {
+	l := x.waitQueue.Load()
 	now := b.kind.node.now()
 	x.stride = 0
-	if now-l.looked < int64(giveRoomEvery/64) {
+	if now-l.checkedAt < int64(admitEvery/64) {
 		x.stride = int32(min(64, b.kind.limit/4))
 	}
 	x.skip = x.stride
-	l.looked = now
-	if asQueue(&b.queue).Len() <= b.kind.limit/2 || now-l.since.Load() > int64(giveRoomEvery) {
-		x.giveRoom(b)
+	l.checkedAt = now
+	if asQueue(&b.queue).Len() <= b.kind.limit/2 || now-l.since.Load() > int64(admitEvery) {
+		x.admitWaiters(b)
 	}
 }
 
-// tryClose closes a mailbox that has a line (K3).
-func (l *line) tryClose(b *mailbox) bool {
+// tryClose closes the mailbox if both it and the wait queue are empty (K3).
+func (l *waitQueue) tryClose(b *mailbox) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.queue) > 0 || !asQueue(&b.queue).TryClose() {
@@ -478,32 +497,32 @@ func (l *line) tryClose(b *mailbox) bool {
 	return true
 }
 
-// waitForRoom is for senders on this node. It reports that the cell is gone, and the
-// message is still the caller's.
+// waitForRoom blocks a local sender until e is in the mailbox or the wait times out. It reports
+// closed if the cell is gone. After closed or an error, the caller still owns the message.
 func (b *mailbox) waitForRoom(ctx context.Context, from *cell, e *envelope) (closed bool, err error) {
-	ctx, cancel := b.kind.node.patience(ctx)
+	ctx, cancel := b.kind.node.waitContext(ctx)
 	defer cancel()
 	if from != nil {
 		from.turn.handOn()
 	}
-	w := &waiter{e: *e, in: make(chan bool, 1)}
-	if b.standInLine(w) == mpsc.Closed {
+	w := &waiter{e: *e, admitted: make(chan bool, 1)}
+	if b.addWaiter(w) == mpsc.Closed {
 		return true, nil
 	}
 	select {
-	case in := <-w.in:
+	case in := <-w.admitted:
 		return !in, nil
 	case <-ctx.Done():
 	}
-	if !b.extra().line.Load().leave(b, w) {
-		return !<-w.in, nil
+	if !b.extra().waitQueue.Load().leave(b, w) {
+		return !<-w.admitted, nil
 	}
-	return false, b.noRoomUntil(e)
+	return false, b.refuseAfterWait(e)
 }
 
-// patience bounds how long a sender waits for room: until ctx ends, which may be nil,
-// or for Config.CallTimeout.
-func (n *Node) patience(ctx context.Context) (context.Context, context.CancelFunc) {
+// waitContext returns the context of a sender's wait for mailbox space. If ctx is nil or has no
+// deadline, the wait ends after Config.CallTimeout.
+func (n *Node) waitContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	if ctx == nil {
 		ctx = n.base
 	}
@@ -513,8 +532,8 @@ func (n *Node) patience(ctx context.Context) (context.Context, context.CancelFun
 	return context.WithTimeout(ctx, n.cfg.CallTimeout)
 }
 
-// noRoomUntil refuses e to a sender that has waited long enough.
-func (b *mailbox) noRoomUntil(e *envelope) error {
+// refuseAfterWait refuses e after its sender's wait has timed out or was canceled.
+func (b *mailbox) refuseAfterWait(e *envelope) error {
 	err := b.refuse(e, ErrMailboxFull)
 	if b.kind.node.base.Err() != nil {
 		return ErrStopped
@@ -527,19 +546,17 @@ func (b *mailbox) noRoomUntil(e *envelope) error {
 // one 64-byte cache line.
 const inlineBytes = 24
 
-// envelope is one message in a mailbox. It is copied by value; the arguments
-// belong to whoever holds the envelope and are released by Method.invoke or
-// Method.drop, exactly once.
+// envelope is one message in a mailbox. It is copied by value. The holder of the envelope owns the
+// arguments, and must release them exactly once, by Method.invoke or Method.drop.
 type envelope struct {
 	m erased
 	// meta is nil for a plain local send: no reply, no chain, no trace.
 	meta *meta
-	// ptr is the argument struct, from the method's pool unless words[0] is
-	// slabArgs. It is nil when the arguments are inline, and part of them when
-	// they are inline and begin with a pointer.
+	// ptr points to the argument struct, which comes from the method's pool unless words[0] is
+	// slabArgs. For inline arguments, ptr is their leading pointer, or nil if they have none.
 	ptr unsafe.Pointer
-	// words holds pointer-free arguments of at most inlineBytes, or what follows
-	// the one pointer of others: one string or slice, for example, and a number.
+	// words holds inline arguments: up to inlineBytes without pointers, which follow the leading
+	// pointer if there is one. For example, a string or slice and a number fit.
 	words [inlineBytes / 8]uint64
 }
 
@@ -551,21 +568,20 @@ const slabArgs = 1
 // pooled reports whether the arguments go back to the method's pool.
 func (e *envelope) pooled() bool { return e.ptr != nil && e.words[0] != slabArgs }
 
-// argSlab is room for the arguments of the next messages by one method. They come
-// from another node in rows: for those a slab is cheaper than the pool, which the
-// worker that handles them fills on another processor.
+// argSlab is preallocated space for the arguments of consecutive messages from another node to one
+// method. A slab is cheaper than the method's pool here, because the worker returns arguments to
+// the pool on a different CPU than the one that decodes them.
 type argSlab struct {
-	next unsafe.Pointer // a zero *A
-	left int            // how many there are, with next
-	want int            // how many more messages there may be
+	next unsafe.Pointer // the next free *A, zeroed
+	left int            // free entries, including next
+	want int            // upper bound on the messages still to be decoded
 }
 
-// maxSlab is the most arguments in a slab: one message keeps all alive.
+// maxSlab limits the entries of a slab, because one queued message keeps the whole slab alive.
 const maxSlab = 32
 
-// meta is what a message carries beside its arguments. It is immutable once
-// the message was sent, except for call, whose protocol is in call.go: one-way
-// messages of the same sender share one.
+// meta is the metadata of a message. It is immutable once the message is sent, because the one-way
+// messages of a sender share one meta. The exception is call, whose protocol is in call.go.
 type meta struct {
 	// call is the local caller that waits for the reply, nil otherwise.
 	call *call
@@ -575,20 +591,19 @@ type meta struct {
 	chain *chainLink
 	// deadline is in node time (Node.now), 0 when there is none yet.
 	deadline int64
-	// from names the sender when it is an actor; fromEpoch is its fence, and
-	// fromSession, if the message came from another node, the session under
-	// which that node sent it.
+	// from names the sender if it is an actor, and fromEpoch is the epoch of its activation. For a
+	// message from another node, fromSession is the session under which the sender's node sent it.
 	from        Ref
 	fromEpoch   uint64
 	fromSession uint64
-	// toEpoch is the epoch that a sender on another node believes the target
-	// to have; hops counts the nodes on the way here.
+	// toEpoch is the target's epoch as the sending node knows it. hops counts the connections that
+	// the message has crossed; it is 0 for a local message.
 	toEpoch uint64
 	hops    uint64
-	// way is the number of its sender's way, path those of the nodes that have
-	// passed it on, eight bytes each; see order.go.
-	way  uint64
-	path string
+	// route is the route number at the sender's node. path has the route numbers of the nodes that
+	// forwarded the message, eight bytes each. See D9 in order.go.
+	route uint64
+	path  string
 	// trace is the W3C trace context, nil when there is none.
 	trace *TraceContext
 	// queued is the node time at which a traced message was sent or has arrived.
@@ -599,11 +614,11 @@ type meta struct {
 	client bool
 }
 
-// replier sends the outcome of a call back to another node. It takes over the
-// reply; err is nil on success.
+// replier sends the outcome of a call back to another node. It takes ownership of the reply; err is
+// nil on success.
 type replier interface {
 	reply(m erased, reply unsafe.Pointer, err error)
-	// moved tells the caller to look for the owner again.
+	// moved makes the caller look up the owner again and repeat the call.
 	moved(m erased)
 }
 
@@ -613,8 +628,8 @@ type sysMsg struct {
 	run  func(c *cell)
 }
 
-// pushSystem appends to the system lane and sees to it that it runs. It
-// reports false when the cell is gone; run is then not called.
+// pushSystem appends run to the system lane, and schedules the cell if it has no consumer. It
+// reports false if the cell is gone; run is then not called.
 func (b *mailbox) pushSystem(run func(c *cell)) bool {
 	m := &sysMsg{run: run}
 	for {
@@ -627,16 +642,16 @@ func (b *mailbox) pushSystem(run func(c *cell)) bool {
 			break
 		}
 	}
-	// The entry is visible before the check: a consumer that goes idle after
-	// it looks at the lane once more (see run).
+	// The entry is stored before this check, and a consumer checks the lane again after it has gone
+	// idle (see goIdle). So one of the two sees the other.
 	if b.tryAcquire() || b.cell().unhold() {
 		b.cell().schedule()
 	}
 	return true
 }
 
-// pushSystemOwned is pushSystem for the consumer itself, who will look at the
-// lane before it gives the cell up.
+// pushSystemOwned is pushSystem for the consumer. It schedules nothing, because the consumer checks
+// the lane before it gives up the cell.
 func (b *mailbox) pushSystemOwned(run func(c *cell)) {
 	m := &sysMsg{run: run}
 	for {
@@ -647,7 +662,7 @@ func (b *mailbox) pushSystemOwned(run func(c *cell)) {
 	}
 }
 
-// laneClosed ends the system lane of a cell that is gone.
+// laneClosed is the value of mailbox.sys once the cell is gone.
 var laneClosed sysMsg
 
 func (b *mailbox) tryAcquire() bool {
@@ -672,8 +687,8 @@ func (b *mailbox) tryClose() bool {
 		return false
 	case x.ring != nil:
 		return asRing(x.ring).TryClose()
-	case x.line.Load() != nil:
-		return x.line.Load().tryClose(b)
+	case x.waitQueue.Load() != nil:
+		return x.waitQueue.Load().tryClose(b)
 	}
 	return asQueue(&b.queue).TryClose()
 }
@@ -689,7 +704,7 @@ func (b *mailbox) pop(e *envelope) mpsc.PopResult {
 	return x.pop(b, e)
 }
 
-// discard refuses one message that is not going to be handled.
+// discard refuses, counts and dead-letters a message that will not be handled.
 func (b *mailbox) discard(e *envelope, reason Counter, err error) {
 	b.kind.discard(b.ref(), e, reason, err)
 }
@@ -709,7 +724,7 @@ func (k *kind) discard(to Ref, e *envelope, reason Counter, err error) {
 	k.node.deadLetter(letter)
 }
 
-// refused tells who waits for a message that is not going to be handled, and releases it.
+// refused reports err to the caller that waits for e, if there is one, and releases e.
 func (e *envelope) refused(err error) {
 	if e.meta != nil {
 		answer(e.m, e.meta, nil, &refusal{err})
@@ -718,8 +733,8 @@ func (e *envelope) refused(err error) {
 	*e = envelope{}
 }
 
-// refuseAll answers everything in the mailbox with err. Pending messages are
-// waited for: their producers are about to write them.
+// refuseAll refuses every message in the mailbox with err. It waits for pending slots, whose
+// producers are about to write them.
 func (b *mailbox) refuseAll(reason Counter, err error) {
 	var e envelope
 	for {
@@ -734,7 +749,7 @@ func (b *mailbox) refuseAll(reason Counter, err error) {
 	}
 }
 
-// depth is the number of messages that wait, for metrics.
+// depth returns the number of queued messages, including those that wait for space.
 func (b *mailbox) depth() int {
 	x := b.ext.Load()
 	switch {
@@ -743,17 +758,17 @@ func (b *mailbox) depth() int {
 	case x.ring != nil:
 		return asRing(x.ring).Len() + x.backlog.Load().len()
 	}
-	return asQueue(&b.queue).Len() + int(x.inLine.Load()) + x.backlog.Load().len()
+	return asQueue(&b.queue).Len() + int(x.waiters.Load()) + x.backlog.Load().len()
 }
 
-// pop is mailbox.pop for one with an ext.
+// pop is mailbox.pop for a mailbox that has a cellExt.
 func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 	if x.ring != nil {
 		return asRing(x.ring).Pop(e)
 	}
 	r := asQueue(&b.queue).Pop(e)
-	if r == mpsc.Empty && x.crowded() {
-		x.giveRoom(b)
+	if r == mpsc.Empty && x.hasWaiters() {
+		x.admitWaiters(b)
 		r = asQueue(&b.queue).Pop(e)
 	}
 	if r == mpsc.Popped {
@@ -762,11 +777,11 @@ func (x *cellExt) pop(b *mailbox, e *envelope) mpsc.PopResult {
 	return r
 }
 
-// took counts a message that was popped.
+// took updates the byte count and checks for waiters after a pop.
 func (x *cellExt) took(b *mailbox, e *envelope) {
 	if x.bytes.Load() != 0 {
-		// Given back in groups of what is known to have come, a few
-		// messages, unless a sender could notice.
+		// Freed bytes are subtracted in batches, to save atomic operations. A batch ends when no
+		// further message is ready, or before it is large enough for a sender to notice.
 		x.freed += e.payloadBytes()
 		if x.freed > 0 && (!asQueue(&b.queue).Ready() || x.freed > b.kind.limitBytes/64) {
 			x.bytes.Add(-x.freed)
@@ -775,14 +790,14 @@ func (x *cellExt) took(b *mailbox, e *envelope) {
 	}
 	if x.skip > 0 {
 		x.skip--
-	} else if x.crowded() {
-		x.madeRoom(b)
+	} else if x.hasWaiters() {
+		x.maybeAdmitWaiters(b)
 	} else {
 		x.skip = x.stride / 4
 	}
 }
 
-// deliverMany is deliver for one-way messages.
+// deliverMany is deliver for several one-way messages.
 func (b *mailbox) deliverMany(es []envelope) {
 	n := 0
 	if b.kind.direct {
@@ -796,11 +811,11 @@ func (b *mailbox) deliverMany(es []envelope) {
 	}
 }
 
-// pushMany puts messages into the mailbox of a direct kind, and returns how many
-// it took. The rest is to be pushed one by one, which tells why.
+// pushMany pushes messages into the mailbox of a direct kind, and returns how many it accepted. The
+// caller pushes the rest one by one, which yields the reason for each refusal.
 func (b *mailbox) pushMany(es []envelope) int {
 	size, limit, x := int64(0), b.kind.limitBytes, b.extra()
-	if x.crowded() {
+	if x.hasWaiters() {
 		return 0 // K1
 	}
 	if limit >= 0 {
@@ -818,7 +833,7 @@ func (b *mailbox) pushMany(es []envelope) int {
 		b.cell().schedule()
 	}
 	if r == mpsc.PushedAhead {
-		runtime.Gosched() // let the actor run before its mailbox leaves the cache
+		runtime.Gosched() // let the actor run while its messages are still in the CPU cache
 	}
 	return n
 }
@@ -830,30 +845,30 @@ func payloadSum(es []envelope) (n int64) {
 	return n
 }
 
-// mailboxExt is what a mailbox has that is bounded by bytes, drops the oldest, or has
-// messages waiting for room.
+// mailboxExt holds the mailbox fields for byte limits, DropOldest and waiting messages.
 type mailboxExt struct {
 	// ring replaces the queue in kinds that drop the oldest. Constant.
 	ring *ringState
-	// bytes is what the queued messages are charged for MailboxBytes, and freed what
-	// of it the consumer has taken and not given back yet.
+	// bytes is the amount charged against MailboxBytes. freed is the part of it that the consumer
+	// has popped but not yet subtracted.
 	bytes atomic.Int64
 	freed int64
-	// inLine is how many messages wait for room; written under the line's lock. It stands
-	// here because the consumer looks at it for each message.
-	inLine atomic.Int32
-	// skip is how many messages the consumer may take out before it looks again, and
-	// stride how many it may in general: none if its turns are long.
+	// waiters is the length of the wait queue, written under its lock. It is stored here because
+	// the consumer reads it on the hot path.
+	waiters atomic.Int32
+	// skip is how many more messages the consumer pops before it checks for waiters. stride is the
+	// value that skip is reset to; it is 0 if turns are slow.
 	skip, stride int32
-	// line is where messages wait for room, and lead how far this node is ahead of an
-	// actor on another one; nil until they are needed. See remote.go.
-	line atomic.Pointer[line]
-	lead atomic.Pointer[lead]
+	// waitQueue and window are nil until they are needed. window limits what this node sends to an
+	// actor on another node; see remote.go.
+	waitQueue atomic.Pointer[waitQueue]
+	window    atomic.Pointer[sendWindow]
 	// backlog is nil unless the kind has StepsLast.
 	backlog atomic.Pointer[txBacklog]
-	// gathered says that again has what was in the mailbox. So there is room in that, but
-	// none for those who ask: they would fill it once more.
+	// gathered reports that gather has moved the mailbox's messages into again. The mailbox then
+	// has space, but capacity requests of other nodes must wait: those nodes would fill it a second
+	// time.
 	gathered atomic.Bool
-	again    []envelope // to be handled first when the cell stops waiting
-	rest     []envelope // what a resume that is under way has yet to handle
+	again    []envelope // messages to handle first when the cell stops waiting
+	rest     []envelope // messages that a running resume has not handled yet
 }

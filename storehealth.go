@@ -128,13 +128,13 @@ func (n *Node) servingStatus() serving.Status {
 		return status
 	}
 	status.Failing = true
-	patience := serving.DatabasePatience
+	tolerance := serving.DatabasePatience
 	if n.cluster != nil && n.cluster.cfg.UnsavedLimit > 0 {
-		patience = min(patience, n.cluster.cfg.UnsavedLimit)
+		tolerance = min(tolerance, n.cluster.cfg.UnsavedLimit)
 	}
 	hasCause := status.Unable != "" && status.Need == serving.Database
 	switch {
-	case time.Since(since) < patience:
+	case time.Since(since) < tolerance:
 	case !hasCause:
 		status.Unable, status.Need = serving.Database.Describe("saves are failing"), serving.Database
 		status.Since, status.LastFailed = since, time.Now()
@@ -148,7 +148,7 @@ func (n *Node) servingStatus() serving.Status {
 type saverWatch struct {
 	cl *cluster
 	h  *handOff
-	// savesFail reports that pending saves were failing at the last look.
+	// savesFail reports that pending saves were failing at the last check.
 	savesFail bool
 	// unhosts has the kinds that the node has stopped hosting. The value reports that the cluster knows it.
 	unhosts map[*kind]bool
@@ -181,11 +181,11 @@ func (cl *cluster) runSavers() {
 			s.thaw() // the actors try to save
 			return
 		}
-		s.look()
+		s.check()
 	}
 }
 
-func (s *saverWatch) look() {
+func (s *saverWatch) check() {
 	s.watchSaves()
 	status := s.cl.node.servingStatus()
 	if status.Unable == "" {
@@ -204,7 +204,8 @@ func (s *saverWatch) look() {
 	}
 	able := s.ask(ctx)
 	lacksDatabase := status.Need == serving.Database
-	s.setFrozen(s.savesFail || lacksDatabase && len(able) > 0)
+	othersHaveDatabase := lacksDatabase && len(able) > 0
+	s.setFrozen(s.savesFail || othersHaveDatabase)
 	if s.hasOrphanedKind() {
 		s.question, s.answered = "", time.Time{} // the answers are outdated
 		s.host()
@@ -276,22 +277,23 @@ func (s *saverWatch) thaw() {
 	s.cl.frozen.Store(false)
 	for _, k := range s.cl.node.sortedKinds() {
 		if k.clustered && k.unsaved.Swap(false) {
-			s.eachOwned(k, (*cell).passedGate)
+			s.eachOwned(k, (*cell).endLeaseWait)
 		}
 	}
 }
 
-// freeze keeps an actor that has something to save from handling messages, in
-// the way of a lease in doubt. It may be called again, and late, by an actor that was
-// busy: thaw sees what is noted here, or is seen here.
+// freeze stops an actor with attachments from handling messages, using the state of a lease in
+// doubt. It may run repeatedly, and on a busy actor even after thaw. It sets kind.unsaved before it
+// reads cluster.frozen, and thaw clears frozen before it reads unsaved, so no actor stays frozen.
 func (c *cell) freeze() {
 	x := c.extra()
-	if c.state == stateActive && c.owned() && x.moving == nil && len(x.attachments) > 0 {
+	staysActive := c.state == stateActive && c.owned() && x.moving == nil
+	if staysActive && len(x.attachments) > 0 {
 		c.kind.unsaved.Store(true)
 		if !c.kind.node.cluster.frozen.Load() {
 			return
 		}
-		c.state = waitsGate
+		c.state = waitsLease
 	}
 }
 
@@ -354,7 +356,7 @@ func (s *saverWatch) unhost(ctx context.Context, k *kind) bool {
 		s.cl.log.Warn("troupe: node is unable to serve, other nodes get its new actors")
 	}
 	k.hosted.Store(false)
-	s.unhosts[k] = s.cl.tell(ctx, nil) == nil && s.write(ctx, s.key(), s.question)
+	s.unhosts[k] = s.cl.updateInfo(ctx, nil) == nil && s.write(ctx, s.key(), s.question)
 	return s.unhosts[k]
 }
 
@@ -405,15 +407,16 @@ func (s *saverWatch) moveAway(k *kind, hosts []Host, move func(c *cell, h *handO
 	})
 }
 
-// giveUpUnsaved drops the instance and moves the claim. An actor that is not frozen
-// leaves in good order.
+// giveUpUnsaved drops a frozen instance and moves its claim. An actor that is not frozen is handed
+// over normally.
 func (c *cell) giveUpUnsaved(h *handOff, target uint64) {
-	if c.state != waitsGate || c.actor == nil || !c.owned() || c.leaseOver() {
+	frozen := c.state == waitsLease && c.actor != nil
+	if !frozen || !c.owned() || c.leaseOver() {
 		c.beginHandOff(h, target)
 		return
 	}
 	c.endActivation()
-	c.tellWatchers(ErrFenced)
+	c.notifyWatchers(ErrFenced)
 	h.arrive(c, target)
 }
 
@@ -428,7 +431,7 @@ func (s *saverWatch) host() {
 		k.hosted.Store(true)
 		s.unhosts[k] = false
 	}
-	if len(s.unhosts) > 0 && s.cl.tell(ctx, nil) != nil {
+	if len(s.unhosts) > 0 && s.cl.updateInfo(ctx, nil) != nil {
 		return
 	}
 	s.unhosts = nil
@@ -442,7 +445,9 @@ func (s *saverWatch) answer() {
 	for _, kv := range s.cl.meta.List(prefix) {
 		node := kv.Key[len(prefix):]
 		key := "saves/" + s.cl.node.name + "/" + node
-		if old, ok := s.cl.meta.Get(key); node == s.cl.node.name || ok && string(old.Value) == string(kv.Value) {
+		old, exists := s.cl.meta.Get(key)
+		answered := exists && string(old.Value) == string(kv.Value)
+		if node == s.cl.node.name || answered {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)

@@ -69,7 +69,7 @@ func (c *cell) handOverTopics(target uint64, transfer func()) bool {
 	cl.spawn(func() {
 		t.awaitSubscribers(ref, list)
 		err := cl.sendHandOver(c.kind.newCell(ref.ID, ref.Name), target, list, resume)
-		if n := t.node; err != nil && n.given.mayLog("topic hand-over", time.Duration(n.now())) {
+		if n := t.node; err != nil && n.callbacks.mayLog("topic hand-over", time.Duration(n.now())) {
 			n.log.Warn("troupe: failed to hand over subscriptions, topic messages may be lost", "actor", ref, "err", err)
 		}
 		transfer()
@@ -275,7 +275,12 @@ func (t *actorTopics) reviewAudience(owner Ref, a *audience) {
 	}
 	for _, s := range list {
 		k := n.kindOf(s.Actor.Kind)
-		if s.Epoch <= cl.meta.Applied() && (k.clustered && cl.newestEpoch(k, s.Actor) == 0 || !k.clustered && !cl.alive(s.Epoch)) {
+		if s.Epoch > cl.meta.Applied() {
+			continue // this node's copy of the log is behind
+		}
+		claimEnded := k.clustered && cl.newestEpoch(k, s.Actor) == 0
+		leaseEnded := !k.clustered && !cl.alive(s.Epoch)
+		if claimEnded || leaseEnded {
 			t.remove(owner, s)
 		}
 	}

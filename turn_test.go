@@ -239,7 +239,7 @@ func TestWokenActorDoesNotWait(t *testing.T) {
 				<-ran
 				return err
 			}
-		}, 2 * lookPeriod},
+		}, 2 * slotCheckPeriod},
 		"by a call": {func(_ *Node, ran chan struct{}) runFunc {
 			return func(ctx context.Context, p *probe) error {
 				if err := SendFrom(p, b, "Run", signals(ran)); err != nil {
@@ -328,7 +328,7 @@ func TestTurnContextEnds(t *testing.T) {
 }
 
 // TestWokenActorsHammer has balls thrown from actor to actor, now and then by a
-// handler that is slow, so that workers and look take cells from each other.
+// handler that is slow, so that workers and checkSlots take cells from each other.
 func TestWokenActorsHammer(t *testing.T) {
 	const actors, balls, throws = 20, 8, 1500
 	n := startNode(t, Config{}, Virtual[probe]("probe"))
@@ -343,7 +343,7 @@ func TestWokenActorsHammer(t *testing.T) {
 			}
 			err := SendFrom(p, ID("probe", rand.Int64N(actors)), "Run", throw(left-1))
 			if left%500 == 0 {
-				time.Sleep(2 * lookPeriod)
+				time.Sleep(2 * slotCheckPeriod)
 			}
 			return err
 		}
