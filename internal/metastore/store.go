@@ -12,8 +12,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
-	"go.etcd.io/bbolt"
 	bbolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/troupe-go/troupe/internal/storefile"
@@ -99,7 +97,7 @@ func openStores(dir string, mem *Memory, logger hclog.Logger) (stores, error) {
 }
 
 // openLog opens the file of the log, or makes one.
-func openLog(path string) (bolt *raftboltdb.BoltStore, err error) {
+func openLog(path string) (bolt *boltLog, err error) {
 	if err := checkLog(path); err != nil {
 		return nil, err
 	}
@@ -111,14 +109,7 @@ func openLog(path string) (bolt *raftboltdb.BoltStore, err error) {
 			bolt, err = nil, damaged(path, fmt.Errorf("%v", v))
 		}
 	}()
-	return raftboltdb.New(raftboltdb.Options{
-		Path: path,
-		BoltOptions: &bbolt.Options{
-			Timeout:        lockWait,
-			NoFreelistSync: true,
-			FreelistType:   bbolt.FreelistMapType,
-		},
-	})
+	return openBoltLog(path)
 }
 
 type memStore struct {
