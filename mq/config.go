@@ -25,7 +25,7 @@ type Config struct {
 	// Name is the prefix of all subjects and stream names: at most 40 characters from a-z, A-Z, 0-9, '-'
 	// and '_'. Defaults to "game".
 	Name string
-	// Servers are addresses of your own NATS servers, 2.11 or newer with JetStream, such as
+	// Servers are addresses of your own NATS servers, 2.11.7 or newer with JetStream, such as
 	// "nats://10.0.0.5:4222". Defaults to none: embedded servers.
 	Servers []string
 	// DataDir is where this node's server keeps its files. Required without Servers.

@@ -57,6 +57,7 @@ type Queue struct {
 	agreed    atomic.Bool
 	comparing attempts // to find that out
 
+	versions  versions // of Config.Servers
 	problems  problems
 	refused   refusals
 	dialError atomic.Pointer[error] // of the last attempt to connect that failed
@@ -111,6 +112,9 @@ func Join(node *troupe.Node, cfg Config) (*Queue, error) {
 		p.Dir = cmp.Or(p.Dir, cfg.DataDir)
 	}
 	q.done.Go(q.host)
+	if len(cfg.Servers) > 0 {
+		q.done.Go(q.watchVersions)
+	}
 	return q, nil
 }
 
@@ -213,7 +217,7 @@ func (q *Queue) tryOpen(ctx context.Context, p partition) (*stream, error) {
 		return nil, fmt.Errorf("%w: %s copies its messages to the other servers", ErrNotReady, at.layout.From)
 	}
 	if len(q.cfg.Servers) > 0 {
-		if err := checkVersion(at.nc.ConnectedServerVersion()); err != nil {
+		if err := q.versions.require(ctx, at.nc); err != nil {
 			return nil, err
 		}
 	}
@@ -269,17 +273,6 @@ func (q *Queue) lost(s *stream) {
 	if q.streams[s.part] == s {
 		q.streams[s.part] = nil
 	}
-}
-
-var errVersion = errors.New("NATS 2.11 or newer is required")
-
-// checkVersion refuses servers that are too old.
-func checkVersion(version string) error {
-	var major, minor int
-	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err == nil && (major < 2 || major == 2 && minor < 11) {
-		return fmt.Errorf("%w: Config.Servers: %w, the server has %s", ErrConfig, errVersion, version)
-	}
-	return nil
 }
 
 // sleep reports false when ctx or other, which may be nil, has ended first.

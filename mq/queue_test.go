@@ -551,7 +551,4 @@ func TestConfig(t *testing.T) {
 		require.ErrorIs(t, err, ErrConfig)
 		require.ErrorContains(t, err, c.want)
 	}
-	require.ErrorIs(t, checkVersion("2.10.26"), ErrConfig)
-	require.NoError(t, checkVersion("2.11.0"))
-	require.NoError(t, checkVersion("3.0.0"))
 }

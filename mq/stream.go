@@ -106,6 +106,11 @@ func (q *Queue) openStream(ctx context.Context, js jetstream.JetStream, p partit
 		return nil, err
 	}
 	info := s.letters.CachedInfo()
+	if len(cfg.Servers) > 0 {
+		if err := checkLeader(info); err != nil {
+			return nil, err
+		}
+	}
 	if is := info.Config.Subjects; !slices.Equal(is, s.subjects(false)) && !slices.Equal(is, s.subjects(true)) {
 		return nil, fmt.Errorf("%w: Config.Name: there is another stream of the name %s", ErrConfig, s.name)
 	}
