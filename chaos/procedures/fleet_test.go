@@ -59,8 +59,7 @@ type fleet struct {
 	names []string // the first three are the initial voters
 	db    string   // empty: standalone nodes with the embedded store
 	env   []string
-	// replicas is that of the StatefulSet.
-	replicas int
+	pods  []string // of the StatefulSet
 }
 
 func skipIfShort(t *testing.T) {

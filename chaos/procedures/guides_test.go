@@ -159,13 +159,16 @@ func TestBackingUpTheEmbeddedStore(t *testing.T) {
 	require.LessOrEqual(t, gold, after+2, "one call may have been under way")
 }
 
+// TestKubernetes checks the effects on the game. TestControlPlane in docs checks those on Kubernetes.
 func TestKubernetes(t *testing.T) {
 	t.Parallel()
 	const voting = "game-0 voting, game-1 voting, game-2 voting"
 	f := newFleet(t, "game-0", "game-1", "game-2", "game-3", "game-4")
 	f.follow("kubernetes.md", "Certificates")
 	f.run("kubectl scale statefulset game --replicas=5")
+	require.NoError(t, f.ready(f.names...))
 	players := f.connect(6)
+	f.run("touch game.yaml")
 	f.follow("kubernetes.md", "Rolling upgrades")
 	require.NoError(t, players.settle())
 
@@ -179,6 +182,19 @@ func TestKubernetes(t *testing.T) {
 
 	f.loseDisk("game-1", "game-2")
 	require.Contains(t, f.follow("kubernetes.md", "The quorum is lost"), "The generation is 2.")
+	require.NoError(t, f.ready(f.names...))
+	f.awaitVoters(voting)
+	t.Log("calls that failed without a quorum:", players.settle() != nil)
+	f.awaitQueue()
+
+	// Another voter survives, and the operator repeats a script that has stopped after the command.
+	f.run("kubectl exec game-2 -- mygame check-restart") // its queue server has caught up
+	f.loseDisk("game-0", "game-1")
+	script := strings.Replace(blocks(t, "kubernetes.md", "The quorum is lost")[0], "survivor=0", "survivor=2", 1)
+	interrupted, _, _ := strings.Cut(script, "kubectl logs")
+	f.run(interrupted)
+	f.run(script)
+	require.NoError(t, f.ready(f.names...))
 	f.awaitVoters(voting)
 	t.Log("calls that failed without a quorum:", players.settle() != nil)
 	f.awaitQueue()

@@ -7,6 +7,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -156,7 +157,20 @@ func (f *fleet) serveManager() (url string) {
 	return s.URL
 }
 
-var addedArgument = regexp.MustCompile(`/args/-", "value": "(.*?)"`)
+var (
+	addedArgument = regexp.MustCompile(`/args/-", "value": "(.*?)"`)
+	claimedVolume = regexp.MustCompile(`"claimName": "data-(.*?)"`)
+)
+
+// scale launches the pods of the StatefulSet, and stops the others.
+func (f *fleet) scale(first, replicas int) (err error) {
+	f.pods = f.names[first : first+replicas]
+	f.signal(syscall.SIGTERM, slices.Concat(f.names[:first], f.names[first+replicas:])...)
+	for _, name := range f.pods {
+		err = errors.Join(err, f.launch(name))
+	}
+	return err
+}
 
 func (f *fleet) manage(call managerCall) (out []byte, err error) {
 	line, last := strings.Join(call.Args, " "), call.Args[len(call.Args)-1]
@@ -179,25 +193,34 @@ func (f *fleet) manage(call managerCall) (out []byte, err error) {
 		err = os.RemoveAll(f.data(strings.TrimPrefix(call.Args[3], "data-")))
 	case is("kubectl delete pod "):
 		f.signal(syscall.SIGTERM, last)
-		if slices.Index(f.names, last) < f.replicas {
+		if slices.Contains(f.pods, last) {
 			err = f.launch(last)
 		}
 	case is("kubectl scale statefulset game "):
-		if f.replicas, err = strconv.Atoi(strings.TrimPrefix(last, "--replicas=")); err == nil {
-			f.signal(syscall.SIGTERM, f.names[f.replicas:]...)
-			err = f.start(f.names[:f.replicas]...)
+		replicas, err := strconv.Atoi(strings.TrimPrefix(last, "--replicas="))
+		return nil, errors.Join(err, f.scale(0, replicas))
+	case is("kubectl patch statefulset game "):
+		var patch struct {
+			Spec struct {
+				Replicas int
+				Ordinals struct{ Start int }
+			}
 		}
+		err = json.Unmarshal([]byte(last), &patch)
+		return nil, errors.Join(err, f.scale(patch.Spec.Ordinals.Start, patch.Spec.Replicas))
+	case is("kubectl get statefulset game -o jsonpath={.spec.replicas}"):
+		return fmt.Append(nil, len(f.pods)), nil
 	case is("kubectl wait --for=condition=Ready "):
 		err = f.ready(call.Args[5:]...)
 	case is("kubectl patch --local "):
 		return []byte(last), nil
-	case is("kubectl create -f -"): // a copy of the first pod, with the arguments that the patch adds
-		args := f.flags(f.names[0])
+	case is("kubectl create -f -"): // a pod with the volume and the arguments that the patch adds
+		args := f.flags(claimedVolume.FindStringSubmatch(call.Input)[1])
 		for _, m := range addedArgument.FindAllStringSubmatch(call.Input, -1) {
 			args = append(args, m[1])
 		}
 		return f.command(args...).CombinedOutput()
-	case is("kubectl create secret ", "kubectl apply ", "kubectl wait ", "kubectl get pod ", "kubectl logs "):
+	case is("kubectl create secret ", "kubectl apply ", "kubectl wait ", "kubectl delete node ", "kubectl get statefulset ", "kubectl logs "):
 	default:
 		err = fmt.Errorf("the test does not know %q", line)
 	}
