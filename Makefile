@@ -58,7 +58,7 @@ test: ## short tests of the library's modules
 	result=PASSED; $(SHORT) $(TESTFLAGS) $$tested || result=FAILED; \
 	$(call skipped,TROUPE_TEST_POSTGRES,the PostgreSQL store tests in orm/postgres); \
 	$(call skipped,TROUPE_TEST_MYSQL,the MySQL store tests in orm/mysql); \
-	echo "NOT RUN: the MongoDB store tests; make test-all runs them, on TROUPE_TEST_MONGO or an embedded FerretDB"; \
+	echo "NOT RUN: the MongoDB store tests; make databases runs them"; \
 	echo "make test: $$result in $$SECONDS s"; [ $$result = PASSED ]
 
 .PHONY: compat
@@ -93,7 +93,7 @@ bin/troupe:
 
 # staticcheck and unparam analyze all dependencies of a module. They are left out where those
 # are a whole database or framework, and our own code is a few files.
-LIGHT := ./bench/peers/% ./orm/mongo/ferrettest
+LIGHT := ./bench/peers/%
 # The OpenTelemetry Collector takes two minutes to compile, so only the full suite lints its test.
 SLOW  := ./observe/otel/collectortest
 # With -trimpath, all checkouts share the cached output of cgo, whose line directives name the
@@ -143,7 +143,7 @@ test-all: ## all tests of all modules, including the long ones
 	@$(call each,$(SEPARATE),$(TEST) $(TESTFLAGS) ./...)
 
 .PHONY: databases
-databases: ## the SQL stores on MySQL 8.4, MySQL 9 and the newest PostgreSQL from conda-forge (SERVERS selects)
+databases: ## tests on real MySQL, PostgreSQL, MongoDB, old NATS and Kubernetes (SERVERS selects)
 	@TESTFLAGS="$(TESTFLAGS)" .ci/databases $(SERVERS)
 
 # The modules left out have no goroutines of their own, or dependencies that take minutes to

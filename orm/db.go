@@ -33,7 +33,8 @@ type DB struct {
 	cfg     Config
 	log     *slog.Logger
 	repeats loglimit.Limiter // for the log lines of an outage
-	atomic  bool
+	// separateSaves: the store lacks AtomicGroups, and no error has reported that yet.
+	separateSaves atomic.Bool
 	// volatile: the store may forget loads (Capabilities.VolatileLoads).
 	volatile bool
 	begun    time.Time
@@ -83,7 +84,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 		return nil, err
 	}
 	db := &DB{
-		store: store, cfg: cfg, log: cfg.Logger, atomic: can.AtomicGroups, volatile: can.VolatileLoads,
+		store: store, cfg: cfg, log: cfg.Logger, volatile: can.VolatileLoads,
 		begun: time.Now(),
 		types: make(map[reflect.Type]*Type),
 		quit:  make(chan struct{}),
@@ -105,6 +106,7 @@ func Open(ctx context.Context, store Store, cfg Config) (*DB, error) {
 	if db.era, err = db.storedEra(ctx); err != nil {
 		return nil, err
 	}
+	db.checkProtections()
 	db.swapper, _ = Swapper(store)
 	db.txQueue.maxWriters, db.backgroundQueue.maxWriters = cfg.Writers, 1
 	db.queue.init(cfg)

@@ -127,6 +127,7 @@ func (d *Doc[T]) LoadKey(ctx context.Context, owner Owner, key string) error {
 	}
 	u.openHistory(b)
 	u.docs = append(u.docs, b)
+	db.checkSavedTogether(u)
 	d.unit, d.doc = u, b
 	if b.install != nil {
 		b.install.unit.Store(u)

@@ -25,7 +25,8 @@ import (
 // groups that repeatedly fail with an error of the last kind, but that takes longer, and the other
 // groups wait meanwhile. The case Refused of ormtest.Run tests writes that databases reject.
 type Store interface {
-	// Capabilities returns the features and limits of the store. It does not block.
+	// Capabilities returns the features and limits of the store. It does not block. AtomicGroups may
+	// become true with the first Migrate, if it depends on the server.
 	Capabilities() Capabilities
 
 	// Migrate creates missing tables, columns and indexes, and fills new columns with
@@ -72,6 +73,9 @@ type Capabilities struct {
 	// Inserts is true if Save supports the modes Insert and Remove. History needs them, together
 	// with AtomicGroups.
 	Inserts bool
+	// Exclusive is true if only one process can open the database at a time. Such a store needs no
+	// heartbeats, and so no TokenStore.
+	Exclusive bool
 }
 
 // Table describes where the documents of one type are kept.

@@ -77,6 +77,17 @@ func describe(url string) string {
 	return scheme + "://" + rest[strings.LastIndex(rest, "@")+1:]
 }
 
+// describeStore is describe with the database that the store uses, which can differ from the URL's.
+func describeStore(url string, store orm.Store) string {
+	named, ok := store.(interface{ Database() string })
+	if !ok {
+		return describe(url)
+	}
+	scheme, rest, _ := strings.Cut(describe(url), "://")
+	hosts, _, _ := strings.Cut(rest, "/")
+	return scheme + "://" + hosts + "/" + named.Database()
+}
+
 // openStore returns the store of Config.Database, and its name for messages.
 func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, err error) {
 	c := &s.cfg
@@ -91,7 +102,7 @@ func (s *Server) openStore(ctx context.Context) (store orm.Store, name string, e
 			if store, err = p.store.open(ctx, c.Database); err != nil {
 				return nil, "", databaseError(describe(c.Database), err)
 			}
-			return store, describe(c.Database), nil
+			return store, describeStore(c.Database, store), nil
 		}
 	}
 	const addPart = "for another database, add its part to Config.Parts, such as postgres.Part"

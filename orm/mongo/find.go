@@ -17,8 +17,8 @@ import (
 // Migrate implements orm.Store. It fills every field that has no index yet, and creates the index
 // last, so an interrupted migration is repeated.
 func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
-	if err := s.checkDatabase(ctx, tables); err != nil {
-		return fmt.Errorf("orm/mongo: %w", err)
+	if err := s.examine(ctx); err != nil {
+		return err
 	}
 	for _, t := range tables {
 		s.migrated.Store(t.Name, true)

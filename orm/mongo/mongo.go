@@ -9,20 +9,22 @@
 //	 c: a marker of the last save whose first response was lost,
 //	 ix_...: one field per indexed field}
 //
-// Each document is written atomically, but the documents of one owner are not written atomically
-// together. The store does not use transactions, because they require a replica set.
+// On a replica set, the documents of one owner are written in one transaction. A standalone server
+// has no transactions, so it can save them in part. See docs/mongodb.md.
 package mongo
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
 
@@ -31,7 +33,8 @@ import (
 
 // Options configure a Store. A zero field has the documented default.
 type Options struct {
-	// Database is the name of the database. Defaults to "troupe", regardless of the URI.
+	// Database is the name of the database. It overrides the database of the URI. Defaults to that
+	// database, or to "troupe" if the URI names none.
 	Database string
 	// Prefix is prepended to collection names. Defaults to "doc_".
 	Prefix string
@@ -44,9 +47,11 @@ type Store struct {
 	client *mongo.Client
 	db     *mongo.Database
 	opts   Options
-	// inURI is the database in the path of the URI, if Options.Database is not set. The store does
-	// not use it; see checkDatabase.
-	inURI string
+	// mayHaveMoved: see checkMoved. direct: the URI has directConnection.
+	mayHaveMoved, direct bool
+
+	server       atomic.Pointer[hello] // nil until examine has succeeded
+	lastRollBack atomic.Pointer[time.Time]
 
 	// migrated has "table" and "table.column" of all that Migrate has made:
 	// MongoDB itself knows no missing collection.
@@ -56,54 +61,24 @@ type Store struct {
 // Open returns a store on the server that uri names. It does not wait for the connection.
 // Regardless of uri, writes use journaled majority acknowledgment, and reads go to the primary.
 func Open(uri string, opts Options) (*Store, error) {
-	inURI := ""
-	if opts.Database == "" {
-		opts.Database, inURI = "troupe", databaseIn(uri)
-	}
 	if opts.Prefix == "" {
 		opts.Prefix = "doc_"
 	}
 	if opts.Writers == 0 {
 		opts.Writers = 4
 	}
-	client, err := mongo.Connect(clientOptions(uri))
+	connection := clientOptions(uri)
+	client, err := mongo.Connect(connection)
 	if err != nil {
 		return nil, fmt.Errorf("orm/mongo: %w", err)
 	}
-	return &Store{client: client, db: client.Database(opts.Database), opts: opts, inURI: inURI}, nil
-}
-
-// databaseIn returns the path of a URI, whose user and password cannot contain a slash.
-func databaseIn(uri string) string {
-	_, rest, _ := strings.Cut(uri, "://")
-	_, path, _ := strings.Cut(rest, "/")
-	path, _, _ = strings.Cut(path, "?")
-	return path
-}
-
-// checkDatabase refuses a start without documents if the database in the URI has some.
-func (s *Store) checkDatabase(ctx context.Context, tables []*orm.Table) error {
-	ofLibrary := len(tables) == 1 && strings.HasPrefix(tables[0].Name, "troupe_") // all games have it
-	if s.inURI == "" || s.inURI == s.opts.Database || ofLibrary {
-		return nil
+	s := &Store{client: client, opts: opts, direct: connection.Direct != nil && *connection.Direct}
+	name := opts.Database
+	if name == "" {
+		name, s.mayHaveMoved = databaseOf(uri)
 	}
-	filled := func(db *mongo.Database) (bool, error) {
-		for _, t := range tables {
-			if err := db.Collection(s.opts.Prefix+t.Name).FindOne(ctx, bson.D{}).Err(); !errors.Is(err, mongo.ErrNoDocuments) {
-				return err == nil, err
-			}
-		}
-		return false, nil
-	}
-	if own, err := filled(s.db); own || err != nil {
-		return err
-	}
-	// The path may be only for authentication, so an error there means nothing.
-	if other, _ := filled(s.client.Database(s.inURI)); other {
-		return fmt.Errorf("%w: the database %q of the URI has documents, but the store uses %q, which has none; set Options.Database",
-			orm.ErrConfig, s.inURI, s.opts.Database)
-	}
-	return nil
+	s.db = client.Database(name)
+	return s, nil
 }
 
 // clientOptions returns what uri says, with what the store relies on. A secondary may
@@ -111,18 +86,24 @@ func (s *Store) checkDatabase(ctx context.Context, tables []*orm.Table) error {
 func clientOptions(uri string) *options.ClientOptions {
 	journaled := true
 	durable := &writeconcern.WriteConcern{W: "majority", Journal: &journaled}
-	return options.Client().ApplyURI(uri).SetWriteConcern(durable).SetReadPreference(readpref.Primary())
+	return options.Client().ApplyURI(uri).SetDriverInfo(&options.DriverInfo{Name: driverName}).
+		SetWriteConcern(durable).SetReadConcern(readconcern.Local()).SetReadPreference(readpref.Primary())
 }
 
 var _ orm.Store = (*Store)(nil)
 
-// Capabilities implements orm.Store.
+// Capabilities implements orm.Store. AtomicGroups depends on the server, and is false before the first
+// Migrate or Find.
 func (s *Store) Capabilities() orm.Capabilities {
-	return orm.Capabilities{Writers: s.opts.Writers, MaxBatchBytes: 16 << 20, Inserts: true}
+	return orm.Capabilities{AtomicGroups: s.server.Load().hasTransactions(), Writers: s.opts.Writers, MaxBatchBytes: 16 << 20, Inserts: true}
 }
 
-// Close closes all connections.
-func (s *Store) Close() error { return s.client.Disconnect(context.Background()) }
+// Close closes all connections. It waits at most 2 s for an unreachable server.
+func (s *Store) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+	defer cancel()
+	return s.client.Disconnect(ctx)
+}
 
 func (s *Store) collection(t *orm.Table) (*mongo.Collection, error) {
 	if _, ok := s.migrated.Load(t.Name); !ok {
@@ -138,6 +119,9 @@ func (s *Store) collection(t *orm.Table) (*mongo.Collection, error) {
 
 // collectionToRead also returns an existing collection that this process has not migrated, for orm.Check.
 func (s *Store) collectionToRead(ctx context.Context, t *orm.Table) (*mongo.Collection, error) {
+	if err := s.beforeRead(ctx); err != nil {
+		return nil, err
+	}
 	c, unmigrated := s.collection(t)
 	if unmigrated == nil || len(t.Columns) > 0 {
 		return c, unmigrated
@@ -182,6 +166,12 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	if err != nil {
 		return orm.Row{}, err
 	}
+	finish := s.unblock(ctx)
+	row, err := loadFence(ctx, c, key, first)
+	return row, finish(err)
+}
+
+func loadFence(ctx context.Context, c *mongo.Collection, key string, first orm.Token) (orm.Row, error) {
 	for {
 		var was stored
 		err := c.FindOne(ctx, bson.D{{Key: "_id", Value: key}}).Decode(&was)

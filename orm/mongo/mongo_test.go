@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/readpref"
 
 	"github.com/troupe-go/troupe/orm"
 )
 
-// TestReadPrimary: tokens are read where they are written. The suite for stores runs in
-// ferrettest.
+// TestReadPrimary: tokens are read where they are written.
 func TestReadPrimary(t *testing.T) {
 	opts := clientOptions("mongodb://localhost/?readPreference=secondaryPreferred&w=1&maxStalenessSeconds=120")
 	if err := opts.Validate(); err != nil {
@@ -57,5 +57,22 @@ func TestClassify(t *testing.T) {
 	w.Data = w.Data[:16<<20-1000]
 	if err := checkSize(w); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestDatabaseName(t *testing.T) {
+	for uri, want := range map[string]string{
+		"mongodb://127.0.0.1:1":                               "troupe",
+		"mongodb://127.0.0.1:1/?appName=a/b":                  "troupe",
+		"mongodb://ann:a%2Fb@127.0.0.1:1/admin":               "troupe",
+		"mongodb://127.0.0.1:1,127.0.0.1:2/game?replicaSet=x": "game",
+		"mongodb://ann:a?b@127.0.0.1:1/my%2Dgame":             "my-game",
+	} {
+		for option, want := range map[string]string{"": want, "other": "other"} {
+			s, err := Open(uri, Options{Database: option})
+			require.NoError(t, err)
+			require.Equal(t, want, s.Database(), uri)
+			require.NoError(t, s.Close())
+		}
 	}
 }

@@ -19,3 +19,20 @@ func TestPartReportsBadURL(t *testing.T) {
 	require.ErrorContains(t, err, "orm/mongo")
 	require.NotContains(t, err.Error(), "secret")
 }
+
+func TestPartPrintsTheDatabaseInUse(t *testing.T) {
+	uri := startStandalone(t).url()
+	for _, test := range []struct{ path, option, want string }{
+		{"/staging", "", "/staging"}, {"/staging", "game", "/game"}, {"", "", "/troupe"},
+	} {
+		s, err := server.New(t.Context(), server.Config{
+			Database: uri + test.path, Parts: []server.Part{mongo.Part(mongo.Options{Database: test.option})},
+			Documents: []*orm.Type{orm.Document[struct{ N int }]("n")},
+			DataDir:   t.TempDir(), HTTP: "off", AdminHTTP: "off",
+		})
+		require.NoError(t, err)
+		require.NoError(t, s.Start(t.Context()))
+		require.NoError(t, s.Stop(t.Context()))
+		require.Contains(t, s.Addresses(), server.Address{Label: "Database", Value: uri + test.want})
+	}
+}

@@ -15,26 +15,41 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Save implements orm.Store: one unordered bulk write per collection for the updates, and then one for the
-// inserts and removals.
+// Save implements orm.Store. It uses a transaction if a group needs one and the server has them.
 func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
-	writes := make(map[*orm.Table][]*orm.Write)
 	for _, g := range groups {
 		for i := range g {
-			w := &g[i]
-			if err := s.check(w); err != nil {
+			if err := s.check(&g[i]); err != nil {
 				return nil, err
-			}
-			if w.Mode == orm.Update {
-				writes[w.Table] = append(writes[w.Table], w)
 			}
 		}
 	}
-	behind := make(map[*orm.Write]bool)
-	for table, part := range writes {
-		if err := s.saveTable(ctx, table, part, behind); err != nil {
-			return nil, err
+	save := s.apply
+	if s.server.Load().hasTransactions() && slices.ContainsFunc(groups, hasSeveralWrites) {
+		save = s.saveAtomically
+	}
+	finish := s.unblock(ctx)
+	outcomes, err := save(ctx, groups)
+	return outcomes, finish(err)
+}
+
+// apply writes the updates, and then the inserts and removals of the groups that are not fenced.
+func (s *Store) apply(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	updates := make(map[*orm.Table][]*orm.Write)
+	for _, g := range groups {
+		for i := range g {
+			if w := &g[i]; w.Mode == orm.Update {
+				updates[w.Table] = append(updates[w.Table], w)
+			}
 		}
+	}
+	updateAll := s.updateEach
+	if h := s.server.Load(); len(updates) > 1 && !h.hasTransactions() && h.hasBulkWrite() {
+		updateAll = s.updateAtOnce
+	}
+	behind := make(map[*orm.Write]bool)
+	if err := updateAll(ctx, updates, behind); err != nil {
+		return nil, err
 	}
 	out := make([]orm.Outcome, len(groups))
 	for i, g := range groups {
@@ -59,28 +74,60 @@ func (s *Store) check(w *orm.Write) error {
 	return checkSize(w)
 }
 
-// saveTable applies writes and adds those that did not take effect to behind.
-func (s *Store) saveTable(ctx context.Context, t *orm.Table, writes []*orm.Write, behind map[*orm.Write]bool) error {
-	c, err := s.collection(t)
-	if err != nil {
-		return err
+// updateEach applies updates with one command per collection, and adds those that did not take effect to behind.
+func (s *Store) updateEach(ctx context.Context, updates map[*orm.Table][]*orm.Write, behind map[*orm.Write]bool) error {
+	for t, writes := range updates {
+		models := make([]mongo.WriteModel, len(writes))
+		for i, w := range writes {
+			models[i] = mongo.NewUpdateOneModel().SetFilter(writable(w)).SetUpdate(update(w))
+		}
+		c := s.db.Collection(s.opts.Prefix + t.Name)
+		res, err := c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
+		if err != nil {
+			return classify(err)
+		}
+		if res.MatchedCount == int64(len(writes)) {
+			continue
+		}
+		if err := unapplied(ctx, c, writes, behind); err != nil {
+			return err
+		}
 	}
-	models := make([]mongo.WriteModel, len(writes))
-	for i, w := range writes {
-		models[i] = mongo.NewUpdateOneModel().SetFilter(bson.D{
-			{Key: "_id", Value: w.Key},
-			{Key: "g", Value: int64(w.Token.Generation)},
-			{Key: "e", Value: int64(w.Token.Epoch)},
-			{Key: "s", Value: bson.D{
-				{Key: "$gte", Value: int64(w.Token.FirstSeq())}, {Key: "$lt", Value: int64(w.Token.Seq)},
-			}},
-		}).SetUpdate(update(w))
+	return nil
+}
+
+// updateAtOnce is updateEach with a single command. That is not atomic, but the server finishes the
+// command if this node crashes.
+func (s *Store) updateAtOnce(ctx context.Context, updates map[*orm.Table][]*orm.Write, behind map[*orm.Write]bool) error {
+	var models []mongo.ClientBulkWrite
+	for t, writes := range updates {
+		for _, w := range writes {
+			model := mongo.NewClientUpdateOneModel().SetFilter(writable(w)).SetUpdate(update(w))
+			models = append(models, mongo.ClientBulkWrite{Database: s.db.Name(), Collection: s.opts.Prefix + t.Name, Model: model})
+		}
 	}
-	res, err := c.BulkWrite(ctx, models, options.BulkWrite().SetOrdered(false))
-	if err != nil || res.MatchedCount == int64(len(writes)) {
+	res, err := s.client.BulkWrite(ctx, models, options.ClientBulkWrite().SetOrdered(false))
+	if err != nil || res.MatchedCount == int64(len(models)) {
 		return classify(err)
 	}
-	return unapplied(ctx, c, writes, behind)
+	for t, writes := range updates {
+		if err := unapplied(ctx, s.db.Collection(s.opts.Prefix+t.Name), writes, behind); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writable selects the row of w while Token.CanWrite allows the write.
+func writable(w *orm.Write) bson.D {
+	return bson.D{
+		{Key: "_id", Value: w.Key},
+		{Key: "g", Value: int64(w.Token.Generation)},
+		{Key: "e", Value: int64(w.Token.Epoch)},
+		{Key: "s", Value: bson.D{
+			{Key: "$gte", Value: int64(w.Token.FirstSeq())}, {Key: "$lt", Value: int64(w.Token.Seq)},
+		}},
+	}
 }
 
 // maxDocumentBytes is MongoDB's own limit.
@@ -102,11 +149,13 @@ func checkSize(w *orm.Write) error {
 	return nil
 }
 
+const codeUnauthorized = 13
+
 // refusals are the server's error codes that come again each time for the same write.
 var refusals = []int{
+	codeUnauthorized,
 	2,     // BadValue
 	9,     // FailedToParse
-	13,    // Unauthorized
 	14,    // TypeMismatch
 	28,    // PathNotViable
 	66,    // ImmutableField
@@ -120,11 +169,15 @@ var refusals = []int{
 
 // classify wraps an error that comes again each time in orm.ErrRefused.
 func classify(err error) error {
-	var server mongo.ServerError
-	if errors.As(err, &server) && slices.ContainsFunc(refusals, server.HasErrorCode) {
+	if hasCode(err, refusals...) {
 		return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 	}
 	return err
+}
+
+// hasCode reports whether err has one of these error codes of the server.
+func hasCode(err error, codes ...int) bool {
+	return slices.ContainsFunc(mongo.ErrorCodes(err), func(code int) bool { return slices.Contains(codes, code) })
 }
 
 func update(w *orm.Write) bson.D {

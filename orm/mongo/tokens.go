@@ -15,6 +15,9 @@ var _ orm.TokenStore = (*Store)(nil)
 
 // Tokens implements orm.TokenStore.
 func (s *Store) Tokens(ctx context.Context, t *orm.Table, after string, limit int) ([]orm.Row, error) {
+	if err := s.beforeRead(ctx); err != nil {
+		return nil, err
+	}
 	c, err := s.collection(t)
 	if err != nil {
 		return nil, err

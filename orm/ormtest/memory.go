@@ -46,7 +46,7 @@ var _ orm.Store = (*Memory)(nil)
 
 // Capabilities implements orm.Store.
 func (m *Memory) Capabilities() orm.Capabilities {
-	return orm.Capabilities{AtomicGroups: true, Inserts: true}
+	return orm.Capabilities{AtomicGroups: true, Inserts: true, Exclusive: true}
 }
 
 // Close implements orm.Store.

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: MIT
+
+// Atomic groups, on servers with transactions.
+
+package mongo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	// abandonedAfter is how long a transaction may wait for its client while a write waits.
+	abandonedAfter = 2 * time.Second
+	// driverName marks the transactions of this package in the server's list of operations.
+	driverName = "troupe"
+	// maxConflictPause bounds the pause before a transaction is repeated.
+	maxConflictPause = 100 * time.Millisecond
+)
+
+// errPartlyFenced means that a transaction was rolled back, because it had written a part of a fenced group.
+var errPartlyFenced = errors.New("a group is fenced")
+
+// saveAtomically is apply in a transaction.
+func (s *Store) saveAtomically(ctx context.Context, groups []orm.Group) ([]orm.Outcome, error) {
+	groups = slices.Clone(groups) // a fenced group becomes nil
+	outcomes := slices.Repeat([]orm.Outcome{orm.Saved}, len(groups))
+	attempt := func(ctx context.Context) error {
+		applied, err := s.apply(ctx, groups)
+		for i, outcome := range applied {
+			if outcome != orm.Fenced {
+				continue
+			}
+			if hasSeveralWrites(groups[i]) {
+				err = errPartlyFenced
+			}
+			groups[i], outcomes[i] = nil, orm.Fenced
+		}
+		return err
+	}
+	for pause := time.Millisecond; ; pause = min(2*pause, maxConflictPause) {
+		err := s.inTransaction(ctx, attempt)
+		switch {
+		case err == nil:
+			return outcomes, nil
+		case errors.Is(err, errPartlyFenced):
+			continue
+		case !isConflict(err):
+			return nil, err
+		}
+		select {
+		case <-time.After(pause + rand.N(pause)):
+		case <-ctx.Done():
+			return nil, fmt.Errorf("%w; last attempt: %w", ctx.Err(), err)
+		}
+	}
+}
+
+func hasSeveralWrites(g orm.Group) bool { return len(g) > 1 }
+
+// isConflict reports whether the server has rolled a transaction back because of another operation.
+func isConflict(err error) bool {
+	const lockTimeout, writeConflict, snapshotUnavailable, noSuchTransaction = 24, 112, 246, 251
+	return hasCode(err, lockTimeout, writeConflict, snapshotUnavailable, noSuchTransaction)
+}
+
+// inTransaction commits the writes of f unless f fails. The driver's WithTransaction would commit and
+// roll back without a deadline.
+func (s *Store) inTransaction(ctx context.Context, f func(context.Context) error) error {
+	session, err := s.client.StartSession()
+	if err != nil {
+		return err
+	}
+	defer func() {
+		rollback, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonedAfter)
+		defer cancel()
+		session.EndSession(rollback)
+	}()
+	if err := session.StartTransaction(); err != nil { // with the client's read and write concerns
+		return err
+	}
+	if err := f(mongo.NewSessionContext(ctx, session)); err != nil {
+		return err
+	}
+	return session.CommitTransaction(ctx)
+}
+
+// unblock rolls back abandoned transactions while the caller's write takes long. The server keeps the
+// transaction of a crashed node, and so its locks, for a minute or more. The caller passes the error of
+// its write to finish, which adds the reason if no transaction could be rolled back.
+func (s *Store) unblock(ctx context.Context) (finish func(error) error) {
+	if !s.server.Load().hasTransactions() {
+		return func(err error) error { return err }
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	var failure error
+	running.Go(func() {
+		for {
+			select {
+			case <-time.After(abandonedAfter / 4):
+			case <-ctx.Done():
+				return
+			}
+			if err := s.rollBackAbandoned(ctx); ctx.Err() == nil {
+				failure = err
+			}
+		}
+	})
+	return func(err error) error {
+		cancel()
+		running.Wait()
+		if err != nil && failure != nil {
+			return fmt.Errorf("%w (cannot roll back abandoned transactions: %s)", err, failure.Error())
+		}
+		return err
+	}
+}
+
+// rollBackAbandoned ends the idle transactions of this package and this database user, which needs no
+// privilege. A client that is only slow repeats its transaction. The writes of a store share one check.
+func (s *Store) rollBackAbandoned(ctx context.Context) error {
+	now, last := time.Now(), s.lastRollBack.Load()
+	isRecent := last != nil && now.Sub(*last) < abandonedAfter/8
+	if isRecent || !s.lastRollBack.CompareAndSwap(last, &now) {
+		return nil
+	}
+	admin := s.client.Database("admin")
+	cursor, err := admin.Aggregate(ctx, bson.A{
+		bson.M{"$currentOp": bson.M{"idleSessions": true}},
+		bson.M{"$match": bson.M{
+			"type":                           "idleSession",
+			"clientMetadata.driver.name":     bson.Regex{Pattern: `\|` + driverName + "$"},
+			"transaction.timeInactiveMicros": bson.M{"$gt": abandonedAfter.Microseconds()},
+		}},
+		bson.M{"$project": bson.M{"_id": 0, "id": "$lsid.id"}},
+	})
+	if err != nil {
+		return err
+	}
+	var sessions []bson.D
+	if err := cursor.All(ctx, &sessions); err != nil || len(sessions) == 0 { // an empty list would end all sessions
+		return err
+	}
+	return admin.RunCommand(ctx, bson.M{"killSessions": sessions}).Err()
+}
