@@ -35,4 +35,12 @@ func TestPartPrintsTheDatabaseInUse(t *testing.T) {
 		require.NoError(t, s.Stop(t.Context()))
 		require.Contains(t, s.Addresses(), server.Address{Label: "Database", Value: uri + test.want})
 	}
+
+	// The last server has left documents in the database troupe.
+	err := server.Run(t.Context(), server.Config{
+		Database: uri + "/production", Parts: []server.Part{mongo.Part(mongo.Options{})},
+		Documents: []*orm.Type{orm.Document[struct{ N int }]("n")}, DataDir: t.TempDir(), HTTP: "off", AdminHTTP: "off",
+	})
+	require.ErrorIs(t, err, orm.ErrConfig)
+	require.ErrorContains(t, err, "newDatabase=true")
 }
