@@ -33,7 +33,7 @@ import (
 	"github.com/troupe-go/troupe/internal/proctest"
 )
 
-// TestControlPlane follows kubernetes.md on a real control plane, in a namespace that enforces the
+// TestControlPlane follows kubernetes.md on a real control plane that enforces the
 // standard "restricted". The test takes the part of the scheduler and the kubelets.
 func TestControlPlane(t *testing.T) {
 	c := startControlPlane(t)
@@ -45,11 +45,11 @@ func TestControlPlane(t *testing.T) {
 	}
 	c.write("game.yaml", block("The manifests"))
 	c.write("gates.yaml", block("Client connections"))
-	c.run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted pod-security.kubernetes.io/warn=restricted")
 	c.run("kubectl apply --warnings-as-errors -f game.yaml -f gates.yaml")
 	for _, p := range c.awaitPods(5) {
 		require.Equal(t, "Burstable", p.Status.QOSClass)
 	}
+	require.ErrorContains(t, c.shell("kubectl run plain --image=game"), `violates PodSecurity "restricted`)
 
 	c.run("kubectl scale statefulset game --replicas=7")
 	before := c.awaitPods(7)
@@ -106,11 +106,15 @@ func startControlPlane(t *testing.T) *controlPlane {
 	c.write("config", fmt.Sprintf(`{"apiVersion": "v1", "kind": "Config", "current-context": "test",
 		"clusters": [{"name": "test", "cluster": {"server": %q, "certificate-authority": "apiserver.crt"}}],
 		"users": [{"name": "test", "user": {"token": %q}}], "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}`, c.url, c.token))
+	c.write("admission", `{"apiVersion": "apiserver.config.k8s.io/v1", "kind": "AdmissionConfiguration", "plugins": [{"name": "PodSecurity",
+		"configuration": {"apiVersion": "pod-security.admission.config.k8s.io/v1", "kind": "PodSecurityConfiguration",
+		"defaults": {"enforce": "restricted", "warn": "restricted"}}}]}`)
 
 	etcd := "http://" + proctest.Addr(port+1)
 	c.start("etcd", "--listen-client-urls="+etcd, "--advertise-client-urls="+etcd, "--listen-peer-urls=http://"+proctest.Addr(port+2))
 	c.start("kube-apiserver", "--etcd-servers="+etcd, "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", fmt.Sprint("--secure-port=", port),
 		"--endpoint-reconciler-type=none", "--cert-dir=.", "--token-auth-file=tokens", "--service-cluster-ip-range=10.0.0.0/24",
+		"--admission-control-config-file=admission",
 		"--service-account-issuer=test", "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key")
 	c.await(func() error { return c.shell("kubectl get --raw /readyz && kubectl get namespace default") })
 	c.start("kube-controller-manager", "--kubeconfig=config", "--secure-port=0", "--leader-elect=false",
