@@ -35,6 +35,8 @@ linters:
           deny:
             - pkg: github.com/hashicorp/raft
               desc: only internal/metastore may import hashicorp/raft
+            - pkg: github.com/hashicorp/raft-boltdb
+              desc: only internal/metastore may import a raft log store
         # The archived store dies under -race (checkptr).
         boltdb:
           deny:

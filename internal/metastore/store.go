@@ -12,6 +12,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+	"go.etcd.io/bbolt"
 	bbolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/troupe-go/troupe/internal/storefile"
@@ -97,7 +99,7 @@ func openStores(dir string, mem *Memory, logger hclog.Logger) (stores, error) {
 }
 
 // openLog opens the file of the log, or makes one.
-func openLog(path string) (bolt *boltLog, err error) {
+func openLog(path string) (bolt *raftboltdb.BoltStore, err error) {
 	if err := checkLog(path); err != nil {
 		return nil, err
 	}
@@ -109,7 +111,14 @@ func openLog(path string) (bolt *boltLog, err error) {
 			bolt, err = nil, damaged(path, fmt.Errorf("%v", v))
 		}
 	}()
-	return openBoltLog(path)
+	return raftboltdb.New(raftboltdb.Options{
+		Path: path,
+		BoltOptions: &bbolt.Options{
+			Timeout:        lockWait,
+			NoFreelistSync: true,
+			FreelistType:   bbolt.FreelistMapType,
+		},
+	})
 }
 
 type memStore struct {

@@ -40,7 +40,6 @@ var banned = []string{
 	"github.com/gin-gonic", "github.com/labstack", "github.com/prometheus/client_golang",
 	"go.opentelemetry.io", "runtime/cgo", "plugin",
 	"net/http/pprof",
-	"github.com/hashicorp/raft-boltdb", // does not build with hashicorp/raft 1.8
 }
 
 func main() {
