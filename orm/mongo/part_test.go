@@ -19,3 +19,28 @@ func TestPartReportsBadURL(t *testing.T) {
 	require.ErrorContains(t, err, "orm/mongo")
 	require.NotContains(t, err.Error(), "secret")
 }
+
+func TestPartPrintsTheDatabaseInUse(t *testing.T) {
+	uri := startStandalone(t).url()
+	for _, test := range []struct{ path, option, want string }{
+		{"/staging", "", "/staging"}, {"/staging", "game", "/game"}, {"", "", "/troupe"},
+	} {
+		s, err := server.New(t.Context(), server.Config{
+			Database: uri + test.path, Parts: []server.Part{mongo.Part(mongo.Options{Database: test.option})},
+			Documents: []*orm.Type{orm.Document[struct{ N int }]("n")},
+			DataDir:   t.TempDir(), HTTP: "off", AdminHTTP: "off",
+		})
+		require.NoError(t, err)
+		require.NoError(t, s.Start(t.Context()))
+		require.NoError(t, s.Stop(t.Context()))
+		require.Contains(t, s.Addresses(), server.Address{Label: "Database", Value: uri + test.want})
+	}
+
+	// The last server has left documents in the database troupe.
+	err := server.Run(t.Context(), server.Config{
+		Database: uri + "/production", Parts: []server.Part{mongo.Part(mongo.Options{})},
+		Documents: []*orm.Type{orm.Document[struct{ N int }]("n")}, DataDir: t.TempDir(), HTTP: "off", AdminHTTP: "off",
+	})
+	require.ErrorIs(t, err, orm.ErrConfig)
+	require.ErrorContains(t, err, "newDatabase=true")
+}
