@@ -83,8 +83,9 @@ const (
 	// Alive repeats the session's location every Timeouts.Announce, for player actors that
 	// were activated again on another node.
 	Alive Change = 5
-	// Closed means that the session has ended. It also follows an Opened that failed other
-	// than by a refusal for another session, because the actor may have recorded the session.
+	// Closed means that the event's session has ended. The player may have a newer one; see
+	// Presence.Ended. Closed also follows an Opened that failed other than by a refusal for
+	// another session, because the actor may have recorded the session.
 	Closed Change = 6
 	// Settled means that the pushes that the player's actor sent through the session's
 	// previous gate have arrived at the current gate; see Presence.
@@ -94,7 +95,8 @@ const (
 	Missed Change = 8
 	// Skipped means that the client needs a new snapshot of synchronized state. Either the
 	// client was slow and lost volatile pushes, or an actor whose state it may have been
-	// watching has moved, restarted or crashed.
+	// watching has moved, restarted or crashed. The session continues, even if the Presence
+	// of a newly activated actor does not know it yet.
 	Skipped Change = 9
 )
 

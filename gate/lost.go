@@ -108,6 +108,15 @@ func connectedSession(from troupe.Caller, player troupe.Ref) (session SessionRef
 	return SessionRef{}, ""
 }
 
+// hasOtherSession queries all gates for a session of a player other than id, also one that waits
+// for a resume.
+func hasOtherSession(from troupe.Caller, player troupe.Ref, id uint64) bool {
+	c, ok := troupe.Service[*Cluster](from)
+	return ok && slices.ContainsFunc(c.queryGates(hasArgs{Player: player, Offline: true}), func(reply hasReply) bool {
+		return !reply.Session.IsZero() && reply.Session.ID != id
+	})
+}
+
 // queryGates queries all gates. It waits up to answerTimeout, and ignores gates that do not respond: one
 // crashed node must not block all logins.
 func (c *Cluster) queryGates(args hasArgs) []hasReply {

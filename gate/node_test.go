@@ -20,6 +20,7 @@ type nodePlayer struct {
 	client Presence
 	calls  int
 	failed bool
+	ends   int64 // events for which Presence.Ended was true
 }
 
 type textArgs struct {
@@ -52,6 +53,9 @@ func (p *nodePlayer) OnActivate(context.Context) error {
 
 func (p *nodePlayer) Session(_ context.Context, e SessionEvent) error {
 	err := p.client.Handle(p, e)
+	if p.client.Ended(p, e) {
+		p.ends++
+	}
 	if err == nil && e.Change == Opened && p.ID() >= moody && !p.failed {
 		p.failed, err = true, errors.New("moody")
 	}
@@ -120,6 +124,13 @@ var nodePlayerMethods = []troupe.AnyMethod{
 		Invoke: func(_ context.Context, self any, _ *struct{}, r *numberReply) error {
 			p := self.(*nodePlayer)
 			r.R0 = int64(p.client.Viewer(p).Number)
+			return nil
+		},
+	},
+	&troupe.Method[struct{}, numberReply]{
+		MethodInfo: troupe.MethodInfo{Name: "Ends", Number: 13},
+		Invoke: func(_ context.Context, self any, _ *struct{}, r *numberReply) error {
+			r.R0 = self.(*nodePlayer).ends
 			return nil
 		},
 	},

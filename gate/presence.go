@@ -38,6 +38,7 @@ type Presence struct {
 	RefuseSecond bool
 
 	session  SessionRef
+	closed   uint64    // ID of the last session that was known until its Closed event
 	looking  bool      // a timer will look whether the session was heard of
 	heard    bool      // since the last look
 	silence  int       // looks in a row that found that it was not
@@ -115,7 +116,7 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 		}
 	case Closed:
 		if p.session == e.Session {
-			p.session, p.online = SessionRef{}, false
+			p.session, p.online, p.closed = SessionRef{}, false, e.Session.ID
 			p.waiting, p.missed, p.settles = nil, 0, time.Time{}
 		}
 	case Settled:
@@ -128,6 +129,27 @@ func (p *Presence) Handle(from troupe.Caller, e SessionEvent) error {
 		}
 	}
 	return nil
+}
+
+// Ended reports whether e has left the player without a session. Use it in the Session
+// handler to leave a room or to cancel a search. It is false for a lost connection, a move,
+// Skipped, and the Closed event of a session that another login has replaced.
+//
+// If the actor was activated again and has not learned of its session yet, Ended queries
+// all gates for another session at a Closed event. The turn then waits up to 0.5 s.
+//
+// No event arrives if the gate and the player's actor crash together. State that must not
+// outlive a session therefore also needs an expiry.
+func (p *Presence) Ended(from troupe.Caller, e SessionEvent) bool {
+	switch {
+	case e.Change != Closed:
+		return false
+	case !p.session.IsZero():
+		return p.session == e.Session // Handle has not seen e yet
+	case p.closed != 0:
+		return p.closed == e.Session.ID
+	}
+	return !hasOtherSession(from, e.Identity.Player, e.Session.ID)
 }
 
 // login returns what is known about the login of the session.
@@ -286,7 +308,9 @@ func (p *Presence) Find(from troupe.Caller) {
 	}
 }
 
-// Session returns the player's session, or the zero SessionRef.
+// Session returns the player's session, or the zero SessionRef if none is known. The zero
+// value does not mean that a session has ended: after a move or a restart, the actor may
+// receive other events before it learns of its session. Use Ended to detect the end.
 func (p *Presence) Session() SessionRef { return p.session }
 
 // Online reports whether the player has a connection, as far as is known here.

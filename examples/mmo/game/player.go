@@ -187,9 +187,11 @@ func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
 		return err
 	}
 	now := p.client.Session()
-	p.restored = time.Time{}
+	if e.Change != gate.Skipped { // a zone also sends Skipped, so it does not confirm the session
+		p.restored = time.Time{}
+	}
 	switch {
-	case now.IsZero() && !before.IsZero():
+	case !before.IsZero() && p.client.Ended(p, e): // without a restored session, the character is not in the world
 		p.leaveWorld()
 	case e.Change != gate.Opened && e.Change != gate.Offline && !now.IsZero() && !p.joined && p.doc.Data.Name != "":
 		p.joined = true // activated again, under a client that is playing
