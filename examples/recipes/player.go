@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 
-// Package recipes has the code of docs/recipes.md: daily reset, leaderboard, matchmaking, mail
-// with attachments, trading, friends and payments. It is meant to be copied, not imported.
+// Package recipes has the code of docs/recipes.md: daily reset, mail with attachments, trading,
+// friends and payments. It is meant to be copied, not imported.
 package recipes
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -27,9 +26,6 @@ var (
 func Kinds() []troupe.Kind {
 	return []troupe.Kind{
 		troupe.Virtual[Player]("player"),
-		troupe.Singleton[Leaderboard]("leaderboard"),
-		troupe.Singleton[Matchmaker]("matchmaker"),
-		troupe.Virtual[Match]("match"),
 		troupe.Virtual[Inbox]("inbox"),
 		troupe.Stub[Online]("online", troupe.Shards(8)),
 	}
@@ -39,8 +35,6 @@ func Kinds() []troupe.Kind {
 func Documents() []*orm.Type {
 	return []*orm.Type{
 		orm.Document[PlayerData]("player"),
-		orm.Document[MatchmakerData]("matchmaker"),
-		orm.Document[MatchData]("game_match"),
 		orm.Document[InboxData]("inbox"),
 	}
 }
@@ -50,9 +44,6 @@ type PlayerData struct {
 	Items     map[string]int64 // counts by name; gold is an item
 	NextReset time.Time        // daily reset
 	Claimed   bool             // daily reset
-	Score     int64            `orm:"index"` // leaderboard and matchmaking
-	Searching bool             // matchmaking
-	Match     int64            // matchmaking
 	Trades    int64            // trading
 	Offer     Offer            // trading
 	Added     map[int64]bool   // friends
@@ -96,17 +87,12 @@ func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
 type Player struct {
 	troupe.Actor
 	doc   orm.Doc[PlayerData]
-	db    *orm.DB
 	reset troupe.CronSchedule
 	beat  troupe.Timer
 }
 
 // OnActivate loads the player.
 func (p *Player) OnActivate(ctx context.Context) error {
-	var ok bool
-	if p.db, ok = troupe.Service[*orm.DB](p); !ok {
-		return errors.New("the node has no *orm.DB")
-	}
 	if err := p.doc.Load(ctx, p); err != nil {
 		return err
 	}
@@ -121,8 +107,8 @@ func (p *Player) OnActivate(ctx context.Context) error {
 
 // Status is what a player's client shows.
 type Status struct {
-	Gold, Swords, Match int64
-	Claimed, Searching  bool
+	Gold, Swords int64
+	Claimed      bool
 }
 
 // Status returns the player's state.
@@ -130,5 +116,5 @@ type Status struct {
 //troupe:client
 func (p *Player) Status(context.Context) (Status, error) {
 	d := &p.doc.Data
-	return Status{Gold: d.Items["gold"], Swords: d.Items["sword"], Match: d.Match, Claimed: d.Claimed, Searching: d.Searching}, nil
+	return Status{Gold: d.Items["gold"], Swords: d.Items["sword"], Claimed: d.Claimed}, nil
 }

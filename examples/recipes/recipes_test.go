@@ -113,60 +113,6 @@ func TestDailyReset(t *testing.T) {
 	})
 }
 
-func TestLeaderboard(t *testing.T) {
-	run(t, func(t *testing.T, w *world) {
-		ctx := t.Context()
-		top := func() []Entry {
-			entries, err := LeaderboardOf(w.node).Top(ctx)
-			require.NoError(t, err)
-			return entries
-		}
-		for id := int64(1); id <= 12; id++ {
-			require.NoError(t, w.player(id).AddScore(ctx, 10*id))
-		}
-		settle()
-		require.Len(t, top(), 10)
-		require.Equal(t, []Entry{{"player/12", 120}, {"player/11", 110}}, top()[:2])
-
-		require.NoError(t, w.player(1).AddScore(ctx, 500))
-		require.NoError(t, w.player(2).AddScore(ctx, 100))
-		time.Sleep(2 * time.Second)
-		require.Equal(t, "player/12", top()[0].Player, "cached")
-		settle()
-		require.Equal(t, Entry{"player/1", 510}, top()[0])
-		for id, want := range map[int64]int64{1: 1, 2: 2, 12: 2, 11: 4, 99: 13} {
-			rank, err := w.player(id).Rank(ctx)
-			require.NoError(t, err)
-			require.Equal(t, want, rank, "player %d", id)
-		}
-	})
-}
-
-func TestMatchmaking(t *testing.T) {
-	run(t, func(t *testing.T, w *world) {
-		ctx := t.Context()
-		for i, rating := range []int64{1000, 2000, 1050, 2700, 9000} {
-			p := w.player(int64(i + 1))
-			require.NoError(t, p.AddScore(ctx, rating))
-			require.NoError(t, p.Search(ctx))
-			require.NoError(t, p.Search(ctx)) // a retry adds no second ticket
-		}
-		w.outage(time.Second)
-		settle()
-		require.Equal(t, Status{Match: 1}, w.status(1))
-		require.Equal(t, Status{Match: 1}, w.status(3))
-		require.Equal(t, Status{Searching: true}, w.status(2))
-
-		require.NoError(t, w.player(5).CancelSearch(ctx))
-		require.NoError(t, w.player(1).CancelSearch(ctx)) // after the match was made
-		time.Sleep(time.Minute)                           // the allowed difference grows
-		require.Equal(t, Status{Match: 1}, w.status(1))
-		require.Equal(t, Status{Match: 2}, w.status(2))
-		require.Equal(t, Status{Match: 2}, w.status(4))
-		require.Equal(t, Status{}, w.status(5))
-	})
-}
-
 func TestMail(t *testing.T) {
 	defer func(d time.Duration) { mailLifetime = d }(mailLifetime)
 	mailLifetime = time.Hour
