@@ -8,7 +8,7 @@
 // push arrives once. If the session has ended, the client logs in again and reports
 // Reload, unless the player has logged in elsewhere in the meantime.
 //
-// A Client has one goroutine.
+// A Client has one goroutine, and one more for each dial that is under way.
 package client
 
 import (
@@ -46,9 +46,9 @@ type Push struct {
 // Config describes a client. Login is required.
 type Config struct {
 	// Login returns a gate and a token. It is called for the first connection, when the
-	// session has ended, and when the gate is unreachable. An error that matches
-	// ErrRefused ends the client; see CheckLogin. After any other error the client
-	// retries. Login must return when ctx ends.
+	// session has ended, and when the gate is unreachable or its dial hangs. An error that
+	// matches ErrRefused ends the client, unless a dial is still under way; see CheckLogin.
+	// After any other error the client retries. Login must return when ctx ends.
 	Login func(ctx context.Context) (Ticket, error)
 	// Device names this device. Only the same device can resume a session. Defaults to
 	// "go".
@@ -56,7 +56,8 @@ type Config struct {
 	// Name is the client's name and version for the server's log.
 	Name string
 	// OnPush is called for each push, in order, on the client's goroutine: it
-	// must not block and must not wait for a Call.
+	// must not block and must not wait for a Call. After a new session, the client adds
+	// two pushes of its own for the mirrors of package live, if the game uses any.
 	OnPush func(Push)
 	// ReuseData makes Push.Data valid only until OnPush returns: one copy less
 	// for each push.
@@ -75,8 +76,9 @@ type Config struct {
 	ConnectTimeout time.Duration
 	// SilenceTimeout is the silence after which a client that expects data resumes on a new
 	// connection. The client pings after half of it. The other half is at least four round trips,
-	// and doubles with each such resume, up to three heartbeats. Defaults to 2 s; negative turns
-	// the check off.
+	// and doubles with each such resume, up to three heartbeats. If a dial takes half of
+	// SilenceTimeout, the client also asks Login for another gate. Defaults to 2 s; negative
+	// turns both off.
 	SilenceTimeout time.Duration
 	// BackoffMin and BackoffMax bound the pause between attempts to connect.
 	// Default to 50 ms and 5 s.
@@ -88,7 +90,8 @@ type Config struct {
 	// TLS is used for tls:// and wss:// addresses. Defaults to TLS 1.3 with the
 	// system's roots.
 	TLS *tls.Config
-	// Dial opens a stream to a TCP address. Defaults to net.Dialer.
+	// Dial opens a stream to a TCP address. Calls for different gates may overlap. Defaults
+	// to net.Dialer.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// Lane opens the UDP socket of a lane, which hides packet loss. With lane.Dial, the client takes
 	// a lane if the gate offers one. Defaults to no lane.
@@ -219,7 +222,7 @@ type Client struct {
 	// Owned by the client's goroutine.
 	ticket    Ticket
 	silent    stream // was given up, and stays open until the next attempt has a result
-	addr      string
+	mirrors   mirrors
 	token     string // resume token
 	heartbeat time.Duration
 	welcomed  chan struct{} // closed at the first welcome

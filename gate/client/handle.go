@@ -36,6 +36,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 			c.watch.streams()
 		}
 		if c.cfg.OnPush != nil {
+			c.mirrors.used = c.mirrors.used || p.Event == liveEvent
 			if !c.cfg.ReuseData {
 				p.Data = append([]byte(nil), p.Data...)
 			}
@@ -68,6 +69,7 @@ func (c *Client) handle(payload []byte, from *frame.Reader) error {
 			return err
 		}
 		c.pong(p)
+		c.emptyStaleMirrors()
 		return nil
 	case frame.KindLane:
 		return c.joinLane(body, from)

@@ -69,10 +69,10 @@ func (c *Client) judge(err error) (pause time.Duration, final bool) {
 	retry := time.Duration(bye.RetryMillis) * time.Millisecond
 	switch bye.Reason {
 	case frame.ReasonMove:
-		if strings.HasPrefix(c.addr, "tls://") && !strings.Contains(bye.Addr, "://") {
+		if strings.HasPrefix(c.ticket.Addr, "tls://") && !strings.Contains(bye.Addr, "://") {
 			bye.Addr = "tls://" + bye.Addr // never send the resume token in plain text by default
 		}
-		c.addr = bye.Addr
+		c.ticket.Addr = bye.Addr
 		c.attempts = 0
 		return 0, false
 	case frame.ReasonReload:
@@ -203,10 +203,13 @@ func (c *Client) session() error {
 	if err != nil {
 		return err
 	}
+	isResume := c.token != ""
 	if err := c.welcome(payload); err != nil {
 		return err
 	}
 	c.closeSilent()
+	stopWaiting := c.awaitSnapshots(isResume)
+	defer stopWaiting()
 	defer c.leaveLane(conn)
 	err = c.read(conn, &r)
 	if cause := c.watch.stop(); cause != nil && !errors.As(err, new(*goodbye)) {
@@ -252,21 +255,19 @@ func (c *Client) closeSilent() {
 // connect opens a connection and says hello.
 func (c *Client) connect(attempt context.Context) (stream, error) {
 	if c.ticket.Token == "" {
-		ctx, cancel := context.WithTimeout(attempt, c.cfg.ConnectTimeout)
-		ticket, err := c.cfg.Login(ctx)
-		cancel()
+		ticket, err := c.login(attempt)
 		if err != nil {
 			return nil, fmt.Errorf("client: login: %w", err)
 		}
-		c.ticket, c.addr = ticket, ticket.Addr
+		c.ticket = ticket
 	}
-	ctx, cancel := context.WithTimeout(attempt, c.cfg.ConnectTimeout)
-	defer cancel()
-	conn, err := c.open(ctx, c.addr)
-	if err != nil {
+	opened := c.dial(attempt, c.ticket)
+	if opened.err != nil {
 		c.ticket = Ticket{}
-		return nil, err
+		return nil, opened.err
 	}
+	conn := opened.conn
+	c.ticket = opened.ticket
 	hello := frame.Hello{MinVersion: frame.Version, MaxVersion: frame.VersionNewest, Device: c.cfg.Device, Client: c.cfg.Name, Token: c.ticket.Token, LastSeq: c.contact}
 	c.mu.Lock()
 	if c.token != "" {

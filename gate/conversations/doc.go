@@ -9,12 +9,13 @@
 // writes the recorded frames between their lines.
 //
 //	start DEVICE            a client starts
+//	mirror                  the client gets a view and a space; such a script has no recording
 //	ticket GATE PLAYER      the client logs in and gets a token for PLAYER; 0 gives an invalid token
 //	answer STATUS TEXT      the client logs in, and the endpoint responds with STATUS and TEXT
 //	call ID METHOD TEXT     the client calls a method of package talk with the argument TEXT
 //	send METHOD TEXT        the same, one-way
 //	break, close            the test calls these methods of the client
-//	see EVENT               the client reports an event: state, reply, status, doubt, closed or push
+//	see EVENT               the client reports an event: state, reply, status, doubt, closed, push, view or space
 //	cut                     the connection breaks
 //	down, up                connection attempts fail between these two steps
 //	drain GATE              the gateway redirects its clients and accepts no new ones

@@ -17,7 +17,9 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe/gate/client"
+	"github.com/troupe-go/troupe/gate/conversations/internal/talk"
 	"github.com/troupe-go/troupe/gate/lane"
+	"github.com/troupe-go/troupe/gate/live"
 )
 
 // goPlayer plays with gate/client.
@@ -51,6 +53,8 @@ type goSession struct {
 	answers chan answer
 	dialed  chan struct{} // closed when session is there, or will never be
 	session *client.Client
+	view    live.Mirror[talk.Sample]
+	space   live.SpaceMirror[talk.Beast]
 
 	mu  sync.Mutex
 	out io.Writer
@@ -71,6 +75,8 @@ func (p *goSession) obey(command string, words []string) error {
 			return err
 		}
 		p.all.Go(func() { p.start(words[0], time.Duration(ms)*time.Millisecond, words[2:]) })
+	case "mirror":
+		p.reportSpace()
 	case "ticket":
 		p.answers <- answer{ticket: client.Ticket{Addr: words[0], Token: words[1]}}
 	case "answer":
@@ -125,7 +131,7 @@ func (p *goSession) start(device string, callTimeout time.Duration, gates []stri
 				return client.Ticket{}, ctx.Err()
 			}
 		},
-		OnPush:  func(push client.Push) { p.say("push", push.Event, hex.EncodeToString(push.Data)) },
+		OnPush:  p.push,
 		OnState: p.state,
 		Dial:    dialer(hosts),
 	}
@@ -136,6 +142,35 @@ func (p *goSession) start(device string, callTimeout time.Duration, gates []stri
 			<-p.ctx.Done()
 			_ = session.Close()
 		})
+	}
+}
+
+func (p *goSession) reportSpace() {
+	p.space.OnEnter = func(e *live.Seen[talk.Beast]) {
+		e.Tag = e.State.Name
+		p.say("space enter", e.State.Name)
+	}
+	p.space.OnChange = func(e *live.Seen[talk.Beast]) {
+		if e.Tag != e.State.Name { // a snapshot also calls OnChange for the same values
+			e.Tag = e.State.Name
+			p.say("space change", e.State.Name)
+		}
+	}
+	p.space.OnLeave = func(e *live.Seen[talk.Beast]) { p.say("space leave", e.State.Name) }
+}
+
+func (p *goSession) push(push client.Push) {
+	if push.Event != live.Event {
+		p.say("push", push.Event, hex.EncodeToString(push.Data))
+		return
+	}
+	before := p.view.State.Text
+	_, viewErr := p.view.Take(push.Event, push.Data)
+	_, spaceErr := p.space.Take(push.Event, push.Data)
+	if err := errors.Join(viewErr, spaceErr); err != nil {
+		p.say("view", err)
+	} else if p.view.State.Text != before {
+		p.say(strings.TrimSpace("view " + p.view.State.Text))
 	}
 }
 

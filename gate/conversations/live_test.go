@@ -151,7 +151,7 @@ func (p *player) obey(s script, l line, ports []*port, web bool) {
 	case "send":
 		require.Contains(p.t, number, l.rest[0])
 		p.do("send", strconv.Itoa(int(number[l.rest[0]])), encode(l.text(1)))
-	case "break", "close":
+	case "mirror", "break", "close":
 		p.do(l.verb)
 	default:
 		require.Failf(p.t, "no such step", "%v", l)
@@ -231,10 +231,12 @@ func TestWithGates(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			all := clients(t)
-			if !s.has("answer") { // which it does not read
+			if !s.has("answer") && !s.has("mirror") { // which it does not read
 				all = append(all, releasedTypeScript(t, &firstBuilt, "4f85915")...)
 			}
-			all = append(all, releasedTypeScript(t, &secondBuilt, "b20e2b3")...)
+			if !s.has("mirror") { // released clients do not empty their mirrors
+				all = append(all, releasedTypeScript(t, &secondBuilt, "b20e2b3")...)
+			}
 			for _, c := range all {
 				if c.web && s.has("speak") {
 					continue // the tape does not know the frames of a WebSocket

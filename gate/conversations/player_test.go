@@ -161,10 +161,10 @@ func find(events []string, want string) (at int, ok bool) {
 	return -1, false
 }
 
-// sortOf returns what an event is about: the state, the pushes, or one call.
+// sortOf returns what an event is about: the state, the pushes, a mirror, or one call.
 func sortOf(event string) string {
 	words := strings.Fields(event)
-	if words[0] == "state" || words[0] == "push" || len(words) < 2 {
+	if slices.Contains([]string{"state", "push", "view", "space"}, words[0]) || len(words) < 2 {
 		return words[0]
 	}
 	return words[1]

@@ -87,7 +87,7 @@ func (s script) has(verb string) bool {
 
 // resume is how long the gates wait for a client that is away, in this script.
 func (s script) resume() time.Duration {
-	if s.name == "reload" {
+	if s.name == "reload" || s.name == "mirrors" {
 		return time.Second
 	}
 	return time.Minute

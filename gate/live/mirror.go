@@ -9,6 +9,8 @@ import (
 
 // A Mirror is a client's copy of a synchronized T, for bots and tests. Pass it all pushes,
 // from one goroutine. The zero value is ready to use.
+//
+// A mirror that the server does not show again is emptied 1 s after a new session has begun.
 type Mirror[T any] struct {
 	// State is the current state, or the zero value while there is no view. Fields that
 	// this client may not see are zero. Collections change in place.

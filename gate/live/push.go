@@ -34,6 +34,10 @@ const (
 	sayPart       = 3 // some bytes of a push
 )
 
+// allViews is the view number of the pushes that a client makes itself after a new session; see
+// "Mirrors and new sessions" in gate/PROTOCOL.md.
+const allViews = 0
+
 // timedSource is set in the source of a space whose seq is the milliseconds since Open.
 // Older servers count ticks, and their sources are smaller.
 const timedSource = 1 << 21

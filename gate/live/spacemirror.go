@@ -35,6 +35,8 @@ const (
 
 // A SpaceMirror is a client's copy of the visible part of a Space, for bots and tests.
 // Pass it all pushes, from one goroutine. The zero value is ready to use.
+//
+// A mirror that the server does not show again is emptied 1 s after a new session has begun.
 type SpaceMirror[T any] struct {
 	// The callbacks are optional. After a push is applied, they run in this order:
 	// OnEnter, OnChange, OnEvent, OnLeave.

@@ -44,6 +44,7 @@ namespace Troupe
         private Ticket? ticket;
         private string url = "", token = ""; // of the gate; to resume
         private LaneTransport? transport; // null while there is no connection, nor one on its way
+        private Spares? spares; // while transport is being dialed
         private string? broken; // why the connection ends at the next update
         private bool greeted, ready, ended, updating;
         private bool asked; // nothing was heard since the last ping
@@ -198,6 +199,8 @@ namespace Troupe
             else if (transport != null) Receive(transport, now);
             else if (now >= retryAt) Connect(now);
             if (transport != null) Watch(now, slept);
+            if (spares != null) TrySpares(spares, now);
+            EmptyStaleViews(now);
             requests.Expire(now);
         }
 
@@ -241,24 +244,52 @@ namespace Troupe
             catch (Exception e)
             {
                 login = null;
-                var pause = (e as LaterException)?.Pause ?? (e as AccountException)?.RetryAfter ?? TimeSpan.Zero;
-                Again(default, "login: " + e.Message, (long)pause.TotalMilliseconds);
+                Again(default, "login: " + e.Message, PauseAfter(e));
                 return;
             }
             if (ended) return;
             try
             {
-                transport = new LaneTransport(options.Connect(url), clock, NewLane, e => LaneError = e);
+                Use(options.Connect(url), now);
+                spares = new Spares(options, url, now);
             }
             catch (Exception e)
             {
                 ticket = null;
                 Again(default, e.Message);
-                return;
             }
+        }
+
+        /// <summary>Returns the least milliseconds to wait after Login has failed with e.</summary>
+        internal static long PauseAfter(Exception e)
+        {
+            var pause = (e as LaterException)?.Pause ?? (e as AccountException)?.RetryAfter ?? TimeSpan.Zero;
+            return (long)pause.TotalMilliseconds;
+        }
+
+        private void Use(ITransport connection, long now)
+        {
+            transport = new LaneTransport(connection, clock, NewLane, e => LaneError = e);
             greeted = false;
             begun = heard = now;
             inbox.Clear();
+        }
+
+        /// <summary>Replaces a dial that hangs with a connection to another gate, if one has opened.</summary>
+        private void TrySpares(Spares from, long now)
+        {
+            var opened = from.Update(now);
+            if (opened == null) return;
+            Disconnect();
+            ticket = opened.Value.Ticket;
+            url = ticket.Url;
+            Use(opened.Value.Connection, now);
+        }
+
+        private void CloseSpares()
+        {
+            spares?.Close(Note);
+            spares = null;
         }
 
         /// <summary>Reports whether the login or the connection that is under way has taken too long.</summary>
@@ -271,6 +302,7 @@ namespace Troupe
                 if (!greeted && from.IsOpen)
                 {
                     greeted = true;
+                    CloseSpares();
                     var resume = token != "";
                     writer.Hello(resume, resume ? token : ticket?.Token ?? "", device, options.Name, resume ? lastSeq : contact, options.ListEdits);
                     Write();
@@ -320,6 +352,7 @@ namespace Troupe
             ready = asked = false;
             awakeBy = long.MaxValue;
             broken = null;
+            CloseSpares();
             CloseSilent();
             silent = old;
             if (!keep) CloseSilent();
@@ -403,6 +436,7 @@ namespace Troupe
                     var pushed = frame.Number();
                     var number = (int)frame.Wide();
                     silence.Streaming |= pushed == 0;
+                    hasViews |= number == LiveEvent;
                     if (Fresh(pushed, size) && options.OnPush != null) Deliver(new Push(number, frame.Rest(), pushed == 0));
                     return;
                 case FrameKind.Reply:
@@ -457,6 +491,7 @@ namespace Troupe
             CloseSilent();
             silence.Start(now);
             Report(new ClientEvent(resumed ? ClientState.Resumed : ClientState.Connected, gate));
+            if (!resumed) MarkViewsStale();
         }
 
         private void Reply(FrameReader frame, int size)

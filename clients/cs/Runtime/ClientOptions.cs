@@ -10,12 +10,16 @@ namespace Troupe
     public sealed class ClientOptions
     {
         /// <summary>
-        /// Called for the first connection, when the session has ended, and when the gate is unreachable. A
-        /// RefusedException ends the client. After any other error the client retries. See Ticket.Read.
+        /// Called for the first connection, when the session has ended, and when the gate is unreachable or its dial
+        /// hangs. A RefusedException ends the client, unless a dial is still under way. After any other error the client
+        /// retries. See Ticket.Read.
         /// </summary>
         public Func<Task<Ticket>>? Login;
 
-        /// <summary>Called for each push, in order. It may call the client, but must not block on the call.</summary>
+        /// <summary>
+        /// Called for each push, in order. It may call the client, but must not block on the call. After a new session, the
+        /// client adds two pushes of its own for Views, if the game uses any.
+        /// </summary>
         public Action<Push>? OnPush;
 
         /// <summary>Called for each state change. It may call the client, but must not block on the call.</summary>
@@ -45,7 +49,7 @@ namespace Troupe
         /// <summary>
         /// The silence after which a client that expects data resumes on a new connection. The client pings after half of
         /// it. The other half is at least four round trips, and doubles with each such resume, up to three heartbeats.
-        /// Negative turns the check off.
+        /// If a dial takes half of it, the client also asks Login for another gate. Negative turns both off.
         /// </summary>
         public TimeSpan SilenceTimeout = TimeSpan.FromSeconds(2);
 

@@ -6,6 +6,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using TalkClient;
 
 namespace Troupe.Tests
 {
@@ -14,6 +15,7 @@ namespace Troupe.Tests
     {
         private readonly Dictionary<string, string> hosts = new Dictionary<string, string>();
         private Client client;
+        private Views views = new Views();
         private TaskCompletionSource<Ticket> login;
 
         internal static int Run()
@@ -41,6 +43,9 @@ namespace Troupe.Tests
             {
                 case "start":
                     Start(words);
+                    return;
+                case "mirror":
+                    AddMirrors();
                     return;
                 case "ticket":
                     login.SetResult(new Ticket(words[1], words[2]));
@@ -81,7 +86,7 @@ namespace Troupe.Tests
                 BackoffMin = TimeSpan.FromMilliseconds(5),
                 BackoffMax = TimeSpan.FromMilliseconds(50),
                 Connect = url => Transport.Open(hosts.First(host => url.Contains(host.Key)).Value),
-                OnPush = push => Say("push", push.Event, Hex(push.Data)),
+                OnPush = push => { if (!views.Take(push.Event, push.Data)) Say("push", push.Event, Hex(push.Data)); },
                 OnState = e => Say("state", e.State.ToString().ToLowerInvariant(), e.State == ClientState.Lossy ? e.Lost.ToString() : e.State == ClientState.Disconnected ? "" : e.Text),
                 Login = () =>
                 {
@@ -90,6 +95,17 @@ namespace Troupe.Tests
                     return login.Task;
                 },
             });
+        }
+
+        private void AddMirrors()
+        {
+            var view = new SampleView();
+            var space = new BeastSpace();
+            view.Subscribe(() => Say("view", view.State.Text));
+            space.OnEnter(e => Say("space enter", e.State.Name));
+            space.OnChange((e, _) => Say("space change", e.State.Name));
+            space.OnLeave(e => Say("space leave", e.State.Name));
+            views = new Views(view, space);
         }
 
         private async Task Call(string id, int method, byte[] args)

@@ -978,6 +978,7 @@ namespace Troupe
         public bool IsShown { get; internal set; }
 
         private ulong source, seq, generation, epoch, viewer;
+        private bool stale; // there was no snapshot in the new session
         private List<Exception> mistakes;
 
         internal View(int number) { Number = number; }
@@ -997,6 +998,7 @@ namespace Troupe
                 viewer = v;
                 source = from;
                 IsShown = true;
+                stale = false;
             }
             else if (!IsShown || other || number < seq || number == seq && !repeats) return false;
             seq = number;
@@ -1008,6 +1010,24 @@ namespace Troupe
         internal ulong Sequence { get { return seq; } }
 
         internal abstract void Take(int what, Changes changes);
+
+        /// <summary>Removes the state and calls the listeners. Complain throws their exceptions.</summary>
+        internal abstract void Empty();
+
+        /// <summary>Takes one of the pushes with which the client reports a new session.</summary>
+        internal void Renew(int what)
+        {
+            if (what == Changed)
+            {
+                stale = true;
+                generation = epoch = viewer = 0; // viewers are ordered within one session
+            }
+            else if (what == Gone && stale)
+            {
+                stale = false;
+                Empty();
+            }
+        }
 
         /// <summary>Keeps an exception of the game's code until all others were called.</summary>
         internal void Note(Exception mistake)
@@ -1028,7 +1048,7 @@ namespace Troupe
 
     /// <summary>
     /// The synchronized state of one actor. Keep the object for the lifetime of the game: after a reconnect or a new
-    /// session, only the differences are applied.
+    /// session, only the differences are applied. A view that the server does not show again in a new session is emptied after 1 s.
     /// </summary>
     public abstract class View<T> : View where T : ShownStruct, new()
     {
@@ -1076,7 +1096,7 @@ namespace Troupe
 
         internal override void Take(int what, Changes changes)
         {
-            bool other, differs;
+            bool other;
             if (!Counts(what, changes, false, out other)) return;
             try
             {
@@ -1087,14 +1107,25 @@ namespace Troupe
                 IsShown = false; // what comes next builds on this
                 throw;
             }
-            if (what == Changed) differs = State.Read(changes, 0);
-            else
+            if (what == Changed) Tell(State.Read(changes, 0));
+            else if (what == Everything)
             {
                 var fresh = new T();
-                if (what == Everything) fresh.Read(changes, 0);
-                else IsShown = false;
-                differs = State.Become(fresh);
+                fresh.Read(changes, 0);
+                Tell(State.Become(fresh));
             }
+            else Empty();
+            Complain();
+        }
+
+        internal override void Empty()
+        {
+            IsShown = false;
+            Tell(State.Become(new T()));
+        }
+
+        private void Tell(bool differs)
+        {
             if (!differs) return;
             foreach (var one in listeners.All)
             {
@@ -1105,7 +1136,6 @@ namespace Troupe
                 }
                 catch (Exception e) { Note(e); }
             }
-            Complain();
         }
     }
 
@@ -1156,6 +1186,7 @@ namespace Troupe
             var first = changes.Number();
             View view;
             var number = (int)(first >> 2);
+            if (number == 0) Renew((int)first);
             if (!views.TryGetValue(number, out view)) return;
             if ((first & 3) == View.Part)
             {
@@ -1167,6 +1198,13 @@ namespace Troupe
                 first = changes.Number();
             }
             view.Take((int)(first & 3), changes);
+        }
+
+        /// <summary>Passes the client's report of a new session to all views, also if a listener throws.</summary>
+        private void Renew(int what)
+        {
+            foreach (var view in views.Values) view.Renew(what);
+            foreach (var view in views.Values) view.Complain();
         }
 
         /// <summary>Reassembles large pushes, which arrive in parts.</summary>
@@ -1330,6 +1368,13 @@ namespace Troupe
                 Tell();
             }
             Complain();
+        }
+
+        internal override void Empty()
+        {
+            IsShown = false;
+            Clear();
+            Tell();
         }
 
         private void ShowEverything(Changes c)
@@ -1711,6 +1756,30 @@ namespace TalkClient
         public PlayerClient(Func<int, byte[], string, long, string, Task<byte[]>> call, Action<int, byte[], string, long, string> send, Route route = null)
             : this(new SessionCaller(call, send), route) { }
 
+        /// <summary>Visit writes the text into the view and the space, and shows them until the session ends.</summary>
+        public async Task Visit(string text)
+        {
+            PlayerVisitReply.Decode(await this.caller.Call(6, new PlayerVisitArgs { Text = text }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of Visit. The server sends no reply and no error.</summary>
+        public void SendVisit(string text)
+        {
+            this.caller.Send(6, new PlayerVisitArgs { Text = text }.Encode(), this.route);
+        }
+
+        /// <summary>Stay is Visit, also for later sessions.</summary>
+        public async Task Stay(string text)
+        {
+            PlayerStayReply.Decode(await this.caller.Call(7, new PlayerStayArgs { Text = text }.Encode(), this.route));
+        }
+
+        /// <summary>The one-way form of Stay. The server sends no reply and no error.</summary>
+        public void SendStay(string text)
+        {
+            this.caller.Send(7, new PlayerStayArgs { Text = text }.Encode(), this.route);
+        }
+
         /// <summary>Say returns the text, and how many there were.</summary>
         public async Task<PlayerSayReply> Say(string text)
         {
@@ -1802,6 +1871,158 @@ namespace TalkClient
                         break;
                     default:
                         r.Skip(tag, 1, 2);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class PlayerVisitArgs : IMessage
+    {
+        public string Text = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static PlayerVisitArgs Decode(byte[] bytes)
+        {
+            var m = new PlayerVisitArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(Text)) { w.Varint(10); w.String(Text); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 10:
+                        Text = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class PlayerVisitReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static PlayerVisitReply Decode(byte[] bytes)
+        {
+            var m = new PlayerVisitReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class PlayerStayArgs : IMessage
+    {
+        public string Text = "";
+
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static PlayerStayArgs Decode(byte[] bytes)
+        {
+            var m = new PlayerStayArgs();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+            if (!string.IsNullOrEmpty(Text)) { w.Varint(10); w.String(Text); }
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    case 10:
+                        Text = r.String();
+                        break;
+                    default:
+                        r.Skip(tag, 1);
+                        break;
+                }
+            }
+        }
+    }
+
+    public sealed class PlayerStayReply : IMessage
+    {
+        public byte[] Encode()
+        {
+            var w = new Writer();
+            Write(w);
+            return w.Finish();
+        }
+
+        public static PlayerStayReply Decode(byte[] bytes)
+        {
+            var m = new PlayerStayReply();
+            m.Merge(new Reader(bytes));
+            return m;
+        }
+
+        public void Write(Writer w)
+        {
+        }
+
+        public void Merge(Reader r)
+        {
+            while (r.More)
+            {
+                var tag = r.Varint();
+                switch (tag)
+                {
+                    default:
+                        r.Skip(tag);
                         break;
                 }
             }

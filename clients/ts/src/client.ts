@@ -8,6 +8,8 @@ import {
 } from "./frame.js";
 import { ServerClock, Silence, type Link } from "./link.js";
 import { pauseAfter, RefusedError, ticketOf, type Answer, type Ticket } from "./login.js";
+import { LONGEST, Spares } from "./spares.js";
+import { StaleMirrors } from "./stale.js";
 
 export type State =
   | { state: "connected"; gate: string }      // a new session: the first, or after "reload"
@@ -30,10 +32,10 @@ export interface PushEvent {
 
 export interface Options {
   /**
-   * Called for the first connection, when the session has ended, and when the gate is unreachable.
+   * Called for the first connection, when the session has ended, and when the gate is unreachable or its dial hangs.
    * It returns a ticket, or the endpoint's response as fetch does. A permanent refusal in the
-   * response ends the client with the server's text, and so does a RefusedError. After any other
-   * error the client retries.
+   * response ends the client with the server's text, and so does a RefusedError, unless a dial is
+   * still under way. After any other error the client retries.
    */
   login: () => Promise<Ticket | Answer>;
   /** Names this device. Only the same device can resume a session. Defaults to a random name per page. */
@@ -42,7 +44,8 @@ export interface Options {
   client?: string;
   /**
    * Called for each push. An error in onPush or onState is reported as uncaught and does not
-   * affect the session.
+   * affect the session. After a new session, the client adds two pushes of its own for Views, if
+   * the game uses any.
    */
   onPush?: (push: PushEvent) => void;
   onState?: (state: State) => void;
@@ -55,7 +58,8 @@ export interface Options {
   /**
    * Milliseconds of silence after which a client that expects data resumes on a new connection. The
    * client pings after half of them. The other half is at least four round trips, and doubles with
-   * each such resume, up to three heartbeats. Defaults to 2,000; 0 turns the check off.
+   * each such resume, up to three heartbeats. If a dial takes half of them, the client also asks login
+   * for another gate. Defaults to 2,000; 0 turns both off.
    */
   silenceTimeout?: number;
   /** Bounds of the pause between attempts, in milliseconds. Default to 100 and 5,000. */
@@ -100,8 +104,11 @@ const LASTING = 5_000;
 /** How often a client may give its session up by itself in so many milliseconds. */
 const RELOADS = 3, RELOADS_IN = 60_000;
 
-/** The longest time of a timer, in milliseconds: one of more fires at once. */
-const LONGEST = 2 ** 31 - 1;
+/** The default of Options.silenceTimeout. */
+const SILENCE = 2_000;
+
+/** loginPause returns the least milliseconds to wait after a login has failed with err. */
+function loginPause(err: unknown): number { return err instanceof AccountError ? err.retryAfter : pauseAfter(err); }
 
 /** guard runs a callback of the application. Its mistakes are not those of the connection. */
 function guard<T>(callback: ((value: T) => unknown) | undefined, value: T): void {
@@ -146,6 +153,7 @@ function bytesOf(data: unknown): Uint8Array {
 export class Client {
   private socket: WebSocket | undefined;
   private silent: WebSocket | undefined; // was given up, and stays open until the next attempt has a result
+  private spares: Spares | undefined; // while socket is being dialed
   private ready = false;
   private ended = false;
   private next = 1;
@@ -177,12 +185,13 @@ export class Client {
   private readonly now = steady();
   private readonly clock = new ServerClock();
   private readonly silence: Silence;
+  private readonly mirrors = new StaleMirrors((event, data) => this.deliver(event, data, false));
   /** The last round trip in milliseconds, from a ping. */
   roundTrip = 0;
 
   constructor(private readonly options: Options) {
     this.device = options.device ?? "web-" + Math.random().toString(36).slice(2, 14);
-    this.silence = new Silence(options.silenceTimeout ?? 2_000, {
+    this.silence = new Silence(options.silenceTimeout ?? SILENCE, {
       now: this.now, unanswered: () => this.pending.length > 0, ping: () => this.ping(),
       dead: () => { if (this.socket) this.drop(this.socket, undefined, "silence", true); },
     });
@@ -278,11 +287,13 @@ export class Client {
   private async login(): Promise<Ticket> {
     const late = new Promise<never>((_, reject) => this.watch(this.options.loginTimeout, () => reject(new Error("no answer in time"))));
     try {
-      return await Promise.race([late, Promise.resolve(this.options.login()).then(ticketOf)]);
+      return await Promise.race([late, this.askForTicket()]);
     } finally {
       clearTimeout(this.watchdog);
     }
   }
+
+  private askForTicket(): Promise<Ticket> { return Promise.resolve(this.options.login()).then(ticketOf); }
 
   private watch(ms: number | undefined, expired: () => void) {
     this.watchdog = setTimeout(expired, Math.min(ms ?? 15_000, LONGEST));
@@ -299,31 +310,57 @@ export class Client {
     } catch (err) {
       const why = err instanceof Error ? err.message : String(err);
       if (err instanceof RefusedError) this.end(why);
-      else this.again(undefined, `login: ${why}`, err instanceof AccountError ? err.retryAfter : pauseAfter(err));
+      else this.again(undefined, `login: ${why}`, loginPause(err));
       return;
     }
     if (this.ended) return;
     let socket: WebSocket;
     try {
-      socket = new (this.options.WebSocket ?? WebSocket)(this.url, SUBPROTOCOL);
+      socket = this.open(this.url);
     } catch (err) {
       this.ticket = undefined;
       this.again(undefined, String(err));
       return;
     }
+    this.use(socket);
+    this.spares = new Spares(this.url, (this.options.silenceTimeout ?? SILENCE) / 2, {
+      login: () => this.askForTicket(), pauseAfter: loginPause, open: (url) => this.open(url),
+      opened: (spare, ticket) => {
+        this.ticket = ticket;
+        this.url = ticket.url;
+        this.use(spare);
+        socket.close();
+        this.greet(spare);
+      },
+    });
+  }
+
+  private open(url: string): WebSocket {
+    const socket = new (this.options.WebSocket ?? WebSocket)(url, SUBPROTOCOL);
     socket.binaryType = "arraybuffer";
+    return socket;
+  }
+
+  /** greet sends the hello on a connection that has opened. */
+  private greet(socket: WebSocket) {
+    if (this.socket !== socket) return;
+    this.spares?.stop();
+    const resume = this.token !== "";
+    socket.send(encodeHello({
+      resume, token: resume ? this.token : this.ticket?.token ?? "",
+      device: this.device, client: this.options.client ?? "", lastSeq: resume ? this.lastSeq : this.contact,
+    }));
+  }
+
+  /** use makes socket the client's connection. */
+  private use(socket: WebSocket) {
     this.socket = socket;
     this.heard = this.now();
     const splitter = new Splitter();
     let bye: Goodbye | undefined;
+    clearTimeout(this.watchdog);
     this.watch(this.options.connectTimeout, () => this.drop(socket, bye, "no welcome"));
-    socket.onopen = () => {
-      const resume = this.token !== "";
-      socket.send(encodeHello({
-        resume, token: resume ? this.token : this.ticket?.token ?? "",
-        device: this.device, client: this.options.client ?? "", lastSeq: resume ? this.lastSeq : this.contact,
-      }));
-    };
+    socket.onopen = () => this.greet(socket);
     socket.onmessage = (e: MessageEvent) => {
       if (this.socket !== socket) return;
       this.heard = this.now();
@@ -362,17 +399,24 @@ export class Client {
     this.socket = undefined;
     const was = this.ready;
     this.ready = false;
-    clearInterval(this.beat);
-    clearTimeout(this.awake);
-    clearTimeout(this.watchdog);
-    this.silence.stop();
-    this.closeSilent();
+    this.release();
     if (keep) this.silent = socket;
     else socket.close();
     if (was && this.now() - this.since > LASTING) this.attempts = 0;
     if (bye) why = bye.text || reasonName(bye.reason);
     if (was) this.tell(why);
     this.again(bye, why);
+  }
+
+  /** release ends the timers and the other connections that belong to the present connection. */
+  private release() {
+    clearInterval(this.beat);
+    clearTimeout(this.awake);
+    clearTimeout(this.watchdog);
+    this.silence.stop();
+    this.mirrors.stop();
+    this.spares?.stop();
+    this.closeSilent();
   }
 
   private closeSilent() {
@@ -430,12 +474,8 @@ export class Client {
       case "welcome": return this.welcome(m.welcome);
       case "push":
         if (m.push.seq === 0) this.silence.expect(true);
-        if (this.fresh(m.push.seq, size)) {
-          guard(this.options.onPush, {
-            event: m.push.event, data: m.push.data, volatile: m.push.seq === 0, session: this.sessions,
-            reload: (why) => this.reload(why),
-          });
-        }
+        this.mirrors.pushed(m.push.event);
+        if (this.fresh(m.push.seq, size)) this.deliver(m.push.event, m.push.data, m.push.seq === 0);
         return;
       case "reply": if (this.fresh(m.reply.seq, size)) this.reply(m.reply); return;
       case "lost": if (this.fresh(m.seq, size)) this.report({ state: "lossy", lost: m.count }); return;
@@ -447,6 +487,10 @@ export class Client {
         this.silence.measured(this.roundTrip);
         if (m.millis) this.clock.read(m.millis, this.roundTrip, this.now());
     }
+  }
+
+  private deliver(event: number, data: Uint8Array, volatile: boolean) {
+    guard(this.options.onPush, { event, data, volatile, session: this.sessions, reload: (why) => this.reload(why) });
   }
 
   private welcome(w: Welcome) {
@@ -471,6 +515,7 @@ export class Client {
     clearInterval(this.beat);
     this.beat = setInterval(() => this.tick(), this.heartbeat);
     this.report({ state: w.resumed ? "resumed" : "connected", gate: w.gate });
+    if (this.ready) this.mirrors.start(w.resumed); // a callback may have closed the client
   }
 
   /**
@@ -542,15 +587,11 @@ export class Client {
     if (this.ended) return;
     this.ended = true;
     this.ready = false;
-    clearInterval(this.beat);
-    clearTimeout(this.awake);
     clearTimeout(this.retry);
-    clearTimeout(this.watchdog);
     const socket = this.socket;
     this.socket = undefined;
     socket?.close();
-    this.closeSilent();
-    this.silence.stop();
+    this.release();
     this.fail(new Error(`client ended: ${why}`));
     this.report({ state: "ended", why });
   }

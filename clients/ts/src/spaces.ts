@@ -134,10 +134,7 @@ export class Space<T extends object> implements Shown {
       if (session !== this.session) [this.session, this.viewer] = [session, NOBODY];
       const viewer = readViewer(changes, this.viewer);
       if (!viewer) return;
-      if (source !== this.source) { // handles mean others now
-        this.clear();
-        this.tell();
-      }
+      if (source !== this.source) this.empty(); // handles mean others now
       [this.viewer, this.source] = [viewer, source];
     } else if (source !== this.source || seq < this.seq) return;
     this.seq = seq;
@@ -152,6 +149,12 @@ export class Space<T extends object> implements Shown {
       this.framing.call(source >= TIMED ? seq : undefined, source);
       this.tell();
     }
+  }
+
+  empty(): void {
+    this.source = -1;
+    this.clear();
+    this.tell();
   }
 
   private everything(c: Changes): void {

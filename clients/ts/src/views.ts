@@ -2,10 +2,8 @@
 
 import { Changes, keep, zero, type Member } from "./changes.js";
 import { mistake, type PushEvent } from "./client.js";
+import { EMPTY_STALE, LIVE, MARK_STALE } from "./stale.js";
 import { differences, type Trace } from "./trace.js";
-
-/** The event of the pushes that views take. */
-const LIVE = 127;
 
 export const CHANGES = 0, EVERYTHING = 1, GONE = 2, PART = 3;
 
@@ -36,6 +34,8 @@ export interface Shown {
    * sources. Viewers are ordered within one session of the client.
    */
   take(what: number, changes: Changes, session?: number): void;
+  /** empty removes the state, as if the server had removed the view. */
+  empty?(): void;
   /** picture returns a copy of the current state, which later pushes do not change. */
   picture(): unknown;
 }
@@ -43,11 +43,12 @@ export interface Shown {
 /**
  * View is this client's mirror of one actor's synchronized state. `troupe gen -ts` generates a
  * class for each type. Keep it for the lifetime of the page: after a reconnect or a new session,
- * only the values that differ change.
+ * only the values that differ change. A view that the server does not show again in a new session
+ * is emptied after 1 s.
  */
 export class View<T extends object> implements Shown {
   slot = 0;
-  private readonly empty: T;
+  private readonly blank: T;
   private current: T;
   private readonly listeners = new Set<() => void>();
   private source = -1; // who shows it now; -1: nobody
@@ -56,8 +57,8 @@ export class View<T extends object> implements Shown {
   private session = 0;
 
   constructor(readonly number: number, private readonly shape: { readonly struct: readonly Member[] }) {
-    this.empty = zero(shape) as T;
-    this.current = this.empty;
+    this.blank = zero(shape) as T;
+    this.current = this.blank;
   }
 
   /** inSlot makes this the mirror for the server's Viewer.InSlot(slot), 0 to 255. Call it before Views gets the mirror. */
@@ -106,21 +107,29 @@ export class View<T extends object> implements Shown {
       if (session !== this.session) [this.session, this.viewer] = [session, NOBODY];
       const viewer = readViewer(changes, this.viewer);
       if (!viewer) return;
-      [this.viewer, this.source, from] = [viewer, source, this.empty];
+      [this.viewer, this.source, from] = [viewer, source, this.blank];
     } else if (source !== this.source || seq <= this.seq) return;
     this.seq = seq;
-    const before = this.current;
-    if (what === GONE) [this.source, this.current] = [-1, this.empty];
+    if (what === GONE) this.empty();
     else if (what === CHANGES || what === EVERYTHING) {
       try {
         const now = changes.struct(this.shape.struct, from as Readonly<Record<string, unknown>>, 0);
-        this.current = (what === EVERYTHING ? keep(before, { ...now }) : now) as T;
+        this.set((what === EVERYTHING ? keep(this.current, { ...now }) : now) as T);
       } catch (err) {
         this.source = -1; // what comes next builds on this
         throw err;
       }
     }
-    if (this.current === before) return;
+  }
+
+  empty(): void {
+    this.source = -1;
+    this.set(this.blank);
+  }
+
+  private set(state: T): void {
+    if (state === this.current) return;
+    this.current = state;
     for (const listener of [...this.listeners]) {
       try { listener(); } catch (err) { mistake(err); }
     }
@@ -155,6 +164,7 @@ class Whole {
 export class Views {
   private readonly views = new Map<number, Shown>();
   private readonly parts = new Map<number, Whole>();
+  private stale = new Set<Shown>(); // those without a snapshot in the new session
 
   /**
    * trace, if set, is called for each changed value. `views.trace = console.log` logs them in the
@@ -189,6 +199,7 @@ export class Views {
   private apply(push: PushEvent): void {
     let changes = new Changes(push.data), first = changes.number();
     const number = Math.floor(first / 4);
+    if (number === 0) return this.renew(first);
     if (first % 4 === PART) {
       const whole = this.parts.get(number)?.add(changes);
       if (!whole) return;
@@ -197,8 +208,22 @@ export class Views {
     }
     const view = this.views.get(number);
     if (!view) return;
+    if (first % 4 === EVERYTHING) this.stale.delete(view);
+    this.change(view, () => view.take(first % 4, changes, push.session));
+  }
+
+  /** renew takes one of the pushes with which the client reports a new session. */
+  private renew(what: number): void {
+    if (what === MARK_STALE) this.stale = new Set(this.views.values());
+    if (what !== EMPTY_STALE) return;
+    for (const view of this.stale) this.change(view, () => view.empty?.());
+    this.stale.clear();
+  }
+
+  /** change runs apply, and passes its effect on view to trace. */
+  private change(view: Shown, apply: () => void): void {
     const { trace } = this, before = trace && view.picture();
-    view.take(first % 4, changes, push.session);
+    apply();
     if (trace) differences(view.constructor.name, before, view.picture(), trace);
   }
 }

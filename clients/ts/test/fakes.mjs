@@ -24,8 +24,8 @@ export const push = (seq, bytes) => frame(18, seq, 1, new Uint8Array(bytes));
 
 export const HELLO = 1, ACK = 3, PING = 4, GOODBYE = 6;
 
-/** A fake WebSocket class: sockets lists what was opened, each with the frames it was given. */
-export function fakes() {
+/** A fake WebSocket class: sockets lists what was opened, each with the frames it was given. dial decides when one opens. */
+export function fakes(dial = (open) => queueMicrotask(open)) {
   const sockets = [];
   class Fake {
     readyState = 0;
@@ -33,7 +33,7 @@ export function fakes() {
     constructor(url) {
       this.url = url;
       sockets.push(this);
-      queueMicrotask(() => { if (this.readyState === 3) return; this.readyState = 1; this.onopen?.(); });
+      dial(() => { if (this.readyState === 3) return; this.readyState = 1; this.onopen?.(); }, url);
     }
     send(raw) { this.sent.push(raw); }
     close() {

@@ -4,13 +4,13 @@
 // meaning of the lines: node player.mjs <folder of the client's build>.
 import { createInterface } from "node:readline";
 
-const { Client, InDoubtError, StatusError } = await import(new URL("index.js", process.argv[2]));
+const { Client, InDoubtError, Space, StatusError, View, Views } = await import(new URL("index.js", process.argv[2]));
 
 const say = (...words) => console.log(words.join(" ").trimEnd());
 const hex = (b) => Buffer.from(b).toString("hex");
 const bytes = (s) => new Uint8Array(Buffer.from(s ?? "", "hex"));
 
-let client, hosts = [], answer;
+let client, views, hosts = [], answer;
 
 /** Mapped connects to the host that stands for the name of a gate. */
 class Mapped extends WebSocket {
@@ -26,9 +26,19 @@ function start(device, callTimeout, ...gates) {
   client = new Client({
     login: () => new Promise((resolve) => { answer = resolve; say("login"); }),
     device, client: "player", WebSocket: Mapped, backoffMin: 5, backoffMax: 50, silenceTimeout: 0, callTimeout: Number(callTimeout),
-    onPush: (p) => say("push", p.event, hex(p.data)),
+    onPush: (p) => views?.take(p) || say("push", p.event, hex(p.data)),
     onState: (s) => say("state", s.state, s.gate ?? s.lost ?? (s.state === "ended" ? s.why : "")),
   });
+}
+
+/** mirror reads one field each of Sample and Beast in package talk. */
+function mirror() {
+  const view = new View(3, { struct: [[9, "text", "string"]] }), space = new Space(4, { struct: [[3, "name", "string"]] });
+  view.subscribe(() => say("view", view.state.text));
+  space.onEnter((e) => say("space enter", e.state.name));
+  space.onChange((e) => say("space change", e.state.name));
+  space.onLeave((e) => say("space leave", e.state.name));
+  views = new Views(view, space);
 }
 
 async function call(id, method, args) {
@@ -41,7 +51,7 @@ async function call(id, method, args) {
 }
 
 const commands = {
-  start, call,
+  start, mirror, call,
   ticket: (url, token) => answer({ url, token }),
   answer: (status, ...text) => answer({ status: Number(status), text: async () => text.join(" ") }),
   send: (method, args) => client.send(Number(method), bytes(args)),

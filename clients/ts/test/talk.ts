@@ -41,6 +41,28 @@ export class PlayerClient {
     this.route = route;
   }
 
+  /** Visit writes the text into the view and the space, and shows them until the session ends. */
+  async visit(text: string): Promise<void> {
+    const reply = await this.caller.call(6, encodePlayerVisitArgs({ text }), this.route);
+    decodePlayerVisitReply(reply);
+  }
+
+  /** sendVisit sends a one-way message. The server sends no reply and no error. */
+  sendVisit(text: string): void {
+    this.caller.send(6, encodePlayerVisitArgs({ text }), this.route);
+  }
+
+  /** Stay is Visit, also for later sessions. */
+  async stay(text: string): Promise<void> {
+    const reply = await this.caller.call(7, encodePlayerStayArgs({ text }), this.route);
+    decodePlayerStayReply(reply);
+  }
+
+  /** sendStay sends a one-way message. The server sends no reply and no error. */
+  sendStay(text: string): void {
+    this.caller.send(7, encodePlayerStayArgs({ text }), this.route);
+  }
+
   /** Say returns the text, and how many there were. */
   async say(text: string): Promise<PlayerSayReply> {
     const reply = await this.caller.call(2, encodePlayerSayArgs({ text }), this.route);
@@ -127,6 +149,122 @@ export function encodeLine(m: Line): Uint8Array {
 
 export function decodeLine(bytes: Uint8Array): Line {
   return readLine(new BinaryReader(bytes), bytes.length, newLine());
+}
+
+export interface PlayerVisitArgs {
+  text: string;
+}
+
+function writePlayerVisitArgs(w: BinaryWriter, m: PlayerVisitArgs): BinaryWriter {
+  if (m.text.length > 0) w.tag(1, 2).string(m.text);
+  return w;
+}
+
+function readPlayerVisitArgs(r: BinaryReader, end: number, m: PlayerVisitArgs): PlayerVisitArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.text = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerVisitArgs(m: PlayerVisitArgs): Uint8Array {
+  return writePlayerVisitArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerVisitArgs(bytes: Uint8Array): PlayerVisitArgs {
+  return readPlayerVisitArgs(new BinaryReader(bytes), bytes.length, { text: "" });
+}
+
+export interface PlayerVisitReply {
+}
+
+function writePlayerVisitReply(w: BinaryWriter, m: PlayerVisitReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerVisitReply(r: BinaryReader, end: number, m: PlayerVisitReply): PlayerVisitReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerVisitReply(m: PlayerVisitReply): Uint8Array {
+  return writePlayerVisitReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerVisitReply(bytes: Uint8Array): PlayerVisitReply {
+  return readPlayerVisitReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerStayArgs {
+  text: string;
+}
+
+function writePlayerStayArgs(w: BinaryWriter, m: PlayerStayArgs): BinaryWriter {
+  if (m.text.length > 0) w.tag(1, 2).string(m.text);
+  return w;
+}
+
+function readPlayerStayArgs(r: BinaryReader, end: number, m: PlayerStayArgs): PlayerStayArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.text = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerStayArgs(m: PlayerStayArgs): Uint8Array {
+  return writePlayerStayArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerStayArgs(bytes: Uint8Array): PlayerStayArgs {
+  return readPlayerStayArgs(new BinaryReader(bytes), bytes.length, { text: "" });
+}
+
+export interface PlayerStayReply {
+}
+
+function writePlayerStayReply(w: BinaryWriter, m: PlayerStayReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerStayReply(r: BinaryReader, end: number, m: PlayerStayReply): PlayerStayReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerStayReply(m: PlayerStayReply): Uint8Array {
+  return writePlayerStayReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerStayReply(bytes: Uint8Array): PlayerStayReply {
+  return readPlayerStayReply(new BinaryReader(bytes), bytes.length, {});
 }
 
 export interface PlayerSayArgs {

@@ -16,12 +16,16 @@ const (
 	personTradeSteps = 1800
 )
 
-// onSheet applies a push to the mirror of the bot's own state.
+// onSheet applies a push to the mirror of the bot's own state. The mirror of the zone gets it too,
+// because the client reports a new session to all mirrors in such a push.
 func (b *bot) onSheet(p client.Push) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, err := b.sheet.Take(p.Event, p.Data); err != nil {
 		b.fleet.failed("sheet", err)
+	}
+	if _, err := b.near.Take(p.Event, p.Data); err != nil {
+		b.fleet.failed("frame", err)
 	}
 	b.trades = max(b.trades, b.sheet.State.Trades)
 }

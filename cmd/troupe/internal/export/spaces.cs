@@ -134,6 +134,13 @@ namespace Troupe
             Complain();
         }
 
+        internal override void Empty()
+        {
+            IsShown = false;
+            Clear();
+            Tell();
+        }
+
         private void ShowEverything(Changes c)
         {
             marks++;

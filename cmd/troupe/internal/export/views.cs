@@ -631,6 +631,7 @@ namespace Troupe
         public bool IsShown { get; internal set; }
 
         private ulong source, seq, generation, epoch, viewer;
+        private bool stale; // there was no snapshot in the new session
         private List<Exception> mistakes;
 
         internal View(int number) { Number = number; }
@@ -650,6 +651,7 @@ namespace Troupe
                 viewer = v;
                 source = from;
                 IsShown = true;
+                stale = false;
             }
             else if (!IsShown || other || number < seq || number == seq && !repeats) return false;
             seq = number;
@@ -661,6 +663,24 @@ namespace Troupe
         internal ulong Sequence { get { return seq; } }
 
         internal abstract void Take(int what, Changes changes);
+
+        /// <summary>Removes the state and calls the listeners. Complain throws their exceptions.</summary>
+        internal abstract void Empty();
+
+        /// <summary>Takes one of the pushes with which the client reports a new session.</summary>
+        internal void Renew(int what)
+        {
+            if (what == Changed)
+            {
+                stale = true;
+                generation = epoch = viewer = 0; // viewers are ordered within one session
+            }
+            else if (what == Gone && stale)
+            {
+                stale = false;
+                Empty();
+            }
+        }
 
         /// <summary>Keeps an exception of the game's code until all others were called.</summary>
         internal void Note(Exception mistake)
@@ -681,7 +701,7 @@ namespace Troupe
 
     /// <summary>
     /// The synchronized state of one actor. Keep the object for the lifetime of the game: after a reconnect or a new
-    /// session, only the differences are applied.
+    /// session, only the differences are applied. A view that the server does not show again in a new session is emptied after 1 s.
     /// </summary>
     public abstract class View<T> : View where T : ShownStruct, new()
     {
@@ -729,7 +749,7 @@ namespace Troupe
 
         internal override void Take(int what, Changes changes)
         {
-            bool other, differs;
+            bool other;
             if (!Counts(what, changes, false, out other)) return;
             try
             {
@@ -740,14 +760,25 @@ namespace Troupe
                 IsShown = false; // what comes next builds on this
                 throw;
             }
-            if (what == Changed) differs = State.Read(changes, 0);
-            else
+            if (what == Changed) Tell(State.Read(changes, 0));
+            else if (what == Everything)
             {
                 var fresh = new T();
-                if (what == Everything) fresh.Read(changes, 0);
-                else IsShown = false;
-                differs = State.Become(fresh);
+                fresh.Read(changes, 0);
+                Tell(State.Become(fresh));
             }
+            else Empty();
+            Complain();
+        }
+
+        internal override void Empty()
+        {
+            IsShown = false;
+            Tell(State.Become(new T()));
+        }
+
+        private void Tell(bool differs)
+        {
             if (!differs) return;
             foreach (var one in listeners.All)
             {
@@ -758,7 +789,6 @@ namespace Troupe
                 }
                 catch (Exception e) { Note(e); }
             }
-            Complain();
         }
     }
 
@@ -809,6 +839,7 @@ namespace Troupe
             var first = changes.Number();
             View view;
             var number = (int)(first >> 2);
+            if (number == 0) Renew((int)first);
             if (!views.TryGetValue(number, out view)) return;
             if ((first & 3) == View.Part)
             {
@@ -820,6 +851,13 @@ namespace Troupe
                 first = changes.Number();
             }
             view.Take((int)(first & 3), changes);
+        }
+
+        /// <summary>Passes the client's report of a new session to all views, also if a listener throws.</summary>
+        private void Renew(int what)
+        {
+            foreach (var view in views.Values) view.Renew(what);
+            foreach (var view in views.Values) view.Complain();
         }
 
         /// <summary>Reassembles large pushes, which arrive in parts.</summary>

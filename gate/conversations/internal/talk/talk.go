@@ -32,10 +32,17 @@ type Player struct {
 	troupe.Actor
 	client gate.Presence
 	lines  int32
+	room   room
 }
 
 // Session hears of the client.
-func (p *Player) Session(_ context.Context, e gate.SessionEvent) error { return p.client.Handle(p, e) }
+func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
+	if err := p.client.Handle(p, e); err != nil {
+		return err
+	}
+	p.followSession(e)
+	return nil
+}
 
 // Say returns the text, and how many there were.
 //

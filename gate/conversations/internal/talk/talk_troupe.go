@@ -35,6 +35,32 @@ func (r PlayerRef) With(ctx context.Context) PlayerRef {
 	return PlayerRef{r.Handle.With(ctx)}
 }
 
+// Visit calls the handler Player.Visit and waits for its reply.
+//
+// Visit writes the text into the view and the space, and shows them until the session ends.
+func (r PlayerRef) Visit(ctx context.Context, text string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerVisit, playerVisitArgs{Text: text})
+	return err
+}
+
+// SendVisit sends a one-way message to Player.Visit without waiting.
+func (r PlayerRef) SendVisit(text string) error {
+	return troupe.Post(r.Handle, &playerVisit, playerVisitArgs{Text: text})
+}
+
+// Stay calls the handler Player.Stay and waits for its reply.
+//
+// Stay is Visit, also for later sessions.
+func (r PlayerRef) Stay(ctx context.Context, text string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerStay, playerStayArgs{Text: text})
+	return err
+}
+
+// SendStay sends a one-way message to Player.Stay without waiting.
+func (r PlayerRef) SendStay(text string) error {
+	return troupe.Post(r.Handle, &playerStay, playerStayArgs{Text: text})
+}
+
 // Session calls the handler Player.Session and waits for its reply.
 //
 // Session hears of the client.
@@ -103,6 +129,8 @@ func (r PlayerRef) SendSilence() error {
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
+	Visit(ctx context.Context, text string) error
+	Stay(ctx context.Context, text string) error
 	Session(ctx context.Context, e gate.SessionEvent) error
 	Say(ctx context.Context, text string) (string, int32, error)
 	Shout(ctx context.Context, text string) error
@@ -114,10 +142,62 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerSay, &playerShout, &playerMumble, &playerSilence}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerSay, &playerShout, &playerMumble, &playerSilence, &playerVisit, &playerStay}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
+
+type playerVisitArgs struct {
+	Text string `troupe:"1"`
+}
+
+type playerVisitReply struct {
+}
+
+var playerVisit = troupe.Method[playerVisitArgs, playerVisitReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Visit",
+		Number:   6,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"text"},
+	},
+	Invoke:      playerInvokeVisit,
+	AppendArgs:  playerVisitAppendArgs,
+	ParseArgs:   playerVisitParseArgs,
+	AppendReply: playerVisitAppendReply,
+	ParseReply:  playerVisitParseReply,
+}
+
+func playerInvokeVisit(ctx context.Context, self any, args *playerVisitArgs, _ *playerVisitReply) (err error) {
+	err = self.(playerHandlers).Visit(ctx, args.Text)
+	return err
+}
+
+type playerStayArgs struct {
+	Text string `troupe:"1"`
+}
+
+type playerStayReply struct {
+}
+
+var playerStay = troupe.Method[playerStayArgs, playerStayReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Stay",
+		Number:   7,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"text"},
+	},
+	Invoke:      playerInvokeStay,
+	AppendArgs:  playerStayAppendArgs,
+	ParseArgs:   playerStayParseArgs,
+	AppendReply: playerStayAppendReply,
+	ParseReply:  playerStayParseReply,
+}
+
+func playerInvokeStay(ctx context.Context, self any, args *playerStayArgs, _ *playerStayReply) (err error) {
+	err = self.(playerHandlers).Stay(ctx, args.Text)
+	return err
+}
 
 type playerSessionArgs struct {
 	E gate.SessionEvent `troupe:"1"`
@@ -250,6 +330,108 @@ var playerSilence = troupe.Method[playerSilenceArgs, playerSilenceReply]{
 func playerInvokeSilence(ctx context.Context, self any, _ *playerSilenceArgs, _ *playerSilenceReply) (err error) {
 	err = self.(playerHandlers).Silence(ctx)
 	return err
+}
+
+func playerVisitAppendArgs(b []byte, m *playerVisitArgs) []byte {
+	if m.Text != "" {
+		b = wire.PutString(b, 0xa, m.Text)
+	}
+	return b
+}
+
+func playerVisitParseArgs(b []byte, m *playerVisitArgs) error {
+	*m = playerVisitArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Text
+			m.Text, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerVisitArgs 1:Text", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerVisitAppendReply(b []byte, _ *playerVisitReply) []byte {
+	return b
+}
+
+func playerVisitParseReply(b []byte, m *playerVisitReply) error {
+	*m = playerVisitReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerVisitReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerStayAppendArgs(b []byte, m *playerStayArgs) []byte {
+	if m.Text != "" {
+		b = wire.PutString(b, 0xa, m.Text)
+	}
+	return b
+}
+
+func playerStayParseArgs(b []byte, m *playerStayArgs) error {
+	*m = playerStayArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Text
+			m.Text, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerStayArgs 1:Text", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerStayAppendReply(b []byte, _ *playerStayReply) []byte {
+	return b
+}
+
+func playerStayParseReply(b []byte, m *playerStayReply) error {
+	*m = playerStayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerStayReply", tag, i)
+		}
+	}
+	return nil
 }
 
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
