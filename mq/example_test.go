@@ -31,6 +31,7 @@ func Example() {
 	const ann, bob = 1, 2
 	gold := recipes.Goods{Item: "gold", Count: 100}
 	sender := recipes.PlayerOf(s.Node(), ann)
+	panicOn(recipes.PlayerOf(s.Node(), bob).Create(ctx))
 	panicOn(sender.Grant(ctx, gold))
 	panicOn(sender.WriteMail(ctx, bob, "Happy birthday", gold))
 

@@ -23,7 +23,7 @@ func (p *Player) startDailyReset() (err error) {
 
 func (p *Player) resetIfDue() {
 	d, now := &p.doc.Data, time.Now()
-	if now.Before(d.NextReset) {
+	if !p.exists() || now.Before(d.NextReset) {
 		return
 	}
 	d.NextReset, _ = p.reset.Next(now)
@@ -35,7 +35,7 @@ func (p *Player) resetIfDue() {
 //troupe:client
 func (p *Player) ClaimDaily(ctx context.Context) error {
 	p.resetIfDue() // the timer may fire a moment after 05:00
-	d := &p.doc.Data
+	d := p.data()
 	if d.Claimed {
 		return ErrClaimed
 	}

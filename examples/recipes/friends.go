@@ -13,6 +13,7 @@ import (
 
 const (
 	maxFriends = 100
+	maxAddedBy = 150 // beyond it, requests are declined; with maxFriends, Erase must fit into the outbox
 	beatEvery  = 20 * time.Second
 )
 
@@ -20,14 +21,22 @@ const (
 //
 //troupe:client
 func (p *Player) SetFriend(ctx context.Context, other int64, add bool) error {
-	d := &p.doc.Data
-	if other == p.ID() || add && len(d.Added) >= maxFriends {
+	d := p.data()
+	known := d.Added[other] || d.AddedBy[other]
+	switch {
+	case other == p.ID():
 		return ErrInvalid
+	case add && !d.Added[other] && len(d.Added) >= maxFriends:
+		return ErrFull
+	case !add && !known:
+		return p.doc.Save(ctx) // the save of an earlier removal may have failed
 	}
 	if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), add); err != nil {
 		return err
 	}
-	if d.Added[other] = add; !add {
+	if add {
+		d.Added[other] = true
+	} else {
 		delete(d.Added, other)
 		delete(d.AddedBy, other) // this also declines a request
 	}
@@ -37,21 +46,57 @@ func (p *Player) SetFriend(ctx context.Context, other int64, add bool) error {
 // FriendChanged records that another player has added or removed this one.
 //
 //troupe:durable
-func (p *Player) FriendChanged(_ context.Context, other int64, added bool) error {
-	d := &p.doc.Data
-	switch {
-	case !added:
-		delete(d.Added, other)
-		delete(d.AddedBy, other)
-	case d.Added[other] && !d.AddedBy[other]: // confirm, in case the other player's list of requests was full
-		if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), true); err != nil {
+func (p *Player) FriendChanged(ctx context.Context, other int64, added bool) error {
+	if added {
+		return p.addedBy(ctx, other)
+	}
+	if p.doc.Data.Added[other] { // a removal ends both directions
+		if err := PlayerOf(p, other).DurableFriendGone(p.ID()); err != nil {
 			return err
 		}
-		d.AddedBy[other] = true
-	case len(d.AddedBy) < 2*maxFriends:
-		d.AddedBy[other] = true
+		delete(p.doc.Data.Added, other)
 	}
+	return p.FriendGone(ctx, other)
+}
+
+// FriendGone records that this player is no longer in the other player's Added.
+//
+//troupe:durable
+func (p *Player) FriendGone(ctx context.Context, other int64) error {
+	if !p.exists() {
+		return p.doc.Delete(ctx) // see Receive
+	}
+	delete(p.doc.Data.AddedBy, other)
 	return nil
+}
+
+// addedBy records an addition. It declines a request to a player who does not exist or has too many.
+func (p *Player) addedBy(ctx context.Context, other int64) error {
+	d := &p.doc.Data
+	hasSpace := d.Added[other] || d.AddedBy[other] || len(d.AddedBy) < maxAddedBy
+	if p.exists() && hasSpace {
+		p.data().AddedBy[other] = true
+		return nil
+	}
+	if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), false); err != nil {
+		return err
+	}
+	return p.FriendGone(ctx, other)
+}
+
+// leaveFriends removes the player from the lists of all other players, for Erase.
+func (p *Player) leaveFriends(ctx context.Context) error {
+	others := map[int64]bool{}
+	maps.Copy(others, p.doc.Data.Added)
+	maps.Copy(others, p.doc.Data.AddedBy)
+	for other := range others {
+		if err := PlayerOf(p, other).DurableFriendChanged(p.ID(), false); err != nil {
+			return err
+		}
+		delete(p.doc.Data.Added, other) // if the outbox fills up, the next Erase continues here
+		delete(p.doc.Data.AddedBy, other)
+	}
+	return p.SetOnline(ctx, false)
 }
 
 // Friend is a friend, or a request that the player has not accepted.
@@ -80,7 +125,8 @@ func (p *Player) Friends(ctx context.Context) (list []Friend, err error) {
 func (p *Player) SetOnline(ctx context.Context, online bool) (err error) {
 	p.beat.Stop()
 	report := func(context.Context) { _ = OnlineFor(p, p.ID()).SendSet(p.ID(), online) } // the next beat, or the expiry, corrects a loss
-	if report(ctx); online {
+	report(ctx)
+	if online {
 		p.beat, err = p.Every(beatEvery, report)
 	}
 	return err
@@ -103,7 +149,9 @@ func (o *Online) OnActivate(context.Context) error {
 
 // Set records a heartbeat or a logout.
 func (o *Online) Set(_ context.Context, player int64, online bool) error {
-	if o.seen[player] = time.Now(); !online {
+	if online {
+		o.seen[player] = time.Now()
+	} else {
 		delete(o.seen, player)
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 
@@ -16,15 +17,42 @@ import (
 
 // Fulfill grants the goods of an order once. The order and the goods are saved together.
 func (p *Player) Fulfill(ctx context.Context, order string, g Goods) error {
-	d := &p.doc.Data
-	if !d.Orders[order] {
-		if d.Orders == nil {
-			d.Orders = map[string]bool{}
-		}
+	if !p.exists() {
+		return ErrNotFound
+	}
+	d := p.data()
+	if !d.Orders[order] && !d.Refunded[order] {
 		d.Orders[order] = true
 		d.Items[g.Item] += g.Count
 	}
 	return p.doc.Save(ctx) // also for a duplicate, because the first save may have failed
+}
+
+// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+func (p *Player) Refund(ctx context.Context, order string, g Goods) error {
+	if !p.exists() {
+		return ErrNotFound
+	}
+	d := p.data()
+	if d.Orders[order] {
+		delete(d.Orders, order)
+		d.Items[g.Item] -= g.Count
+	}
+	d.Refunded[order] = true // the payment's callback may still arrive, or arrive again
+	return p.doc.Save(ctx)
+}
+
+// payment is the body of a callback.
+type payment struct {
+	Order  string
+	Player int64
+	Goods  Goods
+	Refund bool
+}
+
+func (p payment) valid() bool {
+	hasOrder := p.Order != "" && len(p.Order) <= 64
+	return hasOrder && p.Player != 0 && p.Goods.valid()
 }
 
 // PaymentCallback serves a payment provider, which repeats each request until it gets status 200.
@@ -37,14 +65,21 @@ func PaymentCallback(node *troupe.Node, secret []byte) http.HandlerFunc {
 			http.Error(w, "invalid signature", http.StatusForbidden)
 			return
 		}
-		var paid struct {
-			Order  string
-			Player int64
-			Goods  Goods
-		}
-		if json.Unmarshal(body, &paid) != nil || paid.Order == "" || len(paid.Order) > 64 || paid.Player == 0 || !paid.Goods.valid() {
+		var paid payment
+		if json.Unmarshal(body, &paid) != nil || !paid.valid() {
 			http.Error(w, "invalid order", http.StatusBadRequest)
-		} else if err := PlayerOf(node, paid.Player).Fulfill(r.Context(), paid.Order, paid.Goods); err != nil {
+			return
+		}
+		apply := PlayerOf(node, paid.Player).Fulfill
+		if paid.Refund {
+			apply = PlayerOf(node, paid.Player).Refund
+		}
+		err = apply(r.Context(), paid.Order, paid.Goods)
+		switch {
+		case errors.Is(err, ErrNotFound):
+			node.Logger().Warn("payment: unknown or erased player", "order", paid.Order, "player", paid.Player)
+			http.Error(w, "unknown player", http.StatusNotFound)
+		case err != nil:
 			node.Logger().Warn("payment: order not saved yet", "order", paid.Order, "err", err)
 			http.Error(w, "try again", http.StatusServiceUnavailable)
 		}

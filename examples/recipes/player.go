@@ -20,6 +20,7 @@ var (
 	ErrInvalid   = &troupe.UserError{Code: 2, Text: "invalid request"}
 	ErrClaimed   = &troupe.UserError{Code: 3, Text: "already claimed today"}
 	ErrNotFound  = &troupe.UserError{Code: 4, Text: "not found"}
+	ErrFull      = &troupe.UserError{Code: 5, Text: "the list is full"}
 )
 
 // Kinds returns the kinds to register on every node.
@@ -49,6 +50,7 @@ type PlayerData struct {
 	Added     map[int64]bool   // friends
 	AddedBy   map[int64]bool   // friends
 	Orders    map[string]bool  // payments
+	Refunded  map[string]bool  // payments
 	Outbox    orm.Outbox       // needed to send and receive durable messages
 }
 
@@ -60,26 +62,36 @@ type Goods struct {
 
 func (g Goods) valid() bool { return g.Count > 0 && len(g.Item) <= 64 }
 
-// Grant adds goods to the player's items. Clients must not be able to call it.
+// Grant adds goods to the player's items, and creates the player if necessary. Clients must not be able to call it.
 //
 //troupe:durable
 func (p *Player) Grant(_ context.Context, g Goods) error {
-	p.doc.Data.Items[g.Item] += g.Count
+	p.data().Items[g.Item] += g.Count
 	return nil
 }
 
-// pay removes goods and sends a durable message. Both are saved together, or neither is.
-func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
-	if !g.valid() {
-		return ErrInvalid
+// Receive is Grant for goods from another actor. It does not create the player.
+//
+//troupe:durable
+func (p *Player) Receive(ctx context.Context, g Goods) error {
+	if !p.exists() {
+		return p.doc.Delete(ctx) // otherwise the receipt of this message would create the document
 	}
-	if p.doc.Data.Items[g.Item] < g.Count {
+	return p.Grant(ctx, g)
+}
+
+// pay removes valid goods, or none, and sends a durable message. Both are saved together, or neither is.
+func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
+	d := p.data()
+	if d.Items[g.Item] < g.Count {
 		return ErrNotEnough
 	}
 	if err := send(); err != nil {
 		return err // nothing has changed
 	}
-	p.doc.Data.Items[g.Item] -= g.Count
+	if g.Count > 0 {
+		d.Items[g.Item] -= g.Count
+	}
 	return p.doc.Save(ctx)
 }
 
@@ -91,18 +103,51 @@ type Player struct {
 	beat  troupe.Timer
 }
 
-// OnActivate loads the player.
+// OnActivate loads the player. It changes nothing for an unknown id, because any client can name one.
 func (p *Player) OnActivate(ctx context.Context) error {
 	if err := p.doc.Load(ctx, p); err != nil {
 		return err
 	}
-	if p.doc.Data.Items == nil {
-		p.doc.Data.Items = map[string]int64{}
-	}
-	if p.doc.Data.Added == nil {
-		p.doc.Data.Added, p.doc.Data.AddedBy = map[int64]bool{}, map[int64]bool{}
-	}
 	return p.startDailyReset()
+}
+
+// exists reports whether the player has been created, and not erased.
+func (p *Player) exists() bool { return !p.doc.Data.NextReset.IsZero() }
+
+// data returns the player's state for a change, and creates the player if necessary. A handler that
+// another player can cause must check exists first.
+func (p *Player) data() *PlayerData {
+	d := &p.doc.Data
+	if !p.exists() {
+		d.NextReset, _ = p.reset.Next(time.Now())
+	}
+	d.Items, d.Added, d.AddedBy = orEmpty(d.Items), orEmpty(d.Added), orEmpty(d.AddedBy)
+	d.Orders, d.Refunded = orEmpty(d.Orders), orEmpty(d.Refunded)
+	return d
+}
+
+func orEmpty[K comparable, V any](m map[K]V) map[K]V {
+	if m == nil {
+		return map[K]V{}
+	}
+	return m
+}
+
+// Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
+func (p *Player) Create(ctx context.Context) error {
+	p.data()
+	return p.doc.Save(ctx)
+}
+
+// Erase deletes the player. Package account calls it, and repeats it after an error.
+func (p *Player) Erase(ctx context.Context) error {
+	if err := p.leaveFriends(ctx); err != nil {
+		return err
+	}
+	if err := InboxOf(p, p.ID()).DurableErase(); err != nil {
+		return err
+	}
+	return p.doc.Delete(ctx) // the messages are saved with the deletion
 }
 
 // Status is what a player's client shows.

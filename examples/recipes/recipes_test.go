@@ -84,6 +84,45 @@ func (w *world) status(id int64) Status {
 	return s
 }
 
+func (w *world) create(ids ...int64) {
+	for _, id := range ids {
+		require.NoError(w.t, w.player(id).Create(w.t.Context()))
+	}
+}
+
+// stored returns a player's saved document, and whether there is one.
+func (w *world) stored(id int64) (d PlayerData, found bool) {
+	found, err := w.db.Read(w.t.Context(), w.player(id).Ref(), &d)
+	require.NoError(w.t, err)
+	return d, found
+}
+
+// absent checks that the players have neither a document nor an inbox.
+func (w *world) absent(ids ...int64) {
+	w.t.Helper()
+	for _, id := range ids {
+		d, found := w.stored(id)
+		require.False(w.t, found, "player %d: %+v", id, d)
+		var inbox InboxData
+		found, err := w.db.Read(w.t.Context(), InboxOf(w.node, id).Ref(), &inbox)
+		require.NoError(w.t, err)
+		require.False(w.t, found, "inbox %d: %+v", id, inbox)
+	}
+}
+
+func (w *world) mails(id int64) map[int64]Mail {
+	mails, err := InboxOf(w.node, id).List(w.t.Context())
+	require.NoError(w.t, err)
+	return mails
+}
+
+// shortenMailLifetime saves the virtual week in which the queue would poll.
+func shortenMailLifetime(t *testing.T) {
+	before := mailLifetime
+	mailLifetime = 5 * time.Minute
+	t.Cleanup(func() { mailLifetime = before })
+}
+
 // owns checks a player's gold and swords.
 func (w *world) owns(id, gold, swords int64) {
 	w.t.Helper()
@@ -114,10 +153,10 @@ func TestDailyReset(t *testing.T) {
 }
 
 func TestMail(t *testing.T) {
-	defer func(d time.Duration) { mailLifetime = d }(mailLifetime)
-	mailLifetime = time.Hour
+	shortenMailLifetime(t)
 	run(t, func(t *testing.T, w *world) {
 		ctx := t.Context()
+		w.create(2)
 		require.NoError(t, w.player(1).Grant(ctx, gold(1000)))
 		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(-1)), ErrInvalid)
 		require.ErrorIs(t, w.player(1).WriteMail(ctx, 2, "", gold(1001)), ErrNotEnough)
@@ -127,9 +166,7 @@ func TestMail(t *testing.T) {
 		w.outage(time.Second)
 		settle()
 		w.owns(1, 500, 0)
-		mails, err := InboxOf(w.node, 2).List(ctx)
-		require.NoError(t, err)
-		require.Len(t, mails, maxMails)
+		require.Len(t, w.mails(2), maxMails)
 
 		require.NoError(t, w.player(2).ClaimMail(ctx, 1))
 		w.outage(time.Second)
@@ -141,6 +178,57 @@ func TestMail(t *testing.T) {
 		time.Sleep(mailLifetime) // the others expire while the inbox is not in memory
 		w.owns(1, 995, 0)
 		w.owns(2, 5, 0)
+	})
+}
+
+func TestMailFromAShop(t *testing.T) {
+	shortenMailLifetime(t)
+	run(t, func(t *testing.T, w *world) {
+		ctx, purchase := t.Context(), Mail{Text: "your purchase", Attachment: sword}
+		require.ErrorIs(t, InboxOf(w.node, 2).Deliver(ctx, purchase), ErrNotFound)
+		w.create(2)
+		for range maxMails {
+			require.NoError(t, w.player(1).WriteMail(ctx, 2, "no attachment", Goods{}))
+		}
+		settle()
+		require.Len(t, w.mails(2), maxMails)
+		require.ErrorIs(t, InboxOf(w.node, 2).Deliver(ctx, Mail{Attachment: gold(-1)}), ErrInvalid)
+		require.NoError(t, InboxOf(w.node, 2).Deliver(ctx, purchase))
+		w.outage(2 * mailLifetime)
+		settle()
+		require.Equal(t, map[int64]Mail{maxMails + 1: purchase}, w.mails(2))
+		require.NoError(t, w.player(2).ClaimMail(ctx, maxMails+1))
+		settle()
+		w.owns(2, 0, 1)
+		w.absent(0)
+
+		for range maxShopMails {
+			require.NoError(t, InboxOf(w.node, 2).Deliver(ctx, purchase))
+		}
+		require.ErrorIs(t, InboxOf(w.node, 2).Deliver(ctx, purchase), ErrFull)
+	})
+}
+
+func TestClientsCreateNoOtherPlayers(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		ctx, ann := t.Context(), w.player(1)
+		require.NoError(t, ann.Grant(ctx, gold(10)))
+		require.NoError(t, ann.SetFriend(ctx, 2, true))
+		require.NoError(t, ann.SetFriend(ctx, 3, false))
+		require.NoError(t, ann.WriteMail(ctx, 4, "", gold(5)))
+		require.NoError(t, ann.WriteMail(ctx, 0, "", Goods{}))
+		require.ErrorIs(t, ann.AcceptTrade(ctx, Offer{Seller: 5, Buyer: 1, Goods: sword, Price: gold(1)}), ErrNotFound)
+		_, err := ann.OfferTrade(ctx, 6, gold(1), sword)
+		require.NoError(t, err)
+		for range 30 { // also while the emptied rows are removed
+			time.Sleep(10 * time.Second)
+			w.absent(0, 2, 3, 4, 5, 6)
+		}
+		w.outage(24 * time.Hour)
+		w.absent(0, 2, 3, 4, 5, 6)
+		w.owns(1, 10, 0)
+		d, _ := w.stored(1)
+		require.Empty(t, d.Added, "the request was declined")
 	})
 }
 

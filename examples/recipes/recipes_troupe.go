@@ -38,7 +38,7 @@ func (r InboxRef) With(ctx context.Context) InboxRef {
 
 // Deliver calls the handler Inbox.Deliver and waits for its reply.
 //
-// Deliver stores a mail. A full inbox returns the attachment to the sender.
+// Deliver stores a mail. If the owner does not exist or the inbox is full, a player's attachment is returned.
 func (r InboxRef) Deliver(ctx context.Context, mail Mail) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &inboxDeliver, inboxDeliverArgs{Mail: mail})
 	return err
@@ -124,6 +124,37 @@ func (r InboxRef) WithdrawExpire(id int64) int {
 	return troupe.WithdrawDurable(r.Handle, &inboxExpire, inboxExpireArgs{Id: id})
 }
 
+// Erase calls the handler Inbox.Erase and waits for its reply.
+//
+// Erase returns the attachments of other players, and deletes the inbox with its reminders.
+func (r InboxRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &inboxErase, inboxEraseArgs{})
+	return err
+}
+
+// SendErase sends a one-way message to Inbox.Erase without waiting.
+func (r InboxRef) SendErase() error {
+	return troupe.Post(r.Handle, &inboxErase, inboxEraseArgs{})
+}
+
+// DurableErase sends a durable message to Inbox.Erase. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r InboxRef) DurableErase() error {
+	return troupe.PostDurable(r.Handle, &inboxErase, time.Time{}, inboxEraseArgs{})
+}
+
+// DurableErase is like InboxRef.DurableErase, but sends at the scheduled time.
+func (r InboxLater) DurableErase() error {
+	return troupe.PostDurable(r.handle, &inboxErase, r.at, inboxEraseArgs{})
+}
+
+// WithdrawErase cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r InboxRef) WithdrawErase() int {
+	return troupe.WithdrawDurable(r.Handle, &inboxErase, inboxEraseArgs{})
+}
+
 // InboxLater schedules durable messages for a future time.
 type InboxLater struct {
 	handle troupe.Handle
@@ -143,13 +174,14 @@ type inboxHandlers interface {
 	List(ctx context.Context) (map[int64]Mail, error)
 	Claim(ctx context.Context, id int64) error
 	Expire(ctx context.Context, id int64) error
+	Erase(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ inboxHandlers = (*Inbox)(nil)
 
 // inboxMethods lists the handlers in order of their numbers.
-var inboxMethods = []troupe.AnyMethod{&inboxDeliver, &inboxList, &inboxClaim, &inboxExpire}
+var inboxMethods = []troupe.AnyMethod{&inboxDeliver, &inboxList, &inboxClaim, &inboxExpire, &inboxErase}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Inbox) TroupeMethods() []troupe.AnyMethod { return inboxMethods }
@@ -256,6 +288,31 @@ var inboxExpire = troupe.Method[inboxExpireArgs, inboxExpireReply]{
 
 func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *inboxExpireReply) (err error) {
 	err = self.(inboxHandlers).Expire(ctx, args.Id)
+	return err
+}
+
+type inboxEraseArgs struct {
+}
+
+type inboxEraseReply struct {
+}
+
+var inboxErase = troupe.Method[inboxEraseArgs, inboxEraseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:    "Erase",
+		Number:  5,
+		Access:  troupe.AccessServer,
+		Durable: true,
+	},
+	Invoke:      inboxInvokeErase,
+	AppendArgs:  inboxEraseAppendArgs,
+	ParseArgs:   inboxEraseParseArgs,
+	AppendReply: inboxEraseAppendReply,
+	ParseReply:  inboxEraseParseReply,
+}
+
+func inboxInvokeErase(ctx context.Context, self any, _ *inboxEraseArgs, _ *inboxEraseReply) (err error) {
+	err = self.(inboxHandlers).Erase(ctx)
 	return err
 }
 
@@ -490,6 +547,37 @@ func (r PlayerRef) WithdrawFriendChanged(other int64, added bool) int {
 	return troupe.WithdrawDurable(r.Handle, &playerFriendChanged, playerFriendChangedArgs{Other: other, Added: added})
 }
 
+// FriendGone calls the handler Player.FriendGone and waits for its reply.
+//
+// FriendGone records that this player is no longer in the other player's Added.
+func (r PlayerRef) FriendGone(ctx context.Context, other int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+	return err
+}
+
+// SendFriendGone sends a one-way message to Player.FriendGone without waiting.
+func (r PlayerRef) SendFriendGone(other int64) error {
+	return troupe.Post(r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+}
+
+// DurableFriendGone sends a durable message to Player.FriendGone. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r PlayerRef) DurableFriendGone(other int64) error {
+	return troupe.PostDurable(r.Handle, &playerFriendGone, time.Time{}, playerFriendGoneArgs{Other: other})
+}
+
+// DurableFriendGone is like PlayerRef.DurableFriendGone, but sends at the scheduled time.
+func (r PlayerLater) DurableFriendGone(other int64) error {
+	return troupe.PostDurable(r.handle, &playerFriendGone, r.at, playerFriendGoneArgs{Other: other})
+}
+
+// WithdrawFriendGone cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r PlayerRef) WithdrawFriendGone(other int64) int {
+	return troupe.WithdrawDurable(r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+}
+
 // Friends calls the handler Player.Friends and waits for its reply.
 //
 // Friends returns the list. It does not activate the friends.
@@ -555,9 +643,22 @@ func (r PlayerRef) SendFulfill(order string, g Goods) error {
 	return troupe.Post(r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
 }
 
+// Refund calls the handler Player.Refund and waits for its reply.
+//
+// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+func (r PlayerRef) Refund(ctx context.Context, order string, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+	return err
+}
+
+// SendRefund sends a one-way message to Player.Refund without waiting.
+func (r PlayerRef) SendRefund(order string, g Goods) error {
+	return troupe.Post(r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+}
+
 // Grant calls the handler Player.Grant and waits for its reply.
 //
-// Grant adds goods to the player's items. Clients must not be able to call it.
+// Grant adds goods to the player's items, and creates the player if necessary. Clients must not be able to call it.
 func (r PlayerRef) Grant(ctx context.Context, g Goods) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{G: g})
 	return err
@@ -584,6 +685,63 @@ func (r PlayerLater) DurableGrant(g Goods) error {
 // returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawGrant(g Goods) int {
 	return troupe.WithdrawDurable(r.Handle, &playerGrant, playerGrantArgs{G: g})
+}
+
+// Receive calls the handler Player.Receive and waits for its reply.
+//
+// Receive is Grant for goods from another actor. It does not create the player.
+func (r PlayerRef) Receive(ctx context.Context, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReceive, playerReceiveArgs{G: g})
+	return err
+}
+
+// SendReceive sends a one-way message to Player.Receive without waiting.
+func (r PlayerRef) SendReceive(g Goods) error {
+	return troupe.Post(r.Handle, &playerReceive, playerReceiveArgs{G: g})
+}
+
+// DurableReceive sends a durable message to Player.Receive. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r PlayerRef) DurableReceive(g Goods) error {
+	return troupe.PostDurable(r.Handle, &playerReceive, time.Time{}, playerReceiveArgs{G: g})
+}
+
+// DurableReceive is like PlayerRef.DurableReceive, but sends at the scheduled time.
+func (r PlayerLater) DurableReceive(g Goods) error {
+	return troupe.PostDurable(r.handle, &playerReceive, r.at, playerReceiveArgs{G: g})
+}
+
+// WithdrawReceive cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r PlayerRef) WithdrawReceive(g Goods) int {
+	return troupe.WithdrawDurable(r.Handle, &playerReceive, playerReceiveArgs{G: g})
+}
+
+// Create calls the handler Player.Create and waits for its reply.
+//
+// Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
+func (r PlayerRef) Create(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCreate, playerCreateArgs{})
+	return err
+}
+
+// SendCreate sends a one-way message to Player.Create without waiting.
+func (r PlayerRef) SendCreate() error {
+	return troupe.Post(r.Handle, &playerCreate, playerCreateArgs{})
+}
+
+// Erase calls the handler Player.Erase and waits for its reply.
+//
+// Erase deletes the player. Package account calls it, and repeats it after an error.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	return err
+}
+
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
 }
 
 // Status calls the handler Player.Status and waits for its reply.
@@ -694,12 +852,17 @@ type playerHandlers interface {
 	ClaimDaily(ctx context.Context) error
 	SetFriend(ctx context.Context, other int64, add bool) error
 	FriendChanged(ctx context.Context, other int64, added bool) error
+	FriendGone(ctx context.Context, other int64) error
 	Friends(ctx context.Context) ([]Friend, error)
 	SetOnline(ctx context.Context, online bool) error
 	WriteMail(ctx context.Context, to int64, text string, attachment Goods) error
 	ClaimMail(ctx context.Context, id int64) error
 	Fulfill(ctx context.Context, order string, g Goods) error
+	Refund(ctx context.Context, order string, g Goods) error
 	Grant(ctx context.Context, g Goods) error
+	Receive(ctx context.Context, g Goods) error
+	Create(ctx context.Context) error
+	Erase(ctx context.Context) error
 	Status(ctx context.Context) (Status, error)
 	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error)
 	CancelTrade(ctx context.Context) error
@@ -712,7 +875,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -793,6 +956,33 @@ var playerFriendChanged = troupe.Method[playerFriendChangedArgs, playerFriendCha
 
 func playerInvokeFriendChanged(ctx context.Context, self any, args *playerFriendChangedArgs, _ *playerFriendChangedReply) (err error) {
 	err = self.(playerHandlers).FriendChanged(ctx, args.Other, args.Added)
+	return err
+}
+
+type playerFriendGoneArgs struct {
+	Other int64 `troupe:"1"`
+}
+
+type playerFriendGoneReply struct {
+}
+
+var playerFriendGone = troupe.Method[playerFriendGoneArgs, playerFriendGoneReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "FriendGone",
+		Number:   21,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"other"},
+		Durable:  true,
+	},
+	Invoke:      playerInvokeFriendGone,
+	AppendArgs:  playerFriendGoneAppendArgs,
+	ParseArgs:   playerFriendGoneParseArgs,
+	AppendReply: playerFriendGoneAppendReply,
+	ParseReply:  playerFriendGoneParseReply,
+}
+
+func playerInvokeFriendGone(ctx context.Context, self any, args *playerFriendGoneArgs, _ *playerFriendGoneReply) (err error) {
+	err = self.(playerHandlers).FriendGone(ctx, args.Other)
 	return err
 }
 
@@ -928,6 +1118,33 @@ func playerInvokeFulfill(ctx context.Context, self any, args *playerFulfillArgs,
 	return err
 }
 
+type playerRefundArgs struct {
+	Order string `troupe:"1"`
+	G     Goods  `troupe:"2"`
+}
+
+type playerRefundReply struct {
+}
+
+var playerRefund = troupe.Method[playerRefundArgs, playerRefundReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Refund",
+		Number:   22,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"order", "g"},
+	},
+	Invoke:      playerInvokeRefund,
+	AppendArgs:  playerRefundAppendArgs,
+	ParseArgs:   playerRefundParseArgs,
+	AppendReply: playerRefundAppendReply,
+	ParseReply:  playerRefundParseReply,
+}
+
+func playerInvokeRefund(ctx context.Context, self any, args *playerRefundArgs, _ *playerRefundReply) (err error) {
+	err = self.(playerHandlers).Refund(ctx, args.Order, args.G)
+	return err
+}
+
 type playerGrantArgs struct {
 	G Goods `troupe:"1"`
 }
@@ -952,6 +1169,81 @@ var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
 
 func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, _ *playerGrantReply) (err error) {
 	err = self.(playerHandlers).Grant(ctx, args.G)
+	return err
+}
+
+type playerReceiveArgs struct {
+	G Goods `troupe:"1"`
+}
+
+type playerReceiveReply struct {
+}
+
+var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Receive",
+		Number:   23,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"g"},
+		Durable:  true,
+	},
+	Invoke:      playerInvokeReceive,
+	AppendArgs:  playerReceiveAppendArgs,
+	ParseArgs:   playerReceiveParseArgs,
+	AppendReply: playerReceiveAppendReply,
+	ParseReply:  playerReceiveParseReply,
+}
+
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *playerReceiveReply) (err error) {
+	err = self.(playerHandlers).Receive(ctx, args.G)
+	return err
+}
+
+type playerCreateArgs struct {
+}
+
+type playerCreateReply struct {
+}
+
+var playerCreate = troupe.Method[playerCreateArgs, playerCreateReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Create",
+		Number: 24,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeCreate,
+	AppendArgs:  playerCreateAppendArgs,
+	ParseArgs:   playerCreateParseArgs,
+	AppendReply: playerCreateAppendReply,
+	ParseReply:  playerCreateParseReply,
+}
+
+func playerInvokeCreate(ctx context.Context, self any, _ *playerCreateArgs, _ *playerCreateReply) (err error) {
+	err = self.(playerHandlers).Create(ctx)
+	return err
+}
+
+type playerEraseArgs struct {
+}
+
+type playerEraseReply struct {
+}
+
+var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Erase",
+		Number: 25,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeErase,
+	AppendArgs:  playerEraseAppendArgs,
+	ParseArgs:   playerEraseParseArgs,
+	AppendReply: playerEraseAppendReply,
+	ParseReply:  playerEraseParseReply,
+}
+
+func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
 
@@ -1372,6 +1664,52 @@ func inboxExpireParseReply(b []byte, m *inboxExpireReply) error {
 	return nil
 }
 
+func inboxEraseAppendArgs(b []byte, _ *inboxEraseArgs) []byte {
+	return b
+}
+
+func inboxEraseParseArgs(b []byte, m *inboxEraseArgs) error {
+	*m = inboxEraseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("inboxEraseArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func inboxEraseAppendReply(b []byte, _ *inboxEraseReply) []byte {
+	return b
+}
+
+func inboxEraseParseReply(b []byte, m *inboxEraseReply) error {
+	*m = inboxEraseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("inboxEraseReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func onlineSetAppendArgs(b []byte, m *onlineSetArgs) []byte {
 	if m.Player != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.Player))
@@ -1637,6 +1975,57 @@ func playerFriendChangedParseReply(b []byte, m *playerFriendChangedReply) error 
 		}
 		if i < 0 {
 			return wire.Refused("playerFriendChangedReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendGoneAppendArgs(b []byte, m *playerFriendGoneArgs) []byte {
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Other))
+	}
+	return b
+}
+
+func playerFriendGoneParseArgs(b []byte, m *playerFriendGoneArgs) error {
+	*m = playerFriendGoneArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Other
+			m.Other = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendGoneArgs 1:Other", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendGoneAppendReply(b []byte, _ *playerFriendGoneReply) []byte {
+	return b
+}
+
+func playerFriendGoneParseReply(b []byte, m *playerFriendGoneReply) error {
+	*m = playerFriendGoneReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendGoneReply", tag, i)
 		}
 	}
 	return nil
@@ -1941,6 +2330,70 @@ func playerFulfillParseReply(b []byte, m *playerFulfillReply) error {
 	return nil
 }
 
+func playerRefundAppendArgs(b []byte, m *playerRefundArgs) []byte {
+	if m.Order != "" {
+		b = wire.PutString(b, 0xa, m.Order)
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerRefundParseArgs(b []byte, m *playerRefundArgs) error {
+	*m = playerRefundArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Order
+			m.Order, i = wire.StringAt(b, i)
+		case 0x12: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerRefundArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerRefundArgs 1:Order 2:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRefundAppendReply(b []byte, _ *playerRefundReply) []byte {
+	return b
+}
+
+func playerRefundParseReply(b []byte, m *playerRefundReply) error {
+	*m = playerRefundReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRefundReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
 	{
 		start := len(b) + 1
@@ -1995,6 +2448,157 @@ func playerGrantParseReply(b []byte, m *playerGrantReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerGrantReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReceiveAppendArgs(b []byte, m *playerReceiveArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
+	*m = playerReceiveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerReceiveArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerReceiveArgs 1:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReceiveAppendReply(b []byte, _ *playerReceiveReply) []byte {
+	return b
+}
+
+func playerReceiveParseReply(b []byte, m *playerReceiveReply) error {
+	*m = playerReceiveReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerReceiveReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCreateAppendArgs(b []byte, _ *playerCreateArgs) []byte {
+	return b
+}
+
+func playerCreateParseArgs(b []byte, m *playerCreateArgs) error {
+	*m = playerCreateArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreateArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCreateAppendReply(b []byte, _ *playerCreateReply) []byte {
+	return b
+}
+
+func playerCreateParseReply(b []byte, m *playerCreateReply) error {
+	*m = playerCreateReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreateReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
+	return b
+}
+
+func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
+	*m = playerEraseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
+	return b
+}
+
+func playerEraseParseReply(b []byte, m *playerEraseReply) error {
+	*m = playerEraseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil

@@ -28,6 +28,7 @@ func TestFriends(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, want, got)
 		}
+		w.create(1, 2)
 		require.ErrorIs(t, w.player(1).SetFriend(ctx, 1, true), ErrInvalid)
 		require.NoError(t, w.player(1).SetFriend(ctx, 2, true))
 		w.outage(time.Second)
@@ -52,6 +53,39 @@ func TestFriends(t *testing.T) {
 	})
 }
 
+// TestFullFriendLists fills both lists of a player, who is then erased.
+func TestFullFriendLists(t *testing.T) {
+	run(t, func(t *testing.T, w *world) {
+		const first, declined = 2, 2 + maxFriends + maxAddedBy
+		ctx := t.Context()
+		w.create(1)
+		for id := int64(first); id < declined; id++ {
+			w.create(id)
+			if id < first+maxFriends {
+				require.NoError(t, w.player(1).SetFriend(ctx, id, true))
+			} else {
+				require.NoError(t, w.player(id).SetFriend(ctx, 1, true))
+			}
+		}
+		settle()
+		require.ErrorIs(t, w.player(1).SetFriend(ctx, declined, true), ErrFull)
+		require.NoError(t, w.player(declined).SetFriend(ctx, 1, true))
+		require.NoError(t, w.player(first).SetFriend(ctx, 1, true))
+		settle()
+		popular, _ := w.stored(1)
+		require.True(t, popular.AddedBy[first], "a full list still takes an acceptance")
+		require.False(t, popular.AddedBy[declined])
+
+		require.NoError(t, w.player(1).Erase(ctx))
+		settle()
+		w.absent(1)
+		for id := int64(first); id <= declined; id++ {
+			d, _ := w.stored(id)
+			require.Zero(t, len(d.Added)+len(d.AddedBy), "player %d", id)
+		}
+	})
+}
+
 func TestPayment(t *testing.T) {
 	run(t, func(t *testing.T, w *world) {
 		var down atomic.Bool
@@ -70,6 +104,8 @@ func TestPayment(t *testing.T) {
 			return response.Code
 		}
 		const order = `{"order": "A-1", "player": 1, "goods": {"item": "gold", "count": 500}}`
+		require.Equal(t, 404, pay("key", order))
+		w.create(1)
 		require.Equal(t, 403, pay("other", order))
 		require.Equal(t, 400, pay("key", strings.Replace(order, "500", "-5", 1)))
 		w.owns(1, 0, 0)
@@ -86,5 +122,13 @@ func TestPayment(t *testing.T) {
 		require.Equal(t, 200, pay("key", order))
 		require.Equal(t, 200, pay("key", strings.Replace(order, "A-1", "A-2", 1)))
 		w.owns(1, 1000, 0)
+
+		require.NoError(t, w.player(1).WriteMail(t.Context(), 1, "spent", gold(900)))
+		refund := strings.Replace(order, "{", `{"refund": true, `, 1)
+		for _, body := range []string{refund, refund, order} {
+			require.Equal(t, 200, pay("key", body))
+			w.owns(1, -400, 0)
+		}
+		require.ErrorIs(t, w.player(1).WriteMail(t.Context(), 1, "", gold(1)), ErrNotEnough)
 	})
 }

@@ -21,7 +21,7 @@ func (p *Player) OfferTrade(ctx context.Context, buyer int64, goods, price Goods
 	if !goods.valid() || !price.valid() {
 		return Offer{}, ErrInvalid
 	}
-	d := &p.doc.Data
+	d := p.data()
 	d.Trades++
 	d.Offer = Offer{p.ID(), buyer, d.Trades, goods, price}
 	return d.Offer, p.doc.Save(ctx)

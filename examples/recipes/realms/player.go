@@ -42,6 +42,9 @@ type Player struct {
 // OnActivate loads the player.
 func (p *Player) OnActivate(ctx context.Context) error { return p.doc.Load(ctx, p) }
 
+// Erase deletes the player. Package account calls it. The list of gifts names no player.
+func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
+
 // Profile is what other players may see.
 type Profile struct {
 	Realm int32

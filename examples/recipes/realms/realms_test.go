@@ -3,6 +3,9 @@
 package realms
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -82,4 +85,56 @@ func TestRealmMerge(t *testing.T) {
 			require.Equal(t, Profile{1, id % 2 * 1000}, w.profile(id))
 		}
 	})
+}
+
+// TestRandomGiftsAndMerge overlaps gifts, their collection, a merge, an erasure and a crash.
+func TestRandomGiftsAndMerge(t *testing.T) {
+	const players, gifts, span = 8, 3, 300 * time.Millisecond
+	seeds := uint64(20)
+	if testing.Short() {
+		seeds = 2
+	}
+	for seed := range seeds {
+		run(t, func(t *testing.T, w world) {
+			ctx, r := t.Context(), rand.New(rand.NewPCG(seed, 1))
+			erased := r.Int64N(players)
+			// Each call can be repeated, so its first attempt may fail.
+			calls := []func() error{
+				func() error { return MergeRealms(ctx, w.Node(0), 2, 1) },
+				func() error { return w.player(erased).Erase(ctx) },
+			}
+			for n := range gifts {
+				gift := Gift{fmt.Sprint(n), 1 << n, time.Now().Add(time.Hour)}
+				calls = append(calls, func() error { return GiftsOf(w.Node(0)).Add(ctx, gift) })
+			}
+			for id := range int64(players) {
+				require.NoError(t, w.player(id).JoinRealm(ctx, 2))
+				if id != erased {
+					calls = append(calls, func() error { return w.player(id).CollectGifts(ctx) })
+				}
+			}
+			var running sync.WaitGroup
+			for _, call := range calls {
+				delay := time.Duration(r.Int64N(int64(span)))
+				running.Go(func() {
+					time.Sleep(delay)
+					_ = call()
+				})
+			}
+			running.Wait()
+			time.Sleep(time.Duration(r.Int64N(int64(span)))) // the job and the saves of the gifts are under way
+			w.crash()
+			for _, call := range calls {
+				require.NoError(t, call(), "seed %d", seed)
+			}
+			time.Sleep(10 * time.Second)
+			for id := range int64(players) {
+				want := Profile{Realm: 1, Gold: 1000 + 1<<gifts - 1}
+				if id == erased {
+					want = Profile{}
+				}
+				require.Equal(t, want, w.profile(id), "seed %d, player %d", seed, id)
+			}
+		})
+	}
 }

@@ -162,6 +162,19 @@ func (r PlayerRef) SendCollectGifts() error {
 	return troupe.Post(r.Handle, &playerCollectGifts, playerCollectGiftsArgs{})
 }
 
+// Erase calls the handler Player.Erase and waits for its reply.
+//
+// Erase deletes the player. Package account calls it. The list of gifts names no player.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	return err
+}
+
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
+}
+
 // Profile calls the handler Player.Profile and waits for its reply.
 //
 // Profile returns the player's profile.
@@ -211,6 +224,7 @@ func (r PlayerRef) StepMoveRealm(from int32, to int32) troupe.Step {
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	CollectGifts(ctx context.Context) error
+	Erase(ctx context.Context) error
 	Profile(ctx context.Context) (Profile, error)
 	JoinRealm(ctx context.Context, realm int32) error
 	MoveRealm(ctx context.Context, from int32, to int32) error
@@ -220,7 +234,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerCollectGifts, &playerProfile, &playerJoinRealm, &playerMoveRealm}
+var playerMethods = []troupe.AnyMethod{&playerCollectGifts, &playerProfile, &playerJoinRealm, &playerMoveRealm, &playerErase}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -246,6 +260,30 @@ var playerCollectGifts = troupe.Method[playerCollectGiftsArgs, playerCollectGift
 
 func playerInvokeCollectGifts(ctx context.Context, self any, _ *playerCollectGiftsArgs, _ *playerCollectGiftsReply) (err error) {
 	err = self.(playerHandlers).CollectGifts(ctx)
+	return err
+}
+
+type playerEraseArgs struct {
+}
+
+type playerEraseReply struct {
+}
+
+var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Erase",
+		Number: 5,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeErase,
+	AppendArgs:  playerEraseAppendArgs,
+	ParseArgs:   playerEraseParseArgs,
+	AppendReply: playerEraseAppendReply,
+	ParseReply:  playerEraseParseReply,
+}
+
+func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
 
@@ -500,6 +538,52 @@ func playerCollectGiftsParseReply(b []byte, m *playerCollectGiftsReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerCollectGiftsReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
+	return b
+}
+
+func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
+	*m = playerEraseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
+	return b
+}
+
+func playerEraseParseReply(b []byte, m *playerEraseReply) error {
+	*m = playerEraseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil
