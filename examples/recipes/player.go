@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 
-// Package recipes has the code of docs/recipes.md: daily reset, leaderboard, matchmaking, mail
-// with attachments, trading, friends and payments. It is meant to be copied, not imported.
+// Package recipes has the code of docs/recipes.md: daily reset, mail with attachments, trading,
+// friends and payments. It is meant to be copied, not imported.
 package recipes
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -21,15 +20,13 @@ var (
 	ErrInvalid   = &troupe.UserError{Code: 2, Text: "invalid request"}
 	ErrClaimed   = &troupe.UserError{Code: 3, Text: "already claimed today"}
 	ErrNotFound  = &troupe.UserError{Code: 4, Text: "not found"}
+	ErrFull      = &troupe.UserError{Code: 5, Text: "the list is full"}
 )
 
 // Kinds returns the kinds to register on every node.
 func Kinds() []troupe.Kind {
 	return []troupe.Kind{
 		troupe.Virtual[Player]("player"),
-		troupe.Singleton[Leaderboard]("leaderboard"),
-		troupe.Singleton[Matchmaker]("matchmaker"),
-		troupe.Virtual[Match]("match"),
 		troupe.Virtual[Inbox]("inbox"),
 		troupe.Stub[Online]("online", troupe.Shards(8)),
 	}
@@ -39,8 +36,6 @@ func Kinds() []troupe.Kind {
 func Documents() []*orm.Type {
 	return []*orm.Type{
 		orm.Document[PlayerData]("player"),
-		orm.Document[MatchmakerData]("matchmaker"),
-		orm.Document[MatchData]("game_match"),
 		orm.Document[InboxData]("inbox"),
 	}
 }
@@ -50,14 +45,12 @@ type PlayerData struct {
 	Items     map[string]int64 // counts by name; gold is an item
 	NextReset time.Time        // daily reset
 	Claimed   bool             // daily reset
-	Score     int64            `orm:"index"` // leaderboard and matchmaking
-	Searching bool             // matchmaking
-	Match     int64            // matchmaking
 	Trades    int64            // trading
 	Offer     Offer            // trading
 	Added     map[int64]bool   // friends
 	AddedBy   map[int64]bool   // friends
 	Orders    map[string]bool  // payments
+	Refunded  map[string]bool  // payments
 	Outbox    orm.Outbox       // needed to send and receive durable messages
 }
 
@@ -69,26 +62,36 @@ type Goods struct {
 
 func (g Goods) valid() bool { return g.Count > 0 && len(g.Item) <= 64 }
 
-// Grant adds goods to the player's items. Clients must not be able to call it.
+// Grant adds goods to the player's items, and creates the player if necessary. Clients must not be able to call it.
 //
 //troupe:durable
 func (p *Player) Grant(_ context.Context, g Goods) error {
-	p.doc.Data.Items[g.Item] += g.Count
+	p.data().Items[g.Item] += g.Count
 	return nil
 }
 
-// pay removes goods and sends a durable message. Both are saved together, or neither is.
-func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
-	if !g.valid() {
-		return ErrInvalid
+// Receive is Grant for goods from another actor. It does not create the player.
+//
+//troupe:durable
+func (p *Player) Receive(ctx context.Context, g Goods) error {
+	if !p.exists() {
+		return p.doc.Delete(ctx) // otherwise the receipt of this message would create the document
 	}
-	if p.doc.Data.Items[g.Item] < g.Count {
+	return p.Grant(ctx, g)
+}
+
+// pay removes valid goods, or none, and sends a durable message. Both are saved together, or neither is.
+func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
+	d := p.data()
+	if d.Items[g.Item] < g.Count {
 		return ErrNotEnough
 	}
 	if err := send(); err != nil {
 		return err // nothing has changed
 	}
-	p.doc.Data.Items[g.Item] -= g.Count
+	if g.Count > 0 {
+		d.Items[g.Item] -= g.Count
+	}
 	return p.doc.Save(ctx)
 }
 
@@ -96,33 +99,61 @@ func (p *Player) pay(ctx context.Context, g Goods, send func() error) error {
 type Player struct {
 	troupe.Actor
 	doc   orm.Doc[PlayerData]
-	db    *orm.DB
 	reset troupe.CronSchedule
 	beat  troupe.Timer
 }
 
-// OnActivate loads the player.
+// OnActivate loads the player. It changes nothing for an unknown id, because any client can name one.
 func (p *Player) OnActivate(ctx context.Context) error {
-	var ok bool
-	if p.db, ok = troupe.Service[*orm.DB](p); !ok {
-		return errors.New("the node has no *orm.DB")
-	}
 	if err := p.doc.Load(ctx, p); err != nil {
 		return err
-	}
-	if p.doc.Data.Items == nil {
-		p.doc.Data.Items = map[string]int64{}
-	}
-	if p.doc.Data.Added == nil {
-		p.doc.Data.Added, p.doc.Data.AddedBy = map[int64]bool{}, map[int64]bool{}
 	}
 	return p.startDailyReset()
 }
 
+// exists reports whether the player has been created, and not erased.
+func (p *Player) exists() bool { return !p.doc.Data.NextReset.IsZero() }
+
+// data returns the player's state for a change, and creates the player if necessary. A handler that
+// another player can cause must check exists first.
+func (p *Player) data() *PlayerData {
+	d := &p.doc.Data
+	if !p.exists() {
+		d.NextReset, _ = p.reset.Next(time.Now())
+	}
+	d.Items, d.Added, d.AddedBy = orEmpty(d.Items), orEmpty(d.Added), orEmpty(d.AddedBy)
+	d.Orders, d.Refunded = orEmpty(d.Orders), orEmpty(d.Refunded)
+	return d
+}
+
+func orEmpty[K comparable, V any](m map[K]V) map[K]V {
+	if m == nil {
+		return map[K]V{}
+	}
+	return m
+}
+
+// Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
+func (p *Player) Create(ctx context.Context) error {
+	p.data()
+	return p.doc.Save(ctx)
+}
+
+// Erase deletes the player. Package account calls it, and repeats it after an error.
+func (p *Player) Erase(ctx context.Context) error {
+	if err := p.leaveFriends(ctx); err != nil {
+		return err
+	}
+	if err := InboxOf(p, p.ID()).DurableErase(); err != nil {
+		return err
+	}
+	return p.doc.Delete(ctx) // the messages are saved with the deletion
+}
+
 // Status is what a player's client shows.
 type Status struct {
-	Gold, Swords, Match int64
-	Claimed, Searching  bool
+	Gold, Swords int64
+	Claimed      bool
 }
 
 // Status returns the player's state.
@@ -130,5 +161,5 @@ type Status struct {
 //troupe:client
 func (p *Player) Status(context.Context) (Status, error) {
 	d := &p.doc.Data
-	return Status{Gold: d.Items["gold"], Swords: d.Items["sword"], Match: d.Match, Claimed: d.Claimed, Searching: d.Searching}, nil
+	return Status{Gold: d.Items["gold"], Swords: d.Items["sword"], Claimed: d.Claimed}, nil
 }

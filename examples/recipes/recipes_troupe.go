@@ -38,7 +38,7 @@ func (r InboxRef) With(ctx context.Context) InboxRef {
 
 // Deliver calls the handler Inbox.Deliver and waits for its reply.
 //
-// Deliver stores a mail. A full inbox returns the attachment to the sender.
+// Deliver stores a mail. If the owner does not exist or the inbox is full, a player's attachment is returned.
 func (r InboxRef) Deliver(ctx context.Context, mail Mail) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &inboxDeliver, inboxDeliverArgs{Mail: mail})
 	return err
@@ -124,6 +124,37 @@ func (r InboxRef) WithdrawExpire(id int64) int {
 	return troupe.WithdrawDurable(r.Handle, &inboxExpire, inboxExpireArgs{Id: id})
 }
 
+// Erase calls the handler Inbox.Erase and waits for its reply.
+//
+// Erase returns the attachments of other players, and deletes the inbox with its reminders.
+func (r InboxRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &inboxErase, inboxEraseArgs{})
+	return err
+}
+
+// SendErase sends a one-way message to Inbox.Erase without waiting.
+func (r InboxRef) SendErase() error {
+	return troupe.Post(r.Handle, &inboxErase, inboxEraseArgs{})
+}
+
+// DurableErase sends a durable message to Inbox.Erase. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r InboxRef) DurableErase() error {
+	return troupe.PostDurable(r.Handle, &inboxErase, time.Time{}, inboxEraseArgs{})
+}
+
+// DurableErase is like InboxRef.DurableErase, but sends at the scheduled time.
+func (r InboxLater) DurableErase() error {
+	return troupe.PostDurable(r.handle, &inboxErase, r.at, inboxEraseArgs{})
+}
+
+// WithdrawErase cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r InboxRef) WithdrawErase() int {
+	return troupe.WithdrawDurable(r.Handle, &inboxErase, inboxEraseArgs{})
+}
+
 // InboxLater schedules durable messages for a future time.
 type InboxLater struct {
 	handle troupe.Handle
@@ -143,13 +174,14 @@ type inboxHandlers interface {
 	List(ctx context.Context) (map[int64]Mail, error)
 	Claim(ctx context.Context, id int64) error
 	Expire(ctx context.Context, id int64) error
+	Erase(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ inboxHandlers = (*Inbox)(nil)
 
 // inboxMethods lists the handlers in order of their numbers.
-var inboxMethods = []troupe.AnyMethod{&inboxDeliver, &inboxList, &inboxClaim, &inboxExpire}
+var inboxMethods = []troupe.AnyMethod{&inboxDeliver, &inboxList, &inboxClaim, &inboxExpire, &inboxErase}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Inbox) TroupeMethods() []troupe.AnyMethod { return inboxMethods }
@@ -259,351 +291,28 @@ func inboxInvokeExpire(ctx context.Context, self any, args *inboxExpireArgs, _ *
 	return err
 }
 
-// LeaderboardRef is a typed reference to one actor of kind "leaderboard".
-type LeaderboardRef struct {
-	troupe.Handle
+type inboxEraseArgs struct {
 }
 
-// LeaderboardAt returns a typed reference to the actor that ref identifies.
-func LeaderboardAt(from troupe.Caller, ref troupe.Ref) LeaderboardRef {
-	return LeaderboardRef{troupe.HandleOf(from, ref)}
+type inboxEraseReply struct {
 }
 
-// LeaderboardOf returns a reference to the only actor of the kind.
-func LeaderboardOf(from troupe.Caller) LeaderboardRef {
-	return LeaderboardRef{troupe.HandleOf(from, troupe.ID("leaderboard", 0))}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r LeaderboardRef) With(ctx context.Context) LeaderboardRef {
-	return LeaderboardRef{r.Handle.With(ctx)}
-}
-
-// Top calls the handler Leaderboard.Top and waits for its reply.
-//
-// Top returns the ten best players. It queries the database at most every 10 s.
-func (r LeaderboardRef) Top(ctx context.Context) ([]Entry, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &leaderboardTop, leaderboardTopArgs{})
-	return reply.R0, err
-}
-
-// SendTop sends a one-way message to Leaderboard.Top without waiting.
-func (r LeaderboardRef) SendTop() error {
-	return troupe.Post(r.Handle, &leaderboardTop, leaderboardTopArgs{})
-}
-
-// leaderboardHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type leaderboardHandlers interface {
-	Top(ctx context.Context) ([]Entry, error)
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ leaderboardHandlers = (*Leaderboard)(nil)
-
-// leaderboardMethods lists the handlers in order of their numbers.
-var leaderboardMethods = []troupe.AnyMethod{&leaderboardTop}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Leaderboard) TroupeMethods() []troupe.AnyMethod { return leaderboardMethods }
-
-type leaderboardTopArgs struct {
-}
-
-type leaderboardTopReply struct {
-	R0 []Entry `troupe:"1"`
-}
-
-var leaderboardTop = troupe.Method[leaderboardTopArgs, leaderboardTopReply]{
+var inboxErase = troupe.Method[inboxEraseArgs, inboxEraseReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:   "Top",
-		Number: 1,
-		Access: troupe.AccessServer,
+		Name:    "Erase",
+		Number:  5,
+		Access:  troupe.AccessServer,
+		Durable: true,
 	},
-	Invoke:      leaderboardInvokeTop,
-	AppendArgs:  leaderboardTopAppendArgs,
-	ParseArgs:   leaderboardTopParseArgs,
-	AppendReply: leaderboardTopAppendReply,
-	ParseReply:  leaderboardTopParseReply,
+	Invoke:      inboxInvokeErase,
+	AppendArgs:  inboxEraseAppendArgs,
+	ParseArgs:   inboxEraseParseArgs,
+	AppendReply: inboxEraseAppendReply,
+	ParseReply:  inboxEraseParseReply,
 }
 
-func leaderboardInvokeTop(ctx context.Context, self any, _ *leaderboardTopArgs, reply *leaderboardTopReply) (err error) {
-	reply.R0, err = self.(leaderboardHandlers).Top(ctx)
-	return err
-}
-
-// MatchRef is a typed reference to one actor of kind "match".
-type MatchRef struct {
-	troupe.Handle
-}
-
-// MatchAt returns a typed reference to the actor that ref identifies.
-func MatchAt(from troupe.Caller, ref troupe.Ref) MatchRef {
-	return MatchRef{troupe.HandleOf(from, ref)}
-}
-
-// MatchOf returns a reference to the match with the given id.
-func MatchOf(from troupe.Caller, id int64) MatchRef {
-	return MatchRef{troupe.HandleOf(from, troupe.ID("match", id))}
-}
-
-// MatchNamed returns a reference to the match with the given name.
-func MatchNamed(from troupe.Caller, name string) MatchRef {
-	return MatchRef{troupe.HandleNamed(from, "match", name)}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r MatchRef) With(ctx context.Context) MatchRef {
-	return MatchRef{r.Handle.With(ctx)}
-}
-
-// Begin calls the handler Match.Begin and waits for its reply.
-//
-// Begin notifies both players. If the second send fails, the first is rolled back.
-func (r MatchRef) Begin(ctx context.Context, a int64, b int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &matchBegin, matchBeginArgs{A: a, B: b})
-	return err
-}
-
-// SendBegin sends a one-way message to Match.Begin without waiting.
-func (r MatchRef) SendBegin(a int64, b int64) error {
-	return troupe.Post(r.Handle, &matchBegin, matchBeginArgs{A: a, B: b})
-}
-
-// DurableBegin sends a durable message to Match.Begin. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r MatchRef) DurableBegin(a int64, b int64) error {
-	return troupe.PostDurable(r.Handle, &matchBegin, time.Time{}, matchBeginArgs{A: a, B: b})
-}
-
-// DurableBegin is like MatchRef.DurableBegin, but sends at the scheduled time.
-func (r MatchLater) DurableBegin(a int64, b int64) error {
-	return troupe.PostDurable(r.handle, &matchBegin, r.at, matchBeginArgs{A: a, B: b})
-}
-
-// WithdrawBegin cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r MatchRef) WithdrawBegin(a int64, b int64) int {
-	return troupe.WithdrawDurable(r.Handle, &matchBegin, matchBeginArgs{A: a, B: b})
-}
-
-// MatchLater schedules durable messages for a future time.
-type MatchLater struct {
-	handle troupe.Handle
-	at     time.Time
-}
-
-// At returns a reference that schedules durable messages for the given time. They are stored
-// in the sender's document and survive crashes. A message to the sender itself is a reminder.
-func (r MatchRef) At(at time.Time) MatchLater {
-	return MatchLater{r.Handle, at}
-}
-
-// matchHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type matchHandlers interface {
-	Begin(ctx context.Context, a int64, b int64) error
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ matchHandlers = (*Match)(nil)
-
-// matchMethods lists the handlers in order of their numbers.
-var matchMethods = []troupe.AnyMethod{&matchBegin}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Match) TroupeMethods() []troupe.AnyMethod { return matchMethods }
-
-type matchBeginArgs struct {
-	A int64 `troupe:"1"`
-	B int64 `troupe:"2"`
-}
-
-type matchBeginReply struct {
-}
-
-var matchBegin = troupe.Method[matchBeginArgs, matchBeginReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Begin",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"a", "b"},
-		Durable:  true,
-	},
-	Invoke:      matchInvokeBegin,
-	AppendArgs:  matchBeginAppendArgs,
-	ParseArgs:   matchBeginParseArgs,
-	AppendReply: matchBeginAppendReply,
-	ParseReply:  matchBeginParseReply,
-}
-
-func matchInvokeBegin(ctx context.Context, self any, args *matchBeginArgs, _ *matchBeginReply) (err error) {
-	err = self.(matchHandlers).Begin(ctx, args.A, args.B)
-	return err
-}
-
-// MatchmakerRef is a typed reference to one actor of kind "matchmaker".
-type MatchmakerRef struct {
-	troupe.Handle
-}
-
-// MatchmakerAt returns a typed reference to the actor that ref identifies.
-func MatchmakerAt(from troupe.Caller, ref troupe.Ref) MatchmakerRef {
-	return MatchmakerRef{troupe.HandleOf(from, ref)}
-}
-
-// MatchmakerOf returns a reference to the only actor of the kind.
-func MatchmakerOf(from troupe.Caller) MatchmakerRef {
-	return MatchmakerRef{troupe.HandleOf(from, troupe.ID("matchmaker", 0))}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r MatchmakerRef) With(ctx context.Context) MatchmakerRef {
-	return MatchmakerRef{r.Handle.With(ctx)}
-}
-
-// Join calls the handler Matchmaker.Join and waits for its reply.
-//
-// Join adds a ticket.
-func (r MatchmakerRef) Join(ctx context.Context, t Ticket) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &matchmakerJoin, matchmakerJoinArgs{T: t})
-	return err
-}
-
-// SendJoin sends a one-way message to Matchmaker.Join without waiting.
-func (r MatchmakerRef) SendJoin(t Ticket) error {
-	return troupe.Post(r.Handle, &matchmakerJoin, matchmakerJoinArgs{T: t})
-}
-
-// DurableJoin sends a durable message to Matchmaker.Join. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r MatchmakerRef) DurableJoin(t Ticket) error {
-	return troupe.PostDurable(r.Handle, &matchmakerJoin, time.Time{}, matchmakerJoinArgs{T: t})
-}
-
-// DurableJoin is like MatchmakerRef.DurableJoin, but sends at the scheduled time.
-func (r MatchmakerLater) DurableJoin(t Ticket) error {
-	return troupe.PostDurable(r.handle, &matchmakerJoin, r.at, matchmakerJoinArgs{T: t})
-}
-
-// WithdrawJoin cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r MatchmakerRef) WithdrawJoin(t Ticket) int {
-	return troupe.WithdrawDurable(r.Handle, &matchmakerJoin, matchmakerJoinArgs{T: t})
-}
-
-// Leave calls the handler Matchmaker.Leave and waits for its reply.
-//
-// Leave removes the player's ticket, unless the player already has a match.
-func (r MatchmakerRef) Leave(ctx context.Context, player int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &matchmakerLeave, matchmakerLeaveArgs{Player: player})
-	return err
-}
-
-// SendLeave sends a one-way message to Matchmaker.Leave without waiting.
-func (r MatchmakerRef) SendLeave(player int64) error {
-	return troupe.Post(r.Handle, &matchmakerLeave, matchmakerLeaveArgs{Player: player})
-}
-
-// DurableLeave sends a durable message to Matchmaker.Leave. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r MatchmakerRef) DurableLeave(player int64) error {
-	return troupe.PostDurable(r.Handle, &matchmakerLeave, time.Time{}, matchmakerLeaveArgs{Player: player})
-}
-
-// DurableLeave is like MatchmakerRef.DurableLeave, but sends at the scheduled time.
-func (r MatchmakerLater) DurableLeave(player int64) error {
-	return troupe.PostDurable(r.handle, &matchmakerLeave, r.at, matchmakerLeaveArgs{Player: player})
-}
-
-// WithdrawLeave cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r MatchmakerRef) WithdrawLeave(player int64) int {
-	return troupe.WithdrawDurable(r.Handle, &matchmakerLeave, matchmakerLeaveArgs{Player: player})
-}
-
-// MatchmakerLater schedules durable messages for a future time.
-type MatchmakerLater struct {
-	handle troupe.Handle
-	at     time.Time
-}
-
-// At returns a reference that schedules durable messages for the given time. They are stored
-// in the sender's document and survive crashes. A message to the sender itself is a reminder.
-func (r MatchmakerRef) At(at time.Time) MatchmakerLater {
-	return MatchmakerLater{r.Handle, at}
-}
-
-// matchmakerHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type matchmakerHandlers interface {
-	Join(ctx context.Context, t Ticket) error
-	Leave(ctx context.Context, player int64) error
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ matchmakerHandlers = (*Matchmaker)(nil)
-
-// matchmakerMethods lists the handlers in order of their numbers.
-var matchmakerMethods = []troupe.AnyMethod{&matchmakerJoin, &matchmakerLeave}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Matchmaker) TroupeMethods() []troupe.AnyMethod { return matchmakerMethods }
-
-type matchmakerJoinArgs struct {
-	T Ticket `troupe:"1"`
-}
-
-type matchmakerJoinReply struct {
-}
-
-var matchmakerJoin = troupe.Method[matchmakerJoinArgs, matchmakerJoinReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Join",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"t"},
-		Durable:  true,
-	},
-	Invoke:      matchmakerInvokeJoin,
-	AppendArgs:  matchmakerJoinAppendArgs,
-	ParseArgs:   matchmakerJoinParseArgs,
-	AppendReply: matchmakerJoinAppendReply,
-	ParseReply:  matchmakerJoinParseReply,
-}
-
-func matchmakerInvokeJoin(ctx context.Context, self any, args *matchmakerJoinArgs, _ *matchmakerJoinReply) (err error) {
-	err = self.(matchmakerHandlers).Join(ctx, args.T)
-	return err
-}
-
-type matchmakerLeaveArgs struct {
-	Player int64 `troupe:"1"`
-}
-
-type matchmakerLeaveReply struct {
-}
-
-var matchmakerLeave = troupe.Method[matchmakerLeaveArgs, matchmakerLeaveReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Leave",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"player"},
-		Durable:  true,
-	},
-	Invoke:      matchmakerInvokeLeave,
-	AppendArgs:  matchmakerLeaveAppendArgs,
-	ParseArgs:   matchmakerLeaveParseArgs,
-	AppendReply: matchmakerLeaveAppendReply,
-	ParseReply:  matchmakerLeaveParseReply,
-}
-
-func matchmakerInvokeLeave(ctx context.Context, self any, args *matchmakerLeaveArgs, _ *matchmakerLeaveReply) (err error) {
-	err = self.(matchmakerHandlers).Leave(ctx, args.Player)
+func inboxInvokeErase(ctx context.Context, self any, _ *inboxEraseArgs, _ *inboxEraseReply) (err error) {
+	err = self.(inboxHandlers).Erase(ctx)
 	return err
 }
 
@@ -838,6 +547,37 @@ func (r PlayerRef) WithdrawFriendChanged(other int64, added bool) int {
 	return troupe.WithdrawDurable(r.Handle, &playerFriendChanged, playerFriendChangedArgs{Other: other, Added: added})
 }
 
+// FriendGone calls the handler Player.FriendGone and waits for its reply.
+//
+// FriendGone records that this player is no longer in the other player's Added.
+func (r PlayerRef) FriendGone(ctx context.Context, other int64) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+	return err
+}
+
+// SendFriendGone sends a one-way message to Player.FriendGone without waiting.
+func (r PlayerRef) SendFriendGone(other int64) error {
+	return troupe.Post(r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+}
+
+// DurableFriendGone sends a durable message to Player.FriendGone. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r PlayerRef) DurableFriendGone(other int64) error {
+	return troupe.PostDurable(r.Handle, &playerFriendGone, time.Time{}, playerFriendGoneArgs{Other: other})
+}
+
+// DurableFriendGone is like PlayerRef.DurableFriendGone, but sends at the scheduled time.
+func (r PlayerLater) DurableFriendGone(other int64) error {
+	return troupe.PostDurable(r.handle, &playerFriendGone, r.at, playerFriendGoneArgs{Other: other})
+}
+
+// WithdrawFriendGone cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r PlayerRef) WithdrawFriendGone(other int64) int {
+	return troupe.WithdrawDurable(r.Handle, &playerFriendGone, playerFriendGoneArgs{Other: other})
+}
+
 // Friends calls the handler Player.Friends and waits for its reply.
 //
 // Friends returns the list. It does not activate the friends.
@@ -862,50 +602,6 @@ func (r PlayerRef) SetOnline(ctx context.Context, online bool) error {
 // SendSetOnline sends a one-way message to Player.SetOnline without waiting.
 func (r PlayerRef) SendSetOnline(online bool) error {
 	return troupe.Post(r.Handle, &playerSetOnline, playerSetOnlineArgs{Online: online})
-}
-
-// AddScore calls the handler Player.AddScore and waits for its reply.
-//
-// AddScore is sent by the game when a match ends.
-func (r PlayerRef) AddScore(ctx context.Context, points int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerAddScore, playerAddScoreArgs{Points: points})
-	return err
-}
-
-// SendAddScore sends a one-way message to Player.AddScore without waiting.
-func (r PlayerRef) SendAddScore(points int64) error {
-	return troupe.Post(r.Handle, &playerAddScore, playerAddScoreArgs{Points: points})
-}
-
-// DurableAddScore sends a durable message to Player.AddScore. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r PlayerRef) DurableAddScore(points int64) error {
-	return troupe.PostDurable(r.Handle, &playerAddScore, time.Time{}, playerAddScoreArgs{Points: points})
-}
-
-// DurableAddScore is like PlayerRef.DurableAddScore, but sends at the scheduled time.
-func (r PlayerLater) DurableAddScore(points int64) error {
-	return troupe.PostDurable(r.handle, &playerAddScore, r.at, playerAddScoreArgs{Points: points})
-}
-
-// WithdrawAddScore cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r PlayerRef) WithdrawAddScore(points int64) int {
-	return troupe.WithdrawDurable(r.Handle, &playerAddScore, playerAddScoreArgs{Points: points})
-}
-
-// Rank calls the handler Player.Rank and waits for its reply.
-//
-// Rank returns the player's position. Players with equal scores share a position.
-func (r PlayerRef) Rank(ctx context.Context) (int64, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &playerRank, playerRankArgs{})
-	return reply.R0, err
-}
-
-// SendRank sends a one-way message to Player.Rank without waiting.
-func (r PlayerRef) SendRank() error {
-	return troupe.Post(r.Handle, &playerRank, playerRankArgs{})
 }
 
 // WriteMail calls the handler Player.WriteMail and waits for its reply.
@@ -934,63 +630,6 @@ func (r PlayerRef) SendClaimMail(id int64) error {
 	return troupe.Post(r.Handle, &playerClaimMail, playerClaimMailArgs{Id: id})
 }
 
-// Search calls the handler Player.Search and waits for its reply.
-//
-// Search starts the search for an opponent.
-func (r PlayerRef) Search(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSearch, playerSearchArgs{})
-	return err
-}
-
-// SendSearch sends a one-way message to Player.Search without waiting.
-func (r PlayerRef) SendSearch() error {
-	return troupe.Post(r.Handle, &playerSearch, playerSearchArgs{})
-}
-
-// CancelSearch calls the handler Player.CancelSearch and waits for its reply.
-//
-// CancelSearch asks the matchmaker to end the search. A match may still come first.
-func (r PlayerRef) CancelSearch(ctx context.Context) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerCancelSearch, playerCancelSearchArgs{})
-	return err
-}
-
-// SendCancelSearch sends a one-way message to Player.CancelSearch without waiting.
-func (r PlayerRef) SendCancelSearch() error {
-	return troupe.Post(r.Handle, &playerCancelSearch, playerCancelSearchArgs{})
-}
-
-// SearchEnded calls the handler Player.SearchEnded and waits for its reply.
-//
-// SearchEnded is sent exactly once for each search. The match is 0 if the search was canceled.
-func (r PlayerRef) SearchEnded(ctx context.Context, match int64) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerSearchEnded, playerSearchEndedArgs{Match: match})
-	return err
-}
-
-// SendSearchEnded sends a one-way message to Player.SearchEnded without waiting.
-func (r PlayerRef) SendSearchEnded(match int64) error {
-	return troupe.Post(r.Handle, &playerSearchEnded, playerSearchEndedArgs{Match: match})
-}
-
-// DurableSearchEnded sends a durable message to Player.SearchEnded. The message survives
-// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
-// See PostDurable.
-func (r PlayerRef) DurableSearchEnded(match int64) error {
-	return troupe.PostDurable(r.Handle, &playerSearchEnded, time.Time{}, playerSearchEndedArgs{Match: match})
-}
-
-// DurableSearchEnded is like PlayerRef.DurableSearchEnded, but sends at the scheduled time.
-func (r PlayerLater) DurableSearchEnded(match int64) error {
-	return troupe.PostDurable(r.handle, &playerSearchEnded, r.at, playerSearchEndedArgs{Match: match})
-}
-
-// WithdrawSearchEnded cancels the sender's scheduled messages that have these arguments, and
-// returns the number of canceled messages. See WithdrawDurable.
-func (r PlayerRef) WithdrawSearchEnded(match int64) int {
-	return troupe.WithdrawDurable(r.Handle, &playerSearchEnded, playerSearchEndedArgs{Match: match})
-}
-
 // Fulfill calls the handler Player.Fulfill and waits for its reply.
 //
 // Fulfill grants the goods of an order once. The order and the goods are saved together.
@@ -1004,9 +643,22 @@ func (r PlayerRef) SendFulfill(order string, g Goods) error {
 	return troupe.Post(r.Handle, &playerFulfill, playerFulfillArgs{Order: order, G: g})
 }
 
+// Refund calls the handler Player.Refund and waits for its reply.
+//
+// Refund takes the goods of an order back once. A player who has spent them gets a negative count.
+func (r PlayerRef) Refund(ctx context.Context, order string, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+	return err
+}
+
+// SendRefund sends a one-way message to Player.Refund without waiting.
+func (r PlayerRef) SendRefund(order string, g Goods) error {
+	return troupe.Post(r.Handle, &playerRefund, playerRefundArgs{Order: order, G: g})
+}
+
 // Grant calls the handler Player.Grant and waits for its reply.
 //
-// Grant adds goods to the player's items. Clients must not be able to call it.
+// Grant adds goods to the player's items, and creates the player if necessary. Clients must not be able to call it.
 func (r PlayerRef) Grant(ctx context.Context, g Goods) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerGrant, playerGrantArgs{G: g})
 	return err
@@ -1033,6 +685,63 @@ func (r PlayerLater) DurableGrant(g Goods) error {
 // returns the number of canceled messages. See WithdrawDurable.
 func (r PlayerRef) WithdrawGrant(g Goods) int {
 	return troupe.WithdrawDurable(r.Handle, &playerGrant, playerGrantArgs{G: g})
+}
+
+// Receive calls the handler Player.Receive and waits for its reply.
+//
+// Receive is Grant for goods from another actor. It does not create the player.
+func (r PlayerRef) Receive(ctx context.Context, g Goods) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerReceive, playerReceiveArgs{G: g})
+	return err
+}
+
+// SendReceive sends a one-way message to Player.Receive without waiting.
+func (r PlayerRef) SendReceive(g Goods) error {
+	return troupe.Post(r.Handle, &playerReceive, playerReceiveArgs{G: g})
+}
+
+// DurableReceive sends a durable message to Player.Receive. The message survives
+// crashes and takes effect exactly once. It is sent after the sender's documents are saved.
+// See PostDurable.
+func (r PlayerRef) DurableReceive(g Goods) error {
+	return troupe.PostDurable(r.Handle, &playerReceive, time.Time{}, playerReceiveArgs{G: g})
+}
+
+// DurableReceive is like PlayerRef.DurableReceive, but sends at the scheduled time.
+func (r PlayerLater) DurableReceive(g Goods) error {
+	return troupe.PostDurable(r.handle, &playerReceive, r.at, playerReceiveArgs{G: g})
+}
+
+// WithdrawReceive cancels the sender's scheduled messages that have these arguments, and
+// returns the number of canceled messages. See WithdrawDurable.
+func (r PlayerRef) WithdrawReceive(g Goods) int {
+	return troupe.WithdrawDurable(r.Handle, &playerReceive, playerReceiveArgs{G: g})
+}
+
+// Create calls the handler Player.Create and waits for its reply.
+//
+// Create stores a new player, who can then receive mail, friend requests and payments. Call it at each login.
+func (r PlayerRef) Create(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCreate, playerCreateArgs{})
+	return err
+}
+
+// SendCreate sends a one-way message to Player.Create without waiting.
+func (r PlayerRef) SendCreate() error {
+	return troupe.Post(r.Handle, &playerCreate, playerCreateArgs{})
+}
+
+// Erase calls the handler Player.Erase and waits for its reply.
+//
+// Erase deletes the player. Package account calls it, and repeats it after an error.
+func (r PlayerRef) Erase(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerErase, playerEraseArgs{})
+	return err
+}
+
+// SendErase sends a one-way message to Player.Erase without waiting.
+func (r PlayerRef) SendErase() error {
+	return troupe.Post(r.Handle, &playerErase, playerEraseArgs{})
 }
 
 // Status calls the handler Player.Status and waits for its reply.
@@ -1143,17 +852,17 @@ type playerHandlers interface {
 	ClaimDaily(ctx context.Context) error
 	SetFriend(ctx context.Context, other int64, add bool) error
 	FriendChanged(ctx context.Context, other int64, added bool) error
+	FriendGone(ctx context.Context, other int64) error
 	Friends(ctx context.Context) ([]Friend, error)
 	SetOnline(ctx context.Context, online bool) error
-	AddScore(ctx context.Context, points int64) error
-	Rank(ctx context.Context) (int64, error)
 	WriteMail(ctx context.Context, to int64, text string, attachment Goods) error
 	ClaimMail(ctx context.Context, id int64) error
-	Search(ctx context.Context) error
-	CancelSearch(ctx context.Context) error
-	SearchEnded(ctx context.Context, match int64) error
 	Fulfill(ctx context.Context, order string, g Goods) error
+	Refund(ctx context.Context, order string, g Goods) error
 	Grant(ctx context.Context, g Goods) error
+	Receive(ctx context.Context, g Goods) error
+	Create(ctx context.Context) error
+	Erase(ctx context.Context) error
 	Status(ctx context.Context) (Status, error)
 	OfferTrade(ctx context.Context, buyer int64, goods Goods, price Goods) (Offer, error)
 	CancelTrade(ctx context.Context) error
@@ -1166,7 +875,7 @@ type playerHandlers interface {
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerAddScore, &playerRank, &playerWriteMail, &playerClaimMail, &playerSearch, &playerCancelSearch, &playerSearchEnded, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill}
+var playerMethods = []troupe.AnyMethod{&playerClaimDaily, &playerWriteMail, &playerClaimMail, &playerGrant, &playerStatus, &playerOfferTrade, &playerAcceptTrade, &playerCancelTrade, &playerCloseOffer, &playerSwap, &playerSetFriend, &playerFriendChanged, &playerFriends, &playerSetOnline, &playerFulfill, &playerFriendGone, &playerRefund, &playerReceive, &playerCreate, &playerErase}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -1250,6 +959,33 @@ func playerInvokeFriendChanged(ctx context.Context, self any, args *playerFriend
 	return err
 }
 
+type playerFriendGoneArgs struct {
+	Other int64 `troupe:"1"`
+}
+
+type playerFriendGoneReply struct {
+}
+
+var playerFriendGone = troupe.Method[playerFriendGoneArgs, playerFriendGoneReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "FriendGone",
+		Number:   21,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"other"},
+		Durable:  true,
+	},
+	Invoke:      playerInvokeFriendGone,
+	AppendArgs:  playerFriendGoneAppendArgs,
+	ParseArgs:   playerFriendGoneParseArgs,
+	AppendReply: playerFriendGoneAppendReply,
+	ParseReply:  playerFriendGoneParseReply,
+}
+
+func playerInvokeFriendGone(ctx context.Context, self any, args *playerFriendGoneArgs, _ *playerFriendGoneReply) (err error) {
+	err = self.(playerHandlers).FriendGone(ctx, args.Other)
+	return err
+}
+
 type playerFriendsArgs struct {
 }
 
@@ -1298,58 +1034,6 @@ var playerSetOnline = troupe.Method[playerSetOnlineArgs, playerSetOnlineReply]{
 
 func playerInvokeSetOnline(ctx context.Context, self any, args *playerSetOnlineArgs, _ *playerSetOnlineReply) (err error) {
 	err = self.(playerHandlers).SetOnline(ctx, args.Online)
-	return err
-}
-
-type playerAddScoreArgs struct {
-	Points int64 `troupe:"1"`
-}
-
-type playerAddScoreReply struct {
-}
-
-var playerAddScore = troupe.Method[playerAddScoreArgs, playerAddScoreReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "AddScore",
-		Number:   2,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"points"},
-		Durable:  true,
-	},
-	Invoke:      playerInvokeAddScore,
-	AppendArgs:  playerAddScoreAppendArgs,
-	ParseArgs:   playerAddScoreParseArgs,
-	AppendReply: playerAddScoreAppendReply,
-	ParseReply:  playerAddScoreParseReply,
-}
-
-func playerInvokeAddScore(ctx context.Context, self any, args *playerAddScoreArgs, _ *playerAddScoreReply) (err error) {
-	err = self.(playerHandlers).AddScore(ctx, args.Points)
-	return err
-}
-
-type playerRankArgs struct {
-}
-
-type playerRankReply struct {
-	R0 int64 `troupe:"1"`
-}
-
-var playerRank = troupe.Method[playerRankArgs, playerRankReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Rank",
-		Number: 3,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeRank,
-	AppendArgs:  playerRankAppendArgs,
-	ParseArgs:   playerRankParseArgs,
-	AppendReply: playerRankAppendReply,
-	ParseReply:  playerRankParseReply,
-}
-
-func playerInvokeRank(ctx context.Context, self any, _ *playerRankArgs, reply *playerRankReply) (err error) {
-	reply.R0, err = self.(playerHandlers).Rank(ctx)
 	return err
 }
 
@@ -1407,81 +1091,6 @@ func playerInvokeClaimMail(ctx context.Context, self any, args *playerClaimMailA
 	return err
 }
 
-type playerSearchArgs struct {
-}
-
-type playerSearchReply struct {
-}
-
-var playerSearch = troupe.Method[playerSearchArgs, playerSearchReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Search",
-		Number: 6,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeSearch,
-	AppendArgs:  playerSearchAppendArgs,
-	ParseArgs:   playerSearchParseArgs,
-	AppendReply: playerSearchAppendReply,
-	ParseReply:  playerSearchParseReply,
-}
-
-func playerInvokeSearch(ctx context.Context, self any, _ *playerSearchArgs, _ *playerSearchReply) (err error) {
-	err = self.(playerHandlers).Search(ctx)
-	return err
-}
-
-type playerCancelSearchArgs struct {
-}
-
-type playerCancelSearchReply struct {
-}
-
-var playerCancelSearch = troupe.Method[playerCancelSearchArgs, playerCancelSearchReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "CancelSearch",
-		Number: 7,
-		Access: troupe.AccessClient,
-	},
-	Invoke:      playerInvokeCancelSearch,
-	AppendArgs:  playerCancelSearchAppendArgs,
-	ParseArgs:   playerCancelSearchParseArgs,
-	AppendReply: playerCancelSearchAppendReply,
-	ParseReply:  playerCancelSearchParseReply,
-}
-
-func playerInvokeCancelSearch(ctx context.Context, self any, _ *playerCancelSearchArgs, _ *playerCancelSearchReply) (err error) {
-	err = self.(playerHandlers).CancelSearch(ctx)
-	return err
-}
-
-type playerSearchEndedArgs struct {
-	Match int64 `troupe:"1"`
-}
-
-type playerSearchEndedReply struct {
-}
-
-var playerSearchEnded = troupe.Method[playerSearchEndedArgs, playerSearchEndedReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "SearchEnded",
-		Number:   8,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"match"},
-		Durable:  true,
-	},
-	Invoke:      playerInvokeSearchEnded,
-	AppendArgs:  playerSearchEndedAppendArgs,
-	ParseArgs:   playerSearchEndedParseArgs,
-	AppendReply: playerSearchEndedAppendReply,
-	ParseReply:  playerSearchEndedParseReply,
-}
-
-func playerInvokeSearchEnded(ctx context.Context, self any, args *playerSearchEndedArgs, _ *playerSearchEndedReply) (err error) {
-	err = self.(playerHandlers).SearchEnded(ctx, args.Match)
-	return err
-}
-
 type playerFulfillArgs struct {
 	Order string `troupe:"1"`
 	G     Goods  `troupe:"2"`
@@ -1509,6 +1118,33 @@ func playerInvokeFulfill(ctx context.Context, self any, args *playerFulfillArgs,
 	return err
 }
 
+type playerRefundArgs struct {
+	Order string `troupe:"1"`
+	G     Goods  `troupe:"2"`
+}
+
+type playerRefundReply struct {
+}
+
+var playerRefund = troupe.Method[playerRefundArgs, playerRefundReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Refund",
+		Number:   22,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"order", "g"},
+	},
+	Invoke:      playerInvokeRefund,
+	AppendArgs:  playerRefundAppendArgs,
+	ParseArgs:   playerRefundParseArgs,
+	AppendReply: playerRefundAppendReply,
+	ParseReply:  playerRefundParseReply,
+}
+
+func playerInvokeRefund(ctx context.Context, self any, args *playerRefundArgs, _ *playerRefundReply) (err error) {
+	err = self.(playerHandlers).Refund(ctx, args.Order, args.G)
+	return err
+}
+
 type playerGrantArgs struct {
 	G Goods `troupe:"1"`
 }
@@ -1533,6 +1169,81 @@ var playerGrant = troupe.Method[playerGrantArgs, playerGrantReply]{
 
 func playerInvokeGrant(ctx context.Context, self any, args *playerGrantArgs, _ *playerGrantReply) (err error) {
 	err = self.(playerHandlers).Grant(ctx, args.G)
+	return err
+}
+
+type playerReceiveArgs struct {
+	G Goods `troupe:"1"`
+}
+
+type playerReceiveReply struct {
+}
+
+var playerReceive = troupe.Method[playerReceiveArgs, playerReceiveReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Receive",
+		Number:   23,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"g"},
+		Durable:  true,
+	},
+	Invoke:      playerInvokeReceive,
+	AppendArgs:  playerReceiveAppendArgs,
+	ParseArgs:   playerReceiveParseArgs,
+	AppendReply: playerReceiveAppendReply,
+	ParseReply:  playerReceiveParseReply,
+}
+
+func playerInvokeReceive(ctx context.Context, self any, args *playerReceiveArgs, _ *playerReceiveReply) (err error) {
+	err = self.(playerHandlers).Receive(ctx, args.G)
+	return err
+}
+
+type playerCreateArgs struct {
+}
+
+type playerCreateReply struct {
+}
+
+var playerCreate = troupe.Method[playerCreateArgs, playerCreateReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Create",
+		Number: 24,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeCreate,
+	AppendArgs:  playerCreateAppendArgs,
+	ParseArgs:   playerCreateParseArgs,
+	AppendReply: playerCreateAppendReply,
+	ParseReply:  playerCreateParseReply,
+}
+
+func playerInvokeCreate(ctx context.Context, self any, _ *playerCreateArgs, _ *playerCreateReply) (err error) {
+	err = self.(playerHandlers).Create(ctx)
+	return err
+}
+
+type playerEraseArgs struct {
+}
+
+type playerEraseReply struct {
+}
+
+var playerErase = troupe.Method[playerEraseArgs, playerEraseReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Erase",
+		Number: 25,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeErase,
+	AppendArgs:  playerEraseAppendArgs,
+	ParseArgs:   playerEraseParseArgs,
+	AppendReply: playerEraseAppendReply,
+	ParseReply:  playerEraseParseReply,
+}
+
+func playerInvokeErase(ctx context.Context, self any, _ *playerEraseArgs, _ *playerEraseReply) (err error) {
+	err = self.(playerHandlers).Erase(ctx)
 	return err
 }
 
@@ -1953,12 +1664,12 @@ func inboxExpireParseReply(b []byte, m *inboxExpireReply) error {
 	return nil
 }
 
-func leaderboardTopAppendArgs(b []byte, _ *leaderboardTopArgs) []byte {
+func inboxEraseAppendArgs(b []byte, _ *inboxEraseArgs) []byte {
 	return b
 }
 
-func leaderboardTopParseArgs(b []byte, m *leaderboardTopArgs) error {
-	*m = leaderboardTopArgs{}
+func inboxEraseParseArgs(b []byte, m *inboxEraseArgs) error {
+	*m = inboxEraseArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1970,92 +1681,18 @@ func leaderboardTopParseArgs(b []byte, m *leaderboardTopArgs) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("leaderboardTopArgs", tag, i)
+			return wire.Refused("inboxEraseArgs", tag, i)
 		}
 	}
 	return nil
 }
 
-func leaderboardTopAppendReply(b []byte, m *leaderboardTopReply) []byte {
-	for i := range m.R0 {
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendEntry(b, &m.R0[i], 2)
-		b = wire.Close(b, start)
-	}
+func inboxEraseAppendReply(b []byte, _ *inboxEraseReply) []byte {
 	return b
 }
 
-func leaderboardTopParseReply(b []byte, m *leaderboardTopReply) error {
-	*m = leaderboardTopReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // R0
-			n := len(m.R0)
-			if n == cap(m.R0) {
-				m.R0 = append(m.R0, make([]Entry, wire.CountAt(b, i, tag))...)
-			}
-			m.R0 = m.R0[:n+1]
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseEntry(content, &m.R0[n], 2); err != nil {
-					return wire.InField("leaderboardTopReply.R0", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("leaderboardTopReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchBeginAppendArgs(b []byte, m *matchBeginArgs) []byte {
-	if m.A != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.A))
-	}
-	if m.B != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.B))
-	}
-	return b
-}
-
-func matchBeginParseArgs(b []byte, m *matchBeginArgs) error {
-	*m = matchBeginArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // A
-			m.A = int64(v)
-		case 0x10: // B
-			m.B = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("matchBeginArgs 1:A 2:B", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchBeginAppendReply(b []byte, _ *matchBeginReply) []byte {
-	return b
-}
-
-func matchBeginParseReply(b []byte, m *matchBeginReply) error {
-	*m = matchBeginReply{}
+func inboxEraseParseReply(b []byte, m *inboxEraseReply) error {
+	*m = inboxEraseReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -2067,117 +1704,7 @@ func matchBeginParseReply(b []byte, m *matchBeginReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("matchBeginReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchmakerJoinAppendArgs(b []byte, m *matchmakerJoinArgs) []byte {
-	{
-		start := len(b) + 1
-		b = append(b, 0xa, 0)
-		b = troupeAppendTicket(b, &m.T, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
-}
-
-func matchmakerJoinParseArgs(b []byte, m *matchmakerJoinArgs) error {
-	*m = matchmakerJoinArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // T
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParseTicket(content, &m.T, 2); err != nil {
-					return wire.InField("matchmakerJoinArgs.T", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakerJoinArgs 1:T", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchmakerJoinAppendReply(b []byte, _ *matchmakerJoinReply) []byte {
-	return b
-}
-
-func matchmakerJoinParseReply(b []byte, m *matchmakerJoinReply) error {
-	*m = matchmakerJoinReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakerJoinReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchmakerLeaveAppendArgs(b []byte, m *matchmakerLeaveArgs) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	return b
-}
-
-func matchmakerLeaveParseArgs(b []byte, m *matchmakerLeaveArgs) error {
-	*m = matchmakerLeaveArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakerLeaveArgs 1:Player", tag, i)
-		}
-	}
-	return nil
-}
-
-func matchmakerLeaveAppendReply(b []byte, _ *matchmakerLeaveReply) []byte {
-	return b
-}
-
-func matchmakerLeaveParseReply(b []byte, m *matchmakerLeaveReply) error {
-	*m = matchmakerLeaveReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("matchmakerLeaveReply", tag, i)
+			return wire.Refused("inboxEraseReply", tag, i)
 		}
 	}
 	return nil
@@ -2453,6 +1980,57 @@ func playerFriendChangedParseReply(b []byte, m *playerFriendChangedReply) error 
 	return nil
 }
 
+func playerFriendGoneAppendArgs(b []byte, m *playerFriendGoneArgs) []byte {
+	if m.Other != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Other))
+	}
+	return b
+}
+
+func playerFriendGoneParseArgs(b []byte, m *playerFriendGoneArgs) error {
+	*m = playerFriendGoneArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Other
+			m.Other = int64(v)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendGoneArgs 1:Other", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerFriendGoneAppendReply(b []byte, _ *playerFriendGoneReply) []byte {
+	return b
+}
+
+func playerFriendGoneParseReply(b []byte, m *playerFriendGoneReply) error {
+	*m = playerFriendGoneReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerFriendGoneReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerFriendsAppendArgs(b []byte, _ *playerFriendsArgs) []byte {
 	return b
 }
@@ -2563,108 +2141,6 @@ func playerSetOnlineParseReply(b []byte, m *playerSetOnlineReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerSetOnlineReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAddScoreAppendArgs(b []byte, m *playerAddScoreArgs) []byte {
-	if m.Points != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Points))
-	}
-	return b
-}
-
-func playerAddScoreParseArgs(b []byte, m *playerAddScoreArgs) error {
-	*m = playerAddScoreArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Points
-			m.Points = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddScoreArgs 1:Points", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerAddScoreAppendReply(b []byte, _ *playerAddScoreReply) []byte {
-	return b
-}
-
-func playerAddScoreParseReply(b []byte, m *playerAddScoreReply) error {
-	*m = playerAddScoreReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerAddScoreReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankAppendArgs(b []byte, _ *playerRankArgs) []byte {
-	return b
-}
-
-func playerRankParseArgs(b []byte, m *playerRankArgs) error {
-	*m = playerRankArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerRankArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerRankAppendReply(b []byte, m *playerRankReply) []byte {
-	if m.R0 != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.R0))
-	}
-	return b
-}
-
-func playerRankParseReply(b []byte, m *playerRankReply) error {
-	*m = playerRankReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // R0
-			m.R0 = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerRankReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -2790,149 +2266,6 @@ func playerClaimMailParseReply(b []byte, m *playerClaimMailReply) error {
 	return nil
 }
 
-func playerSearchAppendArgs(b []byte, _ *playerSearchArgs) []byte {
-	return b
-}
-
-func playerSearchParseArgs(b []byte, m *playerSearchArgs) error {
-	*m = playerSearchArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSearchArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSearchAppendReply(b []byte, _ *playerSearchReply) []byte {
-	return b
-}
-
-func playerSearchParseReply(b []byte, m *playerSearchReply) error {
-	*m = playerSearchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSearchReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelSearchAppendArgs(b []byte, _ *playerCancelSearchArgs) []byte {
-	return b
-}
-
-func playerCancelSearchParseArgs(b []byte, m *playerCancelSearchArgs) error {
-	*m = playerCancelSearchArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelSearchArgs", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerCancelSearchAppendReply(b []byte, _ *playerCancelSearchReply) []byte {
-	return b
-}
-
-func playerCancelSearchParseReply(b []byte, m *playerCancelSearchReply) error {
-	*m = playerCancelSearchReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerCancelSearchReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSearchEndedAppendArgs(b []byte, m *playerSearchEndedArgs) []byte {
-	if m.Match != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Match))
-	}
-	return b
-}
-
-func playerSearchEndedParseArgs(b []byte, m *playerSearchEndedArgs) error {
-	*m = playerSearchEndedArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Match
-			m.Match = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("playerSearchEndedArgs 1:Match", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerSearchEndedAppendReply(b []byte, _ *playerSearchEndedReply) []byte {
-	return b
-}
-
-func playerSearchEndedParseReply(b []byte, m *playerSearchEndedReply) error {
-	*m = playerSearchEndedReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerSearchEndedReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerFulfillAppendArgs(b []byte, m *playerFulfillArgs) []byte {
 	if m.Order != "" {
 		b = wire.PutString(b, 0xa, m.Order)
@@ -2997,6 +2330,70 @@ func playerFulfillParseReply(b []byte, m *playerFulfillReply) error {
 	return nil
 }
 
+func playerRefundAppendArgs(b []byte, m *playerRefundArgs) []byte {
+	if m.Order != "" {
+		b = wire.PutString(b, 0xa, m.Order)
+	}
+	{
+		start := len(b) + 1
+		b = append(b, 0x12, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerRefundParseArgs(b []byte, m *playerRefundArgs) error {
+	*m = playerRefundArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Order
+			m.Order, i = wire.StringAt(b, i)
+		case 0x12: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerRefundArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 2)
+		}
+		if i < 0 {
+			return wire.Refused("playerRefundArgs 1:Order 2:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerRefundAppendReply(b []byte, _ *playerRefundReply) []byte {
+	return b
+}
+
+func playerRefundParseReply(b []byte, m *playerRefundReply) error {
+	*m = playerRefundReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerRefundReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func playerGrantAppendArgs(b []byte, m *playerGrantArgs) []byte {
 	{
 		start := len(b) + 1
@@ -3051,6 +2448,157 @@ func playerGrantParseReply(b []byte, m *playerGrantReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerGrantReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReceiveAppendArgs(b []byte, m *playerReceiveArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendGoods(b, &m.G, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerReceiveParseArgs(b []byte, m *playerReceiveArgs) error {
+	*m = playerReceiveArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // G
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParseGoods(content, &m.G, 2); err != nil {
+					return wire.InField("playerReceiveArgs.G", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerReceiveArgs 1:G", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerReceiveAppendReply(b []byte, _ *playerReceiveReply) []byte {
+	return b
+}
+
+func playerReceiveParseReply(b []byte, m *playerReceiveReply) error {
+	*m = playerReceiveReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerReceiveReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCreateAppendArgs(b []byte, _ *playerCreateArgs) []byte {
+	return b
+}
+
+func playerCreateParseArgs(b []byte, m *playerCreateArgs) error {
+	*m = playerCreateArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreateArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCreateAppendReply(b []byte, _ *playerCreateReply) []byte {
+	return b
+}
+
+func playerCreateParseReply(b []byte, m *playerCreateReply) error {
+	*m = playerCreateReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCreateReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendArgs(b []byte, _ *playerEraseArgs) []byte {
+	return b
+}
+
+func playerEraseParseArgs(b []byte, m *playerEraseArgs) error {
+	*m = playerEraseArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerEraseAppendReply(b []byte, _ *playerEraseReply) []byte {
+	return b
+}
+
+func playerEraseParseReply(b []byte, m *playerEraseReply) error {
+	*m = playerEraseReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerEraseReply", tag, i)
 		}
 	}
 	return nil
@@ -3441,38 +2989,6 @@ func playerSwapParseReply(b []byte, m *playerSwapReply) error {
 	return nil
 }
 
-func troupeAppendEntry(b []byte, m *Entry, _ int) []byte {
-	if m.Player != "" {
-		b = wire.PutString(b, 0xa, m.Player)
-	}
-	if m.Score != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Score))
-	}
-	return b
-}
-
-func troupeParseEntry(b []byte, m *Entry, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Player
-			m.Player, i = wire.StringAt(b, i)
-		case 0x10: // Score
-			m.Score = int64(v)
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("Entry 1:Player 2:Score", tag, i)
-		}
-	}
-	return nil
-}
-
 func troupeAppendFriend(b []byte, m *Friend, _ int) []byte {
 	if m.ID != 0 {
 		b = wire.PutVarint(b, 0x8, uint64(m.ID))
@@ -3669,14 +3185,8 @@ func troupeAppendStatus(b []byte, m *Status, _ int) []byte {
 	if m.Swords != 0 {
 		b = wire.PutVarint(b, 0x10, uint64(m.Swords))
 	}
-	if m.Match != 0 {
-		b = wire.PutVarint(b, 0x18, uint64(m.Match))
-	}
 	if m.Claimed {
-		b = append(b, 0x20, 1)
-	}
-	if m.Searching {
-		b = append(b, 0x28, 1)
+		b = append(b, 0x18, 1)
 	}
 	return b
 }
@@ -3693,61 +3203,13 @@ func troupeParseStatus(b []byte, m *Status, depth int) error {
 			m.Gold = int64(v)
 		case 0x10: // Swords
 			m.Swords = int64(v)
-		case 0x18: // Match
-			m.Match = int64(v)
-		case 0x20: // Claimed
+		case 0x18: // Claimed
 			m.Claimed = v != 0
-		case 0x28: // Searching
-			m.Searching = v != 0
-		default:
-			i = wire.SkipAt(b, i, tag, 5)
-		}
-		if i < 0 {
-			return wire.Refused("Status 1:Gold 2:Swords 3:Match 4:Claimed 5:Searching", tag, i)
-		}
-	}
-	return nil
-}
-
-func troupeAppendTicket(b []byte, m *Ticket, _ int) []byte {
-	if m.Player != 0 {
-		b = wire.PutVarint(b, 0x8, uint64(m.Player))
-	}
-	if m.Rating != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Rating))
-	}
-	if !m.Since.IsZero() {
-		b = wire.AppendTime(append(b, 0x1a), m.Since)
-	}
-	return b
-}
-
-func troupeParseTicket(b []byte, m *Ticket, depth int) error {
-	if depth > wire.MaxDepth {
-		return wire.ErrDepth
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0x8: // Player
-			m.Player = int64(v)
-		case 0x10: // Rating
-			m.Rating = int64(v)
-		case 0x1a: // Since
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				v, err := wire.Time(content, m.Since)
-				if err != nil {
-					return wire.InField("Ticket.Since", err)
-				}
-				m.Since = v
-			}
 		default:
 			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("Ticket 1:Player 2:Rating 3:Since", tag, i)
+			return wire.Refused("Status 1:Gold 2:Swords 3:Claimed", tag, i)
 		}
 	}
 	return nil
