@@ -92,6 +92,7 @@ func (db *DB) commit(jobs []*job) {
 		}
 		if permanent(err) {
 			db.trouble.answered()
+			db.trouble.noteForbidden(err)
 			db.isolate(jobs, err)
 			return
 		}

@@ -43,7 +43,7 @@ func (s *identityStore) CheckTables(ctx context.Context) error {
 	}
 	for _, t := range s.db.sortedTables() {
 		_, err := s.db.store.Save(WithNoLockWait(ctx), []Group{{fencedWrite(t)}})
-		if errors.Is(err, ErrRefused) {
+		if errors.Is(err, ErrRefused) && !errors.Is(err, identity.ErrForbidden) {
 			err = fmt.Errorf("%w; %w", err, identity.ErrForbidden)
 		}
 		if err != nil && !locked(err) {
@@ -62,11 +62,34 @@ func (s *identityStore) Probe(ctx context.Context, node string) error {
 	if locked(err) || errors.Is(err, identity.ErrNoTable) { // a restore is in progress
 		err = nil
 	}
+	if err == nil && s.db.trouble.forbidden.Swap(false) {
+		err = s.checkPrivileges(ctx)
+	}
 	s.db.trouble.suspected.Store(err != nil)
 	if err == nil && suspected {
 		s.db.trouble.answered() // a commit may be waiting for its next retry
 	}
 	return err
+}
+
+// checkPrivileges updates and inserts a row without a document in each table. It ignores other
+// permanent errors, because a constraint may refuse only that row.
+func (s *identityStore) checkPrivileges(ctx context.Context) error {
+	for _, t := range s.db.sortedTables() {
+		groups := []Group{{fencedWrite(t)}}
+		if s.db.store.Capabilities().Inserts {
+			groups = append(groups, Group{{Table: t, Key: checkedRow, Schema: 1, Index: t.ZeroIndex(), Mode: Insert}})
+		}
+		for _, group := range groups {
+			_, err := s.db.store.Save(WithNoLockWait(ctx), []Group{group})
+			outage := err != nil && !permanent(err) && !locked(err)
+			if outage || errors.Is(err, identity.ErrForbidden) {
+				s.db.trouble.forbidden.Store(true)
+				return fmt.Errorf("documents %q: %w", t.Name, err)
+			}
+		}
+	}
+	return nil
 }
 
 // probe reads and writes a row that needs several packets in each direction.

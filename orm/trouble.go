@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/identity"
 )
 
 var _ troupe.Saver = (*DB)(nil)
@@ -25,6 +26,8 @@ type trouble struct {
 	// suspected is set from a failed load or probe until a probe succeeds. A store that is not shared gets
 	// probes only then.
 	suspected atomic.Bool
+	// forbidden is set from a load or save that lacked a privilege until a probe has written to all tables.
+	forbidden atomic.Bool
 
 	mu     sync.Mutex
 	next   int
@@ -58,8 +61,16 @@ func (t *trouble) answered() {
 
 // loadFailed notes an error of a load.
 func (t *trouble) loadFailed(err error) {
+	t.noteForbidden(err)
 	if !errors.Is(err, ErrFenced) && !permanent(err) {
 		t.suspected.Store(true)
+	}
+}
+
+// noteForbidden makes the next probe check all tables if err reports a missing privilege.
+func (t *trouble) noteForbidden(err error) {
+	if errors.Is(err, identity.ErrForbidden) {
+		t.forbidden.Store(true)
 	}
 }
 

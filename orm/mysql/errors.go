@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -16,6 +17,7 @@ import (
 const (
 	errBadField           = 1054
 	errSyntax             = 1064
+	errTableDenied        = 1142
 	errNoSuchTable        = 1146
 	errUnknownVariable    = 1193
 	errLockTimeout        = 1205
@@ -106,6 +108,8 @@ func classify(err error) error {
 		return fmt.Errorf("%w: %w", orm.ErrSchema, err)
 	case n == errLockTimeout || n == errNowait: // MariaDB answers NOWAIT with the former
 		return fmt.Errorf("%w: %w", orm.ErrLocked, err)
+	case n == errTableDenied:
+		return fmt.Errorf("%w: %w; %w", orm.ErrRefused, err, identity.ErrForbidden)
 	case errors.Is(err, mysql.ErrPktTooLarge), n != 0 && !passing[n]:
 		return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
@@ -66,6 +67,8 @@ func fail(st *statements, err error) error {
 		return st.Missing(fmt.Errorf("%w: %w", orm.ErrSchema, err))
 	case passing[c] || passing[c[:2]] || answer.Severity == "FATAL" || answer.SeverityUnlocalized == "FATAL":
 		return err // fatal to the session, that is
+	case c == "42501": // insufficient_privilege
+		return fmt.Errorf("%w: %w; %w", orm.ErrRefused, err, identity.ErrForbidden)
 	}
 	return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 }

@@ -3,11 +3,14 @@
 package postgres
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/identity"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
 )
@@ -60,4 +63,62 @@ func TestNodeDoesNotStartWithoutWritePrivileges(t *testing.T) {
 	require.NoError(t, startNode("role="+plainRole))
 	d.exec("REVOKE UPDATE ON doc_wallet FROM " + plainRole)
 	require.ErrorContains(t, startNode("role="+plainRole), `cannot write the documents "wallet"`)
+}
+
+type purse struct{ Gold int }
+
+type purseOwner struct {
+	troupe.Actor
+	doc orm.Doc[purse]
+}
+
+func (o *purseOwner) OnActivate(ctx context.Context) error { return o.doc.Load(ctx, o) }
+
+func (o *purseOwner) Earn(ctx context.Context) error {
+	o.doc.Data.Gold++
+	return o.doc.Save(ctx)
+}
+
+func TestNodeIsUnableWhileOneTableLacksAPrivilege(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the node's probes")
+	}
+	// A new player needs INSERT, and an active one UPDATE.
+	for privilege, player := range map[string]int64{"INSERT": 2, "UPDATE": 1} {
+		t.Run(privilege, func(t *testing.T) {
+			t.Parallel()
+			d, ctx := newDatabase(t, ""), t.Context()
+			d.exec("GRANT ALL ON SCHEMA public TO " + plainRole)
+			db, err := orm.Open(ctx, d.open("role="+plainRole), orm.Config{Types: []*orm.Type{orm.Document[purse]("purse")}})
+			require.NoError(t, err)
+			defer db.Close(ctx)
+			node, err := troupe.New(troupe.Config{})
+			require.NoError(t, err)
+			require.NoError(t, node.Register(troupe.Virtual[purseOwner]("owner")))
+			troupe.Provide(node, db)
+			defer node.Abort()
+			require.NoError(t, node.Start(ctx))
+			earn := func(id int64) error { return node.Call(ctx, troupe.ID("owner", id), "Earn", nil) }
+			require.NoError(t, earn(1))
+
+			d.exec("REVOKE " + privilege + " ON doc_purse FROM " + plainRole)
+			require.ErrorContains(t, earn(player), "permission denied")
+			require.Eventually(t, func() bool { return !node.Health().Ready }, time.Minute, 50*time.Millisecond)
+			require.Contains(t, node.Health().Unable, "doc_purse")
+
+			d.exec("GRANT " + privilege + " ON doc_purse TO " + plainRole)
+			require.Eventually(t, func() bool { return node.Health().Ready }, time.Minute, 50*time.Millisecond)
+			require.NoError(t, earn(3))
+		})
+	}
+}
+
+func TestMissingPrivilegeIsRecognizable(t *testing.T) {
+	d := newDatabase(t, "")
+	w := storeOne(t, d.open(""), ormtest.Table())
+	d.exec("GRANT ALL ON SCHEMA public TO " + plainRole + "; GRANT SELECT, UPDATE ON ALL TABLES IN SCHEMA public TO " + plainRole)
+	w.Mode = orm.Insert
+	_, err := d.open("role="+plainRole).Save(t.Context(), []orm.Group{{w}})
+	require.ErrorIs(t, err, orm.ErrRefused)
+	require.ErrorIs(t, err, identity.ErrForbidden, "Guard.Claim retries all other errors")
 }
