@@ -81,12 +81,20 @@ func Open(uri string, opts Options) (*Store, error) {
 	return s, nil
 }
 
+// The driver ends the requests to a silent server after one heartbeat and two connection timeouts. That
+// is about the time of an election, instead of 70 s with its defaults. The URI can override both values.
+const (
+	heartbeatInterval = 2 * time.Second
+	connectTimeout    = 5 * time.Second
+)
+
 // clientOptions returns what uri says, with what the store relies on. A secondary may
 // not have the newest tokens yet: by these, owners that are alive would look fenced.
 func clientOptions(uri string) *options.ClientOptions {
 	journaled := true
 	durable := &writeconcern.WriteConcern{W: "majority", Journal: &journaled}
-	return options.Client().ApplyURI(uri).SetDriverInfo(&options.DriverInfo{Name: driverName}).
+	return options.Client().SetHeartbeatInterval(heartbeatInterval).SetConnectTimeout(connectTimeout).
+		ApplyURI(uri).SetDriverInfo(&options.DriverInfo{Name: driverName}).
 		SetWriteConcern(durable).SetReadConcern(readconcern.Local()).SetReadPreference(readpref.Primary())
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -25,6 +26,17 @@ func TestReadPrimary(t *testing.T) {
 	}
 	if got := opts.WriteConcern.W; got != "majority" {
 		t.Errorf("writes are acknowledged by %v", got)
+	}
+}
+
+func TestSilentServerIsNoticedBeforeASaveTimesOut(t *testing.T) {
+	opts := clientOptions("mongodb://localhost/")
+	if noticed := *opts.HeartbeatInterval + 2**opts.ConnectTimeout; noticed >= 15*time.Second { // the default of Config.SaveTimeout
+		t.Errorf("a silent server is noticed after %v", noticed)
+	}
+	opts = clientOptions("mongodb://localhost/?connectTimeoutMS=20000&heartbeatFrequencyMS=7000")
+	if *opts.ConnectTimeout != 20*time.Second || *opts.HeartbeatInterval != 7*time.Second {
+		t.Errorf("the URL's values have become %v and %v", *opts.ConnectTimeout, *opts.HeartbeatInterval)
 	}
 }
 
