@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/internal/storetest"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 	"github.com/troupe-go/troupe/server"
@@ -41,6 +42,7 @@ func childMain() {
 		server.StorePart("strict", func(context.Context, string) (orm.Store, error) {
 			return nil, fmt.Errorf("%w: remove the parameter x", orm.ErrConfig)
 		}),
+		server.StorePart("shared", func(context.Context, string) (orm.Store, error) { return storetest.New(), nil }),
 		server.Route("GET /add", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			var total int64
 			err := server.FromContext(r.Context()).Node().Call(r.Context(), troupe.ID("counter", 1), "AddSaved", &total, int64(1))
@@ -189,6 +191,7 @@ func TestBadInput(t *testing.T) {
 		{member + "-certs " + t.TempDir(), 2, "needs ca.pem, and n1.pem"},
 		{member + "-certs " + otherNode, 1, "n2.*-certs"},
 		{member + "-certs " + otherCluster, 1, "other.*-certs"},
+		{member + "-db shared://db -certs " + otherCluster, 1, `other.*-certs.*on a voter\)(?m:$)`},
 		{member + "-certs " + otherCA, 2, "-certs.*unknown authority"},
 		{member + "-roles gm -certs " + good, 1, "gm.*-certs"},
 	} {

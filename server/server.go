@@ -281,12 +281,16 @@ func withRemedy(err error, c *Config) error {
 			err, programName(), c.Node.Name)
 	case errors.Is(err, syscall.EADDRINUSE):
 		return fmt.Errorf("%w; stop the program that uses the port, or change -listen or -peers", err)
-	case c.Certs != "" && (errors.Is(err, transport.ErrIdentity) || errors.Is(err, transport.ErrWrongCluster) || errors.Is(err, transport.ErrRoleForbidden)):
+	case c.Certs != "" && isCredentialError(err):
 		return fmt.Errorf("%w; -certs needs the CA of the other nodes, and a certificate for this cluster, -name and -roles (and the role voter on a voter)", err)
 	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, troupe.ErrNoQuorum):
 		return fmt.Errorf("%w; start a majority of the voters, and check -peers and -certs on all of them", err)
 	}
 	return err
+}
+
+func isCredentialError(err error) bool {
+	return errors.Is(err, transport.ErrIdentity) || errors.Is(err, transport.ErrWrongCluster) || errors.Is(err, transport.ErrRoleForbidden)
 }
 
 // fail stops a server that could not start.

@@ -23,7 +23,11 @@ import (
 
 // databaseError adds the database's name to err, and a remedy unless err has its own.
 func databaseError(name string, err error) error {
-	hasRemedy := errors.Is(err, orm.ErrConfig) || errors.Is(err, storefile.ErrIncomplete) || errors.Is(err, errOtherDatabase) || identity.IsRefusal(err)
+	if isCredentialError(err) { // checkOwner has asked other nodes
+		return err
+	}
+	refused := errors.Is(err, errOtherDatabase) || identity.IsRefusal(err) || errors.Is(err, identity.ErrForbidden)
+	hasRemedy := refused || errors.Is(err, orm.ErrConfig) || errors.Is(err, storefile.ErrIncomplete)
 	if hasRemedy || !strings.Contains(name, "://") {
 		return fmt.Errorf("database %s: %w", name, err)
 	}
