@@ -179,13 +179,13 @@ func (c *cell) unclaimed(e *envelope) bool {
 		return false
 	}
 	_, ok := c.lookup()
-	return !ok && c.hostedHere()
+	return !ok && c.hostedBy(c.kind.node.name)
 }
 
-// hostedHere reports whether this node is a host of the cell's kind, according to its own view.
-func (c *cell) hostedHere() bool {
+// hostedBy reports whether a node is a host of the cell's kind, according to this node's view.
+func (c *cell) hostedBy(node string) bool {
 	cl := c.kind.node.cluster
-	return slices.ContainsFunc(cl.view.Load().hosts[c.kind.name], func(h Host) bool { return h.Node == cl.node.name })
+	return slices.ContainsFunc(cl.view.Load().hosts[c.kind.name], func(h Host) bool { return h.Node == node })
 }
 
 // toEpoch returns the epoch that messages to the owner of a remote cell carry. That is the epoch of
@@ -208,7 +208,7 @@ func (c *cell) sameOwner() bool {
 	if !ok {
 		// The id has no owner yet. The messages go to the node that is to claim it.
 		m := c.kind.node.cluster.view.Load().bySess[x.remote.Session]
-		return m != nil && !m.Draining
+		return m != nil && !m.Draining && c.hostedBy(m.Name)
 	}
 	if owner.Epoch >= x.remote.Epoch { // otherwise this node's directory is behind
 		if owner.Session != x.remote.Session {

@@ -19,8 +19,9 @@
 // kinds again when it is able, or when they have no other host.
 //
 // A node asks by writing the key "unsaved/<node>" to the Raft log. Each able node answers with the key
-// "saves/<itself>/<node>" and the same value. The first key also tells the next owners that writes of
-// the previous owner may still arrive (Actor.Undisturbed).
+// "saves/<itself>/<node>" and the same value. A node that lacks only its queue counts as able for a node
+// that lacks its database. The first key also tells the next owners that writes of the previous owner
+// may still arrive (Actor.Undisturbed).
 
 package troupe
 
@@ -28,6 +29,7 @@ import (
 	"context"
 	"errors"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe/internal/identity"
@@ -56,6 +58,8 @@ const (
 	// confirmTime is how long a node waits after the first answer. At the end of an outage of all nodes, this
 	// node then recovers too, and keeps its actors. Otherwise the answers of the other nodes arrive meanwhile.
 	confirmTime = 3 * time.Second
+	// queueSuffix ends the question of a node that lacks only its queue.
+	queueSuffix = " queue"
 
 	// databaseProbeEvery is the time between two probes, and databaseProbeRetry the time after a failed one.
 	databaseProbeEvery = 3 * time.Second
@@ -193,7 +197,7 @@ func (s *saverWatch) check() {
 		s.setFrozen(s.savesFail)
 		s.host() // again, if the cluster could not be told
 		if !status.Failing {
-			s.answer()
+			s.answer(true)
 		}
 		return
 	}
@@ -202,8 +206,11 @@ func (s *saverWatch) check() {
 	if s.savesFail {
 		s.freeze() // before the question, which can block
 	}
-	able := s.ask(ctx)
 	lacksDatabase := status.Need == serving.Database
+	able := s.ask(ctx, lacksDatabase)
+	if !lacksDatabase && !s.savesFail {
+		defer s.answer(false) // last, because it can block
+	}
 	othersHaveDatabase := lacksDatabase && len(able) > 0
 	s.setFrozen(s.savesFail || othersHaveDatabase)
 	if s.hasOrphanedKind() {
@@ -214,7 +221,10 @@ func (s *saverWatch) check() {
 	limit := s.cl.cfg.UnsavedLimit
 	// An attempt that began before the answer may have failed because of an outage that has ended since.
 	failedAlone := status.LastFailed.After(s.answered)
-	expired := limit > 0 && time.Since(status.Since) >= limit && failedAlone
+	// An outage of all nodes does not count, because it can end later for this node, as with a cached DNS answer.
+	// An able node answers as soon as this node has failed for DatabasePatience.
+	aloneFor := min(time.Since(status.Since), time.Since(s.answered)+serving.DatabasePatience)
+	expired := limit > 0 && aloneFor >= limit && failedAlone
 	for _, k := range s.cl.node.sortedKinds() {
 		hosts := s.ableHosts(k, able)
 		if len(hosts) == 0 || !s.unhost(ctx, k) {
@@ -298,10 +308,14 @@ func (c *cell) freeze() {
 }
 
 // ask returns the nodes that are able to serve, or none until confirmTime after the first answer.
-func (s *saverWatch) ask(ctx context.Context) map[string]bool {
+func (s *saverWatch) ask(ctx context.Context, lacksDatabase bool) map[string]bool {
 	cl := s.cl
-	if s.question == "" {
+	needChanged := lacksDatabase == lacksOnlyQueue(s.question)
+	if s.question == "" || needChanged {
 		s.question = strconv.FormatInt(time.Now().UnixNano(), 10)
+		if !lacksDatabase {
+			s.question += queueSuffix
+		}
 	}
 	s.hasKey = true
 	if !s.put(ctx, s.key(), s.question) {
@@ -310,8 +324,9 @@ func (s *saverWatch) ask(ctx context.Context) map[string]bool {
 	able := make(map[string]bool)
 	for _, m := range cl.view.Load().members {
 		kv, ok := cl.meta.Get("saves/" + m.Name + "/" + cl.node.name)
-		_, asksToo := cl.meta.Get(core.UnsavedPrefix + m.Name)
-		if ok && string(kv.Value) == s.question && !asksToo {
+		theirs, asksToo := cl.meta.Get(core.UnsavedPrefix + m.Name)
+		canHelp := !asksToo || lacksDatabase && lacksOnlyQueue(string(theirs.Value))
+		if ok && string(kv.Value) == s.question && canHelp {
 			able[m.Name] = true
 		}
 	}
@@ -327,6 +342,8 @@ func (s *saverWatch) ask(ctx context.Context) map[string]bool {
 	}
 	return able
 }
+
+func lacksOnlyQueue(question string) bool { return strings.HasSuffix(question, queueSuffix) }
 
 func (s *saverWatch) key() string { return core.UnsavedPrefix + s.cl.node.name }
 
@@ -357,7 +374,20 @@ func (s *saverWatch) unhost(ctx context.Context, k *kind) bool {
 	}
 	k.hosted.Store(false)
 	s.unhosts[k] = s.cl.updateInfo(ctx, nil) == nil && s.write(ctx, s.key(), s.question)
+	if s.unhosts[k] {
+		s.releaseUnused(k)
+	}
 	return s.unhosts[k]
+}
+
+// releaseUnused releases the claims of a kind that have no cell, as after a failed load. The next message
+// would otherwise activate the actor here again.
+func (s *saverWatch) releaseUnused(k *kind) {
+	for _, claim := range s.cl.meta.ClaimsOf(s.cl.session.Load().Epoch()) {
+		if claim.ID.Kind == k.name {
+			s.cl.releaseIfUnused(claim.ID)
+		}
+	}
 }
 
 // hasOrphanedKind reports whether a kind that this node has stopped hosting has no other host.
@@ -439,15 +469,17 @@ func (s *saverWatch) host() {
 	s.hasKey = err != nil && !errors.Is(err, metastore.ErrAbsent) // the response to an earlier attempt may have been lost
 }
 
-// answer tells the nodes that are unable to serve that this node is able.
-func (s *saverWatch) answer() {
+// answer tells the nodes that are unable to serve that this node is able. Without a queue, it tells only
+// those that lack their database.
+func (s *saverWatch) answer(hasQueue bool) {
 	const prefix = core.UnsavedPrefix
 	for _, kv := range s.cl.meta.List(prefix) {
 		node := kv.Key[len(prefix):]
 		key := "saves/" + s.cl.node.name + "/" + node
 		old, exists := s.cl.meta.Get(key)
 		answered := exists && string(old.Value) == string(kv.Value)
-		if node == s.cl.node.name || answered {
+		canHelp := hasQueue || !lacksOnlyQueue(string(kv.Value))
+		if node == s.cl.node.name || answered || !canHelp {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(s.cl.ctx, askSaveTimeout)

@@ -166,6 +166,9 @@ func (c *cell) activate(t *runner) bool {
 		t.failure = &activationError{err}
 		c.refuseFresh(t, CountDropActivation, t.failure)
 		c.notifyWatchers(t.failure)
+		if k.clustered && !k.hosted.Load() { // frequent messages would keep the claim on this node
+			k.node.cluster.releaseIfUnused(c.coreID())
+		}
 		return false
 	}
 	k.count(CountActivations, 1)

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -159,6 +161,48 @@ func TestIdleNodeWithoutDatabaseGetsNoPlayers(t *testing.T) {
 	})
 }
 
+func TestPlayerWhoseLoadFailsMovesBeforeUnsavedLimit(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.stores[sick].Down.Store(true)
+		failures := 0
+		for range noticed / time.Second {
+			for id := range int64(players) {
+				if w.Node(0).Call(t.Context(), troupe.ID("player", id), "Where", nil) != nil {
+					failures++
+				}
+			}
+			time.Sleep(time.Second)
+		}
+		require.Positive(t, failures)
+		require.Zero(t, w.countOnSick("player"))
+		w.stores[sick].Down.Store(false)
+	})
+}
+
+// A load that hangs, and a caller that retries at once, leave almost no time in which the claim is unused.
+func TestPlayerWhoseLoadsHangMoves(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.stores[sick].FailedLoadTime.Store(int64(1100 * time.Millisecond))
+		w.stores[sick].Down.Store(true)
+		var callers sync.WaitGroup
+		var served atomic.Int64
+		end := time.Now().Add(noticed + 2*time.Second)
+		for id := range int64(players) {
+			callers.Go(func() {
+				for ; time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+					if w.Node(0).Call(t.Context(), troupe.ID("player", id), "Where", nil) == nil {
+						served.Add(1)
+						return
+					}
+				}
+			})
+		}
+		callers.Wait()
+		require.EqualValues(t, players, served.Load())
+		w.stores[sick].Down.Store(false)
+	})
+}
+
 func TestActorsThatCannotBeSavedMove(t *testing.T) {
 	forEachFault(t, func(t *testing.T, w *world, set func(int, bool)) {
 		w.earn(1)
@@ -196,6 +240,30 @@ func testOutageOfAllNodes(t *testing.T, extra time.Duration) {
 			time.Sleep(700 * time.Millisecond)
 		}
 		time.Sleep(noticed)
+		w.requireReady(true, true, true)
+		w.earn(3)
+	})
+}
+
+// A cached DNS answer, or a dead host in the URL, delays the end of an outage for one node.
+func TestOutageThatEndsLateForOneNodeLosesNothing(t *testing.T) {
+	forEachFault(t, func(t *testing.T, w *world, set func(int, bool)) {
+		w.earn(1)
+		time.Sleep(2 * time.Second)
+		for i := range nodes {
+			set(i, true)
+		}
+		w.earn(2)
+		time.Sleep(2 * troupe.DefaultUnsavedLimit)
+		set(0, false)
+		set(1, false)
+		time.Sleep(troupe.DefaultUnsavedLimit / 2)
+		for id := range int64(players) { // a player that has moved loads its last saved state now
+			require.NoError(t, w.Node(0).Send(troupe.ID("player", id), "Where"))
+		}
+		time.Sleep(time.Second)
+		set(sick, false)
+		time.Sleep(2 * noticed)
 		w.requireReady(true, true, true)
 		w.earn(3)
 	})
@@ -239,6 +307,21 @@ func TestActorsStayWhileNoNodeHasAQueue(t *testing.T) {
 		time.Sleep(time.Minute)
 		w.requireReady(false, false, false)
 		require.Equal(t, before, w.countOnSick("player"))
+	})
+}
+
+func TestActorsLeaveANodeWithoutDatabaseWhileNoNodeHasAQueue(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		require.Positive(t, w.countOnSick("player"))
+		for i := range nodes {
+			w.queues[i].End(errNoQueue)
+		}
+		time.Sleep(2 * serving.QueuePatience)
+		w.stores[sick].Down.Store(true)
+		time.Sleep(troupe.DefaultUnsavedLimit + noticed)
+		require.Zero(t, w.countOnSick("player"))
+		w.earn(1)
+		w.stores[sick].Down.Store(false)
 	})
 }
 

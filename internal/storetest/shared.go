@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -26,6 +27,8 @@ type Shared struct {
 	Down, ReadOnly atomic.Bool
 	// MaxBytes, unless it is zero, makes a save of a larger document hang, as on a path that drops large packets.
 	MaxBytes atomic.Int64
+	// FailedLoadTime is how long LoadFence waits before it fails, in nanoseconds.
+	FailedLoadTime atomic.Int64
 	// Standby, unless it is nil, answers Find in place of the database.
 	Standby atomic.Pointer[ormtest.Memory]
 }
@@ -49,6 +52,7 @@ func (s *Shared) fault(writes bool) error {
 // LoadFence implements orm.Store.
 func (s *Shared) LoadFence(ctx context.Context, t *orm.Table, key string, first orm.Token) (orm.Row, error) {
 	if err := s.fault(true); err != nil {
+		time.Sleep(time.Duration(s.FailedLoadTime.Load()))
 		return orm.Row{}, err
 	}
 	return s.Memory.LoadFence(ctx, t, key, first)
