@@ -49,9 +49,9 @@ func (e *Endpoint) runAccept() {
 	}
 }
 
-// takeSlot takes one of the slots for handshakes, if there is one for this address: a
-// stranger who opens connections and stays silent must not keep the others
-// out. Calls at the same moment may take one more.
+// takeSlot reserves a handshake slot and reports whether it succeeded. One remote host gets at most
+// 1/4 of the slots, so that a host that opens connections and sends nothing cannot block all
+// others. Concurrent calls may exceed that share slightly.
 func (e *Endpoint) takeSlot(nc net.Conn) bool {
 	host, same := remoteHost(nc), 0
 	e.mu.Lock()
@@ -124,7 +124,7 @@ func (e *Endpoint) runHandshake(sock net.Conn) {
 // nodes do, or it wanted a link, a service or a process that has ended.
 var routine = []error{io.EOF, io.ErrUnexpectedEOF, syscall.EPIPE, syscall.ECONNRESET, ErrClosed, ErrSuperseded, errNoListener}
 
-// serve does the acceptor's side of the handshake and hands the connection on.
+// serve runs the acceptor's side of the handshake, and passes the connection to its service.
 func (e *Endpoint) serve(sock net.Conn) error {
 	_ = sock.SetDeadline(time.Now().Add(e.cfg.HandshakeTimeout))
 	nc, proven, err := e.secureServer(e.ctx, sock)
@@ -147,7 +147,7 @@ func (e *Endpoint) serve(sock net.Conn) error {
 	}
 	body, err := readMessage(nc, msgConfirm, &budget)
 	if err != nil {
-		return err // the dialer may have thought better of it
+		return err // the dialer may have aborted the handshake
 	}
 	c, err := parseConfirm(body)
 	if err == nil && c.nonce != w.nonce {
@@ -162,7 +162,7 @@ func (e *Endpoint) serve(sock net.Conn) error {
 	return nil
 }
 
-// checkHello decides everything that can be decided before the confirm.
+// checkHello makes all checks that do not need the confirm message, and sets h.self.Granted.
 func (e *Endpoint) checkHello(h *hello, proven *Peer) error {
 	if err := checkRemote(e.self, h.self, proven); err != nil {
 		return err
@@ -178,7 +178,7 @@ func (e *Endpoint) checkHello(h *hello, proven *Peer) error {
 	return mayUse(e.cfg.Services, h.service, who)
 }
 
-// handOn gives the connection to its lane or its stream listener.
+// handOn passes the connection to the relay service, a stream listener or its lane.
 func (e *Endpoint) handOn(nc net.Conn, h *hello, gone nonce) error {
 	peer := h.self
 	if h.service == serviceRelay && e.cfg.Relay != nil {
@@ -194,7 +194,7 @@ func (e *Endpoint) handOn(nc net.Conn, h *hello, gone nonce) error {
 	return l.lanes[h.lane].accept(nc, h, gone)
 }
 
-// refuse tells the dialer why, then returns the reason.
+// refuse sends the reason to the dialer, and returns it.
 func refuse(nc net.Conn, reason error) error {
 	_ = nc.SetWriteDeadline(time.Now().Add(lingerTime))
 	if _, err := nc.Write(appendRefuse(nil, reason)); err == nil {
@@ -202,8 +202,8 @@ func refuse(nc net.Conn, reason error) error {
 			_ = cw.CloseWrite()
 		}
 	}
-	// Whatever the dialer sent is still unread: closing at once would reset
-	// the connection and could destroy the reason on its way.
+	// Drain the dialer's data. Closing a socket with unread data resets the connection, and the
+	// dialer could lose the reason.
 	_ = nc.SetReadDeadline(time.Now().Add(lingerTime))
 	var scrap [512]byte
 	for range maxHandshakeBytes / len(scrap) {

@@ -150,7 +150,6 @@ func orDefault[T comparable](p *T, v T) {
 	}
 }
 
-// withDefaults fills in the defaults.
 func (c Config) withDefaults() Config {
 	orDefault(&c.Versions, BuildVersions())
 	orDefault(&c.MaxFrameBytes, 4<<20)
@@ -189,12 +188,12 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// stallTimeout is when the kernel gives up a connection whose peer takes nothing.
-// Pings find out earlier that a peer is gone, and WriteTimeout that it is stuck, so
-// this one is for streams: a disk that stalls under a snapshot is not the end of it.
+// stallTimeout is the TCP_USER_TIMEOUT of all connections. It matters only for streams, because
+// lanes fail earlier through IdleTimeout or WriteTimeout. It is long so that a disk stall on the
+// receiver does not abort a snapshot transfer.
 func (c *Config) stallTimeout() time.Duration { return 3 * max(c.IdleTimeout, c.WriteTimeout) }
 
-// validate names the field that is wrong. It expects the defaults filled in.
+// validate returns an error that names the invalid field. Call it after withDefaults.
 func (c *Config) validate() error {
 	if err := c.Self.Validate(); err != nil {
 		return err

@@ -11,12 +11,11 @@ import (
 	"time"
 )
 
-// conn is one established connection of a lane: a reader, a writer, and the
-// state of the keeper.
+// conn is one established connection of a lane. It has a reader goroutine and a writer goroutine.
 type conn struct {
 	lane     *lane
 	nc       net.Conn // TLS or plain
-	sock     net.Conn // what is under TLS
+	sock     net.Conn // the socket below TLS; equal to nc without TLS
 	raw      *rawWriter
 	peer     Peer
 	id       nonce
@@ -27,34 +26,33 @@ type conn struct {
 	wake     chan struct{}
 	delay    *time.Timer   // wakes the writer after Config.BatchDelay
 	dead     chan struct{} // closed by fail, after err is set
-	readDone chan struct{} // T4
+	readDone chan struct{} // closed when the reader has delivered its last event (T4)
 
 	// Guarded by lane.mu.
 	err    error
 	ready  bool     // pre is written
 	mine   bool     // the writer holds the right to write (T3)
 	ping   bool     // the writer should send a ping
-	rest   *segment // begun inline, for the writer to complete
+	rest   *segment // partly written by a sender; the writer completes it
 	restAt int
 
 	delayed bool // delay is running
 
 	tooLarge      [][]byte // dropped at install, for the reader to report
 	reads, writes atomic.Uint64
-	refused       atomic.Bool // by Link.Refuse, for the reader to see
+	refused       atomic.Bool // set by Link.Refuse; the reader then closes the connection
 
-	// Owned by the keeper.
+	// Owned by the maintenance goroutine.
 	seenReads, seenWrites uint64
 	readAt, wroteAt       time.Time
 }
 
 const (
-	// readBufferBytes is the size of a connection's read buffer: at least one
-	// whole physical frame, and as much as one system call should fetch.
+	// readBufferBytes is the size of a connection's read buffer, and so the limit of one read. It
+	// must hold a whole physical frame.
 	readBufferBytes = 64 << 10
 
-	// lingerTime is how long a connection waits for the peer to take note of
-	// the reason before it is closed.
+	// lingerTime is how long a closing connection waits for the peer to read the reason.
 	lingerTime = 500 * time.Millisecond
 )
 
@@ -76,7 +74,7 @@ func newConn(l *lane, nc net.Conn, peer Peer, id nonce) *conn {
 	return c
 }
 
-// fail ends the connection at once. The first reason counts.
+// fail closes the connection immediately. Only the first reason is recorded.
 func (c *conn) fail(err error) {
 	l := c.lane
 	l.mu.Lock()
@@ -125,8 +123,8 @@ func (c *conn) wrap(err error) error {
 	return &ConnError{NodeID: c.peer.NodeID, Addr: c.peer.Addr, Lane: c.lane.id, Err: err}
 }
 
-// goodbye tells the peer the reason, then ends the connection. It takes at
-// most about lingerTime; the reader closes the socket.
+// goodbye sends the reason to the peer in a close frame, and ends the connection. It blocks for at
+// most about lingerTime. The reader closes the socket.
 func (c *conn) goodbye(reason error) {
 	l := c.lane
 	deadline := time.Now().Add(lingerTime)
@@ -153,13 +151,13 @@ func (c *conn) goodbye(reason error) {
 	l.releaseAndUnlock()
 }
 
-// tick pings a connection on which nothing was written, and gives up one on
-// which nothing arrives, whose writes are stuck or whose certificate ended.
+// tick pings an idle connection. It closes the connection if nothing arrives, a write is stuck, a
+// certificate has expired, or the connection uses a relay that is no longer needed.
 func (c *conn) tick(now time.Time) {
 	cfg := &c.lane.ep.cfg
 	l := c.lane
 	l.mu.Lock()
-	handling := l.corked // a slow handler is not a silent peer
+	handling := l.corked // time spent in the handler does not count as idle
 	l.mu.Unlock()
 	if r := c.reads.Load(); r != c.seenReads || handling || c.readAt.IsZero() {
 		c.seenReads, c.readAt = r, now

@@ -21,7 +21,7 @@ func (l *lane) delayLocked(c *conn) bool {
 	return true
 }
 
-// endDelay gives the writer the right to write what has waited.
+// endDelay ends the batch delay. If frames are queued, it gives the writer the right to write.
 func (c *conn) endDelay() {
 	l := c.lane
 	l.mu.Lock()

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// Route selection: the dialing side of relaying. The protocol is in relay.go.
+//
+// A dial tries the direct route first. If that fails or is slow, it also tries relays, and uses the
+// first connection that succeeds. A relay that worked is remembered as a detour, and later dials to
+// the address try it first. One goroutine per detour probes the direct route. When that works
+// again, the relayed connections are closed and their users dial again.
+//
+// A relayed connection also breaks when the relaying node stops, so the direct route is preferred.
+
 package transport
 
 import (
@@ -12,40 +21,40 @@ import (
 )
 
 const (
-	// relayAfter is how long a dial waits for the direct way before it tries others, too.
+	// relayAfter is how long a dial waits for one route before it also tries the next.
 	relayAfter = 500 * time.Millisecond
 
-	// relayTries is how many other nodes a dial asks.
+	// relayTries is how many relays a dial tries, in addition to that of an existing detour.
 	relayTries = 3
 
-	// relayRest is how long nobody is asked for an address that no other node reached either.
+	// relayRest is how long relays are not tried for an address after all routes to it failed.
 	relayRest = 2 * time.Second
 
-	// relayUnknown is how long a node is not asked that does not know the service.
+	// relayUnknown is how long a node without the relay service is not used as a relay.
 	relayUnknown = 10 * time.Minute
 
-	// directEvery is how often the direct way is tried while connections are relayed.
+	// directEvery is the interval at which a detour probes the direct route.
 	directEvery = 5 * time.Second
 
-	// detourIdle is for how many times of directEvery a detour without connections is kept.
+	// detourIdle is how many of these intervals a detour without connections is kept.
 	detourIdle = 12
 )
 
-// direct is the way to an address that leads through no other node.
+// direct stands for the direct route in a list of relay addresses.
 const direct = ""
 
-// detours are the ways through other nodes to those that this one does not reach.
+// detours records which addresses this node reaches through relays.
 type detours struct {
 	mu      sync.Mutex
-	by      map[string]*detour   // by the address they lead to
-	rest    map[string]time.Time // addresses that nobody reaches: until then nobody is asked
-	unknown map[string]time.Time // nodes that know no relays: until then they are not asked
+	by      map[string]*detour   // by destination address
+	rest    map[string]time.Time // destinations for which no relay is tried until that time
+	unknown map[string]time.Time // nodes without the relay service, skipped until that time
 }
 
 // errDirect ends a relayed connection of a lane.
 var errDirect = fmt.Errorf("%w: the direct route works again", ErrClosed)
 
-// detour is a way to an address through another node, and the connections that use it.
+// detour is a route to one address through the relay at via, with the connections that use it.
 type detour struct {
 	via string
 
@@ -82,7 +91,7 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	if end, ok := ctx.Deadline(); ok {
 		patience = max(min(patience, time.Until(end)/3), time.Millisecond)
 	}
-	var why error // of the direct way: it says more than that of others
+	var why error // the direct route's error, which is more useful than a relay's
 	refused := false
 	conn, err := dialFirst(ctx, patience, func(ctx context.Context, via string) (net.Conn, error) {
 		if via == direct {
@@ -92,7 +101,7 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 		}
 		c, err := e.dialRelay(ctx, via, "", addr)
 		if err != nil {
-			// Only text: what a node in between refuses says nothing about the other end.
+			// Do not wrap: a relay's refusal must not be mistaken for one of the destination.
 			return nil, fmt.Errorf("through %s: %s", via, err.Error())
 		}
 		return c, nil
@@ -121,7 +130,8 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	return conn, err
 }
 
-// waysTo returns the ways to addr, in the order in which to try them.
+// waysTo returns the routes to addr in the order in which to try them. Each is direct or the
+// address of a relay.
 func (e *Endpoint) waysTo(addr string) []string {
 	d, now := &e.detours, time.Now()
 	d.mu.Lock()
@@ -144,8 +154,8 @@ func (e *Endpoint) waysTo(addr string) []string {
 	return ways
 }
 
-// dialRelays opens a stream of the service to addr, unless that node knows no relays:
-// each attempt is a warning in its log.
+// dialRelays opens a stream of the relay service to addr. It fails without dialing if that node
+// recently lacked the service, because each attempt causes a warning in the node's log.
 func (e *Endpoint) dialRelays(ctx context.Context, addr string) (*streamConn, error) {
 	d := &e.detours
 	d.mu.Lock()
@@ -163,8 +173,8 @@ func (e *Endpoint) dialRelays(ctx context.Context, addr string) (*streamConn, er
 	return stream, err
 }
 
-// failed notes that a dial found no way to addr. asked says whether all had the time to
-// answer; a dial that had less does not speak against a way that others use.
+// failed records that no route to addr worked. asked is false if the dial's context ended first.
+// Such a dial proves little, so it does not remove a detour that has connections.
 func (d *detours) failed(addr string, asked bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -176,7 +186,7 @@ func (d *detours) failed(addr string, asked bool) {
 	}
 }
 
-// putUntil adds key for some time, and forgets those whose time is over.
+// putUntil adds key to m with an expiry time of d from now, and deletes the expired keys.
 func putUntil(m map[string]time.Time, key string, d time.Duration) map[string]time.Time {
 	now := time.Now()
 	for k, until := range m {
@@ -191,7 +201,8 @@ func putUntil(m map[string]time.Time, key string, d time.Duration) map[string]ti
 	return m
 }
 
-// follow makes later dials to addr begin with the way of c, until the direct one works.
+// follow records c's relay as the detour to addr. Later dials try it first, until the direct route
+// works again.
 func (e *Endpoint) follow(addr string, c *relayedConn) {
 	d := &e.detours
 	d.mu.Lock()
@@ -215,7 +226,8 @@ func (e *Endpoint) follow(addr string, c *relayedConn) {
 	}
 }
 
-// runDetour tries the direct way to addr until it works or nobody uses the detour.
+// runDetour probes the direct route to addr until it works or the detour has long been unused, and
+// then ends the detour.
 func (e *Endpoint) runDetour(addr string, way *detour) {
 	defer e.wg.Done()
 	t := time.NewTicker(directEvery)
@@ -241,7 +253,8 @@ func (e *Endpoint) runDetour(addr string, way *detour) {
 	e.endDetour(addr, way)
 }
 
-// endDetour makes dials begin with the direct way again, and replaces the connections.
+// endDetour makes dials try the direct route first again, and closes the detour's connections.
+// Lanes close theirs gracefully at the next tick.
 func (e *Endpoint) endDetour(addr string, way *detour) {
 	d := &e.detours
 	d.mu.Lock()
@@ -258,7 +271,7 @@ func (e *Endpoint) endDetour(addr string, way *detour) {
 	}
 }
 
-// detoured reports whether another node relays c, although the direct way works again.
+// detoured reports whether c uses a detour that has ended.
 func (c *conn) detoured() bool {
 	r, ok := c.sock.(*relayedConn)
 	return ok && r.over.Load()

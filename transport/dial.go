@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// startDialLocked makes a connection in the background, unless one is being
-// made or the peer can only be waited for.
+// startDialLocked starts dialing in the background, unless the lane is connected, dialing or
+// closed, or the peer has no address.
 func (l *lane) startDialLocked() {
 	if l.downSince.IsZero() {
 		l.downSince = time.Now()
@@ -33,7 +33,7 @@ func (l *lane) redial() {
 	l.mu.Unlock()
 }
 
-// runDial dials until the lane has a connection, by whichever side.
+// runDial dials with backoff until the lane is closed or has a connection, dialed or accepted.
 func (l *lane) runDial() {
 	defer l.ep.wg.Done()
 	cfg := &l.ep.cfg
@@ -64,7 +64,7 @@ func (l *lane) runDial() {
 		up := l.conn != nil
 		l.mu.Unlock()
 		if up {
-			continue // and end there
+			continue // the check at the top of the loop returns
 		}
 		if permanent(err) {
 			pause = cfg.BackoffMax
@@ -78,7 +78,7 @@ func (l *lane) runDial() {
 	}
 }
 
-// rest sleeps for half to all of pause.
+// rest sleeps for a random time between pause/2 and pause, or until the endpoint closes.
 func (l *lane) rest(pause time.Duration) {
 	t := time.NewTimer(time.Duration(float64(pause) * (0.5 + 0.5*l.ep.cfg.Jitter())))
 	defer t.Stop()
@@ -122,7 +122,7 @@ func (l *lane) dialOnce(ctx context.Context) error {
 	l.confirming = false
 	switch {
 	case err != nil:
-		l.gone = h.connID // the peer may believe in it
+		l.gone = h.connID // the peer may have installed it
 	case l.closed != nil:
 		err = l.closed
 	case l.last != last:
@@ -148,7 +148,7 @@ type attempt struct {
 	nonce    nonce
 	maxFrame uint32
 	budget   int
-	stop     func() bool // no longer close sock when the context ends
+	stop     func() bool // cancels the closing of sock at the end of the context
 	wrap     func(error) error
 }
 
@@ -195,7 +195,7 @@ func (a *attempt) hello(ctx context.Context, e *Endpoint, h *hello) error {
 	return err
 }
 
-// finish does the second half, with the connection to report as gone.
+// finish runs the second half of the handshake. gone is the value of confirm.gone.
 func (a *attempt) finish(gone nonce) error {
 	c := confirm{nonce: a.nonce, gone: gone}
 	if _, err := a.nc.Write(appendMessage(nil, msgConfirm, c.bytes())); err != nil {
@@ -216,7 +216,7 @@ func (a *attempt) abort() {
 	_ = a.sock.Close()
 }
 
-// readWelcome reads the answer to h and checks who gave it.
+// readWelcome reads the response to h, and checks the acceptor's identity and roles.
 func (e *Endpoint) readWelcome(nc net.Conn, h *hello, proven *Peer, budget *int) (welcome, error) {
 	body, err := readMessage(nc, msgWelcome, budget)
 	if err != nil {
@@ -245,8 +245,8 @@ func (e *Endpoint) readWelcome(nc net.Conn, h *hello, proven *Peer, budget *int)
 	return w, mayUse(e.cfg.Services, h.service, who)
 }
 
-// authorised is the identity that the table of services is applied to: the
-// roles of the certificate when there is one, the claim in dev mode.
+// authorised returns the identity that is checked against Config.Services: that of the certificate,
+// or the claimed one in dev mode.
 func (e *Endpoint) authorised(claim Peer, proven *Peer) Peer {
 	if proven != nil {
 		return *proven
@@ -254,13 +254,13 @@ func (e *Endpoint) authorised(claim Peer, proven *Peer) Peer {
 	return claim
 }
 
-// accept decides, at the dialer's confirm, whether nc becomes the lane's
-// connection, and answers it (T5).
+// accept decides whether nc becomes the lane's connection (T5). It is called when the dialer's
+// confirm arrives. On success, the new connection's writer sends the ready message.
 //
-// While our own dial waits for the peer's decision, exactly one of the two
-// dials must win: that of the smaller node id. A connection that is up is
-// replaced only if the dialer says that it lost precisely that one; otherwise
-// its confirm crossed our install, and its dial is the one to refuse.
+// If both nodes have sent a confirm at the same time, the dial of the node with the smaller ID
+// wins. An established connection is replaced only if the dialer reports exactly that connection as
+// gone. Otherwise the dialer sent its confirm before it learned of that connection, and its dial is
+// refused.
 func (l *lane) accept(nc net.Conn, h *hello, gone nonce) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -284,8 +284,8 @@ func (l *lane) accept(nc net.Conn, h *hello, gone nonce) error {
 	return nil
 }
 
-// installLocked makes c the lane's connection and starts its goroutines.
-// theirMax is the largest frame that the peer takes.
+// installLocked makes c the lane's connection and starts its goroutines. theirMax is the largest
+// frame that the peer accepts. It returns false if the endpoint has stopped.
 func (l *lane) installLocked(c *conn, theirMax uint32, pre []byte, dialed bool) bool {
 	if !l.ep.spawn() {
 		return false

@@ -24,19 +24,19 @@ import (
 type Endpoint struct {
 	cfg   Config
 	net   Network
-	names *names // nil: the network knows its addresses itself
+	names *names // nil if the Network is not TCP, and resolves addresses itself
 	self  Peer
 	ln    net.Listener // nil when dialing only
 	logs  loglimit.Limiter
 
-	ctx    context.Context // ends when Close begins to cut
+	ctx    context.Context // canceled by Close, after the flush
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
 	handler  Handler // set by Start
 	started  atomic.Bool
 	pending  chan struct{} // one token per handshake under way
-	warnedAt time.Time     // owned by the keeper
+	warnedAt time.Time     // owned by the maintenance goroutine
 	segments sync.Pool     // *segment, shared by all queues
 	expiries syncmap.Map   // *streamConn -> time.Time, see watchExpiry
 	relays   relays
@@ -50,7 +50,7 @@ type Endpoint struct {
 	mu      sync.Mutex       // guards what follows; taken before a lane's lock
 	closed  bool             // no new links
 	links   map[string]*link // by node id
-	past    map[string]*link // the one before, until its readers have ended; see link.follow
+	past    map[string]*link // closed links whose readers still run; see link.follow
 	streams map[string]*streamListener
 	opening map[net.Conn]string // incoming, in the handshake, with the remote address
 }
@@ -163,8 +163,8 @@ func (e *Endpoint) handlerOrNil() Handler {
 	return e.handler
 }
 
-// spawn reserves the right to start one goroutine, which must call wg.Done.
-// The caller may hold any lock.
+// spawn adds one goroutine to wg, or returns false if the endpoint has stopped. The caller starts
+// the goroutine, which must call wg.Done. The caller may hold any lock.
 func (e *Endpoint) spawn() bool {
 	e.life.Lock()
 	defer e.life.Unlock()
@@ -223,7 +223,8 @@ func (e *Endpoint) Connect(to Peer) (Link, error) {
 	return l, nil
 }
 
-// bind fixes the identity of a link after it was proven.
+// bind sets the peer of l to p, which a handshake has authenticated. It fails with ErrSuperseded if
+// l is bound to another incarnation.
 func (e *Endpoint) bind(l *link, p Peer) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -232,7 +233,7 @@ func (e *Endpoint) bind(l *link, p Peer) error {
 		return fmt.Errorf("%w: %v is now %v", ErrSuperseded, cur, p)
 	}
 	if cur.Addr != "" {
-		p.Addr = cur.Addr // what we were told to dial works for us
+		p.Addr = cur.Addr // prefer the known address to the advertised one
 	}
 	l.peer.Store(&p)
 	return nil
@@ -261,7 +262,7 @@ func (e *Endpoint) inboundLink(p Peer) (*link, error) {
 	}
 }
 
-// forget takes a link out of the table.
+// forget moves a closing link from links to past.
 func (e *Endpoint) forget(l *link) {
 	id := l.Peer().NodeID
 	e.mu.Lock()
@@ -272,7 +273,7 @@ func (e *Endpoint) forget(l *link) {
 	}
 }
 
-// newLinkLocked makes the link of a peer that has none, or another one.
+// newLinkLocked creates the link to p. It replaces any current link to that node in the table.
 func (e *Endpoint) newLinkLocked(p Peer) *link {
 	l := newLink(e, p)
 	if old := e.past[p.NodeID]; old != nil {
@@ -324,7 +325,8 @@ func (e *Endpoint) allLinks() []*link {
 	return all
 }
 
-// runKeeper watches over connections, links and the certificate.
+// runKeeper is the maintenance goroutine. It sends pings, and checks timeouts and certificate
+// expiry.
 func (e *Endpoint) runKeeper() {
 	defer e.wg.Done()
 	t := time.NewTicker(max(min(e.cfg.PingEvery, e.cfg.UnreachableAfter)/2, time.Millisecond))
@@ -390,7 +392,7 @@ func (e *Endpoint) Close() error {
 	e.wg.Wait()
 	for _, l := range all {
 		for _, ln := range l.lanes {
-			ln.delivering.Lock()   // a late delivery may be under way
+			ln.delivering.Lock()   // wait for an Interceptor's delayed delivery
 			ln.delivering.Unlock() //nolint:staticcheck // the lock is the wait
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// chainEnd returns when certs[0] expires, or the last chain of CAs that verifies it if that is
-// earlier. The other certs are intermediates. invalid is why it does not verify now; end is set
-// in either case.
+// chainEnd returns when certs[0] stops being verifiable: at its own expiry, or earlier if all its
+// CA chains expire first. The other certs are intermediates. invalid is the error of verifying it
+// now, or nil. end is set in either case.
 func chainEnd(certs []*x509.Certificate, roots *x509.CertPool) (end time.Time, invalid error) {
 	leaf := certs[0]
 	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
@@ -80,14 +80,15 @@ func (e *Endpoint) paceExpired() error {
 	return fmt.Errorf("%w: renew the certificate of this node", ErrCertExpired)
 }
 
-// watchExpiry makes the keeper close c when it expires. Closing c ends the watch.
+// watchExpiry makes the maintenance goroutine close c when it expires. Closing c ends the watch.
 func (e *Endpoint) watchExpiry(c *streamConn) {
 	if notAfter := e.expiryOf(c.Conn); !notAfter.IsZero() {
 		e.expiries.Store(c, notAfter)
 	}
 }
 
-// closeExpiredStreams polls the wall clock, because a timer would miss a step of it.
+// closeExpiredStreams closes the streams whose certificates have expired. It is called
+// periodically, because a timer would not notice a step of the wall clock.
 func (e *Endpoint) closeExpiredStreams(now time.Time) {
 	for key, notAfter := range e.expiries.Range {
 		if e.expired(notAfter.(time.Time), now) {

@@ -4,30 +4,34 @@ package transport
 
 import "time"
 
-// flood is the state of a lane on which frames that nobody waits for come faster than
-// they can be sent. Its senders then write by themselves, a whole segment at a time,
-// while it is in their processor's cache; the connection's writer sees to what is left
-// when they stop. That saves up to a quarter of the time that a message takes.
+// flood is the state of a lane on which one-way frames are queued faster than they are written.
+//
+// During a flood, the sender that fills a segment writes it inline, while the segment is still in
+// its CPU cache. That saves up to 1/4 of the time per message. When the senders stop, the writer
+// goroutine writes the last, partial segment. A frame with Meta.Now ends the flood.
 type flood struct {
 	on     bool
-	served bool // a sender has written since the writer last looked
-	urgent bool // a frame that somebody waits for came during a write
+	served bool // a sender has written since the last call of endFlood
+	urgent bool // a frame with Meta.Now was queued during a write: do not start a flood
 }
 
 const (
-	// floodBytes is how much must wait after a write for a flood to begin: so much
-	// that those who wait for answers to it cannot notice floodPause.
+	// floodBytes is the backlog after a write that starts a flood. It is large enough that
+	// floodPause is negligible compared with the time needed to process the backlog.
 	floodBytes = 16 << 10
-	// floodPause is how long what is left of a flood may lie. Timers add up to 1 ms.
+	// floodPause is the interval at which the writer checks whether a flood has stopped. Timer
+	// granularity adds up to 1 ms.
 	floodPause = 500 * time.Microsecond
 )
 
-// resting reports whether what is queued may wait for more.
+// resting reports whether the lane is flooded and holds a partial segment, which waits to be
+// filled.
 func (l *lane) resting() bool {
 	return l.flood.on && !l.q.empty() && l.q.bytes < segmentBytes
 }
 
-// joinFloodAndUnlock is called with every frame of a flood.
+// joinFloodAndUnlock is called after each frame queued during a flood. It writes a segment inline
+// once a whole one is queued.
 func (l *lane) joinFloodAndUnlock(c *conn) {
 	if l.resting() {
 		l.mu.Unlock()
@@ -43,7 +47,8 @@ func (l *lane) flooded() bool {
 	return l.flood.on
 }
 
-// endFlood gives the writer the right to write what is left, unless senders still do.
+// endFlood ends the flood if no sender has written since the last call, and gives the writer the
+// right to write the remaining frames.
 func (c *conn) endFlood() {
 	l := c.lane
 	l.mu.Lock()

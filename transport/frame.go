@@ -14,7 +14,7 @@ import (
 //	data    one whole frame
 //	first   u32 stream, u32 total length, then the first bytes of a large frame
 //	more    u32 stream, then the next bytes of it
-//	ping    empty; only says that the sender is there
+//	ping    empty; shows that the sender is alive
 //	close   u16 code, then a text of at most maxReasonBytes
 //
 // Frames above chunkBytes are cut into chunks, so nothing on the wire is larger
@@ -27,12 +27,12 @@ const (
 	maxBodyBytes   = chunkBytes + chunkOverhead
 	maxReasonBytes = 256
 
-	// minMaxFrameBytes is the least that a node may set as its limit, so that
-	// a limit only ever concerns large frames.
+	// minMaxFrameBytes is the minimum of Config.MaxFrameBytes. It ensures that the limit applies
+	// only to chunked frames.
 	minMaxFrameBytes = 2 * chunkBytes
 
-	// maxStreams is how many large frames of one lane are under way at once.
-	// It is part of the protocol: the receiver refuses more.
+	// maxStreams is how many large frames of one lane may be in transit at once. It is part of the
+	// protocol: the receiver refuses more.
 	maxStreams = 8
 
 	lengthMask = 1<<28 - 1
@@ -75,16 +75,16 @@ type event struct {
 	whole bool
 }
 
-// decoder turns the bytes of one connection back into frames. It is pure: the
-// caller owns the buffer. It keeps memory only for large frames under way, and
-// never more than a constant factor of the bytes that arrived.
+// decoder turns the bytes of one connection back into frames. It does no I/O, and the caller owns
+// the buffer. It allocates only to reassemble large frames, and never more than a constant factor
+// of the bytes received.
 type decoder struct {
 	maxFrameBytes int
 	streams       []partial // at most maxStreams
 	spare         []byte    // the buffer of the last large frame, for the next
 }
 
-// partial is a large frame under way.
+// partial is a large frame that is being reassembled.
 type partial struct {
 	id    uint32
 	total int
@@ -94,8 +94,8 @@ type partial struct {
 // maxSpareBytes is the largest reassembly buffer kept between large frames.
 const maxSpareBytes = 1 << 20
 
-// whole returns the size of the physical frame at the start of b if it is all there
-// and holds one frame; 0 leaves it to next.
+// whole is the fast path of next. If b begins with a complete data frame, whole returns its size
+// including the header. Otherwise it returns 0, and the caller must use next.
 func (d *decoder) whole(b []byte) int {
 	if len(b) < headerBytes {
 		return 0

@@ -10,17 +10,17 @@ import (
 	"slices"
 )
 
-// The handshake has four messages, so that both ends agree on whether the
-// connection counts before a frame is sent on it:
+// The handshake has four messages, so that both ends agree on whether the connection is used before
+// a frame is sent on it:
 //
 //	dialer                          acceptor
-//	hello   who, whom, which service ->
-//	                                <- welcome  who, version, nonce; or refuse
+//	hello   identity, peer, service ->
+//	                                <- welcome  identity, version, nonce; or refuse
 //	confirm the acceptor's nonce    ->          the acceptor decides here
 //	                                <- ready, or refuse
 //
-// The nonce makes a recorded hello useless. Deciding at confirm, under the
-// lane's lock, is what makes simultaneous dials safe; see lane.accept.
+// The nonce prevents the replay of a recorded handshake. The acceptor decides at confirm, under the
+// lane's lock, which makes simultaneous dials safe; see lane.accept.
 //
 // Each message is a u16 length, a type byte and a body. The hello is preceded
 // by the magic. Strings are a u16 length and bytes. Bytes after the known
@@ -53,7 +53,7 @@ type hello struct {
 	service         string
 	lane            Lane
 	self            Peer
-	wantNode        string // empty: anybody of the cluster
+	wantNode        string // empty: any node of the cluster
 	wantIncarnation uint64 // zero: any
 	connID          nonce
 	maxFrame        uint32 // the largest frame the dialer takes
@@ -69,7 +69,7 @@ type welcome struct {
 	maxFrame uint32
 }
 
-// confirm asks for the decision.
+// confirm asks the acceptor to use the connection.
 type confirm struct {
 	nonce nonce
 	gone  nonce // the last connection of this lane that the dialer lost or gave up
@@ -126,7 +126,8 @@ func (c *confirm) bytes() []byte {
 	return slices.Concat(c.nonce[:], c.gone[:])
 }
 
-// fields reads the body of a message; the first failure sticks.
+// fields decodes the body of a message. After an error, err stays set and further reads return
+// zeros.
 type fields struct {
 	b   []byte
 	err error
@@ -256,8 +257,8 @@ type refusal struct{ reason error }
 func (r *refusal) Error() string { return r.reason.Error() }
 func (r *refusal) Unwrap() error { return r.reason }
 
-// readMessage reads exactly one message of the wanted kind and no byte more.
-// *budget is what may still be read in this handshake.
+// readMessage reads exactly one message of the wanted kind, without reading ahead. It returns a
+// refuse message as a *refusal. *budget is the number of bytes that this handshake may still read.
 func readMessage(r io.Reader, want byte, budget *int) ([]byte, error) {
 	var head [2]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -300,8 +301,8 @@ func (v Versions) readHello(r io.Reader, budget *int) (hello, error) {
 // errSelf is normal with discovery, which also finds the node's own address.
 var errSelf = fmt.Errorf("%w: connected to itself", ErrWrongPeer)
 
-// checkRemote applies what both ends require of each other: same cluster, the
-// proven identity (nil in dev mode) covers the claim, and not ourselves.
+// checkRemote checks the identity that a peer claims. The peer must be another node of the same
+// cluster, and its certificate (proven, nil in dev mode) must cover the claim. Both ends call it.
 func checkRemote(self, claim Peer, proven *Peer) error {
 	switch {
 	case claim.ClusterID != self.ClusterID:
@@ -325,8 +326,7 @@ func checkRemote(self, claim Peer, proven *Peer) error {
 	return nil
 }
 
-// mayUse applies the table of services. A role list that is empty admits every
-// member of the cluster.
+// mayUse checks p against Config.Services. An empty role list admits every member of the cluster.
 func mayUse(services map[string][]string, service string, p Peer) error {
 	roles, ok := services[service]
 	if !ok {

@@ -6,7 +6,7 @@ package transport
 
 import "net"
 
-// rawWriter does not exist here: the writer goroutine writes.
+// rawWriter is not supported on this system, so the writer goroutine does all writes.
 type rawWriter struct{}
 
 func newRawWriter(net.Conn) *rawWriter { return nil }

@@ -2,7 +2,7 @@
 
 package transport
 
-// deliverer returns what the reader hands whole frames to.
+// deliverer returns the deliverer through which a reader of this lane passes frames to h.
 func (l *lane) deliverer(h Handler) *deliverer {
 	d := &deliverer{link: l.link, lane: l.id}
 	ic := l.ep.cfg.Intercept

@@ -1,5 +1,19 @@
 // SPDX-License-Identifier: MIT
 
+// A lane sends the frames of one connection with few system calls and goroutine switches.
+//
+// A sender queues its frame under lane.mu. Then kickAndUnlock chooses which goroutine writes:
+//
+//   - If a write is in progress, that goroutine writes the frame or wakes the writer afterward.
+//   - If the reader is handling a batch (corked), it flushes the responses together at the end.
+//   - During a flood, the sender that fills a segment writes it; see flood.
+//   - With Meta.Now, the sender writes inline, unless many goroutines are sending (burst).
+//   - Otherwise the connection's writer goroutine is woken, possibly after Config.BatchDelay.
+//
+// Inline writes never block, and need a plain TCP socket (conn.raw). The writer completes a partial
+// write. When a connection fails, unwritten frames stay queued for the next one. They are dropped
+// and reported if the lane is closed or stays down for Config.UnreachableAfter.
+
 package transport
 
 import (
@@ -10,16 +24,15 @@ import (
 	"time"
 )
 
-// lane is one direction-less connection slot of a link: its queue, the
-// connection that is up, if any, and the dialing of the next one.
+// lane holds one bidirectional connection of a link, its send queue and its dialing state.
 //
-// Invariants (T1, T2 in queue.go):
+// Invariants (T1 and T2 are in queue.go):
 //
-//	T3  at most one goroutine writes: the one that turned writing on. It may
-//	    hand the right over to the writer of a connection (conn.mine).
-//	T4  at most one reader delivers: the reader of a connection waits for that
-//	    of the connection before it, also if that was another link's.
-//	T5  both ends agree on which connection counts; see accept.
+//	T3  At most one goroutine writes: the one that set writing. It may pass this
+//	    right to the writer goroutine of a connection (conn.mine).
+//	T4  At most one reader delivers frames. The reader of a new connection waits for
+//	    the previous connection's reader, even if that belongs to an earlier link.
+//	T5  Both ends agree on which connection is the current one; see accept.
 type lane struct {
 	link *link
 	id   Lane
@@ -32,19 +45,19 @@ type lane struct {
 	last    *conn // the newest connection, up or not
 	writing bool  // T3
 	corked  bool  // the reader is handling a batch and will flush after it
-	burst   bool  // many writers lately: let the writer goroutine coalesce
-	singles int   // wakes in a row that found one frame
+	burst   bool  // many frames recently: let the writer goroutine batch them
+	singles int   // consecutive wake-ups of the writer that found at most one frame
 	flood   flood
 	space   chan struct{}
 
 	used        bool  // something was sent: keep a connection
-	closed      error // final
+	closed      error // why the lane was closed; never reset
 	unreachable error // sends fail until a connection is up
 	lastErr     error // why the last dial failed
 	downSince   time.Time
 	pause       time.Duration // before the next dial
 	maxFrame    int           // the smaller of both ends' limits
-	full        error         // the answer to back-pressure, made once
+	full        error         // the preallocated ErrBackpressure error
 	dialing     bool          // runDial is running
 	confirming  bool          // our dial has sent its confirm and waits for the decision
 	gone        nonce         // the last connection lost or given up
@@ -52,8 +65,7 @@ type lane struct {
 	delivering sync.Mutex // serializes late deliveries of an Interceptor
 }
 
-// burstEnd is how many wakes of the writer must find a single frame before
-// senders may write by themselves again.
+// burstEnd is the value of lane.singles that ends a burst, so that senders write inline again.
 const burstEnd = 16
 
 // burstFrames is how many frames in one read begin a burst. The replies to such a batch, or the
@@ -102,7 +114,7 @@ func (l *lane) sendAppend(m Meta, a encoding.BinaryAppender) error {
 	return nil
 }
 
-// pushAppendLocked unlocks when a panics.
+// pushAppendLocked queues the frame that a encodes. If a panics, it unlocks l.mu.
 func (l *lane) pushAppendLocked(key uint64, a encoding.BinaryAppender) error {
 	returned := false
 	defer func() {
@@ -115,7 +127,7 @@ func (l *lane) pushAppendLocked(key uint64, a encoding.BinaryAppender) error {
 	return err
 }
 
-// refuseLocked says why a frame of n bytes cannot be accepted now.
+// refuseLocked returns why a frame of n bytes cannot be accepted now, or nil if it can.
 func (l *lane) refuseLocked(n int) error {
 	switch {
 	case l.closed != nil:
@@ -136,15 +148,14 @@ func (l *lane) sendError(sentinel, cause error) error {
 	if errors.Is(cause, sentinel) && errors.Is(sentinel, cause) {
 		cause = nil
 	}
-	// ErrClosed ends the link, of the rest there may be many.
+	// Sends on a closed link do not count as drops.
 	if sentinel != ErrClosed { //nolint:errorlint // one of our sentinels as it is
 		l.ep.cfg.Metrics.Dropped(l.id, 1, sentinel)
 	}
 	return &SendError{NodeID: l.link.Peer().NodeID, Lane: l.id, Err: sentinel, Cause: cause}
 }
 
-// kickAndUnlock gets the queue written: by this goroutine if it asked for it
-// and the connection is idle, else by the writer.
+// kickAndUnlock arranges for the queue to be written; see the top of this file. now is Meta.Now.
 func (l *lane) kickAndUnlock(now bool) {
 	l.used = true
 	c := l.conn
@@ -178,8 +189,8 @@ func (l *lane) wakeLocked(c *conn) {
 	}
 }
 
-// writeInlineAndUnlock makes one write that does not block. What the kernel
-// does not take, and what others queued meanwhile, is left to the writer.
+// writeInlineAndUnlock makes one non-blocking write on the calling goroutine. It leaves to the
+// writer the bytes that the kernel does not accept, and the frames queued in the meantime.
 func (l *lane) writeInlineAndUnlock(c *conn) {
 	seg := l.q.next()
 	if seg == nil {
@@ -203,7 +214,7 @@ func (l *lane) writeInlineAndUnlock(c *conn) {
 	}
 	l.q.finish(seg, n)
 	if !l.q.empty() && l.conn == c && !l.resting() {
-		// Others came during the write: let the writer collect their frames.
+		// Frames were queued during the write: let the writer batch from now on.
 		l.burst, l.singles = true, 0
 		l.wakeLocked(c)
 		l.mu.Unlock()
@@ -288,8 +299,8 @@ func (l *lane) cork() {
 	l.mu.Unlock()
 }
 
-// uncork flushes what came up during a batch of that many frames, on the reader's
-// goroutine if that cannot block.
+// uncork flushes the frames that were queued while the reader handled a batch. frames is the size
+// of that batch. The reader writes inline if the connection supports it.
 func (l *lane) uncork(c *conn, frames int) {
 	l.mu.Lock()
 	l.corked = false
@@ -340,7 +351,7 @@ func (l *lane) giveUp(why error) {
 	l.report(drops, why)
 }
 
-// close ends the lane for good. The connection says goodbye in the background.
+// close closes the lane permanently. The close frame is sent in the background.
 func (l *lane) close(reason error) {
 	l.mu.Lock()
 	if l.closed != nil {
@@ -366,7 +377,7 @@ func (l *lane) close(reason error) {
 	l.report(drops, reason)
 }
 
-// tick is called by the endpoint's keeper.
+// tick is called periodically by the maintenance goroutine.
 func (l *lane) tick(now time.Time) {
 	l.mu.Lock()
 	c := l.conn

@@ -64,9 +64,9 @@ func (l *link) Close(reason error) {
 	}
 }
 
-// follow makes the readers of l wait for those of old (T4): a link may be closed here
-// while the peer, which is the same process, still sends on it, and goes on with the
-// next one.
+// follow makes the readers of l wait for those of old (T4), unless the links are to different
+// incarnations. This node can close a link while the peer still sends on it. The peer then
+// continues on the new link, and its frames must stay in order.
 func (l *link) follow(old *link) {
 	if a, b := l.Peer().Incarnation, old.Peer().Incarnation; a != b && a != 0 && b != 0 {
 		return
@@ -110,8 +110,8 @@ func (l *link) live() bool {
 	return false
 }
 
-// lost reports whether no lane has a connection and one is without it for some time. A
-// link whose first connection is about to be handed on to it is not lost.
+// lost reports whether no lane has a connection, and at least one has lost a connection or is
+// dialing. A link that was just created for an incoming connection is not lost.
 func (l *link) lost() bool {
 	down := false
 	for _, ln := range l.lanes {

@@ -13,23 +13,21 @@ import (
 )
 
 const (
-	// lookupTimeout bounds one look-up. A resolver asks a dead nameserver for 5 s before
-	// it asks the next one, often twice.
+	// lookupTimeout limits one DNS lookup. A resolver waits 5 s for a dead nameserver before it
+	// tries the next one, and often does so twice.
 	lookupTimeout = 30 * time.Second
 
-	// lookupPatience is how long a dial waits for the look-up of a name whose addresses
-	// are known from an earlier one. Only one waits in vain: after that, none does until a
-	// look-up was quick again.
+	// lookupPatience is how long a dial waits for a lookup if an earlier result is cached. After
+	// one such timeout, dials use cached results without waiting until a lookup is fast again.
 	lookupPatience = 250 * time.Millisecond
 
 	// dialNext is how long a dial waits for one address before it tries the next one, too.
 	dialNext = 250 * time.Millisecond
 )
 
-// names looks up the names of peers for all dials of an endpoint. While the first of
-// several nameservers is dead, a look-up takes longer than most dials may. So it goes on
-// when its dial has given up, for the next one, and what was found last is used until it
-// answers.
+// names resolves and caches host names for all dials of an endpoint. While the first of several
+// nameservers is dead, a lookup takes longer than the timeout of most dials. So a lookup continues
+// after its dial has given up, and dials use the previous result until it completes.
 type names struct {
 	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 	spawn  func() bool // reserves a goroutine, which calls done
@@ -41,10 +39,10 @@ type names struct {
 	slow  bool               // the last look-up, of any name, has taken longer than lookupPatience
 }
 
-// lookup is a question for the addresses of one name.
+// lookup is one DNS query for the addresses of a name.
 type lookup struct {
 	since time.Time
-	old   []netip.Addr // what the one before has found, if anything
+	old   []netip.Addr // the result of the previous lookup, or nil
 	ended chan struct{}
 
 	// Set before ended is closed.
@@ -85,15 +83,15 @@ func (n *names) find(ctx context.Context, host string) ([]netip.Addr, error) {
 	}
 }
 
-// took notes how long a look-up has taken.
+// took records the duration of a lookup.
 func (n *names) took(d time.Duration) {
 	n.mu.Lock()
 	n.slow = d > lookupPatience
 	n.mu.Unlock()
 }
 
-// ask joins the look-up of host that is under way, or begins one, and says whether the
-// last ones were slow. It returns nil when the endpoint is closed.
+// ask returns the running lookup of host, and starts one if there is none. slow is the value of
+// n.slow. It returns nil if the endpoint is closed.
 func (n *names) ask(host string) (l *lookup, slow bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -126,11 +124,11 @@ func (n *names) run(host string, l *lookup) {
 	case l.err == nil && len(l.addrs) == 0:
 		l.err = fmt.Errorf("look up %s: no address", host)
 	case l.err != nil && l.old != nil && !(errors.As(l.err, &dns) && dns.IsNotFound):
-		l.addrs, l.err = l.old, nil // nobody knows better
+		l.addrs, l.err = l.old, nil // the resolver failed: keep the previous result
 	}
 }
 
-// dial connects to addr, with the addresses of its name if it has one.
+// dial connects directly to addr. It resolves a host name through e.names.
 func (e *Endpoint) dial(ctx context.Context, addr string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if _, isIP := netip.ParseAddr(host); e.names == nil || err != nil || host == "" || isIP == nil {

@@ -8,34 +8,34 @@ import (
 	"sync"
 )
 
-// outQueue holds the accepted frames of one lane that are not written yet. It
-// starts nothing and does not lock: the lane's mutex guards it.
+// outQueue holds the accepted frames of one lane that are not written yet. The lane's mutex guards
+// it.
 //
-// Small frames are encoded into segments, in order. A large frame becomes a
-// stream under its key: chunks of the streams take turns with the segments.
-// While a key has a stream, later frames of that key queue up behind it, which
-// keeps invariant T1 (order per link, lane and key) without holding up others.
+// Small frames are encoded into segments, in order. A large frame starts a stream for its key, and
+// the chunks of streams alternate with the segments. While a key has a stream, later frames with
+// that key are queued in the stream. That preserves invariant T1 (frames of one link, lane and key
+// stay in order) without delaying other keys.
 //
-// A segment handed out by next stays accounted for until finish says how much
-// of it was written. What was not written stays queued (invariant T2: a frame
-// is written, queued or reported as dropped; never two of them).
+// A segment returned by next counts as queued until finish reports how much of it was written. The
+// unwritten part stays queued. That is invariant T2: a frame is exactly one of written, queued and
+// reported as dropped.
 type outQueue struct {
 	maxBytes, maxFrames int
 
 	segs  []*segment // small frames, oldest first; head is the index of the first
 	head  int
 	free  []*segment // a few empty segments to reuse
-	pool  *sync.Pool // where more come from and go to; may be nil
+	pool  *sync.Pool // shared source of further segments; may be nil
 	bytes int        // accepted and not yet written, in segments and streams
 	count int        // the same in frames
 
-	streams  []*stream // oldest first; the first maxStreams take turns
+	streams  []*stream // oldest first; the first maxStreams are sent round-robin
 	byKey    map[uint64]*stream
 	turn     int    // which stream is next
 	chunked  bool   // the last segment handed out was a chunk
 	streamID uint32 // last one used
 	seq      uint64 // of the newest segment
-	epoch    uint32 // counts connections: a stream begins again on a new one
+	epoch    uint32 // counts connections; a partly sent frame restarts on a new one
 }
 
 // segment is a run of encoded physical frames, written with one system call.
@@ -48,18 +48,18 @@ type segment struct {
 	epoch  uint32
 }
 
-// stream is the frames of one key, the first of which is large and under way.
+// stream is the queue of one key whose first frame is large and is sent in chunks.
 type stream struct {
 	key   uint64
 	id    uint32
 	epoch uint32
-	after uint64   // may not begin before this segment was handed out
+	after uint64   // the stream waits until next has returned the segment with this seq
 	off   int      // bytes of msgs[0] already written on the connection of epoch
 	msgs  [][]byte // msgs[0] is larger than chunkBytes
 }
 
 const (
-	segmentBytes    = 64 << 10 // what one write takes at most
+	segmentBytes    = 64 << 10 // the target size of one write
 	minSegmentBytes = 2 << 10
 	maxFreeSegments = 2
 )
@@ -91,8 +91,8 @@ func (q *outQueue) push(key uint64, frame []byte) {
 	q.account(s, len(s.b)-n)
 }
 
-// pushAppend lets a encode itself in place. It reports errTooBig values through
-// the caller's check function, which sees the size of the frame.
+// pushAppend lets a encode a frame directly into the queue. It then calls check with the size of
+// the frame. If a or check returns an error, the frame is not queued.
 func (q *outQueue) pushAppend(key uint64, a encoding.BinaryAppender, check func(n int) error) error {
 	s := q.tail(headerBytes)
 	start := len(s.b)
@@ -208,9 +208,9 @@ func (q *outQueue) follow(s *stream, msg []byte) {
 	q.count++
 }
 
-// next takes out what to write next: the oldest segment, or one chunk of a
-// stream, in turns. It returns nil when there is nothing. The caller writes it
-// and then calls finish; until then it must not call next again.
+// next removes and returns the segment to write next, or nil if there is none. It alternates
+// between the oldest segment of small frames and one chunk of a stream. The caller must write the
+// segment and call finish before it calls next again.
 func (q *outQueue) next() *segment {
 	small := q.head < len(q.segs)
 	if len(q.streams) > 0 && (!small || !q.chunked) {
@@ -229,8 +229,8 @@ func (q *outQueue) next() *segment {
 	return s
 }
 
-// nextStream picks the stream whose turn it is, or nil if each still has to
-// wait for small frames of its key that were queued before it.
+// nextStream picks the next stream round-robin. It returns nil if all streams must wait for older
+// segments, which may hold earlier frames of their keys.
 func (q *outQueue) nextStream() *stream {
 	n := min(len(q.streams), maxStreams)
 	for range n {
@@ -298,7 +298,7 @@ func (q *outQueue) finish(seg *segment, n int) {
 	q.unget(seg)
 }
 
-// unget puts a segment back in front.
+// unget puts a segment back at the front of the queue.
 func (q *outQueue) unget(seg *segment) {
 	if q.head > 0 {
 		q.head--
@@ -359,8 +359,8 @@ func (q *outQueue) promote(s *stream) {
 // reconnected must be called for each new connection, before its first next.
 func (q *outQueue) reconnected() { q.epoch++ }
 
-// dropLarger takes out the frames of more than n bytes, where n is at least
-// chunkBytes. A large frame under way begins again.
+// dropLarger removes the frames of more than n bytes, and calls drop for each. n must be at least
+// chunkBytes. If a stream loses a frame, its partly sent frame restarts.
 func (q *outQueue) dropLarger(n int, drop func(frame []byte)) {
 	for _, s := range append([]*stream(nil), q.streams...) {
 		kept := s.msgs[:0:0]

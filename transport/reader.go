@@ -8,8 +8,8 @@ import (
 	"io"
 )
 
-// runRead delivers what arrives, then cleans up after the connection. prev is
-// the connection before it, if any.
+// runRead delivers received frames until the connection ends, and then reports the end and redials.
+// prev is the lane's previous connection, or nil.
 func (c *conn) runRead(prev *conn) {
 	l := c.lane
 	defer l.ep.wg.Done()
@@ -34,7 +34,7 @@ func (c *conn) runRead(prev *conn) {
 	close(c.readDone)
 	var ce *ConnError
 	if errors.As(err, &ce) && ce.Remote && errors.Is(err, ErrSuperseded) {
-		l.link.Close(err) // to that peer our time is over: dialing cannot help
+		l.link.Close(err) // the peer knows a newer incarnation of this node: do not redial
 		return
 	}
 	l.redial()
@@ -72,10 +72,11 @@ func (c *conn) read(h Handler) error {
 	}
 }
 
-// deliver hands on the whole frames at the start of b, which are used bytes.
+// deliver delivers the complete frames at the start of b. It returns the number of bytes consumed
+// and of frames delivered.
 func (c *conn) deliver(dec *decoder, d *deliverer, b []byte) (used, frames int, err error) {
 	for {
-		if n := dec.whole(b[used:]); n > 0 { // most are like this
+		if n := dec.whole(b[used:]); n > 0 { // the common case
 			frames++
 			d.take(b[used+headerBytes : used+n : used+n])
 			used += n
@@ -94,7 +95,7 @@ func (c *conn) deliver(dec *decoder, d *deliverer, b []byte) (used, frames int, 
 			frames++
 			d.take(ev.frame)
 			if ev.kind != kindData {
-				d.flush() // it lies in the decoder, until its next call
+				d.flush() // the decoder may reuse the frame's buffer in its next call
 			}
 		}
 	}
@@ -103,13 +104,13 @@ func (c *conn) deliver(dec *decoder, d *deliverer, b []byte) (used, frames int, 
 // deliverBatch is how many frames a BatchHandler gets at a time.
 const deliverBatch = 128
 
-// deliverer hands frames to a handler: one by one, through an Interceptor, or
-// together. It belongs to a connection's reader.
+// deliverer passes frames to a Handler: singly, through an Interceptor, or in batches. Only the
+// connection's reader uses it.
 type deliverer struct {
 	link   Link
 	lane   Lane
 	one    func(frame []byte)
-	many   BatchHandler // nil: each frame goes to one
+	many   BatchHandler // if nil, one is called for each frame
 	frames [][]byte
 }
 
@@ -127,7 +128,7 @@ func (d *deliverer) take(frame []byte) {
 func (d *deliverer) flush() {
 	if len(d.frames) > 0 {
 		d.many.HandleFrames(d.link, d.lane, d.frames)
-		clear(d.frames) // a large frame is not the read buffer's
+		clear(d.frames) // do not keep the buffer of a large frame alive
 		d.frames = d.frames[:0]
 	}
 }

@@ -29,24 +29,24 @@ type Relay struct {
 	Allow func(from Peer, addr string) (node string, ok bool)
 }
 
-// A relayed connection has two streams of the service: from the dialer to the node in
-// between, and from there to the other end, which takes it for a connection that it has
-// accepted. Each begins with a message of its own:
+// A relayed connection consists of two streams of the relay service: one from the dialer to the
+// relay, and one from the relay to the destination. The destination treats its stream like a newly
+// accepted connection. Each stream begins with a relay message:
 //
-//	dialer                     in between                  other end
+//	dialer                     relay                       destination
 //	relay, address ->          relay, no address ->
 //	               <- ready or refuse      <- ready or refuse
 //
-// The second stream is a connection to a member that has proven who it is: a node that
-// says that it has another's address cannot make this one send bytes there.
+// The relay authenticates the destination before it forwards anything. So a node that advertises a
+// false address cannot make the relay forward bytes to that address.
 const (
 	serviceRelay = "relay"
 	msgRelay     = msgRefuse + 1
 
-	// relayMax is how many connections a node relays, and half of them for one node.
+	// relayMax is how many connections a node relays at most. One node may use half of them.
 	relayMax = 256
 
-	// relayPatience is how long a node tries to reach the other end for another one.
+	// relayPatience is the timeout of a relay's dial to the destination.
 	relayPatience = 2 * time.Second
 )
 
@@ -80,7 +80,7 @@ func (r *relays) give(node string) {
 	}
 }
 
-// handOnRelay serves an accepted stream of the service. It returns at once.
+// handOnRelay serves an accepted stream of the relay service in a new goroutine.
 func (e *Endpoint) handOnRelay(nc net.Conn, from Peer) error {
 	if !e.relays.take(from.NodeID) {
 		return fmt.Errorf("%w: %s has too many relayed connections", ErrBusy, from.NodeID)
@@ -101,8 +101,9 @@ func (e *Endpoint) handOnRelay(nc net.Conn, from Peer) error {
 	return nil
 }
 
-// serveRelay owns nc unless it returns an error. It returns when the connection has
-// ended, or is this node's own.
+// serveRelay reads the relay message and serves it. As the relay, it returns when the connection
+// ends. As the destination, it returns after the inner handshake. If it returns an error, the
+// caller must close nc.
 func (e *Endpoint) serveRelay(nc net.Conn, from Peer) error {
 	defer context.AfterFunc(e.ctx, func() { _ = cut(nc) })()
 	_ = nc.SetDeadline(time.Now().Add(e.cfg.HandshakeTimeout))
@@ -131,7 +132,7 @@ func (e *Endpoint) serveRelay(nc net.Conn, from Peer) error {
 	return nil
 }
 
-// relayTo connects to the node at addr for another one.
+// relayTo connects to the node at addr on behalf of from, if Relay.Allow permits it.
 func (e *Endpoint) relayTo(from Peer, addr string) (net.Conn, error) {
 	node, ok := e.cfg.Relay.Allow(from, addr)
 	if !ok || addr == e.self.Addr {
@@ -142,7 +143,7 @@ func (e *Endpoint) relayTo(from Peer, addr string) (net.Conn, error) {
 	return e.dialRelay(ctx, addr, node, "")
 }
 
-// acceptRelayed takes a connection that another node has relayed to this one.
+// acceptRelayed runs the acceptor's handshake on a connection that was relayed to this node.
 func (e *Endpoint) acceptRelayed(nc net.Conn, ready []byte) error {
 	if !e.takeSlot(nc) {
 		return refuse(nc, ErrBusy)
@@ -152,14 +153,14 @@ func (e *Endpoint) acceptRelayed(nc net.Conn, ready []byte) error {
 		return ErrClosed
 	}
 	if _, err := nc.Write(ready); err != nil {
-		_ = c.Close() // which the handshake notices
+		_ = c.Close() // the handshake then fails and frees the slot
 	}
 	e.runHandshake(c)
 	return nil
 }
 
-// splice copies both ways until either side ends. What was on its way then still arrives,
-// if that takes no longer than lingerTime.
+// splice copies in both directions until either side ends. Data in transit then has lingerTime to
+// arrive.
 func splice(a, b net.Conn) {
 	way := func(to, from net.Conn) {
 		_, _ = io.Copy(to, from)
@@ -177,8 +178,8 @@ func splice(a, b net.Conn) {
 	_, _ = cut(a), cut(b)
 }
 
-// dialRelay opens a stream of the service to via, which must be node unless that is
-// empty, and asks it to go on to addr, or to take the connection itself if that is empty.
+// dialRelay opens a relay stream to the address via. If node is not empty, the peer must have that
+// ID. The peer is asked to relay to addr or, if addr is empty, to be the destination.
 func (e *Endpoint) dialRelay(ctx context.Context, via, node, addr string) (*relayedConn, error) {
 	stream, err := e.dialRelays(ctx, via)
 	if err != nil {
@@ -206,16 +207,16 @@ func (e *Endpoint) dialRelay(ctx context.Context, via, node, addr string) (*rela
 
 // relayedConn is either end of a connection that another node relays.
 type relayedConn struct {
-	net.Conn // to that node
+	net.Conn // the stream to the relay
 
-	// Of the end that dialed.
+	// The remaining fields are set only on the dialing side.
 	via    string
-	lane   bool // it carries frames, and ends with a goodbye
+	lane   bool // the connection carries frames, and is closed with a close frame
 	detour *detour
-	over   atomic.Bool // the direct way works again
+	over   atomic.Bool // the detour has ended
 }
 
-// Close does not wait for the node in between, as that of TLS may.
+// Close closes the socket directly, because closing TLS can block on the relay.
 func (c *relayedConn) Close() error {
 	if c.detour != nil {
 		c.detour.drop(c)
@@ -231,7 +232,7 @@ func (c *relayedConn) CloseWrite() error {
 	return errors.ErrUnsupported
 }
 
-// cut closes what is under TLS.
+// cut closes the socket below TLS, without sending a TLS alert.
 func cut(nc net.Conn) error {
 	if t, ok := nc.(*tls.Conn); ok {
 		nc = t.NetConn()

@@ -43,7 +43,7 @@ func (e *Endpoint) Stream(service string) (net.Listener, DialFunc, error) {
 	dial := func(ctx context.Context, addr string) (net.Conn, error) {
 		conn, err := e.dialStream(ctx, service, addr)
 		if err != nil {
-			return nil, err // and no typed nil
+			return nil, err // a nil interface, not a nil *streamConn
 		}
 		e.watchExpiry(conn)
 		return conn, nil
@@ -74,7 +74,7 @@ func (e *Endpoint) dialStream(ctx context.Context, service, addr string) (*strea
 	return &streamConn{Conn: a.nc, ep: e, peer: a.peer}, nil
 }
 
-// handOnStream gives an accepted connection to whoever listens for it.
+// handOnStream completes the handshake and queues the connection at the service's listener.
 func (e *Endpoint) handOnStream(nc net.Conn, service string, peer Peer) error {
 	e.mu.Lock()
 	s := e.streams[service]
@@ -160,7 +160,7 @@ type streamAddr string
 func (streamAddr) Network() string  { return "troupe" }
 func (a streamAddr) String() string { return string(a) }
 
-// streamConn remembers who is at the other end.
+// streamConn is the connection of a stream, with the identity of the peer.
 type streamConn struct {
 	net.Conn
 	ep   *Endpoint

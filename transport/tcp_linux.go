@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// notSentBytes bounds what the kernel holds and has not sent yet. It does not
-// limit what is on its way.
+// notSentBytes limits the unsent data in a socket's kernel buffer. It does not limit data in
+// flight.
 const notSentBytes = 128 << 10
 
 // control sets the options of a socket; accepted sockets inherit them. An

@@ -28,7 +28,7 @@ type credState struct {
 	cert  tls.Certificate
 	leaf  *x509.Certificate
 	roots *x509.CertPool
-	end   time.Time // of the leaf, or of what it rests on
+	end   time.Time // see chainEnd
 	roles []string
 	// invalid is why the certificate did not verify against roots when it was loaded, or nil.
 	invalid error
@@ -195,8 +195,8 @@ func (e *Endpoint) secureServer(ctx context.Context, sock net.Conn) (net.Conn, *
 // certificate with a few intermediates fits.
 const maxTLSHandshakeBytes = 16 << 10
 
-// authLimit bounds what is read until done. The goroutine of the handshake is
-// the only reader until then.
+// authLimit limits the bytes read until done is set. Until then, only the handshake's goroutine
+// reads.
 type authLimit struct {
 	net.Conn
 	left int
@@ -215,7 +215,7 @@ func (a *authLimit) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// secureClient is the same for a connection that we dialed.
+// secureClient is like secureServer, for a dialed connection.
 func (e *Endpoint) secureClient(ctx context.Context, sock net.Conn, wantNode string) (net.Conn, *Peer, error) {
 	if e.cfg.Credentials == nil {
 		return sock, nil, nil

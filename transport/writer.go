@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// runWrite writes whatever the lane queues, whenever it is woken.
+// runWrite is the writer goroutine. It writes the lane's queue whenever it is woken.
 func (c *conn) runWrite() {
 	l := c.lane
 	defer l.ep.wg.Done()
@@ -45,7 +45,7 @@ func (c *conn) runWrite() {
 	}
 }
 
-// writeFirst writes what must come before any frame.
+// writeFirst writes c.pre and marks the connection ready for frames. It returns false on failure.
 func (c *conn) writeFirst() bool {
 	l := c.lane
 	if c.pre != nil {
@@ -63,7 +63,8 @@ func (c *conn) writeFirst() bool {
 	return true
 }
 
-// giveBack returns the right to write, if the writer was handed it.
+// giveBack releases the right to write if the writer holds it, and requeues a partly written
+// segment.
 func (c *conn) giveBack() {
 	l := c.lane
 	l.mu.Lock()
@@ -79,10 +80,11 @@ func (c *conn) giveBack() {
 	l.releaseAndUnlock()
 }
 
-// writeQueue empties the queue. It reports false when the connection is over.
+// writeQueue writes the queue if the writer holds the right to write. During a flood it leaves a
+// partial segment queued. It returns false if the connection has ended.
 func (c *conn) writeQueue() bool {
 	l := c.lane
-	total, left := 0, 0 // left is the most that waited after a write
+	total, left := 0, 0 // left is the largest backlog after a write, in bytes
 	l.mu.Lock()
 	if !c.mine {
 		l.mu.Unlock()

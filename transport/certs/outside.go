@@ -50,7 +50,7 @@ func (ca *CA) IssueAt(nodeID string, roles, hosts []string, valid time.Duration)
 	return ca.sign(tmpl)
 }
 
-// sign makes a key, and a certificate for it that ends with the authority at the latest.
+// sign generates a key and signs a certificate for it, which expires no later than the CA.
 func (ca *CA) sign(tmpl *x509.Certificate) (certPEM, keyPEM []byte, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

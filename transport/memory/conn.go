@@ -64,7 +64,7 @@ func Pipe() (a, b net.Conn) {
 	return n.pairLocked(route{"pipe", "pipe"})
 }
 
-// update changes the pipe and wakes whoever waits for it.
+// update calls f under the lock, and wakes the goroutines that wait for the pipe.
 func (p *pipe) update(f func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -145,7 +145,7 @@ func (p *pipe) write(b []byte) (n int, err error) {
 		case p.finished:
 			p.mu.Unlock()
 			return n, net.ErrClosed
-		case p.abandoned && !cut: // across a cut nobody hears of it
+		case p.abandoned && !cut: // the peer's close is not visible across a cut
 			p.mu.Unlock()
 			return n, syscall.EPIPE
 		case !p.writeBy.IsZero() && !now.Before(p.writeBy):
@@ -174,7 +174,7 @@ func (p *pipe) write(b []byte) (n int, err error) {
 	}
 }
 
-// await blocks until changed is closed or wake, unless zero, has come.
+// await blocks until changed is closed or, if wake is not zero, until that time.
 func await(changed <-chan struct{}, wake, now time.Time) {
 	if wake.IsZero() {
 		<-changed

@@ -222,7 +222,7 @@ func (n *Network) isCut(r route) bool {
 	return l != nil && l.cut
 }
 
-// delay draws how long bytes sent now travel.
+// delay returns the latency, including random jitter, of bytes sent now on r.
 func (n *Network) delay(r route) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -12,8 +12,8 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// testFlood sends more than a connection takes, in rows of different lengths. What is
-// left of a row must arrive without a frame behind it.
+// testFlood sends bursts of different lengths, faster than the connection writes them. The end of
+// each burst must arrive although no frame follows it.
 func testFlood(t *testing.T, f Fixture) {
 	var ra, rb Recorder
 	a, b := f.start(t, config("a", 1), &ra), f.start(t, config("b", 1), &rb)

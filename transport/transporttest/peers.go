@@ -105,7 +105,7 @@ func testDuplicateNode(t *testing.T, f Fixture) {
 	}
 }
 
-// rest pauses between retries of what only time can bring about.
+// rest sleeps for d, or until ctx ends.
 func rest(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()

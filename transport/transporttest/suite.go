@@ -28,7 +28,7 @@ type Fixture struct {
 	Break func(a, b transport.Transport)
 }
 
-// patience bounds waiting; no test measures it.
+// patience is the timeout of all waits. No test is expected to reach it.
 const patience = time.Minute
 
 // Run runs the suite.
