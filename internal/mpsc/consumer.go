@@ -4,9 +4,8 @@ package mpsc
 
 import "github.com/troupe-go/troupe/internal/tuning"
 
-// TryAcquire makes the caller the consumer of an idle queue. It reports false
-// if the queue is closed or has mail, in which case somebody consumes it or is
-// about to. Any goroutine may call it.
+// TryAcquire makes the caller the consumer of an idle queue. It returns false if the queue is
+// closed or already has a consumer, running or scheduled. Any goroutine may call it.
 func (q *Queue[T]) TryAcquire() bool {
 	for {
 		w := q.load()
@@ -19,24 +18,21 @@ func (q *Queue[T]) TryAcquire() bool {
 	}
 }
 
-// Idle reports whether the queue has no mail and no consumer: all that the caller
-// has pushed is out of it. Any goroutine may call it.
+// Idle reports whether the queue has no messages and no consumer. If so, all of the caller's
+// earlier pushes have been popped. Any goroutine may call it.
 func (q *Queue[T]) Idle() bool { return q.load().handle() == handleIdle }
 
-// TryIdle ends the caller's time as the consumer, provided that the queue is
-// empty. It reports false, and the caller is still the consumer, if there is
-// mail or will be in a moment.
+// TryIdle makes an empty queue idle, so that the caller is no longer its consumer. If a message is
+// queued or being pushed, it returns false and the caller remains the consumer.
 func (q *Queue[T]) TryIdle() bool { return q.tryRest(handleIdle) }
 
-// TryClose closes the queue for good, provided that it is empty, and ends the
-// caller's time as the consumer. It reports false, and the caller is still the
-// consumer, if there is mail or will be in a moment.
+// TryClose is like TryIdle, but closes the queue permanently.
 func (q *Queue[T]) TryClose() bool { return q.tryRest(handleClosed) }
 
-// tryRest swaps the word of an empty queue for a rest and gives up the segment.
+// tryRest puts an empty queue at rest, in the state handle, and returns its segment to the pool.
 //
-// What the consumer owns is brought in order before the swap: after it the next
-// consumer may be at work on another processor.
+// It resets the consumer's fields before the swap, because afterward the next consumer may already
+// be running on another CPU.
 func (q *Queue[T]) tryRest(handle uint32) bool {
 	seg := q.seg
 	for {
@@ -63,7 +59,7 @@ func (q *Queue[T]) tryRest(handle uint32) bool {
 // drained reports whether nothing has been claimed beyond what was popped.
 func (q *Queue[T]) drained(w word) bool {
 	if q.seg == nil {
-		return w.handle() < firstHandle // else first has come, or is about to
+		return w.handle() < firstHandle // otherwise q.first is set, or is about to be
 	}
 	return w.ref() == q.seg.ref() && segmentEnd-w.next() == q.unread()
 }
@@ -76,11 +72,11 @@ func (q *Queue[T]) emptyOrPending() PopResult {
 	return Pending
 }
 
-// scanAhead bounds the slots that are looked at in one go.
+// scanAhead is the maximum number of slots that one call of Find checks.
 const scanAhead = 16
 
-// Find finds out which messages are published next. It is called when all that
-// were known have been popped. Popped means that there is one at least, for Take.
+// Find scans for newly published messages. Call it when Ready returns false. The result Popped
+// means that Take can return at least one message.
 func (q *Queue[T]) Find() PopResult {
 	left := q.unread()
 	if left == 0 {
@@ -105,8 +101,8 @@ func (q *Queue[T]) Find() PopResult {
 	return Popped
 }
 
-// advance moves the consumer, who has read all of his segment or has none, to
-// the next one. Popped means that there is a slot to look at.
+// advance moves the consumer to the next segment. It is called when the current segment is
+// exhausted or nil. The result Popped means that there is a next segment.
 func (q *Queue[T]) advance() PopResult {
 	last := q.seg
 	if last == nil {
@@ -115,7 +111,7 @@ func (q *Queue[T]) advance() PopResult {
 		if first == 0 {
 			return q.emptyOrPending()
 		}
-		storeRelease64(&q.first, 0) // before the next rest, hence before the next store
+		storeRelease64(&q.first, 0) // a producer sets it again only after the next rest
 		q.enter(first)
 		return Popped
 	}
@@ -125,8 +121,8 @@ func (q *Queue[T]) advance() PopResult {
 		return q.emptyOrPending()
 	}
 	q.enter(next)
-	// All slots of last were published and its next is known: no producer has
-	// any business with it (MP2, MP3).
+	// All slots of last were published and its next is set, so no producer accesses it any more
+	// (MP2, MP3).
 	q.pool.put(last, q.shard)
 	return Popped
 }

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: MIT
 
-// Package mpsc provides the queues that mailboxes are made of: many producers,
-// one consumer, messages by value.
+// Package mpsc provides the multi-producer, single-consumer queues of mailboxes. Messages are
+// stored by value.
 //
-//   - [Queue] is lock-free, in segments that all queues of a node share through
-//     a [Pool], and refuses messages above its limit.
-//   - [Ring] is a ring under a lock that drops the oldest message instead.
+//   - [Queue] is lock-free, and refuses messages above its limit. It consists of segments, which
+//     all queues of a node share through a [Pool].
+//   - [Ring] is a ring buffer with a lock. At its limit it drops the oldest message.
 //
-// Both also keep the record of who consumes: the push that ends an idle time
-// says so, and its caller must start the consumer. Nothing else wakes anybody.
+// Both also track whether they have a consumer. A push to an idle queue returns PushedFirst, and
+// its caller must start the consumer. The queues have no other wake-up mechanism.
 //
 // # States
 //
-// The whole shared state of a Queue is one word: the last segment, and how much
-// of it has been claimed. A word without a segment is a rest.
+// The shared state of a Queue is one word, the tail word. It names the last segment and counts the
+// slots that producers have claimed in it. If the word names no segment, the queue is "at rest":
+// idle, owned or closed.
 //
 //	             TryAcquire, PushOrAcquire
 //	   +------+ ------------> +-------+
@@ -29,66 +30,74 @@
 //	                        |      ^
 //	                        +------+  Push into the segment or behind it, Pop
 //
-// In owned and in mail there is exactly one consumer, running or called for.
-// Mail may be empty: the consumer has popped everything and does not rest yet.
+// In the states owned and mail there is exactly one consumer, running or scheduled. In the state
+// mail the queue may be empty, if the consumer has popped everything and has not called TryIdle
+// yet.
 //
 // # Invariants
 //
-//	MP1  A producer owns a slot from its claim, the one change of the word that
-//	     counted the slot, to the store of the slot's state. After it the
-//	     consumer owns the slot. Claims of a segment are given out in order.
-//	MP2  The consumer leaves a slot behind only when it is published. So a
-//	     segment with a claimed and unpublished slot is in no pool, and the
-//	     producer that claimed it finds the segment as the word named it.
-//	MP3  The consumer leaves a full segment only when its next is known, and the
-//	     producer that installed the next one, which is the only one to touch
-//	     the full segment afterwards, stores it last.
-//	MP4  The consumer rests only by a swap that finds the word as it was when
-//	     everything claimed had been popped. A push that claimed before it makes
-//	     it fail; a push that comes after it finds the rest, and ends it.
-//	MP5  Exactly one push ends a rest, because only one swap of the word can
-//	     replace it; that push alone reports PushedFirst, and only if the rest
-//	     was idle. So there is never a second consumer, and never mail without
-//	     one.
-//	MP6  A refused push claims nothing: near the limit, and at rest, every index
-//	     of the word is above the last slot, so that the add of the fast path
-//	     is no claim.
-//	MP7  base of the last segment plus the claims in it is the number of all
-//	     claims; consumed never exceeds it. Claims by add are open only if a
-//	     whole segment fits under the limit.
+// A producer first claims a slot by changing the tail word. It then writes the message, and
+// publishes the slot by storing the slot's state. A "swap" is a compare-and-swap of the tail word.
 //
-// Why an equal word is as good as an unchanged one: every swap depends on the
-// word only, which is the whole state. What a producer derived from it before
-// and had to read elsewhere (base) it reads again after the swap, when MP2 and MP3
-// hold the segment in place. The generation in the word makes this rare.
+//	MP1  A producer owns a slot from claiming it until publishing it. Afterward the
+//	     consumer owns the slot. The slots of a segment are claimed in order.
+//	MP2  The consumer never moves past an unpublished slot. So a segment with a
+//	     claimed, unpublished slot is not recycled, and the producer can still find
+//	     the segment by the handle that it read from the word.
+//	MP3  The consumer leaves a full segment only after its next field is set. Only
+//	     the producer that installed the following segment still accesses the full
+//	     one, and setting next is that producer's last access.
+//	MP4  The consumer puts the queue at rest only by a swap from a word whose claims
+//	     have all been popped. A push that claims a slot before the swap makes it
+//	     fail. A push after the swap finds the queue at rest, and ends the rest.
+//	MP5  Exactly one push ends a rest, because only one swap can replace the word.
+//	     That push returns PushedFirst if the queue was idle, and no other push does.
+//	     So there is never a second consumer, and never a message without a consumer.
+//	MP6  A refused push claims no slot. Near the limit and at rest, the word's index
+//	     is beyond the last slot, so the add of the fast path claims nothing.
+//	MP7  The base of the last segment plus the claims in it is the total number of
+//	     claims, and consumed never exceeds that. The fast path may claim slots only
+//	     if the whole segment fits under the limit.
+//
+// The ABA problem is harmless. The word may change and return to the same value before a swap, but
+// the word is the whole state, so the swap is still valid. The only value that a producer reads
+// elsewhere is base. It reads base again after the swap, when MP2 and MP3 keep the segment from
+// being recycled. The generation in the word makes this case rare.
 //
 // # Memory order
 //
-// All hand-overs are atomic operations: of a slot by its state (MP1), of a full
-// segment by next (MP3), of a segment to the pool and back by the head of the
-// free list, of the consumer's fields by the word: they are written before the
-// swap that rests, and the next consumer is called by the push that saw it.
-// The stores are releases (see storeRelease); wherever a later load must not
-// overtake a store there is a swap of the word in between.
+// Ownership passes only through atomic operations:
+//
+//   - a slot, through its state (MP1);
+//   - a full segment, through next (MP3);
+//   - a free segment, through the head of the pool's free list;
+//   - the consumer's fields, through the tail word. They are written before the swap that puts the
+//     queue at rest, and the next consumer starts only after that word was observed.
+//
+// The stores have release semantics (see storeRelease). Wherever a later load must not be reordered
+// before a store, a swap lies between them.
 //
 // # Sources
 //
-// Claiming by fetch-and-add in linked segments is from LCRQ (Morrison and Afek,
-// 2013) and its relatives; free lists with a tag are Treiber's (1986). That the
-// state of consumption is a value of the same word is ours.
+// Claiming by fetch-and-add in linked segments is from LCRQ (Morrison and Afek, 2013) and its
+// relatives. Tagged free lists are from Treiber (1986). Keeping the consumer's state in the tail
+// word is specific to this package.
 //
 // # Measurements
 //
-// docs/BENCHMARKS.md compares the queue with others. What made a difference:
-// publishing by a plain store instead of XCHG (16 to 12 ns a message of 8 bytes
-// on one core), finding the segment before the add instead of after it (14 to 9
-// ns), passing the message by pointer (29 to 18 ns with 56 bytes), yielding when
-// ahead (on 2 cores 60 to 33 ns with 56 bytes, and up to 100 to 10 ns with 8).
-// What did not: writing to the slots of a segment in advance, a consumer that
-// yields or spins before it rests, looking ahead at more than a few slots.
+// docs/BENCHMARKS.md compares the queue with others. These techniques reduce the time per message:
 //
-// A push is one locked operation and the transfer of the cache lines of the
-// word and of the slot. With 8 bytes four slots share a cache line. When other
-// processes take the cores away, a producer can lose its core between claim and
-// publication, and the queue grows out of the cache meanwhile.
+//   - publishing by a plain store instead of XCHG: from 16 to 12 ns (8 bytes, one core);
+//   - looking up the segment before the add instead of after it: from 14 to 9 ns;
+//   - passing the message by pointer: from 29 to 18 ns (56 bytes);
+//   - yielding on PushedAhead: on 2 cores from 60 to 33 ns (56 bytes), and from up to 100 to 10 ns
+//     (8 bytes).
+//
+// These do not help: writing to the slots of a segment in advance, yielding or spinning before the
+// consumer goes idle, and scanning more than a few slots ahead.
+//
+// A push costs one locked instruction, and the transfer of the cache lines of the word and the
+// slot. With 8-byte messages, four slots share a cache line. On a busy machine a producer can be
+// preempted between claim and publication. The consumer then waits, and the queue may outgrow the
+// cache.
 package mpsc

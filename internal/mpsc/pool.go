@@ -28,19 +28,18 @@ const (
 	DefaultRetain = 4096
 )
 
-// Pool owns the segments of many queues. Segments move freely between the
-// queues of a pool, so that a queue without mail needs none.
+// Pool owns the segments of many queues. Segments move freely between the queues of a pool, so a
+// queue at rest needs none.
 //
 // All methods may be called by any goroutine. A Pool must not be copied.
 //
-// A segment is reached by a handle of 24 bits, through a directory of two
-// levels that only grows. Free segments are on stacks (Treiber 1986) whose head
-// word carries a tag, so that a handle which was popped and pushed again in
-// between is noticed.
+// A segment is identified by a 24-bit handle, which indexes a two-level directory that only grows.
+// Free segments are on Treiber stacks. A tag in each stack's head word detects that a segment was
+// popped and pushed again during a compare-and-swap (the ABA problem).
 type Pool[T any] struct {
 	dir      [dirSize]atomic.Pointer[chunk[T]]
 	free     [classes][tuning.Shards]freeList
-	share    uint64 // segments that a free list keeps
+	share    uint64 // maximum length of each free list
 	lastInit atomic.Uint32
 
 	mu     sync.Mutex
@@ -57,7 +56,7 @@ type chunk[T any] [chunkSize]atomic.Pointer[segment[T]]
 // Every change of the head adds one to the tag.
 type freeList struct {
 	head atomic.Uint64
-	_    [56]byte // a cache line for each
+	_    [56]byte // pads the list to a cache line
 }
 
 const (
@@ -113,8 +112,8 @@ func (p *Pool[T]) get(class sizeClass, shard uint32) *segment[T] {
 	return p.make(class)
 }
 
-// put gives a segment back. The caller must be the only one who can reach it:
-// its ref is in no tail word and in no next field.
+// put returns a segment to the pool. The caller must have exclusive access: the segment's ref must
+// be in no tail word and in no next field.
 func (p *Pool[T]) put(s *segment[T], shard uint32) {
 	s.renew()
 	for i := range uint32(tuning.Shards) {
@@ -125,7 +124,7 @@ func (p *Pool[T]) put(s *segment[T], shard uint32) {
 	p.drop(s)
 }
 
-// push reports false if the list has its share of free segments.
+// push adds s to l. It returns false if the list is full.
 func (p *Pool[T]) push(l *freeList, s *segment[T]) bool {
 	for {
 		tuning.Point()
@@ -151,7 +150,7 @@ func (p *Pool[T]) pop(l *freeList) *segment[T] {
 		}
 		s := p.segment(uint32(head & handleMask))
 		if s == nil {
-			continue // popped and dropped by another: head has changed
+			continue // another goroutine popped and dropped it, so head has changed
 		}
 		tuning.Point()
 		next := uint64(s.free.Load())

@@ -8,97 +8,91 @@ import (
 	"github.com/troupe-go/troupe/internal/tuning"
 )
 
-// aheadBytes is the size of the messages in flight above which a push that
-// begins a new segment is PushedAhead: that of a first-level cache. Half and
-// twice of it make no difference above the noise; without any limit a message
-// takes twice the time.
+// aheadBytes is the size of queued messages from which a push that begins a new segment returns
+// PushedAhead. It is the size of an L1 cache. Halving or doubling it makes no measurable
+// difference, but without any limit a message takes twice as long.
 const aheadBytes = 32 << 10
 
-// PushResult says what became of a push.
+// PushResult is the result of a push.
 type PushResult uint8
 
 const (
-	// Pushed: the message is in the queue, and a consumer is already bound to
-	// come by.
+	// Pushed: the message is in the queue, which already has a consumer.
 	Pushed PushResult = iota
-	// PushedFirst: the message is in the queue, which was idle. The caller
-	// must see to it that a consumer runs; nobody else will.
+	// PushedFirst: the message is in the queue, which was idle. The caller must start a consumer.
 	PushedFirst
-	// PushedAhead: Pushed, and the producers are well ahead of the consumer.
-	// A caller that can afford it should yield the processor once, so that
-	// the messages in flight stay in the cache.
+	// PushedAhead: like Pushed, but the producers are far ahead of the consumer. The caller should
+	// yield the CPU once if it can, so that the queued messages stay in the cache.
 	PushedAhead
-	// Full: refused, the queue holds as many messages as its limit.
+	// Full: the message was refused, because the queue is at its limit.
 	Full
-	// Closed: refused, the queue is closed for good.
+	// Closed: the message was refused, because the queue is permanently closed.
 	Closed
-	// Acquired: the queue was idle and the caller is its consumer now. The
-	// message is not in the queue: it is the caller's, to be handled before
-	// those that are. Only PushOrAcquire says so.
+	// Acquired: the queue was idle, and the caller is now its consumer. The message was not queued,
+	// and the caller must handle it before any queued message. Only PushOrAcquire returns this.
 	Acquired
 )
 
 // OK reports whether the message is in the queue.
 func (r PushResult) OK() bool { return r <= PushedAhead }
 
-// PopResult says what a pop found.
+// PopResult is the result of a pop.
 type PopResult uint8
 
 const (
 	// Popped: a message was taken out.
 	Popped PopResult = iota
-	// Empty: nothing is in the queue. Go on with TryIdle or TryClose.
+	// Empty: the queue is empty. Continue with TryIdle or TryClose.
 	Empty
-	// Pending: a producer has claimed its place and is about to write the
-	// message. It needs no help and waits for nobody, but it may have been
-	// preempted: spin a little, then yield the processor.
+	// Pending: a producer has claimed the next slot but has not published it yet. The producer does
+	// not block, but it may have been preempted. Spin briefly, then yield the CPU.
 	Pending
 )
 
-// Queue is a FIFO queue with many producers and one consumer, and at the same
-// time the record of whether anybody consumes it.
+// Queue is a FIFO queue with many producers and one consumer. It also tracks whether it has a
+// consumer.
 //
-// Push may be called by any goroutine. The other operations that change the
-// queue belong to the consumer: the goroutine that was told PushedFirst (or
-// that it told) or that won TryAcquire, until its TryIdle or TryClose returns
-// true. Two consumers at a time corrupt the queue.
+// Any goroutine may push. Only the consumer may pop, or call TryIdle or TryClose. A goroutine
+// becomes the consumer through PushedFirst, Acquired or a successful TryAcquire, and may pass that
+// role to another goroutine. The role ends when TryIdle or TryClose returns true. Two concurrent
+// consumers corrupt the queue.
 //
-// In the terminology of the Go memory model, a push synchronizes before the
-// pop that returns its message, and a TryIdle that returns true before the
-// push or TryAcquire that ends the idleness.
+// In the terminology of the Go memory model, a push synchronizes before the pop that returns its
+// message. A TryIdle that returns true synchronizes before the next push or TryAcquire that finds
+// the queue idle.
 //
-// A Queue must be initialized by Init and must not be copied. It is 96 bytes;
-// while it has no mail it owns no other memory.
+// A Queue must be initialized by Init and must not be copied. It is 96 bytes, and owns no other
+// memory while at rest.
 type Queue[T any] struct {
 	// tail is the shared state, see word. Written by producers and consumer.
 	tail atomic.Uint64
 
-	// Set by Init. On the line of tail, which a producer needs anyhow.
+	// Set by Init. They share the cache line of tail, which a producer loads anyway.
 	pool  *Pool[T]
 	limit uint32 // 0: none
-	shard uint32 // where pool looks first
+	shard uint32 // the free list of pool that is tried first
 
-	// first is the ref of the segment that ended the last rest, 0 when the
-	// consumer has it. Written by the producer that installs it.
+	// first is the ref of the segment that ended the last rest. The producer that installs the
+	// segment sets it, and the consumer resets it to 0 on entering the segment.
 	first atomic.Uint64
 
-	// hint is most likely the segment of tail if that is a large one: it saves
-	// a producer the way through the directory. Written by the producer that
-	// installs a segment before it publishes its slot, cleared by the consumer
-	// before it rests, so that a queue at rest keeps no segment.
+	// hint caches the last segment if that is a large one, which saves producers the directory
+	// lookup. It may be stale. The producer that installs a segment sets hint before it publishes
+	// its slot. The consumer clears hint before a rest, so that a queue at rest keeps no segment
+	// alive.
 	hint atomic.Pointer[segment[T]]
 
-	_ [24]byte // keep what the consumer writes off the line of tail
+	_ [24]byte // keeps the consumer's fields off the cache line of tail
 
 	// consumed counts the pops. Written by the consumer.
 	consumed atomic.Uint64
 
-	// Owned by the consumer; handed to the next one by way of tail. The numbers
-	// count as consumed does; slots are used from the last to the first.
+	// Owned by the consumer, and passed to the next consumer through tail. end and known are values
+	// of uint32(consumed). Slots are used from the last to the first.
 	seg   *segment[T] // the segment that is read, nil at rest
 	end   uint32      // number of the message after the last in seg
 	known uint32      // number of the first message not known to be published
-	turn  uint32      // rests so far
+	turn  uint32      // number of rests so far
 }
 
 // Init prepares an idle queue that draws its segments from pool. A push is
@@ -115,23 +109,21 @@ func (q *Queue[T]) Init(pool *Pool[T], limit uint32) {
 // has no free segment.
 func (q *Queue[T]) Push(v *T) PushResult { return q.push(v, false) }
 
-// PushOrAcquire is Push, but makes the caller the consumer of an idle queue, as
-// TryAcquire does, instead of putting the first message into it: the caller has
-// to give the message to a consumer anyhow, and a queue that never holds mail
-// needs no segment.
+// PushOrAcquire is like Push, except on an idle queue. There it makes the caller the consumer and
+// returns Acquired without queuing the message. The caller would have to start a consumer anyway,
+// and a queue that never holds a message needs no segment.
 func (q *Queue[T]) PushOrAcquire(v *T) PushResult { return q.push(v, true) }
 
 func (q *Queue[T]) push(v *T, acquire bool) PushResult {
-	// One add both finds out where the queue ends and claims that place: the
-	// segment that the word names cannot be left by the consumer, let alone be
-	// used again, before the claimed slot is published (MP2).
+	// One add both reads the end of the queue and claims that slot. The segment that the word names
+	// cannot be recycled before the claimed slot is published (MP2).
 	tuning.Point()
 	s := q.hint.Load()
 	tuning.Point()
 	w := word(q.tail.Add(1) - 1)
 	if i := w.index(); i < segmentEnd {
-		// No other segment in use has the ref, and a dropped one has none, so
-		// the comparison holds for the right segment only.
+		// Refs of segments in use are unique, and a dropped segment has ref 0, so a stale hint
+		// never matches.
 		if s == nil || s.ref() != w.ref() {
 			s = q.pool.segment(w.handle())
 		}
@@ -141,14 +133,13 @@ func (q *Queue[T]) push(v *T, acquire bool) PushResult {
 	return q.pushSlow(v, acquire)
 }
 
-// manyMax is how many messages PushMany claims places for at a time.
+// manyMax is the maximum number of slots that PushMany claims with one add.
 const manyMax = 16
 
-// PushMany appends copies of vs, in order and with nothing of others between
-// messages of one segment, for one atomic add where Push takes one each. It
-// returns how many were appended; the result is Full or Closed if not all were,
-// else Pushed or PushedAhead. With first, one of them was PushedFirst: the caller
-// must see to it that a consumer runs.
+// PushMany appends copies of vs in order. It claims up to manyMax adjacent slots with one atomic
+// add. It returns how many messages were appended. r is Full or Closed if not all were, and
+// otherwise Pushed or PushedAhead. If first is true, the queue was idle and the caller must start a
+// consumer.
 func (q *Queue[T]) PushMany(vs []T) (n int, first bool, r PushResult) {
 	ahead := Pushed
 	for n < len(vs) {
@@ -158,7 +149,7 @@ func (q *Queue[T]) PushMany(vs []T) (n int, first bool, r PushResult) {
 		tuning.Point()
 		w := word(q.tail.Add(uint64(k)) - uint64(k))
 		if i := w.index(); i < segmentEnd {
-			// What was added beyond the segment claims nothing, as with Push.
+			// The part of the add that exceeds the segment claims nothing.
 			if s == nil || s.ref() != w.ref() {
 				s = q.pool.segment(w.handle())
 			}
@@ -188,10 +179,9 @@ func (s *segment[T]) publish(index, gen uint32, v *T) {
 	storeRelease(&sl.state, gen) // the consumer owns it
 }
 
-// Next takes the oldest message out of the queue and returns where it lies, or
-// nil unless the result is Popped. The place is the caller's until the next
-// call of a method of the consumer; he clears it, lest it keeps alive what the
-// message refers to. See Pop, which does so.
+// Next removes the oldest message and returns a pointer to its slot, or nil unless the result is
+// Popped. The pointer is valid until the consumer's next call on the queue. The caller must zero
+// the slot, or it keeps the message's references alive. Pop does that.
 func (q *Queue[T]) Next() (*T, PopResult) {
 	if !q.Ready() {
 		if r := q.Find(); r != Popped {
@@ -201,12 +191,13 @@ func (q *Queue[T]) Next() (*T, PopResult) {
 	return q.Take(), Popped
 }
 
-// Ready, Find and Take are the parts of Next, for loops: two of them are short enough to
-// be inlined, which saves a third of the time for a message. Ready reports whether Take
-// has one; if not, Find looks for more.
+// Ready reports whether Take can return a message. If not, call Find.
+//
+// Ready, Find and Take are the parts of Next, for use in loops. Ready and Take can be inlined,
+// which saves 1/3 of the time per message.
 func (q *Queue[T]) Ready() bool { return uint32(q.consumed.Load()) != q.known }
 
-// Take is Next after Ready was true, or Find has returned Popped.
+// Take is like Next, but requires that Ready returned true or Find returned Popped.
 func (q *Queue[T]) Take() *T {
 	n := q.consumed.Load()
 	storeRelease64(&q.consumed, n+1)
@@ -224,8 +215,8 @@ func (q *Queue[T]) Pop(out *T) PopResult {
 	return r
 }
 
-// Len returns the number of messages in the queue, for metrics: claimed and not
-// popped. It may be off by what others do meanwhile.
+// Len returns the number of slots that are claimed and not popped, for metrics. Concurrent
+// operations make it approximate.
 func (q *Queue[T]) Len() int {
 	for {
 		w := q.load()

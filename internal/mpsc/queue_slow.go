@@ -8,9 +8,9 @@ import (
 	"github.com/troupe-go/troupe/internal/tuning"
 )
 
-// pushSlow pushes v when the add in Push has claimed nothing: at rest, at the
-// end of a segment, and near the limit. A failed compare and swap means that
-// another goroutine has got on, so the loop is lock-free.
+// pushSlow pushes v when the add of the fast path claimed nothing: at rest, at the end of a
+// segment, and near the limit. A failed swap means that another goroutine made progress, so the
+// loop is lock-free.
 func (q *Queue[T]) pushSlow(v *T, acquire bool) PushResult {
 	var spare *segment[T] // taken out of the pool and not installed yet
 	result := Full
@@ -38,7 +38,9 @@ func (q *Queue[T]) pushSlow(v *T, acquire bool) PushResult {
 	return result
 }
 
-// pushAtRest ends a rest with a small segment whose first slot holds v.
+// pushAtRest ends a rest by installing a small segment whose first slot holds v. s is a spare
+// segment or nil. It returns the result, the segment if it remains spare, and false if the caller
+// must retry.
 func (q *Queue[T]) pushAtRest(w word, s *segment[T], v *T) (PushResult, *segment[T], bool) {
 	if s == nil {
 		s = q.pool.get(small, q.shard)
@@ -50,9 +52,8 @@ func (q *Queue[T]) pushAtRest(w word, s *segment[T], v *T) (PushResult, *segment
 	if !q.swap(w, q.opening(s, 0)) {
 		return Full, s, false
 	}
-	// consumed stands still now until v is published. Had it moved on between
-	// the load above and the swap (the queue was used and rested again in
-	// between, and w came back), base would be behind.
+	// consumed cannot change now until v is published. It may have changed before the swap, if the
+	// queue was used and returned to the same word (ABA). Then base must be corrected.
 	if c := q.popped(); c != s.before() {
 		storeRelease64(&s.base, c)
 	}
@@ -64,8 +65,8 @@ func (q *Queue[T]) pushAtRest(w word, s *segment[T], v *T) (PushResult, *segment
 	return Pushed, nil, true
 }
 
-// pushBehind puts a segment whose first slot holds v behind the full segment
-// of w.
+// pushBehind appends a large segment, whose first slot holds v, to the full segment of w. The
+// arguments and results are those of pushAtRest.
 func (q *Queue[T]) pushBehind(w word, s *segment[T], v *T) (PushResult, *segment[T], bool) {
 	depth, base, ok := q.depth(w)
 	if !ok {
@@ -88,8 +89,8 @@ func (q *Queue[T]) pushBehind(w word, s *segment[T], v *T) (PushResult, *segment
 	if !q.swap(w, q.opening(s, depth)) {
 		return Full, s, false
 	}
-	// The full segment stays where it is until its next is known (MP3), so this
-	// is the right base even if w had come back in between.
+	// The full segment is not recycled until its next is set (MP3), so the base computed from it
+	// now is correct even after ABA.
 	last := q.pool.segment(w.handle())
 	if b := last.before() + uint64(len(last.slots)); b != base {
 		storeRelease64(&s.base, b)
@@ -104,9 +105,9 @@ func (q *Queue[T]) pushBehind(w word, s *segment[T], v *T) (PushResult, *segment
 	return Pushed, nil, true
 }
 
-// opening returns the word that installs s with its first slot claimed, when
-// depth messages are before it. If the whole of s does not fit under the limit,
-// pushes into it are counted one by one.
+// opening returns the word that installs s with its first slot claimed. depth is the number of
+// queued messages before s. If not all of s fits under the limit, the word is exact, so that every
+// push checks the limit.
 func (q *Queue[T]) opening(s *segment[T], depth uint64) word {
 	if q.limit != 0 && depth+uint64(len(s.slots)) > uint64(q.limit) {
 		return exactWord(s.ref(), s.start()+1)
@@ -114,12 +115,11 @@ func (q *Queue[T]) opening(s *segment[T], depth uint64) word {
 	return openWord(s.ref(), s.start()+1)
 }
 
-// pushExact claims the next slot if the limit allows it.
+// pushExact claims the next slot if the limit allows it. It returns false if the caller must retry.
 //
-// Both answers are true at one instant: consumed only grows, so when it is read
-// after w the depth is at least what we compute as of that reading, which makes
-// a refusal right, and at most that if the swap finds w unchanged, which makes
-// a claim right.
+// Both outcomes are linearizable, because claims and pops only increase. consumed is read after w.
+// At that read the real depth is at least the computed one, which justifies a refusal. If the swap
+// finds w unchanged, the real depth is then at most the computed one, which justifies the claim.
 func (q *Queue[T]) pushExact(w word, v *T) (PushResult, bool) {
 	depth, _, ok := q.depth(w)
 	if !ok {
@@ -135,9 +135,9 @@ func (q *Queue[T]) pushExact(w word, v *T) (PushResult, bool) {
 	return Pushed, true
 }
 
-// depth returns the number of messages in the queue as of w, and the number
-// claimed in its life. It reports false if the segment of w is no longer the
-// last one, so that its base may already count for another queue.
+// depth returns the number of queued messages according to w, and the total number of claims so
+// far. It returns false if the segment of w is no longer the last one, because the segment may then
+// have been reused by another queue.
 func (q *Queue[T]) depth(w word) (depth, claimed uint64, ok bool) {
 	s := q.pool.segment(w.handle())
 	if s == nil {
@@ -151,8 +151,8 @@ func (q *Queue[T]) depth(w word) (depth, claimed uint64, ok bool) {
 	return claimed - min(consumed, claimed), claimed, true
 }
 
-// settle removes the adds of refused pushes from the word before they can run
-// over. It reports false if the word has changed and must be looked at again.
+// settle removes the adds of refused pushes from the word before its index can overflow. It returns
+// false if the word has changed and the caller must retry.
 func (q *Queue[T]) settle(w word) bool {
 	return !w.unsettled() || q.swap(w, w.settled())
 }

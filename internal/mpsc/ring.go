@@ -4,14 +4,12 @@ package mpsc
 
 import "sync"
 
-// Ring is a bounded FIFO queue with many producers and one consumer, in which
-// a push to a full queue takes the place of the oldest message. It follows the
-// protocol of Queue, state for state, so that a mailbox can be made of either.
+// Ring is a bounded FIFO queue with many producers and one consumer. A push to a full ring evicts
+// the oldest message. Ring has the same consumer protocol as Queue, so a mailbox can use either.
 //
-// It is a ring under a lock: to drop the oldest message a producer must take
-// part in the consumption, which a lock makes simple and Queue makes
-// impossible. The ring is allocated with the first message after a rest,
-// grows up to the limit, and is given up at the next rest.
+// Ring uses a lock because an evicting producer must pop, which Queue does not allow. The buffer is
+// allocated with the first message, grows up to the limit, and is freed when the ring becomes idle
+// or is closed.
 //
 // Push, TryAcquire and Len may be called by any goroutine, the rest belongs to
 // the consumer. A Ring must be initialized by Init and must not be copied.
@@ -24,16 +22,16 @@ type Ring[T any] struct {
 	buf   []T // nil at rest; full only when n == len(buf)
 }
 
-// ringState is who consumes a Ring.
+// ringState says whether a Ring has a consumer.
 type ringState uint8
 
 const (
-	ringIdle   ringState = iota // empty, no consumer; to Owned, Closed
-	ringOwned                   // a consumer runs or was called for; to Idle, Closed
-	ringClosed                  // for good
+	ringIdle   ringState = iota // empty, no consumer; next: ringOwned
+	ringOwned                   // a consumer is running or scheduled; next: ringIdle, ringClosed
+	ringClosed                  // final
 )
 
-const ringStart = 4 // messages; the first size of a ring
+const ringStart = 4 // initial capacity of the buffer, in messages
 
 // Init prepares an idle ring for up to limit messages, at least 1.
 func (r *Ring[T]) Init(limit uint32) { r.limit = max(limit, 1) }
@@ -83,18 +81,17 @@ func (r *Ring[T]) TryAcquire() bool {
 	return true
 }
 
-// Idle reports whether the ring has no mail and no consumer.
+// Idle reports whether the ring has no messages and no consumer.
 func (r *Ring[T]) Idle() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.state == ringIdle
 }
 
-// TryIdle ends the caller's time as the consumer if the ring is empty.
+// TryIdle is like Queue.TryIdle.
 func (r *Ring[T]) TryIdle() bool { return r.tryRest(ringIdle) }
 
-// TryClose closes the ring for good if it is empty, and ends the caller's time
-// as the consumer.
+// TryClose is like Queue.TryClose.
 func (r *Ring[T]) TryClose() bool { return r.tryRest(ringClosed) }
 
 // Len returns the number of messages in the ring.

@@ -9,17 +9,16 @@ import (
 	"github.com/troupe-go/troupe/internal/tuning"
 )
 
-// segmentEnd is the index after the last slot of every segment. Indexes of a
-// segment of n slots run from segmentEnd-n up to it, so that "may be claimed" is
-// one comparison whatever the size; slots are used from the last to the first.
+// segmentEnd is the end of the index range of every segment. A segment of n slots has the indexes
+// [segmentEnd-n, segmentEnd), so one comparison tells whether an index is a valid claim, whatever
+// the size. Index i is slots[segmentEnd-1-i].
 const segmentEnd = tuning.DenseSlots
 
-// slot holds one message. It passes from the pool to the producer that claimed
-// it, by the store of state to the consumer, and back with its segment.
+// slot holds one message. The producer that claimed it passes it to the consumer by storing state.
 type slot[T any] struct {
 	val T
-	// state equals the generation of the segment once val is written. Older
-	// generations count as "not yet", so nothing is reset on a pop.
+	// state equals the segment's generation once val is written. An older generation means
+	// unpublished, so a pop need not reset state.
 	state atomic.Uint32
 }
 
@@ -40,8 +39,8 @@ type segment[T any] struct {
 	// free links the pool's free list.
 	free atomic.Uint32
 
-	// id is the segment's ref, 0 when it has been dropped. Written by whoever
-	// has the segment to himself.
+	// id is the segment's ref, or 0 after it was dropped. It is written only with exclusive access
+	// to the segment.
 	id atomic.Uint64
 }
 
@@ -95,10 +94,10 @@ func (s *segment[T]) class() sizeClass {
 	return large
 }
 
-// renew starts the next generation. The caller has the segment to himself.
+// renew starts the next generation. The caller must have exclusive access to the segment.
 //
-// When the generations start again, slots that were not used for a whole round
-// could look published; so their states are reset then.
+// When the generation wraps around, a slot that was unused for a whole cycle could appear
+// published. So all states are reset then.
 func (s *segment[T]) renew() {
 	storeRelease64(&s.next, 0)
 	r := s.ref()
@@ -112,7 +111,7 @@ func (s *segment[T]) renew() {
 	}
 }
 
-// before returns base.
+// before returns base, the number of messages claimed before this segment.
 func (s *segment[T]) before() uint64 {
 	tuning.Point()
 	return s.base.Load()

@@ -9,16 +9,14 @@ import (
 	"unsafe"
 )
 
-// storeRelease is addr.Store(val) without the wait for earlier stores to become
-// visible: what the goroutine did before is seen by whoever sees val, but what
-// it does next may overtake the store. (addr.Store on amd64 is an XCHG, which
-// stops the processor until the cache line of the message has come over from
-// the consumer's; with it a push and a pop take a third longer.)
+// storeRelease is a store with release semantics: a goroutine that sees val also sees all earlier
+// writes of the caller, but the caller's later loads may be reordered before the store. addr.Store
+// on amd64 is an XCHG, which stalls until the message's cache line has arrived from the consumer's
+// CPU. That makes a push and a pop 1/3 slower.
 //
-// A plain MOV is such a store: x86 does not reorder stores (Intel SDM vol. 3,
-// 8.2.2), and the compiler keeps the stores of a function in their order. The
-// race detector knows nothing of that, so with it, as on other processors,
-// Store is used.
+// A plain MOV has release semantics: x86 does not reorder stores (Intel SDM vol. 3, 8.2.2), and the
+// compiler keeps a function's stores in order. The race detector does not know that, so race builds
+// use Store, as do other architectures.
 func storeRelease(addr *atomic.Uint32, val uint32) { *(*uint32)(unsafe.Pointer(addr)) = val }
 
 // storeRelease64 is storeRelease for 64 bits.

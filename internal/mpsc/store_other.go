@@ -6,7 +6,7 @@ package mpsc
 
 import "sync/atomic"
 
-// storeRelease makes what the goroutine did before visible to whoever sees val.
+// storeRelease stores val. A goroutine that sees val also sees all earlier writes of the caller.
 func storeRelease(addr *atomic.Uint32, val uint32) { addr.Store(val) }
 
 // storeRelease64 is storeRelease for 64 bits.

@@ -16,15 +16,14 @@ import "github.com/troupe-go/troupe/internal/tuning"
 //	                         nothing can be claimed
 //	index of an exact word:  1 | next index (8 bits) | refused adds (16 bits)
 //
-// A handle below firstHandle is not a segment but a state without mail; its
-// index is at least segmentEnd, so that the fetch-add of a push can never
-// mistake it for a claim. Generation and handle together are a ref: the
-// handle names the segment in the pool's directory, the generation its use.
+// A handle below firstHandle names a state of rest, not a segment. The index is then at least
+// segmentEnd, so the add of a push claims nothing. Generation and handle together are a ref: the
+// handle identifies the segment in the pool's directory, and the generation identifies one use of
+// it.
 //
-// The index field cannot run over into the handle: a push adds at most once,
-// and one of many at most manyMax, before it enters the slow path, which replaces
-// or settles the word. The overflow of 16 bits would need some 4,000 goroutines
-// with many messages that were all preempted in the few instructions between the
+// In practice the index cannot overflow into the handle. A push adds 1, and PushMany at most
+// manyMax, before it enters the slow path, which replaces or settles the word. Overflowing 16 bits
+// would take about 4,000 goroutines in PushMany, all preempted in the few instructions between the
 // add and the slow path.
 const (
 	handleBits  = 24
@@ -39,9 +38,9 @@ const (
 
 // Handles that name a state rather than a segment.
 const (
-	handleIdle   = 0 // no mail, no consumer
-	handleOwned  = 1 // no mail, a consumer holds the queue
-	handleClosed = 2 // no mail, no more pushes
+	handleIdle   = 0 // no messages, no consumer
+	handleOwned  = 1 // no messages, but a consumer
+	handleClosed = 2 // no messages, and pushes are refused
 	firstHandle  = 3
 )
 
@@ -67,7 +66,7 @@ func exactWord(r ref, index uint32) word {
 	return openWord(r, exactBit|index<<exactShift)
 }
 
-// restWord is a state without mail; turn tells one rest from the next.
+// restWord returns the word of a state of rest. turn distinguishes successive rests.
 func restWord(handle uint32, turn uint32) word {
 	return openWord(makeRef(handle, turn&tuning.MaxGen), segmentEnd)
 }

@@ -2,11 +2,10 @@
 
 package wheel
 
-// wheelList is what hangs in a slot: timers in the order in which they were
-// armed, in a list of chunks. The textbook has the timers themselves linked.
-// But timers that expire together lie all over the memory, and a processor that
-// follows links from one to the next waits for each in turn (some 170 ns here),
-// while the timers of a chunk can be fetched all at once: see warm.
+// wheelList holds the timers of one slot in the order in which they were armed, as a list of
+// chunks. The textbook design links the timers directly. But timers that expire together are
+// scattered in memory, so following such links costs a cache miss each (about 170 ns). The timers
+// of a chunk can be prefetched in parallel; see warm.
 type wheelList[T any] struct{ head, tail *wheelChunk[T] }
 
 // wheelChunkLen makes a chunk 256 bytes on 64-bit machines, 9 bytes a timer.
@@ -24,8 +23,7 @@ type wheelChunk[T any] struct {
 	items            [wheelChunkLen]*Timer[T]
 }
 
-// warm reads every timer of c, so that the processor fetches them all from
-// memory at the same time, before they are handled one after the other.
+// warm prefetches the timers of c. The reads are independent, so their cache misses overlap.
 func (w *wheel[T]) warm(c *wheelChunk[T]) {
 	sum := int64(0)
 	for _, t := range c.items[c.first:c.end] {
@@ -33,7 +31,7 @@ func (w *wheel[T]) warm(c *wheelChunk[T]) {
 			sum += t.at + t.period
 		}
 	}
-	w.warmed = sum // for the compiler: the loop has a purpose
+	w.warmed = sum // keeps the compiler from removing the loop
 }
 
 // addChunk appends an empty chunk to slot.

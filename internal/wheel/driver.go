@@ -35,11 +35,11 @@ type Driver[T any] struct {
 	deliver func([]Firing[T])
 	shards  []wheelShard[T]
 
-	// wakeAt is the tick in which the goroutine will look again. It is 0 while
-	// the goroutine works and will look at the shards later, and MaxInt64 from
-	// before it looks at the shards until it knows. So whoever arms a timer
-	// either is seen by that look (both hold the shard's lock) or sees a
-	// wakeAt that tells whether the goroutine must be woken.
+	// wakeAt is the tick at which the goroutine will wake. It is 0 while the goroutine fires
+	// timers, because it scans the shards afterward anyway. It is MaxInt64 from the start of that
+	// scan until the result is known. So no wake-up is lost: a newly armed timer is either seen by
+	// the scan (both hold the shard's lock), or its caller reads a wakeAt that shows whether to
+	// wake the goroutine.
 	wakeAt atomic.Int64
 	wake   chan struct{} // capacity 1
 
@@ -57,10 +57,9 @@ type wheelShard[T any] struct {
 // and is at least 1 ms; shards is rounded up to a power of two and defaults to
 // the number of processors, at most 16.
 //
-// deliver is called on the driver's goroutine without locks, with at most
-// wheelBatch expired timers in a slice that is valid until it returns, and with none
-// when all that is due has been delivered. It must not block: every other timer
-// waits.
+// deliver is called on the driver's goroutine, with no lock held. It receives at most wheelBatch
+// firings, in a slice that is valid until it returns. After the last batch of due timers, it is
+// called once with nil. It must not block, because all other timers wait for it.
 func NewDriver[T any](tick time.Duration, shards int, deliver func([]Firing[T])) *Driver[T] {
 	if tick == 0 {
 		tick = defaultWheelTick
@@ -87,33 +86,32 @@ func NewDriver[T any](tick time.Duration, shards int, deliver func([]Firing[T]))
 	return d
 }
 
-// start starts the goroutine. It has no effect when called again or after stop.
+// Start starts the goroutine. It has no effect when called again or after Stop.
 func (d *Driver[T]) Start() { d.startOnce.Do(func() { go d.run() }) }
 
-// stop ends the goroutine and waits for it, and so for a running deliver: it
-// must not be called from there. It can be called more than once.
+// Stop ends the goroutine and waits for it, so deliver must not call Stop. It can be called more
+// than once.
 func (d *Driver[T]) Stop() {
 	d.startOnce.Do(func() { close(d.done) }) // never started: nothing to wait for
 	d.stopOnce.Do(func() { close(d.quit) })
 	<-d.done
 }
 
-// after arms t to fire once, delay from now; a delay of zero or less means the
-// next tick. Timers that are to keep their order have the same key; a timer
-// keeps its key for life. It never blocks for long and does not allocate.
+// After arms t to fire once, after delay. A delay of zero or less means the next tick. Timers that
+// must fire in order need the same key, and a timer's key must never change. After blocks only for
+// the shard's lock, and does not allocate the timer.
 func (d *Driver[T]) After(key uint64, t *Timer[T], delay time.Duration) {
 	d.Arm(key, t, delay, 0, Skip)
 }
 
-// arm arms t to fire after delay, and from then on every period if that is
-// positive, without drift. A period below the tick is raised to the tick. See
-// Spread for a first delay, and after for the rest.
+// Arm is like After, but if period is positive, t then fires every period without drift. A period
+// below the tick is raised to the tick. See Spread for choosing the first delay.
 func (d *Driver[T]) Arm(key uint64, t *Timer[T], delay, period time.Duration, c Policy) {
 	at := d.timeAfter(delay)
 	shard := d.shardOf(key)
 	s := &d.shards[shard]
 	s.mu.Lock()
-	if t.shard != shard { // only the first time: cancel reads it without the lock
+	if t.shard != shard { // write only the first time: Cancel reads it without the lock
 		t.shard = shard
 	}
 	due := s.wheel.arm(t, at, period, c)
@@ -142,9 +140,9 @@ func (d *Driver[T]) wakeFor(due int64) {
 	}
 }
 
-// cancel disarms t. No firing of t begins after cancel returned, also when one
-// waits in a mailbox. It reports whether there was anything to cancel; t may be
-// new, or have fired long ago. The owner may drop or arm t at once.
+// Cancel disarms t. No firing of t begins after Cancel returns, not even one that waits in a
+// mailbox. It reports whether there was anything to cancel; t may be new, or have fired long ago.
+// The owner may drop or arm t immediately afterward.
 func (d *Driver[T]) Cancel(t *Timer[T]) bool {
 	s := &d.shards[t.shard]
 	s.mu.Lock()
@@ -152,8 +150,8 @@ func (d *Driver[T]) Cancel(t *Timer[T]) bool {
 	return s.wheel.cancel(t)
 }
 
-// armed returns the number of armed timers, and the number of firings that the
-// policies of periodic timers have dropped.
+// Armed returns the number of armed timers, and the number of firings that the policies of periodic
+// timers have dropped.
 func (d *Driver[T]) Armed() (timers int, skipped uint64) {
 	for i := range d.shards {
 		s := &d.shards[i]
@@ -192,8 +190,8 @@ func (d *Driver[T]) run() {
 	}
 }
 
-// fire delivers everything that is due. A shard with very many due timers does
-// not starve the others for longer than one batch, nor delay stop.
+// fire delivers all due timers. It takes one batch from each shard in turn, so a shard with many
+// due timers delays neither the other shards nor Stop for long.
 func (d *Driver[T]) fire(batch []Firing[T]) {
 	now := d.now()
 	delivered := false
@@ -241,8 +239,8 @@ func (d *Driver[T]) next() (time.Duration, bool) {
 	return max(0, time.Duration(first)*d.tick-d.now()), true
 }
 
-// sweep cancels the armed timers whose value is dead. It looks at all of them,
-// a shard at a time under its lock.
+// Sweep cancels the armed timers for whose value dead returns true. It visits all timers, one shard
+// at a time. dead is called under the shard's lock.
 func (d *Driver[T]) Sweep(dead func(T) bool) {
 	var found []*Timer[T]
 	for i := range d.shards {
@@ -266,7 +264,7 @@ func (d *Driver[T]) Sweep(dead func(T) bool) {
 	}
 }
 
-// Free returns how many places wait for their next timer, and the number of shards.
+// Free returns the number of pooled timers that are ready for reuse, and the number of shards.
 func (d *Driver[T]) Free() (places, shards int) {
 	for i := range d.shards {
 		s := &d.shards[i]

@@ -4,33 +4,29 @@ package wheel
 
 import "time"
 
-// places is the memory of a shard's timers that nobody else allocates. A
-// place whose timer was cancelled or has fired is the next timer's: programs that
-// arm and cancel all the time make no garbage. Invariants:
+// places is a shard's pool of timers for Driver.Add. A timer that was cancelled or has fired is
+// reused, so programs that constantly arm and cancel timers create no garbage. Invariants:
 //
-//	WP1  a timer is named by its place and its generation. Each timer of a place
-//	     has another one, so that a handle or a firing that outlives its timer
-//	     does nothing. A place whose generations are used up is left to the
-//	     garbage collector.
-//	WP2  a free place refers to nothing.
+//	WP1  One use of a pooled timer is identified by the pointer and the generation.
+//	     Each use has a new generation, so a stale handle or firing has no effect.
+//	     A timer whose generations are exhausted is left to the garbage collector.
+//	WP2  A free timer holds no references.
 //
-// The places are allocated a few at a time, for a third of the cost. The price: a
-// place that is not kept for reuse is memory again only when its neighbours are
-// free, too.
+// Timers are allocated in small groups, which cuts the cost to 1/3. In return, a timer that is not
+// kept for reuse is collected only together with its whole group.
 type places[T any] struct {
 	free  []*Timer[T]
 	fresh []Timer[T] // never used, the rest of the last allocation
 }
 
 const (
-	// freshPlaces are allocated together: 384 bytes for timers of actors.
+	// freshPlaces is the number of timers per allocation: 384 bytes for timers of actors.
 	freshPlaces = 8
-	// maxFreePlaces bounds the free places that a shard keeps, 48 KiB for timers of
-	// actors.
+	// maxFreePlaces limits the free timers that a shard keeps: 48 KiB for timers of actors.
 	maxFreePlaces = 1024
 )
 
-// get returns a place for a new timer.
+// get returns an unused timer.
 func (p *places[T]) get() *Timer[T] {
 	if last := len(p.free) - 1; last >= 0 {
 		t := p.free[last]
@@ -47,8 +43,8 @@ func (p *places[T]) get() *Timer[T] {
 	return t
 }
 
-// put frees the place of t, which is not armed and whose generation has just been
-// ended. It does nothing if t is its owner's.
+// put returns t to the pool. t must be disarmed, and its generation must just have been advanced.
+// put does nothing if t is not from the pool.
 func (p *places[T]) put(t *Timer[T]) {
 	if !t.placed {
 		return
@@ -60,15 +56,15 @@ func (p *places[T]) put(t *Timer[T]) {
 	}
 }
 
-// add is arm for a new timer in a place of the driver's. It returns what names the
-// timer until it was cancelled, or has fired once and for all.
+// Add is like Arm, but takes the timer from the driver's pool. t and gen together identify the
+// timer until it is cancelled or its last firing has ended.
 func (d *Driver[T]) Add(key uint64, value T, delay, period time.Duration, c Policy) (t *Timer[T], gen uint32) {
 	at := d.timeAfter(delay)
 	shard := d.shardOf(key)
 	s := &d.shards[shard]
 	s.mu.Lock()
 	t = s.places.get()
-	if t.shard != shard { // a new place: cancelLife reads it without the lock
+	if t.shard != shard { // write only the first time: CancelLife reads it without the lock
 		t.shard = shard
 	}
 	t.Value = value
@@ -79,8 +75,8 @@ func (d *Driver[T]) Add(key uint64, value T, delay, period time.Duration, c Poli
 	return t, gen
 }
 
-// cancelLife is cancel for a timer that add has made. It does nothing if that
-// timer is gone, whoever has its place now.
+// CancelLife is like Cancel for a timer returned by Add. It does nothing if that use of the timer
+// has ended, even if t has been reused.
 func (d *Driver[T]) CancelLife(t *Timer[T], gen uint32) bool {
 	s := &d.shards[t.shard]
 	s.mu.Lock()
@@ -93,12 +89,12 @@ func (d *Driver[T]) CancelLife(t *Timer[T], gen uint32) bool {
 	return cancelled
 }
 
-// Last reports whether f is the only firing of a timer that Add has made. Such a timer may be
-// ended with CancelLife instead of End, which says whether somebody else has cancelled it.
+// Last reports whether f is the only firing of a timer returned by Add. Such a firing may be ended
+// with CancelLife instead of End. CancelLife returns false if the timer was already cancelled.
 func (f Firing[T]) Last() bool { return f.last }
 
-// end is Timer.end for the firing f. It frees the place of a timer that will
-// not fire again.
+// End finishes ran runs of the firing f, and reports whether more are due; see Timer.end. It
+// returns a pooled timer that will not fire again to the pool.
 func (d *Driver[T]) End(f Firing[T], ran int) (more bool) {
 	if f.last {
 		d.CancelLife(f.Timer, f.Gen)

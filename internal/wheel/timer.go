@@ -29,12 +29,12 @@ const (
 	CatchUp
 )
 
-// maxCatchUpFirings bounds the firings that wait for an actor under
-// CatchUp: a process that slept for an hour must not work off an hour.
+// maxCatchUpFirings limits the pending firings under CatchUp, so that a process that was suspended
+// for an hour does not replay the whole hour.
 const maxCatchUpFirings = 1000
 
-// fires returns how many of passed firings that are due now are to happen,
-// when waiting earlier ones have not been handled completely.
+// fires returns how many new firings the policy accepts. passed is the number that have just fallen
+// due, and waiting is the number of earlier ones that are queued or running.
 func (c Policy) fires(waiting uint32, passed int64) uint32 {
 	limit := int64(1)
 	switch c {
@@ -46,9 +46,9 @@ func (c Policy) fires(waiting uint32, passed int64) uint32 {
 	return uint32(min(1, max(0, limit-int64(waiting))))
 }
 
-// wheelPassed returns how many times of the schedule at, at+period, ... have
-// been reached now (at least one), and the first that has not. It works for
-// any at and now in nanoseconds from 0 on; next saturates.
+// wheelPassed returns how many times of the schedule at, at+period, ... have been reached by now
+// (at least one), and the first time that has not. at and now are non-negative nanoseconds. next
+// saturates at maxWheelTime.
 func wheelPassed(at, now, period int64) (passed, next int64) {
 	passed, next = 1, at+period
 	if next <= now && next > at {
@@ -61,37 +61,34 @@ func wheelPassed(at, now, period int64) (passed, next int64) {
 	return passed, next
 }
 
-// maxWheelTime is the end of time in nanoseconds since the start, in 292 years.
+// maxWheelTime is the largest time, in nanoseconds since the start: about 292 years.
 const maxWheelTime = 1<<63 - 1
 
-// Timer is a timer in a wheel. The owner allocates or embeds it, or
-// the driver has a place for it (places); the zero value is ready to be
-// armed. It is 32 bytes and the value, takes 9 more in the wheel while it is
-// armed, must not be copied, and is kept alive by the wheel only while it is
-// armed.
+// Timer is a timer in a wheel. Its owner allocates or embeds it, or gets it from Driver.Add. The
+// zero value is ready to be armed. A Timer is 32 bytes plus the value, and takes 9 more bytes in
+// the wheel while armed. The wheel keeps it alive only while it is armed. It must not be copied.
 //
-// The fields are guarded by the lock of the wheel, except word. An owner that
-// allocated the timer sets value before he arms it for the first time.
+// The wheel's lock guards all fields except word. An owner that allocates the timer must set Value
+// before arming it for the first time.
 type Timer[T any] struct {
-	chunk *wheelChunk[T] // that holds the timer, at index; nil: not armed
+	chunk *wheelChunk[T] // holds the timer at index; nil if not armed
 	at    int64          // the scheduled time, in nanoseconds since the start
 
-	// word is the generation (upper 20 bits), which cancel increases, and arm if
-	// that voids a firing, and the number of firings that wait or run. It is
-	// written under the lock of the wheel, and by end without. A void firing
-	// would have to wait in a mailbox for a million generations to be taken for
-	// a valid one.
+	// word holds the generation (upper 20 bits) and the number of queued or running firings. cancel
+	// advances the generation, and so does arm if a firing is pending. That invalidates the firing,
+	// unless it stays in a mailbox for 2^20 generations. Only end writes word without the wheel's
+	// lock.
 	word atomic.Uint32
 
 	index  uint8
 	shard  uint8 // of the Driver; constant
 	policy Policy
-	placed bool // in a place of the driver's; constant
+	placed bool // from the driver's pool; constant
 
 	Value T
 
-	// period is in nanoseconds; 0: fires once. It is the last field because warm
-	// reads it and at, and so both cache lines that a timer may lie in.
+	// period is in nanoseconds, or 0 for a one-shot timer. It is the last field so that warm, which
+	// reads at and period, touches both cache lines that a timer may span.
 	period int64
 }
 
@@ -101,9 +98,9 @@ const (
 	wheelLastGen     = 1<<(32-wheelWaitingBits) - 1
 )
 
-// begin starts to handle a firing on the owner's turn. It returns how often to
-// run it, at least once, or 0 when the timer was cancelled or armed anew after
-// the firing. Call end afterwards, unless begin returned 0. It takes no lock.
+// Begin starts handling a firing, in the owner's turn. It returns how many times to run the firing,
+// or 0 if the timer has been cancelled or armed again since. Unless it returns 0, call Driver.End
+// afterward. It takes no lock.
 func (t *Timer[T]) Begin(gen uint32) int {
 	word := t.word.Load()
 	if word>>wheelWaitingBits != gen {
@@ -112,10 +109,10 @@ func (t *Timer[T]) Begin(gen uint32) int {
 	return int(word & wheelWaitingMask)
 }
 
-// end finishes ran firings that begin announced. It reports whether more have
-// come due meanwhile: then the owner queues the firing again, because the wheel
-// tells it only of a first one. When the timer was cancelled or armed anew, it
-// does nothing. A firing that the owner cannot handle is ended without running.
+// end marks ran of the firings that Begin returned as finished. It reports whether more are
+// pending. If so, the owner must queue the firing again, because the wheel delivers a firing only
+// when none is pending. end does nothing if the timer was cancelled or armed again. The owner must
+// also end a firing that it cannot run.
 func (t *Timer[T]) end(gen uint32, ran int) (more bool) {
 	for {
 		word := t.word.Load()
@@ -141,7 +138,7 @@ func (t *Timer[T]) renew() bool {
 	}
 }
 
-// generation returns the number that arm gave this life of the timer.
+// Generation returns the timer's current generation.
 func (t *Timer[T]) Generation() uint32 { return t.word.Load() >> wheelWaitingBits }
 
 // Spread returns a first delay in (0, period] that depends only on key, so
@@ -158,5 +155,5 @@ func Spread(key uint64, period time.Duration) time.Duration {
 	return 1 + time.Duration(key%uint64(period))
 }
 
-// Touch reads what Begin needs, so that the processor fetches it early.
+// Touch prefetches the field that Begin reads.
 func (t *Timer[T]) Touch() uint32 { return t.word.Load() }

@@ -13,14 +13,15 @@ import (
 //	 level 4   level 3   level 2   level 1    level 0
 //	[6 bits ] [6 bits ] [6 bits ] [6 bits ] [10 bits  ]   beyond 2^34 ticks: far
 //
-// A timer hangs in the level of the highest digit in which its tick differs
-// from the current tick. When the current tick reaches that digit, the slot is
-// emptied into lower levels (a cascade), and level 0 holds exact ticks. This is
-// the hierarchical wheel of Varghese and Lauck (SOSP 1987, scheme 7), with the
-// level chosen by differing digits instead of by distance. The reason: a timer
-// then never overtakes an older one of the same tick that waits one level up,
-// and every occupied slot lies ahead of the current one, so that the search for
-// the next occupied slot is one bit scan per level and has no wrap to consider.
+// A timer is stored in the level of the highest digit in which its tick differs from the current
+// tick. When the current tick reaches that digit, the slot's timers move to lower levels (a
+// cascade). Each slot of level 0 holds exactly one tick.
+//
+// This is the hierarchical wheel of Varghese and Lauck (SOSP 1987, scheme 7), except that the level
+// is chosen by the differing digit instead of by distance. That has two benefits. A timer never
+// overtakes an older one of the same tick that waits in a higher level. And every occupied slot
+// lies ahead of the current one, so finding the next occupied slot takes one bit scan per level,
+// without wrap-around.
 //
 // Invariants, checked by the tests:
 //
@@ -31,7 +32,7 @@ import (
 //	W3  every occupied slot lies ahead of the current tick, except while an
 //	    advance is interrupted by its limit.
 //	W4  a cancelled timer is unlinked at once; the wheel keeps no reference.
-//	    Every chunk of places holds a timer; so what n timers need is bounded.
+//	    Every linked chunk holds a timer, so the memory for n timers is bounded.
 //	W5  a bit of busy is set exactly when its slot holds a timer.
 const (
 	wheelLevels   = 5
@@ -54,13 +55,12 @@ const (
 // from an arbitrary start and never decreasing, and it starts nothing.
 // Advancing over time without timers costs nothing.
 //
-// A wheel is not safe for concurrent use; Driver adds the locks and
-// the goroutine. It holds about 20 KiB and must not be copied. T is what the
-// owner wants to find in an expired timer.
+// A wheel is not safe for concurrent use; Driver adds the locks and the goroutine. It holds about
+// 20 KiB and must not be copied. T is the type of the timers' values.
 type wheel[T any] struct {
 	tick    int64  // length of a tick in nanoseconds
 	cur     int64  // the current tick: everything before it has expired
-	sorted  int64  // cur >> wheelSpanBits when the far list was last sorted in
+	sorted  int64  // cur >> wheelSpanBits at the last sortFar
 	count   int    // linked timers
 	skipped uint64 // firings dropped by Policy
 
@@ -71,22 +71,21 @@ type wheel[T any] struct {
 	warmed int64 // see warm
 }
 
-// Firing is one expired timer. Its owner runs it with begin and end of
-// Timer, which refuse it when the timer was cancelled meanwhile.
+// Firing is one expiry of a timer. The owner handles it between Timer.Begin and Driver.End. Begin
+// refuses it if the timer has been cancelled since.
 type Firing[T any] struct {
 	Timer *Timer[T]
 	Gen   uint32
-	last  bool // timer is in a place of the driver's and fires once: see Driver.end
-	Value T    // the timer's: it may be another's when the firing is handled
+	last  bool // the timer is pooled and fires once; see Driver.End
+	Value T    // a copy, because the timer may be reused before the firing is handled
 }
 
 // init sets the resolution. tick must be positive.
 func (w *wheel[T]) init(tick time.Duration) { w.tick = int64(tick) }
 
-// arm makes t expire at the first tick boundary at or after at, and then every
-// period if period is positive. A timer that is armed already is moved; a
-// firing of its former life that was not handled yet is void. It returns the
-// tick in which t expires.
+// arm makes t expire at the first tick boundary at or after at, and then every period if period is
+// positive. If t is already armed, it is moved. Its pending firings are invalidated. arm returns
+// the tick in which t expires.
 func (w *wheel[T]) arm(t *Timer[T], at, period time.Duration, c Policy) int64 {
 	if t.chunk != nil {
 		w.unlink(t)
@@ -153,9 +152,8 @@ func (w *wheel[T]) advance(now time.Duration, batch []Firing[T]) ([]Firing[T], b
 	}
 }
 
-// next returns how long the wheel can be left alone: the time from now to the
-// next tick in which something expires or cascades. It reports false when no
-// timer is armed.
+// next returns the time from now to the next tick in which a timer expires or cascades. It returns
+// false if no timer is armed.
 func (w *wheel[T]) next(now time.Duration) (time.Duration, bool) {
 	tick, ok := w.nextTick()
 	if !ok {
@@ -164,9 +162,9 @@ func (w *wheel[T]) next(now time.Duration) (time.Duration, bool) {
 	return max(0, time.Duration(tick*w.tick)-now), true
 }
 
-// expire handles t, which was just unlinked: it arms a periodic timer again and
-// reports whether its owner has to be told. The owner is not told when it has
-// not handled the previous firing yet: Timer.end tells it that more wait.
+// expire handles t, which was just unlinked, and arms it again if it is periodic. It reports
+// whether to deliver a firing. None is delivered while an earlier one is pending: the owner then
+// learns of it from Timer.end.
 func (w *wheel[T]) expire(t *Timer[T], now int64) bool {
 	if t.period == 0 {
 		t.word.Add(1) // no firing waits: arm has started a new generation
@@ -199,15 +197,16 @@ func (w *wheel[T]) cascade(work int) int {
 			w.warm(c)
 			for ; list.head == c && work > 0; work-- {
 				t := w.pop(c)
-				w.link(t, max(w.tickAt(t.at), w.cur)) // the latter if it was late when armed
+				w.link(t, max(w.tickAt(t.at), w.cur)) // w.cur if it was overdue when armed
 			}
 		}
 	}
 	return work
 }
 
-// sortFar links the timers that were out of range again. It is not interrupted,
-// because most of them may stay; it happens once in 2^32 ticks.
+// sortFar links the timers of the far list again, which moves those now in range into the levels.
+// It ignores the work limit, because most timers may return to the same list. It runs once in
+// 2^wheelSpanBits ticks.
 func (w *wheel[T]) sortFar() {
 	c := w.lists[wheelFar].head
 	w.lists[wheelFar] = wheelList[T]{}
@@ -289,7 +288,7 @@ func (w *wheel[T]) unlink(t *Timer[T]) {
 		return
 	}
 	for c.items[c.end-1] == nil {
-		c.end-- // arming and cancelling in turn uses one place
+		c.end-- // so that alternating arm and cancel reuse one item
 	}
 }
 
