@@ -24,7 +24,7 @@ import (
 type Stream struct {
 	net.Listener
 	Connect transport.DialFunc
-	Note    func(error) // hears why a dial failed, or nil
+	Note    func(error) // receives the result of every dial
 }
 
 // Dial implements metastore.Stream.
@@ -78,10 +78,11 @@ const (
 	metaFrameBytes = 64 << 20 // snapshots come in parts well below
 	metaIdleConns  = 16
 
-	// lateFor is how long a stream waits for an answer after its caller has given up.
+	// lateFor is how long a stream waits for a response after its caller has given up.
 	lateFor = 3 * time.Second
 
-	// farFrom is the round trip from which a spare stream is kept, so that no request waits for a dial.
+	// farFrom is the round-trip time above which a spare stream is kept, so that no request waits
+	// for a dial.
 	farFrom = 50 * time.Millisecond
 
 	// unverifiedAge is longer than a dial and a request take at metastore.MaxRoundTrip.
@@ -201,8 +202,8 @@ func (r *RPC) Connect(ctx context.Context, addr string) error {
 	return err
 }
 
-// exchange sends one request on conn, which it takes over. If ctx ends first, the exchange goes
-// on for lateFor in the background.
+// exchange sends one request and reads the response. It takes ownership of conn. If ctx ends first,
+// the exchange continues in the background for up to lateFor, so that conn can be reused.
 func (r *RPC) exchange(ctx context.Context, addr string, conn net.Conn, req []byte) ([]byte, error) {
 	if err := ctx.Err(); err != nil {
 		r.put(addr, conn)
@@ -357,9 +358,8 @@ func (r *RPC) connect(ctx context.Context, addr string) (net.Conn, error) {
 	return conn, nil
 }
 
-// note remembers why a peer could not be reached, or wants nothing to do with this
-// node. A dial that was given up says nothing, and nothing is worse than a version that
-// does not fit.
+// Note records the result of a dial, for Refused. It ignores dials that were canceled or timed out.
+// A recorded ErrVersion is the most useful cause, so other errors do not replace it.
 func (r *RPC) Note(err error) {
 	before := r.refused.Load()
 	switch {

@@ -16,8 +16,8 @@ import (
 
 // Survey is metastore.Survey for a process that runs no node. It only dials, as cfg.Self.
 //
-// unknown has an error for each address that has given no report, although a node may run there: it
-// has accepted the connection, or cfg does not allow dialing it.
+// unknown has an error for each address that gave no report although a node may run there: the
+// connection was accepted, or cfg does not allow dialing the address.
 func Survey(ctx context.Context, cfg transport.Config, addrs []string) (reports []metastore.Report, unknown []error, err error) {
 	cfg.Listen, cfg.Self.Incarnation, cfg.Services = "", 1, map[string][]string{"meta": nil}
 	ep, err := transport.New(cfg)

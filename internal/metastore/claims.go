@@ -10,9 +10,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Grant is the outcome for one id of a batch: the epoch, or why not. Err is
-// nil, or a *RefusedError that matches ErrOwned (with the owner), ErrStale,
-// ErrSessionLost, ErrDraining or ErrAbsent.
+// Grant is the result for one ID of a batch. Err is nil, or a *RefusedError that matches ErrOwned
+// (with the owner), ErrStale, ErrSessionLost, ErrDraining or ErrAbsent.
 type Grant struct {
 	ID    core.ID
 	Epoch uint64
@@ -21,12 +20,12 @@ type Grant struct {
 	Err       error
 }
 
-// Claim claims ids for the session: one Grant per id, in order. Requests of
-// many callers share a log entry. The error is non-nil when the whole request
-// got no answer: ErrNoQuorum, ErrOverloaded, ErrClosed (no effect), or
-// ErrInDoubt (repeat it: claiming again is idempotent). An id that was claimed
-// by a request in doubt belongs to this session; a later claim or a message
-// routed here finds it.
+// Claim claims ids for the session, and returns one Grant per ID, in order. Requests of many
+// callers share a log entry.
+//
+// The error is non-nil if the request as a whole failed. After ErrNoQuorum, ErrOverloaded or
+// ErrClosed, it had no effect. After ErrInDoubt, the session may own the IDs, and a later claim or
+// a message routed to this node discovers that. Claims are idempotent, so the caller can retry.
 func (s *Session) Claim(ctx context.Context, ids ...core.ID) ([]Grant, error) {
 	return s.claim(ctx, core.SpaceActor, ids)
 }
@@ -59,7 +58,7 @@ func (s *Session) claim(ctx context.Context, space core.Space, ids []core.ID) ([
 		todo = todo[len(part):]
 		for i, at := range part {
 			if o := res.Items[i]; o.Code == core.CodeRetry {
-				todo = append(todo, at) // given away at this very index (I1)
+				todo = append(todo, at) // an epoch was already issued at this index (I1)
 			} else {
 				grants[at].Epoch, grants[at].Disturbed, grants[at].Err = o.Epoch, res.Value, refusal("claim", o)
 			}
@@ -74,16 +73,15 @@ func (s *Session) claim(ctx context.Context, space core.Space, ids []core.ID) ([
 // batchIDs is how many ids one command carries at most.
 const batchIDs = 256
 
-// Release gives up ids. An id that is not there any more counts as released.
+// Release gives up the claims of items. A claim that no longer exists counts as released.
 func (s *Session) Release(ctx context.Context, items ...core.IDEpoch) ([]Grant, error) {
 	return s.move(ctx, items, "release", func(part []core.IDEpoch) core.Command {
 		return core.ReleaseBatch{Session: s.epoch, Items: part}
 	}, func(o core.Outcome) bool { return o.Code == core.CodeAbsent })
 }
 
-// Transfer hands ids to another live session under new epochs, 256 per log
-// entry. The caller stopped the activations and made their state durable
-// before.
+// Transfer moves claims to another live session under new epochs, 256 per log entry. The caller
+// must first stop the activations and make their state durable.
 func (s *Session) Transfer(ctx context.Context, to uint64, items ...core.IDEpoch) ([]Grant, error) {
 	return s.move(ctx, items, "transfer", func(part []core.IDEpoch) core.Command {
 		return core.TransferBatch{Session: s.epoch, To: to, Items: part}
@@ -108,9 +106,9 @@ func (s *Session) MoveSlot(ctx context.Context, kind string, shard uint32, epoch
 	return g[0].Epoch, errors.Join(err, g[0].Err)
 }
 
-// move sends items in parts. done recognises the outcome that a repetition of
-// a request that already took effect gets. When it returns, this node's copy
-// shows the result: it must not find itself the owner of what it gave away.
+// move sends a release or transfer of items in batches. done recognizes the outcome of a retry
+// whose first attempt already took effect, which counts as success. move waits until the local copy
+// has applied the result, so that this node's lookups no longer name it as the owner.
 func (s *Session) move(ctx context.Context, items []core.IDEpoch, what string,
 	cmd func([]core.IDEpoch) core.Command, done func(core.Outcome) bool,
 ) ([]Grant, error) {
@@ -142,7 +140,7 @@ type Worker struct {
 	Pool   string
 	Number uint32
 	Epoch  uint64
-	Mark   int64 // minting resumes above it
+	Mark   int64 // new IDs must use times above this high-water mark
 }
 
 // AcquireWorker leases a number in [0, limit), at most 65536. The number's
@@ -155,8 +153,8 @@ func (s *Session) AcquireWorker(ctx context.Context, pool string, limit uint32) 
 	return Worker{pool, uint32(res.Value), res.Epoch, res.Mark}, err
 }
 
-// MarkWorker raises the mark: nothing above it may be minted before this
-// returned. With release the number is given back.
+// MarkWorker raises the high-water mark. The caller must not generate IDs above the old mark until
+// it has returned. If release is true, the number is also released.
 func (s *Session) MarkWorker(ctx context.Context, w Worker, mark int64, release bool) (Worker, error) {
 	res, err := s.n.outbox.do(ctx, core.MarkWorker{
 		Session: s.epoch, Pool: w.Pool, Number: w.Number, Epoch: w.Epoch, Mark: mark, Release: release,
@@ -170,10 +168,9 @@ func (s *Session) MarkWorker(ctx context.Context, w Worker, mark int64, release 
 	return w, err
 }
 
-// AcquireLease takes a named lease and returns its epoch. ttl 0 ties it to the
-// session alone; otherwise it must also be renewed within ttl, which the
-// leader times. The holder must stop at the time it asked plus ttl, less 1 %
-// and Timing.Margin.
+// AcquireLease takes a named lease and returns its epoch. With a ttl of 0, the lease lasts as long
+// as the session. Otherwise it must also be renewed within ttl, as measured by the leader. The
+// holder must count ttl from before its request, and subtract 1% and Timing.Margin.
 func (s *Session) AcquireLease(ctx context.Context, name string, ttl time.Duration) (uint64, error) {
 	for {
 		res, err := s.n.outbox.do(ctx, core.AcquireLease{Session: s.epoch, Name: name, TTL: int64(ttl)})
@@ -235,8 +232,8 @@ func (s *Session) write(ctx context.Context, c core.KVWrite) (uint64, error) {
 	return res.Epoch, refusal("write "+c.Key, res.Outcome)
 }
 
-// beginRequest numbers a deduplicated request and returns the lowest number
-// still outstanding: answers below it can be forgotten (R6).
+// beginRequest assigns a number to a deduplicated request. It also returns the lowest outstanding
+// number, below which the state machine may discard its stored results (R6).
 func (s *Session) beginRequest() (req, low uint64) {
 	s.requests.Lock()
 	defer s.requests.Unlock()

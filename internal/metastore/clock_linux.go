@@ -8,14 +8,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// bootClock reads CLOCK_BOOTTIME, which, unlike Go's monotonic clock, goes on
+// bootClock returns a clock based on CLOCK_BOOTTIME. Unlike Go's monotonic clock, it keeps running
 // while the machine is suspended. A read is a system call (about 250 ns).
 func bootClock() func() int64 {
 	start := time.Now()
 	return func() int64 {
 		var ts unix.Timespec
 		if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
-			return int64(time.Since(start)) // only if the kernel has no such clock, then always
+			return int64(time.Since(start)) // the kernel lacks this clock, so every call takes this path
 		}
 		return ts.Nano()
 	}

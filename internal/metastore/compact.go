@@ -44,9 +44,10 @@ func (n *Node) reconfigure(change func(*raft.ReloadableConfig)) bool {
 	return err == nil
 }
 
-// logLimits returns the number of entries between two snapshots, and the number kept behind
-// one. The latter grows too: a voter that is installing a snapshot needs the entries after it,
-// even if the leader has taken the next one. A disk with little space gets a short log.
+// logLimits returns the number of entries between two snapshots, and the number retained after a
+// snapshot. Both grow with the snapshot's size. The latter must grow because a voter that is
+// installing a snapshot needs the entries after it, even if the leader has taken the next one. With
+// low disk space, the log stays short.
 func (c *Config) logLimits(snapshotBytes int64, entryBytes int, disk ballast.State) (every, trailing uint64) {
 	switch {
 	case disk == ballast.Full:

@@ -18,7 +18,7 @@ import (
 // Stream carries Raft's own traffic: an authenticated byte stream per dial.
 type Stream interface {
 	net.Listener
-	// Dial fails if another node than id answers at addr. An empty id is anybody.
+	// Dial fails if a node other than id answers at addr. An empty id accepts any node.
 	Dial(ctx context.Context, id, addr string) (net.Conn, error)
 }
 
@@ -36,8 +36,7 @@ type Connector interface {
 	Connect(ctx context.Context, addr string) error
 }
 
-// Server is a voter: its name and where the others reach it, for both Stream
-// and Peers.
+// Server is a voter's name and its address, for both Stream and Peers.
 type Server struct{ ID, Addr string }
 
 // Bootstrap names the first voters of a new cluster. All of them start with
@@ -69,8 +68,8 @@ type Config struct {
 	// Seeds are addresses of voters to ask, for nodes that are not in
 	// Bootstrap.Servers.
 	Seeds []string
-	// FindSeeds, if set, is asked for more of them when none that is known
-	// names a leader, every 2 s at most. It may block until its context ends: nobody waits for it.
+	// FindSeeds, if set, returns more seeds. It is called in the background, at most every 2 s,
+	// when no known voter names a leader. It may block until its context ends.
 	FindSeeds func(ctx context.Context) []string
 
 	// Stream and Peers connect nodes. Both may be nil for a node alone. The node
@@ -86,9 +85,9 @@ type Config struct {
 	// ProposeTimeout bounds every request that has no shorter deadline.
 	// Defaults to 5 s.
 	ProposeTimeout time.Duration
-	// ElectionTimeout is Raft's heartbeat and election timeout, and the leader
-	// lease. Defaults to 500 ms: with a fifth of a TTL of 5 s, a leader whose disk hangs is
-	// replaced too late (TestDiskHang).
+	// ElectionTimeout is Raft's heartbeat and election timeout, and the leader lease. Defaults to
+	// 500 ms. With 1 s and a TTL of 5 s, a leader whose disk hangs would be replaced too late
+	// (TestDiskHang).
 	ElectionTimeout time.Duration
 	// SnapshotEvery is the least number of log entries between two snapshots.
 	// Defaults to 8192. At least TrailingLogs entries are kept behind a snapshot.
@@ -101,51 +100,49 @@ type Config struct {
 	// MaxQueued bounds the requests waiting on this node. Defaults to 65536.
 	MaxQueued int
 
-	// LowDisk is the free space, in bytes, of the volume of DataDir below which a
-	// voter gives leadership away. Defaults to 256 MiB; -1 does not look. Ballast is
-	// the size of the file that is deleted when almost nothing is free. Defaults to
-	// 64 MiB; -1 makes none. On small volumes they are an eighth and a sixteenth of
-	// the volume at most.
+	// LowDisk is the free space of DataDir's volume, in bytes, below which a voter transfers
+	// leadership. Defaults to 256 MiB; -1 disables the check. Ballast is the size of the ballast
+	// file, which is deleted when the volume is almost full. Defaults to 64 MiB; -1 creates none.
+	// They are limited to 1/8 and 1/16 of the volume.
 	LowDisk, Ballast int64
 
-	// Formats of the log that this node reads and, if all agree, writes. Default
-	// to those of this build; others are for tests of upgrades.
+	// Formats is the range of log formats that this node reads. It writes the active format.
+	// Defaults to those of this version; other values are for upgrade tests.
 	Formats core.Formats
 	// HoldsFormat reports whether a member asks the leader to keep the active format
 	// until ConfirmFormat. It must not block. By default no member does.
 	HoldsFormat func(core.Info) bool
 	// Timing holds the constants of the lease protocol.
 	Timing core.Timing
-	// Clock is a monotonic clock in nanoseconds that goes on during suspend.
-	// Defaults to CLOCK_BOOTTIME where there is one.
+	// Clock is a monotonic clock in nanoseconds that keeps running during a suspend. Defaults to
+	// CLOCK_BOOTTIME where available.
 	Clock func() int64
 	// Logger defaults to a discarding one.
 	Logger *slog.Logger
-	// OnFatal is called once, in its own goroutine, when the node halted
-	// itself: a failed disk, an entry it does not understand, a stalled leader.
-	// The library never exits the process; ending it is the right answer.
+	// OnFatal is called once, in its own goroutine, when the node has halted itself: after a disk
+	// failure, an entry that it does not understand, or a stall as leader. The library never exits
+	// the process, but the application should.
 	OnFatal func(error)
 
-	// AuthorizeMember decides whether a peer may add (or else demote or remove)
-	// the voter id, AuthorizeInfo what it may say about itself when it opens a
-	// session, AuthorizeClaim whether it may own actors and shards of a kind, and
-	// AuthorizeKey whether it may write or delete a key. All default to allowing
-	// everything to every peer that the transport lets in, and must not block.
+	// AuthorizeMember decides whether a peer may add (or else demote or remove) the voter id.
+	// AuthorizeInfo checks the Info of a peer's session. AuthorizeClaim decides whether a peer may
+	// own actors and shards of a kind, and AuthorizeKey whether it may write or delete a key. By
+	// default, every peer that the transport accepts may do everything. The functions must not
+	// block.
 	AuthorizeMember func(from Peer, add bool, id string) error
 	AuthorizeInfo   func(from Peer, info core.Info) error
 	AuthorizeClaim  func(from Peer, kind string) error
 	AuthorizeKey    func(from Peer, key string) error
 
-	positionEvery time.Duration // of the constant's name; tests make it shorter
+	positionEvery time.Duration // overrides the constant, for tests
 
-	space func() (ballast.Space, error) // instead of the volume's, for tests
+	space func() (ballast.Space, error) // replaces the measurement of the volume, for tests
 
 	wrapStore func(logStore) logStore // tests put faults between raft and its store
 }
 
-// Peer is who sent a request: the node's name and its roles, as the transport
-// has proven them. Node is empty where it proves nothing, in tests: such a peer
-// is trusted.
+// Peer is the sender of a request: the node's name and roles, as authenticated by the transport.
+// Node is empty if the transport does not authenticate, in tests. Such a peer is trusted.
 type Peer struct {
 	Node  string
 	Roles []string

@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// contactEvery is the time between two greetings.
+// contactEvery is the pause between two rounds of runContact.
 const contactEvery = 10 * time.Second
 
-// runContact greets all voters now and then. When the leader is lost, a node has no more
-// time than its lease to reach the next one: then is too late to look up its name or to
-// begin with a handshake.
+// runContact periodically sends a status request to every voter, to keep connections open. After a
+// leader fails, a node must reach the next one before its lease expires, which leaves no time for a
+// DNS lookup and a handshake.
 func (n *Node) runContact(ctx context.Context) {
 	for ctx.Err() == nil {
 		for _, addr := range n.voters() {

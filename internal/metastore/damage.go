@@ -19,13 +19,13 @@ import (
 	bbolterrors "go.etcd.io/bbolt/errors"
 )
 
-// A voter keeps two snapshots, and the log from the older one on, so that either may be
-// damaged. What cannot be read is found before raft or bbolt do, which would end the
-// process with a panic: raft when an entry is missing, bbolt for every bad page.
+// Detection of damaged files. A voter keeps two snapshots and the log since the older one, so it
+// survives damage to either snapshot. The files are checked before they are opened, because Raft
+// panics on a missing entry and bbolt panics on a bad page.
 
 const snapshotsDir = "snapshots" // raft's name for it
 
-// wayOut ends the messages about damaged data.
+// wayOut is the advice at the end of errors about damaged data.
 const wayOut = "If other voters are running, replace this one; " +
 	"otherwise restore a copy of the directory and recover from it, see docs/recovery.md"
 
@@ -40,7 +40,7 @@ func checkLog(path string) (err error) {
 	} else if err == nil && info.Size() == 0 {
 		return damaged(path, errors.New("the file is empty"))
 	}
-	// Pages behind the end of a file that was cut short are a fault of the processor.
+	// The file is memory-mapped, so reading past the end of a truncated file causes a memory fault.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if v := recover(); v != nil {
@@ -48,7 +48,7 @@ func checkLog(path string) (err error) {
 		}
 	}()
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockWait})
-	var system *fs.PathError // it may not be read, say
+	var system *fs.PathError // for example, permission denied
 	switch {
 	case errors.Is(err, bbolterrors.ErrTimeout), errors.As(err, &system):
 		return err
@@ -76,23 +76,23 @@ func checkLog(path string) (err error) {
 	})
 }
 
-// pageBytes is at most the size of a page of memory. touched keeps the compiler from
-// leaving out what is read for its own sake.
+// pageBytes is at most the size of a memory page. touched keeps the compiler from removing the
+// reads of checkLog.
 const pageBytes = 4096
 
 var touched atomic.Uint32
 
-// tidySnapshots removes what a crash has left of snapshots that were being written, and
-// damaged ones that the log makes up for. It fails if the log does not.
+// tidySnapshots removes the incomplete snapshots that a crash left, and damaged snapshots. It fails
+// if the newest snapshot is damaged and the log cannot replace it.
 func (s stores) tidySnapshots(dir string, warn func(msg string, args ...any)) error {
 	dir = filepath.Join(dir, snapshotsDir)
 	list, err := os.ReadDir(dir)
 	if err != nil {
 		return fmt.Errorf("metastore: snapshots: %w", err)
 	}
-	var bad []string      // their folders
-	var cause error       // of the newest of them
-	var good, need uint64 // the newest snapshot that can be read, and the newest of all
+	var bad []string      // directories of damaged snapshots
+	var cause error       // why the newest of them is unreadable
+	var good, need uint64 // indexes of the newest readable snapshot and of the newest one
 	for _, entry := range list {
 		var term, index, at uint64
 		path := filepath.Join(dir, entry.Name())
@@ -137,7 +137,7 @@ func (s stores) tidySnapshots(dir string, warn func(msg string, args ...any)) er
 	return nil
 }
 
-// reaches returns the last entry of the log that follows from without a gap.
+// reaches returns the last index up to which the log continues after from without a gap.
 func (s stores) reaches(from uint64) (uint64, error) {
 	for entry := new(raft.Log); ; from++ {
 		if err := s.log.GetLog(from+1, entry); errors.Is(err, raft.ErrLogNotFound) {
@@ -148,7 +148,8 @@ func (s stores) reaches(from uint64) (uint64, error) {
 	}
 }
 
-// olderSnapshot keeps the log from the older of two snapshots on, unless the disk is full.
+// olderSnapshot limits compaction so that the log since the older of two snapshots is kept, unless
+// the disk is full.
 type olderSnapshot struct {
 	logStore
 	snaps raft.SnapshotStore
@@ -161,7 +162,7 @@ func (s olderSnapshot) DeleteRange(from, to uint64) error {
 	if err != nil {
 		return err
 	}
-	if to < last && !s.full() { // else they contradict the leader
+	if to < last && !s.full() { // otherwise Raft deletes a conflicting suffix, or space is needed
 		snaps, err := s.snaps.List()
 		if err != nil {
 			return err

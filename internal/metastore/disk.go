@@ -16,42 +16,41 @@ import (
 	"github.com/troupe-go/troupe/internal/ballast"
 )
 
-// A voter looks at the volume of its data directory. With little room left it does
-// not want to lead: a leader gives its place to a voter that has room, and others
-// stand before it does. When there is next to none, the ballast is deleted, and a
-// snapshot makes the log short, whose file never shrinks but has room in it then.
+// Disk space monitoring of a voter. A voter with low disk space avoids being the leader: it
+// transfers leadership to a voter with enough space, and waits longer than others before it starts
+// an election. When the disk is almost full, the voter deletes the ballast file and takes a
+// snapshot to compact the log. The log file never shrinks, but its free pages are reused.
 //
-// Raft has no way to forbid a voter to stand. If all have little room, one of them
-// leads all the same.
+// Raft cannot forbid a voter to start an election. If all voters have low disk space, one of them
+// still leads.
 
 const (
 	lookEvery = time.Second
-	// lowPatience is how many times longer than others a voter with little room
-	// waits for a leader before it stands.
+	// lowPatience multiplies the election timeout of a voter with low disk space.
 	lowPatience = 4
-	// fullTrailing is how many entries a log keeps behind its snapshot on a full
-	// disk: voters that are further behind are sent the snapshot.
+	// fullTrailing is how many entries the log retains after a snapshot on a full disk. Voters that
+	// lag further receive the snapshot.
 	fullTrailing = 64
-	// giveAwayEvery lies between two tries to give leadership away.
+	// giveAwayEvery is the minimum time between two attempts to transfer leadership.
 	giveAwayEvery = 5 * time.Second
 )
 
-// diskGuard is the voter's look at its disk.
+// diskGuard monitors the volume of a voter's data directory.
 type diskGuard struct {
 	n     *Node
 	marks ballast.Marks
 	space func() (ballast.Space, error)
-	wake  chan struct{} // look now
+	wake  chan struct{} // requests an immediate check
 
-	mu   sync.Mutex // one look at a time; guards file and blind
+	mu   sync.Mutex // serializes checks; guards file and blind
 	file *ballast.File
 
 	state atomic.Uint32 // a ballast.State
 	free  atomic.Int64
 
-	// runDisk's own.
-	blind   bool // the volume cannot be looked at; told once
-	later   bool // raft is configured to stand later
+	// Owned by runDisk, except blind.
+	blind   bool // the volume cannot be measured, and a warning was logged
+	later   bool // Raft is configured with the longer election timeout
 	short   bool // raft is configured to keep a short log
 	offered int64
 }
@@ -82,14 +81,14 @@ func (d *diskGuard) State() ballast.State {
 	return ballast.State(d.state.Load())
 }
 
-// soon makes runDisk look now.
+// soon makes runDisk check immediately.
 func (d *diskGuard) soon() {
 	if d != nil {
 		wakeUp(d.wake)
 	}
 }
 
-// runDisk looks every second until ctx ends.
+// runDisk checks the disk every second until ctx ends.
 func (d *diskGuard) runDisk(ctx context.Context, spawn func(func())) {
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
@@ -106,7 +105,7 @@ func (d *diskGuard) runDisk(ctx context.Context, spawn func(func())) {
 	}
 }
 
-// look takes the present state; mayFill allows it to make the ballast.
+// look measures the free space and updates the state. mayFill allows it to create the ballast file.
 func (d *diskGuard) look(mayFill bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -153,8 +152,8 @@ func (d *diskGuard) drop() {
 	}
 }
 
-// emergency is called with a write that the disk had no room for. It reports
-// whether there is room now.
+// emergency deletes the ballast file after a write failed for lack of space. It returns false if
+// there was no ballast file.
 func (d *diskGuard) emergency() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -169,7 +168,7 @@ func (d *diskGuard) emergency() bool {
 	return true
 }
 
-// configure tells raft how much it wants to lead, and how long a log to keep.
+// configure adapts Raft's election timeout and log length to the disk state.
 func (d *diskGuard) configure(spawn func(func())) {
 	n := d.n
 	state := d.State()
@@ -186,13 +185,14 @@ func (d *diskGuard) configure(spawn func(func())) {
 		return
 	}
 	if short && !d.short {
-		// Its result is seen at the next look. With a hanging disk there is none.
+		// Do not wait for the result, which never comes if the disk hangs.
 		spawn(func() { n.raft.Snapshot() })
 	}
 	d.later, d.short = later, short
 }
 
-// giveAway offers leadership to a voter that has room.
+// giveAway transfers leadership to an up-to-date voter with enough space, if this node leads and
+// has low disk space.
 func (d *diskGuard) giveAway(ctx context.Context, spawn func(func())) {
 	now := d.n.cfg.Clock()
 	_, leads := d.n.leader()
@@ -216,10 +216,10 @@ func (d *diskGuard) giveAway(ctx context.Context, spawn func(func())) {
 	})
 }
 
-// roomyStore tries a write again that the disk had no room for, once, when the
-// ballast has made some. That is not trying a failed fsync again, which could lose
-// what it seems to keep: bolt writes the pages of a transaction first, where
-// nothing refers to them yet, and drops them when a write fails.
+// roomyStore retries a write once if it failed for lack of space and the ballast file could be
+// deleted. It never retries a failed fsync, which could report success for lost data. Retrying a
+// write is safe: bbolt first writes a transaction's pages to unreferenced locations, and discards
+// them if a write fails.
 type roomyStore struct {
 	logStore
 	guard *diskGuard
@@ -233,8 +233,7 @@ func (s roomyStore) again(write func() error) error {
 	return err
 }
 
-// noRoom reports whether err is that of a write, and not of an fsync, to a full
-// volume.
+// noRoom reports whether err is ENOSPC from a write, as opposed to an fsync.
 func noRoom(err error) bool {
 	var at *fs.PathError
 	return errors.As(err, &at) && at.Op == "write" && errors.Is(at.Err, syscall.ENOSPC)

@@ -9,9 +9,9 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Three kinds of failure stay apart: "no" (a decision was committed, see
-// RefusedError), "not done" (ErrNoQuorum, ErrOverloaded, ErrClosed: the request
-// certainly had no effect), and "in doubt" (ErrInDoubt).
+// Callers can distinguish three kinds of failure: a committed refusal (RefusedError), a request
+// that certainly had no effect (ErrNoQuorum, ErrOverloaded, ErrClosed), and an unknown outcome
+// (ErrInDoubt).
 var (
 	// ErrNoQuorum: no leader could be reached, or it could not commit, within
 	// the time limit. The request had no effect.
@@ -49,8 +49,8 @@ var (
 	// ErrStaleLog: the voter's log has gone backwards, as after a restore from a
 	// copy.
 	ErrStaleLog = errors.New("metastore: the log in the data directory is stale")
-	// ErrDamaged: a file in the data directory cannot be read, and nothing there
-	// makes up for it.
+	// ErrDamaged: a file in the data directory is unreadable, and the other files cannot replace
+	// it.
 	ErrDamaged = errors.New("metastore: damaged data")
 	// ErrLocked: another process uses the data directory.
 	ErrLocked = errors.New("metastore: data directory is locked")
@@ -66,9 +66,8 @@ var (
 	ErrRemoved = errors.New("metastore: removed from the cluster")
 )
 
-// RefusedError is a committed "no". It matches ErrOwned, ErrStale,
-// ErrDraining, ErrSessionLost, ErrConflict, ErrAbsent, core.ErrFormat or
-// ErrRefused.
+// RefusedError is a committed refusal. It matches ErrOwned, ErrStale, ErrDraining, ErrSessionLost,
+// ErrConflict, ErrAbsent, core.ErrFormat or ErrRefused.
 type RefusedError struct {
 	Code  core.Code
 	Owner core.Owner // the current owner, when there is one

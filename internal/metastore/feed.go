@@ -19,8 +19,8 @@ const (
 	feedChunk = 256 << 10
 )
 
-// handleFeed answers with entries after from, waiting for the first up to a
-// given time.
+// handleFeed returns the entries after the requested index. If there are none, it waits for one for
+// up to the requested time.
 func (n *Node) handleFeed(ctx context.Context, w *fields.Reader) []byte {
 	from, wait := w.Uvarint(), time.Duration(min(w.Uvarint(), uint64(feedWait/time.Millisecond)))*time.Millisecond
 	if w.Bad {
@@ -35,7 +35,7 @@ func (n *Node) handleFeed(ctx context.Context, w *fields.Reader) []byte {
 	}
 	if len(list) == 0 && wait > 0 {
 		ctx, cancel := context.WithTimeout(ctx, wait)
-		_ = n.replica.waitApplied(ctx, from+1) // an empty answer says how stale we are
+		_ = n.replica.waitApplied(ctx, from+1) // on timeout, the response carries only the staleness
 		cancel()
 		if list, ok = n.replica.tail(from, feedChunk); !ok {
 			return []byte{statusNeedSnapshot}

@@ -82,7 +82,7 @@ func (n *Node) handleSnapshot(from Peer, w *fields.Reader) []byte {
 	return append(b, s.data[offset:end]...)
 }
 
-// follows reports whether the tail continues a snapshot at index.
+// follows reports whether the feed still has all entries after index.
 func (n *Node) follows(index uint64) bool {
 	_, ok := n.replica.tail(index, 1)
 	return ok

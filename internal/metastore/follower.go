@@ -21,7 +21,7 @@ const (
 	// feedPoll is how long a follower lets a voter hold a request while there is no entry.
 	feedPoll = 500 * time.Millisecond
 	// A request times out after twice the duration of the previous one, within these bounds.
-	// The lower bound leaves time to change voters before the node loses its quorum (recently).
+	// The lower bound leaves time to change voters before Status.Quorum turns false.
 	minFeedTimeout = 2 * feedPoll
 	maxFeedTimeout = 30 * time.Second
 	// A follower sends feedBurst requests without delay, and then one per feedPace, unless it
@@ -87,9 +87,9 @@ type probeResult struct {
 	err   error
 }
 
-// choose returns a random voter that responds and has a leader; failed is asked last. The
-// probes overlap, so a silent voter costs only probeStagger. After probeTimeout the result is
-// any voter that responded, whose state may name other voters, or "".
+// choose returns a random voter that responds and has a leader. It probes failed last. The probes
+// overlap, so a silent voter costs only probeStagger. After probeTimeout, choose returns any voter
+// that responded, because its state may name other voters, or "" if none did.
 func (f *follower) choose(ctx context.Context, failed string) (addr string) {
 	choosing, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -176,7 +176,7 @@ func (n *Node) learnCluster(ctx context.Context, addr string) error {
 	return n.adopt(st.cluster)
 }
 
-// probe asks for the entries after the end of the log: the answer is the staleness alone.
+// probe measures a voter's staleness with a feed request that returns no entries.
 func (f *follower) probe(ctx context.Context, addr string) probeResult {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -198,7 +198,7 @@ func readStaleness(w *fields.Reader) time.Duration {
 // follow pulls entries from one voter for followFor, or until an error.
 func (f *follower) follow(ctx context.Context, addr string) error {
 	n, begun := f.n, time.Now()
-	advanced, wait := begun, time.Duration(0) // the first answer is urgent: it renews the quorum
+	advanced, wait := begun, time.Duration(0) // do not wait for the first response, which renews Status.Quorum
 	for ctx.Err() == nil {
 		from := n.Applied()
 		body, err := f.call(ctx, addr, opFeed, feedRequest(from, wait), 0)

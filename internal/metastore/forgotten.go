@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// A voter whose log is lost has forgotten its votes: under its old name it could
-// vote twice in one term, and the cluster elect two leaders. So every voter keeps
-// a mark of its data directory among the keys, and one that starts without a log
-// asks the others first whether they know its name with another mark (checkPast).
+// Detection of a voter that has lost its data directory. Such a voter has forgotten its votes.
+// Under its old name it could vote twice in one term, and the cluster could elect two leaders. So
+// every voter stores a mark, a hash that identifies its data directory, under a replicated key. A
+// voter that starts without a log first asks the others whether they have a different mark for its
+// name (checkPast).
 
 const markPrefix = "voter/"
 
@@ -22,7 +23,7 @@ func (n *Node) mark() []byte {
 	return sum[:]
 }
 
-// keepMark writes the voter's mark, until that is done or the session is over.
+// keepMark stores the voter's mark. It retries until that succeeds or the session ends.
 func (s *Session) keepMark(ctx context.Context) {
 	n := s.n
 	key := markPrefix + n.cfg.ID

@@ -12,8 +12,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// raiseFormatEvery is how often a leader looks whether all members understand a
-// newer format of the log.
+// raiseFormatEvery is the interval at which a leader checks whether all members support a newer log
+// format.
 const raiseFormatEvery = time.Second
 
 // raiseFormat proposes the newest format that all members understand, unless it is
@@ -127,7 +127,8 @@ func (n *Node) activateFormat(ctx context.Context, format string) error {
 	}
 }
 
-// formatRefusal names the versions when the log refuses a session of an older build.
+// formatRefusal returns the error for a session that was refused because this node's version is too
+// old.
 func (n *Node) formatRefusal(o core.Outcome) error {
 	f := n.cfg.Formats // the log refuses only below the active format
 	return fmt.Errorf("%w: the cluster's active version is %d or later, this node supports %d to %d",

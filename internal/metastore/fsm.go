@@ -24,8 +24,8 @@ type applied struct {
 	err     error
 }
 
-// Apply implements raft.FSM. An error halts the node (R7); raft is told
-// nothing, it has no way to refuse a committed entry.
+// Apply implements raft.FSM. An error halts the node (R7), because Raft cannot reject a committed
+// entry.
 func (f *fsm) Apply(l *raft.Log) any {
 	results, err := f.r.apply(l.Index, l.Term, l.Data)
 	if err != nil {
@@ -42,8 +42,8 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	return fsmSnapshot{f.r.state.Load().Snapshot(), f.r}, nil
 }
 
-// Restore implements raft.FSM. Raft tries an older snapshot after an error, or
-// is sent another one; that is no remedy for one of another version.
+// Restore implements raft.FSM. After an error, Raft tries an older snapshot or receives a new one.
+// That does not help if the format is unsupported, so the node halts in that case.
 func (f *fsm) Restore(in io.ReadCloser) error {
 	defer in.Close()
 	err := f.r.restore(in)

@@ -26,11 +26,11 @@ type granting struct {
 	term       uint64
 	lastCommit int64 // of the own term, on the node's clock
 
-	// runGrantor's own.
+	// Owned by runGrantor.
 	lastLed int64  // when the node last knew a leader
-	sought  int64  // when the voters were last searched, or when the node knew a leader
-	told    uint64 // the index of the last hash that the others were told of (R8)
-	looked  int64  // when the formats of the members were last looked at
+	sought  int64  // the later of lastLed and the last search for moved voters
+	told    uint64 // index of the last state hash that was proposed for comparison (R8)
+	looked  int64  // when raiseFormat last checked the members
 	member  bool   // the node was seen in the configuration
 }
 
@@ -61,7 +61,7 @@ func (s *granting) runGrantor(ctx context.Context) {
 			}
 		case <-tick.C:
 			if s.n.raft.State() == raft.Shutdown {
-				if ctx.Err() == nil { // looked at last: Close ends ctx before it stops raft
+				if ctx.Err() == nil { // check ctx after the state: Close cancels ctx before it stops Raft
 					s.n.fatal(ErrRemoved)
 				}
 				return
@@ -85,7 +85,7 @@ func (s *granting) deposed() {
 	s.g.Step(core.Deposed{}, s.n.cfg.Clock())
 }
 
-// led starts a term: nothing expires before a barrier of it has applied here.
+// led starts a term as leader. No lease expires until the term's barrier entry is applied here.
 func (s *granting) led(ctx context.Context, wg *sync.WaitGroup) {
 	s.mu.Lock()
 	s.term = s.n.raft.CurrentTerm()
@@ -98,16 +98,15 @@ func (s *granting) led(ctx context.Context, wg *sync.WaitGroup) {
 	wg.Go(func() { s.barrier(ctx, term) })
 }
 
-// barrier proposes the term's first entry until it commits or the term ends.
-// A no-op entry serves, because its answer carries the term it was committed
-// in; raft.Barrier does not say.
+// barrier proposes the term's first entry until it commits or the term ends. It uses an ordinary
+// entry instead of raft.Barrier, because it needs the term in which the entry was committed.
 func (s *granting) barrier(ctx context.Context, term uint64) {
 	for ctx.Err() == nil {
 		b, err := s.n.packer.propose(core.InitCluster{Cluster: *s.n.cluster.Load()}, core.Noop{})
 		s.mu.Lock()
 		if !s.leading || s.term != term {
 			s.mu.Unlock()
-			return // another led is at work
+			return // the term is over; a later one has its own barrier
 		}
 		if err == nil {
 			s.granted(b.term)
@@ -119,10 +118,10 @@ func (s *granting) barrier(ctx context.Context, term uint64) {
 	}
 }
 
-// granted begins to expire what has run out. s.mu is held.
+// granted lets the Grantor expire leases, after a barrier of term was applied. s.mu is held.
 func (s *granting) granted(term uint64) {
 	now := s.n.cfg.Clock()
-	if term != s.term { // deposed and elected again between the two
+	if term != s.term { // deposed and re-elected before the barrier committed
 		s.term = term
 		s.g.Step(core.Led{Term: term}, now)
 	}
@@ -146,8 +145,8 @@ func (s *granting) tick() {
 	}
 	if fx.StepDown {
 		s.n.log.Warn("metastore: leader cannot commit, transferring leadership")
-		// Nobody waits for the result: with a hanging disk there is none, ever,
-		// and the watchdog gives up later.
+		// Do not wait for the result, which never comes if the disk hangs. The watchdog escalates
+		// in that case.
 		s.n.raft.LeadershipTransfer()
 	}
 	if fx.Mute && s.n.stream != nil {
@@ -175,7 +174,8 @@ func (s *granting) noteContact() {
 	}
 }
 
-// leaderless has the other voters searched while there is no leader: they may have moved.
+// leaderless searches for the other voters while there is no leader, because their addresses may
+// have changed.
 func (s *granting) leaderless(ctx context.Context, wg *sync.WaitGroup) {
 	now := s.n.cfg.Clock()
 	if addr, _ := s.n.leader(); addr != "" || s.sought == 0 {
@@ -188,9 +188,8 @@ func (s *granting) leaderless(ctx context.Context, wg *sync.WaitGroup) {
 	}
 }
 
-// orphanedAfter is how long a voter is without leader before it asks around
-// whether it was removed: the others do not talk to a removed voter any more,
-// so it would not hear of it.
+// orphanedAfter is how long a voter has no leader before it asks the others whether it was removed.
+// It must ask, because they send nothing to a removed voter.
 const orphanedAfter = 5 * time.Second
 
 func (s *granting) orphaned(ctx context.Context, wg *sync.WaitGroup) {
@@ -228,7 +227,7 @@ func (s *granting) committedRecently() bool {
 	return s.leading && s.n.cfg.Clock()-s.lastCommit < int64(recently)
 }
 
-// recently is the age up to which a sign of life counts as quorum.
+// recently is how long a node is considered to have a quorum after its last contact with one.
 const recently = 2 * time.Second
 
 func sleep(ctx context.Context, d time.Duration) {

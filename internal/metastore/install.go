@@ -10,22 +10,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// splice joins a leader's entries to the snapshot that it has installed here.
+// splice works around a Raft bug that follows the installation of a snapshot.
 //
-// Raft (up to v1.8.0, hashicorp/raft#697) keeps its log when it is sent a snapshot, also
-// what a deposed leader never committed. If that reaches as far as the snapshot, the next
-// entries are compared with it and refused, and the snapshot is sent again, without a pause
-// and without an end. As a leader it would even hand those entries on.
+// Raft (up to v1.8.0, hashicorp/raft#697) keeps its log when it installs a snapshot, including
+// uncommitted entries of a deposed leader. If those reach the snapshot's index, Raft compares the
+// next AppendEntries request with them and rejects it. The leader then sends the snapshot again, in
+// an endless loop. If this node became leader, it would even replicate the stale entries.
 type splice struct {
 	log   raft.LogStore // raft's own, with its cache
 	snaps raft.SnapshotStore
 	raft  *atomic.Pointer[raft.Raft] // nil while it starts
 }
 
-// prepare is called with a request before raft sees it. If its entries follow the newest
-// snapshot and the log does not lead there, the log up to the snapshot is deleted, and raft
-// is spared the comparison. What is behind the snapshot raft replaces by itself, but only
-// when there are entries: without them it would take it for committed.
+// prepare is called before Raft handles req. If the request's entries directly follow the newest
+// snapshot and the log has no matching previous entry, prepare deletes the log up to the snapshot.
+// It then clears the request's previous entry, so that Raft skips the comparison.
+//
+// Raft itself overwrites stale entries after the snapshot, but only if the request has entries. An
+// empty request would make Raft commit the stale entries, so prepare leaves it unchanged.
 func (s splice) prepare(req *raft.AppendEntriesRequest) error {
 	if len(req.Entries) == 0 || req.PrevLogEntry == 0 {
 		return nil

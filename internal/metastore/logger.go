@@ -45,8 +45,9 @@ func (b *logBridge) hclogger() hclog.Logger {
 	return l
 }
 
-// aboutPeers are raft's lines about the connection to one voter. The leader writes several
-// of them each second while a voter is away; who is away, the members say once.
+// aboutPeers lists Raft's messages about the connection to one voter. They are logged at debug
+// level, because the leader writes several per second while a voter is down, and the membership
+// change is logged once anyway.
 var aboutPeers = map[string]bool{
 	"failed to appendEntries to": true, "failed to heartbeat to": true, "failed to contact": true,
 	"failed to pipeline appendEntries": true, "failed to start pipeline replication to": true,

@@ -19,23 +19,23 @@ import (
 const (
 	memberAdd    = 1
 	memberRemove = 2
-	memberCheck  = 4 // fails with errAbsentMember when the node is none; 3 was in use
+	memberCheck  = 4 // fails with errAbsentMember if the node is not listed; 3 is retired
 	memberFormat = 5 // activates the log format that is given in place of a node id
 	memberInvite = 6
 	memberDemote = 7 // memberInvite, also for a node that votes
 )
 
-// errAbsentMember crosses the wire as this very text, see removed.
+// errAbsentMember is recognized by its text in responses, so the text must not change; see removed.
 var errAbsentMember = errors.New("metastore: not a member")
 
 // caughtUp is how far behind, in entries, a new voter may be when it gets its
 // vote.
 const caughtUp = 64
 
-// Join asks the cluster to make this node a voter, or, if it is one, to look for it at
-// its present address, and returns when that is done. The node must have been opened
-// with Config.Voter. It first becomes a non-voter, and a voter once it caught up: a
-// voter that lags would only lower the cluster's resilience.
+// Join makes this node a voter, or updates its address if it already is one. It returns when the
+// change is committed. The node must have been opened with Config.Voter. It is added without a
+// vote, and gets its vote when it has caught up, because a lagging voter would reduce the cluster's
+// fault tolerance.
 func (n *Node) Join(ctx context.Context) error {
 	if n.raft == nil {
 		return errors.New("metastore: Join needs Config.Voter")
@@ -111,8 +111,8 @@ func (n *Node) configured() bool {
 	return false
 }
 
-// removed asks the other voters for a leader, and that whether this node still
-// belongs to the configuration.
+// removed finds the leader through the other voters, and asks it whether this node was removed from
+// the configuration. It returns false if there is no answer.
 func (n *Node) removed(ctx context.Context) bool {
 	if n.cfg.Peers == nil {
 		return false
@@ -186,11 +186,11 @@ func (n *Node) change(ctx context.Context, action byte, id, addr string) error {
 	return fmt.Errorf("%w: action %d", ErrRefused, action)
 }
 
-// alone runs f while no other change of the voters is under way on this node. Raft could
-// refuse one that is based on an older configuration, but v1.7.3 does not tell the index
-// of any.
+// alone runs f while no other membership change runs on this node. Raft could itself refuse a
+// change that is based on an outdated configuration, but v1.7.3 does not expose the configuration's
+// index.
 func (n *Node) alone(ctx context.Context, f func() error) error {
-	select { // it waits for the network, so this is no mutex
+	select { // a channel instead of a mutex, so that the wait can be canceled
 	case n.changing <- struct{}{}:
 	case <-ctx.Done():
 		return fmt.Errorf("%w: %w", ErrInDoubt, ctx.Err())
@@ -199,7 +199,7 @@ func (n *Node) alone(ctx context.Context, f func() error) error {
 	return f()
 }
 
-// server returns what the configuration says about id; nil: nothing.
+// server returns the entry of id in the Raft configuration, or nil.
 func (n *Node) server(id string) (*raft.Server, error) {
 	servers, err := n.servers()
 	for i := range servers {
@@ -229,7 +229,7 @@ func (n *Node) confChange(f raft.IndexFuture) error {
 	}
 }
 
-// add makes id a voter at addr, or notes that it is there now.
+// add makes id a voter at addr, or updates the address of an existing voter.
 func (n *Node) add(ctx context.Context, id, addr string) error {
 	sid, saddr := raft.ServerID(id), raft.ServerAddress(addr)
 	joins := false
@@ -263,11 +263,11 @@ func (n *Node) add(ctx context.Context, id, addr string) error {
 	})
 }
 
-// catchUpFor bounds the wait for a new voter: who still joins asks again, and nobody
-// says that a node has given up.
+// catchUpFor limits the leader's wait for a new voter. The leader is not notified if the node gives
+// up, and a node that still wants to join repeats its request.
 const catchUpFor = 30 * time.Second
 
-// waitCaughtUp asks the node itself how far it is, until it is close twice in a row.
+// waitCaughtUp polls the new voter until it is within caughtUp entries of this node twice in a row.
 func (n *Node) waitCaughtUp(ctx context.Context, id, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpFor)
 	defer cancel()
@@ -287,8 +287,8 @@ func (n *Node) waitCaughtUp(ctx context.Context, id, addr string) error {
 	}
 }
 
-// joining returns an error unless this node leads and id is to join at addr: it may have
-// been removed, or have come back elsewhere.
+// joining returns an error unless this node leads and the configuration still lists id at addr. The
+// node may have been removed, or have restarted at another address.
 func (n *Node) joining(id, addr string) error {
 	if _, self := n.leader(); !self {
 		return errNotLeader

@@ -14,17 +14,18 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The log names the address at which a voter has joined, and voters move: a container
-// has another address after each start. One that comes back elsewhere tells the leader,
-// see Join. When so many moved at once that there is none, nobody can write a new address
-// down: then the voters ask, wherever one may be, who answers there, and Raft's
-// connections lead to where that was.
+// Voters whose address has changed. The Raft configuration holds the address at which a voter
+// joined, but a container has a new address after each start. Normally the voter reports it to the
+// leader; see Join. If so many voters moved that there is no leader, no new address can be
+// committed. Each voter then asks all known addresses which node answers there (search), and dials
+// Raft connections to the addresses that it found.
 //
-// An old address may have become that of another voter. What that one answers must not
-// count for the one that was meant: it would give two votes, or have an entry twice. So
-// every connection is one to a name, at an address.
+// One voter's old address may now belong to another voter. If its responses counted for the
+// intended voter, it would vote twice or acknowledge an entry twice. So every dial names both the
+// voter and the address, and fails if another node answers.
 
-// whereabouts are the voters that have been found elsewhere than the log says.
+// whereabouts holds the addresses of voters that were found at an address other than the configured
+// one.
 type whereabouts struct {
 	mu sync.Mutex
 	at map[string]string // address by name
@@ -54,10 +55,10 @@ func (w *whereabouts) forget(voter, addr string) {
 	}
 }
 
-// searchEvery is how long nobody leads before the voters are searched, and again.
+// searchEvery is the time without a leader before the first search, and between searches.
 const searchEvery = time.Second
 
-// search asks at every address that this node was ever given which voter is there.
+// search asks every known address which voter runs there, and records the voters that have moved.
 func (n *Node) search(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, searchEvery)
 	defer cancel()
@@ -78,9 +79,9 @@ func (n *Node) search(ctx context.Context) {
 	asked.Wait()
 }
 
-// vacate takes the address at which id answers from the server that was there before, of
-// which nobody knows where it is now: Raft refuses an address that is in the configuration
-// twice. It runs on the leader.
+// vacate frees addr for id, because Raft refuses a configuration with a duplicate address. If
+// another server is listed at addr and id answers there, that server gets a placeholder address.
+// vacate runs on the leader.
 func (n *Node) vacate(ctx context.Context, id, addr string) error {
 	servers, err := n.servers()
 	i := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.Address) == addr && string(s.ID) != id })
@@ -88,7 +89,7 @@ func (n *Node) vacate(ctx context.Context, id, addr string) error {
 		return err
 	}
 	old := servers[i]
-	if id != n.cfg.ID { // which cannot ask itself
+	if id != n.cfg.ID { // a node cannot send a request to itself
 		if st, err := n.askStatus(ctx, addr); err != nil || st.node != id {
 			return fmt.Errorf("%w: %s is the address of %s, and %s does not answer there", ErrInDoubt, addr, old.ID, id)
 		}
@@ -100,12 +101,11 @@ func (n *Node) vacate(ctx context.Context, id, addr string) error {
 	return n.confChange(change(old.ID, raft.ServerAddress(movedPrefix+old.ID), 0, n.cfg.ProposeTimeout))
 }
 
-// movedPrefix and its name are the address of a server that has lost its own: one that
-// nobody can dial.
+// movedPrefix, followed by a server's name, is the placeholder for an unknown address. It cannot be
+// dialed.
 const movedPrefix = "moved/"
 
-// KnownAt returns the address at which the other voters look for this one; empty if it
-// is not a voter yet.
+// KnownAt returns this node's address in the Raft configuration, or "" if it is not listed.
 func (n *Node) KnownAt() string {
 	for _, v := range n.Voters() {
 		if v.ID == n.cfg.ID {
@@ -115,8 +115,8 @@ func (n *Node) KnownAt() string {
 	return ""
 }
 
-// voterAt is what raft's transport takes for an address: a name and where it is said to
-// be. It keeps spare connections by that, too.
+// voterAt encodes a voter's name and address as one address for Raft's transport. The transport
+// pools connections by this string, so a connection is never reused for another voter.
 func voterAt(id raft.ServerID, addr raft.ServerAddress) raft.ServerAddress {
 	return raft.ServerAddress(id) + "@" + addr
 }

@@ -30,12 +30,13 @@ type Node struct {
 	cluster atomic.Pointer[core.ClusterID]
 	replica *replica
 	outbox  *outbox
-	secret  []byte  // proves a later start on the same data directory
+	secret  []byte  // proves that a later start uses the same data directory
 	reached reached // voters only, see keepPosition
 	roster  roster
 	// identity is the label of SetIdentity.
 	identity atomic.Pointer[[]byte]
-	// rejoining: this voter was invited when it started, so its earlier life does not count.
+	// rejoining is true if this voter was invited when it started. Its earlier mark and log
+	// position are then not checked.
 	rejoining bool
 
 	// Voters only.
@@ -46,29 +47,29 @@ type Node struct {
 	packer   *packer
 	grants   *granting
 	renewals *renewals
-	ended    chan struct{} // closed by end, when raft answers nothing any more
+	ended    chan struct{} // closed by end, after Raft has shut down
 	end      func()
 	snapshot feedSnapshot
 	disk     *diskGuard    // nil: nothing to guard
-	pace     *writePace    // of a voter's log
+	pace     *writePace    // latency of writes to the log
 	changing chan struct{} // held by a change of the voters
 	tuning   sync.Mutex    // held by reconfigure
 
-	found atomic.Pointer[[]string] // by Config.FindSeeds
-	seek  chan struct{}            // wakes the search for them
+	found atomic.Pointer[[]string] // the last result of Config.FindSeeds
+	seek  chan struct{}            // wakes runSeeds
 
 	// Followers of the feed only.
-	seeking sync.Mutex // held by a request that asks who leads instead of a silent leader
+	seeking sync.Mutex // lets one request at a time look for a silent leader's successor
 
 	contact atomic.Int64           // when a leader was last heard from, on Config.Clock; 0: never
 	hint    atomic.Pointer[string] // address of the last known leader
 	fault   atomic.Pointer[error]
-	running atomic.Pointer[raft.Raft] // raft, for fatal: raft's goroutines call it before NewRaft returned
+	running atomic.Pointer[raft.Raft] // raft, for fatal, which Raft's goroutines may call before NewRaft returns
 	session atomic.Pointer[Session]
 
 	ctx    context.Context
 	cancel context.CancelFunc
-	life   sync.Mutex // Close ends ctx under it; who is not in wg adds to that under it, while ctx lasts
+	life   sync.Mutex // held to cancel ctx, and by goroutines outside wg to add to wg
 	wg     sync.WaitGroup
 	bridge *logBridge
 }
@@ -126,7 +127,7 @@ func (n *Node) open() error {
 	logger := n.bridge.hclogger()
 	n.disk = newDiskGuard(n)
 	if _, err := os.Stat(n.cfg.DataDir); err == nil && n.disk != nil {
-		n.disk.look(false) // opening writes: on a full disk, that takes the ballast
+		n.disk.look(false) // opening writes, so on a full disk the ballast file must go first
 	}
 	var err error
 	if n.stores, err = openStores(n.cfg.DataDir, n.cfg.Memory, logger); err != nil {
@@ -188,7 +189,8 @@ func (n *Node) identify() error {
 	return damaged(filepath.Join(n.cfg.DataDir, logFile), fmt.Errorf("the cluster's identity has %d bytes", len(stored)))
 }
 
-// adopt makes cluster this node's for ever, or until it is recovered.
+// adopt stores cluster as this node's cluster, or fails if the node belongs to another. Only a
+// recovery changes it later.
 func (n *Node) adopt(cluster core.ClusterID) error {
 	if b := n.cfg.Bootstrap; b != nil && !b.Cluster.SameName(cluster) {
 		return fmt.Errorf("%w: the data directory belongs to cluster %x, not %x", ErrWrongCluster, cluster, b.Cluster)
@@ -207,8 +209,8 @@ func (n *Node) adopt(cluster core.ClusterID) error {
 	return nil
 }
 
-// snapshotLook is how often raft looks whether SnapshotEvery entries are there; at times
-// it waits twice as long.
+// snapshotLook is Raft's SnapshotInterval. Raft checks whether a snapshot is due after a random
+// time between this interval and twice that.
 const snapshotLook = time.Second
 
 func (n *Node) raftConfig(logger hclog.Logger) *raft.Config {
@@ -217,10 +219,9 @@ func (n *Node) raftConfig(logger hclog.Logger) *raft.Config {
 	c.ProtocolVersion = 3 // pinned: raft does not negotiate it
 	c.HeartbeatTimeout = n.cfg.ElectionTimeout
 	c.ElectionTimeout = n.cfg.ElectionTimeout
-	// As long as Raft allows: followers that are only slow, on a machine with
-	// too much to do, must not cost the leader its place, and with it every
-	// session another TTL. An isolated leader grants nothing meanwhile, because
-	// everything that grants is a committed entry.
+	// The maximum that Raft allows, so that slow followers on an overloaded machine do not depose
+	// the leader, which would delay the expiry of sessions. This is safe: an isolated leader cannot
+	// commit, and so grants nothing.
 	c.LeaderLeaseTimeout = n.cfg.ElectionTimeout
 	c.CommitTimeout = commitDelay
 	c.BatchApplyCh = false // breaks Apply's timeouts; the packer batches
@@ -277,12 +278,12 @@ func (n *Node) openRaft(logger hclog.Logger) error {
 	n.raft, err = raft.NewRaft(conf, &fsm{n.replica, n.fatal}, entries, logs, n.stores.snaps, n.trans)
 	if err != nil {
 		if p := n.fault.Load(); p != nil {
-			err = *p // raft only says that it could not
+			err = *p // more specific than Raft's error
 		}
 		return errors.Join(fmt.Errorf("metastore: start raft: %w", err), n.trans.Close())
 	}
 	n.running.Store(n.raft)
-	if p := n.fault.Load(); p != nil { // it failed before it could be stopped
+	if p := n.fault.Load(); p != nil { // fatal ran before n.running was set, and could not stop Raft
 		return errors.Join(*p, n.raft.Shutdown().Error(), n.trans.Close())
 	}
 	return nil
@@ -313,8 +314,8 @@ func (n *Node) selfAddr() string {
 // no local state.
 func (n *Node) bootstrap(conf *raft.Config, logs watchedStore, b *Bootstrap) error {
 	if own := *n.cluster.Load(); own != (core.ClusterID{}) {
-		// The identity is written first and the log second: same cluster means
-		// a crash in between, or a lost log next to a kept identity.
+		// The identity is written before the log. So this is either a crash between the two writes,
+		// or the log was lost.
 		n.log.Warn("metastore: bootstrapping with an identity but no log")
 	}
 	if err := n.adopt(b.Cluster); err != nil {
@@ -334,9 +335,8 @@ func (n *Node) bootstrap(conf *raft.Config, logs watchedStore, b *Bootstrap) err
 	return nil
 }
 
-// fatal halts the node: it stops answering and speaking Raft at once, so that
-// the others elect somebody else, and tells the owner. Only the first call
-// counts.
+// fatal halts the node and calls Config.OnFatal. The node immediately stops serving requests and
+// taking part in Raft, so that the others elect another leader. Only the first call has an effect.
 func (n *Node) fatal(err error) {
 	if !n.fault.CompareAndSwap(nil, &err) {
 		return
@@ -345,13 +345,13 @@ func (n *Node) fatal(err error) {
 	n.shutStream()
 	n.cancel()
 	if r := n.running.Load(); r != nil {
-		r.Shutdown() // without waiting: it may be stuck in the disk
+		r.Shutdown() // do not wait: Raft may be blocked on the disk
 	}
 	go n.cfg.OnFatal(err)
 }
 
-// shutStream ends the connections to the other voters: Raft's goroutines wait
-// for them, some of them for ever.
+// shutStream closes the connections to the other voters. Some of Raft's goroutines would otherwise
+// block on them forever.
 func (n *Node) shutStream() {
 	if n.stream != nil {
 		n.stream.shut()
@@ -359,7 +359,8 @@ func (n *Node) shutStream() {
 	}
 }
 
-// handOver spares the others an election, if this node leads several voters.
+// handOver transfers leadership if this node leads several voters, so that they need not wait for
+// an election timeout.
 func (n *Node) handOver() {
 	if n.raft == nil || n.ctx.Err() != nil || len(n.Voters()) < 2 {
 		return
@@ -370,8 +371,8 @@ func (n *Node) handOver() {
 	ctx, cancel := context.WithTimeout(n.ctx, 2*n.cfg.ElectionTimeout)
 	defer cancel()
 	for ctx.Err() == nil {
-		// Its result may never come, so look for the effect. Raft gives up after one
-		// election timeout, and refuses a transfer while another is under way.
+		// The result may never come, so poll for the new leader. Raft abandons a transfer after one
+		// election timeout, and refuses a second one until then.
 		n.raft.LeadershipTransfer()
 		sleep(ctx, 10*time.Millisecond)
 		if addr, self := n.leader(); !self && addr != "" {

@@ -12,12 +12,12 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// outboxInFlight is how many bundles of one node may be on their way to the
-// leader: one being committed, one waiting at the leader for the next entry.
+// outboxInFlight is how many batches of one node may be in flight to the leader: one being
+// committed, and one waiting at the leader for the next entry.
 const outboxInFlight = 2
 
-// outbox collects the requests of this node while others are on their way.
-// Claims of one session are merged into one command.
+// outbox batches the requests of this node while earlier batches are in flight. Claims of one
+// session are merged into one command.
 type outbox struct {
 	send  func(ctx context.Context, cmds []byte, count int) ([]core.Result, error)
 	limit int           // of requests waiting
@@ -64,7 +64,7 @@ func (o *outbox) do(ctx context.Context, cmd core.Command) (core.Result, error) 
 	case <-r.done:
 		return r.result, r.err
 	case <-ctx.Done():
-		if !r.sent.CompareAndSwap(false, true) { // it left already
+		if !r.sent.CompareAndSwap(false, true) { // it was already sent
 			return core.Result{}, errors.Join(ErrInDoubt, ctx.Err())
 		}
 		return core.Result{}, errors.Join(ErrNoQuorum, ctx.Err())
@@ -147,7 +147,7 @@ func weight(cmd core.Command) int {
 
 func idWeight(id core.ID) int { return 1 + (len(id.Kind)+len(id.Name))/50 }
 
-// merged is one command on its way with the requests it answers.
+// merged is one command to send, and the requests that its result answers.
 type merged struct {
 	cmd  core.Command
 	from []*request

@@ -7,19 +7,19 @@ import (
 	"time"
 )
 
-// writePace is how long the disk takes for the writes that raft waits for. A write that
-// hangs counts from its begin.
+// writePace measures the latency of Raft's disk writes, for Status.DiskWrite. It includes a write
+// that is still in progress.
 type writePace struct {
 	clock func() int64 // as Config.Clock
 
 	mu     sync.Mutex
-	begun  int64 // of the oldest write under way; 0: none
-	ends   int64 // of the present period
+	begun  int64 // start of the oldest write in progress, or 0
+	ends   int64 // end of the current period
 	now    time.Duration
-	before time.Duration // the worst of the period before
+	before time.Duration // the maximum latency of the previous period; now is that of the current one
 }
 
-// pacePeriod is for how long a slow write is remembered, at least.
+// pacePeriod is the minimum time for which a slow write is remembered.
 const pacePeriod = 5 * time.Second
 
 func (p *writePace) begin() (at int64) {
@@ -56,7 +56,7 @@ func (p *writePace) turnLocked(now int64) {
 	p.now, p.ends = 0, now+int64(pacePeriod)
 }
 
-// worst is the longest of the last seconds.
+// worst returns the maximum latency in the current and the previous period.
 func (p *writePace) worst() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -22,8 +22,7 @@ const (
 	maxEntryCommands = 1024
 )
 
-// errNotLeader is the only failure, with an enqueue timeout, that proves that
-// raft did not take the entry.
+// errNotLeader wraps the errors that prove that Raft did not accept an entry; see raftApply.
 var errNotLeader = errors.New("metastore: not the leader")
 
 // bundle is an encoded run of commands of one requester; their results go back
@@ -159,11 +158,11 @@ func (p *packer) close() {
 	}
 }
 
-// await waits for a future of raft, or until ended is closed, after raft has ended.
+// await waits for a Raft future, or until ended is closed after Raft's shutdown.
 //
-// When raft v1.7.3 shuts down, committed entries that its FSM has not taken yet stay in
-// a buffered channel (fsmMutateCh), and nobody ever answers them. The futures of
-// snapshots have a ShutdownCh for that; for those of entries it is left out.
+// When raft v1.7.3 shuts down, committed entries that the FSM has not received stay in a buffered
+// channel (fsmMutateCh), and their futures never complete. Raft sets ShutdownCh to prevent this for
+// snapshots, but not for entries. So await sets that field by reflection.
 func await(f raft.Future, ended chan struct{}) error {
 	if v := reflect.ValueOf(f); v.Kind() == reflect.Pointer {
 		if ch := v.Elem().FieldByName("ShutdownCh"); ch.CanSet() {
@@ -173,8 +172,8 @@ func await(f raft.Future, ended chan struct{}) error {
 	return f.Error()
 }
 
-// raftApply commits one entry and sorts out the errors: errNotLeader means
-// that nothing happened, anything else is in doubt.
+// raftApply commits one entry. After errNotLeader the entry was not accepted; after any other
+// error, the outcome is unknown.
 func raftApply(r *raft.Raft, entry []byte, timeout time.Duration, ended chan struct{}) (applied, error) {
 	f := r.Apply(entry, timeout)
 	switch err := await(f, ended); {

@@ -9,20 +9,21 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// netTransport is raft's network transport with pipelines that always end.
+// netTransport is Raft's network transport, with a workaround for a deadlock in its pipelines.
 //
-// A pipeline of raft v1.7.3 has three goroutines in a row: one sends requests,
-// one reads the responses, one takes them. When a response says no, or its
-// connection broke, the last one leaves; the reader then waits for somebody to
-// take the next response and the sender for the reader, for ever. The sender is
-// the one that would close the pipeline. So that follower gets no more entries
-// from a leader that keeps its lease by heartbeats, and Raft never shuts down.
+// A pipeline of raft v1.7.3 has three goroutines: a sender of requests, a reader of responses, and
+// a consumer of responses. The consumer exits when a response is a rejection or the connection
+// breaks. The reader then blocks forever on the consumer, and the sender on the reader. Only the
+// sender would close the pipeline. So the follower receives no more entries, although heartbeats
+// keep the leader in office, and Raft cannot shut down.
+//
+// netTransport closes a pipeline in which a request is stuck, and all pipelines at shutdown.
 type netTransport struct {
 	*raft.NetworkTransport
 	limit time.Duration // a request that waits longer is stuck
 
 	splice splice
-	seen   chan raft.RPC // by look
+	seen   chan raft.RPC // requests that look has checked
 	closed chan struct{}
 	end    func() // closes closed, once
 
@@ -35,7 +36,7 @@ type netTransport struct {
 func newNetTransport(s splice, c *raft.NetworkTransportConfig) *netTransport {
 	t := &netTransport{
 		NetworkTransport: raft.NewNetworkTransportWithConfig(c),
-		limit:            2 * c.Timeout, // to write, and to read the response before
+		limit:            2 * c.Timeout, // one timeout to write, one to read the previous response
 		splice:           s,
 		seen:             make(chan raft.RPC),
 		closed:           make(chan struct{}),
@@ -75,31 +76,32 @@ func (t *netTransport) shut() {
 	}
 }
 
-// pipeline ends itself when a request is stuck in it, and sends no news only
-// now and then.
+// pipeline closes itself when a request is stuck, and skips most requests that carry no new
+// information.
 type pipeline struct {
 	raft.AppendPipeline
 	t *netTransport
 
-	commit uint64 // the last that was told
+	commit uint64 // the commit index that was sent last, at told
 	told   time.Time
-	asked  time.Time // the last request, told or not
+	asked  time.Time // time of the last request, sent or skipped
 }
 
-// A leader tells its followers what is committed with the next entries, or when
-// commitDelay, up to twice as long, has passed. Whoever waits on a follower for
-// its own claim waits for that, so it is short; raft's default is 50 ms. What
-// says nothing new is sent every noNewsEvery only: heartbeats go another way.
-// Requests that follow each other faster are raft's own wish, and all sent: before
-// it transfers the leadership it asks without a pause until the follower has every
-// entry, and only a request that waits for its place in the pipeline slows it down.
+// A leader sends its commit index with the next entries, or after one to two times commitDelay. A
+// caller on a follower waits that long to see its own claim, so commitDelay is much shorter than
+// Raft's default of 50 ms. To save traffic, a request without new entries or a new commit index is
+// sent only every noNewsEvery. Heartbeats do not use the pipeline.
+//
+// Requests less than commitDelay apart do not come from that timer, and are all sent. Before a
+// leadership transfer, Raft sends requests in a tight loop until the follower has every entry, and
+// only the pipeline's backpressure slows that loop.
 const (
 	commitDelay = 5 * time.Millisecond
 	noNewsEvery = 50 * time.Millisecond
 )
 
-// AppendEntries implements raft.AppendPipeline. raft calls it from one goroutine
-// and does not look at the future, which is nil for a request that is left out.
+// AppendEntries implements raft.AppendPipeline. Raft calls it from one goroutine and ignores the
+// future, which is nil for a skipped request.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	now := time.Now()
 	byTimer := now.Sub(p.asked) >= commitDelay

@@ -19,15 +19,15 @@ import (
 	"github.com/troupe-go/troupe/internal/fields"
 )
 
-// A voter whose data directory was restored from a copy has forgotten what it
-// acknowledged since, and how it voted: with it, a majority may agree on a past
-// that lacks committed entries. So every voter writes among the keys how far its
-// own log is, and one that starts asks the others first: what is in the log of its
-// own is behind that only if it went backwards.
+// Detection of a voter whose data directory was restored from a copy. Such a voter has forgotten
+// its later votes and acknowledgments, so a majority that includes it could lose committed entries.
 //
-// It is written when a session opens, so at every start, and every positionEvery
-// after that. A copy that is younger, and was made since the last start, is not
-// found out; nor is one while no other voter answers, until one does.
+// Every voter therefore stores its log position under a replicated key: when it opens a session,
+// and then every positionEvery. At startup it asks the other voters for that key. If its log is
+// behind the stored position, the log has gone backward, and the voter refuses to start. If no
+// other voter responds, keepPosition makes the check once the session is open.
+//
+// A copy that is newer than the last stored position is not detected.
 
 const (
 	positionPrefix = "log/"
@@ -39,8 +39,8 @@ func OfVoter(key string) bool {
 	return strings.HasPrefix(key, markPrefix) || strings.HasPrefix(key, positionPrefix) || strings.HasPrefix(key, holdPrefix)
 }
 
-// position is how far a voter's log is on its disk. Positions of one log only grow:
-// an entry may be replaced, but not in the term in which it was written.
+// position is a voter's current term and the last index of its log on disk. It only increases,
+// comparing terms first, because an entry is replaced only in a later term.
 type position struct{ term, index uint64 }
 
 func (p position) less(o position) bool {
@@ -56,7 +56,7 @@ func decodePosition(b []byte) position {
 	return position{w.Uvarint(), w.Uvarint()}
 }
 
-// readPosition reads what raft has not opened yet.
+// readPosition reads the position from the stores, before Raft is started.
 func (s stores) readPosition() (p position, err error) {
 	p.term, err = s.log.GetUint64([]byte("CurrentTerm")) // raft's own key
 	if err != nil && err.Error() != "not found" {        // see get
@@ -72,15 +72,16 @@ func (s stores) readPosition() (p position, err error) {
 	return p, err
 }
 
-// position returns the present one. The term is read first: an index that is read
-// too late belongs to a later term, and never counts against this voter.
+// position returns the current position. The term is read first. If it changes before the index is
+// read, the result is still below every position of the later term, so it cannot cause a false
+// ErrStaleLog.
 func (n *Node) position() position {
 	term := n.raft.CurrentTerm()
 	return position{term, n.raft.LastIndex()}
 }
 
-// keepPosition writes the voter's mark, once, and its position, again and again,
-// until the session is over.
+// keepPosition halts the node if its log is behind the stored position. Otherwise it stores the
+// voter's mark, and then its position periodically until the session ends.
 func (s *Session) keepPosition(ctx context.Context) {
 	n := s.n
 	if n.replica.waitApplied(ctx, s.epoch) != nil {
@@ -104,8 +105,8 @@ func (s *Session) keepPosition(ctx context.Context) {
 	}
 }
 
-// reached is the position at the start of this process or, when that is greater,
-// the last one that it told: never less than what others know of it.
+// reached is the greater of the voter's position at startup and the last position that it tried to
+// store. Unless the log is stale, no other node knows a greater one.
 type reached struct {
 	mu sync.Mutex
 	p  position
@@ -117,7 +118,7 @@ func (r *reached) get() position {
 	return r.p
 }
 
-// raise reports whether p is greater, and takes it then.
+// raise stores p if it is greater than the current value, and reports whether it was.
 func (r *reached) raise(p position) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -134,11 +135,13 @@ func staleError(who, id string, own, known position) error {
 		ErrStaleLog, own.term, own.index, who, id, known.term, known.index)
 }
 
-// checkPast fails with ErrStaleLog if another voter knows this one's log to have
-// been further, and with ErrBootstrapped if there is no log and another voter
-// knows this one's name with another data directory, or is of a cluster that this
-// one is to begin without being among its voters. Nobody may answer: on the first
-// start of a cluster there is nobody else.
+// checkPast asks the other voters whether this voter may safely start. It fails
+//
+//   - with ErrStaleLog if they have a later log position for it;
+//   - with ErrBootstrapped if it has no log, and they have the mark of another data directory;
+//   - with ErrBootstrapped if it is about to bootstrap, and a cluster without it already runs.
+//
+// An invited voter is exempt. It is no error if no voter responds, as on a cluster's first start.
 func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 	if n.cfg.Peers == nil {
 		return nil
@@ -180,11 +183,12 @@ func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 	return found
 }
 
-// What a node says about another in opStatus. The numbers cross the wire.
+// Whether the requester of opStatus is in the responder's Raft configuration. The numbers are part
+// of the protocol.
 const (
-	knowsNothing = 0 // it is no voter, or of an older build
+	knowsNothing = 0 // the responder is not a voter, or runs an older version
 	knowsVoter   = 1
-	knowsNoVoter = 2 // the other is not in its configuration
+	knowsNoVoter = 2 // the requester is not in the configuration
 )
 
 func (n *Node) knows(voter string) byte {
@@ -198,8 +202,8 @@ func (n *Node) knows(voter string) byte {
 	return knowsNoVoter
 }
 
-// stranger reports whether the cluster of a node that has answered with st has voters,
-// without this one. A node that is none names the leader.
+// stranger reports whether st comes from a cluster whose configuration lacks this node. If the
+// responder does not know the configuration, stranger asks its leader.
 func (n *Node) stranger(ctx context.Context, st peerStatus) bool {
 	if st.knows == knowsNothing && st.leader != "" {
 		st, _ = n.askStatusOnce(ctx, st.leader)
@@ -207,8 +211,7 @@ func (n *Node) stranger(ctx context.Context, st peerStatus) bool {
 	return st.knows == knowsNoVoter
 }
 
-// pastVoters returns the addresses of the others: those of the configuration and
-// those in the log.
+// pastVoters returns the addresses of the other voters, from Config and from the log.
 func (n *Node) pastVoters(hasLog bool) (map[string]bool, error) {
 	addrs := make(map[string]bool)
 	for _, addr := range n.cfg.Seeds {

@@ -16,13 +16,12 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// attemptTimeout bounds one attempt, so that a leader that stopped answering
-// is left for the next one within the request's own limit.
+// attemptTimeout limits one attempt, so that a request has time to try the next leader if the
+// current one stops responding.
 const attemptTimeout = 2 * time.Second
 
-// leader returns the address of whoever this node believes to lead, and
-// whether that is itself. It is routing advice and nothing else: only a
-// committed entry proves anything.
+// leader returns the address of the presumed leader, and whether it is this node. Use it only for
+// routing: it may be outdated, and proves nothing.
 func (n *Node) leader() (addr string, self bool) {
 	if n.raft != nil {
 		a, id := n.raft.LeaderWithID()
@@ -34,9 +33,9 @@ func (n *Node) leader() (addr string, self bool) {
 	return "", false
 }
 
-// sendToLeader gets an encoded run of commands committed and returns their
-// results. All commands are idempotent, so it tries again after failures that
-// leave the outcome in doubt, until the limit.
+// sendToLeader commits count encoded commands through the leader, and returns their results. All
+// commands are idempotent, so it retries until Config.ProposeTimeout, even if an outcome is
+// unknown.
 func (n *Node) sendToLeader(ctx context.Context, cmds []byte, count int) ([]core.Result, error) {
 	if err := n.vet(Peer{}, cmds, count); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
@@ -105,8 +104,8 @@ func (n *Node) attempt(ctx context.Context, cmds []byte, count int) ([]core.Resu
 	return results, nil
 }
 
-// askLeader is call for whoever seems to lead. It gives up, in doubt, as soon as
-// somebody else does.
+// askLeader is like call, for the presumed leader. It fails with ErrInDoubt as soon as another node
+// is known to lead.
 func (n *Node) askLeader(ctx context.Context, addr string, op byte, req []byte) ([]byte, error) {
 	var watch sync.WaitGroup
 	defer watch.Wait()
@@ -120,10 +119,9 @@ func (n *Node) askLeader(ctx context.Context, addr string, op byte, req []byte) 
 	return body, err
 }
 
-// untilReplaced returns when ctx has ended, or when somebody else leads than addr,
-// which has not answered for half as long as an election takes to begin: a machine that
-// died refuses nothing, and whoever waits for it would wait on while the next leader
-// is there.
+// untilReplaced returns when ctx ends or a node other than addr leads. It begins to check after
+// half an election timeout. A crashed machine sends no error, so without this check a request would
+// keep waiting although a new leader is available.
 func (n *Node) untilReplaced(ctx context.Context, addr string) {
 	for sleep(ctx, n.cfg.ElectionTimeout/2); ctx.Err() == nil; sleep(ctx, replacedEvery) {
 		if n.seeking.TryLock() { // one of several requests asks for all
@@ -136,11 +134,11 @@ func (n *Node) untilReplaced(ctx context.Context, addr string) {
 	}
 }
 
-// replacedEvery is how often is asked for the successor of a silent leader.
+// replacedEvery is the interval between two checks of untilReplaced.
 const replacedEvery = 100 * time.Millisecond
 
-// redirected learns from a failed attempt where else to try. Voters ask raft
-// every time and keep no hint.
+// redirected updates the leader hint after a failed request to tried. Voters keep no hint, because
+// they ask Raft.
 func (n *Node) redirected(tried string, err error) {
 	if n.raft != nil {
 		return
@@ -155,9 +153,9 @@ func (n *Node) redirected(tried string, err error) {
 	}
 }
 
-// findLeader asks the voters, for a node that is none, who leads: all but silent at
-// a time, because one that died says nothing for as long as it is waited for. Nobody
-// is believed who says that silent leads; who says so of itself is believed at once.
+// findLeader updates the leader hint of a non-voter. It asks the voters in parallel, because a dead
+// voter would use up the whole timeout. It skips the address silent, and ignores responses that
+// name it. A voter that names itself as leader ends the search immediately.
 func (n *Node) findLeader(ctx context.Context, silent string) {
 	if n.raft != nil {
 		return
@@ -192,12 +190,12 @@ func (n *Node) findLeader(ctx context.Context, silent string) {
 	}
 }
 
-// hearsay is how long the leader itself has to answer once another voter has named
-// one.
+// hearsay is how long findLeader waits for the leader's own response after another voter has named
+// a leader.
 const hearsay = 20 * time.Millisecond
 
-// voters returns where voters may be reached: the members that say so, those of the
-// configuration, and the seeds.
+// voters returns the possible addresses of the other voters: from the sessions, the Raft
+// configuration, Config.Bootstrap and the seeds.
 func (n *Node) voters() []string {
 	var list []string
 	seen := map[string]bool{"": true, n.cfg.Addr: true}
@@ -236,12 +234,12 @@ type peerStatus struct {
 	applied uint64
 	leader  string
 	node    string
-	// What is known there about the asking voter: the mark of its data directory,
-	// and how far its log has been. An older build does not say the latter.
+	// The responder's record of the requesting voter: the mark of its data directory, and its log
+	// position. Older versions do not send the position.
 	mark     []byte
 	position position
-	disk     ballast.State // of the node that answers; OK if it does not say
-	knows    byte          // knowsNothing and so on, of the asking voter
+	disk     ballast.State // of the responder; OK if it sends none
+	knows    byte          // knowsNothing, knowsVoter or knowsNoVoter
 	voters   []Voter       // the Raft configuration; empty from a follower or an older version
 	identity []byte        // the label of SetIdentity, if any
 }
@@ -255,7 +253,8 @@ const (
 	connectTimeout = 5 * MaxRoundTrip
 )
 
-// askStatusOnce is askStatus for a question that is not repeated. It has extra time to connect.
+// askStatusOnce is like askStatus, for a request that is not retried. It allows extra time to
+// connect.
 func (n *Node) askStatusOnce(ctx context.Context, addr string) (peerStatus, error) {
 	if c, ok := n.cfg.Peers.(Connector); ok {
 		connecting, cancel := context.WithTimeout(ctx, connectTimeout)

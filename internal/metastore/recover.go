@@ -88,14 +88,14 @@ func (e *LogEnd) raise(term, index uint64) {
 	}
 }
 
-// Recover makes the data directory of cfg the only voter of its cluster, after
-// a majority was lost for good. It is an offline operation of the operator:
-// stop all nodes, copy all data directories, choose the one with the highest
-// (term, index), run Recover on it, start it, wait one TTL, and join the others
-// as new nodes with empty directories. Entries that were never committed may
-// become so. The generation is raised by one, so that no token of before is
-// taken for a new one; the caller raises it in the database to the returned
-// value before anything serves.
+// Recover makes the data directory of cfg the only voter of its cluster, after a majority was
+// permanently lost. It is an offline operation. The operator stops all nodes, copies all data
+// directories, and runs Recover on the one with the highest (term, index). The operator then starts
+// that node, waits one TTL, and joins the others as new nodes with empty directories.
+//
+// Uncommitted entries may become committed. The generation is incremented, so that old fencing
+// tokens cannot be mistaken for new ones. Before any node serves, the caller must raise the
+// generation in the database to the returned value.
 func Recover(cfg Config) (generation uint64, err error) { return Recovery{}.Run(cfg) }
 
 // Recovery is Recover with options.
@@ -160,9 +160,9 @@ func (r Recovery) configuration(self Server) (c raft.Configuration) {
 	return c
 }
 
-// idMargin is how much later than now ids with numbers that the lost log may have
-// leased begin: longer than any of them was minted ahead, and than the clocks of
-// the nodes differ.
+// idMargin is added to the time of a recovery to get the minimum mark of the worker numbers that
+// the lost log may have leased. It must exceed both how far ahead IDs can be generated and the
+// clock skew between nodes.
 const idMargin = time.Minute
 
 // recoverFSM begins the new generation in the snapshot that replaces the log.
@@ -172,10 +172,9 @@ type recoverFSM struct {
 	atLeast uint64
 }
 
-// Snapshot implements raft.FSM. From now on the voters that were lost are
-// strangers: otherwise they would lead this one again if they came back, and mix
-// two logs. The name is written before the snapshot, so that a recovery that is
-// cut short and repeated ends with the same one.
+// Snapshot implements raft.FSM. It gives the cluster a new ID, so that the lost voters are refused
+// if they return. Otherwise they could lead this voter again and mix the two logs. The ID is stored
+// before the snapshot, so that an interrupted and repeated recovery ends with the same ID.
 func (f *recoverFSM) Snapshot() (raft.FSMSnapshot, error) {
 	state := f.r.state.Load()
 	if state.Applied() == 0 {

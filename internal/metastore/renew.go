@@ -11,8 +11,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// errNotAdmitted: the grantor stopped extending a holder that never saw an
-// answer.
+// errNotAdmitted means that the Grantor refuses further renewals, because the holder does not
+// receive the responses.
 var errNotAdmitted = errors.New("metastore: renewal not admitted")
 
 // renewals collects the renewals that reach a leader and commits them together:

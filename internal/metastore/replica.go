@@ -15,9 +15,9 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// replica is this node's copy of the state, fed in log order by raft's FSM
-// goroutine (voters) or by the feed (others). apply and restore are called by
-// that one goroutine; everything else by anyone.
+// replica is this node's copy of the state. Entries are applied in log order by Raft's FSM
+// goroutine on voters, and by runFeed on other nodes. Only that goroutine may call apply and
+// restore. Any goroutine may call the other methods.
 type replica struct {
 	state   atomic.Pointer[core.State]
 	formats core.Formats
@@ -137,8 +137,7 @@ func (r *replica) restore(in io.Reader) error {
 	return nil
 }
 
-// publish runs record under the lock, wakes who waits for index, and calls the
-// subscribers in apply order.
+// publish calls record under the lock, wakes the waiters up to index, and calls the subscribers.
 func (r *replica) publish(changes []core.Change, index uint64, record func()) {
 	r.mu.Lock()
 	record()

@@ -75,8 +75,9 @@ func readVoters(w *fields.Reader) (list []Voter) {
 	return list
 }
 
-// learn keeps the configuration of a status, unless a more advanced voter has sent one. A node
-// without a log also hears from a superseded generation, whose log may be longer.
+// learn stores the Raft configuration of st, unless a more advanced voter has sent one. Generations
+// are compared before indexes, because a node without a log also receives responses from a
+// superseded generation, whose log may be longer.
 func (r *roster) learn(st peerStatus) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -78,7 +78,7 @@ func (n *Node) call(ctx context.Context, addr string, op byte, payload []byte) (
 
 var errNeedSnapshot = errors.New("metastore: feed needs a snapshot")
 
-// redirectError says that nothing happened and who may know better.
+// redirectError means that the request had no effect. leader is the address to try next, if known.
 type redirectError struct{ leader string }
 
 // Error implements error.
@@ -133,7 +133,7 @@ func (n *Node) failed(err error) []byte {
 
 func (n *Node) redirect() []byte {
 	addr, self := n.leader()
-	if self { // between elections: we know nobody better
+	if self { // this node could not commit, and knows no other leader
 		addr = ""
 	}
 	return append([]byte{statusNotLeader}, addr...)
@@ -173,8 +173,8 @@ func (n *Node) handlePropose(ctx context.Context, from Peer, w *fields.Reader) [
 	if err := n.vet(from, w.Rest, count); err != nil {
 		return refused(err)
 	}
-	// The answer is only given for a committed entry, so a peer that is gone by
-	// then costs nothing.
+	// The packer may use the commands after this handler has returned, so it gets a copy. If the
+	// peer has gone by then, the result is discarded.
 	b := n.packer.submit(append([]byte(nil), w.Rest...), count)
 	select {
 	case <-b.done:
@@ -187,9 +187,8 @@ func (n *Node) handlePropose(ctx context.Context, from Peer, w *fields.Reader) [
 	return core.AppendResults([]byte{statusOK}, b.results)
 }
 
-// vet decodes the commands of a peer before they reach the log (a command that
-// does not decode would halt every node, R7) and binds them to the peer's own
-// sessions.
+// vet checks commands before they reach the log. They must decode, because a malformed entry would
+// halt every node (R7). They must also be allowed for the peer, and act only for its own sessions.
 func (n *Node) vet(from Peer, cmds []byte, count int) error {
 	entry := append(core.AppendEntryHeader(make([]byte, 0, len(cmds)+8), n.Format(), count), cmds...)
 	list, err := n.cfg.Formats.DecodeEntry(entry)
@@ -211,7 +210,7 @@ func (n *Node) vet(from Peer, cmds []byte, count int) error {
 	return nil
 }
 
-// vetCommand binds a command to the peer that sent it: its node and its roles.
+// vetCommand checks that from is authorized for c, and that c acts for a session of from.
 func (n *Node) vetCommand(from Peer, c core.Command, state *core.State) error {
 	if err := n.authorize(from, c); err != nil {
 		return err
@@ -231,8 +230,8 @@ func (n *Node) vetCommand(from Peer, c core.Command, state *core.State) error {
 	return nil
 }
 
-// authorize looks at what a command is about. What a peer may not claim it never
-// owns, so it has nothing of that kind to transfer either.
+// authorize calls the Authorize function of Config that applies to c. Releases and transfers are
+// not checked, because the sender must already own what they name.
 func (n *Node) authorize(from Peer, c core.Command) error {
 	switch c := c.(type) {
 	case core.OpenSession:

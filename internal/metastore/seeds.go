@@ -17,9 +17,8 @@ const (
 	findSeedsFor = 30 * time.Second
 )
 
-// findSeeds has runSeeds ask for more addresses, since no voter that is known answers. It
-// does not wait: a request that looks for the leader has less time than a search may take,
-// and tries again anyway.
+// findSeeds asks runSeeds for more addresses, when no known voter responds. It does not wait,
+// because a search may take longer than the timeout of a request, and the request retries anyway.
 func (n *Node) findSeeds() { wakeUp(n.seek) }
 
 // runSeeds asks Config.FindSeeds, for all requests of this node.
@@ -33,8 +32,8 @@ func (n *Node) runSeeds(ctx context.Context) {
 		search, cancel := context.WithTimeout(ctx, findSeedsFor)
 		found := n.cfg.FindSeeds(search)
 		cancel()
-		// A search that fails finds nothing new; what the one before has found may still be
-		// right then.
+		// Keep the previous result if the search found nothing beyond Config.Seeds. The search may
+		// have failed, and the previous addresses may still be valid.
 		if slices.ContainsFunc(found, func(addr string) bool { return !slices.Contains(n.cfg.Seeds, addr) }) {
 			n.found.Store(&found)
 		}

@@ -15,9 +15,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// Session is this node's lease and everything owned under it. It never comes
-// back to life: after Done, open another. All methods are safe for concurrent
-// use.
+// Session is this node's lease, and the owner of the node's claims. A session that has ended stays
+// ended: after Done, open a new one. All methods are safe for concurrent use.
 type Session struct {
 	n     *Node
 	epoch uint64
@@ -26,12 +25,13 @@ type Session struct {
 	mu sync.Mutex
 	h  *core.Holder
 
-	// Copies of the holder's decision for the gate, written under mu.
+	// Copies of the holder's state, so that Gate needs no lock. Written under mu.
 	deadline atomic.Int64 // 0 when fenced
 	held     atomic.Bool
 	lastTick atomic.Int64
 	limit    int64 // pause limit, constant
-	// For Live: the same on Go's monotonic clock, relative to start.
+	// For Live: the time until which dispatch is allowed, on Go's monotonic clock relative to
+	// start.
 	start        time.Time
 	liveUntil    atomic.Int64
 	requestSeq   atomic.Uint64
@@ -41,10 +41,9 @@ type Session struct {
 	renewalTook  atomic.Int64 // a time.Duration
 }
 
-// OpenSession opens the node's session, in place of its previous one, which is
-// fenced first. While an older session of this node's name is alive elsewhere
-// (another process, or an earlier start without data directory) it waits for
-// that to expire, or for ctx.
+// OpenSession opens a session for the node, after fencing its previous one. If another live session
+// has this node's name and a different data directory, OpenSession waits until that session expires
+// or ctx ends. That happens with a second process, or after a restart without a data directory.
 func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error) {
 	if old := n.session.Load(); old != nil {
 		old.end()
@@ -56,15 +55,14 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 		Node: n.cfg.ID, Proof: sha256.Sum256(n.secret), Secret: n.secret, TTL: int64(n.cfg.TTL), Info: info,
 	}
 	_, _ = rand.Read(cmd.Incarnation[:]) // never fails, see crypto/rand
-	// The lease counts from the first attempt of an incarnation whose outcome
-	// was ever in doubt: that attempt may be the one that started the
-	// grantor's timer.
+	// The lease counts from the first attempt whose outcome is unknown, because that attempt may
+	// have started the Grantor's timer.
 	t0 := n.cfg.Clock()
 	for {
 		res, err := n.outbox.do(ctx, cmd)
 		switch {
 		case err != nil && ctx.Err() == nil && !errors.Is(err, ErrClosed) && !errors.Is(err, ErrRefused):
-			if n.cfg.Clock()-t0 > int64(n.cfg.TTL)/2 { // too old to be worth anything
+			if n.cfg.Clock()-t0 > int64(n.cfg.TTL)/2 { // too little of the lease would remain
 				_, _ = rand.Read(cmd.Incarnation[:])
 				t0 = n.cfg.Clock()
 			}
@@ -83,11 +81,11 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 			if s.Gate() != core.GateFenced {
 				return s, nil
 			}
-			// This copy of the state lagged longer than the lease lasted.
+			// The lease expired while the local copy caught up. Open a new session.
 			_, _ = rand.Read(cmd.Incarnation[:])
 			cmd.Replaces = res.Epoch
 		case res.Code == core.CodeBusy && cmd.Replaces != res.Session:
-			cmd.Replaces = res.Session // with the secret of our data directory
+			cmd.Replaces = res.Session // succeeds if that session has this data directory's secret
 		case res.Code == core.CodeBusy:
 			sleep(ctx, n.cfg.TTL/20)
 			if ctx.Err() != nil {
@@ -131,7 +129,7 @@ func (n *Node) startSession(epoch uint64, t0 int64) (*Session, error) {
 func (s *Session) step(ev core.HolderEvent) core.HolderEffects {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	mono := int64(time.Since(s.start)) // before now: a pause in between must shorten Live
+	mono := int64(time.Since(s.start)) // read before now, so that a pause between the reads shortens Live
 	now := s.n.cfg.Clock()
 	fx := s.h.Step(ev, now)
 	gate := s.h.Gate(now)
@@ -185,9 +183,9 @@ func (s *Session) runHolder(ctx context.Context) {
 	}
 }
 
-// renew sends a renewal. After a quarter of the TTL without an answer the holder sends the same
-// one again, and this attempt goes on beside it: on a busy machine its answer is on the way.
-// Whichever is answered first counts, from the begin of the first.
+// renew sends a renewal. After TTL/4 without a response, the holder sends the same renewal again.
+// This attempt continues in parallel, because on a busy machine its response may only be late. The
+// first response counts, and the lease is measured from the start of the first attempt.
 func (s *Session) renew(ctx context.Context, r core.Renewal) {
 	ctx, cancel := context.WithTimeout(ctx, s.n.cfg.TTL)
 	defer cancel()
@@ -219,12 +217,12 @@ func (s *Session) end() {
 // Epoch identifies the session in the whole cluster, for ever.
 func (s *Session) Epoch() uint64 { return s.epoch }
 
-// Done is closed when the session is over: drop what was owned under it
-// without writing anything.
+// Done is closed when the session has ended. The caller must then drop everything owned under the
+// session, without writing it.
 func (s *Session) Done() <-chan struct{} { return s.done }
 
-// Gate says whether to dispatch, on a clock that counts suspends. It costs one
-// system call (about 250 ns); see Live for every message.
+// Gate returns whether the lease allows dispatching messages. Its clock includes suspended time,
+// and costs one system call (about 250 ns). Use Live for a check per message.
 func (s *Session) Gate() core.Gate {
 	deadline := s.deadline.Load()
 	now := s.n.cfg.Clock()
@@ -237,28 +235,28 @@ func (s *Session) Gate() core.Gate {
 	return core.GateLive
 }
 
-// Live is a cheap form of Gate()==GateLive (about 30 ns). It uses Go's
-// monotonic clock, so for up to 50 ms after a suspend of the whole machine it
-// may still say true; epochs make what happens then harmless.
+// Live is a cheap form of Gate() == GateLive (about 30 ns). It uses Go's monotonic clock, so it may
+// wrongly return true for up to 50 ms after the machine resumes from a suspend. Fencing by epochs
+// makes that harmless.
 func (s *Session) Live() bool {
 	return int64(time.Since(s.start)) < s.liveUntil.Load()
 }
 
-// Row is a row of messages that are handled one after another without a wait in
-// between. It belongs to one goroutine.
+// Row is the state of LiveIn for a run of messages that one goroutine handles without blocking
+// between them.
 type Row struct {
 	tick, until int64 // lastTick and liveUntil when the clock was read
-	left        int   // messages that need not read it
+	left        int   // remaining messages that need no clock read
 }
 
-// rowLength is how many messages of a row share one look at the clock.
+// rowLength is how many messages of a Row share one clock read.
 const rowLength = 8
 
-// LiveIn is Live for the next message of a row, of which it reads the clock for every
-// eighth. The session ticks every 50 ms: if it has not since the clock was read, and
-// twice that was left, the lease has not ended, however long the handlers took. Only a
-// process that is stopped as a whole in the middle of a row may go on with it for up
-// to eight messages, instead of one, before it notices.
+// LiveIn is like Live for the next message of r, but reads the clock only for every eighth message.
+// The session ticks every 50 ms. If it has not ticked since the last read, and more than two ticks
+// of the lease remained then, the lease is still valid, however long the handlers took. The
+// exception is a pause of the whole process: afterward up to eight messages may be handled, instead
+// of one.
 func (s *Session) LiveIn(r *Row) bool {
 	tick, until := s.lastTick.Load(), s.liveUntil.Load()
 	if r.left > 0 && r.tick == tick && r.until == until {
@@ -273,24 +271,23 @@ func (s *Session) LiveIn(r *Row) bool {
 	return left > 0
 }
 
-// Left returns how much of the lease is left, 0 when it is over. Renewed every
-// quarter of the TTL, it is rarely less than half.
+// Left returns the remaining time of the lease, or 0 if it has ended. The lease is renewed every
+// TTL/4, so the result is rarely below TTL/2.
 func (s *Session) Left() time.Duration {
 	deadline := s.deadline.Load()
 	return max(0, time.Duration(deadline-s.n.cfg.Clock()))
 }
 
-// Suspect makes the session hold until a renewal sent from now on commits. Call
-// it when a newer epoch was seen for something the node believes to own.
+// Suspect suspends dispatch (GateHold) until a renewal sent after this call commits. Call it on
+// seeing a newer epoch for something that the node believes it owns.
 func (s *Session) Suspect() { s.step(core.Suspected{}) }
 
-// Drain refuses the session anything new; what it owns stays.
+// Drain makes the session keep what it owns, but acquire nothing new.
 func (s *Session) Drain(ctx context.Context) error {
 	return s.command(ctx, "drain", core.DrainSession{Session: s.epoch})
 }
 
-// Update replaces what the session tells the others. Address, Voter and Format
-// are filled in.
+// Update replaces the session's Info. It sets Address, Voter and Format itself.
 func (s *Session) Update(ctx context.Context, info core.Info) error {
 	return s.command(ctx, "update info", s.update(info))
 }
@@ -315,8 +312,8 @@ func (s *Session) update(info core.Info) core.UpdateInfo {
 	return core.UpdateInfo{Session: s.epoch, Info: info}
 }
 
-// Close gives up everything owned under the session, at once. The gate closes
-// before the request is sent.
+// Close ends the session, and releases everything that it owns. Dispatch stops before the request
+// is sent.
 func (s *Session) Close(ctx context.Context) error {
 	s.end()
 	err := s.command(ctx, "close session", core.CloseSession{Session: s.epoch})
@@ -326,8 +323,8 @@ func (s *Session) Close(ctx context.Context) error {
 	return err
 }
 
-// Abandon closes the gate here, for ever, and tells nobody: the others wait for
-// the lease to run out.
+// Abandon ends the session locally, without notifying the cluster. The other nodes wait for the
+// lease to expire.
 func (s *Session) Abandon() { s.end() }
 
 func (s *Session) command(ctx context.Context, what string, cmd core.Command) error {

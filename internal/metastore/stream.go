@@ -17,17 +17,16 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// raftStream is a raft.StreamLayer on a Stream. Each connection starts with a
-// preamble that names the cluster, so that a voter of another cluster, or a
-// stray client, never reaches Raft. Authentication is the Stream's business.
+// raftStream is a raft.StreamLayer on a Stream. Each connection starts with a preamble that names
+// the cluster, so that a voter of another cluster, or a stray client, never reaches Raft. The
+// Stream does the authentication.
 type raftStream struct {
 	Stream
 	cluster *atomic.Pointer[core.ClusterID] // zero: not known yet
 	moved   whereabouts
 
-	// conns are the open connections in both directions. Raft's transport
-	// keeps some in pools and waits on others for ever, so closing them is our
-	// job.
+	// conns holds the open connections of both directions. raftStream must close them, because
+	// Raft's transport pools some and blocks on others forever.
 	mu    sync.Mutex
 	conns map[*streamConn]struct{} // nil once shut
 	muted time.Time                // no connections before this instant
@@ -54,11 +53,10 @@ func (s *raftStream) shut() {
 	}
 }
 
-// mute cuts this node off from the other voters for a while. It is how a
-// leader that cannot commit gives up: raft has no call for it (a transfer of
-// leadership needs a follower that replicates), but a leader that reaches
-// nobody loses its lease, and the others elect another, even if its own main
-// loop hangs in the disk.
+// mute disconnects this node from the other voters for d. A leader that cannot commit uses it to
+// step down. Raft has no call for that, and a leadership transfer needs a follower that replicates.
+// An isolated leader loses its leader lease, and the others elect a new one, even if its main loop
+// is blocked on the disk.
 func (s *raftStream) mute(d time.Duration) {
 	s.mu.Lock()
 	s.muted = time.Now().Add(d)
@@ -100,11 +98,10 @@ const (
 
 var errPreamble = errors.New("metastore: not a raft peer of this cluster")
 
-// Dial implements raft.StreamLayer; addr is of voterAt. It tries for up to dialFor
-// before it reports a failure. Raft waits twice as long after each failed attempt to
-// replicate, up to 10 s, although its heartbeats get through again long
-// before: a leader in that state keeps its lease and cannot commit. Slow
-// failures keep that from building up.
+// Dial implements raft.StreamLayer. addr is a result of voterAt. Dial retries for up to dialFor
+// before it fails. Raft doubles its backoff after each failed replication attempt, up to 10 s, even
+// after heartbeats succeed again. During that backoff the leader stays in office but cannot commit.
+// Failing slowly keeps the backoff short.
 func (s *raftStream) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, dialFor)
 	defer cancel()
@@ -122,7 +119,8 @@ func (s *raftStream) Dial(addr raft.ServerAddress, timeout time.Duration) (net.C
 	return s.track(conn)
 }
 
-// reach tries to connect to a voter where it has been found, and where it is said to be.
+// reach dials a voter: first at the address where search found it, if any, and then at its
+// configured address.
 func (s *raftStream) reach(ctx context.Context, voter raft.ServerAddress) (net.Conn, error) {
 	id, addr := splitVoter(voter)
 	if found := s.moved.get(id); found != "" && found != addr {
@@ -147,9 +145,8 @@ func (s *raftStream) greet(conn net.Conn, timeout time.Duration) error {
 	return conn.SetDeadline(time.Time{})
 }
 
-// Accept implements net.Listener. The preamble is read with the first Read,
-// in raft's goroutine for the connection, so that a silent client holds up
-// nobody.
+// Accept implements net.Listener. The first Read checks the preamble, in Raft's goroutine for the
+// connection, so that a silent client does not block Accept.
 func (s *raftStream) Accept() (net.Conn, error) {
 	conn, err := s.Stream.Accept()
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/troupe-go/troupe/internal/metastore/core"
 )
 
-// The lookups below are memory reads of this node's copy: hints, possibly
-// stale, never a proof of anything.
+// The lookups below read this node's in-memory copy. Their results may be stale, and never prove
+// ownership.
 
 // LookupClaim returns the live owner of a virtual actor.
 func (n *Node) LookupClaim(id core.ID) (core.Owner, bool) {
@@ -53,8 +53,7 @@ func (n *Node) List(prefix string) []core.KV { return n.replica.state.Load().Lis
 // Generation returns the operator's generation.
 func (n *Node) Generation() uint64 { return n.replica.state.Load().Generation() }
 
-// Format returns the active format of the log: that of what only nodes of some
-// version understand, once the last older node has left.
+// Format returns the active log format. It is raised only when all members support the new one.
 func (n *Node) Format() uint32 { return n.replica.state.Load().Format() }
 
 // Applied returns the log index that the lookups reflect.
@@ -83,7 +82,7 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 // it owned without further changes.
 func (n *Node) Subscribe(f func([]core.Change)) (cancel func()) { return n.replica.subscribe(f) }
 
-// Status is a picture of the node's health.
+// Status describes the node's health.
 type Status struct {
 	Cluster core.ClusterID
 	Leader  string // address, as believed here
@@ -93,15 +92,15 @@ type Status struct {
 	// or it is that leader and committed something.
 	Quorum bool
 	Err    error // why the node halted
-	// Disk is how much room a voter's data directory has, and DiskFree the bytes;
-	// OK and 0 where nobody looks.
+	// Disk is the free-space state of a voter's data directory, and DiskFree is the free space in
+	// bytes. They are OK and 0 if the disk is not monitored.
 	Disk     ballast.State
 	DiskFree int64
 	// DiskWrite is the longest write to a voter's log in the last seconds.
 	DiskWrite time.Duration
 }
 
-// Status returns the current picture.
+// Status returns the node's current status.
 func (n *Node) Status() Status {
 	st := Status{Cluster: *n.cluster.Load(), Applied: n.Applied(), Quorum: n.staleness() < recently}
 	st.Leader, st.Leading = n.leader()

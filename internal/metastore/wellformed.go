@@ -9,10 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// look hands the requests of other voters on to raft, except those that it would
-// answer with a panic of the whole process: raft decodes the configurations in
-// snapshots and entries on its main loop and takes for granted that they are well
-// formed. It is no protection against a voter that lies in good form.
+// look passes the requests of other voters to Raft, except those that would make it panic. Raft
+// decodes the configurations in snapshots and entries on its main loop, and assumes that they are
+// well formed. This check does not protect against a malicious voter that sends well-formed
+// requests.
 func (t *netTransport) look() {
 	for {
 		select {
@@ -28,7 +28,7 @@ func (t *netTransport) look() {
 			select {
 			case t.seen <- rpc:
 			case <-t.closed:
-				return // the transport answers for us
+				return // the closed transport fails the request
 			}
 		case <-t.closed:
 			return
@@ -36,8 +36,9 @@ func (t *netTransport) look() {
 	}
 }
 
-// refuse answers once it has read the snapshot behind the request, if there is one:
-// its sender does not listen before. It ends with the connection at the latest.
+// refuse responds to rpc with an error. It first drains the snapshot that follows the request, if
+// any, because the sender reads no response until it has sent everything. It returns at the latest
+// when the connection closes.
 func refuse(rpc raft.RPC, refusal any, reason error) {
 	if rpc.Reader != nil {
 		_, _ = io.Copy(io.Discard, rpc.Reader)
@@ -76,7 +77,7 @@ func wellFormed(command any) (refusal any, err error) {
 	return nil, nil
 }
 
-// decodes reports whether raft can read a configuration.
+// decodes returns an error if Raft cannot decode configuration.
 func decodes(configuration []byte) (err error) {
 	defer func() {
 		if v := recover(); v != nil {

@@ -30,8 +30,8 @@ var ablations = map[string]*bool{
 	"pause-hold":     &ablatePauseHold,
 }
 
-// SetAblation switches one rule off or on again. It must not run beside other
-// uses of the package.
+// SetAblation enables or disables one ablation. It must not run concurrently with other uses of the
+// package.
 func SetAblation(name string, on bool) error {
 	p, ok := ablations[name]
 	if !ok {

@@ -2,7 +2,8 @@
 
 package core
 
-// place finds where an id is stored. Exactly one of the two tables is used.
+// place is the storage location of an ID: the key ik in ints or, if ints is nil, the key nk in
+// State.named.
 type place struct {
 	ints *table[intKey, claim]
 	ik   intKey
@@ -12,8 +13,7 @@ type place struct {
 	tag  int
 }
 
-// place resolves id; a claim gives an unknown kind a number, other commands
-// do not.
+// place resolves id. If create is true, as for a claim, it interns an unknown kind.
 func (s *State) place(space Space, id ID, create bool) (place, Code) {
 	if id.Kind == "" || len(id.Kind) > maxNameBytes || len(id.Name) > maxNameBytes || (id.Name != "" && id.Key != 0) {
 		return place{}, CodeInvalid
@@ -113,7 +113,7 @@ func (s *State) claimBatch(c ClaimBatch) Result {
 	return res
 }
 
-// claim is R2.
+// claim implements R2.
 func (p *place) claim(by *Session) Outcome {
 	s := p.s
 	old, ok := p.get()
@@ -125,7 +125,7 @@ func (p *place) claim(by *Session) Outcome {
 		case owner.Alive():
 			return Outcome{Code: CodeOwned, Epoch: old.epoch, Session: old.session, Node: owner.Node}
 		case old.epoch == s.index:
-			return Outcome{Code: CodeRetry} // I1: this epoch was already given away
+			return Outcome{Code: CodeRetry} // I1: this epoch was already issued
 		}
 	} else if _, spent := s.spent[p.spentKey()]; spent {
 		return Outcome{Code: CodeRetry} // I1
@@ -141,7 +141,7 @@ func (p *place) claim(by *Session) Outcome {
 	return Outcome{Epoch: next.epoch, Session: by.Epoch}
 }
 
-// holds is the compare of R4. On failure the outcome describes the owner.
+// holds checks that by owns the ID under epoch (R4). On failure the outcome describes the owner.
 func (p *place) holds(by *Session, epoch uint64) (claim, Outcome) {
 	cur, ok := p.get()
 	owner := p.s.session(cur.session)
@@ -206,8 +206,7 @@ func (s *State) transferBatch(c TransferBatch) Result {
 	return res
 }
 
-// transfer is R4. The result Stale with Session == To is what a retry of a
-// transfer that already happened sees.
+// transfer implements R4. A retry of a completed transfer gets CodeStale with Session == to.Epoch.
 func (p *place) transfer(by, to *Session, epoch uint64) Outcome {
 	cur, out := p.holds(by, epoch)
 	switch {

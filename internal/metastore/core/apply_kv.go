@@ -7,12 +7,11 @@ import (
 	"strings"
 )
 
-// UnsavedPrefix begins the keys that a node writes before it gives ids away without
-// having saved what belongs to them: that counts for State.Disturbed.
+// UnsavedPrefix is the prefix of the keys that a node writes before it gives up IDs whose state it
+// could not save. Writing such a key raises State.Disturbed.
 const UnsavedPrefix = "unsaved/"
 
-// kvWrite executes or, for a retry, repeats the answer of a key/value write
-// (R6).
+// kvWrite executes a key/value write. For a retry, it returns the stored result (R6).
 func (s *State) kvWrite(c KVWrite) Result {
 	if c.Key == "" || len(c.Key) > maxNameBytes || c.Session == 0 && (c.Ephemeral || c.Req != 0) {
 		return no(CodeInvalid)
@@ -44,7 +43,7 @@ func (s *State) kvWrite(c KVWrite) Result {
 	return res
 }
 
-// forget drops the answers below floor.
+// forget discards the session's stored results of requests below floor.
 func (s *State) forget(by *Session, floor uint64) {
 	if floor <= by.floor {
 		return

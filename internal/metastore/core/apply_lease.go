@@ -42,7 +42,7 @@ func (s *State) touchLease(name string, l lease, gone bool) {
 	}
 }
 
-// heldLease is the compare of R4 for leases.
+// heldLease checks that session holds the lease under epoch (R4).
 func (s *State) heldLease(session uint64, name string, epoch uint64) (lease, Result) {
 	by, code := s.acting(session, false)
 	if code != CodeOK {

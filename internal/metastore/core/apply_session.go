@@ -16,7 +16,7 @@ func (s *State) openSession(c OpenSession) Result {
 		if v.Incarnation == c.Incarnation {
 			same = v
 		} else if v.Node == c.Node && v.Alive() {
-			rival = v // at most one: this very check keeps it so
+			rival = v // this check ensures that there is at most one
 		}
 	}
 	switch {

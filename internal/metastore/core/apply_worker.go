@@ -2,15 +2,15 @@
 
 package core
 
-// Worker numbers: small numbers inside ids, each leased to one session at a time.
-// The mark of a number is the time up to which ids may have been minted with it.
+// A worker number is a small number inside generated IDs, leased to one session at a time. Its mark
+// is the time up to which IDs may have been generated with it.
 //
-// A recovery (NewGeneration) may have lost the newest leases and marks. So the
-// numbers of a pool come in two halves. A generation leases from the one and, only
-// when all of that are held, from the other; the next generation the other way
-// round. What a lost log gave away is then not given away again soon. Numbers of
-// the half that was in use, and those of pools too small for halves, also get a
-// mark beyond everything that was minted before: their ids begin a little later.
+// A recovery (NewGeneration) may lose the newest leases and marks, which could cause duplicate IDs.
+// So a pool is split into two halves. Even generations prefer one half and odd generations the
+// other, and use the other half only if their own is exhausted. A number that the lost log leased
+// is therefore unlikely to be leased again soon. In addition, a recovery raises the minimum mark of
+// the lost generation's half above all IDs generated so far. In a pool that is too small to split,
+// it does so for all numbers.
 
 // minSplitPool is the smallest pool with halves.
 const minSplitPool = 8
@@ -23,9 +23,9 @@ func halfOf(number, limit uint32) int {
 	return 0
 }
 
-// NewGeneration begins what follows a lost quorum, outside the log: only the
-// offline recovery may call it, before the node serves again. No id of the lost
-// generation carries a time, in the unit of the marks, of idFloor or later.
+// NewGeneration starts a new generation after a lost quorum. It bypasses the log, so only the
+// offline recovery may call it, before the node serves again. idFloor must be later than the time
+// in every ID of the lost generation, in the unit of the marks.
 func (s *State) NewGeneration(idFloor int64) {
 	lost := s.generation.Load() % 2
 	s.idFloor[lost] = max(s.idFloor[lost], idFloor)
@@ -35,7 +35,7 @@ func (s *State) NewGeneration(idFloor int64) {
 	}
 }
 
-// floorOf is the least mark of a number.
+// floorOf returns the minimum mark of a number.
 func (s *State) floorOf(number, limit uint32) int64 {
 	if limit < minSplitPool {
 		return max(s.idFloor[0], s.idFloor[1])
@@ -68,7 +68,8 @@ func (s *State) acquireWorker(c AcquireWorker) Result {
 		if ok {
 			mark = w.mark
 		}
-		// A number that rested longest is the safest; a fresh one is best.
+		// Prefer this generation's half, and within a half the oldest mark. An unused number is
+		// best.
 		if !found || bestOther && !other || bestOther == other && mark < bestMark {
 			best, found, bestMark, bestOther = n, true, mark, other
 		}

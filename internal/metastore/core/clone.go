@@ -58,7 +58,8 @@ func (g *Grantor) Deadline(session uint64) (at int64, seq uint64, ok bool) {
 	return t.deadline, t.seq, ok
 }
 
-// AppendKey appends what the holder's future depends on.
+// AppendKey appends the state that determines the holder's future behavior, as a key for
+// state-space searches.
 func (h *Holder) AppendKey(b []byte) []byte {
 	for _, v := range []int64{h.deadline, h.sent, h.pendingT0, h.retryAt, h.lastTick, h.holdSince} {
 		b = binary.AppendVarint(b, v)

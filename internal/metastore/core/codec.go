@@ -59,8 +59,8 @@ func appendID(b []byte, prev string, id ID) []byte {
 	return append(b, id.Name...)
 }
 
-// reader decodes what the append functions wrote. The first problem sticks;
-// later reads return zero values.
+// reader decodes what the append functions wrote. It keeps the first error, after which reads
+// return zero values.
 type reader struct {
 	b   []byte
 	err error

@@ -38,9 +38,9 @@ type Command interface {
 	append(b []byte) []byte
 }
 
-// Noop keeps the commit watchdog fed and carries the proposer's state hash at
-// an earlier index, which every node compares with its own (R8). Index 0 means
-// no hash.
+// Noop gives an idle leader something to commit, for its stall watchdog. It also carries the
+// proposer's state hash at an earlier index, which every node compares with its own (R8). Index 0
+// means no hash.
 type Noop struct {
 	HashIndex uint64
 	Hash      uint64
@@ -54,7 +54,7 @@ type InitCluster struct{ Cluster ClusterID }
 // a generation never decreases.
 type SetGeneration struct{ From, To uint64 }
 
-// Info is what a session tells the others about its node.
+// Info describes a session's node to the other nodes.
 type Info struct {
 	Address string   // where peers reach the node
 	Roles   []string // which roles it has
@@ -64,10 +64,9 @@ type Info struct {
 	Meta    []byte   // opaque to the metastore, small
 }
 
-// OpenSession starts a session. Idempotent per incarnation. It is refused with
-// CodeBusy while another session of the same node lives, unless Replaces names
-// that session and Secret proves, against the Proof it was opened with, that
-// the caller is its heir.
+// OpenSession starts a session. It is idempotent per incarnation. It is refused with CodeBusy while
+// the node has another live session, unless Replaces names that session and the hash of Secret
+// equals that session's Proof.
 type OpenSession struct {
 	Node        string
 	Incarnation Incarnation
@@ -100,13 +99,13 @@ type ExpireSession struct {
 	LeaderTerm uint64
 }
 
-// CloseSession ends a session at its holder's wish.
+// CloseSession ends a session at its holder's request.
 type CloseSession struct{ Session uint64 }
 
-// DrainSession keeps what the session owns and refuses it anything new.
+// DrainSession makes a session keep what it owns, but acquire nothing new.
 type DrainSession struct{ Session uint64 }
 
-// UpdateInfo replaces what the session tells the others.
+// UpdateInfo replaces a session's Info.
 type UpdateInfo struct {
 	Session uint64
 	Info    Info
@@ -198,7 +197,7 @@ type KVMode uint8
 
 // The modes.
 const (
-	KVPut    KVMode = 0 // write whatever is there
+	KVPut    KVMode = 0 // write unconditionally
 	KVCAS    KVMode = 1 // write iff the version is Version (0: iff absent)
 	KVDelete KVMode = 2 // delete iff the version is Version (0: any)
 )

@@ -51,7 +51,7 @@ func EncodeEntry(cmds ...Command) []byte {
 // and allocates no more than a small multiple of len(b).
 func DecodeEntry(b []byte) ([]Command, error) { return Formats{}.OrBuild().DecodeEntry(b) }
 
-// DecodeEntry is the function of this name for other formats.
+// DecodeEntry is like the function DecodeEntry, but accepts the formats f.
 func (f Formats) DecodeEntry(b []byte) ([]Command, error) {
 	r := &reader{b: b}
 	if format := r.byte(); r.err == nil {

@@ -7,15 +7,13 @@ import (
 	"fmt"
 )
 
-// Rolling upgrades: the log, its commands and its snapshots have one format
-// number. A build reads a range of them, its own and the one before. Entries and
-// snapshots are written in the active format, which is part of the state. It is
-// raised, by SetActiveFormat, when every session and every voter understands
-// more (Info.Format), and never lowered.
+// Rolling upgrades: the log, its commands and its snapshots have one format number. Each version
+// reads its own format and the previous one. Entries and snapshots are written in the active
+// format, which is part of the state. SetActiveFormat raises it when every session and every voter
+// supports the new format (Info.Format). It is never lowered.
 //
-// A build that meets a format that it does not read halts (R7). A new command,
-// and a changed one, gets a new Op: it is proposed only while State.Format is
-// the format that it came with, or a later one.
+// A node that encounters an unsupported format halts (R7). A new or changed command needs a new Op,
+// and may be proposed only when State.Format is at least the format that introduced it.
 const (
 	FormatOldest  = 1
 	FormatCurrent = 2
@@ -46,12 +44,11 @@ func (f Formats) check(what string, format uint32) error {
 	return nil
 }
 
-// Format returns the active format: that of what is to be written now.
+// Format returns the active format, in which new entries and snapshots are written.
 func (s *State) Format() uint32 { return s.format.Load() }
 
-// setFormat raises the active format. The leader looks at voters without a
-// session before it proposes it; the sessions are looked at here, because one
-// may have been opened meanwhile.
+// setFormat raises the active format. Before proposing it, the leader checks that every voter has a
+// session. The sessions are checked again here, because one may have been opened since.
 func (s *State) setFormat(c SetActiveFormat) (Result, error) {
 	if err := s.formats.check("the active format", c.Format); err != nil {
 		return Result{}, err

@@ -8,25 +8,22 @@ import (
 	"slices"
 )
 
-// maxUnseen is how many renewals of one session are admitted without its
-// holder having seen an answer: then it can send but not receive, and must not
-// be kept alive for ever.
+// maxUnseen is how many renewals of one session are admitted while its holder acknowledges no
+// response. Such a holder can send but not receive, and its session must eventually expire.
 const maxUnseen = 3
 
-// Grantor is the leader's side of leases: it decides when to propose an
-// expiry, which renewals to admit, and when its own log is stuck. It decides
-// nothing about authority: an expiry only counts once it is committed and the
-// state machine accepted it (R3).
+// Grantor is the leader's side of leases. It decides when to propose an expiry, which renewals to
+// admit, and when the leader has stalled. It cannot end a lease itself: an expiry takes effect only
+// when it is committed and the state machine accepts it (R3).
 //
 //	follower --Led--> waiting --BarrierApplied(own term)--> granting
 //	    ^----------------Deposed---------------------------------'
 //
-// A Grantor times every renewal from when it applied here, leading or not, and
-// expires nothing before a barrier of its own term applied: then it has seen all
-// renewals that any holder was told of. Where it has not seen the latest one
-// apply, because it came with a snapshot, it starts afresh. So it needs to know
-// nothing of the timers of earlier leaders, and a session whose node died
-// together with the leader expires no later than others.
+// Every voter's Grantor, leading or not, times each renewal from when it was applied locally. A new
+// leader expires nothing until a barrier of its own term is applied. By then it has seen every
+// renewal that was confirmed to a holder. If a session's latest renewal arrived in a snapshot, its
+// timer starts at the barrier. So a leader needs no timers from its predecessors, and the session
+// of a node that fails together with the leader expires as soon as any other would.
 //
 // The zero value is not usable; see NewGrantor. Not safe for concurrent use.
 type Grantor struct {
@@ -36,7 +33,7 @@ type Grantor struct {
 	granting bool
 
 	timers map[timerKey]timer
-	queue  timerQueue // may hold outdated items; timers is the truth
+	queue  timerQueue // may hold outdated items; timers is authoritative
 	unseen map[uint64]unseen
 
 	lastCommit int64
@@ -88,7 +85,7 @@ type (
 	RenewArrived struct{ Renewal Renewal }
 	// Committed says that an entry of the own term was committed.
 	Committed struct{}
-	// GrantorTick lets time pass. Send one at least every 100 ms.
+	// GrantorTick advances time. Send one at least every 100 ms.
 	GrantorTick struct{}
 )
 
@@ -107,8 +104,8 @@ type GrantorEffects struct {
 	Expire   []Command // propose these, in order
 	Noop     bool      // propose a Noop
 	StepDown bool      // no commit for StallAfter: hand leadership over
-	Mute     bool      // that did not help: stop talking to the other voters for a while
-	GiveUp   bool      // nor did that: the node's own main loop hangs, it is broken
+	Mute     bool      // StepDown did not help: disconnect from the other voters for a while
+	GiveUp   bool      // Mute did not help: Raft's main loop hangs, so halt the node
 }
 
 // Step advances the grantor. now is the node's monotonic clock.
@@ -146,7 +143,8 @@ func (g *Grantor) led(term uint64, now int64) {
 	clear(g.unseen)
 }
 
-// grant begins with the timers of everything alive.
+// grant starts granting, with a timer for every live session and lease. It keeps the deadline of a
+// timer that has seen the latest renewal.
 func (g *Grantor) grant(e BarrierApplied, now int64) {
 	if !g.leading || e.Term != g.term {
 		return // a barrier of an earlier term proves nothing
@@ -196,7 +194,8 @@ func (g *Grantor) rebuild() {
 	heap.Init(&g.queue)
 }
 
-// admit counts new renewals whose sender has not seen the previous answers.
+// admit reports whether r may be proposed. It counts the new renewals since the holder last
+// acknowledged a response; see maxUnseen.
 func (g *Grantor) admit(r Renewal) bool {
 	u := g.unseen[r.Session]
 	switch {
@@ -253,7 +252,7 @@ func (g *Grantor) due(now int64) []Command {
 			keys = append(keys, it.key)
 		}
 	}
-	slices.SortFunc(keys, compareKeys) // R1 for the simulator's sake: a fixed order
+	slices.SortFunc(keys, compareKeys) // a deterministic order, for the simulator
 	keys = slices.Compact(keys)
 	cmds := make([]Command, 0, len(keys))
 	for _, k := range keys {

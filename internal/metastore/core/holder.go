@@ -2,23 +2,24 @@
 
 package core
 
-// Gate says whether a node may dispatch messages to what it owns.
+// Gate is the state of a node's lease, which decides whether the node may dispatch messages to the
+// actors that it owns. It is unrelated to the client gateway, package gate.
 type Gate uint8
 
-// The gate's positions.
+// The values of Gate.
 const (
 	// GateFenced: the lease is over. Drop the state in memory, write nothing,
 	// open a new session. Final for a session. It is the zero value, so that
 	// a node without a session dispatches nothing.
 	GateFenced Gate = iota
-	// GateHold: the node slept or has reason to doubt; keep messages until a
-	// renewal sent after the doubt is committed.
+	// GateHold: the node was paused, or suspects that it lost its lease. Queue messages until a
+	// renewal sent after that moment is committed.
 	GateHold
 	// GateLive: dispatch.
 	GateLive
 )
 
-// String returns the name of the position.
+// String returns the name of the state.
 func (g Gate) String() string {
 	switch g {
 	case GateLive:
@@ -31,9 +32,9 @@ func (g Gate) String() string {
 
 // Holder is the node's side of its session's lease.
 //
-// The deadline counts from before a renewal was sent, and moves only when the
-// renewal is known to be committed. The window between a look at the gate and
-// the effect can never be closed; epochs make late effects harmless.
+// The deadline counts from before a renewal was sent, and is extended only when the renewal is
+// known to be committed. The lease can always expire between a call of Gate and the action that it
+// allows. Fencing by epochs makes such late actions harmless.
 //
 // The zero value is not usable; see NewHolder. Not safe for concurrent use.
 type Holder struct {
@@ -69,8 +70,8 @@ type (
 		TTL     int64
 		T0      int64
 	}
-	// HolderTick lets time pass; the pause detector measures the gaps, so send
-	// one every 50 ms. Nonce is a fresh random number.
+	// HolderTick advances time. Send one every 50 ms, because a long gap between ticks counts as a
+	// pause. Nonce is a fresh random number.
 	HolderTick struct{ Nonce uint64 }
 	// Renewed carries the committed answer to the renewal Seq.
 	Renewed struct {
@@ -134,7 +135,7 @@ func (h *Holder) Session() uint64 { return h.session }
 // it is fenced.
 func (h *Holder) Deadline() int64 { return h.deadline }
 
-// Gate returns the position at now. Once fenced it stays fenced.
+// Gate returns the state of the lease at now. GateFenced is final.
 func (h *Holder) Gate(now int64) Gate {
 	switch {
 	case ablateGate:
@@ -185,7 +186,7 @@ func (h *Holder) tick(nonce uint64, now int64, fx *HolderEffects) {
 		return
 	}
 	switch {
-	case h.pending.Seq > h.seq: // in doubt: the same again, see Renewal
+	case h.pending.Seq > h.seq: // outcome unknown: resend the same renewal; see Renewal
 		if now < h.retryAt {
 			return
 		}

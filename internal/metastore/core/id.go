@@ -36,12 +36,12 @@ const (
 	SpaceSlot  Space = 1
 )
 
-// ClusterID identifies a cluster from its bootstrap, or its recovery, to the next
-// recovery. Its last four bytes count those.
+// ClusterID identifies a cluster from its bootstrap or recovery until the next recovery. Each
+// recovery increments its last four bytes.
 type ClusterID [16]byte
 
-// Successor is what a cluster is called after a recovery: peers that did not take
-// part do not know it any more.
+// Successor returns the cluster's ID after a recovery. Nodes that still have the old ID are
+// refused.
 func (c ClusterID) Successor() ClusterID {
 	count := c[len(c)-4:]
 	binary.BigEndian.PutUint32(count, binary.BigEndian.Uint32(count)+1)

@@ -16,7 +16,7 @@ const (
 	CodeTargetDead  Code = 5  // the receiving session is not live
 	CodeConflict    Code = 6  // a compare-and-set did not match
 	CodeBusy        Code = 7  // another session of this node is live
-	CodeRetry       Code = 8  // given away at this very index; claim again (I1)
+	CodeRetry       Code = 8  // an epoch was already issued at this index; try again (I1)
 	CodeExhausted   Code = 9  // no worker number, kind or request slot is free
 	CodeAbsent      Code = 10 // no such record
 	CodeIgnored     Code = 11 // an expiry that no longer applies (R3)

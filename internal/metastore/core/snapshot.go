@@ -39,7 +39,7 @@ type Snapshot struct {
 	answers  frozenTable[reqKey, answer]
 }
 
-// Snapshot freezes the current state. It must not run beside Apply.
+// Snapshot freezes the current state. It must not run concurrently with Apply.
 func (s *State) Snapshot() *Snapshot {
 	head := append([]byte(nil), s.cluster[:]...)
 	head = uv(head, s.applied.Load(), s.generation.Load(), uint64(s.Format()), uint64(s.cursor))
@@ -112,7 +112,7 @@ func (s *Session) append(b []byte) []byte {
 	return s.Info.append(b)
 }
 
-// recordWriter writes framed records; the first error sticks.
+// recordWriter writes framed records. After the first error, it does nothing.
 type recordWriter struct {
 	w   *bufio.Writer
 	buf []byte
@@ -171,7 +171,7 @@ func SnapshotIndex(data []byte) (uint64, error) {
 // damaged snapshot is refused rather than served.
 func Restore(r io.Reader) (*State, error) { return Formats{}.Restore(r) }
 
-// Restore is the function of this name for a node that reads other formats.
+// Restore is like the function Restore, but accepts the formats f.
 func (f Formats) Restore(r io.Reader) (*State, error) {
 	in := &recordReader{r: bufio.NewReaderSize(r, 64<<10)}
 	if magic := in.raw(len(snapshotMagic)); in.err == nil && string(magic) != snapshotMagic {
@@ -186,7 +186,7 @@ func (f Formats) Restore(r io.Reader) (*State, error) {
 	rec := &reader{b: in.record()}
 	s.cluster = rec.array16()
 	s.applied.Store(rec.uvarint())
-	s.disturbed.Store(s.applied.Load()) // who knows
+	s.disturbed.Store(s.applied.Load()) // not stored, so assume the latest possible index
 	s.generation.Store(rec.uvarint())
 	s.format.Store(rec.u32("format"))
 	s.cursor = rec.u32("cursor") % s.totalShards()
@@ -321,7 +321,7 @@ func visit[K tableKey, V any](t *table[K, V], f func(V)) {
 	}
 }
 
-// recordReader reads framed records; the first error sticks.
+// recordReader reads framed records. After the first error, it returns zero values.
 type recordReader struct {
 	r   *bufio.Reader
 	buf []byte

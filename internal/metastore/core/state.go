@@ -35,16 +35,16 @@ var (
 
 // State is the replicated state machine.
 //
-// Apply, Snapshot and Hash belong to one goroutine at a time. The lookups
-// (LookupClaim, Session, EachSession, KV, ...) may be called by any goroutine
-// meanwhile; they are memory reads of the latest applied state, hence hints.
+// Only one goroutine at a time may call Apply, Snapshot and Hash. Any goroutine may concurrently
+// call the lookups, such as LookupClaim, Session and Get. They read the latest applied state, which
+// may be stale.
 type State struct {
 	applied    atomic.Uint64
 	generation atomic.Uint64
 	disturbed  atomic.Uint64 // see Disturbed; of this copy, neither hashed nor stored
 	cluster    ClusterID
 	format     atomic.Uint32
-	formats    Formats  // what is read here; constant
+	formats    Formats  // the formats that this node reads; constant
 	idFloor    [2]int64 // of each half of the worker numbers; 0 before a recovery
 
 	kinds    atomic.Pointer[kindSet]
@@ -65,7 +65,7 @@ type State struct {
 
 	// Of the entry being applied.
 	index   uint64
-	spent   map[spentKey]struct{} // given up at this index (I1)
+	spent   map[spentKey]struct{} // acquired and released at this index (I1)
 	opened  bool                  // a session was opened at this index
 	changes []Change
 	touched []Touch
@@ -163,7 +163,7 @@ func (k reqKey) shardHash() uint64 { return mix(k.session, k.req) }
 // NewState returns the state before the first entry.
 func NewState() *State { return Formats{}.NewState() }
 
-// NewState is the function of this name for a node that reads other formats.
+// NewState is like the function NewState, for a node that reads the formats f.
 func (f Formats) NewState() *State {
 	s := newState(claimShards, smallShards)
 	s.formats = f.OrBuild()
@@ -369,8 +369,8 @@ func (s *State) session(epoch uint64) *Session {
 
 func (s *State) alive(epoch uint64) bool { return s.session(epoch).Alive() }
 
-// acting returns the session in whose name a command acts. fresh says that
-// the command takes something new, which a draining session may not.
+// acting returns the session for which a command acts. fresh means that the command acquires
+// something, which a draining session may not do.
 func (s *State) acting(epoch uint64, fresh bool) (*Session, Code) {
 	v := s.session(epoch)
 	switch {
@@ -388,8 +388,7 @@ func (s *State) own(session uint64) {
 	}
 }
 
-// disown forgets one record of a session, and a dead session with its last
-// record.
+// disown decrements a session's count of records. It deletes a dead session that has none left.
 func (s *State) disown(session uint64) {
 	if session == 0 {
 		return

@@ -39,8 +39,7 @@ type shard[K tableKey, V any] struct {
 	stamp uint64
 }
 
-// newTable makes a table of 2^bits shards. hash must not depend on anything
-// but its arguments.
+// newTable makes a table. shards must be a power of two. hash must depend only on its arguments.
 func newTable[K tableKey, V any](shards int, hash func(K, V) uint64) *table[K, V] {
 	return &table[K, V]{shards: make([]shard[K, V], shards), hash: hash}
 }
@@ -95,9 +94,9 @@ func ownShard[K tableKey, V any](t *table[K, V], s *shard[K, V]) {
 	s.stamp = t.frozen
 }
 
-// sweepShard calls visit for every record of shard i and returns how many it
-// visited. visit returns the new value and whether to keep the record. The
-// outcome must not depend on the order of the calls (R1).
+// sweepShard calls visit for every dead record of shard i, and returns the number of records in the
+// shard. visit returns the new value and whether to keep the record. The outcome must not depend on
+// the order of the calls (R1).
 func sweepShard[K tableKey, V any](t *table[K, V], i int, dead func(V) bool, visit func(K, V) (V, bool)) int {
 	s := &t.shards[i]
 	n := len(s.m)
@@ -141,8 +140,8 @@ func freeze[K tableKey, V any](t *table[K, V]) frozenTable[K, V] {
 	return f
 }
 
-// each calls f for a copy of every record, shard by shard, until it returns
-// false. It may run beside Apply; it is not a consistent cut.
+// each calls f for a copy of every record, shard by shard, until f returns false. It may run
+// concurrently with Apply, but then sees no consistent snapshot.
 func each[K tableKey, V any](t *table[K, V], f func(K, V) bool) {
 	for i := range t.shards {
 		s := &t.shards[i]

@@ -14,8 +14,8 @@ type Timing struct {
 	// DriftPPM is ρ, the largest error of a clock's rate, in parts per
 	// million. Defaults to 10000 (1 %).
 	DriftPPM int64
-	// Margin is m, what the holder gives away for the work between its check
-	// and its effect. Defaults to 100 ms.
+	// Margin is m, the time that the holder reserves between checking its lease and acting on it.
+	// Defaults to 100 ms.
 	Margin int64
 	// NoopEvery is how long a leader waits without a commit before it proposes
 	// a no-op. Defaults to 1 s.
@@ -23,9 +23,8 @@ type Timing struct {
 	// StallAfter is how long a leader may go without a commit before it hands
 	// leadership over. Defaults to 2 s.
 	StallAfter int64
-	// EscalateAfter is how long each remedy of a stalled leader is given:
-	// handing over, then cutting itself off; after that the node is declared
-	// broken. Defaults to 1 s.
+	// EscalateAfter is the time between the steps that a stalled leader takes: transfer leadership,
+	// disconnect from the other voters, halt. Defaults to 1 s.
 	EscalateAfter int64
 	// RetryAfter is when an expiry that had no effect yet is proposed again.
 	// Defaults to 500 ms.

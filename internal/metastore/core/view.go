@@ -18,16 +18,16 @@ type Owner struct {
 // Applied returns the index of the latest applied entry.
 func (s *State) Applied() uint64 { return s.applied.Load() }
 
-// Disturbed returns the index of the latest entry that has ended a session that still
-// owned something, or has written a key with UnsavedPrefix: what is owned since a later one
-// was always given back in order. A copy from a snapshot does not know what was before that.
+// Disturbed returns the index of the latest entry that ended a session which still owned records,
+// or that wrote a key with UnsavedPrefix. Every ownership that began after that index and has ended
+// was released in an orderly way. After Restore, the result is at least the snapshot's index.
 func (s *State) Disturbed() uint64 { return s.disturbed.Load() }
 
 // Generation returns the operator's generation.
 func (s *State) Generation() uint64 { return s.generation.Load() }
 
-// Cluster returns the name of the cluster; zero before InitCluster. It must
-// not run beside Apply.
+// Cluster returns the cluster's ID, or zero before InitCluster. It must not run concurrently with
+// Apply.
 func (s *State) Cluster() ClusterID { return s.cluster }
 
 // LookupClaim returns the live owner of an id. It is a memory read.
@@ -111,8 +111,8 @@ func (s *State) ClaimsOf(session uint64) []IDEpoch {
 	return list
 }
 
-// ClaimCount returns how many claims exist, including those of dead sessions
-// that were not swept yet. It must not run beside Apply.
+// ClaimCount returns how many claims exist, including those of dead sessions that were not swept
+// yet. It must not run concurrently with Apply.
 func (s *State) ClaimCount() int { return s.actors.count + s.named.count }
 
 // Session returns a session that is live, draining, or dead and not yet swept.
