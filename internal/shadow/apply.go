@@ -11,21 +11,20 @@ import (
 	"unsafe"
 )
 
-// ErrWire is what Apply returns for bytes that Diff does not write.
+// ErrWire is returned by Apply for bytes that Diff cannot have written.
 var ErrWire = errors.New("changes do not match the value's type")
 
-// Apply changes the value at x, of the type of s, by what Diff has written. Fields that
-// the type does not have are skipped: the other side may be newer. After an error the
-// value is half changed.
+// Apply applies changes, written by Diff, to the value at x, which has the type of s. It skips
+// unknown fields, because the sender may be newer. After an error the value is partly changed.
 func (s *Sight) Apply(x unsafe.Pointer, changes []byte) error {
 	r := reader{b: changes}
 	r.members(s.root, x, 0)
 	return r.err
 }
 
-// ApplyRecord is Apply for changes that end with a zero byte or, if one is true, after their
-// first field. It returns what is behind them. The changes before may have got lost: then the
-// value is wrong, and no error is returned for that.
+// ApplyRecord is like Apply for changes that end with a zero byte or, if one is true, after their
+// first field. It returns the remaining bytes. If earlier changes were lost, the resulting value is
+// wrong, but no error is returned.
 func (s *Sight) ApplyRecord(x unsafe.Pointer, b []byte, one bool) (rest []byte, err error) {
 	r := reader{b: b, ends: true}
 	if !one {
@@ -36,10 +35,10 @@ func (s *Sight) ApplyRecord(x unsafe.Pointer, b []byte, one bool) (rest []byte, 
 	return r.b, r.err
 }
 
-// A reader reads changes. After an error, all that it returns is zero and b is empty.
+// A reader decodes changes. After an error, b is empty and all reads return zero.
 type reader struct {
 	b    []byte
-	ends bool // the outermost fields end with a zero byte, not with b
+	ends bool // the outermost fields end with a zero byte, not at the end of b
 	err  error
 }
 
@@ -70,8 +69,8 @@ func (r *reader) bytes(n uint64) []byte {
 	return out
 }
 
-// next returns the tag of the next field, or false at the end of the group. end is the
-// tag that ends it; 0: the end of the bytes.
+// next returns the tag of the next field, or false at the end of the group. end is the tag that
+// closes the group, or 0 for the outermost fields.
 func (r *reader) next(end uint64) (tag uint64, ok bool) {
 	if len(r.b) == 0 {
 		if end != 0 || r.ends {
@@ -121,7 +120,7 @@ func (r *reader) members(v *value, x unsafe.Pointer, end uint64) {
 	}
 }
 
-// field reads the field of the struct at x that a tag is of.
+// field decodes the field with the given tag into the struct at x.
 func (r *reader) field(v *value, x unsafe.Pointer, tag uint64) {
 	if m := v.member(tag >> 3); m != nil && m.v.takes(tag) {
 		r.value(m.v, tag, at(x, m.offset))
@@ -139,7 +138,7 @@ func (v *value) member(number uint64) *member {
 	return nil
 }
 
-// takes reports whether a field of v may come with the wire type of a tag.
+// takes reports whether the wire type of tag is valid for v.
 func (v *value) takes(tag uint64) bool {
 	switch {
 	case v.kind < kindStruct:
@@ -150,7 +149,7 @@ func (v *value) takes(tag uint64) bool {
 	return tag&7 == wireOpen
 }
 
-// value reads the value behind a tag into x.
+// value decodes the value that follows tag into x.
 func (r *reader) value(v *value, tag uint64, x unsafe.Pointer) {
 	switch v.kind {
 	case kindStruct:
@@ -301,8 +300,8 @@ func insertElems(list reflect.Value, at, n int) {
 	list.Slice(at, at+n).Clear()
 }
 
-// place reads where in a list of n elements something is. Records may come without the ones
-// before them, and then mean the end.
+// place reads an index into a list of n elements. A larger index is an error, except in a record:
+// earlier records may have been lost, so the index is clamped to n.
 func (r *reader) place(n int) int {
 	i := r.uvarint()
 	if i > uint64(n) && !r.ends {

@@ -39,7 +39,7 @@ type changes struct {
 	unpaired bool
 }
 
-// whole reports a value without looking for the parts that differ. x or y may be nil.
+// whole reports a value as one change, without comparing its parts. x or y may be nil.
 func (w changes) whole(p *Plan, path string, x, y unsafe.Pointer) {
 	if y != nil && p.Form >= FormStruct {
 		y = p.Restored(y)
@@ -124,7 +124,8 @@ func (w changes) list(p *Plan, path string, now, was SliceHeader) {
 	}
 }
 
-// itemPlaces counts the elements with one id in both lists, and has the index of the last.
+// itemPlaces has, for one ID, the number of elements with that ID and the index of the last one, in
+// the live list (nows, now) and in the shadow (wases, was).
 type itemPlaces struct{ nows, now, wases, was int }
 
 // items pairs the elements of a list of items by id, so their order does not matter.

@@ -65,8 +65,8 @@ func (p *Plan) equalStruct(a, b unsafe.Pointer) bool {
 	return true
 }
 
-// equalLeaves looks at the leaves of a run whose bytes differ: strings may have
-// moved, times may have been normalised, padding is never compared.
+// equalLeaves compares the leaves of a run whose bytes differ. The run may still be equal: strings
+// may have moved, times may have been normalized, and padding does not count.
 func equalLeaves(leaves []leaf, a, b unsafe.Pointer) bool {
 	for i := range leaves {
 		l := &leaves[i]

@@ -71,7 +71,7 @@ func (p *Plan) copySlice(dst, src *SliceHeader) {
 	p.copyElems(dst.Data, src.Data, src.Len)
 }
 
-// cutSlice shortens dst and lets go of what the elements behind the end refer to.
+// cutSlice shortens dst to n elements, and clears the removed ones so that they keep nothing alive.
 func (p *Plan) cutSlice(dst *SliceHeader, n int) {
 	if !p.Elem.flat {
 		reflect.NewAt(p.Type, unsafe.Pointer(dst)).Elem().Slice(n, dst.Len).Clear()
@@ -79,7 +79,7 @@ func (p *Plan) cutSlice(dst *SliceHeader, n int) {
 	dst.Len = n
 }
 
-// extendSlice makes dst longer by zero elements.
+// extendSlice extends dst to n elements, with zero values.
 func (p *Plan) extendSlice(dst *SliceHeader, n int) {
 	if dst.Cap < n {
 		p.growSlice(dst, n)
@@ -89,8 +89,7 @@ func (p *Plan) extendSlice(dst *SliceHeader, n int) {
 	reflect.NewAt(p.Type, unsafe.Pointer(dst)).Elem().Slice(before, n).Clear()
 }
 
-// growSlice gives dst room for n elements and keeps its old ones, whose memory
-// is reused.
+// growSlice gives dst a capacity of at least n. It keeps the old elements, whose memory is reused.
 func (p *Plan) growSlice(dst *SliceHeader, n int) {
 	room := n
 	if dst.Cap > 0 {

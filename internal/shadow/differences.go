@@ -8,18 +8,18 @@ import (
 	"unsafe"
 )
 
-// A Difference is one value that is another than in the shadow: a field, or an entry of a
-// collection in it, down to the fields of structs that are in both.
+// A Difference is one value that differs from its shadow: a field, an entry of a collection, or a
+// field of a struct that is in both versions of a collection.
 type Difference struct {
-	Field int    // see Sight.Details
+	Field int    // index into Sight.Details
 	Path  string // "Gold", "Place.X", "Bag[7]", `Parts["a"].Power`
-	// Before and After are not valid where there was none, or is none. They may be read until
-	// the callback returns.
+	// Before is the zero reflect.Value for a new entry, and After for a removed one. They may be
+	// read only until the callback returns.
 	Before, After reflect.Value
 }
 
-// Differences calls fn for what Diff would find, but for what is secret, and leaves the shadow
-// as it is. It allocates, and is for those who look into a running program.
+// Differences calls fn for the changes that Diff would find, except in secret fields. It does not
+// update the shadow. It allocates, and is meant for inspecting a running program.
 func (s *Sight) Differences(live, shadow unsafe.Pointer, fn func(Difference)) {
 	for i := range s.runs {
 		r := &s.runs[i]
@@ -37,13 +37,13 @@ func (s *Sight) Differences(live, shadow unsafe.Pointer, fn func(Difference)) {
 	}
 }
 
-// differing walks over what differs in one field.
+// differing reports the differences within one field.
 type differing struct {
 	field int
 	fn    func(Difference)
 }
 
-// tell reports a value. The pointers are nil where there is none.
+// tell reports one difference. live is nil for a removed entry, and shadow for a new one.
 func (w *differing) tell(p *Plan, path string, live, shadow unsafe.Pointer) {
 	d := Difference{Field: w.field, Path: path}
 	if live != nil {
@@ -97,7 +97,7 @@ func (w *differing) elems(v *value, path string, x, y unsafe.Pointer, now, was i
 	}
 }
 
-// entry is value for something that may be new or gone.
+// entry is like value, but x or y may be nil.
 func (w *differing) entry(v *value, path string, x, y unsafe.Pointer) {
 	if x != nil && y != nil {
 		w.value(v, path, x, y)
@@ -106,7 +106,7 @@ func (w *differing) entry(v *value, path string, x, y unsafe.Pointer) {
 	}
 }
 
-// name returns a map's key as people write it.
+// name formats a map key for a path.
 func (v *value) name(key unsafe.Pointer) string {
 	switch v.kind {
 	case kindText:
@@ -117,7 +117,7 @@ func (v *value) name(key unsafe.Pointer) string {
 	return strconv.FormatUint(v.plan.Bits(key), 10)
 }
 
-// opaque reports whether a shadow has maps inside that are none of Go's.
+// opaque reports whether a shadow of p contains a shadowMap, and so is not a valid value of p.Type.
 func (p *Plan) opaque() bool {
 	switch p.Form {
 	case FormMap:
@@ -134,7 +134,7 @@ func (p *Plan) opaque() bool {
 	return false
 }
 
-// restored returns the value that a shadow is the copy of, which may lie in the shadow's memory.
+// restored returns the value that a shadow is the copy of. It may share the shadow's memory.
 func (p *Plan) restored(shadow unsafe.Pointer) reflect.Value {
 	if !p.opaque() {
 		return reflect.NewAt(p.Type, shadow).Elem()
@@ -188,7 +188,8 @@ func (m *mapPlan) all(shadow *shadowMap, fn func(key reflect.Value, place int)) 
 	}
 }
 
-// differing calls fn for the entries that may differ, with nil for a value that is not there.
+// differing calls fn for every key of the live map at x or its shadow at y. It passes nil for the
+// side that lacks the key.
 func (m *mapPlan) differing(x, y unsafe.Pointer, fn func(key, now, was unsafe.Pointer)) {
 	if m.fast != nil {
 		m.fast.differing(x, y, fn)

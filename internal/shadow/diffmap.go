@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// diff appends the entries of the live map at x that differ from its shadow at y, and
-// takes the shadow along. starts, if not nil, gets where each entry begins in b.
+// diff appends the entries of the live map at x that differ from its shadow at y, and updates the
+// shadow. If starts is not nil, it receives the offset of each entry in b.
 func (m *mapPlan) diff(b []byte, v *value, x, y unsafe.Pointer, starts *[]int) []byte {
 	if m.fast != nil {
 		return m.fast.diff(b, v, x, y, starts)
@@ -54,14 +54,14 @@ func (m *mapPlan) at(shadow *shadowMap, place int) unsafe.Pointer {
 	return at(shadow.base, uintptr(place)*m.elem.Size)
 }
 
-// add makes a zero entry for a key and returns its place.
+// add creates a zero entry for key, and returns its index in the slab.
 func (m *mapPlan) add(shadow *shadowMap, key unsafe.Pointer) int {
 	place := shadow.n
 	if last := len(shadow.free) - 1; last >= 0 {
 		place, shadow.free = shadow.free[last], shadow.free[:last]
 	}
 	m.grow(shadow, place+1)
-	shadow.slab.Index(place).SetZero() // copy leaves old elements behind the end
+	shadow.slab.Index(place).SetZero() // copy may leave old elements beyond the end
 	m.set(shadow, key, place)
 	shadow.n++
 	return place
@@ -115,7 +115,7 @@ func (fastMapOf[K, V]) diff(b []byte, v *value, x, y unsafe.Pointer, starts *[]i
 		}
 		(*shadow)[k] = e
 		mark(starts, b)
-		key, elem := k, e // these escape: only what differs allocates
+		key, elem := k, e // these escape, so only changed entries allocate
 		b = v.key.plain(b, fieldKey, unsafe.Pointer(&key))
 		b = v.elem.plain(b, fieldValue, unsafe.Pointer(&elem))
 	}

@@ -47,8 +47,8 @@ func (a *alignment) skip() bool {
 	return a.i < a.live.Len && a.j < a.shadow.Len
 }
 
-// offset explains a difference: -n if n elements were removed, n if n were inserted, and 0 if
-// one was modified.
+// offset classifies the difference at the current position. It returns -n if n elements were
+// removed, n if n were inserted, and 0 if one was modified.
 func (a *alignment) offset() (offset int) {
 	best := a.run(a.i+1, a.j+1, sureRun)
 	budget := searchPasses * max(a.live.Len, a.shadow.Len)
@@ -90,7 +90,7 @@ func (a alignment) pays() bool {
 	return edits+a.live.Len-a.i < byPosition
 }
 
-// diffEdits is diffSlice with removals and insertions.
+// diffEdits is like diffSlice, but encodes removals and insertions.
 func (v *value) diffEdits(b []byte, a alignment) []byte {
 	next := 0 // the reader's index
 	for a.skip() {
@@ -124,8 +124,8 @@ func appendIndex(b []byte, next, i int) []byte {
 	return binary.AppendUvarint(append(b, fieldIndex), uint64(i))
 }
 
-// appendNew appends the next n live elements in full. A spare element behind the shadow's end is
-// the zero value to compare with.
+// appendNew appends the next n live elements in full. It compares each with a temporary zero
+// element at the end of the shadow.
 func (v *value) appendNew(b []byte, a *alignment, n int) []byte {
 	end := a.shadow.Len
 	for range n {

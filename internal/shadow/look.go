@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: MIT
 
+// Diff encodes the synchronized fields that differ between a live struct and its shadow.
+//
+// It runs after most turns, and usually few fields have changed. So it first checks the fields that
+// changed in the previous Diff, then compares each run of adjacent fields as one block of memory,
+// and searches word by word only in a run that differs. Each changed field is encoded once, into
+// the buffer of its audience, and copied to the shadow.
+//
+// Because the shadow is updated, a change is reported only once. Other users of the same shadow
+// must coordinate through Subject and Watcher.
+
 package shadow
 
 import (
@@ -11,20 +21,20 @@ import (
 	"unsafe"
 )
 
-// A Look is what one walk over a value found. It is reused, with the same Sight: the zero
+// A Look holds the result of one Diff. It can be reused, but only with the same Sight. The zero
 // value is ready for Begin.
 type Look struct {
-	// Stored: a field that differed is also stored, not only shown.
+	// Stored reports whether a changed field is also persistent.
 	Stored bool
 	// Clamped is how many floats with `step` or `pack` did not fit, or were NaN.
 	Clamped int
 
 	begun   bool
-	again   bool // last has something
+	again   bool // last is not empty
 	want    Audience
-	player  string // for whom entries of `each` maps are written as well; "": Each
+	player  string // the player whose entries of `each` maps go to out; if "", all go to each
 	found   []uint64
-	last    []uint64 // what the walk before had found
+	last    []uint64 // found of the previous Diff; both are bit sets of spots
 	count   int
 	out     [outs]written
 	joined  []byte
@@ -33,20 +43,20 @@ type Look struct {
 	starts  []int
 }
 
-// Fields are written once, by who sees them: the owner alone, all, or a team.
+// outs is the number of output buffers: for the owner only, for all, and for the team.
 const outs = 3
 
 func outOf(who Audience) uint8 { return uint8(max(0, bits.Len8(uint8(who))-1)) }
 
-// written are fields, in groups that are left open until the next field needs another.
+// written is a buffer of encoded fields. A group stays open until a field of another group follows.
 type written struct {
 	b  []byte
-	at int32 // the open group
+	at int32 // index of the open group, or -1
 }
 
-// Begin forgets the last walk. The next one writes for the audiences in want; entries of
-// `each` maps go to Each, or with player to those audiences, if they are that player's.
-// See PlayerID and PlayerName.
+// Begin resets l for a Diff that encodes the fields of the audiences in want. If player is "", the
+// entries of `each` maps are available from Each. Otherwise only that player's entries are encoded,
+// together with the fields for want. See PlayerID and PlayerName.
 func (l *Look) Begin(want Audience, player string) {
 	l.want, l.player = want, player
 	l.again = l.count > 0
@@ -86,10 +96,10 @@ func (l *Look) Changed(spots []int) bool {
 	return false
 }
 
-// For returns what was written for one audience. It is valid until the next For or Begin.
+// For returns the encoded changes for one audience. They are valid until the next For or Begin.
 func (l *Look) For(who Audience) []byte {
 	if l.count == 0 {
-		return nil // most often, and inlined
+		return nil // the common case, which is inlined
 	}
 	return l.join(who)
 }
@@ -107,8 +117,8 @@ func (l *Look) join(who Audience) []byte {
 	return l.joined
 }
 
-// Each returns what was written for single players besides, by PlayerID or PlayerName. It
-// is valid until Begin.
+// Each returns the encoded changes of `each` maps by player; see PlayerID and PlayerName. They are
+// valid until the next Begin.
 func (l *Look) Each() iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
 		for player, w := range l.each {
@@ -119,9 +129,9 @@ func (l *Look) Each() iter.Seq2[string, []byte] {
 	}
 }
 
-// Diff writes what differs between the live value and its shadow, and takes the shadow
-// along. shadow is zero or was written by Diff, or by Copy of a Plan of the type. Unchanged
-// or changed numbers allocate nothing.
+// Diff encodes the differences between the live value and its shadow into l, and updates the
+// shadow. shadow must be zero, or written by Diff or by Plan.Copy of the same type. Unchanged
+// fields and changed numbers cause no allocation.
 func (s *Sight) Diff(l *Look, live, shadow unsafe.Pointer) {
 	if l.again {
 		s.again(l, live, shadow)
@@ -139,13 +149,13 @@ func (s *Sight) Diff(l *Look, live, shadow unsafe.Pointer) {
 	}
 }
 
-// again looks at what has changed last time, which often does again: then nothing is left to be
-// searched for.
+// again checks the fields that changed in the previous Diff. They often change again, and then the
+// runs compare equal and need no search.
 func (s *Sight) again(l *Look, live, shadow unsafe.Pointer) {
 	for i, found := range l.last {
 		for found &= s.shallow[i]; found != 0; {
 			from := bits.TrailingZeros64(found)
-			n := bits.TrailingZeros64(^(found >> from)) // neighbours
+			n := bits.TrailingZeros64(^(found >> from)) // number of adjacent set bits
 			s.fields(l, i*64+from, i*64+from+n, live, shadow)
 			found &^= (1<<n - 1) << from
 		}
@@ -159,15 +169,15 @@ func (s *Sight) finish(l *Look) {
 			s.enter(w, -1)
 		}
 	}
-	if len(l.each) > 0 { // to begin to iterate takes longer than all of the above
+	if len(l.each) > 0 { // starting a map iteration costs more than all of the above
 		for _, w := range l.each {
 			s.enter(w, -1)
 		}
 	}
 }
 
-// Sizes returns how many bytes each field takes for a client that has seen nothing. blank is
-// a zero value, and is none afterwards.
+// Sizes returns the encoded size of each field for a client that has no state yet. blank must point
+// to a zero value, which Sizes overwrites.
 func (s *Sight) Sizes(live, blank unsafe.Pointer, want Audience, player string) map[string]int {
 	sizes := make(map[string]int)
 	var l Look
@@ -186,12 +196,12 @@ func (s *Sight) Sizes(live, blank unsafe.Pointer, want Audience, player string) 
 	return sizes
 }
 
-// Append is Diff for one audience that sees all fields of a Flat sight: it appends what
-// differs and returns how many fields did.
+// Append is like Diff for a Flat sight, whose one audience sees all fields. It appends the changes
+// to b, and returns the number of changed fields.
 func (s *Sight) Append(b []byte, live, shadow unsafe.Pointer) (out []byte, n int) {
 	for i := range s.runs {
 		r := &s.runs[i]
-		// The first field is most often a place, and tells without a call.
+		// The first field is usually a position, so comparing it inline often saves the call.
 		if x, y := at(live, r.offset), at(shadow, r.offset); !r.deep &&
 			(r.size < 8 || *(*[8]byte)(x) == *(*[8]byte)(y)) && sameBytes(x, y, r.size) {
 			continue
@@ -199,7 +209,7 @@ func (s *Sight) Append(b []byte, live, shadow unsafe.Pointer) (out []byte, n int
 		for j := r.from; j < r.to; j++ {
 			t := &s.spots[j]
 			x, y := at(live, t.offset), at(shadow, t.offset)
-			if t.per > 0 { // places change all the time
+			if t.per > 0 { // positions change most often
 				place, before := (*[2]float32)(x), (*[2]float32)(y)
 				now := packPlace(place, t.per)
 				if now == packPlace(before, t.per) {
@@ -220,7 +230,8 @@ func (s *Sight) Append(b []byte, live, shadow unsafe.Pointer) (out []byte, n int
 				continue
 			}
 			n++
-			// Most often that was all. No pointer may point behind the value.
+			// Usually no other field has changed. Test from == end first, because a pointer past
+			// the end of the value is invalid.
 			if from, end := t.end(), r.offset+r.size; from == end || sameBytes(at(live, from), at(shadow, from), end-from) {
 				break
 			}
@@ -229,11 +240,11 @@ func (s *Sight) Append(b []byte, live, shadow unsafe.Pointer) (out []byte, n int
 	return b, n
 }
 
-// chunkBytes are compared as one block first.
+// chunkBytes is the size of the blocks that scan compares before it searches by word.
 const chunkBytes = 128
 
-// scan finds the spots of a run that differ, by the words that do. A spot that was looked at
-// is equal then, or past.
+// scan finds the changed spots of a run by comparing 8-byte words. It checks each spot at most
+// once.
 func (s *Sight) scan(l *Look, r *run, live, shadow unsafe.Pointer) {
 	next, end, first := r.from, r.offset+r.size, true
 	for from := r.offset; from < end; {
@@ -249,7 +260,7 @@ func (s *Sight) scan(l *Look, r *run, live, shadow unsafe.Pointer) {
 			for next = max(next, int(s.first[w/8])); next < r.to && s.spots[next].offset < w+8; next++ {
 				s.fields(l, next, next+1, live, shadow)
 			}
-			if rest := w + 8; first && rest < end { // most often that was all
+			if rest := w + 8; first && rest < end { // usually no other field has changed
 				if first = false; sameBytes(at(live, rest), at(shadow, rest), end-rest) {
 					return
 				}
@@ -259,12 +270,13 @@ func (s *Sight) scan(l *Look, r *run, live, shadow unsafe.Pointer) {
 	}
 }
 
-// fields looks at some of the fields, which are neighbours. Numbers are most of what changes.
+// fields diffs the spots from i up to end. Numbers have an inline fast path, because they are the
+// most frequent changes.
 func (s *Sight) fields(l *Look, i, end int, live, shadow unsafe.Pointer) {
 	if len(l.found) == 0 {
 		l.found = make([]uint64, len(s.shallow))
 	}
-	var w *written // b is what it will have
+	var w *written // the current buffer; b caches w.b, and is stored back
 	var b []byte
 	for ; i < end; i++ {
 		t := &s.spots[i]
@@ -349,7 +361,8 @@ type textHeader struct {
 	n    int
 }
 
-// same reports whether a field that is no number is unchanged for those who see it.
+// same reports whether a field's encoded value is unchanged. For an equal string or time, it also
+// copies the representation to the shadow.
 func (t *spot) same(x, y unsafe.Pointer) bool {
 	switch t.kind {
 	case kindText:
@@ -375,7 +388,7 @@ func (t *spot) same(x, y unsafe.Pointer) bool {
 	return t.v.plan.Equal(x, y)
 }
 
-// write writes a field that is no number for those who see it.
+// write updates the shadow of a non-numeric field, and encodes the field if its audience is wanted.
 func (s *Sight) write(l *Look, t *spot, x, y unsafe.Pointer) {
 	if t.each {
 		s.writeEach(l, t, x, y)
@@ -400,8 +413,8 @@ func (s *Sight) write(l *Look, t *spot, x, y unsafe.Pointer) {
 	w.b = t.v.diff(w.b, t.front&^7, x, y)
 }
 
-// writeMap is same and write in one walk over a map, which is what takes long. It reports whether
-// something differed.
+// writeMap combines same and write for a map, because iterating over a map is slow. It reports
+// whether the map has changed.
 func (s *Sight) writeMap(l *Look, t *spot, x, y unsafe.Pointer) bool {
 	now, was := *(*unsafe.Pointer)(x) != nil, *(*unsafe.Pointer)(y) != nil
 	if !now && !was {
@@ -423,7 +436,7 @@ func (s *Sight) writeMap(l *Look, t *spot, x, y unsafe.Pointer) bool {
 	return true
 }
 
-// appendText appends the length and the text, with U+FFFD for what is not UTF-8.
+// appendText appends the length of s and s, with invalid UTF-8 replaced by U+FFFD.
 func appendText(b []byte, s string) []byte {
 	if !isASCII(s) && !utf8.ValidString(s) {
 		s = strings.ToValidUTF8(s, "\uFFFD")
@@ -431,7 +444,7 @@ func appendText(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// isASCII reports whether a text has ASCII only, which most have.
+// isASCII reports whether s contains only ASCII. It is the fast path of the UTF-8 check.
 func isASCII(s string) bool {
 	const high = 0x8080808080808080
 	n, p := len(s), unsafe.Pointer(unsafe.StringData(s))
@@ -450,7 +463,7 @@ func isASCII(s string) bool {
 	return found&high == 0
 }
 
-// writeEach gives each player the own entry of a map.
+// writeEach encodes each changed entry of an `each` map for the player that is its key.
 func (s *Sight) writeEach(l *Look, t *spot, x, y unsafe.Pointer) {
 	l.starts = l.starts[:0]
 	l.scratch = t.v.plan.maps.diff(l.scratch[:0], t.v, x, y, &l.starts)
@@ -474,7 +487,7 @@ func (s *Sight) writeEach(l *Look, t *spot, x, y unsafe.Pointer) {
 	}
 }
 
-// playerOf returns the key at the front of a map's entry as PlayerID and PlayerName do.
+// playerOf returns the key of an encoded map entry, in the format of PlayerID and PlayerName.
 func playerOf(entry []byte) []byte {
 	_, n := binary.Uvarint(entry[1:])
 	if entry[0]&7 == wireBytes {

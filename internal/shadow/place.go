@@ -8,29 +8,30 @@ import (
 	"unsafe"
 )
 
-// A Place is the short way for values of which, as a rule, nothing changes but where they are.
+// A Place is a fast path of Sight.Append, for entities in which usually only the position changes.
 type Place struct {
 	offset uintptr
 	per    float32
 	tag    uint64
-	rest   []maskedWord // all other fields that are shown
+	rest   []maskedWord // the memory of all other synchronized fields
 }
 
-// maskedWord is some of eight bytes.
+// maskedWord selects some of the eight bytes at offset.
 type maskedWord struct {
 	offset uintptr
 	mask   uint64
 }
 
 const (
-	// PlaceBytes is the length of a place with its tag.
+	// PlaceBytes is the encoded length of a position, including its tag.
 	PlaceBytes = 5
-	// fewWords are compared faster one by one than as a block.
+	// fewWords is the number of words up to which comparing them singly is faster than as a block.
 	fewWords = 12
 )
 
-// Place returns the first pair of packed floats of a Flat sight. It is nil if there is none, or
-// if the other fields are many or their memory alone cannot tell that they are unchanged.
+// Place returns the fast path for the first position (a pair of packed floats) of a Flat sight. It
+// returns nil if there is no position, if the other fields are too large, or if one of them is
+// deep.
 func (s *Sight) Place() *Place {
 	first := slices.IndexFunc(s.spots, func(t spot) bool { return t.per > 0 })
 	if first < 0 || slices.ContainsFunc(s.runs, func(r run) bool { return r.deep }) {
@@ -56,8 +57,9 @@ func (s *Sight) Place() *Place {
 	return p
 }
 
-// Step is Sight.Append for a value whose other fields are unchanged; else it reports false and
-// does nothing. field has the PlaceBytes, the first one lowest, and is 0 if the value stands.
+// Step is like Sight.Append if only the position may have changed. If the memory of another field
+// differs, it does nothing and returns false. field holds the PlaceBytes encoded bytes in
+// little-endian order, or is 0 if the packed position is unchanged.
 func (p *Place) Step(live, shadow unsafe.Pointer) (field uint64, ok bool) {
 	for _, w := range p.rest {
 		if (eightBytes(at(live, w.offset))^eightBytes(at(shadow, w.offset)))&w.mask != 0 {

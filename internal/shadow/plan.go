@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// Package shadow finds what changed in a value since it was looked at last: it keeps a
-// copy, and compares memory.
+// Package shadow detects changes in a value by comparing its memory with a private copy, the
+// shadow. The value itself is called the live value.
+//
+//   - A [Plan] compares and copies the persistent fields of a type.
+//   - A [Sight] encodes changes of the fields with a `live` tag, which are synchronized to clients.
+//     A [Look] holds the result.
+//   - An [Image] restores a value to an earlier state.
+//
+// The functions take unsafe pointers, which must point to the type that was compiled.
 package shadow
 
 import (
@@ -16,9 +23,8 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// A Plan is a type compiled for comparing, copying, encoding and decoding
-// without reflection on the way. It is made once per type and only read
-// afterwards, except for Last.
+// A Plan is a type compiled for comparing, copying, encoding and decoding with little reflection at
+// run time. It is created once per type, and is read-only except for Last.
 //
 // Comparing works on memory. Three classes of leaves matter:
 //
@@ -28,9 +34,9 @@ import (
 //	deep   slices, maps, pointers: the shadow has its own memory, so the bytes
 //	       always differ and the contents decide
 //
-// Neighbouring flat and quick leaves form a run. An unchanged run costs one
-// memequal; only a run whose bytes differ is looked at leaf by leaf. Floats are
-// compared by their bits, so that NaN equals itself and -0 differs from 0.
+// Adjacent flat and quick leaves form a run. An unchanged run costs one memequal. Only a run whose
+// bytes differ is compared leaf by leaf. Floats are compared by their bits, so NaN equals itself
+// and -0 differs from 0.
 type Plan struct {
 	Type reflect.Type
 	Form Form
@@ -38,15 +44,14 @@ type Plan struct {
 	flat bool
 	// quick: no deep leaf inside.
 	quick bool
-	// finished: flat, quick, leaves and steps are known. Only finish looks at it.
+	// finished: flat, quick, leaves and steps are computed. Only finish uses it.
 	finished bool
 
 	Elem *Plan // array, slice, map, pointer
 	Key  *Plan // map
 	maps *mapPlan
 	Len  int // array length
-	// Last is how many elements the last slice had that was decoded: the next is
-	// likely to need as much room.
+	// Last is the length of the most recently decoded slice, as a capacity hint for the next.
 	Last atomic.Int64
 
 	Fields  []Field        // struct: what is encoded
@@ -88,8 +93,8 @@ type Field struct {
 	History, OmitZero, Secret bool
 }
 
-// leaf is a stretch of a struct that is copied in one way. Neighbouring flat
-// leaves without padding between them are merged.
+// leaf is a part of a struct's memory that is copied as a unit. Adjacent flat leaves without
+// padding between them are merged.
 type leaf struct {
 	offset, size uintptr
 	plan         *Plan // nil for merged flat leaves
@@ -105,7 +110,7 @@ type step struct {
 
 var timeType = reflect.TypeFor[time.Time]()
 
-// compiler makes plans; seen makes recursive types end.
+// compiler creates plans. seen ends the recursion for recursive types.
 type compiler struct {
 	prefix func(name string) []byte
 	seen   map[reflect.Type]*Plan
@@ -138,9 +143,9 @@ func Compile(t reflect.Type, prefix func(name string) []byte) (*Plan, error) {
 	return p, nil
 }
 
-// finish finds out how values of p are compared and copied. That depends on what
-// lies inside them, which is finished first. It comes after all types are compiled,
-// because a type that contains itself behind a slice meets its own plan half-made.
+// finish computes how values of p are compared and copied, after finishing the types that p
+// contains by value. It runs after all types are compiled, because the plan of a recursive type is
+// incomplete while its elements are compiled.
 func (p *Plan) finish() {
 	if p.finished {
 		return
@@ -310,8 +315,8 @@ func (c *compiler) structFields(p *Plan, path string) error {
 	return nil
 }
 
-// layout flattens nested structs into leaves and groups them into steps. Fields
-// that are left out interrupt runs: their bytes may differ for ever.
+// layout flattens nested structs into leaves, and groups the leaves into steps. An excluded field
+// ends a run, because it is not copied and its bytes may always differ.
 func (p *Plan) layout() {
 	var all []leaf
 	for _, f := range p.Fields {
@@ -343,8 +348,8 @@ func (l leaf) end() uintptr { return l.offset + l.size }
 
 func (l leaf) isFlat() bool { return l.plan == nil || l.plan.flat }
 
-// addStep appends l to the last run if no left-out field lies between them;
-// padding, at most 7 bytes, may.
+// addStep appends l to the last run if only padding (at most 7 bytes) lies between them. Otherwise
+// it starts a new step.
 func (p *Plan) addStep(l leaf) {
 	if l.plan != nil && !l.plan.quick {
 		p.steps = append(p.steps, step{offset: l.offset, size: l.size, deep: l.plan})
@@ -386,5 +391,5 @@ func skippedBetween(t reflect.Type, base, from, to uintptr) bool {
 	return false
 }
 
-// at returns the address n bytes behind p.
+// at returns the address n bytes after p.
 func at(p unsafe.Pointer, n uintptr) unsafe.Pointer { return unsafe.Add(p, n) }

@@ -7,7 +7,8 @@ import (
 	"sync"
 )
 
-// A reach is a type compiled for an Image: it leads to the memory that a value refers to.
+// A reach is a type compiled for an Image. It describes how to find the memory that a value refers
+// to.
 //
 // Unlike a Plan, it includes the fields that are not stored. Those can have any type, and can refer to
 // memory of other goroutines or of a library, which an Image must neither read nor restore. A reach
@@ -27,11 +28,11 @@ type reachField struct {
 	unstored bool
 }
 
-// leads reports whether values of the type refer to memory that an Image takes.
+// leads reports whether values of the type refer to memory that an Image captures.
 func (r *reach) leads() bool { return r.elem != nil || len(r.parts) > 0 }
 
-// reachKey is a type, and the package that may have unexported fields in it: the package of the last
-// stored struct on the way.
+// reachKey identifies a reach. home is the package of the innermost enclosing stored struct, whose
+// unexported fields may be followed.
 type reachKey struct {
 	typ      reflect.Type
 	home     string

@@ -30,7 +30,7 @@ type shadowMap struct {
 	slab   reflect.Value
 	base   unsafe.Pointer // first element of slab
 	n      int
-	free   []int // places among the first n+len(free) of slab whose entries are gone; zero
+	free   []int // unused, zeroed indexes among the first n+len(free) of slab
 }
 
 // mapScratch holds one entry of a map while it is walked.
@@ -39,7 +39,7 @@ type mapScratch struct {
 	key  reflect.Value
 	val  reflect.Value
 	k, v unsafe.Pointer
-	seen []bool // by place
+	seen []bool // by index in the slab
 }
 
 func newMapPlan(t reflect.Type, key, elem *Plan) *mapPlan {
@@ -119,8 +119,8 @@ func (m *mapPlan) newShadow() *shadowMap {
 	return &shadowMap{byInt: make(map[uint64]int)}
 }
 
-// reset empties shadow and gives it room for n entries. The slab keeps its old
-// elements, whose memory is reused.
+// reset empties shadow and gives it capacity for n entries. The slab keeps its old elements, whose
+// memory is reused.
 func (m *mapPlan) reset(shadow *shadowMap, n int) {
 	clear(shadow.byText)
 	clear(shadow.byInt)
@@ -128,7 +128,7 @@ func (m *mapPlan) reset(shadow *shadowMap, n int) {
 	shadow.n, shadow.free = 0, shadow.free[:0]
 }
 
-// grow gives the slab n places at least.
+// grow extends the slab to at least n elements.
 func (m *mapPlan) grow(shadow *shadowMap, n int) {
 	if shadow.slab.IsValid() && shadow.slab.Len() >= n {
 		return

@@ -14,52 +14,52 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// An Audience is who sees a field.
+// An Audience is a set of viewers of a field.
 type Audience uint8
 
 // The audiences of a `live` tag. Fields for All are for the owner, too.
 const (
-	Owner Audience = 1 << iota // the client of the player whose data it is
-	All                        // the others to whom it is shown
-	Team                       // in a space: those of the entity's team
+	Owner Audience = 1 << iota // the client of the player who owns the data
+	All                        // all other viewers
+	Team                       // in a space: the viewers in the entity's team
 )
 
-// A Sight is what of a struct is shown, and to whom: its fields with a `live` tag,
-// compiled. It is made once per type and only read afterwards.
+// A Sight is the compiled form of a struct's `live` tags: which fields are synchronized, and to
+// which audiences. It is created once per type and is read-only.
 type Sight struct {
 	root    *value
-	edits   *Sight // see WithListEdits; nil in that one
-	spots   []spot // nested structs are flattened; neighbours in memory are neighbours here
+	edits   *Sight // see WithListEdits; nil in the sight that it returns
+	spots   []spot // in memory order, with nested structs flattened
 	details []Detail
-	shallow []uint64 // the spots that memory alone can tell apart, as bits
+	shallow []uint64 // bit set of the spots that are not deep
 	runs    []run
 	groups  []group
 	size    uintptr // of the struct
-	first   []int32 // by word of it: the first spot that ends behind its begin
+	first   []int32 // per 8-byte word of the struct: the first spot that ends after the word's start
 }
 
-// A spot is a field that is shown or audited. Its structs do not count: their fields are spots.
+// A spot is a synchronized or audited field. A nested struct is not a spot; its fields are.
 type spot struct {
 	offset uintptr
-	front  uint64 // the tag with the wire type of plain values
+	front  uint64 // the field's protobuf tag, including the wire type
 	v      *value
-	group  int32 // in Sight.groups, -1: none
+	group  int32 // index into Sight.groups, or -1
 	kind   kind
-	width  uint8 // of a number, in bytes; 0: it is none
+	width  uint8 // size of a number in bytes; 0 for other kinds
 	who    Audience
-	to     uint8 // in Look.out
-	each   bool  // a map of which each player sees the own entry
+	to     uint8 // index into Look.out
+	each   bool  // a map in which each player sees only that player's entry
 	stored bool
 	size   uintptr
-	per    float32 // steps of a place, 2 packed floats with a tag of one byte; 0: it is none
+	per    float32 // steps per unit of a position (2 packed float32s, one-byte tag); else 0
 }
 
-// A Detail describes a field that is shown or audited, for people. A secret one has none.
+// A Detail describes a synchronized or audited field, for inspection tools.
 type Detail struct {
 	Path    string // "Gold", or "Place.X" in a struct
 	Who     string // "all", "owner", "each", "team" or "nobody"
 	Audited bool
-	Secret  bool // for no eyes but those of Who
+	Secret  bool // the value must be shown only to the audience Who
 }
 
 // A run is a range of spots that is compared as one block of memory, or one deep spot.
@@ -69,7 +69,7 @@ type run struct {
 	deep         bool
 }
 
-// A group is a struct inside the struct, on the wire.
+// A group is a nested struct, encoded as a protobuf group.
 type group struct {
 	parent, depth int32
 	tag           uint64
@@ -84,7 +84,7 @@ type member struct {
 	v      *value
 }
 
-// sightCompiler makes a Sight; open makes types that contain themselves an error.
+// sightCompiler creates a Sight. It uses open to reject recursive types.
 type sightCompiler struct {
 	plans compiler
 	sight *Sight
@@ -92,7 +92,7 @@ type sightCompiler struct {
 	edits bool                  // see WithListEdits
 }
 
-// CompileSight returns what is shown of a struct type, or a *TypeError.
+// CompileSight returns the Sight of a struct type, or a *TypeError.
 func CompileSight(t reflect.Type) (*Sight, error) {
 	s, err := compileSight(t, false)
 	if err == nil {
@@ -136,7 +136,8 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	return c.sight, nil
 }
 
-// A place is where a struct lies in the whole.
+// A place describes the location of a nested struct or field in the root struct, and the tags that
+// it inherits.
 type place struct {
 	offset uintptr
 	path   string
@@ -146,7 +147,7 @@ type place struct {
 	secret bool
 }
 
-// shown compiles the fields of a struct that lies in the whole by value.
+// shown compiles the fields of the root struct, or of a struct that it contains by value.
 func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
@@ -233,7 +234,7 @@ func (c *sightCompiler) spotValue(t reflect.Type, tag livetag.Tag, path string) 
 
 func isPlayerID(t reflect.Type) bool { return t.Kind() == reflect.Int64 || t.Kind() == reflect.String }
 
-// value compiles a type inside of which all is shown that is stored.
+// value compiles the type of a spot. Within that type, all stored fields are synchronized.
 func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 	p, err := c.plans.compile(t, path)
 	if err != nil {
@@ -273,8 +274,8 @@ func (c *sightCompiler) value(t reflect.Type, path string) (*value, error) {
 	return v, err
 }
 
-// eachNumbered calls fn for the exported fields of t with their numbers: that of the
-// `troupe` tag, or else the place among them.
+// eachNumbered calls fn for the exported fields of t with their field numbers. A number comes from
+// the `troupe` tag, or else is the field's position among these fields, from 1.
 func eachNumbered(t reflect.Type, path string, fn func(sf reflect.StructField, number uint64, path string) error) error {
 	taken := make(map[uint64]string)
 	place := uint64(0)
@@ -308,19 +309,20 @@ func eachNumbered(t reflect.Type, path string, fn func(sf reflect.StructField, n
 	return nil
 }
 
-// Shows reports whether there are fields for one of these audiences alone.
+// Shows reports whether any field is visible only to audiences in who.
 func (s *Sight) Shows(who Audience) bool {
 	return slices.ContainsFunc(s.spots, func(t spot) bool { return t.who != 0 && t.who&^who == 0 })
 }
 
-// Flat reports whether there are no structs inside, and no fields for a part of these
-// audiences or for single players.
+// Flat reports whether the struct has no nested structs and no `each` maps, and every audience in
+// who sees every field.
 func (s *Sight) Flat(who Audience) bool {
 	return !slices.ContainsFunc(s.spots, func(t spot) bool { return t.group >= 0 || t.each || t.who&who != who })
 }
 
-// Suits returns a *TypeError for a field whose tag has no meaning where only these audiences
-// are, and, without single, neither players who see something of their own nor audits.
+// Suits returns a *TypeError if a field's tag is meaningless in a context that has only the
+// audiences in who. single says whether that context supports `each` maps and audits. where names
+// the context in the error.
 func (s *Sight) Suits(where string, who Audience, single bool) error {
 	for i := range s.spots {
 		t, d := &s.spots[i], &s.details[i]
@@ -331,11 +333,11 @@ func (s *Sight) Suits(where string, who Audience, single bool) error {
 	return nil
 }
 
-// Details describes the fields, by the numbers of Spots.
+// Details describes the fields. Its indexes are those that Spots returns.
 func (s *Sight) Details() []Detail { return s.details }
 
-// findRuns puts neighbours that memory alone can tell apart into runs. Fields that are not
-// shown may lie in the padding between two of them: then the run is looked at more often.
+// findRuns groups adjacent spots that are not deep into runs. An unsynchronized field may lie in
+// what seems to be padding between two spots. That only makes the run compare unequal more often.
 func (s *Sight) findRuns() {
 	s.shallow = make([]uint64, (len(s.spots)+63)/64)
 	for i := range s.spots {
@@ -356,8 +358,7 @@ func (s *Sight) findRuns() {
 	}
 }
 
-// Spots returns which fields that are shown lie in the size bytes from offset on, as
-// numbers for Look.Changed.
+// Spots returns the indexes of the spots that overlap the size bytes at offset, for Look.Changed.
 func (s *Sight) Spots(offset, size uintptr) []int {
 	var out []int
 	for i := range s.spots {

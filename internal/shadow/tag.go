@@ -26,7 +26,8 @@ func audienceOf(who livetag.Who) Audience {
 	return 0
 }
 
-// wantsLive reports whether a field that no client can know says that it is shown.
+// wantsLive reports whether sf, or a field of a struct that it embeds, has a `live` tag other than
+// "-".
 func wantsLive(sf reflect.StructField) bool {
 	if tag := sf.Tag.Get("live"); tag != "" && tag != "-" {
 		return true

@@ -9,8 +9,8 @@ import (
 	"unsafe"
 )
 
-// A value is how the values of a type travel. The encoding is protobuf's, with fields of
-// their own inside collections:
+// A value describes the wire encoding of a type. The encoding is that of protobuf, with special
+// fields inside collections:
 //
 //	struct         group of its fields that changed
 //	map            group of fieldKey, then fieldValue; or fieldGone, the key of a removed entry
@@ -21,7 +21,7 @@ type value struct {
 	plan    *Plan
 	kind    kind
 	edits   bool     // kindSlice: may be written with fieldRemove and fieldInsert
-	steps   float64  // kindSteps, kindPack: per 1
+	steps   float64  // kindSteps, kindPack: steps per unit
 	members []member // kindStruct
 	key     *value   // kindMap
 	elem    *value   // kindArray, kindSlice, kindMap, kindPointer
@@ -85,7 +85,7 @@ func (v *value) wire() uint64 {
 		return wire64
 	case kindText, kindBytes:
 		return wireBytes
-	case kindStruct, kindArray, kindSlice, kindMap, kindPointer: // but a nil one is a varint
+	case kindStruct, kindArray, kindSlice, kindMap, kindPointer: // except that a nil pointer is a varint
 		return wireOpen
 	}
 	return wireVarint
@@ -99,7 +99,7 @@ func appendTag(b []byte, tag uint64) []byte {
 	return binary.AppendUvarint(b, tag)
 }
 
-// plain appends the value at x, which is no collection, with its tag.
+// plain appends the scalar value at x with its tag.
 func (v *value) plain(b []byte, tag uint64, x unsafe.Pointer) []byte {
 	if v.kind == kindPack {
 		return v.appendPack(b, tag, v.pack(x))
@@ -131,10 +131,12 @@ func (v *value) plain(b []byte, tag uint64, x unsafe.Pointer) []byte {
 	return append(binary.AppendUvarint(b, uint64(h.Len)), unsafe.Slice((*byte)(h.Data), h.Len)...)
 }
 
-// maxSteps is what a float64, the number of JavaScript, has exactly.
+// maxSteps is the limit up to which a float64, JavaScript's number type, represents integers
+// exactly.
 const maxSteps = 1 << 53
 
-// toSteps rounds the float at x. NaN is 0, and what is out of range the closest that fits.
+// toSteps converts the float at x to a whole number of steps. NaN becomes 0, and values out of
+// range are clamped.
 func (v *value) toSteps(x unsafe.Pointer) int64 {
 	f, _ := v.plan.Float(x)
 	f = math.RoundToEven(f * v.steps)
@@ -144,7 +146,7 @@ func (v *value) toSteps(x unsafe.Pointer) int64 {
 	return int64(min(max(f, -maxSteps), maxSteps))
 }
 
-// clamps reports whether toSteps or pack cannot keep the floats at x, apart from rounding.
+// clamps reports whether a float at x is NaN or out of the range of toSteps or pack.
 func (v *value) clamps(x unsafe.Pointer) bool {
 	if v.kind == kindSteps {
 		f, _ := v.plan.Float(x)
@@ -159,8 +161,8 @@ func (v *value) clamps(x unsafe.Pointer) bool {
 	return false
 }
 
-// pack returns the floats of the array at x as steps of 16 bits, the first one lowest. What
-// is out of range is the closest that fits, and NaN 0.
+// pack converts each float of the array at x to 16 bits of steps, with the first in the lowest
+// bits. NaN becomes 0, and values out of range are clamped.
 func (v *value) pack(x unsafe.Pointer) (packed uint64) {
 	if v.plan.Size == 8 && v.plan.Len == 2 {
 		return uint64(packPlace((*[2]float32)(x), float32(v.steps)))
@@ -199,8 +201,9 @@ func (v *value) appendPack(b []byte, tag, packed uint64) []byte {
 	return binary.LittleEndian.AppendUint64(b, packed)
 }
 
-// diff appends what changes the value at y, a shadow, into the live one at x, and takes
-// the shadow along. The two differ. The tag is the field's number << 3.
+// diff appends the changes that turn the shadow at y into the live value at x, and updates the
+// shadow. It always writes the field, so callers skip unchanged values. tag is the field number <<
+// 3.
 func (v *value) diff(b []byte, tag uint64, x, y unsafe.Pointer) []byte {
 	if v.kind < kindStruct {
 		v.plan.Copy(y, x)
@@ -283,7 +286,7 @@ func (v *value) diffSlice(b []byte, x, y *SliceHeader) []byte {
 		if next != before {
 			b = binary.AppendUvarint(append(b, fieldIndex), uint64(before))
 		}
-		for i := before; i < x.Len; i++ { // also those that are zero: a reader grows by what it gets
+		for i := before; i < x.Len; i++ { // including zero elements, because the reader appends only what it receives
 			off := uintptr(i) * v.elem.plan.Size
 			b = v.elem.diff(b, fieldValue, at(x.Data, off), at(y.Data, off))
 		}

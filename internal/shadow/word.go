@@ -8,7 +8,7 @@ import (
 	"unsafe"
 )
 
-// word returns the memory of a number of so many bytes.
+// word returns the bits of the number of width bytes at x.
 func word(x unsafe.Pointer, width uint8) uint64 {
 	switch width {
 	case 4:
@@ -34,16 +34,16 @@ func setWord(x unsafe.Pointer, width uint8, v uint64) {
 	}
 }
 
-// maxWord is the most that a number takes, with its tag.
+// maxWord is the maximum encoded size of a number with its tag.
 const maxWord = 2 * binary.MaxVarintLen64
 
-// appendWord appends the number whose memory is v, with its tag.
+// appendWord appends the number with the bits v, and its tag.
 func (t *spot) appendWord(b []byte, v uint64) []byte {
 	if cap(b)-len(b) < maxWord {
 		b = slices.Grow(b, 4*maxWord)
 	}
 	n := len(b)
-	p := b[n : n+maxWord] // one check for all that follows
+	p := b[n : n+maxWord] // one bounds check for the code below
 	at := 1
 	if t.front < 0x80 {
 		p[0] = byte(t.front)

@@ -10,29 +10,29 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// An Area is the state of a zone and of what its watchers have seen. T is a struct that is
-// shown, K names watchers. It is used by one goroutine at a time.
+// An Area holds the entities of a zone, and what each watcher has been sent. T is the entities'
+// struct type, and K identifies watchers. An Area is not safe for concurrent use.
 type Area[T any, K comparable] struct {
 	sight *shadow.Sight
 	grid  grid
 	at    func(*T) (x, y float32)
 	team  func(*T) int64 // nil: there are no teams
-	flat  bool           // all is for everybody, and can be written at once
-	place *shadow.Place  // nil: the type has no short way
+	flat  bool           // sight.Flat(shadow.All): fields can be appended directly
+	place *shadow.Place  // the fast path for positions, or nil
 
 	tick     uint64
 	entities []*entity[T, K] // by handle - 1
-	resting  []resting       // handles, oldest first
+	resting  []resting       // released handles, oldest first
 	count    int
-	private  []*entity[T, K] // those that not all may see
+	private  []*entity[T, K] // entities restricted by Only
 	cells    []cell[T, K]
 	touched  []int // cells with records
 	watchers map[K]*watcher[T, K]
-	due      []*watcher[T, K] // have to get something of their own
+	due      []*watcher[T, K] // watchers that may need an individual frame
 	groups   []group
 	byKey    map[groupKey]int // index in groups
 	unused   []int            // groups without watchers
-	teams    map[int64]int    // watchers
+	teams    map[int64]int    // number of watchers per team
 
 	look    shadow.Look
 	used    bool // look has changes
@@ -41,17 +41,17 @@ type Area[T any, K comparable] struct {
 	shared  []byte // the frames of all groups in this tick
 }
 
-// An entity is something that can be seen.
+// An entity is an object that watchers can see.
 type entity[T any, K comparable] struct {
 	live     *T
 	shadow   T
 	handle   int32
 	cell     int // -1: not shown yet
 	team     int64
-	again    bool // it has to be shown anew
+	again    bool // it must be sent in full again
 	events   []byte
 	watchers []*watcher[T, K]
-	only     *private[K] // nil: for everybody
+	only     *private[K] // nil: visible to all watchers
 	listed   bool        // in Area.private
 	last     *final[T]   // set by Remove
 }
@@ -66,22 +66,23 @@ type final[T any] struct {
 type cell[T any, K comparable] struct {
 	members []*entity[T, K] // by handle
 	now     sections        // of this tick
-	whole   sections        // all that is in the cell
-	wholeAt uint64          // the tick when it was
+	whole   sections        // the full state of the cell
+	wholeAt uint64          // the tick in which whole was encoded
 	touched bool
 }
 
-// resting is a handle that is not used again while frames may be on their way that name it.
+// resting is a released handle. It is not reused while frames that name it may be in transit.
 type resting struct {
 	handle int32
 	since  uint64
 }
 
-// restTicks is for how many ticks.
+// restTicks is the number of ticks for which a released handle is not reused.
 const restTicks = 100
 
-// New makes an area over a square from 0, 0 to size, size. at returns the place of an entity,
-// and team, which may be nil, its team; 0: none. They are called in each tick.
+// New creates an area over the square from (0, 0) to (size, size). A watcher sees seen cells in
+// each direction. at returns an entity's position. team, which may be nil, returns its team, or 0
+// for none. Both are called in every tick.
 func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen int, at func(*T) (x, y float32), team func(*T) int64) (*Area[T, K], error) {
 	g, err := newGrid(size, cellSize, seen)
 	if err != nil {
@@ -100,8 +101,8 @@ func New[T any, K comparable](sight *shadow.Sight, size, cellSize float32, seen 
 // SetSight changes the encoding from the next tick on. sight describes the same type.
 func (a *Area[T, K]) SetSight(sight *shadow.Sight) { a.sight = sight }
 
-// Add puts an entity into the area and returns its handle, 1 or more; 0 if there are
-// MaxEntities. It is shown from the next tick on.
+// Add adds an entity and returns its handle, which is positive. It returns 0 if all MaxEntities
+// handles are in use. The entity is visible from the next tick on.
 func (a *Area[T, K]) Add(live *T) int32 {
 	e := &entity[T, K]{live: live, cell: -1}
 	if len(a.resting) > 0 && a.tick-a.resting[0].since > restTicks {
@@ -118,8 +119,8 @@ func (a *Area[T, K]) Add(live *T) int32 {
 	return e.handle
 }
 
-// Remove takes an entity out. The next tick shows its present state and its events, then that it
-// left. Those who watch from it have to be taken out before; see Watchers and Last.
+// Remove removes an entity. The next tick sends its final state and its events, and then that it
+// left. The caller must first remove the entity's own watchers; see Watchers and Last.
 func (a *Area[T, K]) Remove(handle int32) {
 	if e := a.find(handle); e != nil {
 		e.last = &final[T]{value: *e.live, cell: a.grid.cell(a.at(e.live)), team: a.teamOf(e)}
@@ -149,7 +150,7 @@ func (a *Area[T, K]) Get(handle int32) *T {
 // Len returns how many entities there are.
 func (a *Area[T, K]) Len() int { return a.count }
 
-// Near returns the entities that a watcher at a place would see, as of the last tick.
+// Near returns the entities in the cells that a watcher at (x, y) would see, as of the last tick.
 func (a *Area[T, K]) Near(x, y float32) iter.Seq2[int32, *T] {
 	return func(yield func(int32, *T) bool) {
 		var room [9]int
@@ -170,8 +171,8 @@ func (a *Area[T, K]) Emit(handle int32, event int32, data []byte) {
 	}
 }
 
-// Tick compares every entity and tells out what the watchers do not know yet. head is what
-// all frames of changes begin with.
+// Tick compares every entity with its shadow, and passes the resulting frames to out. head is the
+// prefix of every frame of changes.
 func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 	a.tick++
 	for _, c := range a.touched {
@@ -187,7 +188,7 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 		default:
 			to := a.grid.cell(a.at(e.live))
 			if to == e.cell && a.place != nil && !e.again && e.only == nil && len(e.events) == 0 {
-				if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok { // most walk or stand
+				if field, ok := a.place.Step(pointer(e.live), pointer(&e.shadow)); ok { // most entities only move, or do not change
 					if field != 0 {
 						a.now(to).all.place(e.handle, field)
 					}
@@ -202,7 +203,7 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 	a.confide(head, out)
 }
 
-// now returns the records of a cell to write to.
+// now returns this tick's records of cell i, and marks the cell as touched.
 func (a *Area[T, K]) now(i int) *sections {
 	c := &a.cells[i]
 	if !c.touched {
@@ -212,7 +213,7 @@ func (a *Area[T, K]) now(i int) *sections {
 	return &c.now
 }
 
-// records returns where to write what is new of an entity.
+// records returns the records that receive this tick's changes of e.
 func (a *Area[T, K]) records(e *entity[T, K]) *sections {
 	if e.only != nil {
 		return &e.only.now
@@ -227,7 +228,7 @@ func (a *Area[T, K]) teamOf(e *entity[T, K]) int64 {
 	return a.team(e.live)
 }
 
-// compare writes what has happened to one entity since the last tick. to is its cell now.
+// compare encodes the changes of one entity since the last tick. to is its current cell.
 func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 	if to != e.cell || team != e.team || e.again {
 		a.move(e, to, team)
@@ -254,7 +255,7 @@ func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 	a.happened(s, e)
 }
 
-// append is the rest of compare for most types: it writes into the cell's records at once.
+// append is the fast path of compare for flat types. It encodes directly into the cell's records.
 func (a *Area[T, K]) append(e *entity[T, K]) {
 	r := &a.cells[e.cell].now.all
 	start := len(r.b)
@@ -271,7 +272,7 @@ func (a *Area[T, K]) append(e *entity[T, K]) {
 	a.happened(a.now(e.cell), e)
 }
 
-// diff looks for changes and takes the shadow along.
+// diff encodes the changes of live into a.look, and updates its shadow before.
 func (a *Area[T, K]) diff(live, before *T) {
 	if a.used {
 		want := shadow.All
@@ -284,21 +285,21 @@ func (a *Area[T, K]) diff(live, before *T) {
 	a.used = a.look.Count() > 0
 }
 
-// write writes an entity in full. before becomes its shadow.
+// write encodes the full state of an entity, and overwrites before with its shadow.
 func (a *Area[T, K]) write(s *sections, e *entity[T, K], before *T) {
 	var zero T
 	*before = zero
 	a.diff(e.live, before)
 	s.all.enter(e.handle, a.look.For(shadow.All))
-	if own := a.look.For(shadow.Team); len(own) > 0 && e.team != 0 { // somebody may join the team in this tick
+	if own := a.look.For(shadow.Team); len(own) > 0 && e.team != 0 { // even without watchers: one may join in this tick
 		s.team(e.team).change(e.handle, 2, own)
 	}
 }
 
-// present reports whether somebody watches for a team.
+// present reports whether team has a watcher.
 func (a *Area[T, K]) present(team int64) bool { return team != 0 && a.teams[team] > 0 }
 
-// move brings an entity into a cell or team, or back to everybody's sight.
+// move encodes an entity in full after its cell, team or visibility has changed.
 func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
 	if e.cell != to {
 		a.unlink(e)
@@ -318,7 +319,7 @@ func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
 	a.happened(s, e)
 }
 
-// happened writes the events of an entity. confide needs those of a private one again.
+// happened encodes the events of an entity. It keeps those of a private entity for confide.
 func (a *Area[T, K]) happened(s *sections, e *entity[T, K]) {
 	s.all.events(e.handle, e.events)
 	if e.only == nil {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// Package space decides what many watchers see of many entities: a grid of cells, of which
-// a watcher sees the own and those around it.
+// Package space implements an area of interest: it decides which entities each watcher sees. The
+// world is a grid, and a watcher sees its own cell and the cells around it.
 //
 //	+---+---+---+---+
 //	|   | o | o | o |      W sees the cells marked o. All watchers of one cell and team
@@ -11,13 +11,13 @@
 //	|   | o | o | o |
 //	+---+---+---+---+
 //
-// An Area is the side of the server, a View that of a client. After each tick, a View that
-// got all its frames holds exactly the entities in the cells around its centre. One that
-// lost some has to be shown everything again.
+// An Area is the server's side. After each tick, a client that has applied all its frames holds
+// exactly the entities in the cells around its center. A client that has lost a frame must be sent
+// everything again.
 //
 // # Frames
 //
-// All numbers are uvarints, and fields those of package shadow:
+// All numbers are uvarints. Fields are encoded by package shadow.
 //
 //	everything  cells in a row | cells seen to each side | handle of the own entity | changes
 //	changes     centre cell | sections
@@ -33,8 +33,8 @@
 //
 //	event       0 | number | length | data
 //
-// A cell may have two sections, the second one with what the watcher's team sees besides.
-// What a frame says of entities that left counts when the whole frame was read.
+// A cell may have a second section, with the fields that only the watcher's team sees. A client
+// applies "left" records only after it has read the whole frame.
 //
-// Nothing here starts a goroutine, reads a clock or knows actors.
+// This package starts no goroutines, reads no clock, and does not depend on actors.
 package space

@@ -8,14 +8,14 @@ import (
 	"unsafe"
 )
 
-// private is who may see an entity that is not for everybody.
+// private holds the viewers of an entity that Only has restricted.
 type private[K comparable] struct {
 	may   map[K]struct{}
-	shown map[K]int // in which cell each of them sees it
+	shown map[K]int // the cell in which each viewer was last sent the entity
 	now   sections  // of this tick
 }
 
-// Only shows an entity to these watchers only, and to those who watch from it.
+// Only restricts an entity to the given watchers and the entity's own watchers.
 func (a *Area[T, K]) Only(handle int32, who ...K) {
 	e := a.find(handle)
 	if e == nil {
@@ -41,11 +41,12 @@ func (a *Area[T, K]) Everybody(handle int32) {
 	if e == nil || e.only == nil {
 		return
 	}
-	// One that has not been hidden yet is still shown, which to say again does no harm.
+	// If the entity has not been hidden yet, sending it in full again is harmless.
 	e.only, e.again = nil, true
 }
 
-// confide tells of private entities those who may see them.
+// confide sends the frames of private entities to the watchers that may see them, and hides the
+// entities from the others.
 func (a *Area[T, K]) confide(head []byte, out Out[K]) {
 	for _, e := range a.private {
 		p := e.only

@@ -8,7 +8,7 @@ import (
 	"github.com/troupe-go/troupe/internal/shadow"
 )
 
-// What a record says, in its two lowest bits; see the package's documentation.
+// The types of a record, in its two lowest bits; see the package documentation.
 const (
 	Changed = 0
 	One     = 1
@@ -32,7 +32,8 @@ func (r *records) open(handle int32, what uint64) {
 	r.last = handle
 }
 
-// appendStep begins a record, so many handles behind the last one.
+// appendStep begins a record of type what, whose handle is that of the previous record plus
+// handles.
 func appendStep(b []byte, handles int32, what uint64) []byte {
 	step := uint64(handles)<<2 | what
 	if step < 0x80 {
@@ -41,7 +42,7 @@ func appendStep(b []byte, handles int32, what uint64) []byte {
 	return binary.AppendUvarint(b, step)
 }
 
-// change says that n fields differ.
+// change appends a record with n changed fields.
 func (r *records) change(handle int32, n int, fields []byte) {
 	if n == 1 {
 		r.open(handle, One)
@@ -52,7 +53,7 @@ func (r *records) change(handle int32, n int, fields []byte) {
 	r.b = append(append(r.b, fields...), 0)
 }
 
-// place is change for what shadow.Place.Step has returned.
+// place is like change, for a result of shadow.Place.Step.
 func (r *records) place(handle int32, field uint64) {
 	n, step := len(r.b), uint64(handle-r.last)<<2|One
 	if step < 0x80 && cap(r.b)-n >= 8 {
@@ -69,7 +70,7 @@ func (r *records) enter(handle int32, fields []byte) {
 	r.b = append(append(r.b, fields...), 0)
 }
 
-// events appends what appendEvent has made, behind the entity's record.
+// events appends events, encoded by appendEvent, after the entity's record.
 func (r *records) events(handle int32, events []byte) {
 	if len(events) == 0 {
 		return
@@ -101,7 +102,7 @@ func (s *sections) reset() {
 	s.teams = s.teams[:0]
 }
 
-// team returns the records of a team. The pointer is good until the next call.
+// team returns the records of a team. The pointer is valid until the next call.
 func (s *sections) team(id int64) *records {
 	for i := range s.teams {
 		if s.teams[i].id == id {
@@ -111,7 +112,7 @@ func (s *sections) team(id int64) *records {
 	if len(s.teams) == cap(s.teams) {
 		s.teams = append(s.teams, teamRecords{})
 	} else {
-		s.teams = s.teams[:len(s.teams)+1] // with the buffer that it had
+		s.teams = s.teams[:len(s.teams)+1] // reuse the element's buffer
 	}
 	t := &s.teams[len(s.teams)-1]
 	t.id = id
@@ -119,7 +120,7 @@ func (s *sections) team(id int64) *records {
 	return &t.records
 }
 
-// of returns what a team sees besides, or nil.
+// of returns the records that only team sees, or nil.
 func (s *sections) of(team int64) []byte {
 	for i := range s.teams {
 		if s.teams[i].id == team {

@@ -4,31 +4,32 @@ package space
 
 import "encoding/binary"
 
-// Out takes what a Tick has to tell, in this order. The frame of Everything is valid during the
-// call, the others are until the next Tick.
+// Out receives the output of a Tick, in the order of its methods. The frame of Everything is valid
+// only during the call. The other frames are valid until the next Tick.
 type Out[K comparable] interface {
-	// Group brings a watcher from one group into another; -1: none.
+	// Group moves a watcher from one group to another. -1 means no group.
 	Group(who K, from, to int)
-	// Everything is for a watcher who begins. It comes without head.
+	// Everything sends the full state to a new watcher, or one whose team changed. The frame has no
+	// head.
 	Everything(who K, frame []byte)
-	// Changes is for one watcher.
+	// Changes sends a frame to one watcher.
 	Changes(who K, frame []byte)
-	// Shared is for all watchers of a group. They got what was for them alone before, but for
-	// entities that not all may see.
+	// Shared sends a frame to all watchers of a group. Their individual frames come first, except
+	// those about private entities, which follow.
 	Shared(group int, frame []byte)
 }
 
-// A watcher sees what is around an entity.
+// A watcher sees the cells around its entity.
 type watcher[T any, K comparable] struct {
 	key   K
 	e     *entity[T, K]
-	seen  int // centre of its last frame, -1: it has to get everything
+	seen  int // center cell of its last frame, or -1 if it needs the full state
 	team  int64
 	group int  // -1: none
 	due   bool // in Area.due
 }
 
-// A group is the watchers who see the same.
+// A group is the watchers with the same cell and team, which receive the same frames.
 type group struct {
 	groupKey
 	n     int
@@ -40,8 +41,8 @@ type groupKey struct {
 	team int64
 }
 
-// Watch shows somebody what is around an entity, from the next tick on: everything first,
-// also to those who watched before. It reports whether there is such an entity.
+// Watch makes who a watcher of the cells around an entity. The next tick sends it the full state,
+// even if it was already watching. Watch reports whether the entity exists.
 func (a *Area[T, K]) Watch(handle int32, who K) bool {
 	e := a.find(handle)
 	if e == nil {
@@ -62,7 +63,7 @@ func (a *Area[T, K]) Watch(handle int32, who K) bool {
 	return true
 }
 
-// Unwatch ends Watch and returns the group that the watcher was in; -1: none.
+// Unwatch removes a watcher, and returns the group that it was in, or -1.
 func (a *Area[T, K]) Unwatch(who K) (group int) {
 	w := a.watchers[who]
 	if w == nil {
@@ -75,7 +76,7 @@ func (a *Area[T, K]) Unwatch(who K) (group int) {
 	return group
 }
 
-// Watchers returns those who watch from an entity.
+// Watchers returns the watchers that are centered on an entity.
 func (a *Area[T, K]) Watchers(handle int32) (out []K) {
 	if e := a.find(handle); e != nil {
 		for _, w := range e.watchers {
@@ -85,9 +86,9 @@ func (a *Area[T, K]) Watchers(handle int32) (out []K) {
 	return out
 }
 
-// Last returns a frame with the present state and the pending events of the entity that a watcher
-// watches from, for a watcher that ends with it before the next tick. It is nil if the watcher
-// has not been shown anything. head is what all frames of changes begin with.
+// Last returns a frame with the current state and the pending events of a watcher's own entity. Use
+// it for a watcher that is removed with its entity before the next tick. It returns nil if the
+// watcher has not been sent anything. head is the prefix of the frame.
 func (a *Area[T, K]) Last(head []byte, who K) []byte {
 	w := a.watchers[who]
 	if w == nil || w.seen < 0 {
@@ -99,7 +100,7 @@ func (a *Area[T, K]) Last(head []byte, who K) []byte {
 	return s.append(binary.AppendUvarint(append([]byte(nil), head...), uint64(w.seen)), w.seen, w.team)
 }
 
-// release takes the watcher from its entity.
+// release detaches the watcher from its entity.
 func (w *watcher[T, K]) release() {
 	if w.e == nil {
 		return
@@ -114,7 +115,7 @@ func (w *watcher[T, K]) release() {
 	w.e.watchers, w.e = rest, nil
 }
 
-// owe has the next tick look at what a watcher has not seen.
+// owe makes the tick check whether w needs an individual frame.
 func (a *Area[T, K]) owe(w *watcher[T, K]) {
 	if !w.due {
 		w.due = true
@@ -136,7 +137,7 @@ func (a *Area[T, K]) ungroup(w *watcher[T, K]) {
 	}
 }
 
-// regroup brings a watcher to those who see the same.
+// regroup moves a watcher to the group of its entity's cell and team.
 func (a *Area[T, K]) regroup(w *watcher[T, K], out Out[K]) {
 	k, from := groupKey{w.e.cell, w.e.team}, w.group
 	if from >= 0 && a.groups[from].groupKey == k {
@@ -166,7 +167,8 @@ func (a *Area[T, K]) groupOf(k groupKey) int {
 	return i
 }
 
-// arrivals tells watchers who have come into a cell, or begin, what is new to them.
+// arrivals sends the newly visible cells to watchers that are new, or have changed their cell or
+// team.
 func (a *Area[T, K]) arrivals(head []byte, out Out[K]) {
 	for _, w := range a.due {
 		if w.e != nil {
@@ -212,7 +214,7 @@ func (a *Area[T, K]) arrive(w *watcher[T, K], head []byte, out Out[K]) {
 	out.Everything(w.key, b)
 }
 
-// whole returns all that is in a cell for everybody to see.
+// whole returns the full state of the public entities of cell i. It is cached for one tick.
 func (a *Area[T, K]) whole(i int) *sections {
 	c := &a.cells[i]
 	if c.wholeAt != a.tick {
@@ -227,7 +229,7 @@ func (a *Area[T, K]) whole(i int) *sections {
 	return &c.whole
 }
 
-// sharedKept bytes for frames are kept however few a tick needs.
+// sharedKept is the capacity up to which Area.shared is always kept for the next tick.
 const sharedKept = 64 << 10
 
 // share makes one frame for each group that has something to see.
@@ -256,6 +258,6 @@ func (a *Area[T, K]) share(head []byte, out Out[K]) {
 		out.Shared(i, b[begin:len(b):len(b)])
 	}
 	if a.shared = b; cap(b) > max(sharedKept, 8*len(b)) {
-		a.shared = nil // a crowd has left
+		a.shared = nil // free the buffer after a peak
 	}
 }
