@@ -70,7 +70,7 @@ func newRequest(why string, options []Option) (*request, error) {
 	return q, errors.Join(errs...)
 }
 
-// readyTime is how long nodes have to prepare a version, and to take it.
+// readyTime is how long nodes have to prepare a version, and again to switch to it.
 const readyTime = 10 * time.Second
 
 // Apply rolls out files as a new version, as the options specify. why is recorded in the history.
@@ -97,7 +97,7 @@ func (s *Set) Apply(ctx context.Context, files map[string][]byte, why string, op
 	}
 	ctx, cancel := withLimit(ctx)
 	defer cancel()
-	if err := s.update(ctx); err != nil { // a keeper that has forgotten hears what was before
+	if err := s.update(ctx); err != nil { // also restores a keeper that has lost its state
 		return fmt.Errorf("rollout: apply %s: %w", s.name, err)
 	}
 	packed := pack(files)
@@ -140,7 +140,7 @@ func (s *Set) Undo(ctx context.Context, why string, options ...Option) error {
 			if err := s.checkReturn(ctx, id); err != nil {
 				return fmt.Errorf("rollout: undo %s: %w", s.name, err)
 			}
-			q.Based, q.Active, q.Trying = true, o.Base.ID, o.Next.ID // or another version would become active
+			q.Based, q.Active, q.Trying = true, o.Base.ID, o.Next.ID // so that only the checked version can become active
 		}
 		if err := s.change(ctx, q); based || !errors.Is(err, ErrStale) {
 			return err
@@ -172,7 +172,7 @@ func (s *Set) UndoTarget(ctx context.Context) (string, error) {
 	return "", ErrNothing
 }
 
-// withLimit bounds what waits for other nodes: large files take their time.
+// withLimit adds the default timeout if ctx has no deadline. It is long enough for large files.
 func withLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, ok := ctx.Deadline(); ok {
 		return context.WithCancel(ctx)
@@ -181,7 +181,8 @@ func withLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, limit)
 }
 
-// offer brings a version to the keeper and asks all nodes whether they can take it.
+// offer uploads a version to the keeper, and asks all nodes to prepare and check it. It sets
+// q.Ready.
 func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 	if err := s.put(ctx, q.ID, packed); err != nil {
 		return err
@@ -191,7 +192,7 @@ func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 		ready
 		err error
 	}
-	const bytesPerSecond = 2 << 20 // that a busy node fetches and prepares
+	const bytesPerSecond = 2 << 20 // the rate at which a busy node fetches and prepares files
 	answers := each(ctx, s.node, readyTime+time.Duration(len(packed)/bytesPerSecond)*time.Second, func(ctx context.Context, node string, to troupe.Ref) said {
 		a := said{node: node}
 		a.err = troupe.CallFrom(ctx, s.node, to, "Ready", &a.ready, s.name, q.ID)
@@ -224,7 +225,8 @@ func (s *Set) offer(ctx context.Context, q *request, packed []byte) error {
 	return nil
 }
 
-// change has the keeper act, and waits until the nodes go by it.
+// change sends q to the keeper, and waits until the reachable nodes have applied the result. If a
+// node fails to switch, change rolls the new version back.
 func (s *Set) change(ctx context.Context, q *request) error {
 	var done outcome
 	err := s.ask(ctx, "Change", &done, *q)
@@ -245,7 +247,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 	var failed []string
 	for _, r := range each(ctx, s.node, readyTime, func(ctx context.Context, _ string, to troupe.Ref) report {
 		var r report
-		_ = troupe.CallFrom(ctx, s.node, to, "Follow", &r, s.name) // who is silent follows later
+		_ = troupe.CallFrom(ctx, s.node, to, "Follow", &r, s.name) // a node that does not respond catches up later
 		return r
 	}) {
 		if r.Failed && r.Missing != "" {
@@ -259,7 +261,7 @@ func (s *Set) change(ctx context.Context, q *request) error {
 		return nil
 	}
 	h := harm{issue{q.ID, done.Seq}, s.node.Name(), strings.Join(failed, "; ")}
-	if o := s.plan.Load().order; h.Issue == o.Base || h.Issue == o.Next { // or the keeper has rolled it back
+	if o := s.plan.Load().order; h.Issue == o.Base || h.Issue == o.Next { // otherwise the keeper has already rolled it back
 		if err := s.checkHalt(ctx, h.Issue); err != nil {
 			s.node.Logger().Error(haltRefused, "set", s.name, "version", q.ID, "why", h.Why, "err", err)
 			// The version is applied, so the error must not wrap ErrRefused.
@@ -270,7 +272,8 @@ func (s *Set) change(ctx context.Context, q *request) error {
 	return errors.Join(fmt.Errorf("%w: %s", ErrRefused, h.Why), s.ask(ctx, "Halt", nil, h))
 }
 
-// each calls ask for the heralds of all nodes at the same time.
+// each calls ask concurrently for a herald of every node, and returns the results ordered by node
+// name.
 func each[T any](ctx context.Context, node *troupe.Node, timeout time.Duration, ask func(ctx context.Context, node string, to troupe.Ref) T) []T {
 	nodes := []string{node.Name()}
 	if members := node.Members(); len(members) > 0 {

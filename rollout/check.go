@@ -52,8 +52,8 @@ func (h *herald) Return(ctx context.Context, set, id string) (ready, error) {
 	return ready{Joined: true}.after(err)
 }
 
-// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond, and
-// those of released versions, do not hold up a rollback.
+// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond, or
+// are too old to have this check, do not block a rollback.
 func (s *Set) checkReturn(ctx context.Context, id string) error {
 	if s.hooks.check == nil {
 		return nil
@@ -81,7 +81,7 @@ const haltRefused = "rollout: automatic rollback refused, apply a corrected vers
 func (s *Set) checkHalt(ctx context.Context, v issue) error {
 	o := s.plan.Load().order
 	if v == o.Base {
-		o.Next = issue{} // it ends with v
+		o.Next = issue{} // a rollback of Base also ends the canary
 	}
 	id, _ := o.undoTarget()
 	return s.checkReturn(ctx, id)
@@ -119,8 +119,8 @@ func (k *keeper) haltChecked(ctx context.Context, h harm) {
 	}
 }
 
-// haltDeadly rolls back a version that the keeper has handed over. The keeper repeats that every
-// second while the version is active.
+// haltDeadly performs a rollback that the keeper has delegated to this node. The keeper repeats its
+// request every second while the version is active.
 func (s *Set) haltDeadly(ctx context.Context) {
 	select {
 	case h := <-s.deadly:

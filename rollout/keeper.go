@@ -1,5 +1,18 @@
 // SPDX-License-Identifier: MIT
 
+// The actors of this package. Each set has one keeper in the cluster, a virtual actor that stores
+// the set's record and files. Each node has a pool of heralds, which receive the keeper's
+// notifications and the requests of Apply and Undo.
+//
+//	Apply ── Put (files) ───────────> keeper
+//	      ── Ready (prepare, check) ─> herald of each node
+//	      ── Change ────────────────> keeper: saves the record, notifies the heralds
+//	      ── Follow ────────────────> herald of each node ── Look ─> keeper
+//
+// Nodes pull their state: Look sends the node's report and returns an order, the part of the record
+// that the node needs. A node that misses a notification catches up at its next poll. Without a
+// database, a new keeper starts empty, and the nodes restore its record with Remind.
+
 package rollout
 
 import (
@@ -17,49 +30,49 @@ import (
 
 const (
 	kindKeeper = "rollout"       // one for each set
-	kindHerald = "rollout.node"  // a pool: some on each node
-	topic      = "rollout.moved" // changed, from keepers to heralds
+	kindHerald = "rollout.node"  // a pool on each node
+	topic      = "rollout.moved" // carries changed, from keepers to heralds
 
-	// partBytes is how much of a version travels, or is stored, at a time.
+	// partBytes is the size of the chunks in which a version is transferred and stored.
 	partBytes = 256 << 10
 )
 
-// changed says that a set has.
+// changed notifies the nodes that a set has changed.
 type changed struct{ Set string }
 
-// keeper is the one in the cluster that knows what is active in a set. Its key is the set's
-// name.
+// keeper is the actor that stores a set's record and files. Its key is the set's name.
 type keeper struct {
 	troupe.Actor
 	doc orm.Doc[record]
 	db  *orm.DB // nil: everything is in memory
 
-	packed map[string][]byte   // files of versions: all without a database, those of late with one
-	used   time.Time           // when somebody brought or wanted files last
-	coming map[string][][]byte // parts of versions that are on their way here
-	heard  map[string]heard    // what nodes have reported
+	packed map[string][]byte   // files by version: all of them, or with a database only a cache
+	used   time.Time           // when files were last uploaded or requested
+	coming map[string][][]byte // chunks of unfinished uploads
+	heard  map[string]heard    // the latest report of each node
 }
 
-// heard is a report and when it came.
+// heard is a report and the time of its arrival.
 type heard struct {
 	report
 	at time.Time
 }
 
-// report is what a node says of itself. It is open to nodes that are gates only, too: they run
-// the same code and need the same files.
+// report is a node's state, as sent to the keeper. Gateway-only nodes may send it too, because they
+// run the same code and need the same files.
 type report struct {
 	Set    string
 	Node   string
 	Group  string
-	Seq    uint64 // of the record that it goes by
+	Seq    uint64 // Seq of the record that the node has applied
 	Active string // its version
-	// Born tells the lives of a node apart. As is the issue of Active, if the node has a Switch;
-	// Young: it has it for less than a minute, or is about to take it.
+	// Born identifies this start of the node. If the node has a Switch hook, As is the issue of
+	// Active, and Young is true if the node switched to it less than probation ago.
 	Born  string
 	As    issue
 	Young bool
-	// Missing says why it has not the version that it should have. Failed: it could not switch.
+	// Missing is why the node does not run the version that it should. Failed means that Switch
+	// failed.
 	Missing string
 	Failed  bool
 }
@@ -73,12 +86,12 @@ type order struct {
 	Base, Next issue
 	Reach      reach
 	Before     []issue
-	// Killed are versions with which the node has died, which it had better leave alone.
+	// Killed are the versions that were on probation when the node crashed. The node refuses them.
 	Killed []issue
 }
 
-// answer to a report. Same: nothing has changed. Forgotten: the keeper knows less than the node,
-// and wants to hear it.
+// answer is the response to a report. Same means that the node is up to date. Forgotten means that
+// the keeper has lost its record, and the node must call Remind.
 type answer struct {
 	Same, Forgotten bool
 	Order           order
@@ -95,7 +108,8 @@ type piece struct {
 // GateCall implements troupe.GateCall.
 func (piece) GateCall() {}
 
-// upload is a piece on its way to the keeper, which gates may not send.
+// upload is a piece sent to the keeper. It has no GateCall method, so gateway-only nodes cannot
+// send it.
 type upload piece
 
 // PartData is the document type that stores one chunk of a version's files. See [Documents].
@@ -111,7 +125,7 @@ func Documents() []*orm.Type {
 	return []*orm.Type{orm.Document[record]("rollout"), orm.Document[PartData]("rollout_part")}
 }
 
-// OnActivate reads what is active.
+// OnActivate loads the record, and starts watching the cluster's members.
 func (k *keeper) OnActivate(ctx context.Context) error {
 	k.packed, k.coming, k.heard = make(map[string][]byte), make(map[string][][]byte), make(map[string]heard)
 	if db, ok := troupe.Service[*orm.DB](k); ok {
@@ -126,19 +140,19 @@ func (k *keeper) OnActivate(ctx context.Context) error {
 	}
 	k.Attach(unwatch(k.Node().WatchMembers(func(e troupe.MemberEvent) {
 		if e.Member.Draining {
-			_ = k.Do(func(ctx context.Context) { k.leaves(ctx, e.Member.Name) }) // or this one has ended
+			_ = k.Do(func(ctx context.Context) { k.leaves(ctx, e.Member.Name) }) // fails only if this keeper has stopped
 		}
 	})))
 	for _, m := range k.Node().Members() {
-		if m.Draining { // since before this keeper began
+		if m.Draining { // it began to drain before this keeper started
 			k.leaves(ctx, m.Name)
 		}
 	}
-	k.announce() // so that all report
+	k.announce() // makes all nodes report
 	return nil
 }
 
-// unwatch ends with the keeper.
+// unwatch is an attachment that stops WatchMembers when the keeper ends.
 type unwatch func()
 
 func (unwatch) TurnEnd()                         {}
@@ -148,13 +162,13 @@ func (u unwatch) InstanceEnded()                 { u() }
 // HookIsOptional implements expiry.OptionalHook: the herald also records a clean shutdown.
 func (unwatch) HookIsOptional() {}
 
-// OnDeactivate notes that this node, if it stops, does so in order.
+// OnDeactivate records that a stop of this node is a clean shutdown.
 func (k *keeper) OnDeactivate(context.Context) error {
 	k.doc.Data.end(k.Node().Name(), true)
 	return nil
 }
 
-// leaves notes that a node stops in order.
+// leaves records that a node is shutting down cleanly.
 func (k *keeper) leaves(ctx context.Context, node string) {
 	before := len(k.doc.Data.Taken)
 	if k.doc.Data.end(node, true); k.db != nil && len(k.doc.Data.Taken) != before {
@@ -164,12 +178,13 @@ func (k *keeper) leaves(ctx context.Context, node string) {
 	}
 }
 
-// draining reports whether a node has begun to stop in order. Its end is then no crash.
+// draining reports whether a node has begun a clean shutdown, so that its end is not a crash.
 func (k *keeper) draining(node string) bool {
 	return slices.ContainsFunc(k.Node().Members(), func(m troupe.Member) bool { return m.Name == node && m.Draining })
 }
 
-// Take notes what a node is about to switch to. When it returns, that is durable.
+// Take records the version to which a node is about to switch, so that a crash can be attributed to
+// it. With a database, the entry is saved before Take returns.
 func (k *keeper) Take(ctx context.Context, r report) error {
 	k.doc.Data.hear(r.Node, r.Born, r.As, !k.draining(r.Node), time.Now())
 	if k.db == nil {
@@ -178,7 +193,7 @@ func (k *keeper) Take(ctx context.Context, r report) error {
 	return k.doc.Save(ctx)
 }
 
-// Look takes a node's report and says what is to be active.
+// Look records a node's report. It returns a new order if the node's is outdated.
 func (k *keeper) Look(ctx context.Context, r report) (answer, error) {
 	k.heard[r.Node] = heard{r, time.Now()}
 	d := &k.doc.Data
@@ -196,12 +211,13 @@ func (k *keeper) Look(ctx context.Context, r report) (answer, error) {
 	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(tail(d.Before, most)), d.killed(r.Node)}}, nil
 }
 
-// Knows reports whether the files of a version are here.
+// Knows reports whether the keeper has the files of a version.
 func (k *keeper) Knows(_ context.Context, id string) (bool, error) {
 	return k.packed[id] != nil || k.doc.Data.keeps(id), nil
 }
 
-// Put takes a part of a version, which has to be applied soon.
+// Put receives one chunk of a version. The files are only in memory until Change applies the
+// version.
 func (k *keeper) Put(_ context.Context, p upload) error {
 	const most = MaxBytes/partBytes + 2
 	if p.Of < 1 || p.Of > most || p.N < 0 || p.N >= p.Of || len(p.Data) > partBytes {
@@ -210,7 +226,7 @@ func (k *keeper) Put(_ context.Context, p upload) error {
 	parts := k.coming[p.ID]
 	if len(parts) != p.Of {
 		const few = 4
-		if len(k.coming) >= few { // somebody has left them half done
+		if len(k.coming) >= few { // discard abandoned uploads
 			clear(k.coming)
 		}
 		parts = make([][]byte, p.Of)
@@ -238,7 +254,7 @@ func (k *keeper) Part(ctx context.Context, p piece) (piece, error) {
 		if packed, err = readParts(ctx, k.db, k.Key(), p.ID); err != nil {
 			return p, err
 		}
-		k.packed[p.ID] = packed // the others ask soon; tick forgets it
+		k.packed[p.ID] = packed // other nodes will ask soon; tick clears the cache
 	}
 	if packed == nil {
 		return p, fmt.Errorf("%w: version %s is no longer kept", troupe.ErrNoActor, p.ID)
@@ -250,10 +266,10 @@ func (k *keeper) Part(ctx context.Context, p piece) (piece, error) {
 	return piece{p.ID, p.N, len(all), all[p.N]}, nil
 }
 
-// outcome is what became of a request. With anything but Seq, nothing has changed.
+// outcome is the result of Change. If a field other than Seq is set, nothing has changed.
 type outcome struct {
 	Seq     uint64
-	Error   string // the request cannot be
+	Error   string // why the request is invalid
 	Nothing bool   // there was nothing to undo
 	Missing bool   // the files of the version were lost during the upload: the keeper has moved since
 	Stale   bool   // the request is based on another version
@@ -305,19 +321,19 @@ func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 	return outcome{Seq: k.doc.Data.Seq}, err
 }
 
-// harm is a version that does harm on a node.
+// harm is a request to roll a version back, with the reporting node and the reason.
 type harm struct {
 	Issue     issue
 	Node, Why string
 }
 
-// Halt takes a version back everywhere.
+// Halt rolls a version back on all nodes.
 func (k *keeper) Halt(ctx context.Context, h harm) error {
 	return k.commit(ctx, func(r record) (record, error) { return r.halt(h.Issue, h.Node, h.Why, time.Now()), nil })
 }
 
-// Remind takes what a node goes by, if that is newer: a keeper without a database has
-// forgotten it when its node ended. The node has Put the files before.
+// Remind restores the record from a node's order, if that is newer. A keeper without a database
+// loses its record when its node stops. The node must Put the files first.
 func (k *keeper) Remind(_ context.Context, o order) error {
 	d := &k.doc.Data
 	if k.db != nil || o.Seq <= d.Seq {
@@ -338,7 +354,7 @@ func (k *keeper) Remind(_ context.Context, o order) error {
 	return nil
 }
 
-// Tell returns what is known of the set.
+// Tell serves Set.Status.
 func (k *keeper) Tell(context.Context) (Status, error) {
 	d := &k.doc.Data
 	s := Status{Set: d.Set, Active: d.Base.ID, Trying: d.Next.ID, To: d.Reach.String(), Acts: slices.Clone(d.Acts)}
@@ -357,7 +373,7 @@ func (k *keeper) Tell(context.Context) (Status, error) {
 	return s, nil
 }
 
-// commit makes a change durable, with the files that it needs, and tells all nodes.
+// commit applies change to the record, saves the record and any new files, and notifies all nodes.
 func (k *keeper) commit(ctx context.Context, change func(record) (record, error)) error {
 	was := k.doc.Data
 	now, err := change(was)
@@ -400,7 +416,8 @@ func (k *keeper) announce() {
 	}
 }
 
-// tick brings a version to more nodes.
+// tick runs every second. It rolls back a version after crashes or a failed Switch, and otherwise
+// advances a staged rollout.
 func (k *keeper) tick(ctx context.Context) {
 	now := time.Now()
 	if k.db != nil && now.Sub(k.used) > probation {
@@ -453,17 +470,18 @@ func (k *keeper) prove(nodes []joined) {
 	}
 }
 
-// silentAfter is when a node that does not report is forgotten, if there is no cluster to say
-// that it has gone.
+// silentAfter is the time without a report after which a node counts as gone. It also works without
+// a cluster, where there is no member list.
 const silentAfter = time.Minute
 
-// there returns the nodes that have the set and live, by name.
+// there returns the live nodes that have joined the set, sorted by name. It also records the end of
+// nodes that are gone.
 func (k *keeper) there() []joined {
 	members := make(map[string]bool)
 	for _, m := range k.Node().Members() {
 		members[m.Name] = true
 	}
-	for _, t := range k.doc.Data.Taken { // also by who died together with the keeper before this one
+	for _, t := range k.doc.Data.Taken { // includes nodes that crashed together with the previous keeper
 		if !t.Died && len(members) > 0 && !members[t.Node] {
 			k.doc.Data.end(t.Node, false)
 		}
@@ -483,8 +501,8 @@ func (k *keeper) there() []joined {
 
 func partKey(set, id string, n int) string { return fmt.Sprintf("%s/%s/%04d", set, id, n) }
 
-// write stores the files of a version. A few parts go together: a group may not be too large
-// for the database.
+// write stores the files of a version. It saves a few chunks at a time, because the size of a group
+// of documents is limited.
 func (k *keeper) write(ctx context.Context, id string, packed []byte) error {
 	const together = 8
 	n := 0
@@ -546,13 +564,15 @@ func readParts(ctx context.Context, db *orm.DB, set, id string) ([]byte, error) 
 	}
 }
 
-// herald is how a node hears of changes, and answers those who apply something.
+// herald is a node's actor for this package. It receives change notifications, and serves the
+// requests of Apply and Undo.
 type herald struct{ troupe.Actor }
 
-// heralds is how many of them a node has: the first hears, the others answer.
+// heralds is the size of the pool. Herald 0 subscribes to notifications, and the others serve
+// requests.
 const heralds = 5
 
-// OnActivate subscribes the first of them.
+// OnActivate subscribes herald 0.
 func (h *herald) OnActivate(context.Context) error {
 	if h.ID() != 0 {
 		return nil
@@ -572,15 +592,15 @@ func (h *herald) sets() *sets {
 
 func (h *herald) set(name string) *Set { return h.sets().of(name) }
 
-// Listen brings the first one to life.
+// Listen does nothing. Calling it activates herald 0.
 func (h *herald) Listen(context.Context) error { return nil }
 
 // ready says whether a node can take a version.
 type ready struct {
 	Joined  bool
 	Group   string
-	Refused string // why not
-	Other   bool   // it is not meant for this node, which hinders nobody
+	Refused string // the reason for a refusal, or ""
+	Other   bool   // the refusal is ErrElsewhere, which does not block the rollout
 }
 
 // Ready prepares a version, whose files the keeper has.
@@ -607,7 +627,7 @@ func (r ready) after(err error) (ready, error) {
 	return r, nil
 }
 
-// Follow returns when this node goes by what the keeper knows.
+// Follow updates this node from the keeper, and returns the node's report.
 func (h *herald) Follow(ctx context.Context, set string) (report, error) {
 	s := h.set(set)
 	if s == nil {

@@ -15,20 +15,20 @@ import (
 )
 
 const (
-	// keptActs, keptVersions and keptBytes bound what is remembered. Versions that are active, or that Undo
-	// leads to, are kept in any case.
+	// keptActs, keptVersions and keptBytes limit the history and the stored versions. The active
+	// version, the canary and the previous version are always kept.
 	keptActs     = 1000
 	keptVersions = 100
 	keptBytes    = 64 << 20
-	// trimAtOnce bounds the versions that one change erases for their number: older records
-	// may have thousands.
+	// trimAtOnce limits how many versions one change deletes because of keptVersions. Records of
+	// older releases may have thousands.
 	trimAtOnce = 8
 	// keptBefore is how often Undo can go back.
 	keptBefore = 32
 
-	// patience is how long a version is watched on some nodes before others get it.
+	// patience is the time between two stages of a rollout.
 	patience = 10 * time.Second
-	// stages is in how many parts the nodes behind the first get it.
+	// stages is the number of stages that follow the first node.
 	stages = 4
 )
 
@@ -49,52 +49,52 @@ type Act struct {
 	Why string `json:"why,omitempty"`
 }
 
-// issue is a version, and the number of the act that brought it. The same version may come
-// again: then it is not the one that was halted.
+// issue identifies one application of a version: its ID, and the Seq of the change that applied it.
+// A version that is applied again is a new issue, so earlier failures do not count against it.
 type issue struct {
 	ID  string
 	Act uint64
 }
 
-// reach is who has the next version. With neither Nodes nor Share nor Only: nobody.
+// reach selects the nodes or actors that get the canary version. The zero value selects none.
 type reach struct {
-	// Nodes have it, and more follow. Since is when the last of them had taken it, in
-	// milliseconds since 1970; 0: not all have yet.
+	// Nodes are the nodes that a staged rollout has reached. Since is when all of them had applied
+	// it, in Unix milliseconds, or 0 until then.
 	Nodes []string
 	Since int64
-	// Share of all actors, 0 to 1, and Only these have it.
+	// Share is the fraction of all actors that get it, from 0 to 1. Only lists further actors.
 	Share float64
 	Only  []troupe.Ref
 }
 
-// record is what is known of a set, and its document. Its methods decide, and start nothing.
+// record is the persistent state of a set. Its methods in this file do no I/O.
 type record struct {
 	Set string `orm:"index"`
-	// Seq grows with each change, and with the time: a keeper that has forgotten everything
-	// does not begin below what nodes remember.
+	// Seq increases with each change, and is at least the time of the change in Unix milliseconds.
+	// So a keeper that has lost its record continues above the values that nodes remember.
 	Seq uint64
-	// Base is for everybody but those whom Reach gives Next.
+	// Base is the active version. Next is the canary, for the nodes or actors that Reach selects.
 	Base, Next issue
 	Reach      reach
-	// Before are the versions that Base has replaced, the last one at the end.
+	// Before are the previously active versions, oldest first.
 	Before []issue
 	Kept   []kept
 	Acts   []Act
-	// Taken are the nodes that take a version, or have had it for less than a minute. One
-	// entry may be the proof of Base.
+	// Taken lists the nodes on which a version is on probation, and those that crashed during it.
+	// One entry may be the result of proof.
 	Taken []taken
 }
 
-// taken is a node that switches to a version, or has done so lately. Died: it has ended without a
-// word since.
+// taken records that a node is switching to a version, or did so less than probation ago. Died
+// means that the node has since ended without a clean shutdown.
 type taken struct {
-	Node, Born string // Born tells the lives of a node apart
+	Node, Born string // Born identifies one start of the node
 	Issue      issue
 	At         int64 // in milliseconds since 1970
 	Died       bool
 }
 
-// kept is a version whose files are there.
+// kept is a version whose files are stored.
 type kept struct {
 	ID    string
 	Bytes int64
@@ -116,7 +116,7 @@ type request struct {
 	Active, Trying string
 }
 
-// joined is a node with the set. Those of one Group change together.
+// joined is a node that has joined the set. Nodes of one Group switch together.
 type joined struct{ Node, Group string }
 
 // errNothing: see ErrNothing, which users get.
@@ -131,7 +131,7 @@ func (r *record) isBase(q *request) bool {
 	return r.Base.ID == q.Active && (r.Next.ID == q.Trying || r.Next.ID == q.ID) || r.Base.ID == q.ID && r.Next.ID == ""
 }
 
-// begin copies what changes, and numbers the change.
+// begin starts a change: it returns a copy of the record with a new Seq.
 func (r record) begin(now time.Time) record {
 	r.Seq = max(r.Seq+1, uint64(max(now.UnixMilli(), 0)))
 	r.Before, r.Kept, r.Acts = slices.Clone(r.Before), slices.Clone(r.Kept), slices.Clone(r.Acts)
@@ -146,23 +146,23 @@ func (r *record) note(a Act) {
 	}
 }
 
-// apply returns the record with a version applied, of that many bytes.
+// apply returns the record after applying q. bytes is the size of the version.
 func (r record) apply(q *request, bytes int64, now time.Time) (record, error) {
 	if q.ID == r.Base.ID && r.Next.ID == "" {
-		return r, nil // everybody has it
+		return r, nil // already active everywhere
 	}
 	r = r.begin(now)
 	act := Act{At: now, By: q.By, Do: "apply", Version: q.ID, Why: q.Why}
 	next := issue{q.ID, r.Seq}
 	to := reach{Share: q.Share, Only: q.Only}
 	switch {
-	case q.ID == r.Base.ID: // what was tried is over
+	case q.ID == r.Base.ID: // ends the canary
 		r.Next, r.Reach = issue{}, reach{}
 	case q.Once || q.ID == "" || q.Share >= 1:
 		r.settle(next)
 	case q.Share > 0 || len(q.Only) > 0:
 		if r.Next.ID == q.ID {
-			next = r.Next // goes on
+			next = r.Next // the same canary continues
 		}
 		r.Next, r.Reach, act.To = next, to, to.String()
 	default:
@@ -181,7 +181,7 @@ func (r record) apply(q *request, bytes int64, now time.Time) (record, error) {
 	return r, nil
 }
 
-// settle makes a version that of everybody.
+// settle makes v the active version of all nodes, and ends the canary.
 func (r *record) settle(v issue) {
 	if r.Base.ID != v.ID {
 		r.Before = append(r.Before, r.Base)
@@ -205,7 +205,7 @@ func (r record) undo(by, why string, now time.Time) (record, error) {
 	return r, nil
 }
 
-// back takes the newest version away, and returns its name.
+// back removes the canary or, if there is none, the active version. It returns the removed ID.
 func (r *record) back() (gone string) {
 	if gone = r.Next.ID; gone != "" {
 		r.Next, r.Reach = issue{}, reach{}
@@ -219,23 +219,23 @@ func (r *record) back() (gone string) {
 	return gone
 }
 
-// halt returns the record without a version that does harm. One that is gone already leaves
-// it as it is.
+// halt returns the record after an automatic rollback of v. If v is no longer the active or the
+// canary version, the record is unchanged.
 func (r record) halt(v issue, node, why string, now time.Time) record {
 	if v.ID == "" || v != r.Next && v != r.Base {
 		return r
 	}
 	r = r.begin(now)
 	if v == r.Base {
-		r.Next, r.Reach = issue{}, reach{} // it was tried beside it, and has to be applied again
+		r.Next, r.Reach = issue{}, reach{} // the canary ends too, and must be applied again
 	}
 	r.note(Act{At: now, By: node, Do: "halt", Version: r.back(), Why: why})
 	return r
 }
 
-// spread returns the record with the next nodes, once those that have the version have had it
-// for long enough. nodes has all that are there, in order; settled says of a node that it has
-// taken what the record says, or why it cannot.
+// spread returns the record with the next stage of a rollout, once the nodes of the current stage
+// have run the version for patience. nodes lists all live nodes in order. settled reports whether a
+// node has processed the current record, successfully or not.
 func (r record) spread(nodes []joined, settled func(node string) bool, now time.Time) record {
 	if len(r.Reach.Nodes) == 0 {
 		return r
@@ -277,7 +277,7 @@ func (r record) spread(nodes []joined, settled func(node string) bool, now time.
 	return r
 }
 
-// probation is how long a node has to live with a version, or it is to blame.
+// probation is the time after a switch during which a node's crash counts against the version.
 const probation = time.Minute
 
 // proof is the entry of Taken which says that Base has run on all nodes for a minute, so that
@@ -287,7 +287,8 @@ func (r *record) proof() taken { return taken{Issue: issue{Act: r.Base.Act}, Die
 
 func (r *record) proven() bool { return slices.Contains(r.Taken, r.proof()) }
 
-// hear notes which version a node has. young: not for long.
+// hear updates Taken from a node's report that it runs v. young means that v is on probation there.
+// An entry from an earlier start of the node becomes a crash.
 func (r *record) hear(node, born string, v issue, young bool, now time.Time) {
 	known := !young || v.ID == "" || v == r.Base && r.proven()
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
@@ -295,7 +296,7 @@ func (r *record) hear(node, born string, v issue, young bool, now time.Time) {
 			return false
 		}
 		known = known || t.Issue == v
-		// Of two versions, the later one is to blame.
+		// After two switches, only the later version is on probation.
 		return t.Issue != v && young || now.UnixMilli()-t.At >= probation.Milliseconds()
 	})
 	for i, t := range r.Taken {
@@ -308,7 +309,7 @@ func (r *record) hear(node, born string, v issue, young bool, now time.Time) {
 	}
 }
 
-// end notes that a node has ended: in order, or without a word.
+// end records that a node has stopped: cleanly if inOrder is true, and otherwise by a crash.
 func (r *record) end(node string, inOrder bool) {
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool { return t.Node == node && !t.Died && inOrder })
 	for i, t := range r.Taken {
@@ -318,7 +319,7 @@ func (r *record) end(node string, inOrder bool) {
 	}
 }
 
-// killed returns the versions with which a node has died.
+// killed returns the versions that were on probation when node crashed.
 func (r *record) killed(node string) (list []issue) {
 	for _, t := range r.Taken {
 		if t.Node == node && t.Died {
@@ -328,7 +329,8 @@ func (r *record) killed(node string) (list []issue) {
 	return list
 }
 
-// deadly returns a version with which two nodes have died, and their names.
+// deadly returns the active or canary version if two nodes crashed during its probation, and their
+// names.
 func (r *record) deadly() (v issue, nodes string) {
 	for i, a := range r.Taken {
 		for _, b := range r.Taken[i+1:] {
@@ -340,7 +342,7 @@ func (r *record) deadly() (v issue, nodes string) {
 	return issue{}, ""
 }
 
-// trim forgets versions that are too much, and returns their names.
+// trim removes the versions beyond keptVersions and keptBytes, and returns their IDs.
 func (r *record) trim() (gone []string) {
 	needed := func(id string) bool {
 		is := func(v issue) bool { return v.ID == id }
@@ -402,7 +404,7 @@ func names(nodes []joined) string {
 	return strings.Join(all, ", ")
 }
 
-// String says who has it, besides the nodes.
+// String describes Share and Only. It omits Nodes.
 func (r *reach) String() string {
 	var parts []string
 	if r.Share > 0 {
@@ -420,8 +422,8 @@ func (r *reach) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// has reports whether an actor belongs to the share or is one of the others. salt is that of
-// the version: another version has other actors.
+// has reports whether Share or Only selects an actor. salt depends on the version, so that each
+// version has a different share of the actors.
 func (r *reach) has(ref troupe.Ref, salt uint64) bool {
 	if r.Share > 0 && float64(hashOf(ref, salt)>>11)*0x1p-53 < r.Share {
 		return true

@@ -49,31 +49,31 @@ type Set struct {
 	db    *orm.DB // nil: none
 
 	plan atomic.Pointer[plan]
-	poke chan struct{} // somebody has said that something changed
+	poke chan struct{} // wakes run after a change notification
 	// deadly has a version that the keeper wants to roll back, once Check allows it.
 	deadly chan harm
-	busy   chan struct{} // held by who updates: guards the fields below
+	busy   chan struct{} // a cancelable lock; guards the fields below, up to switched
 
-	versions map[string]*Version // those at hand
-	refused  map[issue]string    // that did harm here, or could not be switched to
-	failed   bool                // the last switch did
-	missing  string              // why the version that should be active is not
-	harms    []harm              // that the keeper does not know yet
+	versions map[string]*Version // prepared versions
+	refused  map[issue]string    // why an issue was rolled back here, or its Switch failed
+	failed   bool                // a Switch failed during the last adopt
+	missing  string              // why the node does not run the version that it should
+	harms    []harm              // local rollbacks that the keeper does not know yet
 	switched time.Time           // when the node's version changed last
 
-	born        string      // no other life of the node has this one
+	born        string      // identifies this start of the node
 	tookVersion atomic.Bool // Switch was called, so the keeper may take the node's end for a crash
 
-	watch watch // of the goroutine run
+	watch watch // owned by run
 }
 
-// plan is what a node goes by. It does not change.
+// plan is an order, resolved to the versions that this node uses. It is immutable.
 type plan struct {
 	order order
-	// base is for everybody, next for those whom the order gives it; nil: none, or not here.
+	// base is the active version and next the canary. Each is nil if there is none for this node.
 	base, next   *Version
 	baseAs, asOf issue // the issues of base and next
-	here         bool  // next is that of the whole node
+	here         bool  // next applies to the whole node
 	salt         uint64
 	only         map[troupe.Ref]struct{}
 }
@@ -126,7 +126,7 @@ func WholeNodes() Hook { return func(h *hooks) { h.whole = true } }
 // nodes of one process.
 func Group(name string) Hook { return func(h *hooks) { h.group = name } }
 
-// sets are those of a node.
+// sets holds the sets that a node has joined.
 type sets struct {
 	mu   sync.Mutex
 	list map[string]*Set
@@ -195,7 +195,8 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 	return s, nil
 }
 
-// begin reads from the database what is active.
+// begin loads the record directly from the database, and activates its version. Join calls it,
+// before the keeper can be reached.
 func (s *Set) begin() error {
 	const limit = 15 * time.Second
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
@@ -208,7 +209,7 @@ func (s *Set) begin() error {
 		return err
 	}
 	r := &page.Items[0].Data
-	r.end(s.node.Name(), false) // what is still noted there was not outlived
+	r.end(s.node.Name(), false) // an entry left from an earlier start indicates a crash
 	if err := r.excuse(ctx, s.db, func(t taken) bool { return t.Node == s.node.Name() }); err != nil {
 		return err
 	}
@@ -262,13 +263,13 @@ func (s *Set) look() {
 
 const (
 	lookEvery  = 10 * time.Second
-	againAfter = time.Second            // something went wrong
+	againAfter = time.Second            // the pause after an error, and between checks for faults
 	startEvery = 100 * time.Millisecond // until the node has started
 )
 
 // run asks the keeper what is active, until the node ends.
 func (s *Set) run(ctx context.Context) {
-	var last time.Time // of the last update that went well
+	var last time.Time // time of the last successful update
 	listens, pause := false, time.Duration(0)
 	for {
 		// An expired timer can crash -race in virtual time: go.dev/issue/78156.
@@ -321,7 +322,8 @@ func (s *Set) lock(ctx context.Context) error {
 
 func (s *Set) unlock() { <-s.busy }
 
-// update makes the node go by what the keeper knows.
+// update sends the node's report to the keeper and applies the returned order, until the node is up
+// to date.
 func (s *Set) update(ctx context.Context) error {
 	if err := s.lock(ctx); err != nil {
 		return err
@@ -341,7 +343,7 @@ func (s *Set) update(ctx context.Context) error {
 			return err
 		case a.Forgotten:
 			if err = s.remind(ctx); errors.Is(err, troupe.ErrAccess) {
-				return nil // a gate is not believed; other nodes will tell
+				return nil // a gateway-only node may not restore the record; another node will
 			}
 		default:
 			err = s.adopt(ctx, a.Order)
@@ -371,8 +373,8 @@ func (s *Set) reportLocked() report {
 	return r
 }
 
-// adopt makes an order that of the node. Its errors are those of getting files: it is to be
-// called again then.
+// adopt switches the node to the versions of o. If Switch fails, it tries the next older version.
+// It returns an error only if files could not be obtained, and the caller should then retry.
 func (s *Set) adopt(ctx context.Context, o order) error {
 	s.failed = false
 	for _, v := range o.Killed {
@@ -393,7 +395,7 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 			s.tookVersion.Store(true)
 			r := s.reportLocked()
 			r.As = as
-			_ = s.ask(ctx, "Take", nil, r) // or nobody can be told, as before Start
+			_ = s.ask(ctx, "Take", nil, r) // best effort: fails before Start, for example
 		}
 		err = s.guard("Switch", func() error { return s.hooks.change(ctx, v) })
 		if err == nil {
@@ -414,7 +416,8 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 	return nil
 }
 
-// planFor finds the versions of an order, the newest that this node can take.
+// planFor resolves an order. If this node refuses the active version, the plan uses the newest
+// earlier one that the node accepts.
 func (s *Set) planFor(ctx context.Context, o order) (*plan, error) {
 	p := &plan{order: o}
 	s.missing = ""
@@ -467,7 +470,8 @@ func backwards(list []issue) []issue {
 	return list
 }
 
-// tidy forgets versions that nobody needs soon. The one before stays, for a keeper that forgets.
+// tidy drops the prepared versions that are no longer needed. It keeps the previous one, for
+// remind.
 func (s *Set) tidy() {
 	o := &s.plan.Load().order
 	needed := []issue{o.Base, o.Next}
@@ -486,7 +490,7 @@ func (s *Set) tidy() {
 	}
 }
 
-// refusal is why Prepare does not take a version.
+// refusal wraps an error of the Prepare or Check hook.
 type refusal struct{ error }
 
 func (r *refusal) Unwrap() error { return r.error }
@@ -499,7 +503,7 @@ func (s *Set) obtain(ctx context.Context, id string) (*Version, error) {
 	return s.obtainLocked(ctx, id)
 }
 
-// obtainLocked returns a version, prepared. A *refusal says that this node cannot take it.
+// obtainLocked returns a prepared version. It returns a *refusal if Prepare refuses the version.
 func (s *Set) obtainLocked(ctx context.Context, id string) (*Version, error) {
 	if v := s.versions[id]; v != nil {
 		return v, nil
@@ -541,7 +545,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 		var p piece
 		err := s.ask(ctx, "Part", &p, piece{ID: id, N: n})
 		if err != nil && s.db != nil {
-			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is away
+			return readParts(ctx, s.db, s.name, id) // the node has not started, or the keeper is unreachable
 		}
 		if err != nil {
 			return nil, fmt.Errorf("fetch the files of version %s: %w", id, err)
@@ -554,7 +558,7 @@ func (s *Set) fetch(ctx context.Context, id string) ([]byte, error) {
 	return packed, nil
 }
 
-// remind tells a keeper without a database what it has forgotten.
+// remind restores the record and the files of a keeper that has no database.
 func (s *Set) remind(ctx context.Context) error {
 	o := s.plan.Load().order
 	for _, v := range append([]issue{o.Base, o.Next}, o.Before...) {
@@ -567,7 +571,7 @@ func (s *Set) remind(ctx context.Context) error {
 	return s.ask(ctx, "Remind", nil, o)
 }
 
-// put brings the files of a version to the keeper, unless it has them.
+// put uploads the files of a version to the keeper, unless the keeper has them.
 func (s *Set) put(ctx context.Context, id string, packed []byte) error {
 	var known bool
 	if err := s.ask(ctx, "Knows", &known, id); err != nil || known {
@@ -582,7 +586,7 @@ func (s *Set) put(ctx context.Context, id string, packed []byte) error {
 	return nil
 }
 
-// guard makes an error of a panic in a hook.
+// guard calls a hook, and converts a panic to an error.
 func (s *Set) guard(hook string, fn func() error) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -607,7 +611,7 @@ type watch struct {
 	tried  time.Time // when that was
 }
 
-// judge looks at what has gone wrong since the last time, and takes a version back that does harm.
+// judge passes new faults to the Blame hook, and rolls back a version that has caused too many.
 func (s *Set) judge(ctx context.Context) {
 	if s.hooks.blame == nil {
 		return
@@ -635,7 +639,7 @@ func (s *Set) judge(ctx context.Context) {
 	}
 }
 
-// describe returns a fault as one reads it.
+// describe formats a fault for the history, in at most 4 KiB.
 func describe(f troupe.Fault) string {
 	const most = 4 << 10
 	var b strings.Builder
@@ -669,7 +673,7 @@ func (w *watch) fresh(faults []troupe.Fault) (fresh []troupe.Fault) {
 	return fresh
 }
 
-// count reports whether a version has done harm too often.
+// count records a fault of v, and reports whether v has had haltAfter faults within haltWithin.
 func (w *watch) count(v issue, at time.Time) bool {
 	if w.blamed == nil {
 		w.blamed = make(map[issue][]time.Time)
@@ -683,7 +687,7 @@ func (w *watch) count(v issue, at time.Time) bool {
 	return true
 }
 
-// halt takes a version back here, at once, and has the keeper take it back everywhere.
+// halt rolls a version back on this node immediately, and asks the keeper to do so on all nodes.
 func (s *Set) halt(ctx context.Context, v issue, why string) {
 	if !s.mayHalt(ctx, v, why) || s.lock(ctx) != nil {
 		return
@@ -695,6 +699,6 @@ func (s *Set) halt(ctx context.Context, v issue, why string) {
 		s.node.Logger().Error("rollout: failed to load the previous version", "set", s.name, "err", err)
 	}
 	s.unlock()
-	_ = s.update(ctx) // or within a second: run tries again
+	_ = s.update(ctx) // on failure, run retries
 	s.look()
 }

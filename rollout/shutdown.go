@@ -11,9 +11,9 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// A node that stops in order cannot rely on the keeper to notice: when the whole cluster stops,
-// the keeper may be gone first. So each node records its clean shutdown in a document of its own.
-// The document is a PartData, which older versions have a table for and never look up by this key.
+// A node that shuts down cleanly cannot rely on the keeper to notice: when the whole cluster stops,
+// the keeper may stop first. So each node records its clean shutdown in a document of its own. The
+// document is a PartData, because older versions have a table for that type and never use this key.
 
 // keptShutdowns is how many clean shutdowns of a node are remembered.
 const keptShutdowns = 8
@@ -47,8 +47,8 @@ func (s *Set) recordShutdown(ctx context.Context, owner orm.Owner) error {
 	return doc.Release(ctx)
 }
 
-// excuse removes the supposed crashes that were clean shutdowns, among those that concerns selects.
-// It does nothing without a database.
+// excuse removes the recorded crashes that were really clean shutdowns. It checks only the entries
+// for which concerns returns true. It does nothing without a database.
 func (r *record) excuse(ctx context.Context, db *orm.DB, concerns func(taken) bool) error {
 	if db == nil {
 		return nil

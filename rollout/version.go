@@ -51,7 +51,7 @@ func idOf(packed []byte) string {
 	return hex.EncodeToString(sum[:])[:idDigits]
 }
 
-// pack writes files as one text: in order, each name and content with its length.
+// pack encodes files, sorted by name. Each name and each content is prefixed with its length.
 func pack(files map[string][]byte) []byte {
 	size := 0
 	encode(files, func(b []byte) { size += len(b) })
@@ -69,7 +69,7 @@ func encode(files map[string][]byte, write func([]byte)) {
 	}
 }
 
-// unpack reads what pack has written, and refuses anything that is not the version id.
+// unpack decodes the result of pack. It fails if the hash of packed does not match id.
 func unpack(id string, packed []byte) (map[string][]byte, error) {
 	if idOf(packed) != id {
 		return nil, fmt.Errorf("rollout: the received files do not match version %s", id)
