@@ -85,7 +85,7 @@ func (b *Box) children() []*Box {
 	return nil
 }
 
-// what names what the box does, for people; "" if nothing does.
+// what returns the box's action or type, for messages. It returns "" if the box has no type.
 func (b *Box) what() string {
 	switch {
 	case b.Do != "":

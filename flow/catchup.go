@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: MIT
 
+// Catching up (FC7). A run that was not stepped for a while first replays the steps that were due,
+// each at its own time. This file does that for a Run, and runs_step.go for Runs.
+//
+// Replayed steps are passive: they start new actions, but do not call running ones. A loop that
+// never waits is not replayed, and a run that needs more than maxReplay steps skips to the present.
+
 package flow
 
 import (
@@ -7,30 +13,32 @@ import (
 	"slices"
 )
 
-// maxReplay bounds the steps that a run, or all runs of an actor, replay at a time (FC7). An actor's
-// slower runs then go on with half of it, and so on down to minReplay.
+// maxReplay limits the steps that a run, or all runs of an actor, replay at a time. When an actor
+// reaches the limit, its busiest runs skip to the present. The others continue with half the limit,
+// and so on down to minReplay.
 const (
 	maxReplay = 1_000_000
 	minReplay = 1_000
 )
 
-// leftOut stays in run.wake if a step did not happen, because the editor has paused the run.
+// leftOut is stored in run.wake before a step. If it is still there afterward, the step was skipped
+// because the editor has paused the run.
 const leftOut = -1
 
 var errBehind = errors.New("the run is too far behind and skips to the present")
 
-// progress says what has ended in a step. A loop that goes back without progress is busy: it does
-// one round in each step of its owner, and is not replayed.
+// progress records what ended in a step. A loop that restarts without progress is a busy loop: it
+// does one round per step of its owner, and is not replayed.
 type progress uint8
 
 const (
 	timed   progress = 1 << iota // a wait, a time limit or an on box, at a known time
-	polled                       // a box that waited for a question or an action
+	polled                       // a box that waited for a condition or an action
 	counted                      // a round of a finite repeat
 )
 
-// advance is Step and Tell of a Run. Running actions are called in one of its steps only, so that
-// catching up does not make a monster walk faster.
+// advance implements Run.Step and Run.Tell. It may step the run several times, but calls running
+// actions only once, so that catching up does not make a monster walk faster.
 func (r *run) advance(self any, now int64, event *Event, what any) Status {
 	if !r.current(self, now) {
 		return Failed
@@ -55,7 +63,7 @@ func (r *run) advance(self any, now int64, event *Event, what any) Status {
 
 // replay does the steps that were due before now.
 func (r *run) replay(self any, now int64) Status {
-	follows := timed // the progress that calls for another step at the same time
+	follows := timed // the kinds of progress that need another step at the same time
 	for range maxReplay {
 		at := r.last
 		if r.progress&follows == 0 || r.wake > at && !r.p.asks {
@@ -77,7 +85,7 @@ func (r *run) replay(self any, now int64) Status {
 func (r *run) passively(self any, now int64, event *Event, what any) Status {
 	r.passive = true
 	s := r.seen(self, now, event, what)
-	r.passive = false // also if the step was left out
+	r.passive = false // also if the step was skipped
 	return s
 }
 

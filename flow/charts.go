@@ -61,10 +61,10 @@ type Config struct {
 // [Charts.In].
 type Charts struct {
 	*book
-	of *member // nil: everybody
+	of *member // the actor of a view returned by In; otherwise nil
 }
 
-// book is what all readers of the charts share.
+// book is the state that a Charts shares with the views that In returns.
 type book struct {
 	cfg    Config
 	number uint64 // see Census
@@ -73,27 +73,27 @@ type book struct {
 	saving  sync.Mutex             // for Save
 	mu      sync.Mutex             // for Reload
 	source  atomic.Pointer[source] // nil before Join
-	built   map[string]*program    // that run while no version is applied
-	news    map[string][]string    // charts that a version has changed, by its id
+	built   map[string]*program    // the charts that run while no version is applied
+	news    map[string][]string    // by version ID: the charts that the version changed
 	entries atomic.Pointer[map[string]*entry]
-	changes atomic.Uint64 // of entries and of what they have
-	gone    posts         // saved runs whose chart there is not
+	changes atomic.Uint64 // incremented whenever charts are activated
+	gone    posts         // saved runs whose chart is missing
 
 	suspended suspensions
 }
 
-// entry is a chart by its name. Runs look here for its active version.
+// entry is the handle of one chart name. Runs get the chart's active version from it.
 type entry struct {
 	name   string
 	charts *Charts
 	active atomic.Pointer[program] // nil: the node's version does not have the chart
 	*shared
-	mine *reading // of the charts of one actor
+	mine *reading // set in a view returned by In; otherwise nil
 }
 
-// shared is what all entries of a chart share.
+// shared is the state that a chart's entries share across views.
 type shared struct {
-	look  atomic.Pointer[lookout] // nil while nobody looks
+	look  atomic.Pointer[lookout] // nil unless the editor is observing the chart
 	posts posts
 	told  sync.Map // versions and boxes whose first error was logged
 }
@@ -150,7 +150,7 @@ func (c *Charts) reload() error {
 	return nil
 }
 
-// activate makes runs go on with programs, and removes all other charts. The caller holds mu.
+// activate makes programs the active charts, and deactivates all others. The caller holds mu.
 func (c *Charts) activate(programs map[string]*program) {
 	c.register(programs)
 	for name, e := range *c.entries.Load() {
@@ -173,17 +173,17 @@ func (c *Charts) register(programs map[string]*program) {
 	c.entries.Store(&next)
 }
 
-// build makes programs of charts, in which problems were found already.
+// build compiles sources, and appends their problems to those already found.
 func (c *Charts) build(sources map[string]*Source, problems []Problem) (map[string]*program, []Problem) {
 	b := c.buildWith(c.cfg.Lists, sources)
 	return b.programs, append(problems, b.problems...)
 }
 
-// parse returns the charts of files, and adds what is wrong with them as text.
+// parse parses files, and appends their syntax errors to problems.
 func (c *Charts) parse(files map[string][]byte, problems []Problem) (map[string]*Source, []Problem) {
 	sources := make(map[string]*Source, len(files))
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if files[name] == nil && len(problems) > 0 { // they say why it was not read
+		if files[name] == nil && len(problems) > 0 { // unreadable, which problems already reports
 			continue
 		}
 		s, err := Parse(files[name])
@@ -234,12 +234,12 @@ func (c *Charts) entry(chart string) (e *entry, p *program) {
 	return e, e.program()
 }
 
-// panicked hears that a chart function panicked in a box, which only the chart knows.
+// panicked logs in which box a chart function panicked. The stack trace does not show that.
 func (e *entry) panicked(p *program, box string) {
 	e.logger().Error(textPanicked, "chart", p.chart, "version", p.version, "box", box)
 }
 
-// failed hears of an error of an action.
+// failed logs an action's error, once per version and box.
 func (e *entry) failed(p *program, box string, err error) {
 	if _, before := e.told.LoadOrStore([2]string{p.version, box}, true); !before {
 		e.logger().Warn("flow: action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)

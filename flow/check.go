@@ -31,7 +31,7 @@ type Problem struct {
 func (p Problem) String() string {
 	var b strings.Builder
 	b.WriteString(p.Chart)
-	if p.Box != "" && !strings.HasPrefix(p.Text, "line ") { // the text of a file says where
+	if p.Box != "" && !strings.HasPrefix(p.Text, "line ") { // a syntax error already names its location
 		b.WriteString(", box " + p.Box)
 	}
 	if p.What != "" {
@@ -47,7 +47,7 @@ const (
 	MaxChildren = 32   // children of a first, all or race box
 )
 
-// builder makes programs of charts, and finds what is wrong.
+// builder compiles charts into programs, and collects their problems.
 type builder struct {
 	sources  map[string]*Source
 	funcs    map[string]map[string]*Func // by Self and name, former names too
@@ -56,19 +56,19 @@ type builder struct {
 	tables   map[string]*choiceSet // of lists, by their types
 	problems []Problem
 	unlisted int                  // problems with a choice of a List
-	known    map[Problem]bool     // problems
+	known    map[Problem]bool     // the elements of problems, as a set
 	hints    map[[2]string]string // by the kind of name, and the misspelt name
 
-	// Of the chart that is built:
+	// State of the chart being compiled.
 	p     *program
-	chart string // whose boxes are read now
+	chart string // the chart or subchart whose boxes are being read
 	self  string
-	scope string // "x7aa/" in a chart that box x7aa has put in
+	scope string // prefix of IDs: "x7aa/" in the subchart of box x7aa
 	vars  map[string]slot
 	saved map[string]bool // the names of all variables in saved state
 	zone  *time.Location
-	used  []string // charts that it is made of
-	stack []string // those that are put into each other
+	used  []string // the chart and its subcharts
+	stack []string // the chain of subcharts being included, to detect cycles
 	jumps []leap
 	full  bool
 }
@@ -95,7 +95,7 @@ func newBuilder(palettes []Palette, lists []List, zone *time.Location, sources m
 			b.events[p.Events[i].Name] = &p.Events[i]
 		}
 	}
-	for _, p := range palettes { // a former name never hides a present one
+	for _, p := range palettes { // a former name never hides a current one
 		for i := range p.Funcs {
 			for _, was := range p.Funcs[i].Was {
 				if b.funcs[p.Funcs[i].Self][was] == nil {
@@ -128,7 +128,7 @@ func (b *builder) wrong(box *Box, field, format string, args ...any) {
 	b.tell(box, field, false, format, args...)
 }
 
-// build makes a program of a chart. What is wrong is in problems.
+// build compiles a chart. Errors and warnings are added to b.problems.
 func (b *builder) build(name string) *program {
 	s := b.sources[name]
 	b.p = &program{chart: name, self: s.Self, byID: map[string]int32{}, moved: map[string]string{}}
@@ -190,7 +190,7 @@ func hint(word string, words []string) string {
 // maxHints bounds the misspelt names for which one build searches the nearest name.
 const maxHints = 100
 
-// suggest is hint for the keys of names, which are all those of a kind.
+// suggest is like hint for the keys of names, and caches its result by kind and word.
 func suggest[T any](b *builder, kind, word string, names map[string]T) string {
 	key := [2]string{kind, word}
 	text, ok := b.hints[key]
@@ -225,7 +225,7 @@ func (b *builder) cell() int32 {
 	return int32(b.p.cells - 1)
 }
 
-// declare learns the variables of a chart, without cells.
+// declare adds the variables of a chart to b.vars. slots allocates their cells.
 func (b *builder) declare(vars []Named) {
 	b.vars = make(map[string]slot, len(vars))
 	for _, v := range vars {
@@ -249,8 +249,9 @@ func (b *builder) declare(vars []Named) {
 	}
 }
 
-// slots gives variables their cells and first values: those of the chart, or of the box
-// that puts it in, whose arguments are looked up among the variables outside.
+// slots allocates the cells of variables and compiles their initial values. For a subchart, box is
+// the box that includes it. Its arguments override the defaults, and may use the variables in
+// outside.
 func (b *builder) slots(vars []Named, box *Box, outside map[string]slot) []slot {
 	list := make([]slot, 0, len(vars))
 	given := map[string]Arg{}
@@ -280,7 +281,7 @@ func (b *builder) slots(vars []Named, box *Box, outside map[string]slot) []slot 
 	return list
 }
 
-// single is a call whose only argument goes into a variable.
+// single compiles a call without a function, whose only argument is stored in a variable.
 func (b *builder) single(box *Box, field string, p Param, a Arg) call {
 	c := call{args: make([]Value, 1)}
 	b.arg(box, field, &c, 0, &p, a)
@@ -290,7 +291,7 @@ func (b *builder) single(box *Box, field string, p Param, a Arg) call {
 	return c
 }
 
-// box adds a box and what is in it.
+// box compiles x and its descendants.
 func (b *builder) box(x *Box, parent int32, depth int) {
 	i := int32(len(b.p.ops))
 	if b.full {
@@ -360,7 +361,7 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 	b.warn(x, i)
 }
 
-// does fills in what a box does.
+// does compiles the part of x that depends on its type into o.
 func (b *builder) does(x *Box, o *op) {
 	children := x.children()
 	if children != nil && len(children) == 0 {
@@ -438,7 +439,7 @@ func (b *builder) does(x *Box, o *op) {
 	}
 }
 
-// weights returns those of the children of a pick, up to the last one that can be chosen.
+// weights returns the weights of a pick's enabled children, up to the last nonzero one.
 func (b *builder) weights(x *Box) []float64 {
 	var weights []float64
 	end := 0
@@ -479,7 +480,7 @@ func (b *builder) args(x *Box, field string, c *call, with []Named) {
 	params := c.fn.Params
 	c.args = make([]Value, len(params))
 	names := make([]string, len(params))
-	var read []int // of with
+	var read []int // indexes of the elements of with that were used
 	for i := range params {
 		names[i] = params[i].Name
 		c.args[i] = params[i].zero()
@@ -653,7 +654,7 @@ func (b *builder) assign(x *Box, o *op) {
 	}
 }
 
-// put puts another chart into box i.
+// put compiles the subchart of x as the child of op i.
 func (b *builder) put(x *Box, i int32, depth int) {
 	sub := b.sources[x.Sub]
 	if sub == nil {
@@ -687,7 +688,7 @@ func (b *builder) put(x *Box, i int32, depth int) {
 	b.chart, b.scope, b.vars = chart, scope, vars
 }
 
-// resolve finds the steps to which next and else lead.
+// resolve sets the jump targets of next and else, and warns about unreachable boxes.
 func (b *builder) resolve() {
 	reached := make(map[int32]bool)
 	for _, j := range b.jumps {
@@ -716,7 +717,7 @@ func (b *builder) resolve() {
 			from.next = to
 		}
 	}
-	for i := range b.p.ops { // what nothing leads to
+	for i := range b.p.ops { // find unreachable boxes
 		o := &b.p.ops[i]
 		if o.parent < 0 || b.p.ops[o.parent].kind != kindSteps || int32(i) == o.parent+1 || reached[int32(i)] {
 			continue
@@ -731,7 +732,7 @@ func (b *builder) resolve() {
 	}
 }
 
-// warn says what runs, and surely not as it is meant.
+// warn reports an endless loop that never waits. It is valid, but almost certainly a mistake.
 func (b *builder) warn(x *Box, i int32) {
 	if x.Repeat == nil || x.Times != 0 || b.full {
 		return

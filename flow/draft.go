@@ -39,7 +39,7 @@ func (c *Charts) Palettes() (palettes []Palette, lists map[string][]Choice) {
 	return slices.Clone(c.cfg.Palettes), lists
 }
 
-// drafted returns the charts as they are with drafts in the place of their files.
+// drafted parses the workspace's charts, with drafts replacing the files of the same names.
 func (c *Charts) drafted(drafts map[string][]byte) (map[string]*Source, []Problem) {
 	w := c.workspace()
 	maps.Copy(w.texts, drafts)
@@ -106,7 +106,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	} else if other := nearestFold(chart, slices.Collect(maps.Keys(w.texts))); other != "" {
 		return Saved{}, fmt.Errorf("%w: %q differs from %q only in letter case", ErrName, chart, other)
 	}
-	if err := c.runs(ours); err != nil { // as it is merged
+	if err := c.runs(ours); err != nil { // check the merged chart again
 		return Saved{}, err
 	}
 	next := Format(ours)
@@ -116,7 +116,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	return Saved{Text: next}, c.reload()
 }
 
-// runs says why a chart cannot run beside the others.
+// runs returns an error if s is invalid, or would make another chart invalid.
 func (c *Charts) runs(s *Source) error {
 	text := Format(s)
 	if len(text) > MaxBytes {
@@ -135,7 +135,7 @@ func (c *Charts) runs(s *Source) error {
 	return nil
 }
 
-// merge merges what a writer wants with what others have saved or applied since base.
+// merge merges ours with the changes that were saved or applied since base.
 func (w *workspace) merge(ours *Source, base []byte) (Saved, error) {
 	present, stale := w.texts[ours.Chart], w.stale[ours.Chart]
 	if stale != nil && sameChart(base, w.active[ours.Chart]) { // the writer has seen the conflict
@@ -143,8 +143,8 @@ func (w *workspace) merge(ours *Source, base []byte) (Saved, error) {
 	}
 	theirs, err := Parse(present)
 	if err != nil {
-		// A file that cannot be read may be an unfinished edit. Its text reaches the page with
-		// invalid bytes replaced.
+		// An unparsable file may be an unfinished edit, so overwrite it only if the writer has seen
+		// it. The editor receives its text with invalid UTF-8 replaced, so compare it in that form.
 		if present = []byte(string([]rune(string(present)))); !bytes.Equal(present, base) {
 			return Saved{Text: Format(ours), Twice: []string{ours.Root.ID}, Base: present}, nil
 		}
@@ -202,12 +202,12 @@ func (c *Charts) SaveTry(name string, text []byte) (file string, err error) {
 	return file + ".try.json", c.write(file+".try.json", text)
 }
 
-// write replaces a file of Config.Dir at once: whoever reads it sees the old or the new one.
+// write atomically replaces a file in Config.Dir.
 func (c *Charts) write(file string, text []byte) error {
 	if err := os.MkdirAll(c.cfg.Dir, 0o755); err != nil {
 		return fmt.Errorf("flow: save: %w", err)
 	}
-	dir, err := os.OpenRoot(c.cfg.Dir) // links do not lead out of it
+	dir, err := os.OpenRoot(c.cfg.Dir) // symbolic links cannot escape from it
 	if err != nil {
 		return fmt.Errorf("flow: save: %w", err)
 	}

@@ -25,8 +25,8 @@ const maxDurationText = 100
 // splitNumber finds a missing unit, as in "1 30m". A group of three digits is a thousand: "1 500ms".
 var splitNumber = regexp.MustCompile(`\d[\s\pZ]+(\d{1,2}|\d{4,})(\D|$)`)
 
-// parseDuration reads a time as charts write it, with days. Blanks and capital
-// letters do not matter.
+// parseDuration parses a duration in chart syntax, which includes days. It ignores spaces and
+// letter case.
 func parseDuration(text string) (time.Duration, error) {
 	rest := strings.ToLower(strings.Join(strings.Fields(text), ""))
 	if rest == "0" {

@@ -15,15 +15,17 @@ import (
 	"github.com/troupe-go/troupe/rollout"
 )
 
-// After Join, a file in Config.Dir is an edit of the active version. The text that the edit began
-// with is kept in a hidden file beside it; without that file, it is the chart of the build. So a
-// file that was applied long ago does not undo what other nodes have applied since.
+// After Join, a file in Config.Dir is an edit of the active version. The edit's base text is kept
+// in a hidden file next to it. If that file is missing, the base is the built-in chart. Only the
+// changes since the base are merged into the active version, so an old file does not undo what
+// other nodes have applied since.
 
-// source is what edits are based on. It does not change.
+// source is the version on which edits are based. It is immutable.
 type source struct {
 	version string            // the node's applied version; "" is none
 	applied map[string][]byte // the charts of that version
-	// pinned: only Apply changes what runs, and own are the charts that run while none is applied.
+	// pinned means that only Apply changes the running charts. own holds the charts that run while
+	// no version is applied.
 	pinned bool
 	own    map[string][]byte
 }

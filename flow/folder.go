@@ -79,7 +79,7 @@ func misnamed(file string) (chart string, ok bool) {
 	if strings.EqualFold(path.Ext(chart), ".json") {
 		return strings.TrimSuffix(chart, path.Ext(chart)), true
 	}
-	return chart, ext != ".txt" // a note
+	return chart, ext != ".txt" // any other .txt file is taken for notes
 }
 
 func misnamedProblem(file, chart string) Problem {

@@ -24,8 +24,8 @@ type value struct {
 // maxDepth bounds how deeply boxes may lie in each other.
 const maxDepth = 64
 
-// readJSON reads text as people and git leave it behind: with a byte order mark or
-// Windows line ends, which do not matter, and with what is no JSON, which is named.
+// readJSON parses text. It accepts a byte order mark and Windows line endings, and gives specific
+// errors for common problems such as UTF-16 and unresolved merge conflicts.
 func readJSON(text []byte) (*value, error) {
 	if len(text) > MaxBytes {
 		return nil, fmt.Errorf("the chart has %d bytes, but the limit is %d", len(text), MaxBytes)
@@ -67,12 +67,13 @@ func readJSON(text []byte) (*value, error) {
 	return v, nil
 }
 
-// mendCommas puts right the commas between the boxes of a list, which git's union merges and
-// deleted lines leave missing or too many. Nothing else can be meant. Lines stay where they are.
+// mendCommas adds missing commas and removes extra ones between the elements of a list. Union
+// merges in git and deleted lines cause such errors, and the correction is unambiguous. Line
+// numbers do not change.
 func mendCommas(text []byte) []byte {
-	var out, open []byte // open are the brackets around a place
+	var out, open []byte // open is the stack of enclosing brackets
 	last, quoted, escaped := byte(0), false, false
-	comma := -1 // in out: one that may turn out to be too many
+	comma := -1 // index in out of the last comma, which may turn out to be extra
 	for _, c := range text {
 		switch {
 		case escaped:
@@ -94,7 +95,7 @@ func mendCommas(text []byte) []byte {
 				out = append(out, ',')
 			}
 			switch c {
-			case ' ': // no comma
+			case ' ': // the comma was removed
 				out = append(out, c)
 				continue
 			case ',':
@@ -114,8 +115,8 @@ func mendCommas(text []byte) []byte {
 type reader struct {
 	text []byte
 	dec  *json.Decoder
-	seen int64 // up to here
-	line int   // there are so many line ends
+	seen int64 // the offset up to which lines are counted
+	line int   // the number of newlines before seen
 }
 
 func (r *reader) lineAt(offset int64) int {
@@ -168,8 +169,8 @@ func (r *reader) next(depth int) (*value, error) {
 	return v, nil
 }
 
-// each calls f with the fields of an object, with their names in small letters. A
-// name that comes twice is an error, which JSON itself would swallow.
+// each calls f for the non-null fields of an object, with lower-case keys. A duplicate key is an
+// error, although JSON allows it.
 func (v *value) each(f func(key string, v *value) error) error {
 	if v.kind != '{' {
 		return fmt.Errorf("line %d: expected an object in {...}", v.line)

@@ -92,10 +92,10 @@ func mergeNamed(base, ours, theirs []Named) (merged []Named, twice bool) {
 	return merged, twice
 }
 
-// sapling is a box without those in it, which it names.
+// sapling is one box of a flattened chart. It refers to its parent and children by ID.
 type sapling struct {
 	box    *Box
-	shell  string // its text without those in it
+	shell  string // the box's text without its children
 	parent string
 	kids   []string
 }
@@ -125,7 +125,7 @@ func (t trees) same(other trees) bool {
 	return maps.EqualFunc(t, other, func(a, b *sapling) bool { return a.shell == b.shell && slices.Equal(a.kids, b.kids) })
 }
 
-// count returns the number of boxes, with those that are off.
+// count returns the number of boxes in the subtree of b, including disabled ones.
 func (b *Box) count() int {
 	n := 1
 	for _, child := range b.children() {
@@ -134,7 +134,7 @@ func (b *Box) count() int {
 	return n
 }
 
-// setChildren puts other boxes into b. It reports whether they fit.
+// setChildren replaces the children of b. It reports whether b's type allows that many.
 func (b *Box) setChildren(kids []*Box) bool {
 	if b.Repeat != nil {
 		b.Repeat = nil
@@ -158,12 +158,12 @@ type merger struct {
 	twice              map[string]bool
 }
 
-// decide says what becomes of a box.
+// decide merges the box id, and adds it to m.alive unless it is deleted.
 func (m *merger) decide(id string) {
 	b, o, t := m.base[id], m.ours[id], m.theirs[id]
 	switch {
 	case m.alive[id] != nil:
-	case o == nil && b != nil: // ours has taken it away
+	case o == nil && b != nil: // ours has deleted it
 		if changed(b, t) {
 			m.alive[id], m.twice[id] = t, true
 		}
@@ -206,20 +206,21 @@ func reordered(a, b []string) bool {
 	return !slices.Equal(within(a, b), within(b, a))
 }
 
-// revive keeps a box that one side has taken away, because the other has put something into it.
+// revive restores the deleted ancestors of a surviving box, starting at id, and marks them as
+// conflicts.
 func (m *merger) revive(id string) {
 	for id != "" && m.alive[id] == nil {
 		if m.alive[id] = m.ours[id]; m.alive[id] == nil {
 			m.alive[id] = m.theirs[id]
 		}
 		if m.twice[id] = true; m.alive[id] == nil {
-			return // grow finds out
+			return // grow reports the failure
 		}
 		id = m.alive[id].parent
 	}
 }
 
-// grow makes a tree of what is alive.
+// grow builds the merged tree from m.alive. It returns false if the boxes do not form one tree.
 func (m *merger) grow() (*Box, bool) {
 	kids := map[string][]string{}
 	for id, s := range m.alive {
@@ -247,8 +248,8 @@ func (m *merger) grow() (*Box, bool) {
 	return root, ok && placed == len(m.alive)
 }
 
-// order puts the boxes in a box in order: as the side has them that has moved some, with those of
-// the other side behind their neighbours there.
+// order sorts the merged children of parent. It uses the order of the side that has reordered them,
+// and inserts each remaining child after its predecessor on the other side.
 func (m *merger) order(parent string, kids []string) []string {
 	of := func(t trees) (list []string) {
 		if t[parent] != nil {
@@ -270,7 +271,7 @@ func (m *merger) order(parent string, kids []string) []string {
 		first, second = second, first
 	}
 	list := slices.Clone(first)
-	slices.Sort(kids) // those that neither side has there
+	slices.Sort(kids) // for children that neither side has under this parent
 	for i, id := range slices.Concat(second, kids) {
 		if slices.Contains(list, id) {
 			continue

@@ -58,8 +58,8 @@ func sum(a, b Value) (Value, error) {
 	return FloatOf(s), nil
 }
 
-// convert returns the value of a function or a variable as the parameter takes it. The error says
-// why the parameter cannot have that value.
+// convert converts the value of a function or variable to the parameter's type. It returns an error
+// if the value is invalid for the parameter.
 func (l *look) convert(v Value) (Value, error) {
 	p := l.param
 	if l.from == Int && p.Type == Float {

@@ -119,8 +119,7 @@ func StringOf(v string) Value { return Value{text: v} }
 // DurationOf returns a Value of type Duration.
 func DurationOf(v time.Duration) Value { return Value{bits: uint64(v)} }
 
-// compare returns which of two values of type t is the greater one: -1, 0 or 1. NaN
-// is neither greater nor less than anything, and equal to nothing: it returns 2.
+// compare compares two values of type t, and returns -1, 0 or 1. It returns 2 if either is NaN.
 func (t Type) compare(a, b Value) int {
 	switch t {
 	case Float:
@@ -146,7 +145,7 @@ func (t Type) compare(a, b Value) int {
 	return 0
 }
 
-// read makes a value of type t of what a chart says.
+// read parses a literal as a value of type t.
 func (t Type) read(a Arg) (Value, error) {
 	text := strings.TrimSpace(a.Text)
 	wrong := func() (Value, error) { return Value{}, fmt.Errorf("is %s, but must be %s", quote(a), t) }
@@ -271,8 +270,8 @@ func (p *Param) bound(text string) *Value {
 	return nil
 }
 
-// value reads an argument for p, checks it against bounds and choices, and takes
-// choices by their names, too.
+// value parses a literal for p, and checks it against p's bounds and choices. The literal may be
+// the name of a choice.
 func (p *Param) value(a Arg, lists map[string][]Choice) (Value, error) {
 	choices := p.Choices
 	if p.List != "" {

@@ -152,7 +152,7 @@ func parseBox(v *value) (*Box, error) {
 	return b, err
 }
 
-// textError is what is wrong with the text of a box.
+// textError is a syntax error in a field of a box.
 type textError struct {
 	box, field string
 	error
@@ -301,11 +301,11 @@ func unknown(v *value, key, where string, known []string) error {
 	return fmt.Errorf("%s has no field %q%s", where, key, hint)
 }
 
-// nearest returns the word that is most like this one, or "" if none is: a letter
-// in three may differ.
+// nearest returns the element of words that is most similar to word, or "" if all differ in more
+// than about 1/3 of the letters.
 func nearest(word string, words []string) string {
 	best, least := "", (len(word)+2)/3+1
-	const longest = 200 // a longer word is no typo, and costs its square
+	const longest = 200 // a longer word is not a typo, and the cost is quadratic
 	if len(word) > longest {
 		return ""
 	}
@@ -320,7 +320,7 @@ func nearest(word string, words []string) string {
 	return best
 }
 
-// distance is the number of letters to add, drop or change.
+// distance returns the Levenshtein distance of a and b.
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

@@ -12,7 +12,7 @@ import (
 // kind is what a box does.
 type kind byte
 
-// The letters stand in saved state: they never change their meaning.
+// The letters are part of saved state, so their meanings must never change.
 const (
 	kindDo     kind = 'd'
 	kindSteps  kind = 's'
@@ -29,30 +29,29 @@ const (
 	kindSub    kind = 'c'
 )
 
-// op is a box as the interpreter has it. All boxes of a chart lie in one slice, in the
-// order in which they are drawn, so those inside of a box follow it, up to end; so do
-// their cells.
+// op is a compiled box. The ops of a chart are in one slice, in preorder, so the descendants of an
+// op are the ops after it, up to end. Their cells likewise follow its cell, up to cellsEnd.
 type op struct {
 	kind     kind
 	waits    bool // may run for longer than a step
 	tidy     bool // fn is called once more when the box is stopped
-	tidies   bool // something in it is tidy
+	tidies   bool // the op or a descendant has tidy set
 	end      int32
 	parent   int32
-	cell     int32 // what it remembers while it runs; 0 is that it does not run
-	due      int32 // the cell with the end of limit
+	cell     int32 // index of the cell with the op's state, which is 0 unless it is running
+	due      int32 // index of the cell with the deadline, if limit is set
 	cellsEnd int32
-	next     int32 // of a step: where to go when it is done; 0 is on, -1 to the end
-	other    int32 // when it has failed; 0 fails the steps
-	bit      uint8 // of a child of first or all
-	limit    int64 // ms, 0 is none
+	next     int32 // in a sequence: the op after success; 0: the next sibling, -1: the end
+	other    int32 // the op after a failure; 0: the sequence fails, -1: the end
+	bit      uint8 // position among its siblings, for the bit sets of first and all
+	limit    int64 // timeout in ms, or 0
 	n, m     int64 // do: see actionID; wait: least and most ms; on and repeat: times; set: the variable, and whether it adds
 	cron     *troupe.CronSchedule
 	call     call                           // do; set: its value is the argument
 	act      func(self any, t *Turn) Status // do
-	conds    []cond                         // asked when it begins
-	whiles   []cond                         // the last of them: asked at every step, too
-	urgent   []urge                         // first: its children that have questions
+	conds    []cond                         // checked when the box starts
+	whiles   []cond                         // the suffix of conds that is also checked at every step
+	urgent   []urge                         // first: its children that have conditions
 	until    []cond
 	event    *Event
 	where    []match
@@ -79,20 +78,20 @@ type look struct {
 	choices     *choiceSet
 }
 
-// urge is a child of a first that may take over.
+// urge is a child of a selector that can interrupt a later child (FC3).
 type urge struct {
 	child int32
 	bit   uint32
 	conds []cond
 }
 
-// cond is a question of a box.
+// cond is a compiled condition.
 type cond struct {
 	call     call
-	ask      func(self any, t *Turn) bool // of call, if it says yes or no
+	ask      func(self any, t *Turn) bool // call's function, if it returns a bool
 	variable int32                        // the cell of a variable, if call has no function
 	not      bool
-	compare  byte // =, > or <; 0: yes or no
+	compare  byte // '=', '>' or '<'; 0 for a boolean condition
 	typ      Type
 	bound    Value
 	name     string // of the function or the variable
@@ -112,17 +111,17 @@ type slot struct {
 	call call // whose only argument is the value
 }
 
-// program is a chart that can run. It never changes.
+// program is a compiled chart. It is immutable.
 type program struct {
 	chart, version string
 	self           string
-	asks           bool     // has questions or actions that are called again while it runs
+	asks           bool     // has conditions or actions that must be polled while it runs
 	events         []*Event // that its boxes wait for
 	limits         bool     // some box has a limit
 	ops            []op
 	cells          int
 	root           int32  // the cell of the first box
-	vars           []slot // of the chart itself and of those that were put in
+	vars           []slot // of the top-level chart; those of subcharts are in op.inits
 	byID           map[string]int32
 	moved          map[string]string
 	turns          sync.Pool // of *Turn
@@ -131,13 +130,14 @@ type program struct {
 // Values of the cell of a running action, besides its actionID. They are part of saved state.
 const (
 	anyAction     = 1  // saved by a version that did not name the function
-	stoppedAction = -1 // it begins again when the run goes on
+	stoppedAction = -1 // the action restarts when the run continues
 )
 
 // actionID identifies a function in saved state.
 func actionID(name string) int64 { return int64(hash(name)) + 2 }
 
-// continues reports whether an action goes on from a saved cell: not if the box calls another function now.
+// continues reports whether a saved action can continue. It cannot if the box now calls another
+// function.
 func (o *op) continues(saved int64) bool {
 	return saved == anyAction || saved == o.n || slices.ContainsFunc(o.call.fn.Was, func(name string) bool { return actionID(name) == saved })
 }

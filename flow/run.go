@@ -1,5 +1,23 @@
 // SPDX-License-Identifier: MIT
 
+// The interpreter. A program is immutable and shared, and the state of a run is a slice of int64
+// cells. Each box has one cell, which is nonzero exactly while the box is running:
+//
+//	steps, pick, chart  the index of the running child
+//	first               the same, and the children that may not interrupt; see run.first
+//	all                 the children that are done; see run.all
+//	repeat, on          1 + the number of completed rounds or received events
+//	wait                the end time, in Unix milliseconds
+//	do                  the actionID of the function
+//	race, until         1
+//
+// Timeouts and variables have further cells. A step follows the cells down to the running boxes
+// (resume), and passes their results up to the parents (after), which may start other boxes
+// (visit).
+//
+// Cell indexes are valid only for one program. A run moves to another version of its chart through
+// State, which names boxes by ID; see state.go.
+
 package flow
 
 import (
@@ -12,10 +30,10 @@ import (
 	"github.com/troupe-go/troupe/internal/wallclock"
 )
 
-// never is a time that does not come.
+// never is a time that is later than all others.
 const never = math.MaxInt64
 
-// run is a chart at work. It has no clock and no goroutine.
+// run is one instance of a chart. It has no clock and no goroutine.
 type run struct {
 	p        *program
 	from     *entry // where newer versions come from, or nil
@@ -23,14 +41,14 @@ type run struct {
 	wake     int64 // when the next step is due, in ms; never while it waits for events only
 	seed     uint64
 	serial   uint32   // actions that have ended
-	counted  uint32   // in which round of a census
-	keep     bool     // its state is saved: it never begins anew by itself (FC6)
+	counted  uint32   // the last census round that counted the run
+	keep     bool     // the run is saved, and never restarts by itself (FC6)
 	progress progress // of the last step
 	passive  bool     // see Turn.passive; for the next step only
 	last     int64    // when it was stepped, in ms
 }
 
-// eye sees what a run does.
+// eye observes the steps of a run, for the editor and for chart tests.
 type eye interface {
 	visited(o *op, s Status)
 	asked(o *op, c *cond, v Value)
@@ -57,12 +75,12 @@ func (r *run) current(self any, now int64) bool {
 		r.wake = never
 		return false
 	}
-	next, _, _ := p.load(r.save(), now) // what is lost begins anew, and save writes what load reads
+	next, _, _ := p.load(r.save(), now) // lost boxes restart; the result of save always parses
 	r.become(self, now, &next)
 	return true
 }
 
-// become goes on as next, which is the same run in another version.
+// become replaces r with next, which is the same run in another version of the chart.
 func (r *run) become(self any, now int64, next *run) {
 	r.stopActions(self, now, next)
 	next.from, next.keep, next.counted = r.from, r.keep, r.counted
@@ -70,7 +88,7 @@ func (r *run) become(self any, now int64, next *run) {
 	*r = *next
 }
 
-// stopActions stops the running actions that do not go on in next, the last one first. next may be nil.
+// stopActions stops the running actions that do not continue in next, last first. next may be nil.
 func (r *run) stopActions(self any, now int64, next *run) {
 	for i := range slices.Backward(r.p.ops) {
 		o := &r.p.ops[i]
@@ -88,12 +106,12 @@ func (r *run) stopActions(self any, now int64, next *run) {
 	}
 }
 
-// step runs the chart once. event is nil or what has happened.
+// step runs the chart once. event is nil, or describes the type of the event value what.
 func (r *run) step(self any, now int64, event *Event, what any) Status {
 	return r.stepBefore(nil, self, now, event, what)
 }
 
-// stepBefore is step before somebody's eye; nil for nobody's.
+// stepBefore is like step, and reports to the observer e, which may be nil.
 func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s Status) {
 	t := r.takeTurn()
 	t.now, t.run, t.eye = now, r, e
@@ -103,7 +121,7 @@ func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s 
 		t.event, t.what = event, what
 	}
 	defer func() {
-		if s == 0 && r.from != nil { // a panic, which goes on to the supervisor
+		if s == 0 && r.from != nil { // a panic, which propagates to the supervisor
 			r.from.panicked(r.p, r.p.ops[t.op].id)
 		}
 	}()
@@ -128,7 +146,7 @@ func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s 
 	return end
 }
 
-// takeTurn returns a Turn that nobody uses: that of the actor, if the charts are for one only.
+// takeTurn returns an unused Turn: the actor's own in a view returned by In, or one from the pool.
 func (r *run) takeTurn() *Turn {
 	if e := r.from; e != nil && e.mine != nil {
 		if t := e.mine.turn; t != nil {
@@ -150,7 +168,7 @@ func (r *run) giveTurn(t *Turn) {
 	r.p.turns.Put(t)
 }
 
-// seen is step, for somebody who may look.
+// seen is like step, but lets the editor observe the step if it is watching the chart.
 func (r *run) seen(self any, now int64, event *Event, what any) Status {
 	if l := r.from.look.Load(); l != nil {
 		return l.step(r, self, now, event, what)
@@ -158,7 +176,7 @@ func (r *run) seen(self any, now int64, event *Event, what any) Status {
 	return r.step(self, now, event, what)
 }
 
-// visit runs box i, from where it is or from its beginning.
+// visit resumes box i if it is running, and otherwise checks its conditions and starts it.
 func (r *run) visit(self any, t *Turn, i int32) Status {
 	o := &r.p.ops[i]
 	if r.cells[o.cell] != 0 {
@@ -170,7 +188,7 @@ func (r *run) visit(self any, t *Turn, i int32) Status {
 	return r.enter(self, t, i, o)
 }
 
-// enter begins a box whose questions have said yes.
+// enter starts a box whose conditions are true.
 func (r *run) enter(self any, t *Turn, i int32, o *op) Status {
 	if o.limit != 0 {
 		r.cells[o.due] = t.now + o.limit
@@ -178,7 +196,8 @@ func (r *run) enter(self any, t *Turn, i int32, o *op) Status {
 	return r.end(t, o, r.do(self, t, i, o))
 }
 
-// end is the end of a visit.
+// end finishes a visit with the status s: it schedules or clears the timeout, and notifies the
+// observer.
 func (r *run) end(t *Turn, o *op, s Status) Status {
 	if o.limit != 0 {
 		if s == Running {
@@ -193,8 +212,8 @@ func (r *run) end(t *Turn, o *op, s Status) Status {
 	return s
 }
 
-// resume goes on with box top, which runs. Most boxes have one child that runs: it goes down to
-// the last one without a call, and back up as far as something has ended.
+// resume continues the running box top. Most boxes have one running child, so it descends in a loop
+// instead of recursing. It then passes the result up, for as long as the parents need it.
 func (r *run) resume(self any, t *Turn, top int32) Status {
 	ops, cells := r.p.ops, r.cells
 	i, s := top, Running
@@ -202,7 +221,7 @@ down:
 	for {
 		o := &ops[i]
 		if len(o.whiles) > 0 && !r.allowed(self, t, i, o.whiles) ||
-			o.limit != 0 && t.now >= cells[o.due] { // the end came first, whatever has happened since
+			o.limit != 0 && t.now >= cells[o.due] { // a timeout takes precedence over anything that happened since
 			if r.progress |= polled; o.limit != 0 && t.now >= cells[o.due] {
 				r.progress |= timed
 			}
@@ -227,7 +246,7 @@ down:
 			s = r.do(self, t, i, o)
 			break down
 		}
-		if i = child; cells[ops[i].cell] == 0 { // it begins: after a way back, or again
+		if i = child; cells[ops[i].cell] == 0 { // the child must start: after a backward jump, or for a new round
 			if i = ops[child].parent; t.frozen {
 				r.wake, s = t.now, Running
 				break
@@ -249,7 +268,8 @@ down:
 	}
 }
 
-// after is what becomes of box i when the child that ran has come to s. all and race do without.
+// after returns the status of box i after its running child returned s. It is not used for all and
+// race.
 func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
 	o := &r.p.ops[i]
 	cell := &r.cells[o.cell]
@@ -274,8 +294,8 @@ func (r *run) after(self any, t *Turn, i, child int32, s Status) Status {
 	return s
 }
 
-// do begins a box, or goes on with one that has no child, or several that run. Its cell is not 0
-// if, and only if, it returns Running.
+// do starts a box, or continues a leaf, an all or a race. Afterward the box's cell is nonzero
+// exactly if the result is Running.
 func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 	cell := &r.cells[o.cell]
 	switch o.kind {
@@ -332,7 +352,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 		*cell = 0
 		return Done
 	case kindOn:
-		if *cell == 0 { // what happens now, happened before (FC4)
+		if *cell == 0 { // a box that starts in this step does not receive its event (FC4)
 			*cell = 1
 			return Running
 		}
@@ -391,11 +411,11 @@ func after(cron *troupe.CronSchedule, now int64) int64 {
 	return next.UnixMilli()
 }
 
-// slack is in ms.
+// slack is the tolerated backward step of the wall clock, in ms.
 const slack = int64(wallclock.Slack / time.Millisecond)
 
-// rewind is for a run that was stepped, or saved, while the clock was ahead. Nobody can wait
-// until it is there again: what would last longer than it can begins anew.
+// rewind corrects a run that was stepped or saved while the clock was ahead. It restarts the waits
+// and timeouts whose end is further away than their maximum duration.
 func (r *run) rewind(now int64) {
 	for i := range r.p.ops {
 		o := &r.p.ops[i]
@@ -441,7 +461,7 @@ func (r *run) act(self any, t *Turn, i int32, o *op) Status {
 	return s
 }
 
-// steps goes on when a step has come to s.
+// steps continues the sequence o after child returned s.
 func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 	cell := &r.cells[o.cell]
 	for {
@@ -462,7 +482,7 @@ func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 			to = c.end
 		case to < 0:
 			to = o.end
-		case to <= child: // back: at the next step (FC1)
+		case to <= child: // a backward jump continues at the next step (FC1)
 			*cell, r.wake = int64(to), t.now
 			return Running
 		}
@@ -475,8 +495,9 @@ func (r *run) steps(self any, t *Turn, o *op, child int32, s Status) Status {
 	}
 }
 
-// first begins the first one that does not fail, from child on. The cell has the child that runs in
-// its lower half, and in its upper half, barred, those that have taken over and failed (FC3).
+// first starts the children of a selector, from child on, until one does not fail. The lower 32
+// bits of the selector's cell hold the running child. The upper 32 bits hold barred, the children
+// that have started and failed, and so may not interrupt (FC3).
 func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status {
 	cell := &r.cells[o.cell]
 	for ; child < o.end; child = r.p.ops[child].end {
@@ -501,8 +522,8 @@ func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status
 	return Failed
 }
 
-// urgent asks the children of a first that are more urgent than the one that runs. It returns that
-// one if none takes over, and otherwise 0 and what the box has come to.
+// urgent checks whether an earlier child of the selector o interrupts the running one. If none
+// does, it returns the running child. Otherwise it returns 0 and the selector's new status.
 func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
 	cell := &r.cells[o.cell]
 	running, barred := int32(uint32(*cell)), uint32(*cell>>32)
@@ -538,7 +559,8 @@ func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
 	return running, Running
 }
 
-// all keeps in its cell which children are done; bit 0 says that it runs.
+// all runs the children of a parallel box. Bit 0 of its cell means running, and each further bit
+// marks a child that is done.
 func (r *run) all(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	*cell |= 1
 	left := false
@@ -564,7 +586,7 @@ func (r *run) all(self any, t *Turn, i int32, o *op, cell *int64) Status {
 	return Done
 }
 
-// stop ends a box and what runs in it, the last one first (FC2).
+// stop stops box i and its running descendants, last first (FC2).
 func (r *run) stop(self any, t *Turn, i int32) {
 	o := &r.p.ops[i]
 	if o.tidies {
@@ -577,7 +599,7 @@ func (r *run) stop(self any, t *Turn, i int32) {
 	clear(r.cells[o.cell:o.cellsEnd])
 }
 
-// tidy calls a running action for the last time.
+// tidy calls a running action a last time, so that it can clean up.
 func (r *run) tidy(self any, t *Turn, i int32) {
 	o := &r.p.ops[i]
 	t.first, t.stopping, t.op = false, true, i
@@ -586,7 +608,7 @@ func (r *run) tidy(self any, t *Turn, i int32) {
 	t.stopping = false
 }
 
-// allowed asks questions of box i until one of them says no.
+// allowed reports whether all conds of box i are true. It stops at the first false one.
 func (r *run) allowed(self any, t *Turn, i int32, conds []cond) bool {
 	t.op = i
 	for n := range conds {
@@ -604,7 +626,7 @@ func (r *run) allowed(self any, t *Turn, i int32, conds []cond) bool {
 	return true
 }
 
-// answer asks a question of any kind.
+// answer evaluates a condition of any kind. It is the slow path of allowed.
 func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	var v Value
 	switch fn := c.call.fn; {
@@ -628,8 +650,8 @@ func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	return yes != c.not
 }
 
-// look puts the arguments of a call into t. It reports whether the parameters can have these
-// values; if not, the cause is logged and the parameter has its default.
+// look evaluates the arguments of a call into t.args, and reports whether they are valid. An
+// invalid argument is logged, and replaced by the parameter's default.
 func (r *run) look(self any, t *Turn, c *call) bool {
 	if len(c.looks) == 0 {
 		t.args = c.args
@@ -639,7 +661,7 @@ func (r *run) look(self any, t *Turn, c *call) bool {
 }
 
 func (r *run) lookUp(self any, t *Turn, c *call) bool {
-	var given [maxParams]Value // a value may not see half of the arguments
+	var given [maxParams]Value // not t.own yet, because the Get functions use t too
 	n, valid := copy(given[:], c.args), true
 	for i := range c.looks {
 		l := &c.looks[i]
@@ -660,7 +682,7 @@ func (r *run) lookUp(self any, t *Turn, c *call) bool {
 	return valid
 }
 
-// set gives variables their first values, and reports whether it could.
+// set initializes variables. It returns false if an initial value is invalid.
 func (r *run) set(slots []slot, self any, t *Turn) bool {
 	for i := range slots {
 		if !r.look(self, t, &slots[i].call) {
@@ -687,7 +709,7 @@ func (r *run) pick(t *Turn, i int32, o *op) int32 {
 	return child
 }
 
-// random depends on the run, the time and the box only, so that a try can be repeated.
+// random depends only on the run, the time and the box, so that a chart test is repeatable.
 func (r *run) random(now int64, i int32) uint64 {
 	return mix(r.seed ^ mix(uint64(now)) ^ uint64(i)<<32 ^ uint64(r.serial))
 }

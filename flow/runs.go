@@ -30,12 +30,12 @@ var (
 const MaxRuns = 100
 
 const (
-	maxSettle  = 8   // steps in a row of a run that wants to go on at once
-	maxPauses  = 128 // in a row, after which a busy run is no longer replayed
-	maxRounds  = 100 // of steps at one moment, each of which follows from the one before
+	maxSettle  = 8   // consecutive steps of a run that is due again immediately
+	maxPauses  = 128 // consecutive busyPauses after which a run is no longer replayed
+	maxRounds  = 100 // rounds of steps that trigger each other at one instant
 	busyPause  = time.Second
 	askPause   = 250 * time.Millisecond
-	timerLimit = 10 * time.Minute // a timer does not notice that the clock is set
+	timerLimit = 10 * time.Minute // timers do not notice changes of the wall clock
 )
 
 // Runs manages the saved runs of an actor, such as a player's quests. Their state is in one of the
@@ -59,39 +59,39 @@ type Runs[T any] struct {
 	states *[]State
 	list   []*item
 
-	text   []byte  // room for a state
-	round  []*item // room for running
+	text   []byte  // buffer for encoding a state
+	round  []*item // buffer of running
 	at     int64   // the time of the step, in ms
-	steps  int     // in this part of a replay
+	steps  int     // steps in the current call of replay
 	begun  int     // counts calls of Begin
 	loaded bool    // the runs are those of the active versions
-	told   []any   // events that came in the middle of a step
+	told   []any   // events that wait for the current step to end
 	active *item   // the run that is being stepped
-	retry  int64   // when the first suspended run goes on, in ms; 0 is none
+	retry  int64   // when the first suspended run resumes, in ms, or 0
 	busy   bool
-	poll   bool // the next timer asks the questions again
-	own    bool // the turn that ends was for the runs alone
+	poll   bool // the next timer also polls the conditions
+	own    bool // the current turn is that of the runs' own timer
 	timer  troupe.Timer
 	due    int64 // when timer fires; 0 is none
 	asked  int64
-	last   int64 // what clock said last, in ms
+	last   int64 // the last result of clock, in ms
 	wall   func() time.Time
-	// What the end of a turn has to know: when something is due, whether there are questions to be
-	// asked again, and the charts as they were.
+	// Cached for TurnEnd: when the next step is due, whether any run polls, and which charts were
+	// active at the last check.
 	next    int64
 	asks    bool
 	changes uint64
 	version *rollout.Version
 }
 
-// item is a run and its place in the document.
+// item is the in-memory state of one run. Runs.list[i] belongs to (*Runs.states)[i].
 type item struct {
-	run     *run     // nil: it stands still (FC6), is suspended, or has ended
-	program *program // that it runs on, or stands still for; nil: the chart is gone
+	run     *run     // nil if it is stalled (FC6), suspended or ended
+	program *program // the version last tried for the run; nil if the chart is missing
 	known   bool     // program was looked up
-	pause   int64    // it was busy: not before
-	pauses  int      // in a row
-	steps   int      // that were due in this part of a replay
+	pause   int64    // a busy run is not stepped before this time, in ms
+	pauses  int      // consecutive pauses
+	steps   int      // its due steps in the current call of replay
 	post    *post
 }
 
@@ -208,7 +208,8 @@ func (r *Runs[T]) remove(i int) {
 	r.list = slices.Delete(r.list, i, i+1)
 }
 
-// clock returns the time of day. Pauses that began while it was ahead are over.
+// clock returns the wall-clock time. If the clock was set back, it ends all pauses and makes all
+// runs due.
 func (r *Runs[T]) clock() time.Time {
 	now := r.wall()
 	ms := now.UnixMilli()
@@ -261,7 +262,7 @@ func (r *Runs[T]) news() bool {
 	return true
 }
 
-// turns hears of the ends of the actor's turns.
+// turns is the troupe.Attachment through which Runs follows the actor's turns.
 type turns[T any] Runs[T]
 
 // Activated implements troupe.Starter.
@@ -277,7 +278,7 @@ func (a *turns[T]) TurnEnd() {
 	if len(r.list) == 0 || r.poll && r.due != 0 && r.due <= r.asked {
 		return
 	}
-	news := r.news() || !r.loaded // also runs that wait for an event only: their box may be gone, or back
+	news := r.news() || !r.loaded // affects all runs: a box may have been removed or restored
 	if !news && !r.asks && r.next == never {
 		return
 	}

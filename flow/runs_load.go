@@ -14,14 +14,15 @@ func (r *Runs[T]) loadAll(now int64) {
 	}
 	r.loaded, r.at, r.retry = true, now, 0
 	for _, it := range slices.Clone(r.list) {
-		if i := slices.Index(r.list, it); i >= 0 { // or an action that was stopped has ended it
+		if i := slices.Index(r.list, it); i >= 0 { // unless a stopping action has ended this run
 			r.load(it, (*r.states)[i], now)
 		}
 	}
 }
 
-// load brings a run back from its state, or to another version. One whose chart or boxes are gone
-// stands still, until another version has them, or says where it goes on (FC6).
+// load restores a run from its state, or moves it to another version of its chart. If the chart or
+// a running box is missing, the run stalls until a version has it again or names a replacement
+// (FC6).
 func (r *Runs[T]) load(it *item, s State, now int64) {
 	e, p := r.charts.entry(s.Chart)
 	if p != nil && p.self != reflect.TypeFor[T]().Name() {
@@ -43,7 +44,7 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 	if r.isSuspended(p, now) {
 		r.hold(it, now)
 		it.known = false
-		it.post.held.Store(false) // its boxes are not gone
+		it.post.held.Store(false) // suspended, not stalled
 		return
 	}
 	next, lost, err := p.load(s, now)
@@ -63,7 +64,7 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 	it.post.held.Store(false)
 }
 
-// hold makes a run stand still. Its actions are stopped, and begin again when it goes on.
+// hold stalls a run. Its actions are stopped, and restart when the run continues.
 func (r *Runs[T]) hold(it *item, now int64) {
 	it.post.held.Store(true)
 	run := it.run

@@ -19,9 +19,9 @@ func (r *Runs[T]) catchUp() {
 	}
 }
 
-// step brings the runs up to the present (FC7), and then tells them of event, if there is one.
-// Without all, runs that have nothing due are left alone. A chart function may call Begin, End and
-// Tell meanwhile: what it tells is heard afterwards.
+// step brings the runs up to the present (FC7), and then delivers event, if it is not nil. If all
+// is false, it skips runs that are not due. Chart functions may call Begin, End and Tell during a
+// step. Their events are delivered afterward.
 func (r *Runs[T]) step(all bool, event any) {
 	if r.busy {
 		if event != nil {
@@ -64,8 +64,9 @@ func (r *Runs[T]) replay(now int64, budget int) bool {
 	return r.at >= now
 }
 
-// skip ends the replay of the runs that took most of the budget, so that a loop with a short wait
-// does not cost a daily reward its days. A small budget ends the replay of all runs.
+// skip ends the replay of the runs that used most of the budget, so that a loop with a short wait
+// does not keep a daily reward from being replayed. Below minReplay, it ends the replay of all
+// runs.
 func (r *Runs[T]) skip(now int64, budget int) {
 	all, most := budget < minReplay, minReplay/2
 	for _, it := range r.list {
@@ -91,8 +92,8 @@ func (r *Runs[T]) earliest(limit int64) int64 {
 	return limit
 }
 
-// moment does all that happens at the time r.at: the steps that are due, the events that were
-// told, and what follows from them.
+// moment processes the instant r.at: the due steps, the queued events, and the steps that they
+// trigger.
 func (r *Runs[T]) moment(all bool) {
 	for changed := false; ; {
 		r.rest(all, changed)
@@ -111,8 +112,8 @@ func (r *Runs[T]) moment(all bool) {
 	}
 }
 
-// rest steps the runs that are due, or all. After a run has changed, it asks the questions of all
-// runs again, and begins those that were added.
+// rest steps the due runs, or all runs. After any run has changed, it polls the conditions of all
+// runs again and starts newly added runs, for up to maxRounds rounds.
 func (r *Runs[T]) rest(all, changed bool) {
 	for round := range maxRounds {
 		ask := changed
@@ -128,7 +129,8 @@ func (r *Runs[T]) rest(all, changed bool) {
 	}
 }
 
-// running yields the runs that do not stand still, without those that begin or end meanwhile.
+// running yields the runs that are neither stalled nor suspended. It skips runs that begin or end
+// during the iteration.
 func (r *Runs[T]) running() iter.Seq[*item] {
 	return func(yield func(*item) bool) {
 		r.round = append(r.round[:0], r.list...)
@@ -141,8 +143,8 @@ func (r *Runs[T]) running() iter.Seq[*item] {
 	}
 }
 
-// settle steps a run while it wants to go on at once. It reports whether the run has changed, or has
-// begun another one.
+// settle steps a run until it is no longer due immediately, at most maxSettle times. It reports
+// whether the run has changed or has begun another run.
 func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (changed bool) {
 	run, begun := it.run, r.begun
 	at := max(r.at, min(run.last, r.last)) // another run may replay a time that this one has passed

@@ -22,14 +22,15 @@ type State struct {
 	Acts  uint32 // the number of actions that have ended, for Turn.Key
 }
 
-// save returns the state of a run that runs.
+// save returns the current state of the run.
 func (r *run) save() State {
 	var s State
 	r.saveTo(&s, new([]byte))
 	return s
 }
 
-// saveTo brings s up to date and reports whether it was not. It allocates only then; text is room for it.
+// saveTo updates s, and reports whether it has changed. It allocates only in that case. text is a
+// reusable buffer.
 func (r *run) saveTo(s *State, text *[]byte) bool {
 	b := (*text)[:0]
 	if r.runs() {
@@ -43,8 +44,8 @@ func (r *run) saveTo(s *State, text *[]byte) bool {
 	return true
 }
 
-// Control characters in the saved names of variables. Older versions read such a name as that of a
-// variable which the chart does not have.
+// Control characters in the saved names of variables. Older versions treat such a name as an
+// unknown variable, and ignore it.
 const (
 	savedColon = "\x1f" // stands for a colon, which ends the name
 	savedRest  = "\x1e" // follows the name of the entry that has Value.rest
@@ -181,9 +182,9 @@ func parseState(text string, depth int) (s saved, rest string, err error) {
 	return s, text[1:], nil
 }
 
-// load brings a state into p, perhaps another version of its chart. lost are the boxes
-// that ran and are gone, or do something else now: the nearest box around them that is
-// still there begins anew.
+// load restores a state into p, which may be another version of its chart. lost lists the running
+// boxes that p lacks, or that have changed their type. The nearest remaining ancestor of each
+// restarts.
 func (p *program) load(s State, now int64) (r run, lost []string, err error) {
 	r = p.begin()
 	r.seed, r.serial = s.Seed, s.Acts
@@ -222,13 +223,14 @@ type loader struct {
 	lost []string
 }
 
-// What becomes of a saved box, if it is not an op that takes its place.
+// Results of loading a saved box. A non-negative result is instead the index of the op that
+// replaces the box.
 const (
 	goesOn int32 = -1
 	anew   int32 = -2
 )
 
-// collect finds the variables of a box and of those in it: their names are unique.
+// collect adds the variables of s and its descendants to l.vars. Their names are unique.
 func (l *loader) collect(s *saved) {
 	maps.Copy(l.vars, s.vars)
 	for i := range s.boxes {
@@ -236,7 +238,8 @@ func (l *loader) collect(s *saved) {
 	}
 }
 
-// lose returns the op that takes the place of a box which ran and is gone, as the chart's moved says.
+// lose returns the op that replaces a missing box according to the chart's moved. If there is none,
+// it records the box as lost and returns anew.
 func (l *loader) lose(id string) int32 {
 	at := id
 	for range len(l.p.moved) {
@@ -253,8 +256,8 @@ func (l *loader) lose(id string) int32 {
 	return anew
 }
 
-// lead makes the boxes around op to run, up to op top, and lead to it. What runs beside it in all
-// goes on.
+// lead marks the ancestors of op to, up to top, as running and pointing toward it. Other children
+// of an all keep running.
 func (l *loader) lead(to, top int32) {
 	for i := to; i != top; i = l.p.ops[i].parent {
 		parent := l.p.ops[i].parent
@@ -278,7 +281,7 @@ func (l *loader) lead(to, top int32) {
 	}
 }
 
-// within is lead, if op to is in box i.
+// within calls lead and returns goesOn if op to is a descendant of box i. Otherwise it returns to.
 func (l *loader) within(i, to int32) int32 {
 	if to <= i || to >= l.p.ops[i].end {
 		return to
@@ -294,7 +297,7 @@ func (l *loader) limit(o *op, due string) {
 		return
 	}
 	at, err := strconv.ParseInt(due, 36, 64)
-	if err != nil { // new in this version
+	if err != nil { // the timeout is new in this version
 		at = l.now + o.limit
 	}
 	l.r.cells[o.due] = at
@@ -318,8 +321,8 @@ func (l *loader) children(i int32, ids string) (bits int64) {
 	return bits
 }
 
-// box sets the cells of op i, which has the id of s, and of what runs in it. It returns goesOn, or
-// anew, or the op outside of it that takes its place: then the box does not run.
+// box restores op i, which has the ID of s, and its running descendants. It returns goesOn, anew,
+// or an op outside the box at which the run continues. In the last case the box is not running.
 func (l *loader) box(i int32, s *saved) int32 {
 	o := &l.p.ops[i]
 	if s.kind != o.kind {
@@ -348,7 +351,7 @@ func (l *loader) box(i int32, s *saved) int32 {
 		}
 		if o.kind == kindDo {
 			if !o.continues(n) {
-				return goesOn // the box around it begins it
+				return goesOn // the parent starts the new action
 			}
 			n = o.n
 		}
@@ -357,7 +360,7 @@ func (l *loader) box(i int32, s *saved) int32 {
 	l.limit(o, s.due)
 	l.slots(o.inits)
 	for b := range s.boxes {
-		if to >= 0 { // the only one that ran is gone
+		if to >= 0 { // the running child has moved to another op
 			break
 		}
 		if child := l.child(i, s.boxes[b].id); child >= 0 {
@@ -374,7 +377,7 @@ func (l *loader) box(i int32, s *saved) int32 {
 	return to
 }
 
-// slots sets variables; those that are new have their first value.
+// slots restores variables. New variables get their initial value.
 func (l *loader) slots(slots []slot) {
 	for _, v := range slots {
 		value := v.call.args[0]

@@ -10,9 +10,9 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// A panic in a chart function goes to the actor's supervisor, which discards what the step has
-// half done. The next instance would repeat the step and panic again, so the node remembers the
-// run and suspends it. The pause doubles with each panic.
+// A panic in a chart function goes to the actor's supervisor, which discards the incomplete step.
+// The next instance would repeat the step and panic again, so the node remembers the run and
+// suspends it. The pause doubles with each panic.
 const (
 	minSuspension = time.Minute
 	maxSuspension = time.Hour
@@ -58,7 +58,7 @@ func (s *suspensions) add(key runKey, now int64) time.Duration {
 	return time.Duration(pause) * time.Millisecond
 }
 
-// until returns when a run may go on; 0 if it never was suspended.
+// until returns when a run may continue, or 0 if it was never suspended.
 func (s *suspensions) until(key runKey, now int64) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -66,7 +66,7 @@ func (s *suspensions) until(key runKey, now int64) int64 {
 	return min(old.since, now) + old.pause // the clock may have been set back
 }
 
-// suspend is called while a panic leaves the step of a run.
+// suspend suspends a run whose step is panicking.
 func (r *Runs[T]) suspend(it *item) {
 	p := it.program
 	pause := r.charts.suspended.add(runKey{r.owner.Ref(), p.chart, p.version}, r.last)
@@ -75,7 +75,7 @@ func (r *Runs[T]) suspend(it *item) {
 	r.arm(r.last, time.UnixMilli(r.last))
 }
 
-// isSuspended reports whether a run may not go on with p yet. If so, it plans the retry.
+// isSuspended reports whether the run of p is still suspended. If so, it schedules the retry.
 func (r *Runs[T]) isSuspended(p *program, now int64) bool {
 	until := r.charts.suspended.until(runKey{r.owner.Ref(), p.chart, p.version}, now)
 	if until <= now {

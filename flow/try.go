@@ -16,7 +16,8 @@ import (
 // ErrTry means that a chart did not behave as its test expects.
 var ErrTry = errors.New("flow: a chart does something else than its try says")
 
-// failedTestError is an ErrTry in the terms of the manual. The text of ErrTry itself is released.
+// failedTestError wraps ErrTry with the manual's wording. The text of ErrTry is released, and
+// cannot change.
 type failedTestError struct {
 	line       int
 	difference string
@@ -29,9 +30,9 @@ func (e failedTestError) Error() string {
 func (failedTestError) Unwrap() error { return ErrTry }
 
 const (
-	stepPause = 100    // ms between steps of a chart that wants to go on at once
-	maxSteps  = 1e5    // between two entries of a try
-	maxWork   = 1e7    // visits of boxes in a whole try
+	stepPause = 100    // ms between steps of a chart that is due again immediately
+	maxSteps  = 1e5    // between two entries of a chart test
+	maxWork   = 1e7    // box visits in a whole chart test
 	sceneWork = 10     // counted for each box of a scene, which takes memory
 	tryStart  = 1.7e12 // ms since 1970: a Tuesday evening in November 2023
 )
@@ -119,7 +120,7 @@ func (c *Charts) PlayContext(ctx context.Context, text []byte, drafts map[string
 	return scenes, nil
 }
 
-// try is the text of one.
+// try is a parsed chart test.
 type try struct {
 	chart, note     string
 	answers, course *value
@@ -151,7 +152,7 @@ func readTry(text []byte) (t try, err error) {
 	return t, err
 }
 
-// formatTry writes a try with an entry on each line.
+// formatTry formats a chart test with one entry per line.
 func formatTry(text []byte) (formatted []byte, chart string, err error) {
 	t, err := readTry(text)
 	if err != nil {
@@ -202,7 +203,7 @@ func (w *writer) value(v *value) {
 	}
 }
 
-// trial is a chart whose functions answer as a try says.
+// trial is a run of a chart test, in which mocks replace the chart's functions.
 type trial struct {
 	run     run
 	funcs   map[string]*Func
@@ -210,23 +211,23 @@ type trial struct {
 	lists   map[string][]Choice
 	answers map[string]answer
 	now     int64
-	ends    map[int32]int64 // of actions that run, by their boxes
-	wake    int64           // the earliest of them that was asked in a step
+	ends    map[int32]int64 // end times of the running actions, by op
+	wake    int64           // the earliest end time among the actions called in this step
 	did     []string
 	begun   []string          // as did, since the last scene
-	seen    map[string]Status // since then
+	seen    map[string]Status // status of the boxes visited since the last scene
 	work    int               // see maxWork
 	ended   Status            // Running until the chart ends
 }
 
-// answer is what a function says: a value, or how an action ends, and after how many ms.
+// answer is the result of a mock: a value, or an action's outcome and its duration in ms.
 type answer struct {
 	value  Value
 	takes  int64
 	failed bool
 }
 
-// trial builds a chart with functions that answer, and begins it.
+// trial compiles a chart with mock functions, and creates its run.
 func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
 	sources, problems := c.drafted(drafts)
 	if sources[chart] == nil {
@@ -252,11 +253,11 @@ func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
 	}
 	t.funcs, t.events, t.lists = b.funcs[p.self], b.events, b.lists
 	t.run = p.begin()
-	t.run.seed = 1 // the same course each time
+	t.run.seed = 1 // makes random choices repeatable
 	return t, nil
 }
 
-// A trial is the eye of its run.
+// trial implements eye.
 func (t *trial) visited(o *op, s Status) { t.seen[o.id], t.work = s, t.work+1 }
 func (t *trial) asked(*op, *cond, Value) { t.work++ }
 func (t *trial) acts(*op, []Value)       {}
@@ -293,7 +294,7 @@ func (t *trial) act(name string, turn *Turn) Status {
 	return Done
 }
 
-// answer reads what functions say from now on.
+// answer sets the results of mock functions from v.
 func (t *trial) answer(v *value) error {
 	list, err := named(v)
 	if err != nil {
@@ -342,7 +343,7 @@ func readOutcome(text string) (a answer, err error) {
 	return a, err
 }
 
-// entry plays an entry of the course and compares.
+// entry runs one entry of the course, and checks its expectations.
 func (t *trial) entry(ctx context.Context, v *value) error {
 	if err := t.goesOn(ctx); err != nil {
 		return fmt.Errorf("line %d: %w", v.line, err)
@@ -404,7 +405,7 @@ func (t *trial) entry(ctx context.Context, v *value) error {
 	return t.compare(did, runs, ended, v.line)
 }
 
-// tell tells the chart of an event.
+// tell sends an event to the run, the given number of times.
 func (t *trial) tell(ctx context.Context, name string, with []Named, times int) error {
 	e := t.events[name]
 	if e == nil {
@@ -434,7 +435,7 @@ func (t *trial) tell(ctx context.Context, name string, with []Named, times int) 
 	return nil
 }
 
-// goesOn returns an error if the try has done too much work, or its caller has left.
+// goesOn returns an error if the test has exceeded maxWork or ctx has ended.
 func (t *trial) goesOn(ctx context.Context) error {
 	if t.work > maxWork {
 		return fmt.Errorf("%w: the chart test exceeds the limit of %d box visits", troupe.ErrTooLarge, int(maxWork))
@@ -442,7 +443,7 @@ func (t *trial) goesOn(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// settle steps the chart while it wants to go on at once, as Runs does.
+// settle steps the run until it is no longer due immediately, like Runs.settle.
 func (t *trial) settle(e *Event, fields []Value) {
 	for n := 0; t.ended == Running && n < maxSettle; n++ {
 		t.wake = never
@@ -453,7 +454,7 @@ func (t *trial) settle(e *Event, fields []Value) {
 	}
 }
 
-// pass lets time pass: the chart is stepped whenever something is due.
+// pass advances the virtual time by ms, and steps the run whenever it is due.
 func (t *trial) pass(ctx context.Context, ms int64) error {
 	end := t.now + ms
 	for n := 0; t.ended == Running; n++ {
@@ -502,7 +503,7 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 	return nil
 }
 
-// scene tells what has happened since the last one.
+// scene returns what has happened since the previous scene.
 func (t *trial) scene() Scene {
 	s := Scene{At: time.Duration(t.now-tryStart) * time.Millisecond, Did: t.begun, Runs: t.at(), Ended: t.ended}
 	if next := min(t.run.wake, t.wake); t.ended == Running && next != never {
@@ -531,7 +532,7 @@ func (t *trial) at() (ids []string) {
 	return ids
 }
 
-// words returns the texts of a list, or the one text that stands for a list of one.
+// words returns the texts of a list. A single value counts as a list of one.
 func (v *value) words() []string {
 	if v.kind != '[' {
 		return []string{v.text}

@@ -36,14 +36,14 @@ func (s Status) String() string {
 type Turn struct {
 	now      int64 // in ms
 	run      *run
-	eye      eye // nil while nobody looks
+	eye      eye // nil unless the step is observed
 	op       int32
 	first    bool
 	stopping bool
-	passive  bool // actions that run already are not called
+	passive  bool // running actions are not called
 	frozen   bool // loops do not begin their next round
 	args     []Value
-	own      [maxParams]Value // of a call whose arguments are looked up
+	own      [maxParams]Value // backs args if they are evaluated at run time
 	event    *Event
 	what     any
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe/rollout"
 )
 
-// joined is what Join leaves at a node.
+// joined is the service that Join provides to a node.
 type joined struct{ set *rollout.Set }
 
 // Join makes a node run the chart versions that are applied in its cluster, instead of the files of
@@ -52,7 +52,7 @@ func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 		}
 	}
 	if !c.Pinned() && c.dir() != nil {
-		if err := c.Reload(); err != nil { // without the files that were applied and taken back
+		if err := c.Reload(); err != nil { // drops the files that were applied and then rolled back
 			c.cfg.Logger.Warn("flow: failed to reload charts", "error", err)
 		}
 	}
@@ -65,8 +65,8 @@ func (c *Charts) Pinned() bool {
 	return from != nil && from.pinned
 }
 
-// pin makes the charts of the build those that run while no version is applied. It returns the
-// charts of Config.Dir that this sets aside. The caller holds mu.
+// pin pins the charts, so that the built-in ones run while no version is applied. It returns the
+// charts whose version from Config.Dir no longer runs. The caller holds mu.
 func (c *Charts) pin() (unapplied []string) {
 	own, problems := c.source.Load().own, []Problem(nil)
 	if c.cfg.Files != nil {
@@ -123,7 +123,8 @@ func textsOf(files map[string][]byte) map[string][]byte {
 	return texts
 }
 
-// checkNames finds the charts of a version that textsOf would leave out, or choose between.
+// checkNames reports files of a version that textsOf would ignore although they look like charts,
+// and files that name the same chart.
 func checkNames(files map[string][]byte) (problems []Problem) {
 	seen := make(map[string]string)
 	for _, file := range slices.Sorted(maps.Keys(files)) {
@@ -147,16 +148,16 @@ func checkNames(files map[string][]byte) (problems []Problem) {
 	return problems
 }
 
-// edition is what a version's files are for this build.
+// edition is a compiled version, the result of prepare.
 type edition struct {
 	programs map[string]*program
-	news     []string // charts that ran otherwise, or not at all, before
+	news     []string // the charts that this version added or changed
 }
 
 // maxNews bounds the versions whose changed charts are remembered.
 const maxNews = 256
 
-// prepare refuses versions that this build cannot run.
+// prepare is the rollout.Prepare hook. It compiles a version, and refuses it if it has errors.
 func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error) {
 	programs, problems := c.build(c.parse(textsOf(files), checkNames(files)))
 	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
@@ -172,7 +173,7 @@ func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error
 			old = e.active.Load()
 		}
 		if old != nil && old.version == p.version {
-			programs[name] = old // so that runs need not notice
+			programs[name] = old // so that runs of an unchanged chart need not switch
 		} else if !known {
 			news = append(news, name)
 		}
@@ -185,7 +186,7 @@ func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error
 	return &edition{programs, news}, nil
 }
 
-// change makes a version that of everybody here; nil: the files.
+// change is the rollout.Switch hook. It activates v or, if v is nil, the built-in charts.
 func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	c.saving.Lock()
 	defer c.saving.Unlock()
@@ -213,7 +214,7 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	return nil
 }
 
-// blame finds panics in charts that came with a version.
+// blame is the rollout.Blame hook. It attributes a panic to v if v added or changed the chart.
 func (c *Charts) blame(f troupe.Fault, v *rollout.Version) bool {
 	e, ok := v.Value.(*edition)
 	if !ok || f.Text != textPanicked {
@@ -225,7 +226,7 @@ func (c *Charts) blame(f troupe.Fault, v *rollout.Version) bool {
 
 const textPanicked = "flow: a chart function panicked"
 
-// actor is what runs charts, or has things that do.
+// actor is the part of an actor that In needs.
 type actor interface {
 	troupe.Caller
 	Ref() troupe.Ref
@@ -239,16 +240,16 @@ func (c *Charts) In(a actor) *Charts {
 	return &Charts{book: c.book, of: &member{set: Applied(a), ref: a.Ref(), log: a.Logger(), entries: map[string]*entry{}}}
 }
 
-// member is an actor with its version.
+// member is the actor of a view returned by In.
 type member struct {
-	set     *rollout.Set // nil: none is applied
+	set     *rollout.Set // nil if the node has not called Join
 	ref     troupe.Ref
 	log     *slog.Logger
 	entries map[string]*entry
 	turn    *Turn // nil during a step
 }
 
-// reading is a chart as an actor has it. It belongs to the actor's turns.
+// reading caches one actor's version of a chart. It may be used only on the actor's turns.
 type reading struct {
 	*member
 	base *entry
@@ -265,7 +266,7 @@ func (r *member) entry(c *Charts, base *entry) *entry {
 	return e
 }
 
-// program returns the version that runs go by, or nil if the chart is gone.
+// program returns the version that runs must use, or nil if the chart is missing.
 func (e *entry) program() *program {
 	if e.mine == nil {
 		return e.active.Load()

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: MIT
 
+// Observation of runs, for the editor: Census counts them, and Watch traces one.
+//
+// While a chart is not observed, a step costs only one more atomic load. The first request installs
+// a lookout, through which the chart's steps then pass. It removes itself lookFor after the last
+// request. Saved runs may not step for days, so each also publishes its state in a post.
+
 package flow
 
 import (
@@ -79,27 +85,28 @@ type Cut struct {
 const Stopped Status = 4
 
 const (
-	lookFor   = 10 * time.Second // after somebody has looked, his question is forgotten
+	lookFor   = 10 * time.Second // observation ends this long after the last request
 	someRuns  = 50               // in a Census
 	maxFilms  = 20               // of a chart at a time
 	maxCuts   = 500
-	roundTime = time.Second // of a census: runs that did not step in it are not counted
+	roundTime = time.Second // a census counts only the runs that step within one round
 )
 
-// lookout is there while somebody looks at a chart.
+// lookout holds the census and the traces of a chart while it is observed.
 type lookout struct {
 	round atomic.Uint32
 	until atomic.Int64 // in ms
 	films atomic.Pointer[map[uint64]*film]
 
 	mu      sync.Mutex // for what follows
-	began   time.Time  // the round
+	began   time.Time  // start of the current round
 	now     Census
 	last    Census // of the round before
 	reached map[string]bool
 }
 
-// watched returns the lookout of a chart, and keeps it for a while.
+// watched returns the lookout of a chart, creating it if necessary, and extends its life by
+// lookFor.
 func (e *entry) watched(now time.Time) *lookout {
 	l := &lookout{reached: map[string]bool{}}
 	l.round.Store(1)
@@ -113,12 +120,13 @@ func (e *entry) watched(now time.Time) *lookout {
 	return l
 }
 
-// over reports whether nobody has looked for lookFor. The clock may have been ahead when somebody did.
+// over reports whether the deadline until has passed. A deadline too far in the future also counts,
+// because the clock was ahead when it was set.
 func over(until, now int64) bool {
 	return now > until || until > now+lookFor.Milliseconds()+slack
 }
 
-// step is run.step while somebody looks.
+// step is run.step for an observed chart.
 func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Status {
 	if until := l.until.Load(); over(until, now) && over(until, time.Now().UnixMilli()) { // now may be a virtual time
 		r.from.look.CompareAndSwap(l, nil)
@@ -133,7 +141,7 @@ func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Stat
 	if f != nil {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		if f.p != r.p { // its boxes are others now
+		if f.p != r.p { // the run has switched versions
 			f.p = r.p
 			clear(f.told)
 		}
@@ -154,9 +162,9 @@ func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Stat
 	return s
 }
 
-// gaze is the eye of one step.
+// gaze implements eye for one step.
 type gaze struct {
-	film    *film // nil if nobody watches the run
+	film    *film // nil if the run is not traced
 	reached []string
 }
 
@@ -183,7 +191,7 @@ func (g *gaze) acts(o *op, args []Value) {
 	}
 }
 
-// count notes where a run is.
+// count adds a run to the current census round.
 func (l *lookout) count(r *run, self any, reached []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -191,7 +199,7 @@ func (l *lookout) count(r *run, self any, reached []string) {
 		l.reached[box] = true
 	}
 	if r.keep {
-		return // those are counted by their posts, which do not have to step
+		return // saved runs are counted through their posts
 	}
 	l.now.Runs++
 	for i := range r.p.ops {
@@ -223,7 +231,7 @@ func (r *run) in() []string {
 	return ids
 }
 
-// film is a run that somebody watches.
+// film is the trace of one run.
 type film struct {
 	until atomic.Int64
 
@@ -238,7 +246,7 @@ type film struct {
 	hold   Hold
 }
 
-// toldKey is a question, or an argument of an action.
+// toldKey identifies a condition, or an argument of an action.
 type toldKey struct {
 	of  any // *cond or *op
 	arg int
@@ -249,7 +257,7 @@ type told struct {
 	value Value
 }
 
-// tell notes a value, if it is another one than before.
+// tell records a value if it has changed.
 func (f *film) tell(key toldKey, t Told, typ Type, v Value) {
 	old := f.told[key]
 	if old != nil && old.value == v {
@@ -260,7 +268,7 @@ func (f *film) tell(key toldKey, t Told, typ Type, v Value) {
 	f.told[key] = &told{t, v}
 }
 
-// cut notes what a step has changed.
+// cut records the status changes of a step.
 func (f *film) cut(r *run, self any) {
 	now := time.Now()
 	f.sight = r.sight(self)
@@ -277,7 +285,7 @@ func (f *film) cut(r *run, self any) {
 		if s == 0 && was == Running && r.cells[o.cell] == 0 {
 			s = Stopped
 		}
-		if s == 0 || s == was || s == Failed && was == 0 { // one that was only asked is no news
+		if s == 0 || s == was || s == Failed && was == 0 { // skip unchanged boxes, and those that failed without running
 			continue
 		}
 		add(o.id, s)
@@ -289,7 +297,7 @@ func (f *film) cut(r *run, self any) {
 	clear(f.seen)
 }
 
-// post is where a run of an actor's state can be seen from outside.
+// post publishes the state of a saved run to other goroutines.
 type post struct {
 	posts *posts
 	chart string
@@ -299,10 +307,10 @@ type post struct {
 	held  atomic.Bool
 }
 
-// tell says where the run is now.
+// tell publishes the run's State.Boxes.
 func (p *post) tell(boxes string) { p.at.Store(&boxes) }
 
-// remove takes the post away; p may be nil.
+// remove unregisters the post. p may be nil.
 func (p *post) remove() {
 	if p != nil {
 		p.posts.mu.Lock()
@@ -311,7 +319,7 @@ func (p *post) remove() {
 	}
 }
 
-// posts are those of a chart.
+// posts is the set of posts of a chart.
 type posts struct {
 	mu  sync.Mutex
 	all map[*post]struct{}

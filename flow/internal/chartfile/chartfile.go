@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// maxDepth ends the walk of links that lead in a circle.
+// maxDepth limits the depth of folders, which ends a loop of symbolic links.
 const maxDepth = 16
 
 // Walk calls visit with the path of each file, in lexical order. It follows links, which a Kubernetes
@@ -51,7 +51,7 @@ func walk(folder fs.FS, dir string, depth int, visit func(file string)) error {
 	return nil
 }
 
-// IsTry reports whether a file is a try.
+// IsTry reports whether a file is a chart test.
 func IsTry(file string) bool { return strings.HasSuffix(strings.ToLower(file), ".try.json") }
 
 // Read returns a regular file of at most limit bytes. It does not read a larger one.
