@@ -21,9 +21,9 @@ const (
 	minReplay = 1_000
 )
 
-// leftOut is stored in run.wake before a step. If it is still there afterward, the step was skipped
+// stepSkipped is stored in run.wake before a step. If it is still there afterward, the step was skipped
 // because the editor has paused the run.
-const leftOut = -1
+const stepSkipped = -1
 
 var errBehind = errors.New("the run is too far behind and skips to the present")
 
@@ -48,8 +48,8 @@ func (r *run) advance(self any, now int64, event *Event, what any) Status {
 			return s
 		}
 	}
-	s := r.seen(self, now, nil, nil)
-	if event == nil || !r.p.hears(event) {
+	s := r.stepMonitored(self, now, nil, nil)
+	if event == nil || !r.p.waitsFor(event) {
 		return s
 	}
 	for n := 0; s == Running && (r.wake <= now || r.p.asks) && r.progress != 0 && n < maxRounds; n++ {
@@ -73,8 +73,8 @@ func (r *run) replay(self any, now int64) Status {
 		if at >= now || !r.runs() {
 			return Running
 		}
-		r.wake = leftOut
-		if s := r.passively(self, at, nil, nil); s != Running || r.wake == leftOut {
+		r.wake = stepSkipped
+		if s := r.passively(self, at, nil, nil); s != Running || r.wake == stepSkipped {
 			return s
 		}
 	}
@@ -84,7 +84,7 @@ func (r *run) replay(self any, now int64) Status {
 
 func (r *run) passively(self any, now int64, event *Event, what any) Status {
 	r.passive = true
-	s := r.seen(self, now, event, what)
+	s := r.stepMonitored(self, now, event, what)
 	r.passive = false // also if the step was skipped
 	return s
 }
@@ -107,4 +107,4 @@ func (r *run) deadline() int64 {
 	return first
 }
 
-func (p *program) hears(event *Event) bool { return slices.Contains(p.events, event) }
+func (p *program) waitsFor(event *Event) bool { return slices.Contains(p.events, event) }

@@ -60,24 +60,24 @@ type Config struct {
 // Charts holds the charts of a program. It is safe for concurrent use, except for the result of
 // [Charts.In].
 type Charts struct {
-	*book
-	of *member // the actor of a view returned by In; otherwise nil
+	*chartStore
+	of *actorView // the actor of a view returned by In; otherwise nil
 }
 
-// book is the state that a Charts shares with the views that In returns.
-type book struct {
+// chartStore is the state that a Charts shares with the views that In returns.
+type chartStore struct {
 	cfg    Config
 	number uint64 // see Census
 	events map[reflect.Type]*Event
 
-	saving  sync.Mutex             // for Save
-	mu      sync.Mutex             // for Reload
-	source  atomic.Pointer[source] // nil before Join
-	built   map[string]*program    // the charts that run while no version is applied
-	news    map[string][]string    // by version ID: the charts that the version changed
-	entries atomic.Pointer[map[string]*entry]
-	changes atomic.Uint64 // incremented whenever charts are activated
-	gone    posts         // saved runs whose chart is missing
+	saving        sync.Mutex             // for Save
+	mu            sync.Mutex             // for Reload
+	source        atomic.Pointer[source] // nil before Join
+	built         map[string]*program    // the charts that run while no version is applied
+	changedCharts map[string][]string    // by version ID: the charts that the version changed
+	entries       atomic.Pointer[map[string]*entry]
+	changes       atomic.Uint64 // incremented whenever charts are activated
+	gone          runStatusSet  // saved runs whose chart is missing
 
 	suspended suspensions
 }
@@ -88,14 +88,14 @@ type entry struct {
 	charts *Charts
 	active atomic.Pointer[program] // nil: the node's version does not have the chart
 	*shared
-	mine *reading // set in a view returned by In; otherwise nil
+	view *actorChart // set in a view returned by In; otherwise nil
 }
 
 // shared is the state that a chart's entries share across views.
 type shared struct {
-	look  atomic.Pointer[lookout] // nil unless the editor is observing the chart
-	posts posts
-	told  sync.Map // versions and boxes whose first error was logged
+	monitor      atomic.Pointer[chartMonitor] // nil unless the editor is observing the chart
+	statuses     runStatusSet
+	loggedErrors sync.Map // versions and boxes whose first error was logged
 }
 
 // Open reads and checks all charts. If any chart is invalid, the error is an [Errors]. With
@@ -104,7 +104,7 @@ type shared struct {
 func Open(cfg Config) (*Charts, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	cfg.Zone = cmp.Or(cfg.Zone, time.Local)
-	c := &Charts{book: &book{cfg: cfg, number: rand.Uint64() >> 11, events: map[reflect.Type]*Event{}, news: map[string][]string{}}}
+	c := &Charts{chartStore: &chartStore{cfg: cfg, number: rand.Uint64() >> 11, events: map[reflect.Type]*Event{}, changedCharts: map[string][]string{}}}
 	for _, p := range cfg.Palettes {
 		for i := range p.Events {
 			c.events[p.Events[i].Type] = &p.Events[i]
@@ -156,7 +156,7 @@ func (c *Charts) activate(programs map[string]*program) {
 	for name, e := range *c.entries.Load() {
 		if old, p := e.active.Load(), programs[name]; old == nil || p == nil || old.version != p.version {
 			e.active.Store(p)
-			e.told.Clear()
+			e.loggedErrors.Clear()
 		}
 	}
 	c.changes.Add(1)
@@ -241,7 +241,7 @@ func (e *entry) panicked(p *program, box string) {
 
 // failed logs an action's error, once per version and box.
 func (e *entry) failed(p *program, box string, err error) {
-	if _, before := e.told.LoadOrStore([2]string{p.version, box}, true); !before {
+	if _, before := e.loggedErrors.LoadOrStore([2]string{p.version, box}, true); !before {
 		e.logger().Warn("flow: action failed", "chart", p.chart, "version", p.version, "box", box, "error", err)
 	}
 }

@@ -69,11 +69,11 @@ type builder struct {
 	zone  *time.Location
 	used  []string // the chart and its subcharts
 	stack []string // the chain of subcharts being included, to detect cycles
-	jumps []leap
+	jumps []pendingJump
 	full  bool
 }
 
-type leap struct {
+type pendingJump struct {
 	from   int32
 	box    *Box
 	to     string
@@ -113,7 +113,7 @@ func newBuilder(palettes []Palette, lists []List, zone *time.Location, sources m
 	return b
 }
 
-func (b *builder) tell(box *Box, field string, warning bool, format string, args ...any) {
+func (b *builder) report(box *Box, field string, warning bool, format string, args ...any) {
 	p := Problem{Chart: b.chart, Field: field, Warning: warning, Text: fmt.Sprintf(format, args...)}
 	if box != nil {
 		p.Box, p.What = box.ID, box.what()
@@ -124,8 +124,8 @@ func (b *builder) tell(box *Box, field string, warning bool, format string, args
 	}
 }
 
-func (b *builder) wrong(box *Box, field, format string, args ...any) {
-	b.tell(box, field, false, format, args...)
+func (b *builder) errorf(box *Box, field, format string, args ...any) {
+	b.report(box, field, false, format, args...)
 }
 
 // build compiles a chart. Errors and warnings are added to b.problems.
@@ -136,10 +136,10 @@ func (b *builder) build(name string) *program {
 	b.used, b.stack = []string{name}, []string{name}
 	b.saved = map[string]bool{}
 	if b.funcs[s.Self] == nil {
-		b.wrong(nil, "self", "type %q has no chart functions%s", s.Self, hint(s.Self, slices.Collect(maps.Keys(b.funcs))))
+		b.errorf(nil, "self", "type %q has no chart functions%s", s.Self, hint(s.Self, slices.Collect(maps.Keys(b.funcs))))
 	}
 	if s.Root.Off {
-		b.wrong(s.Root, "off", "the root box cannot be disabled")
+		b.errorf(s.Root, "off", "the root box cannot be disabled")
 	}
 	b.declare(s.Vars)
 	b.p.vars = b.slots(s.Vars, nil, nil)
@@ -158,7 +158,7 @@ func (b *builder) build(name string) *program {
 		}
 		b.p.limits = b.p.limits || o.limit != 0
 		if o.parent >= 0 && b.p.ops[o.parent].kind == kindFirst && len(o.conds) > 0 {
-			b.p.ops[o.parent].urgent = append(b.p.ops[o.parent].urgent, urge{int32(i), 1 << o.bit, o.conds})
+			b.p.ops[o.parent].interrupters = append(b.p.ops[o.parent].interrupters, interrupter{int32(i), 1 << o.bit, o.conds})
 			b.p.asks = true
 		}
 		b.p.ops[i].tidies = b.p.ops[i].tidies || b.p.ops[i].tidy
@@ -168,7 +168,7 @@ func (b *builder) build(name string) *program {
 	}
 	for _, m := range s.Moved {
 		if _, movesOn := b.p.moved[m.Arg.Text]; b.p.find(m.Arg.Text) < 0 && !movesOn {
-			b.wrong(nil, "moved", "moved box %s points to %q, which does not exist", m.Name, m.Arg.Text)
+			b.errorf(nil, "moved", "moved box %s points to %q, which does not exist", m.Name, m.Arg.Text)
 		}
 	}
 	h := sha256.New()
@@ -205,7 +205,7 @@ func suggest[T any](b *builder, kind, word string, names map[string]T) string {
 func (b *builder) variable(x *Box, field, name string) (slot, bool) {
 	v, ok := b.vars[name]
 	if !ok {
-		b.wrong(x, field, "the chart has no variable %q%s", name, suggest(b, "variable of "+b.chart, name, b.vars))
+		b.errorf(x, field, "the chart has no variable %q%s", name, suggest(b, "variable of "+b.chart, name, b.vars))
 	}
 	return v, ok
 }
@@ -214,7 +214,7 @@ func (b *builder) variable(x *Box, field, name string) (slot, bool) {
 func (b *builder) millis(x *Box, field string, d time.Duration) int64 {
 	ms := (d + time.Millisecond - 1).Milliseconds()
 	if d%time.Millisecond != 0 {
-		b.tell(x, field, true, "%s is %v, which is rounded up to %dms", field, d, ms)
+		b.report(x, field, true, "%s is %v, which is rounded up to %dms", field, d, ms)
 	}
 	return ms
 }
@@ -232,17 +232,17 @@ func (b *builder) declare(vars []Named) {
 		s := slot{name: savedName(b.scope + v.Name)}
 		switch {
 		case strings.ContainsAny(v.Name, savedColon+savedRest):
-			b.wrong(nil, "vars."+v.Name, "variable %q has a control character in its name", v.Name)
+			b.errorf(nil, "vars."+v.Name, "variable %q has a control character in its name", v.Name)
 			continue
 		case b.saved[s.name]:
-			b.wrong(nil, "vars."+v.Name, "the parent chart also has a variable named %q: rename one of them", b.scope+v.Name)
+			b.errorf(nil, "vars."+v.Name, "the parent chart also has a variable named %q: rename one of them", b.scope+v.Name)
 			continue
 		case v.Arg.Number:
 			s.typ = Float
 		case v.Arg.Truth:
 			s.typ = Bool
 		default:
-			b.wrong(nil, "vars."+v.Name, "variable %s is %s: a variable can only hold a number, true or false", v.Name, quote(v.Arg))
+			b.errorf(nil, "vars."+v.Name, "variable %s is %s: a variable can only hold a number, true or false", v.Name, quote(v.Arg))
 			continue
 		}
 		b.vars[v.Name], b.saved[s.name] = s, true
@@ -285,8 +285,8 @@ func (b *builder) slots(vars []Named, box *Box, outside map[string]slot) []slot 
 func (b *builder) single(box *Box, field string, p Param, a Arg) call {
 	c := call{args: make([]Value, 1)}
 	b.arg(box, field, &c, 0, &p, a)
-	for i := range c.looks {
-		c.looks[i].keeps = true
+	for i := range c.dynamic {
+		c.dynamic[i].keeps = true
 	}
 	return c
 }
@@ -298,30 +298,30 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 		return
 	}
 	if i >= MaxBoxes {
-		b.wrong(nil, "", "the chart has more than %d boxes, including its subcharts", MaxBoxes)
+		b.errorf(nil, "", "the chart has more than %d boxes, including its subcharts", MaxBoxes)
 		b.full = true
 		return
 	}
 	if depth > maxDepth {
-		b.wrong(x, "", "boxes are nested more than %d levels deep", maxDepth)
+		b.errorf(x, "", "boxes are nested more than %d levels deep", maxDepth)
 		return
 	}
 	o := op{parent: parent, cell: b.cell(), id: b.scope + x.ID}
 	switch {
 	case x.ID == "":
-		b.wrong(x, "id", "the box has no id")
+		b.errorf(x, "id", "the box has no id")
 	case strings.ContainsFunc(x.ID, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && r != '_' && r != '-'
 	}) || len(x.ID) > 32 || x.ID == "end":
-		b.wrong(x, "id", "%q is not a valid id: use at most 32 letters, digits, - and _, and not \"end\"", x.ID)
+		b.errorf(x, "id", "%q is not a valid id: use at most 32 letters, digits, - and _, and not \"end\"", x.ID)
 	case b.p.find(o.id) >= 0:
-		b.wrong(x, "id", "two boxes have the id %s: change one of them", x.ID)
+		b.errorf(x, "id", "two boxes have the id %s: change one of them", x.ID)
 	}
 	b.p.byID[o.id] = i
 	if x.Within != "" {
 		d, err := parseDuration(x.Within)
 		if err != nil {
-			b.wrong(x, "within", "within is %v", err)
+			b.errorf(x, "within", "within is %v", err)
 		}
 		o.limit, o.due = max(1, b.millis(x, "within", d)), b.cell()
 	}
@@ -329,10 +329,10 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 	begins := b.conds(x, "if", x.If)
 	o.conds = append(begins, b.conds(x, "while", x.While)...)
 	o.whiles = o.conds[len(begins):]
-	b.does(x, &o)
+	b.compileType(x, &o)
 	b.p.ops[i] = o
 	if x.Sub != "" {
-		b.put(x, i, depth)
+		b.includeSubchart(x, i, depth)
 	}
 	bit := uint8(0)
 	for _, child := range x.children() {
@@ -346,38 +346,38 @@ func (b *builder) box(x *Box, parent int32, depth int) {
 			bit++
 		}
 		if x.Steps == nil && (child.Next != "" || child.Else != "") {
-			b.wrong(child, "next", "next and else are only allowed on a child of a sequence")
+			b.errorf(child, "next", "next and else are only allowed on a child of a sequence")
 		}
-		for _, j := range [...]leap{{at, child, child.Next, false}, {at, child, child.Else, true}} {
+		for _, j := range [...]pendingJump{{at, child, child.Next, false}, {at, child, child.Else, true}} {
 			if j.to != "" {
 				b.jumps = append(b.jumps, j)
 			}
 		}
 	}
 	if len(x.children()) > 0 && len(b.p.ops) == int(i)+1 && !b.full {
-		b.wrong(x, "", "all children of the box are disabled")
+		b.errorf(x, "", "all children of the box are disabled")
 	}
 	b.p.ops[i].end, b.p.ops[i].cellsEnd = int32(len(b.p.ops)), int32(b.p.cells)
 	b.warn(x, i)
 }
 
-// does compiles the part of x that depends on its type into o.
-func (b *builder) does(x *Box, o *op) {
+// compileType compiles the part of x that depends on its type into o.
+func (b *builder) compileType(x *Box, o *op) {
 	children := x.children()
 	if children != nil && len(children) == 0 {
-		b.wrong(x, "", "the box has no children")
+		b.errorf(x, "", "the box has no children")
 	}
 	if (x.First != nil || x.All != nil || x.Race != nil) && len(children) > MaxChildren {
-		b.wrong(x, "", "the box has %d children, but the limit is %d", len(children), MaxChildren)
+		b.errorf(x, "", "the box has %d children, but the limit is %d", len(children), MaxChildren)
 	}
 	if len(x.With) > 0 && x.Do == "" && x.Sub == "" {
-		b.wrong(x, "with", "only an action or a subchart takes arguments")
+		b.errorf(x, "with", "only an action or a subchart takes arguments")
 	}
 	if x.Times != 0 && x.On == "" && x.Repeat == nil {
-		b.wrong(x, "times", "times is only allowed on an event or a repeat box")
+		b.errorf(x, "times", "times is only allowed on an event or a repeat box")
 	}
 	if len(x.Where) > 0 && x.On == "" {
-		b.wrong(x, "where", "where is only allowed on an event box")
+		b.errorf(x, "where", "where is only allowed on an event box")
 	}
 	switch {
 	case x.Do != "":
@@ -386,7 +386,7 @@ func (b *builder) does(x *Box, o *op) {
 			return
 		}
 		if o.call.fn.Do == nil {
-			b.wrong(x, "do", "%s is a condition or a value, not an action", x.Do)
+			b.errorf(x, "do", "%s is a condition or a value, not an action", x.Do)
 		}
 		o.act, o.tidy, o.waits = o.call.fn.Do, o.call.fn.Tidy, o.call.fn.Waits
 		o.n = actionID(o.call.fn.Name)
@@ -408,20 +408,20 @@ func (b *builder) does(x *Box, o *op) {
 		if spec, ok := strings.CutPrefix(x.Wait, "cron "); ok {
 			schedule, err := troupe.ParseCron(spec, b.zone)
 			if err != nil {
-				b.wrong(x, "wait", "%v", err)
+				b.errorf(x, "wait", "%v", err)
 			}
 			o.cron = &schedule
 			break
 		}
 		least, most, err := parseSpan(x.Wait)
 		if err != nil {
-			b.wrong(x, "wait", "wait is %v", err)
+			b.errorf(x, "wait", "wait is %v", err)
 		}
 		o.n, o.m = b.millis(x, "wait", least), b.millis(x, "wait", most)
 	case x.Until != nil:
 		o.kind, o.waits = kindUntil, true
 		if o.until = b.conds(x, "until", x.Until); len(x.Until) == 0 {
-			b.wrong(x, "until", "the box has no condition to wait for")
+			b.errorf(x, "until", "the box has no condition to wait for")
 		}
 	case x.On != "":
 		o.kind, o.waits, o.n = kindOn, true, int64(max(1, x.Times))
@@ -434,7 +434,7 @@ func (b *builder) does(x *Box, o *op) {
 	case x.Sub != "":
 		o.kind = kindSub
 	default:
-		b.wrong(x, "", "the box has no node type, such as do, wait or steps")
+		b.errorf(x, "", "the box has no node type, such as do, wait or steps")
 		o.kind = kindFail
 	}
 }
@@ -452,14 +452,14 @@ func (b *builder) weights(x *Box) []float64 {
 			w = 1
 		}
 		if w < 0 || w > 1e9 {
-			b.wrong(child, "weight", "weight is %v, but must be between 0 and 1000000000", w)
+			b.errorf(child, "weight", "weight is %v, but must be between 0 and 1000000000", w)
 		}
 		if weights = append(weights, w); w != 0 {
 			end = len(weights)
 		}
 	}
 	if end == 0 && len(weights) > 0 {
-		b.wrong(x, "", "all children of the box have weight 0")
+		b.errorf(x, "", "all children of the box have weight 0")
 	}
 	return weights[:end]
 }
@@ -470,7 +470,7 @@ func (b *builder) function(x *Box, field, name string) *Func {
 		return f
 	}
 	if all != nil {
-		b.wrong(x, field, "no function %q for %s%s", name, b.self, suggest(b, "function of "+b.self, name, all))
+		b.errorf(x, field, "no function %q for %s%s", name, b.self, suggest(b, "function of "+b.self, name, all))
 	}
 	return nil
 }
@@ -497,15 +497,15 @@ func (b *builder) args(x *Box, field string, c *call, with []Named) {
 		at := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, n.Name) })
 		switch {
 		case at < 0:
-			b.wrong(x, field+"."+n.Name, "%s has no argument %q%s", c.fn.Name, n.Name, hint(n.Name, names))
+			b.errorf(x, field+"."+n.Name, "%s has no argument %q%s", c.fn.Name, n.Name, hint(n.Name, names))
 		case !slices.Contains(read, i):
-			b.wrong(x, field+"."+names[at], "%s is given twice", names[at])
+			b.errorf(x, field+"."+names[at], "%s is given twice", names[at])
 		}
 	}
 }
 
 func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
-	l := look{arg: i, param: p}
+	l := dynamicArg{arg: i, param: p}
 	switch {
 	case a.Get != "":
 		fn := b.function(x, field, a.Get)
@@ -513,11 +513,11 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 			return
 		}
 		if fn.Get == nil {
-			b.wrong(x, field, "%s does not return a value", a.Get)
+			b.errorf(x, field, "%s does not return a value", a.Get)
 			return
 		}
 		if len(fn.Params) > 0 {
-			b.wrong(x, field, "%s has parameters, so it can only be used in a condition", a.Get)
+			b.errorf(x, field, "%s has parameters, so it can only be used in a condition", a.Get)
 			return
 		}
 		l.fn, l.from = fn, fn.Result
@@ -537,13 +537,13 @@ func (b *builder) arg(x *Box, field string, c *call, i int, p *Param, a Arg) {
 	}
 	number := func(t Type) bool { return t == Int || t == Float }
 	if l.from != p.Type && (!number(l.from) || !number(p.Type)) {
-		b.wrong(x, field, "%s is %s, but must be %s", p.Name, l.from, p.Type)
+		b.errorf(x, field, "%s is %s, but must be %s", p.Name, l.from, p.Type)
 	}
 	l.least, l.most, l.choices = p.bound(p.Min), p.bound(p.Max), b.tables[p.List]
 	if p.List == "" && p.Choices != nil {
 		l.choices = &choiceSet{list: func() []Choice { return p.Choices }}
 	}
-	c.looks = append(c.looks, l)
+	c.dynamic = append(c.dynamic, l)
 }
 
 func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
@@ -562,7 +562,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 				continue
 			}
 			if c.call.fn.Do != nil {
-				b.wrong(x, field, "%s is an action, not a condition", a.Ask)
+				b.errorf(x, field, "%s is an action, not a condition", a.Ask)
 				continue
 			}
 			c.ask = c.call.fn.Ask
@@ -570,7 +570,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 				c.typ = c.call.fn.Result
 			}
 		default:
-			b.wrong(x, field, "the condition has neither ask nor var")
+			b.errorf(x, field, "the condition has neither ask nor var")
 			continue
 		}
 		n := 0
@@ -584,22 +584,22 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 			}
 			n++
 			if c.compare = bound.sign; bound.arg.Get != "" || bound.arg.Var != "" {
-				b.wrong(x, field, "%s needs a fixed value, not a function or a variable", bound.word)
+				b.errorf(x, field, "%s needs a fixed value, not a function or a variable", bound.word)
 				continue
 			}
 			v, err := c.typ.read(*bound.arg)
 			if err != nil {
-				b.wrong(x, field, "%s %v", bound.word, err)
+				b.errorf(x, field, "%s %v", bound.word, err)
 			}
 			c.bound = v
 		}
 		switch {
 		case n > 1:
-			b.wrong(x, field, "a condition can have only one of is, above and below: use two conditions")
+			b.errorf(x, field, "a condition can have only one of is, above and below: use two conditions")
 		case n == 0 && c.typ != Bool:
-			b.wrong(x, field, "%s is %s: compare it with is, above or below", cmp.Or(a.Ask, a.Var), c.typ)
+			b.errorf(x, field, "%s is %s: compare it with is, above or below", cmp.Or(a.Ask, a.Var), c.typ)
 		case n > 0 && c.call.fn != nil && c.call.fn.Ask != nil:
-			b.wrong(x, field, "%s returns true or false and cannot be compared", a.Ask)
+			b.errorf(x, field, "%s returns true or false and cannot be compared", a.Ask)
 		}
 		list = append(list, c)
 	}
@@ -609,7 +609,7 @@ func (b *builder) conds(x *Box, field string, asks []Ask) []cond {
 func (b *builder) event(x *Box, o *op) {
 	o.event = b.events[x.On]
 	if o.event == nil {
-		b.wrong(x, "on", "no event %q%s", x.On, suggest(b, "event", x.On, b.events))
+		b.errorf(x, "on", "no event %q%s", x.On, suggest(b, "event", x.On, b.events))
 		return
 	}
 	names := make([]string, len(o.event.Fields))
@@ -619,11 +619,11 @@ func (b *builder) event(x *Box, o *op) {
 	for _, w := range x.Where {
 		i := slices.IndexFunc(names, func(n string) bool { return strings.EqualFold(n, w.Name) })
 		if i < 0 {
-			b.wrong(x, "where."+w.Name, "%s has no field %q%s", x.On, w.Name, hint(w.Name, names))
+			b.errorf(x, "where."+w.Name, "%s has no field %q%s", x.On, w.Name, hint(w.Name, names))
 			continue
 		}
 		if w.Arg.Get != "" || w.Arg.Var != "" {
-			b.wrong(x, "where."+w.Name, "%s needs a fixed value, not a function or a variable", w.Name)
+			b.errorf(x, "where."+w.Name, "%s needs a fixed value, not a function or a variable", w.Name)
 			continue
 		}
 		f := &o.event.Fields[i]
@@ -643,36 +643,36 @@ func (b *builder) assign(x *Box, o *op) {
 	o.n = int64(v.cell)
 	switch {
 	case (x.To == nil) == (x.Add == nil):
-		b.wrong(x, "to", "set needs either to or add")
+		b.errorf(x, "to", "set needs either to or add")
 	case x.To != nil:
 		o.call = b.single(x, "to", Param{Name: x.Set, Type: v.typ}, *x.To)
 	case v.typ != Float:
-		b.wrong(x, "add", "%s is %s, but add needs a number", x.Set, v.typ)
+		b.errorf(x, "add", "%s is %s, but add needs a number", x.Set, v.typ)
 	default:
 		o.m = 1
 		o.call = b.single(x, "add", Param{Name: x.Set, Type: Float}, *x.Add)
 	}
 }
 
-// put compiles the subchart of x as the child of op i.
-func (b *builder) put(x *Box, i int32, depth int) {
+// includeSubchart compiles the subchart of x as the child of op i.
+func (b *builder) includeSubchart(x *Box, i int32, depth int) {
 	sub := b.sources[x.Sub]
 	if sub == nil {
-		b.wrong(x, "chart", "no chart %q%s", x.Sub, suggest(b, "chart", x.Sub, b.sources))
+		b.errorf(x, "chart", "no chart %q%s", x.Sub, suggest(b, "chart", x.Sub, b.sources))
 		return
 	}
 	if slices.Contains(b.stack, x.Sub) {
-		b.wrong(x, "chart", "the chart contains itself: %s", strings.Join(append(b.stack[:len(b.stack):len(b.stack)], x.Sub), ", "))
+		b.errorf(x, "chart", "the chart contains itself: %s", strings.Join(append(b.stack[:len(b.stack):len(b.stack)], x.Sub), ", "))
 		return
 	}
 	if sub.Self != b.self {
-		b.wrong(x, "chart", "subchart %s is for %s, but this chart is for %s", x.Sub, sub.Self, b.self)
+		b.errorf(x, "chart", "subchart %s is for %s, but this chart is for %s", x.Sub, sub.Self, b.self)
 		return
 	}
 	chart, scope, vars := b.chart, b.scope, b.vars
 	for _, given := range x.With {
 		if _, ok := slices.BinarySearchFunc(sub.Vars, given.Name, func(n Named, name string) int { return strings.Compare(n.Name, name) }); !ok {
-			b.wrong(x, "with."+given.Name, "%s has no variable %q", x.Sub, given.Name)
+			b.errorf(x, "with."+given.Name, "%s has no variable %q", x.Sub, given.Name)
 		}
 	}
 	b.used = append(b.used, x.Sub)
@@ -706,7 +706,7 @@ func (b *builder) resolve() {
 						beside = append(beside, strings.TrimPrefix(b.p.ops[i].id, scope))
 					}
 				}
-				b.wrong(j.box, map[bool]string{false: "next", true: "else"}[j.failed], "jump target %q is not in the same sequence%s", j.to, hint(j.to, beside))
+				b.errorf(j.box, map[bool]string{false: "next", true: "else"}[j.failed], "jump target %q is not in the same sequence%s", j.to, hint(j.to, beside))
 				continue
 			}
 			reached[to] = true
@@ -727,7 +727,7 @@ func (b *builder) resolve() {
 			before = b.p.ops[before].end
 		}
 		if b.p.ops[before].next != 0 {
-			b.tell(&Box{ID: o.id}, "", true, "the box is unreachable")
+			b.report(&Box{ID: o.id}, "", true, "the box is unreachable")
 		}
 	}
 }
@@ -742,5 +742,5 @@ func (b *builder) warn(x *Box, i int32) {
 			return
 		}
 	}
-	b.tell(x, "repeat", true, "the loop never waits, so it repeats at every step")
+	b.report(x, "repeat", true, "the loop never waits, so it repeats at every step")
 }

@@ -91,7 +91,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 		return Saved{}, Errors{{Chart: chart, Text: err.Error()}}
 	}
 	ours.Chart = chart
-	if err := c.runs(ours); err != nil {
+	if err := c.checkRunnable(ours); err != nil {
 		return Saved{}, err
 	}
 	w := c.workspace()
@@ -106,7 +106,7 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	} else if other := nearestFold(chart, slices.Collect(maps.Keys(w.texts))); other != "" {
 		return Saved{}, fmt.Errorf("%w: %q differs from %q only in letter case", ErrName, chart, other)
 	}
-	if err := c.runs(ours); err != nil { // check the merged chart again
+	if err := c.checkRunnable(ours); err != nil { // check the merged chart again
 		return Saved{}, err
 	}
 	next := Format(ours)
@@ -116,8 +116,8 @@ func (c *Charts) Save(chart string, text, base []byte) (Saved, error) {
 	return Saved{Text: next}, c.reload()
 }
 
-// runs returns an error if s is invalid, or would make another chart invalid.
-func (c *Charts) runs(s *Source) error {
+// checkRunnable returns an error if s is invalid, or would make another chart invalid.
+func (c *Charts) checkRunnable(s *Source) error {
 	text := Format(s)
 	if len(text) > MaxBytes {
 		return Errors{{Chart: s.Chart, Text: fmt.Sprintf("the chart has %d bytes, but the limit is %d", len(text), MaxBytes)}}

@@ -49,10 +49,10 @@ func TestMergeOfTwoNewBoxes(t *testing.T) {
 		insert(theirs, random, "new2")
 		merged, twice := Merge(base, ours, theirs)
 		require.Empty(t, twice)
-		tree := plant(merged)
+		tree := flatten(merged)
 		require.Len(t, tree, base.Root.count()+2)
-		require.Equal(t, plant(ours)["new1"].parent, tree["new1"].parent)
-		require.Equal(t, plant(theirs)["new2"].parent, tree["new2"].parent)
+		require.Equal(t, flatten(ours)["new1"].parent, tree["new1"].parent)
+		require.Equal(t, flatten(theirs)["new2"].parent, tree["new2"].parent)
 		again, _ := Merge(base, merged, theirs)
 		require.Equal(t, string(Format(merged)), string(Format(again)), "merged again, nothing changes")
 	}

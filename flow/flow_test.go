@@ -289,7 +289,7 @@ func TestReloadGoesOn(t *testing.T) {
 func BenchmarkStep(b *testing.B) {
 	c, err := open("test", common)
 	require.NoError(b, err)
-	c.of = &member{entries: map[string]*entry{}} // as In does in an actor
+	c.of = &actorView{entries: map[string]*entry{}} // as In does in an actor
 	random := rand.New(rand.NewPCG(1, 2))
 	runs, all := make([]*Run[beast], 10_000), make([]beast, 10_000)
 	for i := range runs {

@@ -45,7 +45,7 @@ func readJSON(text []byte) (*value, error) {
 			return nil, fmt.Errorf("line %d: unresolved merge conflict", n+1)
 		}
 	}
-	text = mendCommas(text)
+	text = fixCommas(text)
 	r := reader{text: text, dec: json.NewDecoder(bytes.NewReader(text))}
 	r.dec.UseNumber()
 	v, err := r.next(0)
@@ -67,10 +67,10 @@ func readJSON(text []byte) (*value, error) {
 	return v, nil
 }
 
-// mendCommas adds missing commas and removes extra ones between the elements of a list. Union
+// fixCommas adds missing commas and removes extra ones between the elements of a list. Union
 // merges in git and deleted lines cause such errors, and the correction is unambiguous. Line
 // numbers do not change.
-func mendCommas(text []byte) []byte {
+func fixCommas(text []byte) []byte {
 	var out, open []byte // open is the stack of enclosing brackets
 	last, quoted, escaped := byte(0), false, false
 	comma := -1 // index in out of the last comma, which may turn out to be extra

@@ -51,7 +51,7 @@ func (b built) errors() []Problem {
 // wrongValue reports an invalid argument, and counts it if its choices come from a list.
 func (b *builder) wrongValue(box *Box, field string, p *Param, err error) {
 	before := len(b.problems)
-	if b.wrong(box, field, "%s %v", p.Name, err); p.List != "" {
+	if b.errorf(box, field, "%s %v", p.Name, err); p.List != "" {
 		b.unlisted += len(b.problems) - before
 	}
 }

@@ -17,7 +17,7 @@ import (
 // If the changes cannot form one tree, merged is ours, and twice has every box that theirs has
 // changed.
 func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
-	m := merger{base: plant(base), ours: plant(ours), theirs: plant(theirs), alive: map[string]*sapling{}, twice: map[string]bool{}}
+	m := merger{base: flatten(base), ours: flatten(ours), theirs: flatten(theirs), alive: map[string]*flatBox{}, twice: map[string]bool{}}
 	if m.base.same(m.theirs) && bytes.Equal(head(base), head(theirs)) {
 		return ours, nil
 	}
@@ -29,12 +29,12 @@ func Merge(base, ours, theirs *Source) (merged *Source, twice []string) {
 		m.decide(id)
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.alive)) {
-		m.revive(m.alive[id].parent)
+		m.restoreAncestors(m.alive[id].parent)
 	}
-	root, ok := m.grow()
+	root, ok := m.buildTree()
 	if !ok || !unique {
 		for id, t := range m.theirs {
-			if b := m.base[id]; b == nil || b.shell != t.shell || b.parent != t.parent {
+			if b := m.base[id]; b == nil || b.text != t.text || b.parent != t.parent {
 				m.twice[id] = true
 			}
 		}
@@ -92,28 +92,28 @@ func mergeNamed(base, ours, theirs []Named) (merged []Named, twice bool) {
 	return merged, twice
 }
 
-// sapling is one box of a flattened chart. It refers to its parent and children by ID.
-type sapling struct {
-	box    *Box
-	shell  string // the box's text without its children
-	parent string
-	kids   []string
+// flatBox is one box of a flattened chart. It refers to its parent and children by ID.
+type flatBox struct {
+	box      *Box
+	text     string // the box's text without its children
+	parent   string
+	children []string
 }
 
-type trees map[string]*sapling
+type flatChart map[string]*flatBox
 
-func plant(s *Source) trees {
-	t := trees{}
+func flatten(s *Source) flatChart {
+	t := flatChart{}
 	var add func(b *Box, parent string)
 	add = func(b *Box, parent string) {
 		bare := *b
 		bare.setChildren(nil)
 		w := &writer{}
 		w.box(&bare, 0)
-		p := &sapling{box: b, shell: b.what() + w.String(), parent: parent}
+		p := &flatBox{box: b, text: b.what() + w.String(), parent: parent}
 		t[b.ID] = p
 		for _, child := range b.children() {
-			p.kids = append(p.kids, child.ID)
+			p.children = append(p.children, child.ID)
 			add(child, b.ID)
 		}
 	}
@@ -121,8 +121,8 @@ func plant(s *Source) trees {
 	return t
 }
 
-func (t trees) same(other trees) bool {
-	return maps.EqualFunc(t, other, func(a, b *sapling) bool { return a.shell == b.shell && slices.Equal(a.kids, b.kids) })
+func (t flatChart) same(other flatChart) bool {
+	return maps.EqualFunc(t, other, func(a, b *flatBox) bool { return a.text == b.text && slices.Equal(a.children, b.children) })
 }
 
 // count returns the number of boxes in the subtree of b, including disabled ones.
@@ -153,8 +153,8 @@ func (b *Box) setChildren(kids []*Box) bool {
 }
 
 type merger struct {
-	base, ours, theirs trees
-	alive              trees
+	base, ours, theirs flatChart
+	alive              flatChart
 	twice              map[string]bool
 }
 
@@ -176,14 +176,14 @@ func (m *merger) decide(id string) {
 	case t == nil:
 		m.alive[id] = o
 	default:
-		was := sapling{}
+		was := flatBox{}
 		if b != nil {
 			was = *b
 		}
 		next := *o
-		if o.shell == was.shell {
+		if o.text == was.text {
 			next.box = t.box
-		} else if t.shell != was.shell && t.shell != o.shell {
+		} else if t.text != was.text && t.text != o.text {
 			m.twice[id] = true
 		}
 		if next.parent = choose(was.parent, o.parent, t.parent); differ(was.parent, o.parent, t.parent) {
@@ -194,8 +194,8 @@ func (m *merger) decide(id string) {
 }
 
 // changed reports whether one side has edited a box, moved it, or reordered the boxes in it.
-func changed(was, now *sapling) bool {
-	return now.shell != was.shell || now.parent != was.parent || reordered(was.kids, now.kids)
+func changed(was, now *flatBox) bool {
+	return now.text != was.text || now.parent != was.parent || reordered(was.children, now.children)
 }
 
 // reordered reports whether the ids that both lists have are in a different order.
@@ -206,9 +206,9 @@ func reordered(a, b []string) bool {
 	return !slices.Equal(within(a, b), within(b, a))
 }
 
-// revive restores the deleted ancestors of a surviving box, starting at id, and marks them as
+// restoreAncestors restores the deleted ancestors of a surviving box, starting at id, and marks them as
 // conflicts.
-func (m *merger) revive(id string) {
+func (m *merger) restoreAncestors(id string) {
 	for id != "" && m.alive[id] == nil {
 		if m.alive[id] = m.ours[id]; m.alive[id] == nil {
 			m.alive[id] = m.theirs[id]
@@ -220,8 +220,8 @@ func (m *merger) revive(id string) {
 	}
 }
 
-// grow builds the merged tree from m.alive. It returns false if the boxes do not form one tree.
-func (m *merger) grow() (*Box, bool) {
+// buildTree builds the merged tree from m.alive. It returns false if the boxes do not form one tree.
+func (m *merger) buildTree() (*Box, bool) {
 	kids := map[string][]string{}
 	for id, s := range m.alive {
 		kids[s.parent] = append(kids[s.parent], id)
@@ -251,9 +251,9 @@ func (m *merger) grow() (*Box, bool) {
 // order sorts the merged children of parent. It uses the order of the side that has reordered them,
 // and inserts each remaining child after its predecessor on the other side.
 func (m *merger) order(parent string, kids []string) []string {
-	of := func(t trees) (list []string) {
+	of := func(t flatChart) (list []string) {
 		if t[parent] != nil {
-			for _, id := range t[parent].kids {
+			for _, id := range t[parent].children {
 				if slices.Contains(kids, id) {
 					list = append(list, id)
 				}

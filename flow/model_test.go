@@ -314,7 +314,7 @@ func FuzzCharts(f *testing.F) {
 		m.stopped = func(name string) { slow = append(slow, "stop "+name) }
 		self := &beast{answer: m.ask, act: func(name string) Status { return outcomes[name] }}
 		seen := map[string]int{}
-		var who eye
+		var who stepObserver
 		if seed%2 == 0 { // there is a shorter way while nobody looks
 			who = visits(seen)
 		}
@@ -333,7 +333,7 @@ func FuzzCharts(f *testing.F) {
 			if m.event {
 				event, what = c.event(slain{}), slain{}
 			}
-			got := r.run.stepBefore(who, self, at(now).UnixMilli(), event, what)
+			got := r.run.stepObserved(who, self, at(now).UnixMilli(), event, what)
 			want := m.step(source.Root)
 			require.Equal(t, slow, self.did, "at %d\n%s", now, text)
 			require.Equal(t, want, got, "at %d\n%s", now, text)

@@ -60,7 +60,7 @@ func sum(a, b Value) (Value, error) {
 
 // convert converts the value of a function or variable to the parameter's type. It returns an error
 // if the value is invalid for the parameter.
-func (l *look) convert(v Value) (Value, error) {
+func (l *dynamicArg) convert(v Value) (Value, error) {
 	p := l.param
 	if l.from == Int && p.Type == Float {
 		v = numberOf(int64(v.bits))

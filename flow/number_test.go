@@ -19,7 +19,7 @@ func reload(t *testing.T, r *Run[beast]) {
 	next, lost, err := r.run.p.load(r.run.save(), r.run.last)
 	require.NoError(t, err)
 	require.Empty(t, lost)
-	r.run.become(nil, r.run.last, &next)
+	r.run.switchTo(nil, r.run.last, &next)
 }
 
 func TestWholeNumbersStayExact(t *testing.T) {
@@ -37,7 +37,7 @@ func TestWholeNumbersStayExact(t *testing.T) {
 		reload(t, r)
 		require.Equal(t, Done, r.Step(b, at(1000)), id)
 
-		v, err := (&look{from: Float, param: &Param{Type: Int}}).convert(numberOf(id))
+		v, err := (&dynamicArg{from: Float, param: &Param{Type: Int}}).convert(numberOf(id))
 		require.NoError(t, err)
 		require.Equal(t, IntOf(id), v)
 	}
@@ -71,7 +71,7 @@ func TestNarrowIntegers(t *testing.T) {
 		for n, fits := range map[int64]bool{x.least - 1: false, x.least: true, x.most: true, x.most + 1: false} {
 			_, err := x.param.value(Arg{Text: fmt.Sprint(n), Number: true}, nil)
 			require.Equal(t, fits, err == nil, "literal %d", n)
-			_, err = (&look{from: Int, param: &x.param}).convert(IntOf(n))
+			_, err = (&dynamicArg{from: Int, param: &x.param}).convert(IntOf(n))
 			require.Equal(t, fits, err == nil, "looked up %d", n)
 		}
 	}

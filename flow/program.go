@@ -32,42 +32,42 @@ const (
 // op is a compiled box. The ops of a chart are in one slice, in preorder, so the descendants of an
 // op are the ops after it, up to end. Their cells likewise follow its cell, up to cellsEnd.
 type op struct {
-	kind     kind
-	waits    bool // may run for longer than a step
-	tidy     bool // fn is called once more when the box is stopped
-	tidies   bool // the op or a descendant has tidy set
-	end      int32
-	parent   int32
-	cell     int32 // index of the cell with the op's state, which is 0 unless it is running
-	due      int32 // index of the cell with the deadline, if limit is set
-	cellsEnd int32
-	next     int32 // in a sequence: the op after success; 0: the next sibling, -1: the end
-	other    int32 // the op after a failure; 0: the sequence fails, -1: the end
-	bit      uint8 // position among its siblings, for the bit sets of first and all
-	limit    int64 // timeout in ms, or 0
-	n, m     int64 // do: see actionID; wait: least and most ms; on and repeat: times; set: the variable, and whether it adds
-	cron     *troupe.CronSchedule
-	call     call                           // do; set: its value is the argument
-	act      func(self any, t *Turn) Status // do
-	conds    []cond                         // checked when the box starts
-	whiles   []cond                         // the suffix of conds that is also checked at every step
-	urgent   []urge                         // first: its children that have conditions
-	until    []cond
-	event    *Event
-	where    []match
-	weights  []float64
-	inits    []slot // sub: its variables
-	id       string
+	kind         kind
+	waits        bool // may run for longer than a step
+	tidy         bool // fn is called once more when the box is stopped
+	tidies       bool // the op or a descendant has tidy set
+	end          int32
+	parent       int32
+	cell         int32 // index of the cell with the op's state, which is 0 unless it is running
+	due          int32 // index of the cell with the deadline, if limit is set
+	cellsEnd     int32
+	next         int32 // in a sequence: the op after success; 0: the next sibling, -1: the end
+	other        int32 // the op after a failure; 0: the sequence fails, -1: the end
+	bit          uint8 // position among its siblings, for the bit sets of first and all
+	limit        int64 // timeout in ms, or 0
+	n, m         int64 // do: see actionID; wait: least and most ms; on and repeat: times; set: the variable, and whether it adds
+	cron         *troupe.CronSchedule
+	call         call                           // do; set: its value is the argument
+	act          func(self any, t *Turn) Status // do
+	conds        []cond                         // checked when the box starts
+	whiles       []cond                         // the suffix of conds that is also checked at every step
+	interrupters []interrupter                  // first: its children that have conditions
+	until        []cond
+	event        *Event
+	where        []match
+	weights      []float64
+	inits        []slot // sub: its variables
+	id           string
 }
 
 // call is a function with its arguments.
 type call struct {
-	fn    *Func
-	args  []Value
-	looks []look // arguments that are looked up at each call
+	fn      *Func
+	args    []Value
+	dynamic []dynamicArg // arguments that are looked up at each call
 }
 
-type look struct {
+type dynamicArg struct {
 	arg         int
 	fn          *Func // a value, or
 	variable    int32 // the cell of a variable
@@ -78,8 +78,8 @@ type look struct {
 	choices     *choiceSet
 }
 
-// urge is a child of a selector that can interrupt a later child (FC3).
-type urge struct {
+// interrupter is a child of a selector that can interrupt a later child (FC3).
+type interrupter struct {
 	child int32
 	bit   uint32
 	conds []cond

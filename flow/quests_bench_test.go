@@ -44,7 +44,7 @@ func BenchmarkQuests(b *testing.B) {
 			for b.Loop() {
 				for _, r := range all {
 					for act := range acts {
-						(*turns[beast])(r).TurnEnd()
+						(*runsAttachment[beast])(r).TurnEnd()
 						if r.asks && act%5%2 == 1 { // askPause
 							r.due, r.asked = 0, 0
 							r.step(true, nil)

@@ -48,8 +48,8 @@ type run struct {
 	last     int64    // when it was stepped, in ms
 }
 
-// eye observes the steps of a run, for the editor and for chart tests.
-type eye interface {
+// stepObserver observes the steps of a run, for the editor and for chart tests.
+type stepObserver interface {
 	visited(o *op, s Status)
 	asked(o *op, c *cond, v Value)
 	acts(o *op, args []Value)
@@ -76,12 +76,12 @@ func (r *run) current(self any, now int64) bool {
 		return false
 	}
 	next, _, _ := p.load(r.save(), now) // lost boxes restart; the result of save always parses
-	r.become(self, now, &next)
+	r.switchTo(self, now, &next)
 	return true
 }
 
-// become replaces r with next, which is the same run in another version of the chart.
-func (r *run) become(self any, now int64, next *run) {
+// switchTo replaces r with next, which is the same run in another version of the chart.
+func (r *run) switchTo(self any, now int64, next *run) {
 	r.stopActions(self, now, next)
 	next.from, next.keep, next.counted = r.from, r.keep, r.counted
 	next.last, next.wake, next.progress = r.last, r.last, r.progress
@@ -108,13 +108,13 @@ func (r *run) stopActions(self any, now int64, next *run) {
 
 // step runs the chart once. event is nil, or describes the type of the event value what.
 func (r *run) step(self any, now int64, event *Event, what any) Status {
-	return r.stepBefore(nil, self, now, event, what)
+	return r.stepObserved(nil, self, now, event, what)
 }
 
-// stepBefore is like step, and reports to the observer e, which may be nil.
-func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s Status) {
+// stepObserved is like step, and reports to the observer e, which may be nil.
+func (r *run) stepObserved(e stepObserver, self any, now int64, event *Event, what any) (s Status) {
 	t := r.takeTurn()
-	t.now, t.run, t.eye = now, r, e
+	t.now, t.run, t.observer = now, r, e
 	t.passive, t.frozen = r.passive, r.passive && r.progress == 0
 	r.passive, r.progress = false, 0
 	if event != nil {
@@ -148,9 +148,9 @@ func (r *run) stepBefore(e eye, self any, now int64, event *Event, what any) (s 
 
 // takeTurn returns an unused Turn: the actor's own in a view returned by In, or one from the pool.
 func (r *run) takeTurn() *Turn {
-	if e := r.from; e != nil && e.mine != nil {
-		if t := e.mine.turn; t != nil {
-			e.mine.turn = nil
+	if e := r.from; e != nil && e.view != nil {
+		if t := e.view.turn; t != nil {
+			e.view.turn = nil
 			return t
 		}
 	}
@@ -161,16 +161,16 @@ func (r *run) takeTurn() *Turn {
 }
 
 func (r *run) giveTurn(t *Turn) {
-	if e := r.from; e != nil && e.mine != nil {
-		e.mine.turn = t
+	if e := r.from; e != nil && e.view != nil {
+		e.view.turn = t
 		return
 	}
 	r.p.turns.Put(t)
 }
 
-// seen is like step, but lets the editor observe the step if it is watching the chart.
-func (r *run) seen(self any, now int64, event *Event, what any) Status {
-	if l := r.from.look.Load(); l != nil {
+// stepMonitored is like step, but lets the editor observe the step if it is watching the chart.
+func (r *run) stepMonitored(self any, now int64, event *Event, what any) Status {
+	if l := r.from.monitor.Load(); l != nil {
 		return l.step(r, self, now, event, what)
 	}
 	return r.step(self, now, event, what)
@@ -206,8 +206,8 @@ func (r *run) end(t *Turn, o *op, s Status) Status {
 			r.cells[o.due] = 0
 		}
 	}
-	if t.eye != nil {
-		t.eye.visited(o, s)
+	if t.observer != nil {
+		t.observer.visited(o, s)
 	}
 	return s
 }
@@ -239,7 +239,7 @@ down:
 		case kindRepeat:
 			child = i + 1
 		case kindFirst:
-			if child, s = r.urgent(self, t, o); child == 0 {
+			if child, s = r.checkInterrupts(self, t, o); child == 0 {
 				break down
 			}
 		default:
@@ -256,7 +256,7 @@ down:
 		}
 	}
 	for {
-		if s == Running && !r.p.limits && t.eye == nil {
+		if s == Running && !r.p.limits && t.observer == nil {
 			return s
 		}
 		if r.end(t, &ops[i], s); i == top {
@@ -372,7 +372,7 @@ func (r *run) do(self any, t *Turn, i int32, o *op) Status {
 }
 
 func (r *run) assign(self any, t *Turn, i int32, o *op) Status {
-	if t.op = i; !r.look(self, t, &o.call) {
+	if t.op = i; !r.evalArgs(self, t, &o.call) {
 		return Failed
 	}
 	v := t.args[0]
@@ -441,12 +441,12 @@ func (r *run) act(self any, t *Turn, i int32, o *op) Status {
 	if !t.first && t.passive {
 		return Running
 	}
-	if len(o.call.args) > 0 && !r.look(self, t, &o.call) {
+	if len(o.call.args) > 0 && !r.evalArgs(self, t, &o.call) {
 		r.stop(self, t, i)
 		return Failed
 	}
-	if t.eye != nil {
-		t.eye.acts(o, t.args[:len(o.call.args)])
+	if t.observer != nil {
+		t.observer.acts(o, t.args[:len(o.call.args)])
 	}
 	s := o.act(self, t)
 	if s == Running {
@@ -522,19 +522,19 @@ func (r *run) first(self any, t *Turn, o *op, child int32, barred uint32) Status
 	return Failed
 }
 
-// urgent checks whether an earlier child of the selector o interrupts the running one. If none
+// checkInterrupts checks whether an earlier child of the selector o interrupts the running one. If none
 // does, it returns the running child. Otherwise it returns 0 and the selector's new status.
-func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
+func (r *run) checkInterrupts(self any, t *Turn, o *op) (child int32, s Status) {
 	cell := &r.cells[o.cell]
 	running, barred := int32(uint32(*cell)), uint32(*cell>>32)
-	for n := range o.urgent {
-		u := &o.urgent[n]
+	for n := range o.interrupters {
+		u := &o.interrupters[n]
 		if u.child >= running {
 			break
 		}
 		if !r.allowed(self, t, u.child, u.conds) {
-			if barred &^= u.bit; t.eye != nil {
-				t.eye.visited(&r.p.ops[u.child], Failed)
+			if barred &^= u.bit; t.observer != nil {
+				t.observer.visited(&r.p.ops[u.child], Failed)
 			}
 			continue
 		}
@@ -553,7 +553,7 @@ func (r *run) urgent(self any, t *Turn, o *op) (child int32, s Status) {
 		}
 		return 0, s
 	}
-	if o.urgent != nil {
+	if o.interrupters != nil {
 		*cell = int64(barred)<<32 | int64(running)
 	}
 	return running, Running
@@ -603,7 +603,7 @@ func (r *run) stop(self any, t *Turn, i int32) {
 func (r *run) tidy(self any, t *Turn, i int32) {
 	o := &r.p.ops[i]
 	t.first, t.stopping, t.op = false, true, i
-	r.look(self, t, &o.call) // the action has to stop even if an argument is no longer valid
+	r.evalArgs(self, t, &o.call) // the action has to stop even if an argument is no longer valid
 	o.act(self, t)
 	t.stopping = false
 }
@@ -613,34 +613,34 @@ func (r *run) allowed(self any, t *Turn, i int32, conds []cond) bool {
 	t.op = i
 	for n := range conds {
 		c := &conds[n]
-		if c.ask == nil || t.eye != nil {
-			if !r.answer(self, t, i, c) {
+		if c.ask == nil || t.observer != nil {
+			if !r.evalCond(self, t, i, c) {
 				return false
 			}
 			continue
 		}
-		if len(c.call.args) > 0 && !r.look(self, t, &c.call) || c.ask(self, t) == c.not {
+		if len(c.call.args) > 0 && !r.evalArgs(self, t, &c.call) || c.ask(self, t) == c.not {
 			return false
 		}
 	}
 	return true
 }
 
-// answer evaluates a condition of any kind. It is the slow path of allowed.
-func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
+// evalCond evaluates a condition of any kind. It is the slow path of allowed.
+func (r *run) evalCond(self any, t *Turn, i int32, c *cond) bool {
 	var v Value
 	switch fn := c.call.fn; {
 	case fn == nil:
 		v = r.variable(c.variable)
-	case !r.look(self, t, &c.call):
+	case !r.evalArgs(self, t, &c.call):
 		return false
 	case fn.Ask != nil:
 		v = BoolOf(fn.Ask(self, t))
 	default:
 		v = fn.Get(self, t)
 	}
-	if t.eye != nil {
-		t.eye.asked(&r.p.ops[i], c, v)
+	if t.observer != nil {
+		t.observer.asked(&r.p.ops[i], c, v)
 	}
 	yes := v.bits != 0
 	if c.compare != 0 {
@@ -650,21 +650,21 @@ func (r *run) answer(self any, t *Turn, i int32, c *cond) bool {
 	return yes != c.not
 }
 
-// look evaluates the arguments of a call into t.args, and reports whether they are valid. An
+// evalArgs evaluates the arguments of a call into t.args, and reports whether they are valid. An
 // invalid argument is logged, and replaced by the parameter's default.
-func (r *run) look(self any, t *Turn, c *call) bool {
-	if len(c.looks) == 0 {
+func (r *run) evalArgs(self any, t *Turn, c *call) bool {
+	if len(c.dynamic) == 0 {
 		t.args = c.args
 		return true
 	}
-	return r.lookUp(self, t, c)
+	return r.evalDynamicArgs(self, t, c)
 }
 
-func (r *run) lookUp(self any, t *Turn, c *call) bool {
+func (r *run) evalDynamicArgs(self any, t *Turn, c *call) bool {
 	var given [maxParams]Value // not t.own yet, because the Get functions use t too
 	n, valid := copy(given[:], c.args), true
-	for i := range c.looks {
-		l := &c.looks[i]
+	for i := range c.dynamic {
+		l := &c.dynamic[i]
 		var v Value
 		if l.fn != nil {
 			t.args = nil
@@ -685,7 +685,7 @@ func (r *run) lookUp(self any, t *Turn, c *call) bool {
 // set initializes variables. It returns false if an initial value is invalid.
 func (r *run) set(slots []slot, self any, t *Turn) bool {
 	for i := range slots {
-		if !r.look(self, t, &slots[i].call) {
+		if !r.evalArgs(self, t, &slots[i].call) {
 			return false
 		}
 		r.store(slots[i].cell, t.args[0])

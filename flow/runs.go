@@ -59,23 +59,23 @@ type Runs[T any] struct {
 	states *[]State
 	list   []*item
 
-	text   []byte  // buffer for encoding a state
-	round  []*item // buffer of running
-	at     int64   // the time of the step, in ms
-	steps  int     // steps in the current call of replay
-	begun  int     // counts calls of Begin
-	loaded bool    // the runs are those of the active versions
-	told   []any   // events that wait for the current step to end
-	active *item   // the run that is being stepped
-	retry  int64   // when the first suspended run resumes, in ms, or 0
-	busy   bool
-	poll   bool // the next timer also polls the conditions
-	own    bool // the current turn is that of the runs' own timer
-	timer  troupe.Timer
-	due    int64 // when timer fires; 0 is none
-	asked  int64
-	last   int64 // the last result of clock, in ms
-	wall   func() time.Time
+	text          []byte  // buffer for encoding a state
+	round         []*item // buffer of running
+	at            int64   // the time of the step, in ms
+	steps         int     // steps in the current call of replay
+	begun         int     // counts calls of Begin
+	loaded        bool    // the runs are those of the active versions
+	pendingEvents []any   // events that wait for the current step to end
+	active        *item   // the run that is being stepped
+	retry         int64   // when the first suspended run resumes, in ms, or 0
+	busy          bool
+	poll          bool // the next timer also polls the conditions
+	own           bool // the current turn is that of the runs' own timer
+	timer         troupe.Timer
+	due           int64 // when timer fires; 0 is none
+	asked         int64
+	last          int64 // the last result of clock, in ms
+	wall          func() time.Time
 	// Cached for TurnEnd: when the next step is due, whether any run polls, and which charts were
 	// active at the last check.
 	next    int64
@@ -92,7 +92,7 @@ type item struct {
 	pause   int64    // a busy run is not stepped before this time, in ms
 	pauses  int      // consecutive pauses
 	steps   int      // its due steps in the current call of replay
-	post    *post
+	status  *runStatus
 }
 
 // due returns when the run has to be stepped next.
@@ -129,7 +129,7 @@ func (r *Runs[T]) Start(self *T, states *[]State) error {
 	for i := range *states {
 		r.list = append(r.list, r.item(&(*states)[i]))
 	}
-	o.Attach((*turns[T])(r))
+	o.Attach((*runsAttachment[T])(r))
 	now := r.clock()
 	r.loadAll(now.UnixMilli())
 	r.plan(now)
@@ -140,9 +140,9 @@ func (r *Runs[T]) Start(self *T, states *[]State) error {
 func (r *Runs[T]) item(s *State) *item {
 	posts := &r.charts.gone
 	if e := (*r.charts.entries.Load())[s.Chart]; e != nil {
-		posts = &e.posts
+		posts = &e.statuses
 	}
-	return &item{post: posts.add(r.owner.Ref(), s)}
+	return &item{status: posts.add(r.owner.Ref(), s)}
 }
 
 // Begin starts a run of a chart. Its errors are [ErrBegun], [ErrRuns], [ErrNoChart] and [ErrOwner].
@@ -202,7 +202,7 @@ func (r *Runs[T]) Tell(event any) {
 }
 
 func (r *Runs[T]) remove(i int) {
-	r.list[i].post.remove()
+	r.list[i].status.remove()
 	r.list[i].run = nil
 	*r.states = slices.Delete(*r.states, i, i+1)
 	r.list = slices.Delete(r.list, i, i+1)
@@ -249,8 +249,8 @@ func (r *Runs[T]) arm(due int64, now time.Time) {
 	})
 }
 
-// news reports whether the charts have changed since the last call.
-func (r *Runs[T]) news() bool {
+// chartsChanged reports whether the charts have changed since the last call.
+func (r *Runs[T]) chartsChanged() bool {
 	changes, version := r.charts.changes.Load(), r.version
 	if of := r.charts.of; of != nil && of.set != nil {
 		version = of.set.For(of.ref)
@@ -262,14 +262,14 @@ func (r *Runs[T]) news() bool {
 	return true
 }
 
-// turns is the troupe.Attachment through which Runs follows the actor's turns.
-type turns[T any] Runs[T]
+// runsAttachment is the troupe.Attachment through which Runs follows the actor's turns.
+type runsAttachment[T any] Runs[T]
 
 // Activated implements troupe.Starter.
-func (a *turns[T]) Activated() { (*Runs[T])(a).catchUp() }
+func (a *runsAttachment[T]) Activated() { (*Runs[T])(a).catchUp() }
 
 // TurnEnd implements troupe.Attachment.
-func (a *turns[T]) TurnEnd() {
+func (a *runsAttachment[T]) TurnEnd() {
 	r := (*Runs[T])(a)
 	if r.own {
 		r.own = false
@@ -278,7 +278,7 @@ func (a *turns[T]) TurnEnd() {
 	if len(r.list) == 0 || r.poll && r.due != 0 && r.due <= r.asked {
 		return
 	}
-	news := r.news() || !r.loaded // affects all runs: a box may have been removed or restored
+	news := r.chartsChanged() || !r.loaded // affects all runs: a box may have been removed or restored
 	if !news && !r.asks && r.next == never {
 		return
 	}
@@ -292,13 +292,13 @@ func (a *turns[T]) TurnEnd() {
 }
 
 // Deactivate implements troupe.Attachment: the states are in the document already.
-func (a *turns[T]) Deactivate(context.Context) error { return nil }
+func (a *runsAttachment[T]) Deactivate(context.Context) error { return nil }
 
 // InstanceEnded implements troupe.Ender.
-func (a *turns[T]) InstanceEnded() {
+func (a *runsAttachment[T]) InstanceEnded() {
 	r := (*Runs[T])(a)
 	r.timer.Stop()
 	for _, it := range r.list {
-		it.post.remove()
+		it.status.remove()
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 // loadAll brings the runs to the versions of their charts that are active for the actor.
 func (r *Runs[T]) loadAll(now int64) {
-	if !r.news() && r.loaded && (r.retry == 0 || now < r.retry) {
+	if !r.chartsChanged() && r.loaded && (r.retry == 0 || now < r.retry) {
 		return
 	}
 	r.loaded, r.at, r.retry = true, now, 0
@@ -33,23 +33,23 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 	}
 	it.program, it.known = p, true
 	if p == nil {
-		r.hold(it, now)
+		r.stall(it, now)
 		r.owner.Logger().Warn("flow: run stalled, its chart is missing", "chart", s.Chart, "version", s.Version)
 		return
 	}
-	if it.post.posts != &e.posts { // the chart is back
-		it.post.remove()
-		it.post = e.posts.add(r.owner.Ref(), &s)
+	if it.status.set != &e.statuses { // the chart is back
+		it.status.remove()
+		it.status = e.statuses.add(r.owner.Ref(), &s)
 	}
 	if r.isSuspended(p, now) {
-		r.hold(it, now)
+		r.stall(it, now)
 		it.known = false
-		it.post.held.Store(false) // suspended, not stalled
+		it.status.held.Store(false) // suspended, not stalled
 		return
 	}
 	next, lost, err := p.load(s, now)
 	if len(lost) > 0 || err != nil {
-		r.hold(it, now)
+		r.stall(it, now)
 		r.owner.Logger().Warn("flow: run stalled, its box is missing", "chart", s.Chart, "version", p.version, "boxes", lost, "error", err)
 		return
 	}
@@ -58,15 +58,15 @@ func (r *Runs[T]) load(it *item, s State, now int64) {
 		next.from, next.keep = e, true
 		run, it.run = &next, &next
 	} else {
-		run.become(r.self, now, &next)
+		run.switchTo(r.self, now, &next)
 	}
 	run.wake, it.pause = min(run.deadline(), now), 0
-	it.post.held.Store(false)
+	it.status.held.Store(false)
 }
 
-// hold stalls a run. Its actions are stopped, and restart when the run continues.
-func (r *Runs[T]) hold(it *item, now int64) {
-	it.post.held.Store(true)
+// stall stalls a run. Its actions are stopped, and restart when the run continues.
+func (r *Runs[T]) stall(it *item, now int64) {
+	it.status.held.Store(true)
 	run := it.run
 	if run == nil {
 		return

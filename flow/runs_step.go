@@ -25,7 +25,7 @@ func (r *Runs[T]) catchUp() {
 func (r *Runs[T]) step(all bool, event any) {
 	if r.busy {
 		if event != nil {
-			r.told = append(r.told, event)
+			r.pendingEvents = append(r.pendingEvents, event)
 		}
 		return
 	}
@@ -44,10 +44,10 @@ func (r *Runs[T]) step(all bool, event any) {
 		r.skip(now, budget)
 	}
 	r.at, r.poll = now, r.poll && !all
-	r.moment(all)
+	r.stepInstant(all)
 	if event != nil {
-		r.told = append(r.told, event)
-		r.moment(false)
+		r.pendingEvents = append(r.pendingEvents, event)
+		r.stepInstant(false)
 	}
 	r.plan(clock)
 }
@@ -59,7 +59,7 @@ func (r *Runs[T]) replay(now int64, budget int) bool {
 		it.steps = 0
 	}
 	for ; r.at < now && r.steps < budget; r.at = max(r.at+1, r.earliest(now)) {
-		r.moment(false)
+		r.stepInstant(false)
 	}
 	return r.at >= now
 }
@@ -92,29 +92,29 @@ func (r *Runs[T]) earliest(limit int64) int64 {
 	return limit
 }
 
-// moment processes the instant r.at: the due steps, the queued events, and the steps that they
+// stepInstant processes the instant r.at: the due steps, the queued events, and the steps that they
 // trigger.
-func (r *Runs[T]) moment(all bool) {
+func (r *Runs[T]) stepInstant(all bool) {
 	for changed := false; ; {
-		r.rest(all, changed)
-		if len(r.told) == 0 {
+		r.stepUntilStable(all, changed)
+		if len(r.pendingEvents) == 0 {
 			return
 		}
-		what := r.told[0]
-		r.told = slices.Delete(r.told, 0, 1)
+		what := r.pendingEvents[0]
+		r.pendingEvents = slices.Delete(r.pendingEvents, 0, 1)
 		event := r.charts.event(what)
 		all, changed = false, false
 		for it := range r.running() {
-			if it.run.p.hears(event) {
+			if it.run.p.waitsFor(event) {
 				changed = r.settle(it, true, event, what) || changed
 			}
 		}
 	}
 }
 
-// rest steps the due runs, or all runs. After any run has changed, it polls the conditions of all
+// stepUntilStable steps the due runs, or all runs. After any run has changed, it polls the conditions of all
 // runs again and starts newly added runs, for up to maxRounds rounds.
-func (r *Runs[T]) rest(all, changed bool) {
+func (r *Runs[T]) stepUntilStable(all, changed bool) {
 	for round := range maxRounds {
 		ask := changed
 		changed = false
@@ -154,7 +154,7 @@ func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (change
 		}
 		run.passive = passive
 		r.active = it
-		status := run.seen(r.self, at, event, what)
+		status := run.stepMonitored(r.self, at, event, what)
 		r.active, run.passive, event, what = nil, false, nil, nil
 		switch {
 		case it.run == nil: // a chart function has ended it
@@ -180,6 +180,6 @@ func (r *Runs[T]) save(it *item, run *run) bool {
 	if i < 0 || !run.saveTo(&(*r.states)[i], &r.text) {
 		return false
 	}
-	it.post.tell((*r.states)[i].Boxes)
+	it.status.publish((*r.states)[i].Boxes)
 	return true
 }

@@ -201,10 +201,10 @@ func (p *program) load(s State, now int64) (r run, lost []string, err error) {
 	if root.id == p.ops[0].id {
 		to = l.box(0, &root)
 	} else {
-		to = l.lose(root.id)
+		to = l.replacement(root.id)
 	}
 	if to > 0 {
-		l.lead(to, 0)
+		l.activatePath(to, 0)
 		l.limit(&p.ops[0], "")
 	}
 	if r.runs() {
@@ -226,8 +226,8 @@ type loader struct {
 // Results of loading a saved box. A non-negative result is instead the index of the op that
 // replaces the box.
 const (
-	goesOn int32 = -1
-	anew   int32 = -2
+	continues int32 = -1
+	restarts  int32 = -2
 )
 
 // collect adds the variables of s and its descendants to l.vars. Their names are unique.
@@ -238,9 +238,9 @@ func (l *loader) collect(s *saved) {
 	}
 }
 
-// lose returns the op that replaces a missing box according to the chart's moved. If there is none,
-// it records the box as lost and returns anew.
-func (l *loader) lose(id string) int32 {
+// replacement returns the op that replaces a missing box according to the chart's moved. If there is none,
+// it records the box as lost and returns restarts.
+func (l *loader) replacement(id string) int32 {
 	at := id
 	for range len(l.p.moved) {
 		to, ok := l.p.moved[at]
@@ -253,12 +253,12 @@ func (l *loader) lose(id string) int32 {
 		at = to
 	}
 	l.lost = append(l.lost, id)
-	return anew
+	return restarts
 }
 
-// lead marks the ancestors of op to, up to top, as running and pointing toward it. Other children
+// activatePath marks the ancestors of op to, up to top, as running and pointing toward it. Other children
 // of an all keep running.
-func (l *loader) lead(to, top int32) {
+func (l *loader) activatePath(to, top int32) {
 	for i := to; i != top; i = l.p.ops[i].parent {
 		parent := l.p.ops[i].parent
 		o := &l.p.ops[parent]
@@ -281,13 +281,13 @@ func (l *loader) lead(to, top int32) {
 	}
 }
 
-// within calls lead and returns goesOn if op to is a descendant of box i. Otherwise it returns to.
+// within calls activatePath and returns continues if op to is a descendant of box i. Otherwise it returns to.
 func (l *loader) within(i, to int32) int32 {
 	if to <= i || to >= l.p.ops[i].end {
 		return to
 	}
-	l.lead(to, i)
-	return goesOn
+	l.activatePath(to, i)
+	return continues
 }
 
 func (l *loader) clear(i int32) { clear(l.r.cells[l.p.ops[i].cell:l.p.ops[i].cellsEnd]) }
@@ -321,20 +321,20 @@ func (l *loader) children(i int32, ids string) (bits int64) {
 	return bits
 }
 
-// box restores op i, which has the ID of s, and its running descendants. It returns goesOn, anew,
+// box restores op i, which has the ID of s, and its running descendants. It returns continues, restarts,
 // or an op outside the box at which the run continues. In the last case the box is not running.
 func (l *loader) box(i int32, s *saved) int32 {
 	o := &l.p.ops[i]
 	if s.kind != o.kind {
-		return l.lose(s.id)
+		return l.replacement(s.id)
 	}
-	n, to := int64(1), goesOn
+	n, to := int64(1), continues
 	switch o.kind {
 	case kindSteps, kindFirst, kindPick:
 		if child := l.child(i, s.value); child >= 0 {
 			n = int64(child)
-		} else if n, to = 0, l.lose(s.value); to == anew {
-			return anew
+		} else if n, to = 0, l.replacement(s.value); to == restarts {
+			return restarts
 		}
 		if n != 0 {
 			n |= l.children(i, s.barred) << 32
@@ -344,14 +344,14 @@ func (l *loader) box(i int32, s *saved) int32 {
 	default:
 		var err error
 		if n, err = strconv.ParseInt(s.value, 36, 64); err != nil || n == 0 {
-			return l.lose(s.id)
+			return l.replacement(s.id)
 		}
 		if o.kind == kindSub {
 			n = int64(i) + 1
 		}
 		if o.kind == kindDo {
 			if !o.continues(n) {
-				return goesOn // the parent starts the new action
+				return continues // the parent starts the new action
 			}
 			n = o.n
 		}
@@ -366,12 +366,12 @@ func (l *loader) box(i int32, s *saved) int32 {
 		if child := l.child(i, s.boxes[b].id); child >= 0 {
 			to = l.box(child, &s.boxes[b])
 		} else {
-			to = l.lose(s.boxes[b].id)
+			to = l.replacement(s.boxes[b].id)
 		}
 		to = l.within(i, to)
 	}
 	if to = l.within(i, to); to < 0 {
-		return goesOn
+		return continues
 	}
 	l.clear(i)
 	return to

@@ -203,8 +203,8 @@ func (w *writer) value(v *value) {
 	}
 }
 
-// trial is a run of a chart test, in which mocks replace the chart's functions.
-type trial struct {
+// testRun is a run of a chart test, in which mocks replace the chart's functions.
+type testRun struct {
 	run     run
 	funcs   map[string]*Func
 	events  map[string]*Event
@@ -228,17 +228,17 @@ type answer struct {
 }
 
 // trial compiles a chart with mock functions, and creates its run.
-func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
+func (c *Charts) trial(chart string, drafts map[string][]byte) (*testRun, error) {
 	sources, problems := c.drafted(drafts)
 	if sources[chart] == nil {
 		return nil, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
 	}
-	t := &trial{now: tryStart, answers: map[string]answer{}, ends: map[int32]int64{}, seen: map[string]Status{}, ended: Running}
+	t := &testRun{now: tryStart, answers: map[string]answer{}, ends: map[int32]int64{}, seen: map[string]Status{}, ended: Running}
 	palettes := make([]Palette, 0, len(c.cfg.Palettes))
 	for _, p := range c.cfg.Palettes {
 		p.Funcs, p.Events = slices.Clone(p.Funcs), slices.Clone(p.Events)
 		for i := range p.Funcs {
-			t.takeOver(&p.Funcs[i])
+			t.mock(&p.Funcs[i])
 		}
 		for i := range p.Events {
 			p.Events[i].Field = func(event any, i int) Value { return event.([]Value)[i] } //nolint:forcetypeassert // see tell
@@ -257,12 +257,12 @@ func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
 	return t, nil
 }
 
-// trial implements eye.
-func (t *trial) visited(o *op, s Status) { t.seen[o.id], t.work = s, t.work+1 }
-func (t *trial) asked(*op, *cond, Value) { t.work++ }
-func (t *trial) acts(*op, []Value)       {}
+// testRun implements stepObserver.
+func (t *testRun) visited(o *op, s Status) { t.seen[o.id], t.work = s, t.work+1 }
+func (t *testRun) asked(*op, *cond, Value) { t.work++ }
+func (t *testRun) acts(*op, []Value)       {}
 
-func (t *trial) takeOver(f *Func) {
+func (t *testRun) mock(f *Func) {
 	name := f.Name
 	switch {
 	case f.Ask != nil:
@@ -274,7 +274,7 @@ func (t *trial) takeOver(f *Func) {
 	}
 }
 
-func (t *trial) act(name string, turn *Turn) Status {
+func (t *testRun) act(name string, turn *Turn) Status {
 	if turn.Stopping() {
 		return Done
 	}
@@ -295,7 +295,7 @@ func (t *trial) act(name string, turn *Turn) Status {
 }
 
 // answer sets the results of mock functions from v.
-func (t *trial) answer(v *value) error {
+func (t *testRun) answer(v *value) error {
 	list, err := named(v)
 	if err != nil {
 		return err
@@ -344,8 +344,8 @@ func readOutcome(text string) (a answer, err error) {
 }
 
 // entry runs one entry of the course, and checks its expectations.
-func (t *trial) entry(ctx context.Context, v *value) error {
-	if err := t.goesOn(ctx); err != nil {
+func (t *testRun) entry(ctx context.Context, v *value) error {
+	if err := t.checkLimits(ctx); err != nil {
 		return fmt.Errorf("line %d: %w", v.line, err)
 	}
 	var wait time.Duration
@@ -406,7 +406,7 @@ func (t *trial) entry(ctx context.Context, v *value) error {
 }
 
 // tell sends an event to the run, the given number of times.
-func (t *trial) tell(ctx context.Context, name string, with []Named, times int) error {
+func (t *testRun) tell(ctx context.Context, name string, with []Named, times int) error {
 	e := t.events[name]
 	if e == nil {
 		names := make([]string, 0, len(t.events))
@@ -427,7 +427,7 @@ func (t *trial) tell(ctx context.Context, name string, with []Named, times int) 
 		}
 	}
 	for ; times > 0 && t.ended == Running; times-- {
-		if err := t.goesOn(ctx); err != nil {
+		if err := t.checkLimits(ctx); err != nil {
 			return err
 		}
 		t.settle(e, fields)
@@ -435,8 +435,8 @@ func (t *trial) tell(ctx context.Context, name string, with []Named, times int) 
 	return nil
 }
 
-// goesOn returns an error if the test has exceeded maxWork or ctx has ended.
-func (t *trial) goesOn(ctx context.Context) error {
+// checkLimits returns an error if the test has exceeded maxWork or ctx has ended.
+func (t *testRun) checkLimits(ctx context.Context) error {
 	if t.work > maxWork {
 		return fmt.Errorf("%w: the chart test exceeds the limit of %d box visits", troupe.ErrTooLarge, int(maxWork))
 	}
@@ -444,10 +444,10 @@ func (t *trial) goesOn(ctx context.Context) error {
 }
 
 // settle steps the run until it is no longer due immediately, like Runs.settle.
-func (t *trial) settle(e *Event, fields []Value) {
+func (t *testRun) settle(e *Event, fields []Value) {
 	for n := 0; t.ended == Running && n < maxSettle; n++ {
 		t.wake = never
-		if t.ended = t.run.stepBefore(t, t, t.now, e, fields); min(t.run.wake, t.wake) > t.now {
+		if t.ended = t.run.stepObserved(t, t, t.now, e, fields); min(t.run.wake, t.wake) > t.now {
 			break
 		}
 		e = nil
@@ -455,7 +455,7 @@ func (t *trial) settle(e *Event, fields []Value) {
 }
 
 // pass advances the virtual time by ms, and steps the run whenever it is due.
-func (t *trial) pass(ctx context.Context, ms int64) error {
+func (t *testRun) pass(ctx context.Context, ms int64) error {
 	end := t.now + ms
 	for n := 0; t.ended == Running; n++ {
 		next := min(t.run.wake, t.wake)
@@ -468,7 +468,7 @@ func (t *trial) pass(ctx context.Context, ms int64) error {
 		if n >= maxSteps {
 			return fmt.Errorf("the wait needs more than %d steps of the chart: shorten the wait, or slow down the chart's loop", n)
 		}
-		if err := t.goesOn(ctx); err != nil {
+		if err := t.checkLimits(ctx); err != nil {
 			return err
 		}
 		t.now = next
@@ -478,7 +478,7 @@ func (t *trial) pass(ctx context.Context, ms int64) error {
 	return nil
 }
 
-func (t *trial) compare(did, runs *value, ended string, line int) error {
+func (t *testRun) compare(did, runs *value, ended string, line int) error {
 	differs := func(what string, got, want []string) error {
 		if slices.Equal(got, want) {
 			return nil
@@ -504,7 +504,7 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 }
 
 // scene returns what has happened since the previous scene.
-func (t *trial) scene() Scene {
+func (t *testRun) scene() Scene {
 	s := Scene{At: time.Duration(t.now-tryStart) * time.Millisecond, Did: t.begun, Runs: t.at(), Ended: t.ended}
 	if next := min(t.run.wake, t.wake); t.ended == Running && next != never {
 		s.Next = time.Duration(max(next-t.now, stepPause)) * time.Millisecond
@@ -520,7 +520,7 @@ func (t *trial) scene() Scene {
 }
 
 // at returns the boxes that wait or act now.
-func (t *trial) at() (ids []string) {
+func (t *testRun) at() (ids []string) {
 	for i := range t.run.p.ops {
 		switch o := &t.run.p.ops[i]; o.kind {
 		case kindDo, kindWait, kindUntil, kindOn:

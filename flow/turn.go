@@ -36,7 +36,7 @@ func (s Status) String() string {
 type Turn struct {
 	now      int64 // in ms
 	run      *run
-	eye      eye // nil unless the step is observed
+	observer stepObserver // nil unless the step is observed
 	op       int32
 	first    bool
 	stopping bool

@@ -148,14 +148,14 @@ func checkNames(files map[string][]byte) (problems []Problem) {
 	return problems
 }
 
-// edition is a compiled version, the result of prepare.
-type edition struct {
-	programs map[string]*program
-	news     []string // the charts that this version added or changed
+// compiledVersion is a compiled version, the result of prepare.
+type compiledVersion struct {
+	programs      map[string]*program
+	changedCharts []string // the charts that this version added or changed
 }
 
-// maxNews bounds the versions whose changed charts are remembered.
-const maxNews = 256
+// maxChangeLists bounds the versions whose changed charts are remembered.
+const maxChangeLists = 256
 
 // prepare is the rollout.Prepare hook. It compiles a version, and refuses it if it has errors.
 func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error) {
@@ -166,7 +166,7 @@ func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	id := rollout.ID(files)
-	news, known := c.news[id]
+	news, known := c.changedCharts[id]
 	for name, p := range programs {
 		var old *program
 		if e := (*c.entries.Load())[name]; e != nil {
@@ -178,12 +178,12 @@ func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error
 			news = append(news, name)
 		}
 	}
-	if !known && len(c.news) >= maxNews {
-		clear(c.news)
+	if !known && len(c.changedCharts) >= maxChangeLists {
+		clear(c.changedCharts)
 	}
-	c.news[id] = news
+	c.changedCharts[id] = news
 	c.register(programs) // a share of the actors may get a new chart before the node does
-	return &edition{programs, news}, nil
+	return &compiledVersion{programs, news}, nil
 }
 
 // change is the rollout.Switch hook. It activates v or, if v is nil, the built-in charts.
@@ -202,7 +202,7 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	}
 	programs := c.built
 	if v != nil {
-		programs = v.Value.(*edition).programs //nolint:forcetypeassert // prepare has made it
+		programs = v.Value.(*compiledVersion).programs //nolint:forcetypeassert // prepare has made it
 	}
 	next.pinned, next.own = true, c.source.Load().own
 	c.source.Store(&next)
@@ -216,12 +216,12 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 
 // blame is the rollout.Blame hook. It attributes a panic to v if v added or changed the chart.
 func (c *Charts) blame(f troupe.Fault, v *rollout.Version) bool {
-	e, ok := v.Value.(*edition)
+	e, ok := v.Value.(*compiledVersion)
 	if !ok || f.Text != textPanicked {
 		return false
 	}
 	p := e.programs[f.About["chart"]]
-	return p != nil && p.version == f.About["version"] && slices.Contains(e.news, p.chart)
+	return p != nil && p.version == f.About["version"] && slices.Contains(e.changedCharts, p.chart)
 }
 
 const textPanicked = "flow: a chart function panicked"
@@ -237,11 +237,11 @@ type actor interface {
 // Their runs use the actor's version, which may be a canary, and their steps are faster. Use the
 // result only on that actor's turns. [Runs] needs no call of In.
 func (c *Charts) In(a actor) *Charts {
-	return &Charts{book: c.book, of: &member{set: Applied(a), ref: a.Ref(), log: a.Logger(), entries: map[string]*entry{}}}
+	return &Charts{chartStore: c.chartStore, of: &actorView{set: Applied(a), ref: a.Ref(), log: a.Logger(), entries: map[string]*entry{}}}
 }
 
-// member is the actor of a view returned by In.
-type member struct {
+// actorView is the actor of a view returned by In.
+type actorView struct {
 	set     *rollout.Set // nil if the node has not called Join
 	ref     troupe.Ref
 	log     *slog.Logger
@@ -249,18 +249,18 @@ type member struct {
 	turn    *Turn // nil during a step
 }
 
-// reading caches one actor's version of a chart. It may be used only on the actor's turns.
-type reading struct {
-	*member
+// actorChart caches one actor's version of a chart. It may be used only on the actor's turns.
+type actorChart struct {
+	*actorView
 	base *entry
 	seen *rollout.Version
 	now  *program
 }
 
-func (r *member) entry(c *Charts, base *entry) *entry {
+func (r *actorView) entry(c *Charts, base *entry) *entry {
 	e := r.entries[base.name]
 	if e == nil {
-		e = &entry{name: base.name, charts: c, shared: base.shared, mine: &reading{member: r, base: base}}
+		e = &entry{name: base.name, charts: c, shared: base.shared, view: &actorChart{actorView: r, base: base}}
 		r.entries[base.name] = e
 	}
 	return e
@@ -268,20 +268,20 @@ func (r *member) entry(c *Charts, base *entry) *entry {
 
 // program returns the version that runs must use, or nil if the chart is missing.
 func (e *entry) program() *program {
-	if e.mine == nil {
+	if e.view == nil {
 		return e.active.Load()
 	}
-	return e.mine.program()
+	return e.view.program()
 }
 
-func (r *reading) program() *program {
+func (r *actorChart) program() *program {
 	if r.set == nil {
 		return r.base.active.Load()
 	}
 	if v := r.set.For(r.ref); v != r.seen {
 		r.seen, r.now = v, nil
 		if v != nil {
-			if e, ok := v.Value.(*edition); ok {
+			if e, ok := v.Value.(*compiledVersion); ok {
 				r.now = e.programs[r.base.name]
 			}
 		}
@@ -293,8 +293,8 @@ func (r *reading) program() *program {
 }
 
 func (e *entry) logger() *slog.Logger {
-	if e.mine != nil {
-		return e.mine.log
+	if e.view != nil {
+		return e.view.log
 	}
 	return e.charts.cfg.Logger
 }

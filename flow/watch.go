@@ -3,8 +3,8 @@
 // Observation of runs, for the editor: Census counts them, and Watch traces one.
 //
 // While a chart is not observed, a step costs only one more atomic load. The first request installs
-// a lookout, through which the chart's steps then pass. It removes itself lookFor after the last
-// request. Saved runs may not step for days, so each also publishes its state in a post.
+// a monitor, through which the chart's steps then pass. It removes itself monitorFor after the last
+// request. Saved runs may not step for days, so each also publishes its state in a runStatus.
 
 package flow
 
@@ -85,18 +85,18 @@ type Cut struct {
 const Stopped Status = 4
 
 const (
-	lookFor   = 10 * time.Second // observation ends this long after the last request
-	someRuns  = 50               // in a Census
-	maxFilms  = 20               // of a chart at a time
-	maxCuts   = 500
-	roundTime = time.Second // a census counts only the runs that step within one round
+	monitorFor = 10 * time.Second // observation ends this long after the last request
+	someRuns   = 50               // in a Census
+	maxTraces  = 20               // of a chart at a time
+	maxCuts    = 500
+	roundTime  = time.Second // a census counts only the runs that step within one round
 )
 
-// lookout holds the census and the traces of a chart while it is observed.
-type lookout struct {
-	round atomic.Uint32
-	until atomic.Int64 // in ms
-	films atomic.Pointer[map[uint64]*film]
+// chartMonitor holds the census and the traces of a chart while it is observed.
+type chartMonitor struct {
+	round  atomic.Uint32
+	until  atomic.Int64 // in ms
+	traces atomic.Pointer[map[uint64]*runTrace]
 
 	mu      sync.Mutex // for what follows
 	began   time.Time  // start of the current round
@@ -105,39 +105,39 @@ type lookout struct {
 	reached map[string]bool
 }
 
-// watched returns the lookout of a chart, creating it if necessary, and extends its life by
-// lookFor.
-func (e *entry) watched(now time.Time) *lookout {
-	l := &lookout{reached: map[string]bool{}}
+// ensureMonitor returns the monitor of a chart, creating it if necessary, and extends its life by
+// monitorFor.
+func (e *entry) ensureMonitor(now time.Time) *chartMonitor {
+	l := &chartMonitor{reached: map[string]bool{}}
 	l.round.Store(1)
-	l.films.Store(&map[uint64]*film{})
-	if !e.look.CompareAndSwap(nil, l) {
-		if there := e.look.Load(); there != nil {
+	l.traces.Store(&map[uint64]*runTrace{})
+	if !e.monitor.CompareAndSwap(nil, l) {
+		if there := e.monitor.Load(); there != nil {
 			l = there
 		}
 	}
-	l.until.Store(now.Add(lookFor).UnixMilli())
+	l.until.Store(now.Add(monitorFor).UnixMilli())
 	return l
 }
 
 // over reports whether the deadline until has passed. A deadline too far in the future also counts,
 // because the clock was ahead when it was set.
 func over(until, now int64) bool {
-	return now > until || until > now+lookFor.Milliseconds()+slack
+	return now > until || until > now+monitorFor.Milliseconds()+slack
 }
 
 // step is run.step for an observed chart.
-func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Status {
+func (l *chartMonitor) step(r *run, self any, now int64, event *Event, what any) Status {
 	if until := l.until.Load(); over(until, now) && over(until, time.Now().UnixMilli()) { // now may be a virtual time
-		r.from.look.CompareAndSwap(l, nil)
+		r.from.monitor.CompareAndSwap(l, nil)
 		return r.step(self, now, event, what)
 	}
-	f, round := (*l.films.Load())[r.seed], l.round.Load()
+	f, round := (*l.traces.Load())[r.seed], l.round.Load()
 	count := r.counted != round
 	if f == nil && !count {
 		return r.step(self, now, event, what)
 	}
-	g := &gaze{film: f}
+	g := &stepRecorder{trace: f}
 	if f != nil {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -152,9 +152,9 @@ func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Stat
 			f.hold.Steps--
 		}
 	}
-	s := r.stepBefore(g, self, now, event, what)
+	s := r.stepObserved(g, self, now, event, what)
 	if f != nil {
-		f.cut(r, self)
+		f.recordStep(r, self)
 	}
 	if r.counted = round; count {
 		l.count(r, self, g.reached)
@@ -162,44 +162,44 @@ func (l *lookout) step(r *run, self any, now int64, event *Event, what any) Stat
 	return s
 }
 
-// gaze implements eye for one step.
-type gaze struct {
-	film    *film // nil if the run is not traced
+// stepRecorder implements stepObserver for one step.
+type stepRecorder struct {
+	trace   *runTrace // nil if the run is not traced
 	reached []string
 }
 
-func (g *gaze) visited(o *op, s Status) {
+func (g *stepRecorder) visited(o *op, s Status) {
 	if s != Failed {
 		g.reached = append(g.reached, o.id)
 	}
-	if g.film != nil {
-		g.film.seen[o.id] = s
+	if g.trace != nil {
+		g.trace.seen[o.id] = s
 	}
 }
 
-func (g *gaze) asked(o *op, c *cond, v Value) {
-	if g.film != nil {
-		g.film.tell(toldKey{of: c}, Told{Box: o.id, Name: c.name, Asked: true}, c.typ, v)
+func (g *stepRecorder) asked(o *op, c *cond, v Value) {
+	if g.trace != nil {
+		g.trace.recordValue(toldKey{of: c}, Told{Box: o.id, Name: c.name, Asked: true}, c.typ, v)
 	}
 }
 
-func (g *gaze) acts(o *op, args []Value) {
+func (g *stepRecorder) acts(o *op, args []Value) {
 	for i, v := range args {
-		if p := &o.call.fn.Params[i]; g.film != nil {
-			g.film.tell(toldKey{of: o, arg: i}, Told{Box: o.id, Name: p.Name}, p.Type, v)
+		if p := &o.call.fn.Params[i]; g.trace != nil {
+			g.trace.recordValue(toldKey{of: o, arg: i}, Told{Box: o.id, Name: p.Name}, p.Type, v)
 		}
 	}
 }
 
 // count adds a run to the current census round.
-func (l *lookout) count(r *run, self any, reached []string) {
+func (l *chartMonitor) count(r *run, self any, reached []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, box := range reached {
 		l.reached[box] = true
 	}
 	if r.keep {
-		return // saved runs are counted through their posts
+		return // saved runs are counted through their runStatus
 	}
 	l.now.Runs++
 	for i := range r.p.ops {
@@ -231,8 +231,8 @@ func (r *run) in() []string {
 	return ids
 }
 
-// film is the trace of one run.
-type film struct {
+// runTrace is the trace of one run.
+type runTrace struct {
 	until atomic.Int64
 
 	mu     sync.Mutex // held during its steps
@@ -257,8 +257,8 @@ type told struct {
 	value Value
 }
 
-// tell records a value if it has changed.
-func (f *film) tell(key toldKey, t Told, typ Type, v Value) {
+// recordValue records a value if it has changed.
+func (f *runTrace) recordValue(key toldKey, t Told, typ Type, v Value) {
 	old := f.told[key]
 	if old != nil && old.value == v {
 		return
@@ -268,8 +268,8 @@ func (f *film) tell(key toldKey, t Told, typ Type, v Value) {
 	f.told[key] = &told{t, v}
 }
 
-// cut records the status changes of a step.
-func (f *film) cut(r *run, self any) {
+// recordStep records the status changes of a step.
+func (f *runTrace) recordStep(r *run, self any) {
 	now := time.Now()
 	f.sight = r.sight(self)
 	add := func(box string, s Status) {
@@ -297,9 +297,9 @@ func (f *film) cut(r *run, self any) {
 	clear(f.seen)
 }
 
-// post publishes the state of a saved run to other goroutines.
-type post struct {
-	posts *posts
+// runStatus publishes the state of a saved run to other goroutines.
+type runStatus struct {
+	set   *runStatusSet
 	chart string
 	of    troupe.Ref
 	seed  uint64
@@ -307,44 +307,44 @@ type post struct {
 	held  atomic.Bool
 }
 
-// tell publishes the run's State.Boxes.
-func (p *post) tell(boxes string) { p.at.Store(&boxes) }
+// publish publishes the run's State.Boxes.
+func (p *runStatus) publish(boxes string) { p.at.Store(&boxes) }
 
-// remove unregisters the post. p may be nil.
-func (p *post) remove() {
+// remove unregisters p. p may be nil.
+func (p *runStatus) remove() {
 	if p != nil {
-		p.posts.mu.Lock()
-		defer p.posts.mu.Unlock()
-		delete(p.posts.all, p)
+		p.set.mu.Lock()
+		defer p.set.mu.Unlock()
+		delete(p.set.all, p)
 	}
 }
 
-// posts is the set of posts of a chart.
-type posts struct {
+// runStatusSet is the runStatus of each saved run of a chart.
+type runStatusSet struct {
 	mu  sync.Mutex
-	all map[*post]struct{}
+	all map[*runStatus]struct{}
 }
 
-func (p *posts) add(of troupe.Ref, s *State) *post {
-	one := &post{posts: p, chart: s.Chart, of: of, seed: s.Seed}
-	one.tell(s.Boxes)
+func (p *runStatusSet) add(of troupe.Ref, s *State) *runStatus {
+	one := &runStatus{set: p, chart: s.Chart, of: of, seed: s.Seed}
+	one.publish(s.Boxes)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.all == nil {
-		p.all = make(map[*post]struct{})
+		p.all = make(map[*runStatus]struct{})
 	}
 	p.all[one] = struct{}{}
 	return one
 }
 
-func (p *posts) list() []*post {
+func (p *runStatusSet) list() []*runStatus {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.Collect(maps.Keys(p.all))
 }
 
-// sight describes the run of a post.
-func (p *post) sight() Sight {
+// sight describes the saved run.
+func (p *runStatus) sight() Sight {
 	s := Sight{Run: strconv.FormatUint(p.seed, 36), Chart: p.chart, Of: p.of, Held: p.held.Load()}
 	if text := p.at.Load(); text != nil && *text != "" {
 		if root, _, err := parseState(*text, 0); err == nil {
@@ -376,7 +376,7 @@ func (c *Charts) Census(chart string) (Census, error) {
 		return Census{}, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
 	}
 	now := time.Now()
-	l := e.watched(now)
+	l := e.ensureMonitor(now)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if now.Sub(l.began) >= roundTime {
@@ -388,15 +388,15 @@ func (c *Charts) Census(chart string) (Census, error) {
 	if all.In == nil {
 		all.In = map[string]int{}
 	}
-	for _, id := range all.add(e.posts.list(), chart) {
+	for _, id := range all.add(e.statuses.list(), chart) {
 		l.reached[id] = true
 	}
 	all.Reached = slices.Sorted(maps.Keys(l.reached))
 	return all, nil
 }
 
-// add counts the posts of a chart, and returns the boxes that their runs are in.
-func (c *Census) add(list []*post, chart string) (in []string) {
+// add counts the saved runs of a chart, and returns the boxes that they are in.
+func (c *Census) add(list []*runStatus, chart string) (in []string) {
 	for _, p := range list {
 		if p.chart != chart {
 			continue
@@ -420,7 +420,7 @@ func (c *Census) add(list []*post, chart string) (in []string) {
 func (c *Charts) Runs(of troupe.Ref) []Sight {
 	list := c.gone.list()
 	for _, e := range *c.entries.Load() {
-		list = append(list, e.posts.list()...)
+		list = append(list, e.statuses.list()...)
 	}
 	var all []Sight
 	for _, p := range list {
@@ -440,14 +440,14 @@ func (c *Charts) Watch(chart, run string, after int) (Film, error) {
 	if e == nil || err != nil {
 		return Film{}, fmt.Errorf("%w: %q, run %q", ErrNoChart, chart, run)
 	}
-	f, err := e.watched(time.Now()).film(seed)
+	f, err := e.ensureMonitor(time.Now()).trace(seed)
 	if err != nil {
 		return Film{}, err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	film := Film{Sight: f.sight, Here: f.sight.Run != "", Hold: f.hold}
-	for _, p := range e.posts.list() {
+	for _, p := range e.statuses.list() {
 		if p.seed == seed { // it may not step for days
 			version := film.Version
 			film.Sight, film.Here = p.sight(), true
@@ -474,7 +474,7 @@ func (c *Charts) Control(chart, run string, hold Hold) error {
 		return err
 	}
 	seed, _ := strconv.ParseUint(run, 36, 64) // Watch has read it
-	f, err := (*c.entries.Load())[chart].watched(time.Now()).film(seed)
+	f, err := (*c.entries.Load())[chart].ensureMonitor(time.Now()).trace(seed)
 	if err != nil {
 		return err
 	}
@@ -485,23 +485,23 @@ func (c *Charts) Control(chart, run string, hold Hold) error {
 }
 
 // ErrWatched means that the maximum number of runs of the chart, 20, is already being watched.
-var ErrWatched = fmt.Errorf("flow: %d runs of the chart are watched already", maxFilms)
+var ErrWatched = fmt.Errorf("flow: %d runs of the chart are watched already", maxTraces)
 
-func (l *lookout) film(seed uint64) (*film, error) {
+func (l *chartMonitor) trace(seed uint64) (*runTrace, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
-	films := maps.Clone(*l.films.Load())
-	maps.DeleteFunc(films, func(_ uint64, f *film) bool { return over(f.until.Load(), now.UnixMilli()) })
+	films := maps.Clone(*l.traces.Load())
+	maps.DeleteFunc(films, func(_ uint64, f *runTrace) bool { return over(f.until.Load(), now.UnixMilli()) })
 	f := films[seed]
 	if f == nil {
-		if len(films) >= maxFilms {
+		if len(films) >= maxTraces {
 			return nil, ErrWatched
 		}
-		f = &film{seen: map[string]Status{}, status: map[string]Status{}, told: map[toldKey]*told{}}
+		f = &runTrace{seen: map[string]Status{}, status: map[string]Status{}, told: map[toldKey]*told{}}
 		films[seed] = f
 	}
-	f.until.Store(now.Add(lookFor).UnixMilli())
-	l.films.Store(&films)
+	f.until.Store(now.Add(monitorFor).UnixMilli())
+	l.traces.Store(&films)
 	return f, nil
 }

@@ -101,22 +101,22 @@ func TestCensus(t *testing.T) {
 		_, now = in()
 		require.Greater(t, now, last, "its rest is over within 11 steps")
 		require.ErrorIs(t, c.Control("wulf", hunter, Hold{}), ErrNoChart)
-		time.Sleep(lookFor + time.Second)
+		time.Sleep(monitorFor + time.Second)
 		_, err = c.Watch("wolf", hunter, 0)
 		require.NoError(t, err)
 		pass(2 * time.Second)
 		held, now = in()
 		require.False(t, held, "nobody has looked: it goes on")
 		require.Positive(t, now)
-		for i := range maxFilms - 1 {
+		for i := range maxTraces - 1 {
 			_, err = c.Watch("wolf", string(rune('a'+i)), 0)
 			require.NoError(t, err)
 		}
 		_, err = c.Watch("wolf", "zz", 0)
 		require.ErrorIs(t, err, ErrWatched)
 
-		time.Sleep(lookFor + time.Second)
+		time.Sleep(monitorFor + time.Second)
 		pass(time.Second)
-		require.Nil(t, (*c.entries.Load())["wolf"].look.Load(), "nobody looks any more")
+		require.Nil(t, (*c.entries.Load())["wolf"].monitor.Load(), "nobody looks any more")
 	})
 }

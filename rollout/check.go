@@ -88,9 +88,9 @@ func (s *Set) checkHalt(ctx context.Context, v issue) error {
 }
 
 // mayHalt reports whether v can be rolled back automatically. After a refusal, it asks the nodes at
-// most every lookEvery, and logs once. Only run calls it.
+// most every pollEvery, and logs once. Only run calls it.
 func (s *Set) mayHalt(ctx context.Context, v issue, why string) bool {
-	if s.watch.stuck == v && time.Since(s.watch.tried) < lookEvery {
+	if s.watch.stuck == v && time.Since(s.watch.tried) < pollEvery {
 		return false
 	}
 	err := s.checkHalt(ctx, v)
@@ -110,8 +110,8 @@ func (k *keeper) haltChecked(ctx context.Context, h harm) {
 	all, _ := troupe.Service[*sets](k)
 	if s := all.of(k.Key()); s != nil && s.hooks.check != nil {
 		select {
-		case s.deadly <- h:
-			s.look()
+		case s.delegated <- h:
+			s.wake()
 		default:
 		}
 	} else if err := k.Halt(ctx, h); err != nil {
@@ -119,11 +119,11 @@ func (k *keeper) haltChecked(ctx context.Context, h harm) {
 	}
 }
 
-// haltDeadly performs a rollback that the keeper has delegated to this node. The keeper repeats its
+// haltDelegated performs a rollback that the keeper has delegated to this node. The keeper repeats its
 // request every second while the version is active.
-func (s *Set) haltDeadly(ctx context.Context) {
+func (s *Set) haltDelegated(ctx context.Context) {
 	select {
-	case h := <-s.deadly:
+	case h := <-s.delegated:
 		err := s.update(ctx)
 		if o := s.plan.Load().order; err == nil && (h.Issue == o.Base || h.Issue == o.Next) && s.mayHalt(ctx, h.Issue, h.Why) {
 			err = s.ask(ctx, "Halt", nil, h)

@@ -46,14 +46,14 @@ type keeper struct {
 	doc orm.Doc[record]
 	db  *orm.DB // nil: everything is in memory
 
-	packed map[string][]byte   // files by version: all of them, or with a database only a cache
-	used   time.Time           // when files were last uploaded or requested
-	coming map[string][][]byte // chunks of unfinished uploads
-	heard  map[string]heard    // the latest report of each node
+	packed  map[string][]byte         // files by version: all of them, or with a database only a cache
+	used    time.Time                 // when files were last uploaded or requested
+	uploads map[string][][]byte       // chunks of unfinished uploads
+	reports map[string]receivedReport // the latest report of each node
 }
 
-// heard is a report and the time of its arrival.
-type heard struct {
+// receivedReport is a report and the time of its arrival.
+type receivedReport struct {
 	report
 	at time.Time
 }
@@ -127,7 +127,7 @@ func Documents() []*orm.Type {
 
 // OnActivate loads the record, and starts watching the cluster's members.
 func (k *keeper) OnActivate(ctx context.Context) error {
-	k.packed, k.coming, k.heard = make(map[string][]byte), make(map[string][][]byte), make(map[string]heard)
+	k.packed, k.uploads, k.reports = make(map[string][]byte), make(map[string][][]byte), make(map[string]receivedReport)
 	if db, ok := troupe.Service[*orm.DB](k); ok {
 		k.db = db
 		if err := k.doc.Load(ctx, k); err != nil {
@@ -186,7 +186,7 @@ func (k *keeper) draining(node string) bool {
 // Take records the version to which a node is about to switch, so that a crash can be attributed to
 // it. With a database, the entry is saved before Take returns.
 func (k *keeper) Take(ctx context.Context, r report) error {
-	k.doc.Data.hear(r.Node, r.Born, r.As, !k.draining(r.Node), time.Now())
+	k.doc.Data.noteReport(r.Node, r.Born, r.As, !k.draining(r.Node), time.Now())
 	if k.db == nil {
 		return nil
 	}
@@ -195,20 +195,20 @@ func (k *keeper) Take(ctx context.Context, r report) error {
 
 // Look records a node's report. It returns a new order if the node's is outdated.
 func (k *keeper) Look(ctx context.Context, r report) (answer, error) {
-	k.heard[r.Node] = heard{r, time.Now()}
+	k.reports[r.Node] = receivedReport{r, time.Now()}
 	d := &k.doc.Data
-	d.hear(r.Node, r.Born, r.As, r.Young && !k.draining(r.Node), time.Now())
+	d.noteReport(r.Node, r.Born, r.As, r.Young && !k.draining(r.Node), time.Now())
 	switch {
 	case r.Seq == d.Seq:
 		return answer{Same: true}, nil
 	case r.Seq > d.Seq && k.db == nil:
 		return answer{Forgotten: true}, nil
 	}
-	if err := d.excuse(ctx, k.db, func(t taken) bool { return t.Node == r.Node }); err != nil {
+	if err := d.removeCleanShutdowns(ctx, k.db, func(t taken) bool { return t.Node == r.Node }); err != nil {
 		return answer{}, err
 	}
 	const most = 8
-	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(tail(d.Before, most)), d.killed(r.Node)}}, nil
+	return answer{Order: order{d.Seq, d.Base, d.Next, d.Reach, slices.Clone(tail(d.Before, most)), d.crashedVersions(r.Node)}}, nil
 }
 
 // Knows reports whether the keeper has the files of a version.
@@ -223,20 +223,20 @@ func (k *keeper) Put(_ context.Context, p upload) error {
 	if p.Of < 1 || p.Of > most || p.N < 0 || p.N >= p.Of || len(p.Data) > partBytes {
 		return fmt.Errorf("%w: part %d of %d", troupe.ErrBadArguments, p.N, p.Of)
 	}
-	parts := k.coming[p.ID]
+	parts := k.uploads[p.ID]
 	if len(parts) != p.Of {
 		const few = 4
-		if len(k.coming) >= few { // discard abandoned uploads
-			clear(k.coming)
+		if len(k.uploads) >= few { // discard abandoned uploads
+			clear(k.uploads)
 		}
 		parts = make([][]byte, p.Of)
-		k.coming[p.ID] = parts
+		k.uploads[p.ID] = parts
 	}
 	parts[p.N] = p.Data
 	if slices.ContainsFunc(parts, func(b []byte) bool { return b == nil }) {
 		return nil
 	}
-	delete(k.coming, p.ID)
+	delete(k.uploads, p.ID)
 	packed := bytes.Join(parts, nil)
 	if idOf(packed) != p.ID {
 		return fmt.Errorf("%w: the uploaded files do not match version %s", troupe.ErrBadArguments, p.ID)
@@ -300,8 +300,8 @@ func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 			}
 		}
 		for _, n := range q.Ready {
-			if _, ok := k.heard[n.Node]; !ok {
-				k.heard[n.Node] = heard{report{Node: n.Node, Group: n.Group}, time.Now()}
+			if _, ok := k.reports[n.Node]; !ok {
+				k.reports[n.Node] = receivedReport{report{Node: n.Node, Group: n.Group}, time.Now()}
 			}
 		}
 		return r.apply(&q, size, time.Now())
@@ -366,8 +366,8 @@ func (k *keeper) Tell(context.Context) (Status, error) {
 	for _, v := range d.Kept {
 		s.Versions = append(s.Versions, v.ID)
 	}
-	for _, name := range k.there() {
-		h := k.heard[name.Node]
+	for _, name := range k.liveNodes() {
+		h := k.reports[name.Node]
 		s.Nodes = append(s.Nodes, NodeStatus{Node: h.Node, Active: h.Active, Missing: h.Missing, Heard: h.at})
 	}
 	return s, nil
@@ -409,7 +409,7 @@ func (k *keeper) commit(ctx context.Context, change func(record) (record, error)
 	return nil
 }
 
-// announce notifies the nodes of a change. A node that misses it polls within lookEvery.
+// announce notifies the nodes of a change. A node that misses it polls within pollEvery.
 func (k *keeper) announce() {
 	if err := troupe.Publish(k, topic, changed{k.Key()}); err != nil {
 		k.Logger().Warn("rollout: failed to notify all nodes of a change", "err", err)
@@ -423,26 +423,26 @@ func (k *keeper) tick(ctx context.Context) {
 	if k.db != nil && now.Sub(k.used) > probation {
 		clear(k.packed)
 	}
-	nodes := k.there()
-	if v, _ := k.doc.Data.deadly(); v.ID != "" {
-		if err := k.doc.Data.excuse(ctx, k.db, func(t taken) bool { return t.Issue == v }); err != nil {
+	nodes := k.liveNodes()
+	if v, _ := k.doc.Data.crashingVersion(); v.ID != "" {
+		if err := k.doc.Data.removeCleanShutdowns(ctx, k.db, func(t taken) bool { return t.Issue == v }); err != nil {
 			k.Logger().Warn("rollout: failed to read clean shutdowns", "version", v.ID, "err", err)
 			return
 		}
 	}
 	k.prove(nodes)
-	if v, died := k.doc.Data.deadly(); v.ID != "" {
+	if v, died := k.doc.Data.crashingVersion(); v.ID != "" {
 		k.haltChecked(ctx, harm{v, "rollout", "nodes crashed within 1 minute of switching to the version: " + died})
 		return
 	}
 	target := k.doc.Data.Next
 	for _, n := range nodes {
-		if h := k.heard[n.Node]; h.Failed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) && h.Seq == k.doc.Data.Seq {
+		if h := k.reports[n.Node]; h.Failed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) && h.Seq == k.doc.Data.Seq {
 			k.haltChecked(ctx, harm{target, n.Node, h.Missing})
 			return
 		}
 	}
-	settled := func(node string) bool { return k.heard[node].Seq == k.doc.Data.Seq }
+	settled := func(node string) bool { return k.reports[node].Seq == k.doc.Data.Seq }
 	next := k.doc.Data.spread(nodes, settled, now)
 	if next.Seq == k.doc.Data.Seq {
 		k.doc.Data.Reach.Since = next.Reach.Since
@@ -458,7 +458,7 @@ func (k *keeper) tick(ctx context.Context) {
 func (k *keeper) prove(nodes []joined) {
 	d, survived := &k.doc.Data, false
 	for _, n := range nodes {
-		switch h := k.heard[n.Node]; {
+		switch h := k.reports[n.Node]; {
 		case h.Active == d.Base.ID && h.As == d.Base && !h.Young:
 			survived = true
 		case h.Missing == "":
@@ -474,9 +474,9 @@ func (k *keeper) prove(nodes []joined) {
 // a cluster, where there is no member list.
 const silentAfter = time.Minute
 
-// there returns the live nodes that have joined the set, sorted by name. It also records the end of
+// liveNodes returns the live nodes that have joined the set, sorted by name. It also records the end of
 // nodes that are gone.
-func (k *keeper) there() []joined {
+func (k *keeper) liveNodes() []joined {
 	members := make(map[string]bool)
 	for _, m := range k.Node().Members() {
 		members[m.Name] = true
@@ -487,10 +487,10 @@ func (k *keeper) there() []joined {
 		}
 	}
 	var nodes []joined
-	for name, h := range k.heard {
+	for name, h := range k.reports {
 		if len(members) > 0 && !members[name] || time.Since(h.at) > silentAfter {
 			k.doc.Data.end(name, false)
-			delete(k.heard, name)
+			delete(k.reports, name)
 			continue
 		}
 		nodes = append(nodes, joined{name, h.Group})
@@ -579,7 +579,7 @@ func (h *herald) OnActivate(context.Context) error {
 	}
 	_, err := troupe.Subscribe(h, topic, func(_ context.Context, m changed) {
 		if s := h.set(m.Set); s != nil {
-			s.look()
+			s.wake()
 		}
 	})
 	return err

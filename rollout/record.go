@@ -26,8 +26,8 @@ const (
 	// keptBefore is how often Undo can go back.
 	keptBefore = 32
 
-	// patience is the time between two stages of a rollout.
-	patience = 10 * time.Second
+	// stageInterval is the time between two stages of a rollout.
+	stageInterval = 10 * time.Second
 	// stages is the number of stages that follow the first node.
 	stages = 4
 )
@@ -234,7 +234,7 @@ func (r record) halt(v issue, node, why string, now time.Time) record {
 }
 
 // spread returns the record with the next stage of a rollout, once the nodes of the current stage
-// have run the version for patience. nodes lists all live nodes in order. settled reports whether a
+// have run the version for stageInterval. nodes lists all live nodes in order. settled reports whether a
 // node has processed the current record, successfully or not.
 func (r record) spread(nodes []joined, settled func(node string) bool, now time.Time) record {
 	if len(r.Reach.Nodes) == 0 {
@@ -257,7 +257,7 @@ func (r record) spread(nodes []joined, settled func(node string) bool, now time.
 	case r.Reach.Since == 0:
 		r.Reach.Since = now.UnixMilli()
 		return r
-	case now.UnixMilli()-r.Reach.Since < patience.Milliseconds() && now.UnixMilli() >= r.Reach.Since: // the clock may have been set back
+	case now.UnixMilli()-r.Reach.Since < stageInterval.Milliseconds() && now.UnixMilli() >= r.Reach.Since: // the clock may have been set back
 		return r
 	}
 	r = r.begin(now)
@@ -287,9 +287,9 @@ func (r *record) proof() taken { return taken{Issue: issue{Act: r.Base.Act}, Die
 
 func (r *record) proven() bool { return slices.Contains(r.Taken, r.proof()) }
 
-// hear updates Taken from a node's report that it runs v. young means that v is on probation there.
+// noteReport updates Taken from a node's report that it runs v. young means that v is on probation there.
 // An entry from an earlier start of the node becomes a crash.
-func (r *record) hear(node, born string, v issue, young bool, now time.Time) {
+func (r *record) noteReport(node, born string, v issue, young bool, now time.Time) {
 	known := !young || v.ID == "" || v == r.Base && r.proven()
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
 		if t.Node != node || t.Born != born {
@@ -319,8 +319,8 @@ func (r *record) end(node string, inOrder bool) {
 	}
 }
 
-// killed returns the versions that were on probation when node crashed.
-func (r *record) killed(node string) (list []issue) {
+// crashedVersions returns the versions that were on probation when node crashed.
+func (r *record) crashedVersions(node string) (list []issue) {
 	for _, t := range r.Taken {
 		if t.Node == node && t.Died {
 			list = append(list, t.Issue)
@@ -329,9 +329,9 @@ func (r *record) killed(node string) (list []issue) {
 	return list
 }
 
-// deadly returns the active or canary version if two nodes crashed during its probation, and their
+// crashingVersion returns the active or canary version if two nodes crashed during its probation, and their
 // names.
-func (r *record) deadly() (v issue, nodes string) {
+func (r *record) crashingVersion() (v issue, nodes string) {
 	for i, a := range r.Taken {
 		for _, b := range r.Taken[i+1:] {
 			if a.Died && b.Died && a.Issue == b.Issue && a.Node != b.Node && (a.Issue == r.Base || a.Issue == r.Next) {

@@ -50,18 +50,18 @@ type Set struct {
 
 	plan atomic.Pointer[plan]
 	poke chan struct{} // wakes run after a change notification
-	// deadly has a version that the keeper wants to roll back, once Check allows it.
-	deadly chan harm
-	busy   chan struct{} // a cancelable lock; guards the fields below, up to switched
+	// delegated has a version that the keeper wants to roll back, once Check allows it.
+	delegated chan harm
+	busy      chan struct{} // a cancelable lock; guards the fields below, up to switched
 
-	versions map[string]*Version // prepared versions
-	refused  map[issue]string    // why an issue was rolled back here, or its Switch failed
-	failed   bool                // a Switch failed during the last adopt
-	missing  string              // why the node does not run the version that it should
-	harms    []harm              // local rollbacks that the keeper does not know yet
-	switched time.Time           // when the node's version changed last
+	versions     map[string]*Version // prepared versions
+	refused      map[issue]string    // why an issue was rolled back here, or its Switch failed
+	failed       bool                // a Switch failed during the last adopt
+	missing      string              // why the node does not run the version that it should
+	pendingHalts []harm              // local rollbacks that the keeper does not know yet
+	switched     time.Time           // when the node's version changed last
 
-	born        string      // identifies this start of the node
+	startID     string      // identifies this start of the node
 	tookVersion atomic.Bool // Switch was called, so the keeper may take the node's end for a crash
 
 	watch watch // owned by run
@@ -171,8 +171,8 @@ func Join(node *troupe.Node, name string, hook ...Hook) (*Set, error) {
 		troupe.Provide(node, all)
 	}
 	s := &Set{
-		node: node, name: name, poke: make(chan struct{}, 1), deadly: make(chan harm, 1), busy: make(chan struct{}, 1),
-		versions: make(map[string]*Version), refused: make(map[issue]string), born: rand.Text(),
+		node: node, name: name, poke: make(chan struct{}, 1), delegated: make(chan harm, 1), busy: make(chan struct{}, 1),
+		versions: make(map[string]*Version), refused: make(map[issue]string), startID: rand.Text(),
 	}
 	s.privateHolder = private.Hold[private.Set](privateSet{s})
 	for _, h := range hook {
@@ -210,10 +210,10 @@ func (s *Set) begin() error {
 	}
 	r := &page.Items[0].Data
 	r.end(s.node.Name(), false) // an entry left from an earlier start indicates a crash
-	if err := r.excuse(ctx, s.db, func(t taken) bool { return t.Node == s.node.Name() }); err != nil {
+	if err := r.removeCleanShutdowns(ctx, s.db, func(t taken) bool { return t.Node == s.node.Name() }); err != nil {
 		return err
 	}
-	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.killed(s.node.Name())})
+	return s.adopt(ctx, order{r.Seq, r.Base, r.Next, r.Reach, r.Before, r.crashedVersions(s.node.Name())})
 }
 
 // For returns the version that an actor must use, or nil if none is applied. It costs one atomic
@@ -253,8 +253,8 @@ func (s *Set) Files(ctx context.Context, id string) (map[string][]byte, error) {
 	return unpack(id, packed)
 }
 
-// look makes run ask the keeper soon.
-func (s *Set) look() {
+// wake makes run ask the keeper soon.
+func (s *Set) wake() {
 	select {
 	case s.poke <- struct{}{}:
 	default:
@@ -262,7 +262,7 @@ func (s *Set) look() {
 }
 
 const (
-	lookEvery  = 10 * time.Second
+	pollEvery  = 10 * time.Second
 	againAfter = time.Second            // the pause after an error, and between checks for faults
 	startEvery = 100 * time.Millisecond // until the node has started
 )
@@ -291,15 +291,15 @@ func (s *Set) run(ctx context.Context) {
 			}
 			listens = true
 		}
-		s.judge(ctx)
-		s.haltDeadly(ctx)
+		s.checkFaults(ctx)
+		s.haltDelegated(ctx)
 		pause = againAfter
-		if time.Since(last) >= lookEvery-againAfter/2 {
+		if time.Since(last) >= pollEvery-againAfter/2 {
 			if s.update(ctx) == nil {
 				last = time.Now()
 			}
 		} else if s.hooks.blame == nil || s.Active() == nil && s.plan.Load().next == nil {
-			pause = lookEvery - time.Since(last)
+			pause = pollEvery - time.Since(last)
 		}
 	}
 }
@@ -330,11 +330,11 @@ func (s *Set) update(ctx context.Context) error {
 	}
 	defer s.unlock()
 	for {
-		for len(s.harms) > 0 {
-			if err := s.ask(ctx, "Halt", nil, s.harms[0]); err != nil && !errors.Is(err, troupe.ErrAccess) {
+		for len(s.pendingHalts) > 0 {
+			if err := s.ask(ctx, "Halt", nil, s.pendingHalts[0]); err != nil && !errors.Is(err, troupe.ErrAccess) {
 				return err
 			}
-			s.harms = s.harms[1:]
+			s.pendingHalts = s.pendingHalts[1:]
 		}
 		var a answer
 		err := s.ask(ctx, "Look", &a, s.reportLocked())
@@ -369,7 +369,7 @@ func (s *Set) reportLocked() report {
 			r.As, r.Young = as, time.Since(s.switched) < probation
 		}
 	}
-	r.Born = s.born
+	r.Born = s.startID
 	return r
 }
 
@@ -412,7 +412,7 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 		}
 		s.refused[as] = err.Error()
 	}
-	s.tidy()
+	s.dropUnused()
 	return nil
 }
 
@@ -470,9 +470,9 @@ func backwards(list []issue) []issue {
 	return list
 }
 
-// tidy drops the prepared versions that are no longer needed. It keeps the previous one, for
+// dropUnused drops the prepared versions that are no longer needed. It keeps the previous one, for
 // remind.
-func (s *Set) tidy() {
+func (s *Set) dropUnused() {
 	o := &s.plan.Load().order
 	needed := []issue{o.Base, o.Next}
 	if last := len(o.Before) - 1; last >= 0 {
@@ -611,8 +611,8 @@ type watch struct {
 	tried  time.Time // when that was
 }
 
-// judge passes new faults to the Blame hook, and rolls back a version that has caused too many.
-func (s *Set) judge(ctx context.Context) {
+// checkFaults passes new faults to the Blame hook, and rolls back a version that has caused too many.
+func (s *Set) checkFaults(ctx context.Context) {
 	if s.hooks.blame == nil {
 		return
 	}
@@ -694,11 +694,11 @@ func (s *Set) halt(ctx context.Context, v issue, why string) {
 	}
 	s.node.Logger().Error("rollout: version rolled back automatically", "set", s.name, "version", v.ID, "why", why)
 	s.refused[v] = why
-	s.harms = append(s.harms, harm{v, s.node.Name(), why})
+	s.pendingHalts = append(s.pendingHalts, harm{v, s.node.Name(), why})
 	if err := s.adopt(ctx, s.plan.Load().order); err != nil {
 		s.node.Logger().Error("rollout: failed to load the previous version", "set", s.name, "err", err)
 	}
 	s.unlock()
 	_ = s.update(ctx) // on failure, run retries
-	s.look()
+	s.wake()
 }

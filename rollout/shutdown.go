@@ -42,14 +42,14 @@ func (s *Set) recordShutdown(ctx context.Context, owner orm.Owner) error {
 	if err := doc.LoadKey(ctx, owner, key); err != nil {
 		return err
 	}
-	lives := tail(append(strings.Fields(string(doc.Data.Data)), s.born), keptShutdowns)
+	lives := tail(append(strings.Fields(string(doc.Data.Data)), s.startID), keptShutdowns)
 	doc.Data = PartData{Of: key, Data: []byte(strings.Join(lives, " "))}
 	return doc.Release(ctx)
 }
 
-// excuse removes the recorded crashes that were really clean shutdowns. It checks only the entries
+// removeCleanShutdowns removes the recorded crashes that were really clean shutdowns. It checks only the entries
 // for which concerns returns true. It does nothing without a database.
-func (r *record) excuse(ctx context.Context, db *orm.DB, concerns func(taken) bool) error {
+func (r *record) removeCleanShutdowns(ctx context.Context, db *orm.DB, concerns func(taken) bool) error {
 	if db == nil {
 		return nil
 	}

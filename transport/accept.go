@@ -156,7 +156,7 @@ func (e *Endpoint) serve(sock net.Conn) error {
 	if err != nil {
 		return refuse(nc, err)
 	}
-	if err := e.handOn(nc, &h, c.gone); err != nil {
+	if err := e.dispatch(nc, &h, c.gone); err != nil {
 		return refuse(nc, err)
 	}
 	return nil
@@ -178,14 +178,14 @@ func (e *Endpoint) checkHello(h *hello, proven *Peer) error {
 	return mayUse(e.cfg.Services, h.service, who)
 }
 
-// handOn passes the connection to the relay service, a stream listener or its lane.
-func (e *Endpoint) handOn(nc net.Conn, h *hello, gone nonce) error {
+// dispatch passes the connection to the relay service, a stream listener or its lane.
+func (e *Endpoint) dispatch(nc net.Conn, h *hello, gone nonce) error {
 	peer := h.self
 	if h.service == serviceRelay && e.cfg.Relay != nil {
-		return e.handOnRelay(nc, peer)
+		return e.dispatchRelay(nc, peer)
 	}
 	if h.service != serviceRPC {
-		return e.handOnStream(nc, h.service, peer)
+		return e.dispatchStream(nc, h.service, peer)
 	}
 	l, err := e.inboundLink(peer)
 	if err != nil {

@@ -29,12 +29,12 @@ type conn struct {
 	readDone chan struct{} // closed when the reader has delivered its last event (T4)
 
 	// Guarded by lane.mu.
-	err    error
-	ready  bool     // pre is written
-	mine   bool     // the writer holds the right to write (T3)
-	ping   bool     // the writer should send a ping
-	rest   *segment // partly written by a sender; the writer completes it
-	restAt int
+	err          error
+	ready        bool     // pre is written
+	holdsWrite   bool     // the writer holds the right to write (T3)
+	ping         bool     // the writer should send a ping
+	unfinished   *segment // partly written by a sender; the writer completes it
+	unfinishedAt int
 
 	delayed bool // delay is running
 
@@ -123,9 +123,9 @@ func (c *conn) wrap(err error) error {
 	return &ConnError{NodeID: c.peer.NodeID, Addr: c.peer.Addr, Lane: c.lane.id, Err: err}
 }
 
-// goodbye sends the reason to the peer in a close frame, and ends the connection. It blocks for at
+// closeWithReason sends the reason to the peer in a close frame, and ends the connection. It blocks for at
 // most about lingerTime. The reader closes the socket.
-func (c *conn) goodbye(reason error) {
+func (c *conn) closeWithReason(reason error) {
 	l := c.lane
 	deadline := time.Now().Add(lingerTime)
 	l.mu.Lock()
@@ -173,14 +173,14 @@ func (c *conn) tick(now time.Time) {
 		if l.ep.spawn() {
 			go func() {
 				defer l.ep.wg.Done()
-				c.goodbye(ErrCertExpired)
+				c.closeWithReason(ErrCertExpired)
 			}()
 		}
 		return
 	case c.detoured() && l.ep.spawn():
 		go func() {
 			defer l.ep.wg.Done()
-			c.goodbye(errDirect)
+			c.closeWithReason(errDirect)
 		}()
 		return
 	}

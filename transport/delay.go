@@ -28,6 +28,6 @@ func (c *conn) endDelay() {
 	defer l.mu.Unlock()
 	c.delayed = false
 	if l.conn == c && !l.writing && !l.q.empty() {
-		l.writing, c.mine = true, true
+		l.writing, c.holdsWrite = true, true
 	}
 }

@@ -27,8 +27,8 @@ const (
 	// relayTries is how many relays a dial tries, in addition to that of an existing detour.
 	relayTries = 3
 
-	// relayRest is how long relays are not tried for an address after all routes to it failed.
-	relayRest = 2 * time.Second
+	// relayBackoff is how long relays are not tried for an address after all routes to it failed.
+	relayBackoff = 2 * time.Second
 
 	// relayUnknown is how long a node without the relay service is not used as a relay.
 	relayUnknown = 10 * time.Minute
@@ -47,7 +47,7 @@ const direct = ""
 type detours struct {
 	mu      sync.Mutex
 	by      map[string]*detour   // by destination address
-	rest    map[string]time.Time // destinations for which no relay is tried until that time
+	backoff map[string]time.Time // destinations for which no relay is tried until that time
 	unknown map[string]time.Time // nodes without the relay service, skipped until that time
 }
 
@@ -83,17 +83,17 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	if e.cfg.Relay == nil || h.service == serviceRelay {
 		return e.dial(ctx, addr)
 	}
-	ways := e.waysTo(addr)
-	if len(ways) == 1 {
+	routes := e.routesTo(addr)
+	if len(routes) == 1 {
 		return e.dial(ctx, addr)
 	}
-	patience := relayAfter
+	stagger := relayAfter
 	if end, ok := ctx.Deadline(); ok {
-		patience = max(min(patience, time.Until(end)/3), time.Millisecond)
+		stagger = max(min(stagger, time.Until(end)/3), time.Millisecond)
 	}
 	var why error // the direct route's error, which is more useful than a relay's
 	refused := false
-	conn, err := dialFirst(ctx, patience, func(ctx context.Context, via string) (net.Conn, error) {
+	conn, err := dialFirst(ctx, stagger, func(ctx context.Context, via string) (net.Conn, error) {
 		if via == direct {
 			conn, err := e.dial(ctx, addr)
 			why, refused = err, err != nil && ctx.Err() == nil
@@ -105,12 +105,12 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 			return nil, fmt.Errorf("through %s: %s", via, err.Error())
 		}
 		return c, nil
-	}, ways)
+	}, routes)
 	c, relayed := conn.(*relayedConn)
-	if relayed && refused && ways[0] == direct {
+	if relayed && refused && routes[0] == direct {
 		// The node may have begun to listen between the two dials, as in a rolling restart. The
 		// relaying node could be the next to stop, and the frames in transit would be lost.
-		again, cancel := context.WithTimeout(ctx, patience)
+		again, cancel := context.WithTimeout(ctx, stagger)
 		defer cancel()
 		if conn, err := e.dial(again, addr); err == nil {
 			_ = c.Close()
@@ -120,7 +120,7 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	switch {
 	case relayed:
 		c.lane = h.service == serviceRPC
-		e.follow(addr, c)
+		e.recordDetour(addr, c)
 	case err != nil:
 		e.detours.failed(addr, ctx.Err() == nil)
 		if why != nil {
@@ -130,33 +130,33 @@ func (e *Endpoint) reach(ctx context.Context, addr string, h *hello) (net.Conn, 
 	return conn, err
 }
 
-// waysTo returns the routes to addr in the order in which to try them. Each is direct or the
+// routesTo returns the routes to addr in the order in which to try them. Each is direct or the
 // address of a relay.
-func (e *Endpoint) waysTo(addr string) []string {
+func (e *Endpoint) routesTo(addr string) []string {
 	d, now := &e.detours, time.Now()
 	d.mu.Lock()
-	known, resting := d.by[addr], now.Before(d.rest[addr])
+	known, resting := d.by[addr], now.Before(d.backoff[addr])
 	d.mu.Unlock()
-	ways, tries := []string{direct}, 1+relayTries
+	routes, tries := []string{direct}, 1+relayTries
 	if known != nil {
-		ways, tries = []string{known.via, direct}, 2+relayTries
+		routes, tries = []string{known.via, direct}, 2+relayTries
 	} else if resting {
-		return ways
+		return routes
 	}
 	through := e.cfg.Relay.Through(addr)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, via := range through {
-		if len(ways) < tries && via != ways[0] && !now.Before(d.unknown[via]) {
-			ways = append(ways, via)
+		if len(routes) < tries && via != routes[0] && !now.Before(d.unknown[via]) {
+			routes = append(routes, via)
 		}
 	}
-	return ways
+	return routes
 }
 
-// dialRelays opens a stream of the relay service to addr. It fails without dialing if that node
+// openRelayStream opens a stream of the relay service to addr. It fails without dialing if that node
 // recently lacked the service, because each attempt causes a warning in the node's log.
-func (e *Endpoint) dialRelays(ctx context.Context, addr string) (*streamConn, error) {
+func (e *Endpoint) openRelayStream(ctx context.Context, addr string) (*streamConn, error) {
 	d := &e.detours
 	d.mu.Lock()
 	unknown := time.Now().Before(d.unknown[addr])
@@ -178,11 +178,11 @@ func (e *Endpoint) dialRelays(ctx context.Context, addr string) (*streamConn, er
 func (d *detours) failed(addr string, asked bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if way := d.by[addr]; way != nil && (asked || len(way.all()) == 0) {
+	if route := d.by[addr]; route != nil && (asked || len(route.all()) == 0) {
 		delete(d.by, addr)
 	}
 	if asked {
-		d.rest = putUntil(d.rest, addr, relayRest)
+		d.backoff = putUntil(d.backoff, addr, relayBackoff)
 	}
 }
 
@@ -201,34 +201,34 @@ func putUntil(m map[string]time.Time, key string, d time.Duration) map[string]ti
 	return m
 }
 
-// follow records c's relay as the detour to addr. Later dials try it first, until the direct route
+// recordDetour records c's relay as the detour to addr. Later dials try it first, until the direct route
 // works again.
-func (e *Endpoint) follow(addr string, c *relayedConn) {
+func (e *Endpoint) recordDetour(addr string, c *relayedConn) {
 	d := &e.detours
 	d.mu.Lock()
-	way := d.by[addr]
-	fresh := way == nil || way.via != c.via
+	route := d.by[addr]
+	fresh := route == nil || route.via != c.via
 	if fresh {
-		way = &detour{via: c.via, conns: make(map[*relayedConn]struct{})}
+		route = &detour{via: c.via, conns: make(map[*relayedConn]struct{})}
 		if d.by == nil {
 			d.by = make(map[string]*detour)
 		}
-		d.by[addr] = way
+		d.by[addr] = route
 	}
-	c.detour = way
-	way.mu.Lock()
-	way.conns[c] = struct{}{}
-	way.mu.Unlock()
+	c.detour = route
+	route.mu.Lock()
+	route.conns[c] = struct{}{}
+	route.mu.Unlock()
 	d.mu.Unlock()
 	if fresh && e.spawn() {
 		e.logs.Warn(e.cfg.Logger, "transport: direct route broken, using a relay", "addr", addr, "through", c.via)
-		go e.runDetour(addr, way)
+		go e.runDetour(addr, route)
 	}
 }
 
 // runDetour probes the direct route to addr until it works or the detour has long been unused, and
 // then ends the detour.
-func (e *Endpoint) runDetour(addr string, way *detour) {
+func (e *Endpoint) runDetour(addr string, route *detour) {
 	defer e.wg.Done()
 	t := time.NewTicker(directEvery)
 	defer t.Stop()
@@ -238,7 +238,7 @@ func (e *Endpoint) runDetour(addr string, way *detour) {
 		case <-e.ctx.Done():
 			return
 		}
-		if len(way.all()) > 0 {
+		if len(route.all()) > 0 {
 			idle = 0
 		}
 		ctx, cancel := context.WithTimeout(e.ctx, relayAfter)
@@ -250,19 +250,19 @@ func (e *Endpoint) runDetour(addr string, way *detour) {
 			break
 		}
 	}
-	e.endDetour(addr, way)
+	e.endDetour(addr, route)
 }
 
 // endDetour makes dials try the direct route first again, and closes the detour's connections.
 // Lanes close theirs gracefully at the next tick.
-func (e *Endpoint) endDetour(addr string, way *detour) {
+func (e *Endpoint) endDetour(addr string, route *detour) {
 	d := &e.detours
 	d.mu.Lock()
-	if d.by[addr] == way {
+	if d.by[addr] == route {
 		delete(d.by, addr)
 	}
 	d.mu.Unlock()
-	for _, c := range way.all() {
+	for _, c := range route.all() {
 		if c.lane {
 			c.over.Store(true) // see conn.tick
 		} else {

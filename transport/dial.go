@@ -41,7 +41,7 @@ func (l *lane) runDial() {
 	pause := l.pause
 	l.mu.Unlock()
 	if pause > 0 {
-		l.rest(pause)
+		l.backOff(pause)
 	}
 	pause = max(pause, cfg.BackoffMin)
 	for {
@@ -73,13 +73,13 @@ func (l *lane) runDial() {
 		if err != nil {
 			cfg.Logger.Debug("transport: dial failed", "node", l.link.Peer().NodeID, "lane", l.id, "err", err)
 		}
-		l.rest(pause)
+		l.backOff(pause)
 		pause = min(2*pause, cfg.BackoffMax)
 	}
 }
 
-// rest sleeps for a random time between pause/2 and pause, or until the endpoint closes.
-func (l *lane) rest(pause time.Duration) {
+// backOff sleeps for a random time between pause/2 and pause, or until the endpoint closes.
+func (l *lane) backOff(pause time.Duration) {
 	t := time.NewTimer(time.Duration(float64(pause) * (0.5 + 0.5*l.ep.cfg.Jitter())))
 	defer t.Stop()
 	select {

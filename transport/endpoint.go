@@ -50,7 +50,7 @@ type Endpoint struct {
 	mu      sync.Mutex       // guards what follows; taken before a lane's lock
 	closed  bool             // no new links
 	links   map[string]*link // by node id
-	past    map[string]*link // closed links whose readers still run; see link.follow
+	past    map[string]*link // closed links whose readers still run; see link.orderAfter
 	streams map[string]*streamListener
 	opening map[net.Conn]string // incoming, in the handshake, with the remote address
 }
@@ -148,7 +148,7 @@ func (e *Endpoint) Start(h Handler) error {
 	e.handler = h
 	e.started.Store(true)
 	e.wg.Add(1)
-	go e.runKeeper()
+	go e.runMaintenance()
 	if e.ln != nil {
 		e.wg.Add(1)
 		go e.runAccept()
@@ -278,7 +278,7 @@ func (e *Endpoint) newLinkLocked(p Peer) *link {
 	l := newLink(e, p)
 	if old := e.past[p.NodeID]; old != nil {
 		delete(e.past, p.NodeID)
-		l.follow(old)
+		l.orderAfter(old)
 	}
 	e.links[p.NodeID] = l
 	return l
@@ -325,9 +325,9 @@ func (e *Endpoint) allLinks() []*link {
 	return all
 }
 
-// runKeeper is the maintenance goroutine. It sends pings, and checks timeouts and certificate
+// runMaintenance is the maintenance goroutine. It sends pings, and checks timeouts and certificate
 // expiry.
-func (e *Endpoint) runKeeper() {
+func (e *Endpoint) runMaintenance() {
 	defer e.wg.Done()
 	t := time.NewTicker(max(min(e.cfg.PingEvery, e.cfg.UnreachableAfter)/2, time.Millisecond))
 	defer t.Stop()

@@ -93,7 +93,7 @@ func (e *Endpoint) closeExpiredStreams(now time.Time) {
 	for key, notAfter := range e.expiries.Range {
 		if e.expired(notAfter.(time.Time), now) {
 			e.expiries.Delete(key)
-			_ = cut(key.(*streamConn).Conn) // its user gets the error
+			_ = closeSocket(key.(*streamConn).Conn) // its user gets the error
 		}
 	}
 }

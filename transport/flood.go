@@ -24,16 +24,16 @@ const (
 	floodPause = 500 * time.Microsecond
 )
 
-// resting reports whether the lane is flooded and holds a partial segment, which waits to be
+// awaitsFullSegment reports whether the lane is flooded and holds a partial segment, which waits to be
 // filled.
-func (l *lane) resting() bool {
+func (l *lane) awaitsFullSegment() bool {
 	return l.flood.on && !l.q.empty() && l.q.bytes < segmentBytes
 }
 
 // joinFloodAndUnlock is called after each frame queued during a flood. It writes a segment inline
 // once a whole one is queued.
 func (l *lane) joinFloodAndUnlock(c *conn) {
-	if l.resting() {
+	if l.awaitsFullSegment() {
 		l.mu.Unlock()
 		return
 	}
@@ -62,6 +62,6 @@ func (c *conn) endFlood() {
 	}
 	l.flood = flood{}
 	if !l.q.empty() {
-		l.writing, c.mine = true, true
+		l.writing, c.holdsWrite = true, true
 	}
 }

@@ -29,7 +29,7 @@ import (
 // Invariants (T1 and T2 are in queue.go):
 //
 //	T3  At most one goroutine writes: the one that set writing. It may pass this
-//	    right to the writer goroutine of a connection (conn.mine).
+//	    right to the writer goroutine of a connection (conn.holdsWrite).
 //	T4  At most one reader delivers frames. The reader of a new connection waits for
 //	    the previous connection's reader, even if that belongs to an earlier link.
 //	T5  Both ends agree on which connection is the current one; see accept.
@@ -182,7 +182,7 @@ func (l *lane) kickAndUnlock(now bool) {
 
 // wakeLocked hands the right to write to c's writer.
 func (l *lane) wakeLocked(c *conn) {
-	l.writing, c.mine = true, true
+	l.writing, c.holdsWrite = true, true
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -207,13 +207,13 @@ func (l *lane) writeInlineAndUnlock(c *conn) {
 	}
 	l.mu.Lock()
 	if err == nil && n < len(seg.b) && l.conn == c {
-		c.rest, c.restAt = seg, n
+		c.unfinished, c.unfinishedAt = seg, n
 		l.wakeLocked(c)
 		l.mu.Unlock()
 		return
 	}
 	l.q.finish(seg, n)
-	if !l.q.empty() && l.conn == c && !l.resting() {
+	if !l.q.empty() && l.conn == c && !l.awaitsFullSegment() {
 		// Frames were queued during the write: let the writer batch from now on.
 		l.burst, l.singles = true, 0
 		l.wakeLocked(c)
@@ -236,7 +236,7 @@ func (l *lane) releaseAndUnlock() {
 		drops, why = l.drainLocked(), l.closed
 	} else if l.unreachable != nil {
 		drops, why = l.drainLocked(), l.unreachable
-	} else if c := l.conn; c != nil && c.ready && !l.q.empty() && !l.resting() {
+	} else if c := l.conn; c != nil && c.ready && !l.q.empty() && !l.awaitsFullSegment() {
 		l.wakeLocked(c)
 	}
 	l.mu.Unlock()
@@ -367,7 +367,7 @@ func (l *lane) close(reason error) {
 	case l.ep.spawn():
 		go func() {
 			defer l.ep.wg.Done()
-			c.goodbye(reason)
+			c.closeWithReason(reason)
 		}()
 	default:
 		c.failLocked(reason)

@@ -64,10 +64,10 @@ func (l *link) Close(reason error) {
 	}
 }
 
-// follow makes the readers of l wait for those of old (T4), unless the links are to different
+// orderAfter makes the readers of l wait for those of old (T4), unless the links are to different
 // incarnations. This node can close a link while the peer still sends on it. The peer then
 // continues on the new link, and its frames must stay in order.
-func (l *link) follow(old *link) {
+func (l *link) orderAfter(old *link) {
 	if a, b := l.Peer().Incarnation, old.Peer().Incarnation; a != b && a != 0 && b != 0 {
 		return
 	}

@@ -17,9 +17,9 @@ const (
 	// tries the next one, and often does so twice.
 	lookupTimeout = 30 * time.Second
 
-	// lookupPatience is how long a dial waits for a lookup if an earlier result is cached. After
+	// lookupWait is how long a dial waits for a lookup if an earlier result is cached. After
 	// one such timeout, dials use cached results without waiting until a lookup is fast again.
-	lookupPatience = 250 * time.Millisecond
+	lookupWait = 250 * time.Millisecond
 
 	// dialNext is how long a dial waits for one address before it tries the next one, too.
 	dialNext = 250 * time.Millisecond
@@ -32,11 +32,11 @@ type names struct {
 	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 	spawn  func() bool // reserves a goroutine, which calls done
 	done   func()
-	ctx    context.Context // ends the look-ups
+	ctx    context.Context // ends the lookups
 
 	mu    sync.Mutex
 	known map[string]*lookup // the newest one of each name
-	slow  bool               // the last look-up, of any name, has taken longer than lookupPatience
+	slow  bool               // the last lookup, of any name, has taken longer than lookupWait
 }
 
 // lookup is one DNS query for the addresses of a name.
@@ -63,20 +63,20 @@ func (n *names) find(ctx context.Context, host string) ([]netip.Addr, error) {
 	if l == nil {
 		return nil, ErrClosed
 	}
-	var patience <-chan time.Time
+	var wait <-chan time.Time
 	if l.old != nil {
 		if slow {
 			return l.old, nil
 		}
-		t := time.NewTimer(max(time.Until(l.since.Add(lookupPatience)), time.Nanosecond))
+		t := time.NewTimer(max(time.Until(l.since.Add(lookupWait)), time.Nanosecond))
 		defer t.Stop()
-		patience = t.C
+		wait = t.C
 	}
 	select {
 	case <-l.ended:
 		return l.addrs, l.err
-	case <-patience:
-		n.took(lookupPatience + 1)
+	case <-wait:
+		n.took(lookupWait + 1)
 		return l.old, nil
 	case <-ctx.Done():
 		return nil, fmt.Errorf("look up %s: no nameserver has answered yet: %w", host, ctx.Err())
@@ -86,7 +86,7 @@ func (n *names) find(ctx context.Context, host string) ([]netip.Addr, error) {
 // took records the duration of a lookup.
 func (n *names) took(d time.Duration) {
 	n.mu.Lock()
-	n.slow = d > lookupPatience
+	n.slow = d > lookupWait
 	n.mu.Unlock()
 }
 
@@ -146,8 +146,8 @@ func (e *Endpoint) dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 // dialFirst connects to the first of addrs that answers. It tries the next one when one
-// has failed or takes longer than patience, and returns when all attempts have ended.
-func dialFirst(ctx context.Context, patience time.Duration, dial DialFunc, addrs []string) (net.Conn, error) {
+// has failed or takes longer than wait, and returns when all attempts have ended.
+func dialFirst(ctx context.Context, wait time.Duration, dial DialFunc, addrs []string) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type result struct {
@@ -165,7 +165,7 @@ func dialFirst(ctx context.Context, patience time.Duration, dial DialFunc, addrs
 	}
 	var first result
 	begin()
-	next := time.NewTimer(patience)
+	next := time.NewTimer(wait)
 	defer next.Stop()
 	for ended < begun {
 		select {
@@ -184,7 +184,7 @@ func dialFirst(ctx context.Context, patience time.Duration, dial DialFunc, addrs
 		}
 		if first.conn == nil && begun < len(addrs) {
 			begin()
-			next.Reset(patience)
+			next.Reset(wait)
 		}
 	}
 	if first.conn != nil {

@@ -68,7 +68,7 @@ func TestNamesOutliveDials(t *testing.T) {
 
 		synctest.Wait()
 		r.addrs = two // the node has moved
-		expect("while a nameserver is dead", one, lookupPatience)
+		expect("while a nameserver is dead", one, lookupWait)
 		expect("still", one, time.Nanosecond)
 		time.Sleep(r.after)
 		synctest.Wait()

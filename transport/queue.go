@@ -75,7 +75,7 @@ func (q *outQueue) empty() bool { return q.count == 0 }
 func (q *outQueue) push(key uint64, frame []byte) {
 	if len(q.byKey) > 0 {
 		if s := q.byKey[key]; s != nil {
-			q.follow(s, append([]byte(nil), frame...))
+			q.appendToStream(s, append([]byte(nil), frame...))
 			return
 		}
 	}
@@ -118,7 +118,7 @@ func (q *outQueue) pushAppend(key uint64, a encoding.BinaryAppender, check func(
 	if n > chunkBytes || (len(q.byKey) > 0 && q.byKey[key] != nil) {
 		msg := append([]byte(nil), b[start+headerBytes:]...)
 		if f := q.byKey[key]; f != nil {
-			q.follow(f, msg)
+			q.appendToStream(f, msg)
 		} else {
 			q.newStream(key, msg)
 		}
@@ -199,10 +199,10 @@ func (q *outQueue) newStream(key uint64, msg []byte) {
 	}
 	q.byKey[key] = s
 	q.streams = append(q.streams, s)
-	q.follow(s, msg)
+	q.appendToStream(s, msg)
 }
 
-func (q *outQueue) follow(s *stream, msg []byte) {
+func (q *outQueue) appendToStream(s *stream, msg []byte) {
 	s.msgs = append(s.msgs, msg)
 	q.bytes += len(msg)
 	q.count++

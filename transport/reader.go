@@ -22,7 +22,7 @@ func (c *conn) runRead(prev *conn) {
 	c.tooLarge = nil
 	err := c.read(h)
 	if errors.Is(err, ErrMalformed) || errors.Is(err, ErrFrameTooLarge) {
-		c.goodbye(err)
+		c.closeWithReason(err)
 		_, _ = io.CopyN(io.Discard, c.nc, 1<<20) // let the reason arrive before a reset
 	}
 	c.fail(err)

@@ -46,8 +46,8 @@ const (
 	// relayMax is how many connections a node relays at most. One node may use half of them.
 	relayMax = 256
 
-	// relayPatience is the timeout of a relay's dial to the destination.
-	relayPatience = 2 * time.Second
+	// relayDialTimeout is the timeout of a relay's dial to the destination.
+	relayDialTimeout = 2 * time.Second
 )
 
 // relays counts what this node relays for others.
@@ -80,8 +80,8 @@ func (r *relays) give(node string) {
 	}
 }
 
-// handOnRelay serves an accepted stream of the relay service in a new goroutine.
-func (e *Endpoint) handOnRelay(nc net.Conn, from Peer) error {
+// dispatchRelay serves an accepted stream of the relay service in a new goroutine.
+func (e *Endpoint) dispatchRelay(nc net.Conn, from Peer) error {
 	if !e.relays.take(from.NodeID) {
 		return fmt.Errorf("%w: %s has too many relayed connections", ErrBusy, from.NodeID)
 	}
@@ -94,7 +94,7 @@ func (e *Endpoint) handOnRelay(nc net.Conn, from Peer) error {
 		err := e.serveRelay(nc, from)
 		e.relays.give(from.NodeID)
 		if err != nil {
-			_ = cut(nc)
+			_ = closeSocket(nc)
 			e.cfg.Logger.Debug("transport: relaying failed", "node", from.NodeID, "err", err)
 		}
 	}()
@@ -105,7 +105,7 @@ func (e *Endpoint) handOnRelay(nc net.Conn, from Peer) error {
 // ends. As the destination, it returns after the inner handshake. If it returns an error, the
 // caller must close nc.
 func (e *Endpoint) serveRelay(nc net.Conn, from Peer) error {
-	defer context.AfterFunc(e.ctx, func() { _ = cut(nc) })()
+	defer context.AfterFunc(e.ctx, func() { _ = closeSocket(nc) })()
 	_ = nc.SetDeadline(time.Now().Add(e.cfg.HandshakeTimeout))
 	ready := appendMessage(nil, msgReady, nil)
 	if _, err := nc.Write(ready); err != nil { // the end of the handshake
@@ -138,7 +138,7 @@ func (e *Endpoint) relayTo(from Peer, addr string) (net.Conn, error) {
 	if !ok || addr == e.self.Addr {
 		return nil, fmt.Errorf("%w: not from %s to %q", ErrRoleForbidden, from.NodeID, addr)
 	}
-	ctx, cancel := context.WithTimeout(e.ctx, relayPatience)
+	ctx, cancel := context.WithTimeout(e.ctx, relayDialTimeout)
 	defer cancel()
 	return e.dialRelay(ctx, addr, node, "")
 }
@@ -175,13 +175,13 @@ func splice(a, b net.Conn) {
 	back.Go(func() { way(a, b) })
 	way(b, a)
 	back.Wait()
-	_, _ = cut(a), cut(b)
+	_, _ = closeSocket(a), closeSocket(b)
 }
 
 // dialRelay opens a relay stream to the address via. If node is not empty, the peer must have that
 // ID. The peer is asked to relay to addr or, if addr is empty, to be the destination.
 func (e *Endpoint) dialRelay(ctx context.Context, via, node, addr string) (*relayedConn, error) {
-	stream, err := e.dialRelays(ctx, via)
+	stream, err := e.openRelayStream(ctx, via)
 	if err != nil {
 		return nil, err
 	}
@@ -221,7 +221,7 @@ func (c *relayedConn) Close() error {
 	if c.detour != nil {
 		c.detour.drop(c)
 	}
-	return cut(c.Conn)
+	return closeSocket(c.Conn)
 }
 
 // CloseWrite ends the stream to the other side and keeps reading.
@@ -232,8 +232,8 @@ func (c *relayedConn) CloseWrite() error {
 	return errors.ErrUnsupported
 }
 
-// cut closes the socket below TLS, without sending a TLS alert.
-func cut(nc net.Conn) error {
+// closeSocket closes the socket below TLS, without sending a TLS alert.
+func closeSocket(nc net.Conn) error {
 	if t, ok := nc.(*tls.Conn); ok {
 		nc = t.NetConn()
 	}

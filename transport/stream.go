@@ -74,8 +74,8 @@ func (e *Endpoint) dialStream(ctx context.Context, service, addr string) (*strea
 	return &streamConn{Conn: a.nc, ep: e, peer: a.peer}, nil
 }
 
-// handOnStream completes the handshake and queues the connection at the service's listener.
-func (e *Endpoint) handOnStream(nc net.Conn, service string, peer Peer) error {
+// dispatchStream completes the handshake and queues the connection at the service's listener.
+func (e *Endpoint) dispatchStream(nc net.Conn, service string, peer Peer) error {
 	e.mu.Lock()
 	s := e.streams[service]
 	e.mu.Unlock()

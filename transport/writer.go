@@ -25,7 +25,7 @@ func (c *conn) runWrite() {
 		case <-c.delay.C:
 			c.endDelay()
 		case <-c.dead:
-			c.giveBack()
+			c.releaseWrite()
 			return
 		}
 		l.mu.Lock()
@@ -63,19 +63,19 @@ func (c *conn) writeFirst() bool {
 	return true
 }
 
-// giveBack releases the right to write if the writer holds it, and requeues a partly written
+// releaseWrite releases the right to write if the writer holds it, and requeues a partly written
 // segment.
-func (c *conn) giveBack() {
+func (c *conn) releaseWrite() {
 	l := c.lane
 	l.mu.Lock()
-	if !c.mine {
+	if !c.holdsWrite {
 		l.mu.Unlock()
 		return
 	}
-	c.mine = false
-	if c.rest != nil {
-		l.q.finish(c.rest, c.restAt)
-		c.rest = nil
+	c.holdsWrite = false
+	if c.unfinished != nil {
+		l.q.finish(c.unfinished, c.unfinishedAt)
+		c.unfinished = nil
 	}
 	l.releaseAndUnlock()
 }
@@ -86,14 +86,14 @@ func (c *conn) writeQueue() bool {
 	l := c.lane
 	total, left := 0, 0 // left is the largest backlog after a write, in bytes
 	l.mu.Lock()
-	if !c.mine {
+	if !c.holdsWrite {
 		l.mu.Unlock()
 		return true
 	}
 	for {
 		if l.conn != c {
 			l.mu.Unlock()
-			c.giveBack()
+			c.releaseWrite()
 			return false
 		}
 		if c.ping {
@@ -106,11 +106,11 @@ func (c *conn) writeQueue() bool {
 			l.mu.Lock()
 			continue
 		}
-		seg, at := c.rest, c.restAt
-		c.rest, c.restAt = nil, 0
+		seg, at := c.unfinished, c.unfinishedAt
+		c.unfinished, c.unfinishedAt = nil, 0
 		if seg == nil {
 			l.flood.on = c.raw != nil && left >= floodBytes && !l.flood.urgent
-			if l.resting() {
+			if l.awaitsFullSegment() {
 				break
 			}
 			seg = l.q.next()
@@ -133,7 +133,7 @@ func (c *conn) writeQueue() bool {
 		left = max(left, l.q.bytes)
 		l.signalSpaceLocked()
 	}
-	c.mine = false
+	c.holdsWrite = false
 	if total > 1 {
 		l.singles = 0
 	} else if l.singles++; l.singles >= burstEnd {

@@ -17,7 +17,7 @@ const snapshotShare = 4
 
 // runSnapshots keeps raft's limits in proportion to the state, and frees the snapshot of the feed.
 func (n *Node) runSnapshots(ctx context.Context) {
-	tick := time.NewTicker(snapshotLook)
+	tick := time.NewTicker(snapshotCheckEvery)
 	defer tick.Stop()
 	for {
 		select {

@@ -44,7 +44,7 @@ func TestSnapshotsInProportionToState(t *testing.T) {
 			for k := range entries {
 				c.claim(s, k)
 			}
-			time.Sleep(3 * snapshotLook)
+			time.Sleep(3 * snapshotCheckEvery)
 			list, err := mem.snaps.List()
 			require.NoError(t, err)
 			return list[0].Index

@@ -25,12 +25,12 @@ import (
 
 const snapshotsDir = "snapshots" // raft's name for it
 
-// wayOut is the advice at the end of errors about damaged data.
-const wayOut = "If other voters are running, replace this one; " +
+// damageAdvice is the advice at the end of errors about damaged data.
+const damageAdvice = "If other voters are running, replace this one; " +
 	"otherwise restore a copy of the directory and recover from it, see docs/recovery.md"
 
 func damaged(path string, err error) error {
-	return fmt.Errorf("%w: %s: %w. %s", ErrDamaged, path, err, wayOut)
+	return fmt.Errorf("%w: %s: %w. %s", ErrDamaged, path, err, damageAdvice)
 }
 
 // checkLog reads the whole file of the log, if there is one. It changes nothing.

@@ -25,14 +25,14 @@ import (
 // still leads.
 
 const (
-	lookEvery = time.Second
-	// lowPatience multiplies the election timeout of a voter with low disk space.
-	lowPatience = 4
+	diskCheckEvery = time.Second
+	// lowDiskTimeoutFactor multiplies the election timeout of a voter with low disk space.
+	lowDiskTimeoutFactor = 4
 	// fullTrailing is how many entries the log retains after a snapshot on a full disk. Voters that
 	// lag further receive the snapshot.
 	fullTrailing = 64
-	// giveAwayEvery is the minimum time between two attempts to transfer leadership.
-	giveAwayEvery = 5 * time.Second
+	// transferEvery is the minimum time between two attempts to transfer leadership.
+	transferEvery = 5 * time.Second
 )
 
 // diskGuard monitors the volume of a voter's data directory.
@@ -49,10 +49,10 @@ type diskGuard struct {
 	free  atomic.Int64
 
 	// Owned by runDisk, except blind.
-	blind   bool // the volume cannot be measured, and a warning was logged
-	later   bool // Raft is configured with the longer election timeout
-	short   bool // raft is configured to keep a short log
-	offered int64
+	unmeasurable bool // the volume cannot be measured, and a warning was logged
+	later        bool // Raft is configured with the longer election timeout
+	short        bool // raft is configured to keep a short log
+	offered      int64
 }
 
 // newDiskGuard returns nil where there is nothing to guard.
@@ -90,12 +90,12 @@ func (d *diskGuard) soon() {
 
 // runDisk checks the disk every second until ctx ends.
 func (d *diskGuard) runDisk(ctx context.Context, spawn func(func())) {
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(diskCheckEvery)
 	defer tick.Stop()
 	for {
-		d.look(true)
+		d.check(true)
 		d.configure(spawn)
-		d.giveAway(ctx, spawn)
+		d.transferLeadership(ctx, spawn)
 		select {
 		case <-tick.C:
 		case <-d.wake:
@@ -105,19 +105,19 @@ func (d *diskGuard) runDisk(ctx context.Context, spawn func(func())) {
 	}
 }
 
-// look measures the free space and updates the state. mayFill allows it to create the ballast file.
-func (d *diskGuard) look(mayFill bool) {
+// check measures the free space and updates the state. mayFill allows it to create the ballast file.
+func (d *diskGuard) check(mayFill bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	at, err := d.space()
 	if err != nil {
-		if !d.blind {
-			d.blind = true
+		if !d.unmeasurable {
+			d.unmeasurable = true
 			d.n.log.Warn("metastore: disk space monitoring unavailable", "err", err)
 		}
 		return
 	}
-	d.blind = false
+	d.unmeasurable = false
 	d.free.Store(at.Free)
 	held := d.file != nil && d.file.Held()
 	before := d.State()
@@ -179,7 +179,7 @@ func (d *diskGuard) configure(spawn func(func())) {
 	}
 	timeout := n.cfg.ElectionTimeout
 	if later {
-		timeout *= lowPatience
+		timeout *= lowDiskTimeoutFactor
 	}
 	if !n.reconfigure(func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout }) {
 		return
@@ -191,12 +191,12 @@ func (d *diskGuard) configure(spawn func(func())) {
 	d.later, d.short = later, short
 }
 
-// giveAway transfers leadership to an up-to-date voter with enough space, if this node leads and
+// transferLeadership transfers leadership to an up-to-date voter with enough space, if this node leads and
 // has low disk space.
-func (d *diskGuard) giveAway(ctx context.Context, spawn func(func())) {
+func (d *diskGuard) transferLeadership(ctx context.Context, spawn func(func())) {
 	now := d.n.cfg.Clock()
 	_, leads := d.n.leader()
-	if d.State() == ballast.OK || !leads || d.offered != 0 && now-d.offered < int64(giveAwayEvery) {
+	if d.State() == ballast.OK || !leads || d.offered != 0 && now-d.offered < int64(transferEvery) {
 		return
 	}
 	d.offered = now
@@ -216,50 +216,50 @@ func (d *diskGuard) giveAway(ctx context.Context, spawn func(func())) {
 	})
 }
 
-// roomyStore retries a write once if it failed for lack of space and the ballast file could be
+// retryingStore retries a write once if it failed for lack of space and the ballast file could be
 // deleted. It never retries a failed fsync, which could report success for lost data. Retrying a
 // write is safe: bbolt first writes a transaction's pages to unreferenced locations, and discards
 // them if a write fails.
-type roomyStore struct {
+type retryingStore struct {
 	logStore
 	guard *diskGuard
 }
 
-func (s roomyStore) again(write func() error) error {
+func (s retryingStore) again(write func() error) error {
 	err := write()
-	if noRoom(err) && s.guard.emergency() {
+	if isDiskFull(err) && s.guard.emergency() {
 		err = write()
 	}
 	return err
 }
 
-// noRoom reports whether err is ENOSPC from a write, as opposed to an fsync.
-func noRoom(err error) bool {
+// isDiskFull reports whether err is ENOSPC from a write, as opposed to an fsync.
+func isDiskFull(err error) bool {
 	var at *fs.PathError
 	return errors.As(err, &at) && at.Op == "write" && errors.Is(at.Err, syscall.ENOSPC)
 }
 
 // StoreLog implements raft.LogStore.
-func (s roomyStore) StoreLog(l *raft.Log) error {
+func (s retryingStore) StoreLog(l *raft.Log) error {
 	return s.again(func() error { return s.logStore.StoreLog(l) })
 }
 
 // StoreLogs implements raft.LogStore.
-func (s roomyStore) StoreLogs(l []*raft.Log) error {
+func (s retryingStore) StoreLogs(l []*raft.Log) error {
 	return s.again(func() error { return s.logStore.StoreLogs(l) })
 }
 
 // DeleteRange implements raft.LogStore.
-func (s roomyStore) DeleteRange(from, to uint64) error {
+func (s retryingStore) DeleteRange(from, to uint64) error {
 	return s.again(func() error { return s.logStore.DeleteRange(from, to) })
 }
 
 // Set implements raft.StableStore.
-func (s roomyStore) Set(key, val []byte) error {
+func (s retryingStore) Set(key, val []byte) error {
 	return s.again(func() error { return s.logStore.Set(key, val) })
 }
 
 // SetUint64 implements raft.StableStore.
-func (s roomyStore) SetUint64(key []byte, val uint64) error {
+func (s retryingStore) SetUint64(key []byte, val uint64) error {
 	return s.again(func() error { return s.logStore.SetUint64(key, val) })
 }

@@ -49,7 +49,7 @@ func TestLowDiskLeads(t *testing.T) {
 		first := c.leader("")
 		s := c.open1(first)
 		volumes[first].free.Store(100 * mb)
-		time.Sleep(2 * lookEvery)
+		time.Sleep(2 * diskCheckEvery)
 		second := c.leader("")
 		require.NotEqual(t, first, second)
 		require.Equal(t, ballast.Low, c.nodes[first].Status().Disk)

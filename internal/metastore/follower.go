@@ -29,7 +29,7 @@ const (
 	feedPace  = 10 * time.Millisecond
 	feedBurst = 32
 	// staleVoter is the time without a leader after which a follower looks for another voter.
-	staleVoter = recently / 2
+	staleVoter = quorumWindow / 2
 	// followFor is how long a follower stays with one voter. Choosing again spreads the load
 	// over voters that have restarted or were unknown.
 	followFor = 30 * time.Second
@@ -216,7 +216,7 @@ func (f *follower) follow(ctx context.Context, addr string) error {
 		if err := f.apply(w); err != nil {
 			return err
 		}
-		if stale < recently {
+		if stale < quorumWindow {
 			n.contactAt(n.cfg.Clock() - int64(stale))
 		}
 		if n.Applied() > from {
@@ -225,7 +225,7 @@ func (f *follower) follow(ctx context.Context, addr string) error {
 		switch {
 		case stale >= staleVoter:
 			return errStaleVoter
-		case time.Since(advanced) > recently:
+		case time.Since(advanced) > quorumWindow:
 			// The leader commits every second. A voter that is catching up, or whose disk
 			// hangs, still receives heartbeats.
 			return errStuckVoter

@@ -148,7 +148,7 @@ func TestQuorumOutlastsOneVoter(t *testing.T) {
 				}
 
 				c.net.isolate(c.leader(lost), true)
-				time.Sleep(recently + 500*time.Millisecond)
+				time.Sleep(quorumWindow + 500*time.Millisecond)
 				for name, n := range c.nodes {
 					require.False(t, n.Status().Quorum, "%s without a majority", name)
 				}
@@ -178,7 +178,7 @@ func TestFollowerChoosesAgain(t *testing.T) {
 		n, _ := c.follower("f1", nil)
 		c.ready()
 		require.NoError(t, n.Close()) // its feed runs below instead
-		ctx, cancel := context.WithTimeout(t.Context(), followFor+recently)
+		ctx, cancel := context.WithTimeout(t.Context(), followFor+quorumWindow)
 		defer cancel()
 		require.NoError(t, (&follower{n: n, timeout: minFeedTimeout}).follow(ctx, "n1"))
 	})
@@ -190,7 +190,7 @@ func TestFollowerLeavesStuckVoter(t *testing.T) {
 		f, l := c.follower("f1", nil)
 		c.ready()
 		l.stuck.Store(l.followed.Load())
-		time.Sleep(recently)
+		time.Sleep(quorumWindow)
 		c.catchesUp(f, time.Second)
 	})
 }

@@ -20,10 +20,10 @@ const raiseFormatEvery = time.Second
 // the active one or a member holds the active one.
 func (s *granting) raiseFormat() {
 	now := s.n.cfg.Clock()
-	if s.n.Format() >= s.n.cfg.Formats.Max || now-s.looked < int64(raiseFormatEvery) || !s.committedRecently() {
+	if s.n.Format() >= s.n.cfg.Formats.Max || now-s.formatChecked < int64(raiseFormatEvery) || !s.committedRecently() {
 		return
 	}
-	s.looked = now
+	s.formatChecked = now
 	if s.n.FormatHeld() {
 		return
 	}

@@ -27,11 +27,11 @@ type granting struct {
 	lastCommit int64 // of the own term, on the node's clock
 
 	// Owned by runGrantor.
-	lastLed int64  // when the node last knew a leader
-	sought  int64  // the later of lastLed and the last search for moved voters
-	told    uint64 // index of the last state hash that was proposed for comparison (R8)
-	looked  int64  // when raiseFormat last checked the members
-	member  bool   // the node was seen in the configuration
+	lastLed       int64  // when the node last knew a leader
+	sought        int64  // the later of lastLed and the last search for moved voters
+	hashProposed  uint64 // index of the last state hash that was proposed for comparison (R8)
+	formatChecked int64  // when raiseFormat last checked the members
+	member        bool   // the node was seen in the configuration
 }
 
 // touched is called by the FSM for every applied entry.
@@ -139,8 +139,8 @@ func (s *granting) tick() {
 		s.n.packer.submit(core.AppendCommand(nil, c), 1)
 	}
 	h := s.n.replica.hash.Load()
-	if fx.Noop || leading && h.index > s.told {
-		s.told = h.index
+	if fx.Noop || leading && h.index > s.hashProposed {
+		s.hashProposed = h.index
 		s.n.packer.submit(core.AppendCommand(nil, core.Noop{HashIndex: h.index, Hash: h.hash}), 1)
 	}
 	if fx.StepDown {
@@ -168,7 +168,7 @@ func (s *granting) noteContact() {
 	case self && leading:
 		s.n.contactAt(committed)
 	case !self && addr != "":
-		if age := time.Since(s.n.raft.LastContact()); age < recently {
+		if age := time.Since(s.n.raft.LastContact()); age < quorumWindow {
 			s.n.contactAt(s.n.cfg.Clock() - int64(age))
 		}
 	}
@@ -224,11 +224,11 @@ func (s *granting) admit(r core.Renewal) bool {
 func (s *granting) committedRecently() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.leading && s.n.cfg.Clock()-s.lastCommit < int64(recently)
+	return s.leading && s.n.cfg.Clock()-s.lastCommit < int64(quorumWindow)
 }
 
-// recently is how long a node is considered to have a quorum after its last contact with one.
-const recently = 2 * time.Second
+// quorumWindow is how long a node is considered to have a quorum after its last contact with one.
+const quorumWindow = 2 * time.Second
 
 func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)

@@ -64,10 +64,10 @@ func TestSnapshotInstallUnderLoad(t *testing.T) {
 				}
 			})
 		}
-		// The leader takes a snapshot within twice snapshotLook. A longer absence adds state.
+		// The leader takes a snapshot within twice snapshotCheckEvery. A longer absence adds state.
 		away := 4 * time.Minute
 		if testing.Short() {
-			away = 20 * snapshotLook
+			away = 20 * snapshotCheckEvery
 		}
 		time.Sleep(away)
 		require.Zero(t, restored.Load())

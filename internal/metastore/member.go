@@ -166,14 +166,14 @@ func (n *Node) change(ctx context.Context, action byte, id, addr string) error {
 	case memberAdd:
 		return n.add(ctx, id, addr)
 	case memberRemove:
-		return n.alone(ctx, func() error {
+		return n.withChangeLock(ctx, func() error {
 			if cur, err := n.server(id); err != nil || cur == nil {
 				return err
 			}
 			return n.confChange(n.raft.RemoveServer(raft.ServerID(id), 0, n.cfg.ProposeTimeout))
 		})
 	case memberInvite, memberDemote:
-		return n.alone(ctx, func() error { return n.invite(id, action == memberDemote) })
+		return n.withChangeLock(ctx, func() error { return n.invite(id, action == memberDemote) })
 	case memberFormat:
 		return n.activateFormat(ctx, id)
 	case memberCheck:
@@ -186,10 +186,10 @@ func (n *Node) change(ctx context.Context, action byte, id, addr string) error {
 	return fmt.Errorf("%w: action %d", ErrRefused, action)
 }
 
-// alone runs f while no other membership change runs on this node. Raft could itself refuse a
+// withChangeLock runs f while no other membership change runs on this node. Raft could itself refuse a
 // change that is based on an outdated configuration, but v1.7.3 does not expose the configuration's
 // index.
-func (n *Node) alone(ctx context.Context, f func() error) error {
+func (n *Node) withChangeLock(ctx context.Context, f func() error) error {
 	select { // a channel instead of a mutex, so that the wait can be canceled
 	case n.changing <- struct{}{}:
 	case <-ctx.Done():
@@ -233,7 +233,7 @@ func (n *Node) confChange(f raft.IndexFuture) error {
 func (n *Node) add(ctx context.Context, id, addr string) error {
 	sid, saddr := raft.ServerID(id), raft.ServerAddress(addr)
 	joins := false
-	err := n.alone(ctx, func() error {
+	err := n.withChangeLock(ctx, func() error {
 		if err := n.vacate(ctx, id, addr); err != nil {
 			return err
 		}
@@ -255,7 +255,7 @@ func (n *Node) add(ctx context.Context, id, addr string) error {
 	if err != nil || !joins {
 		return err
 	}
-	return n.alone(ctx, func() error {
+	return n.withChangeLock(ctx, func() error {
 		if err := n.joining(id, addr); err != nil {
 			return err
 		}

@@ -24,20 +24,20 @@ import (
 // intended voter, it would vote twice or acknowledge an entry twice. So every dial names both the
 // voter and the address, and fails if another node answers.
 
-// whereabouts holds the addresses of voters that were found at an address other than the configured
+// movedVoters holds the addresses of voters that were found at an address other than the configured
 // one.
-type whereabouts struct {
+type movedVoters struct {
 	mu sync.Mutex
 	at map[string]string // address by name
 }
 
-func (w *whereabouts) get(voter string) string {
+func (w *movedVoters) get(voter string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.at[voter]
 }
 
-func (w *whereabouts) set(voter, addr string) {
+func (w *movedVoters) set(voter, addr string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.at == nil {
@@ -47,7 +47,7 @@ func (w *whereabouts) set(voter, addr string) {
 }
 
 // forget drops an address at which the voter does not answer any more.
-func (w *whereabouts) forget(voter, addr string) {
+func (w *movedVoters) forget(voter, addr string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.at[voter] == addr {

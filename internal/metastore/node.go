@@ -127,7 +127,7 @@ func (n *Node) open() error {
 	logger := n.bridge.hclogger()
 	n.disk = newDiskGuard(n)
 	if _, err := os.Stat(n.cfg.DataDir); err == nil && n.disk != nil {
-		n.disk.look(false) // opening writes, so on a full disk the ballast file must go first
+		n.disk.check(false) // opening writes, so on a full disk the ballast file must go first
 	}
 	var err error
 	if n.stores, err = openStores(n.cfg.DataDir, n.cfg.Memory, logger); err != nil {
@@ -140,7 +140,7 @@ func (n *Node) open() error {
 		n.stores.log = n.cfg.wrapStore(n.stores.log)
 	}
 	if n.disk != nil {
-		n.stores.log = roomyStore{n.stores.log, n.disk}
+		n.stores.log = retryingStore{n.stores.log, n.disk}
 	}
 	if err := n.identify(); err != nil {
 		return err
@@ -209,9 +209,9 @@ func (n *Node) adopt(cluster core.ClusterID) error {
 	return nil
 }
 
-// snapshotLook is Raft's SnapshotInterval. Raft checks whether a snapshot is due after a random
+// snapshotCheckEvery is Raft's SnapshotInterval. Raft checks whether a snapshot is due after a random
 // time between this interval and twice that.
-const snapshotLook = time.Second
+const snapshotCheckEvery = time.Second
 
 func (n *Node) raftConfig(logger hclog.Logger) *raft.Config {
 	c := raft.DefaultConfig()
@@ -226,7 +226,7 @@ func (n *Node) raftConfig(logger hclog.Logger) *raft.Config {
 	c.CommitTimeout = commitDelay
 	c.BatchApplyCh = false // breaks Apply's timeouts; the packer batches
 	c.SnapshotThreshold = n.cfg.SnapshotEvery
-	c.SnapshotInterval = snapshotLook
+	c.SnapshotInterval = snapshotCheckEvery
 	c.TrailingLogs = n.cfg.TrailingLogs
 	c.ShutdownOnRemove = true
 	c.Logger = logger

@@ -22,10 +22,10 @@ type netTransport struct {
 	*raft.NetworkTransport
 	limit time.Duration // a request that waits longer is stuck
 
-	splice splice
-	seen   chan raft.RPC // requests that look has checked
-	closed chan struct{}
-	end    func() // closes closed, once
+	splice  splice
+	checked chan raft.RPC // requests that filterRequests has checked
+	closed  chan struct{}
+	end     func() // closes closed, once
 
 	mu         sync.Mutex
 	open       map[*pipeline]struct{} // nil once shut
@@ -38,12 +38,12 @@ func newNetTransport(s splice, c *raft.NetworkTransportConfig) *netTransport {
 		NetworkTransport: raft.NewNetworkTransportWithConfig(c),
 		limit:            2 * c.Timeout, // one timeout to write, one to read the previous response
 		splice:           s,
-		seen:             make(chan raft.RPC),
+		checked:          make(chan raft.RPC),
 		closed:           make(chan struct{}),
 		open:             make(map[*pipeline]struct{}),
 	}
 	t.end = sync.OnceFunc(func() { close(t.closed) })
-	go t.look()
+	go t.filterRequests()
 	return t
 }
 
@@ -82,39 +82,39 @@ type pipeline struct {
 	raft.AppendPipeline
 	t *netTransport
 
-	commit uint64 // the commit index that was sent last, at told
-	told   time.Time
-	asked  time.Time // time of the last request, sent or skipped
+	commit   uint64 // the commit index that was sent last, at told
+	sentAt   time.Time
+	calledAt time.Time // time of the last request, sent or skipped
 }
 
 // A leader sends its commit index with the next entries, or after one to two times commitDelay. A
 // caller on a follower waits that long to see its own claim, so commitDelay is much shorter than
 // Raft's default of 50 ms. To save traffic, a request without new entries or a new commit index is
-// sent only every noNewsEvery. Heartbeats do not use the pipeline.
+// sent only every idleAppendEvery. Heartbeats do not use the pipeline.
 //
 // Requests less than commitDelay apart do not come from that timer, and are all sent. Before a
 // leadership transfer, Raft sends requests in a tight loop until the follower has every entry, and
 // only the pipeline's backpressure slows that loop.
 const (
-	commitDelay = 5 * time.Millisecond
-	noNewsEvery = 50 * time.Millisecond
+	commitDelay     = 5 * time.Millisecond
+	idleAppendEvery = 50 * time.Millisecond
 )
 
 // AppendEntries implements raft.AppendPipeline. Raft calls it from one goroutine and ignores the
 // future, which is nil for a skipped request.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	now := time.Now()
-	byTimer := now.Sub(p.asked) >= commitDelay
-	p.asked = now
-	if byTimer && len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit && now.Sub(p.told) < noNewsEvery {
+	byTimer := now.Sub(p.calledAt) >= commitDelay
+	p.calledAt = now
+	if byTimer && len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit && now.Sub(p.sentAt) < idleAppendEvery {
 		committed := args.PrevLogEntry == p.commit // then only a new entry can change the request
-		if !committed || !p.t.staysIdle(p.commit, noNewsEvery-now.Sub(p.told)) {
+		if !committed || !p.t.staysIdle(p.commit, idleAppendEvery-now.Sub(p.sentAt)) {
 			return nil, nil
 		}
 		now = time.Now()
-		p.asked = now
+		p.calledAt = now
 	}
-	p.commit, p.told = args.LeaderCommitIndex, now
+	p.commit, p.sentAt = args.LeaderCommitIndex, now
 	stuck := time.AfterFunc(p.t.limit, func() { _ = p.AppendPipeline.Close() })
 	defer stuck.Stop()
 	return p.AppendPipeline.AppendEntries(args, resp)

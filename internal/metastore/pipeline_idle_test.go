@@ -27,8 +27,8 @@ func TestIdlePipeline(t *testing.T) {
 			return time.Since(begin)
 		}
 		require.Zero(t, blocked(7, 7), "a new commit")
-		require.Equal(t, noNewsEvery-commitDelay, blocked(7, 7))
-		require.Equal(t, 2, inner.sent, "the follower still gets a request every noNewsEvery")
+		require.Equal(t, idleAppendEvery-commitDelay, blocked(7, 7))
+		require.Equal(t, 2, inner.sent, "the follower still gets a request every idleAppendEvery")
 
 		time.AfterFunc(commitDelay+time.Millisecond, func() { assert.NoError(t, wakingLog{cache, trans}.StoreLog(&raft.Log{Index: 8})) })
 		require.Equal(t, time.Millisecond, blocked(7, 7), "an entry ends the wait")

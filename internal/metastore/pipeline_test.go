@@ -98,7 +98,7 @@ func (c *counting) AppendEntries(*raft.AppendEntriesRequest, *raft.AppendEntries
 }
 
 // TestPipelineNoNews: entries and commits are sent at once, nothing new only
-// every noNewsEvery, unless raft asks for it without a pause.
+// every idleAppendEvery, unless raft asks for it without a pause.
 func TestPipelineNoNews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		inner := &counting{}
@@ -114,7 +114,7 @@ func TestPipelineNoNews(t *testing.T) {
 		require.Equal(t, 2, send(commitDelay, 8), "a commit")
 		require.Equal(t, 3, send(commitDelay, 8, &raft.Log{Index: 9}), "an entry")
 		require.Equal(t, 3, send(commitDelay, 8))
-		require.Equal(t, 4, send(noNewsEvery, 8), "time has passed")
+		require.Equal(t, 4, send(idleAppendEvery, 8), "time has passed")
 		require.Equal(t, 5, send(0, 8), "raft asks without a pause")
 		require.Equal(t, 6, send(commitDelay/2, 8), "and again")
 	})

@@ -165,7 +165,7 @@ func (n *Node) checkPast(ctx context.Context, hasLog bool) error {
 			case !hasLog && len(st.mark) > 0 && !bytes.Equal(st.mark, n.mark()):
 				err = fmt.Errorf("%w: %s knows the voter %q with a different data directory; without that directory the voter must be replaced",
 					ErrBootstrapped, addr, n.cfg.ID)
-			case !hasLog && n.cfg.Bootstrap != nil && n.stranger(ctx, st):
+			case !hasLog && n.cfg.Bootstrap != nil && n.isUnlisted(ctx, st):
 				err = fmt.Errorf("%w: %s belongs to a running cluster that does not have %q as a voter; remove Bootstrap to join it",
 					ErrBootstrapped, addr, n.cfg.ID)
 			}
@@ -202,9 +202,9 @@ func (n *Node) knows(voter string) byte {
 	return knowsNoVoter
 }
 
-// stranger reports whether st comes from a cluster whose configuration lacks this node. If the
-// responder does not know the configuration, stranger asks its leader.
-func (n *Node) stranger(ctx context.Context, st peerStatus) bool {
+// isUnlisted reports whether st comes from a cluster whose configuration lacks this node. If the
+// responder does not know the configuration, isUnlisted asks its leader.
+func (n *Node) isUnlisted(ctx context.Context, st peerStatus) bool {
 	if st.knows == knowsNothing && st.leader != "" {
 		st, _ = n.askStatusOnce(ctx, st.leader)
 	}

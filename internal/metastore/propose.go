@@ -179,7 +179,7 @@ func (n *Node) findLeader(ctx context.Context, silent string) {
 			}
 			n.hint.Store(&st.leader)
 			if !leads {
-				sleep(asking, hearsay)
+				sleep(asking, leaderReplyWait)
 			}
 			enough()
 		})
@@ -190,9 +190,9 @@ func (n *Node) findLeader(ctx context.Context, silent string) {
 	}
 }
 
-// hearsay is how long findLeader waits for the leader's own response after another voter has named
+// leaderReplyWait is how long findLeader waits for the leader's own response after another voter has named
 // a leader.
-const hearsay = 20 * time.Millisecond
+const leaderReplyWait = 20 * time.Millisecond
 
 // voters returns the possible addresses of the other voters: from the sessions, the Raft
 // configuration, Config.Bootstrap and the seeds.

@@ -129,7 +129,7 @@ func (n *Node) Roster() []VoterStatus {
 		}
 	}
 	leader, _ := n.leader()
-	quorum := n.staleness() < recently
+	quorum := n.staleness() < quorumWindow
 
 	r := &n.roster
 	r.mu.Lock()

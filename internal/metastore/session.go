@@ -132,12 +132,12 @@ func (s *Session) step(ev core.HolderEvent) core.HolderEffects {
 	mono := int64(time.Since(s.start)) // read before now, so that a pause between the reads shortens Live
 	now := s.n.cfg.Clock()
 	fx := s.h.Step(ev, now)
-	gate := s.h.Gate(now)
+	state := s.h.Gate(now)
 	if _, isTick := ev.(core.HolderTick); isTick || s.lastTick.Load() == 0 {
 		s.lastTick.Store(now)
 	}
-	s.held.Store(gate == core.GateHold)
-	if gate == core.GateFenced {
+	s.held.Store(state == core.GateHold)
+	if state == core.GateFenced {
 		s.deadline.Store(0)
 		s.liveUntil.Store(0)
 		select {
@@ -149,7 +149,7 @@ func (s *Session) step(ev core.HolderEvent) core.HolderEffects {
 	}
 	s.deadline.Store(s.h.Deadline())
 	live := int64(0)
-	if gate == core.GateLive {
+	if state == core.GateLive {
 		live = mono + min(s.h.Deadline()-now, s.limit)
 	}
 	s.liveUntil.Store(live)

@@ -23,7 +23,7 @@ import (
 type raftStream struct {
 	Stream
 	cluster *atomic.Pointer[core.ClusterID] // zero: not known yet
-	moved   whereabouts
+	moved   movedVoters
 
 	// conns holds the open connections of both directions. raftStream must close them, because
 	// Raft's transport pools some and blocks on others forever.

@@ -102,7 +102,7 @@ type Status struct {
 
 // Status returns the node's current status.
 func (n *Node) Status() Status {
-	st := Status{Cluster: *n.cluster.Load(), Applied: n.Applied(), Quorum: n.staleness() < recently}
+	st := Status{Cluster: *n.cluster.Load(), Applied: n.Applied(), Quorum: n.staleness() < quorumWindow}
 	st.Leader, st.Leading = n.leader()
 	if n.disk != nil {
 		st.Disk, st.DiskFree = n.disk.State(), n.disk.free.Load()

@@ -9,11 +9,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// look passes the requests of other voters to Raft, except those that would make it panic. Raft
+// filterRequests passes the requests of other voters to Raft, except those that would make it panic. Raft
 // decodes the configurations in snapshots and entries on its main loop, and assumes that they are
 // well formed. This check does not protect against a malicious voter that sends well-formed
 // requests.
-func (t *netTransport) look() {
+func (t *netTransport) filterRequests() {
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
@@ -26,7 +26,7 @@ func (t *netTransport) look() {
 				continue
 			}
 			select {
-			case t.seen <- rpc:
+			case t.checked <- rpc:
 			case <-t.closed:
 				return // the closed transport fails the request
 			}
@@ -47,7 +47,7 @@ func refuse(rpc raft.RPC, refusal any, reason error) {
 }
 
 // Consumer implements raft.Transport.
-func (t *netTransport) Consumer() <-chan raft.RPC { return t.seen }
+func (t *netTransport) Consumer() <-chan raft.RPC { return t.checked }
 
 // Close implements raft.WithClose.
 func (t *netTransport) Close() error {

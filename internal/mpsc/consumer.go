@@ -45,8 +45,8 @@ func (q *Queue[T]) tryRest(handle uint32) bool {
 			tuning.Point()
 			q.hint.Store(nil)
 		}
-		q.turn++
-		if q.swap(w, restWord(handle, q.turn)) {
+		q.rests++
+		if q.swap(w, restWord(handle, q.rests)) {
 			if seg != nil {
 				q.pool.put(seg, q.shard)
 			}

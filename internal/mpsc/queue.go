@@ -92,7 +92,7 @@ type Queue[T any] struct {
 	seg   *segment[T] // the segment that is read, nil at rest
 	end   uint32      // number of the message after the last in seg
 	known uint32      // number of the first message not known to be published
-	turn  uint32      // number of rests so far
+	rests uint32      // number of rests so far
 }
 
 // Init prepares an idle queue that draws its segments from pool. A push is

@@ -255,12 +255,12 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 		case !ok:
 			return
 		case tag == fieldLength && v.kind == kindSlice:
-			n := r.place(list.Len())
+			n := r.index(list.Len())
 			list.Slice(n, list.Len()).Clear()
 			list.SetLen(n)
 			i = min(i, n)
 		case tag == fieldRemove && v.kind == kindSlice:
-			removeElems(list, i, r.place(list.Len()-i))
+			removeElems(list, i, r.index(list.Len()-i))
 		case tag == fieldInsert && v.kind == kindSlice:
 			if n := r.uvarint(); n > uint64(len(r.b)) {
 				r.fail("%d elements are inserted, %d bytes left", n, len(r.b))
@@ -268,7 +268,7 @@ func (r *reader) elems(v *value, end uint64, x unsafe.Pointer) {
 				insertElems(list, i, int(n))
 			}
 		case tag == fieldIndex:
-			i = r.place(list.Len())
+			i = r.index(list.Len())
 		case tag>>3 == fieldValue>>3 && v.elem.takes(tag):
 			if i == list.Len() {
 				if v.kind == kindArray {
@@ -300,9 +300,9 @@ func insertElems(list reflect.Value, at, n int) {
 	list.Slice(at, at+n).Clear()
 }
 
-// place reads an index into a list of n elements. A larger index is an error, except in a record:
+// index reads an index into a list of n elements. A larger index is an error, except in a record:
 // earlier records may have been lost, so the index is clamped to n.
-func (r *reader) place(n int) int {
+func (r *reader) index(n int) int {
 	i := r.uvarint()
 	if i > uint64(n) && !r.ends {
 		r.fail("index %d in a list of %d", i, n)

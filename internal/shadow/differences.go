@@ -43,8 +43,8 @@ type differing struct {
 	fn    func(Difference)
 }
 
-// tell reports one difference. live is nil for a removed entry, and shadow for a new one.
-func (w *differing) tell(p *Plan, path string, live, shadow unsafe.Pointer) {
+// report reports one difference. live is nil for a removed entry, and shadow for a new one.
+func (w *differing) report(p *Plan, path string, live, shadow unsafe.Pointer) {
 	d := Difference{Field: w.field, Path: path}
 	if live != nil {
 		d.After = reflect.NewAt(p.Type, live).Elem()
@@ -79,7 +79,7 @@ func (w *differing) value(v *value, path string, x, y unsafe.Pointer) {
 		now, was := *(*unsafe.Pointer)(x), *(*unsafe.Pointer)(y)
 		w.entry(v.elem, path, now, was)
 	default:
-		w.tell(v.plan, path, x, y)
+		w.report(v.plan, path, x, y)
 	}
 }
 
@@ -102,7 +102,7 @@ func (w *differing) entry(v *value, path string, x, y unsafe.Pointer) {
 	if x != nil && y != nil {
 		w.value(v, path, x, y)
 	} else {
-		w.tell(v.plan, path, x, y)
+		w.report(v.plan, path, x, y)
 	}
 }
 

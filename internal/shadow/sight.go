@@ -114,7 +114,7 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 		plans: compiler{prefix: func(string) []byte { return nil }, seen: make(map[reflect.Type]*Plan)},
 		sight: new(Sight), open: make(map[reflect.Type]bool), edits: edits,
 	}
-	root, err := c.shown(t, place{group: -1, stored: true})
+	root, err := c.shown(t, fieldContext{group: -1, stored: true})
 	if err != nil {
 		return nil, err
 	}
@@ -136,9 +136,9 @@ func compileSight(t reflect.Type, edits bool) (*Sight, error) {
 	return c.sight, nil
 }
 
-// A place describes the location of a nested struct or field in the root struct, and the tags that
+// A fieldContext describes the location of a nested struct or field in the root struct, and the tags that
 // it inherits.
-type place struct {
+type fieldContext struct {
 	offset uintptr
 	path   string
 	group  int32
@@ -148,7 +148,7 @@ type place struct {
 }
 
 // shown compiles the fields of the root struct, or of a struct that it contains by value.
-func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
+func (c *sightCompiler) shown(t reflect.Type, in fieldContext) (*value, error) {
 	v := &value{kind: kindStruct}
 	err := eachNumbered(t, in.path, func(sf reflect.StructField, number uint64, path string) error {
 		tag, err := livetag.Parse(sf.Tag.Get("live"), in.tag)
@@ -162,7 +162,7 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 		if err != nil {
 			return c.plans.fail(path, err.Error())
 		}
-		at := place{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.Skip, in.secret || show.Secret(sf.Tag)}
+		at := fieldContext{in.offset + sf.Offset, path, in.group, tag, in.stored && !opt.Skip, in.secret || show.Secret(sf.Tag)}
 		m := member{number: number, offset: sf.Offset, name: sf.Name, secret: at.secret}
 		if sf.Type.Kind() == reflect.Struct && sf.Type != timeType && tag.Who != livetag.Each {
 			if tag.Steps != 0 || tag.Pack {
@@ -194,7 +194,7 @@ func (c *sightCompiler) shown(t reflect.Type, in place) (*value, error) {
 	return v, err
 }
 
-func (c *sightCompiler) spot(t reflect.Type, in place, number uint64, v *value) {
+func (c *sightCompiler) spot(t reflect.Type, in fieldContext, number uint64, v *value) {
 	s := spot{
 		offset: in.offset, size: t.Size(), front: number<<3 | v.wire(), v: v, group: in.group, kind: v.kind,
 		who: audienceOf(in.tag.Who), to: outOf(audienceOf(in.tag.Who)), each: in.tag.Who == livetag.Each, stored: in.stored,

@@ -5,7 +5,7 @@ package wheel
 // wheelList holds the timers of one slot in the order in which they were armed, as a list of
 // chunks. The textbook design links the timers directly. But timers that expire together are
 // scattered in memory, so following such links costs a cache miss each (about 170 ns). The timers
-// of a chunk can be prefetched in parallel; see warm.
+// of a chunk can be prefetched in parallel; see prefetch.
 type wheelList[T any] struct{ head, tail *wheelChunk[T] }
 
 // wheelChunkLen makes a chunk 256 bytes on 64-bit machines, 9 bytes a timer.
@@ -23,15 +23,15 @@ type wheelChunk[T any] struct {
 	items            [wheelChunkLen]*Timer[T]
 }
 
-// warm prefetches the timers of c. The reads are independent, so their cache misses overlap.
-func (w *wheel[T]) warm(c *wheelChunk[T]) {
+// prefetch prefetches the timers of c. The reads are independent, so their cache misses overlap.
+func (w *wheel[T]) prefetch(c *wheelChunk[T]) {
 	sum := int64(0)
 	for _, t := range c.items[c.first:c.end] {
 		if t != nil {
 			sum += t.at + t.period
 		}
 	}
-	w.warmed = sum // keeps the compiler from removing the loop
+	w.prefetchSum = sum // keeps the compiler from removing the loop
 }
 
 // addChunk appends an empty chunk to slot.

@@ -48,9 +48,9 @@ type Driver[T any] struct {
 }
 
 type wheelShard[T any] struct {
-	mu     sync.Mutex
-	wheel  wheel[T]
-	places places[T]
+	mu    sync.Mutex
+	wheel wheel[T]
+	pool  timerPool[T]
 }
 
 // NewDriver returns a driver that is not started. tick defaults to 10 ms
@@ -258,7 +258,7 @@ func (d *Driver[T]) Sweep(dead func(T) bool) {
 		}
 		for _, t := range found {
 			s.wheel.cancel(t)
-			s.places.put(t)
+			s.pool.put(t)
 		}
 		s.mu.Unlock()
 	}
@@ -269,7 +269,7 @@ func (d *Driver[T]) Free() (places, shards int) {
 	for i := range d.shards {
 		s := &d.shards[i]
 		s.mu.Lock()
-		places += len(s.places.free)
+		places += len(s.pool.free)
 		s.mu.Unlock()
 	}
 	return places, len(d.shards)

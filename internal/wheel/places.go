@@ -4,7 +4,7 @@ package wheel
 
 import "time"
 
-// places is a shard's pool of timers for Driver.Add. A timer that was cancelled or has fired is
+// timerPool is a shard's pool of timers for Driver.Add. A timer that was cancelled or has fired is
 // reused, so programs that constantly arm and cancel timers create no garbage. Invariants:
 //
 //	WP1  One use of a pooled timer is identified by the pointer and the generation.
@@ -14,20 +14,20 @@ import "time"
 //
 // Timers are allocated in small groups, which cuts the cost to 1/3. In return, a timer that is not
 // kept for reuse is collected only together with its whole group.
-type places[T any] struct {
+type timerPool[T any] struct {
 	free  []*Timer[T]
 	fresh []Timer[T] // never used, the rest of the last allocation
 }
 
 const (
-	// freshPlaces is the number of timers per allocation: 384 bytes for timers of actors.
-	freshPlaces = 8
-	// maxFreePlaces limits the free timers that a shard keeps: 48 KiB for timers of actors.
-	maxFreePlaces = 1024
+	// timersPerAlloc is the number of timers per allocation: 384 bytes for timers of actors.
+	timersPerAlloc = 8
+	// maxFreeTimers limits the free timers that a shard keeps: 48 KiB for timers of actors.
+	maxFreeTimers = 1024
 )
 
 // get returns an unused timer.
-func (p *places[T]) get() *Timer[T] {
+func (p *timerPool[T]) get() *Timer[T] {
 	if last := len(p.free) - 1; last >= 0 {
 		t := p.free[last]
 		p.free[last] = nil
@@ -35,23 +35,23 @@ func (p *places[T]) get() *Timer[T] {
 		return t
 	}
 	if len(p.fresh) == 0 {
-		p.fresh = make([]Timer[T], freshPlaces)
+		p.fresh = make([]Timer[T], timersPerAlloc)
 	}
 	t := &p.fresh[0]
 	p.fresh = p.fresh[1:]
-	t.placed = true
+	t.pooled = true
 	return t
 }
 
 // put returns t to the pool. t must be disarmed, and its generation must just have been advanced.
 // put does nothing if t is not from the pool.
-func (p *places[T]) put(t *Timer[T]) {
-	if !t.placed {
+func (p *timerPool[T]) put(t *Timer[T]) {
+	if !t.pooled {
 		return
 	}
 	var none T
 	t.Value = none
-	if len(p.free) < maxFreePlaces && t.Generation() < wheelLastGen {
+	if len(p.free) < maxFreeTimers && t.Generation() < wheelLastGen {
 		p.free = append(p.free, t)
 	}
 }
@@ -63,7 +63,7 @@ func (d *Driver[T]) Add(key uint64, value T, delay, period time.Duration, c Poli
 	shard := d.shardOf(key)
 	s := &d.shards[shard]
 	s.mu.Lock()
-	t = s.places.get()
+	t = s.pool.get()
 	if t.shard != shard { // write only the first time: CancelLife reads it without the lock
 		t.shard = shard
 	}
@@ -85,7 +85,7 @@ func (d *Driver[T]) CancelLife(t *Timer[T], gen uint32) bool {
 		return false
 	}
 	cancelled := s.wheel.cancel(t)
-	s.places.put(t)
+	s.pool.put(t)
 	return cancelled
 }
 

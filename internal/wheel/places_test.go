@@ -47,7 +47,7 @@ func timerPlaceIsUsedAgain(t *testing.T) {
 	require.False(t, d.End(fired[1], 1))
 	require.False(t, d.CancelLife(place, third))
 	require.Empty(t, place.Value, "WP2")
-	require.Len(t, d.shards[0].places.free, 1)
+	require.Len(t, d.shards[0].pool.free, 1)
 }
 
 func TestTimerPlaceWearsOut(t *testing.T) {

@@ -83,11 +83,11 @@ type Timer[T any] struct {
 	index  uint8
 	shard  uint8 // of the Driver; constant
 	policy Policy
-	placed bool // from the driver's pool; constant
+	pooled bool // from the driver's pool; constant
 
 	Value T
 
-	// period is in nanoseconds, or 0 for a one-shot timer. It is the last field so that warm, which
+	// period is in nanoseconds, or 0 for a one-shot timer. It is the last field so that prefetch, which
 	// reads at and period, touches both cache lines that a timer may span.
 	period int64
 }

@@ -64,11 +64,11 @@ type wheel[T any] struct {
 	count   int    // linked timers
 	skipped uint64 // firings dropped by Policy
 
-	busy   [wheelLists/64 + 1]uint64 // W5: bit s%64 of word s/64
-	lists  [wheelLists]wheelList[T]
-	spare  *wheelChunk[T] // empty chunks for reuse, linked by next
-	spares int
-	warmed int64 // see warm
+	busy        [wheelLists/64 + 1]uint64 // W5: bit s%64 of word s/64
+	lists       [wheelLists]wheelList[T]
+	spare       *wheelChunk[T] // empty chunks for reuse, linked by next
+	spares      int
+	prefetchSum int64 // see prefetch
 }
 
 // Firing is one expiry of a timer. The owner handles it between Timer.Begin and Driver.End. Begin
@@ -136,14 +136,14 @@ func (w *wheel[T]) advance(now time.Duration, batch []Firing[T]) ([]Firing[T], b
 		}
 		list := &w.lists[w.cur&(wheelSlots0-1)]
 		for c := list.head; c != nil; c = list.head {
-			w.warm(c)
+			w.prefetch(c)
 			for list.head == c {
 				if len(batch) == cap(batch) || work == 0 {
 					return batch, true
 				}
 				t := w.pop(c)
 				if w.expire(t, int64(now)) {
-					batch = append(batch, Firing[T]{t, t.Generation(), t.placed && t.period == 0, t.Value})
+					batch = append(batch, Firing[T]{t, t.Generation(), t.pooled && t.period == 0, t.Value})
 				} else {
 					work--
 				}
@@ -194,7 +194,7 @@ func (w *wheel[T]) cascade(work int) int {
 	for level := wheelLevels - 1; level > 0; level-- {
 		list := &w.lists[wheelSlot(level, w.cur)]
 		for c := list.head; c != nil && work > 0; c = list.head {
-			w.warm(c)
+			w.prefetch(c)
 			for ; list.head == c && work > 0; work-- {
 				t := w.pop(c)
 				w.link(t, max(w.tickAt(t.at), w.cur)) // w.cur if it was overdue when armed

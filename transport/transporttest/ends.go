@@ -71,7 +71,7 @@ func testStream(t *testing.T, f Fixture) {
 		}
 		_, _ = io.Copy(c, c)
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	c, err := dial(ctx, b.Self().Addr)
 	if err != nil {
@@ -113,7 +113,7 @@ func testStreamRoles(t *testing.T, f Fixture) {
 	if err != nil {
 		t.Fatalf("Stream: %v", err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if c, err := dial(ctx, b.Self().Addr); !errors.Is(err, transport.ErrRoleForbidden) {
 		if c != nil {

@@ -162,7 +162,7 @@ func testBackpressure(t *testing.T, f Fixture) {
 		t.Errorf("got %#v, want a SendError about b, not sent", refused)
 	}
 	close(release)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := l.Wait(ctx, transport.LaneMessages); err != nil {
 		t.Errorf("Wait: %v", err)

@@ -74,7 +74,7 @@ func testDuplicateNode(t *testing.T, f Fixture) {
 	send(t, connect(t, b, a.Self()), transport.Meta{}, []byte("first"))
 	ra.WaitFrames(t, 1)
 	c := f.start(t, impatient("b", 2), &rc)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	for n := 1; ; n++ {
 		l := connect(t, c, a.Self())
@@ -98,15 +98,15 @@ func testDuplicateNode(t *testing.T, f Fixture) {
 	_ = b.Close() // now the id is free
 	l := connect(t, c, a.Self())
 	for ctx.Err() == nil && l.Send(transport.Meta{}, []byte("third")) != nil {
-		rest(ctx, 10*time.Millisecond)
+		sleep(ctx, 10*time.Millisecond)
 	}
 	if got := ra.WaitFrames(t, 2)[1]; string(got.Data) != "third" {
 		t.Errorf("got %q, want third", got.Data)
 	}
 }
 
-// rest sleeps for d, or until ctx ends.
-func rest(ctx context.Context, d time.Duration) {
+// sleep sleeps for d, or until ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

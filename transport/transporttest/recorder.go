@@ -70,7 +70,7 @@ func (r *Recorder) HandlePeer(ev transport.PeerEvent) {
 // Until waits until cond holds; it is called with the records locked.
 func (r *Recorder) Until(t *testing.T, what string, cond func(frames, drops []Frame, events []transport.PeerEvent) bool) {
 	t.Helper()
-	deadline := time.NewTimer(patience)
+	deadline := time.NewTimer(waitTimeout)
 	defer deadline.Stop()
 	for {
 		r.mu.Lock()

@@ -28,8 +28,8 @@ type Fixture struct {
 	Break func(a, b transport.Transport)
 }
 
-// patience is the timeout of all waits. No test is expected to reach it.
-const patience = time.Minute
+// waitTimeout is the timeout of all waits. No test is expected to reach it.
+const waitTimeout = time.Minute
 
 // Run runs the suite.
 func Run(t *testing.T, fixture func(t *testing.T) Fixture) {
@@ -69,14 +69,14 @@ func config(node string, incarnation uint64) transport.Config {
 	return transport.Config{
 		Self:       transport.Peer{NodeID: node, Incarnation: incarnation, ClusterID: "suite", Roles: []string{"voter", "game"}},
 		BackoffMin: 5 * time.Millisecond, BackoffMax: 50 * time.Millisecond,
-		UnreachableAfter: patience, // a slow machine must not drop the queue
+		UnreachableAfter: waitTimeout, // a slow machine must not drop the queue
 	}
 }
 
 // flushing is a config for tests that need Close to deliver everything.
 func flushing(node string, incarnation uint64) transport.Config {
 	cfg := config(node, incarnation)
-	cfg.CloseTimeout = patience
+	cfg.CloseTimeout = waitTimeout
 	return cfg
 }
 
@@ -109,7 +109,7 @@ func connect(t *testing.T, from transport.Transport, to transport.Peer) transpor
 // send retries on back-pressure.
 func send(t *testing.T, l transport.Link, m transport.Meta, frame []byte) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	for {
 		err := l.Send(m, frame)

@@ -21,8 +21,8 @@ type Area[T any, K comparable] struct {
 	place *shadow.Place  // the fast path for positions, or nil
 
 	tick     uint64
-	entities []*entity[T, K] // by handle - 1
-	resting  []resting       // released handles, oldest first
+	entities []*entity[T, K]  // by handle - 1
+	released []releasedHandle // released handles, oldest first
 	count    int
 	private  []*entity[T, K] // entities restricted by Only
 	cells    []cell[T, K]
@@ -71,14 +71,14 @@ type cell[T any, K comparable] struct {
 	touched bool
 }
 
-// resting is a released handle. It is not reused while frames that name it may be in transit.
-type resting struct {
+// releasedHandle is a released handle. It is not reused while frames that name it may be in transit.
+type releasedHandle struct {
 	handle int32
 	since  uint64
 }
 
-// restTicks is the number of ticks for which a released handle is not reused.
-const restTicks = 100
+// handleReuseTicks is the number of ticks for which a released handle is not reused.
+const handleReuseTicks = 100
 
 // New creates an area over the square from (0, 0) to (size, size). A watcher sees seen cells in
 // each direction. at returns an entity's position. team, which may be nil, returns its team, or 0
@@ -105,9 +105,9 @@ func (a *Area[T, K]) SetSight(sight *shadow.Sight) { a.sight = sight }
 // handles are in use. The entity is visible from the next tick on.
 func (a *Area[T, K]) Add(live *T) int32 {
 	e := &entity[T, K]{live: live, cell: -1}
-	if len(a.resting) > 0 && a.tick-a.resting[0].since > restTicks {
-		e.handle = a.resting[0].handle
-		a.resting = a.resting[1:]
+	if len(a.released) > 0 && a.tick-a.released[0].since > handleReuseTicks {
+		e.handle = a.released[0].handle
+		a.released = a.released[1:]
 		a.entities[e.handle-1] = e
 	} else if len(a.entities) == MaxEntities {
 		return 0
@@ -200,7 +200,7 @@ func (a *Area[T, K]) Tick(head []byte, out Out[K]) {
 	}
 	a.arrivals(head, out)
 	a.share(head, out)
-	a.confide(head, out)
+	a.sendPrivate(head, out)
 }
 
 // now returns this tick's records of cell i, and marks the cell as touched.
@@ -252,7 +252,7 @@ func (a *Area[T, K]) compare(e *entity[T, K], to int, team int64) {
 			s.team(team).change(e.handle, n, own)
 		}
 	}
-	a.happened(s, e)
+	a.writeEvents(s, e)
 }
 
 // append is the fast path of compare for flat types. It encodes directly into the cell's records.
@@ -269,7 +269,7 @@ func (a *Area[T, K]) append(e *entity[T, K]) {
 		b = append(b, 0)
 	}
 	r.b, r.last = b, e.handle
-	a.happened(a.now(e.cell), e)
+	a.writeEvents(a.now(e.cell), e)
 }
 
 // diff encodes the changes of live into a.look, and updates its shadow before.
@@ -312,15 +312,15 @@ func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
 	}
 	e.cell, e.team, e.again = to, team, false
 	for _, w := range e.watchers {
-		a.owe(w)
+		a.markDue(w)
 	}
 	s := a.records(e)
 	a.write(s, e, &e.shadow)
-	a.happened(s, e)
+	a.writeEvents(s, e)
 }
 
-// happened encodes the events of an entity. It keeps those of a private entity for confide.
-func (a *Area[T, K]) happened(s *sections, e *entity[T, K]) {
+// writeEvents encodes the events of an entity. It keeps those of a private entity for sendPrivate.
+func (a *Area[T, K]) writeEvents(s *sections, e *entity[T, K]) {
 	s.all.events(e.handle, e.events)
 	if e.only == nil {
 		e.events = e.events[:0]
@@ -347,5 +347,5 @@ func (a *Area[T, K]) leave(e *entity[T, K]) {
 	a.records(e).all.open(e.handle, Left)
 	a.unlink(e)
 	a.entities[e.handle-1] = nil
-	a.resting = append(a.resting, resting{e.handle, a.tick})
+	a.released = append(a.released, releasedHandle{e.handle, a.tick})
 }

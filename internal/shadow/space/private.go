@@ -45,20 +45,20 @@ func (a *Area[T, K]) Everybody(handle int32) {
 	e.only, e.again = nil, true
 }
 
-// confide sends the frames of private entities to the watchers that may see them, and hides the
+// sendPrivate sends the frames of private entities to the watchers that may see them, and hides the
 // entities from the others.
-func (a *Area[T, K]) confide(head []byte, out Out[K]) {
+func (a *Area[T, K]) sendPrivate(head []byte, out Out[K]) {
 	for _, e := range a.private {
 		p := e.only
 		if p == nil {
 			continue
 		}
 		for k := range p.may {
-			a.confideTo(k, e, head, out)
+			a.sendPrivateTo(k, e, head, out)
 		}
 		for _, w := range e.watchers {
 			if _, done := p.may[w.key]; !done {
-				a.confideTo(w.key, e, head, out)
+				a.sendPrivateTo(w.key, e, head, out)
 			}
 		}
 		for k, cell := range p.shown {
@@ -84,7 +84,7 @@ func (a *Area[T, K]) mayWatch(e *entity[T, K], who K) bool {
 	return named || w.e == e
 }
 
-func (a *Area[T, K]) confideTo(who K, e *entity[T, K], head []byte, out Out[K]) {
+func (a *Area[T, K]) sendPrivateTo(who K, e *entity[T, K], head []byte, out Out[K]) {
 	if !a.mayWatch(e, who) {
 		return
 	}

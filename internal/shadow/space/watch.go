@@ -59,7 +59,7 @@ func (a *Area[T, K]) Watch(handle int32, who K) bool {
 		e.watchers = append(e.watchers, w)
 	}
 	w.seen = -1
-	a.owe(w)
+	a.markDue(w)
 	return true
 }
 
@@ -115,8 +115,8 @@ func (w *watcher[T, K]) release() {
 	w.e.watchers, w.e = rest, nil
 }
 
-// owe makes the tick check whether w needs an individual frame.
-func (a *Area[T, K]) owe(w *watcher[T, K]) {
+// markDue makes the tick check whether w needs an individual frame.
+func (a *Area[T, K]) markDue(w *watcher[T, K]) {
 	if !w.due {
 		w.due = true
 		a.due = append(a.due, w)
