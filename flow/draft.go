@@ -127,7 +127,8 @@ func (c *Charts) checkRunnable(s *Source) error {
 		present[p] = true
 	}
 	wrong := slices.DeleteFunc(c.Check(map[string][]byte{s.Chart: text}), func(p Problem) bool {
-		return p.Warning || p.Chart != s.Chart && present[p]
+		knownElsewhere := p.Chart != s.Chart && present[p]
+		return p.Warning || knownElsewhere
 	})
 	if len(wrong) > 0 {
 		return Errors(wrong)

@@ -146,7 +146,8 @@ func (c *Charts) Edited(ctx context.Context, set *rollout.Set) (files map[string
 	if len(w.problems) > 0 {
 		return nil, nil, Errors(w.problems)
 	}
-	if w.version != status.Active && (w.version == "" || w.version != status.Trying) {
+	runsCanary := w.version != "" && w.version == status.Trying
+	if w.version != status.Active && !runsCanary {
 		return nil, nil, fmt.Errorf("%w: this node does not run the active version %s", rollout.ErrStale, status.Active)
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.stale)) {

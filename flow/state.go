@@ -37,7 +37,8 @@ func (r *run) saveTo(s *State, text *[]byte) bool {
 		b = r.appendBox(r.appendVars(b, r.p.vars), 0)
 	}
 	*text = b
-	if s.Chart == r.p.chart && s.Version == r.p.version && s.Seed == r.seed && s.Acts == r.serial && s.Boxes == string(b) {
+	sameRun := s.Chart == r.p.chart && s.Version == r.p.version && s.Seed == r.seed
+	if sameRun && s.Acts == r.serial && s.Boxes == string(b) {
 		return false
 	}
 	*s = State{Chart: r.p.chart, Version: r.p.version, Boxes: string(b), Seed: r.seed, Acts: r.serial}

@@ -280,7 +280,8 @@ var errMissing = errors.New("the files of the version were lost during the uploa
 // Change applies or undoes.
 func (k *keeper) Change(ctx context.Context, q request) (outcome, error) {
 	err := k.commit(ctx, func(r record) (record, error) {
-		if q.Undo && q.Based && (r.Base.ID != q.Active || r.Next.ID != q.Trying) {
+		changedSince := r.Base.ID != q.Active || r.Next.ID != q.Trying
+		if q.Undo && q.Based && changedSince {
 			return r, ErrStale
 		}
 		if q.Undo {
@@ -437,7 +438,9 @@ func (k *keeper) tick(ctx context.Context) {
 	}
 	target := k.doc.Data.Next
 	for _, n := range nodes {
-		if h := k.reports[n.Node]; h.Failed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) && h.Seq == k.doc.Data.Seq {
+		h := k.reports[n.Node]
+		switchFailed := h.Failed && h.Seq == k.doc.Data.Seq
+		if switchFailed && target.ID != "" && slices.Contains(k.doc.Data.Reach.Nodes, n.Node) {
 			k.haltChecked(ctx, harm{target, n.Node, h.Missing})
 			return
 		}
@@ -488,7 +491,8 @@ func (k *keeper) liveNodes() []joined {
 	}
 	var nodes []joined
 	for name, h := range k.reports {
-		if len(members) > 0 && !members[name] || time.Since(h.at) > silentAfter {
+		leftCluster := len(members) > 0 && !members[name]
+		if leftCluster || time.Since(h.at) > silentAfter {
 			k.doc.Data.end(name, false)
 			delete(k.reports, name)
 			continue

@@ -128,8 +128,14 @@ var errOldest = errors.New("the version before the active one is no longer kept"
 // isBase reports whether the record is as a request expects it. A request that is repeated after
 // it has succeeded finds its own version.
 func (r *record) isBase(q *request) bool {
-	return r.Base.ID == q.Active && (r.Next.ID == q.Trying || r.Next.ID == q.ID) || r.Base.ID == q.ID && r.Next.ID == ""
+	unchanged := r.Base.ID == q.Active && r.Next.ID == q.Trying
+	alreadyCanary := r.Base.ID == q.Active && r.Next.ID == q.ID
+	alreadyActive := r.Base.ID == q.ID && r.Next.ID == ""
+	return unchanged || alreadyCanary || alreadyActive
 }
+
+// inUse reports whether v is the active or the canary version.
+func (r *record) inUse(v issue) bool { return v == r.Base || v == r.Next }
 
 // begin starts a change: it returns a copy of the record with a new Seq.
 func (r record) begin(now time.Time) record {
@@ -222,7 +228,7 @@ func (r *record) back() (gone string) {
 // halt returns the record after an automatic rollback of v. If v is no longer the active or the
 // canary version, the record is unchanged.
 func (r record) halt(v issue, node, why string, now time.Time) record {
-	if v.ID == "" || v != r.Next && v != r.Base {
+	if v.ID == "" || !r.inUse(v) {
 		return r
 	}
 	r = r.begin(now)
@@ -267,7 +273,8 @@ func (r record) spread(nodes []joined, settled func(node string) bool, now time.
 			break
 		}
 		for _, m := range waiting {
-			if (m == n || n.Group != "" && m.Group == n.Group) && !slices.Contains(r.Reach.Nodes, m.Node) {
+			sameGroup := n.Group != "" && m.Group == n.Group
+			if (m == n || sameGroup) && !slices.Contains(r.Reach.Nodes, m.Node) {
 				r.Reach.Nodes = append(r.Reach.Nodes, m.Node)
 				most--
 			}
@@ -290,14 +297,17 @@ func (r *record) proven() bool { return slices.Contains(r.Taken, r.proof()) }
 // noteReport updates Taken from a node's report that it runs v. young means that v is on probation there.
 // An entry from an earlier start of the node becomes a crash.
 func (r *record) noteReport(node, born string, v issue, young bool, now time.Time) {
-	known := !young || v.ID == "" || v == r.Base && r.proven()
+	proven := v == r.Base && r.proven()
+	known := !young || v.ID == "" || proven
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
 		if t.Node != node || t.Born != born {
 			return false
 		}
 		known = known || t.Issue == v
 		// After two switches, only the later version is on probation.
-		return t.Issue != v && young || now.UnixMilli()-t.At >= probation.Milliseconds()
+		replaced := t.Issue != v && young
+		survived := now.UnixMilli()-t.At >= probation.Milliseconds()
+		return replaced || survived
 	})
 	for i, t := range r.Taken {
 		if t.Node == node && t.Born != born {
@@ -334,7 +344,8 @@ func (r *record) crashedVersions(node string) (list []issue) {
 func (r *record) crashingVersion() (v issue, nodes string) {
 	for i, a := range r.Taken {
 		for _, b := range r.Taken[i+1:] {
-			if a.Died && b.Died && a.Issue == b.Issue && a.Node != b.Node && (a.Issue == r.Base || a.Issue == r.Next) {
+			twoNodesCrashed := a.Died && b.Died && a.Node != b.Node
+			if twoNodesCrashed && a.Issue == b.Issue && r.inUse(a.Issue) {
 				return a.Issue, a.Node + ", " + b.Node
 			}
 		}
@@ -345,8 +356,8 @@ func (r *record) crashingVersion() (v issue, nodes string) {
 // trim removes the versions beyond keptVersions and keptBytes, and returns their IDs.
 func (r *record) trim() (gone []string) {
 	needed := func(id string) bool {
-		is := func(v issue) bool { return v.ID == id }
-		return is(r.Base) || is(r.Next) || slices.ContainsFunc(r.Before, is) && r.Before[len(r.Before)-1].ID == id
+		previous := len(r.Before) > 0 && r.Before[len(r.Before)-1].ID == id
+		return id == r.Base.ID || id == r.Next.ID || previous
 	}
 	bytes := int64(0)
 	for _, k := range r.Kept {
@@ -355,7 +366,8 @@ func (r *record) trim() (gone []string) {
 	surplus := min(len(r.Kept)-keptVersions, trimAtOnce)
 	r.Kept = slices.DeleteFunc(slices.Clone(r.Kept), func(k kept) bool {
 		tooMany := len(gone) < surplus && !slices.ContainsFunc(r.Before, func(v issue) bool { return v.ID == k.ID })
-		if bytes <= keptBytes && !tooMany || needed(k.ID) {
+		withinLimits := bytes <= keptBytes && !tooMany
+		if withinLimits || needed(k.ID) {
 			return false
 		}
 		bytes -= k.Bytes
@@ -374,7 +386,9 @@ func (r *record) trim() (gone []string) {
 // forgetCrashes removes the crashes of versions that cannot become active again.
 func (r *record) forgetCrashes() {
 	r.Taken = slices.DeleteFunc(slices.Clone(r.Taken), func(t taken) bool {
-		return t.Died && t != r.proof() && t.Issue != r.Base && t.Issue != r.Next && !slices.Contains(r.Before, t.Issue)
+		crash := t.Died && t != r.proof()
+		canBeActive := r.inUse(t.Issue) || slices.Contains(r.Before, t.Issue)
+		return crash && !canBeActive
 	})
 }
 
@@ -389,7 +403,8 @@ func firstNodes(q *request) (first []string) {
 		return nil
 	}
 	for i, n := range q.Ready {
-		if i == at || n.Group != "" && n.Group == q.Ready[at].Group {
+		sameGroup := n.Group != "" && n.Group == q.Ready[at].Group
+		if i == at || sameGroup {
 			first = append(first, n.Node)
 		}
 	}

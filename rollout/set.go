@@ -387,7 +387,8 @@ func (s *Set) adopt(ctx context.Context, o order) error {
 		}
 		was, _ := s.plan.Load().own()
 		v, as := p.own()
-		if v == was || v != nil && was != nil && v.ID == was.ID || s.hooks.change == nil {
+		sameVersion := v == was || (v != nil && was != nil && v.ID == was.ID)
+		if sameVersion || s.hooks.change == nil {
 			s.plan.Store(p)
 			break
 		}

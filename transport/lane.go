@@ -381,11 +381,11 @@ func (l *lane) close(reason error) {
 func (l *lane) tick(now time.Time) {
 	l.mu.Lock()
 	c := l.conn
-	late := c == nil && l.used && l.closed == nil && l.unreachable == nil &&
-		!l.downSince.IsZero() && now.Sub(l.downSince) >= l.ep.cfg.UnreachableAfter
+	queuing := l.used && l.closed == nil && l.unreachable == nil
+	downTooLong := c == nil && !l.downSince.IsZero() && now.Sub(l.downSince) >= l.ep.cfg.UnreachableAfter
 	why := l.lastErr
 	l.mu.Unlock()
-	if late {
+	if queuing && downTooLong {
 		if why == nil {
 			why = ErrConnLost
 		}

@@ -27,7 +27,8 @@ type streamListener struct {
 // service can be opened again after its listener was closed. A started endpoint closes a stream
 // when a certificate of its handshake expires.
 func (e *Endpoint) Stream(service string) (net.Listener, DialFunc, error) {
-	if _, ok := e.cfg.Services[service]; !ok || service == serviceRPC || service == serviceRelay && e.cfg.Relay != nil {
+	reserved := service == serviceRPC || (service == serviceRelay && e.cfg.Relay != nil)
+	if _, ok := e.cfg.Services[service]; !ok || reserved {
 		return nil, nil, fmt.Errorf("%w: %q is not in Config.Services", ErrUnknownService, service)
 	}
 	s := &streamListener{ep: e, service: service, queue: make(chan net.Conn, streamBacklog), done: make(chan struct{})}

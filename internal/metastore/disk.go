@@ -196,7 +196,8 @@ func (d *diskGuard) configure(spawn func(func())) {
 func (d *diskGuard) transferLeadership(ctx context.Context, spawn func(func())) {
 	now := d.n.cfg.Clock()
 	_, leads := d.n.leader()
-	if d.State() == ballast.OK || !leads || d.offered != 0 && now-d.offered < int64(transferEvery) {
+	triedRecently := d.offered != 0 && now-d.offered < int64(transferEvery)
+	if d.State() == ballast.OK || !leads || triedRecently {
 		return
 	}
 	d.offered = now

@@ -299,7 +299,9 @@ func (f *follower) download(ctx context.Context, addr string) error {
 		}
 		w := &fields.Reader{Rest: body}
 		gotID, gotSize := w.Uvarint(), w.Uvarint()
-		if w.Bad || gotID == 0 || id != 0 && (gotID != id || gotSize != size) || len(w.Rest) == 0 {
+		malformed := w.Bad || gotID == 0 || len(w.Rest) == 0
+		otherSnapshot := id != 0 && (gotID != id || gotSize != size)
+		if malformed || otherSnapshot {
 			return errors.New("metastore: malformed snapshot chunk")
 		}
 		id, size, offset = gotID, gotSize, offset+uint64(len(w.Rest))

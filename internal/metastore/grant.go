@@ -139,7 +139,8 @@ func (s *granting) tick() {
 		s.n.packer.submit(core.AppendCommand(nil, c), 1)
 	}
 	h := s.n.replica.hash.Load()
-	if fx.Noop || leading && h.index > s.hashProposed {
+	newHash := leading && h.index > s.hashProposed
+	if fx.Noop || newHash {
 		s.hashProposed = h.index
 		s.n.packer.submit(core.AppendCommand(nil, core.Noop{HashIndex: h.index, Hash: h.hash}), 1)
 	}

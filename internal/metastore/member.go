@@ -276,7 +276,8 @@ func (n *Node) waitCaughtUp(ctx context.Context, id, addr string) error {
 			return fmt.Errorf("%w: the new voter did not catch up: %w", ErrInDoubt, err)
 		}
 		st, err := n.askStatus(ctx, addr)
-		if err == nil && st.node == id && st.cluster == *n.cluster.Load() && st.applied+caughtUp >= n.Applied() {
+		isNewVoter := err == nil && st.node == id && st.cluster == *n.cluster.Load()
+		if isNewVoter && st.applied+caughtUp >= n.Applied() {
 			close++
 		} else {
 			close = 0

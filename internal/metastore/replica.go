@@ -105,7 +105,7 @@ func (r *replica) keep(e feedEntry) {
 	r.bytes += e.cost()
 	limit := min(max(r.snapshotBytes.Load(), minFeedBytes), int64(r.maxBytes))
 	drop := 0
-	for len(r.recent)-drop > r.maxCount || int64(r.bytes) > limit && drop < len(r.recent) {
+	for len(r.recent)-drop > r.maxCount || (int64(r.bytes) > limit && drop < len(r.recent)) {
 		r.bytes -= r.recent[drop].cost()
 		r.floor = r.recent[drop].index
 		drop++

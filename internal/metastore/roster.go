@@ -82,7 +82,8 @@ func (r *roster) learn(st peerStatus) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	generationsAhead := r.generationsAheadLocked(st.cluster)
-	if len(st.voters) > 0 && (generationsAhead > 0 || generationsAhead == 0 && st.applied >= r.applied) {
+	upToDate := generationsAhead > 0 || (generationsAhead == 0 && st.applied >= r.applied)
+	if len(st.voters) > 0 && upToDate {
 		r.config, r.applied, r.cluster = st.voters, st.applied, st.cluster
 	}
 }

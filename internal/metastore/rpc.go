@@ -97,7 +97,8 @@ func (n *Node) Handle(ctx context.Context, from Peer, req []byte) []byte {
 	op, theirs, payload := req[0], core.ClusterID(req[1:rpcHeader]), req[rpcHeader:]
 	own := *n.cluster.Load()
 	joiner := theirs == core.ClusterID{} && (op == opStatus || op == opMember)
-	if theirs != own && !joiner && !(op == opStatus && own == core.ClusterID{}) {
+	statusOfJoiner := op == opStatus && own == core.ClusterID{}
+	if theirs != own && !joiner && !statusOfJoiner {
 		return []byte{statusWrongCluster}
 	}
 	w := &fields.Reader{Rest: payload}

@@ -60,8 +60,9 @@ func (n *Node) OpenSession(ctx context.Context, info core.Info) (*Session, error
 	t0 := n.cfg.Clock()
 	for {
 		res, err := n.outbox.do(ctx, cmd)
+		transient := err != nil && !errors.Is(err, ErrClosed) && !errors.Is(err, ErrRefused)
 		switch {
-		case err != nil && ctx.Err() == nil && !errors.Is(err, ErrClosed) && !errors.Is(err, ErrRefused):
+		case transient && ctx.Err() == nil:
 			if n.cfg.Clock()-t0 > int64(n.cfg.TTL)/2 { // too little of the lease would remain
 				_, _ = rand.Read(cmd.Incarnation[:])
 				t0 = n.cfg.Clock()

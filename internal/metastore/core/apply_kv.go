@@ -13,7 +13,9 @@ const UnsavedPrefix = "unsaved/"
 
 // kvWrite executes a key/value write. For a retry, it returns the stored result (R6).
 func (s *State) kvWrite(c KVWrite) Result {
-	if c.Key == "" || len(c.Key) > maxNameBytes || c.Session == 0 && (c.Ephemeral || c.Req != 0) {
+	badKey := c.Key == "" || len(c.Key) > maxNameBytes
+	needsSession := c.Ephemeral || c.Req != 0
+	if badKey || (needsSession && c.Session == 0) {
 		return no(CodeInvalid)
 	}
 	if c.Session == 0 {
@@ -63,10 +65,11 @@ func (s *State) kvApply(c KVWrite) Result {
 	k := textKey(c.Key)
 	old, ok := get(s.keys, k)
 	version := old.version
-	if ok && old.session != 0 && !s.alive(old.session) {
-		version = 0 // died with its session, not swept yet
+	if ok && s.diedWithSession(old) {
+		version = 0
 	}
-	if (c.Mode == KVCAS || c.Mode == KVDelete && c.Version != 0) && c.Version != version {
+	conditional := c.Mode == KVCAS || (c.Mode == KVDelete && c.Version != 0)
+	if conditional && c.Version != version {
 		return Result{Outcome: Outcome{Code: CodeConflict, Epoch: version}}
 	}
 	if c.Mode == KVDelete {

@@ -4,10 +4,12 @@ package core
 
 func (s *State) acquireLease(c AcquireLease) Result {
 	by, code := s.acting(c.Session, true)
+	validName := c.Name != "" && len(c.Name) <= maxNameBytes
+	validTTL := c.TTL == 0 || (c.TTL >= minTTL && c.TTL <= maxTTL)
 	switch {
 	case code != CodeOK:
 		return no(code)
-	case c.Name == "" || len(c.Name) > maxNameBytes || c.TTL < 0 || c.TTL > maxTTL || c.TTL > 0 && c.TTL < minTTL:
+	case !validName || !validTTL:
 		return no(CodeInvalid)
 	}
 	old, ok := get(s.leases, textKey(c.Name))

@@ -8,7 +8,9 @@ import (
 )
 
 func (s *State) openSession(c OpenSession) Result {
-	if c.Node == "" || len(c.Node) > maxNameBytes || c.TTL < minTTL || c.TTL > maxTTL || c.Incarnation == (Incarnation{}) {
+	validName := c.Node != "" && len(c.Node) <= maxNameBytes
+	validTTL := c.TTL >= minTTL && c.TTL <= maxTTL
+	if !validName || !validTTL || c.Incarnation == (Incarnation{}) {
 		return no(CodeInvalid)
 	}
 	var same, rival *Session

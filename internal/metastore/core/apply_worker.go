@@ -60,7 +60,9 @@ func (s *State) acquireWorker(c AcquireWorker) Result {
 		if ok && w.session == by.Epoch {
 			return workerResult(n, w) // a retry
 		}
-		if ok && (s.alive(w.session) || w.epoch == s.index) {
+		inUse := ok && s.alive(w.session)
+		leasedAtThisIndex := ok && w.epoch == s.index // I1
+		if inUse || leasedAtThisIndex {
 			continue
 		}
 		other := c.Limit >= minSplitPool && halfOf(n, c.Limit) != ours
@@ -70,7 +72,9 @@ func (s *State) acquireWorker(c AcquireWorker) Result {
 		}
 		// Prefer this generation's half, and within a half the oldest mark. An unused number is
 		// best.
-		if !found || bestOther && !other || bestOther == other && mark < bestMark {
+		betterHalf := bestOther && !other
+		olderInSameHalf := bestOther == other && mark < bestMark
+		if !found || betterHalf || olderInSameHalf {
 			best, found, bestMark, bestOther = n, true, mark, other
 		}
 	}

@@ -155,7 +155,9 @@ func (g *Grantor) grant(e BarrierApplied, now int64) {
 	g.timers, g.queue = map[timerKey]timer{}, nil
 	for _, t := range e.All {
 		g.touch(t, now)
-		if o, ok := old[t.key()]; ok && (o.epoch == t.Epoch && o.seq == t.Seq || ablateGrace) {
+		o, timed := old[t.key()]
+		sawLatestRenewal := o.epoch == t.Epoch && o.seq == t.Seq
+		if timed && (sawLatestRenewal || ablateGrace) {
 			g.set(t.key(), timer{o.deadline, t.Epoch, t.Seq, t.TTL})
 		}
 	}

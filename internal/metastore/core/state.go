@@ -302,7 +302,8 @@ func no(code Code) Result { return Result{Outcome: Outcome{Code: code}} }
 func yes(epoch uint64) Result { return Result{Outcome: Outcome{Epoch: epoch}} }
 
 func (s *State) initCluster(c InitCluster) Result {
-	if s.cluster != (ClusterID{}) && s.cluster != c.Cluster || c.Cluster == (ClusterID{}) {
+	hasOtherID := s.cluster != (ClusterID{}) && s.cluster != c.Cluster
+	if hasOtherID || c.Cluster == (ClusterID{}) {
 		return no(CodeConflict)
 	}
 	s.cluster = c.Cluster

@@ -153,10 +153,13 @@ type KV struct {
 	Session uint64 // owner of an ephemeral key, or 0
 }
 
+// diedWithSession reports whether e is an ephemeral key of a dead session, which is not swept yet.
+func (s *State) diedWithSession(e entry) bool { return e.session != 0 && !s.alive(e.session) }
+
 // Get returns a key.
 func (s *State) Get(key string) (KV, bool) {
 	e, ok := get(s.keys, textKey(key))
-	if !ok || e.session != 0 && !s.alive(e.session) {
+	if !ok || s.diedWithSession(e) {
 		return KV{}, false
 	}
 	return KV{key, e.value, e.version, e.session}, true
@@ -166,7 +169,7 @@ func (s *State) Get(key string) (KV, bool) {
 func (s *State) List(prefix string) []KV {
 	var list []KV
 	each(s.keys, func(k textKey, e entry) bool {
-		if strings.HasPrefix(string(k), prefix) && (e.session == 0 || s.alive(e.session)) {
+		if strings.HasPrefix(string(k), prefix) && !s.diedWithSession(e) {
 			list = append(list, KV{string(k), e.value, e.version, e.session})
 		}
 		return true

@@ -307,7 +307,9 @@ func (a *Area[T, K]) move(e *entity[T, K], to int, team int64) {
 		i, _ := slices.BinarySearchFunc(*members, e.handle, byHandle)
 		*members = slices.Insert(*members, i, e)
 	}
-	if e.cell >= 0 && (e.only == nil && e.cell != to || e.only != nil && e.again) {
+	leavesCell := e.only == nil && e.cell != to
+	becomesPrivate := e.only != nil && e.again
+	if e.cell >= 0 && (leavesCell || becomesPrivate) {
 		a.now(e.cell).all.open(e.handle, Left)
 	}
 	e.cell, e.team, e.again = to, team, false
