@@ -47,8 +47,8 @@ func (s *Set) recordShutdown(ctx context.Context, owner orm.Owner) error {
 	return doc.Release(ctx)
 }
 
-// removeCleanShutdowns removes the recorded crashes that were really clean shutdowns. It checks only the entries
-// for which concerns returns true. It does nothing without a database.
+// removeCleanShutdowns removes the recorded crashes that were really clean shutdowns. It checks
+// only the entries for which concerns returns true. It does nothing without a database.
 func (r *record) removeCleanShutdowns(ctx context.Context, db *orm.DB, concerns func(taken) bool) error {
 	if db == nil {
 		return nil
