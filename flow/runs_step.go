@@ -19,13 +19,13 @@ func (r *Runs[T]) catchUp() {
 	}
 }
 
-// step brings the runs up to the present (FC7), and then tells them of event, if there is one.
-// Without all, runs that have nothing due are left alone. A chart function may call Begin, End and
-// Tell meanwhile: what it tells is heard afterwards.
+// step brings the runs up to the present (FC7), and then delivers event, if it is not nil. If all
+// is false, it skips runs that are not due. Chart functions may call Begin, End and Tell during a
+// step. Their events are delivered afterward.
 func (r *Runs[T]) step(all bool, event any) {
 	if r.busy {
 		if event != nil {
-			r.told = append(r.told, event)
+			r.pendingEvents = append(r.pendingEvents, event)
 		}
 		return
 	}
@@ -44,10 +44,10 @@ func (r *Runs[T]) step(all bool, event any) {
 		r.skip(now, budget)
 	}
 	r.at, r.poll = now, r.poll && !all
-	r.moment(all)
+	r.stepInstant(all)
 	if event != nil {
-		r.told = append(r.told, event)
-		r.moment(false)
+		r.pendingEvents = append(r.pendingEvents, event)
+		r.stepInstant(false)
 	}
 	r.plan(clock)
 }
@@ -59,13 +59,14 @@ func (r *Runs[T]) replay(now int64, budget int) bool {
 		it.steps = 0
 	}
 	for ; r.at < now && r.steps < budget; r.at = max(r.at+1, r.earliest(now)) {
-		r.moment(false)
+		r.stepInstant(false)
 	}
 	return r.at >= now
 }
 
-// skip ends the replay of the runs that took most of the budget, so that a loop with a short wait
-// does not cost a daily reward its days. A small budget ends the replay of all runs.
+// skip ends the replay of the runs that used most of the budget, so that a loop with a short wait
+// does not keep a daily reward from being replayed. Below minReplay, it ends the replay of all
+// runs.
 func (r *Runs[T]) skip(now int64, budget int) {
 	all, most := budget < minReplay, minReplay/2
 	for _, it := range r.list {
@@ -91,29 +92,29 @@ func (r *Runs[T]) earliest(limit int64) int64 {
 	return limit
 }
 
-// moment does all that happens at the time r.at: the steps that are due, the events that were
-// told, and what follows from them.
-func (r *Runs[T]) moment(all bool) {
+// stepInstant processes the instant r.at: the due steps, the queued events, and the steps that they
+// trigger.
+func (r *Runs[T]) stepInstant(all bool) {
 	for changed := false; ; {
-		r.rest(all, changed)
-		if len(r.told) == 0 {
+		r.stepUntilStable(all, changed)
+		if len(r.pendingEvents) == 0 {
 			return
 		}
-		what := r.told[0]
-		r.told = slices.Delete(r.told, 0, 1)
+		what := r.pendingEvents[0]
+		r.pendingEvents = slices.Delete(r.pendingEvents, 0, 1)
 		event := r.charts.event(what)
 		all, changed = false, false
 		for it := range r.running() {
-			if it.run.p.hears(event) {
+			if it.run.p.waitsFor(event) {
 				changed = r.settle(it, true, event, what) || changed
 			}
 		}
 	}
 }
 
-// rest steps the runs that are due, or all. After a run has changed, it asks the questions of all
-// runs again, and begins those that were added.
-func (r *Runs[T]) rest(all, changed bool) {
+// stepUntilStable steps the due runs, or all runs. After any run has changed, it polls the conditions of all
+// runs again and starts newly added runs, for up to maxRounds rounds.
+func (r *Runs[T]) stepUntilStable(all, changed bool) {
 	for round := range maxRounds {
 		ask := changed
 		changed = false
@@ -128,7 +129,8 @@ func (r *Runs[T]) rest(all, changed bool) {
 	}
 }
 
-// running yields the runs that do not stand still, without those that begin or end meanwhile.
+// running yields the runs that are neither stalled nor suspended. It skips runs that begin or end
+// during the iteration.
 func (r *Runs[T]) running() iter.Seq[*item] {
 	return func(yield func(*item) bool) {
 		r.round = append(r.round[:0], r.list...)
@@ -141,8 +143,8 @@ func (r *Runs[T]) running() iter.Seq[*item] {
 	}
 }
 
-// settle steps a run while it wants to go on at once. It reports whether the run has changed, or has
-// begun another one.
+// settle steps a run until it is no longer due immediately, at most maxSettle times. It reports
+// whether the run has changed or has begun another run.
 func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (changed bool) {
 	run, begun := it.run, r.begun
 	at := max(r.at, min(run.last, r.last)) // another run may replay a time that this one has passed
@@ -152,7 +154,7 @@ func (r *Runs[T]) settle(it *item, passive bool, event *Event, what any) (change
 		}
 		run.passive = passive
 		r.active = it
-		status := run.seen(r.self, at, event, what)
+		status := run.stepMonitored(r.self, at, event, what)
 		r.active, run.passive, event, what = nil, false, nil, nil
 		switch {
 		case it.run == nil: // a chart function has ended it
@@ -178,6 +180,6 @@ func (r *Runs[T]) save(it *item, run *run) bool {
 	if i < 0 || !run.saveTo(&(*r.states)[i], &r.text) {
 		return false
 	}
-	it.post.tell((*r.states)[i].Boxes)
+	it.status.publish((*r.states)[i].Boxes)
 	return true
 }

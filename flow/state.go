@@ -22,29 +22,31 @@ type State struct {
 	Acts  uint32 // the number of actions that have ended, for Turn.Key
 }
 
-// save returns the state of a run that runs.
+// save returns the current state of the run.
 func (r *run) save() State {
 	var s State
 	r.saveTo(&s, new([]byte))
 	return s
 }
 
-// saveTo brings s up to date and reports whether it was not. It allocates only then; text is room for it.
+// saveTo updates s, and reports whether it has changed. It allocates only in that case. text is a
+// reusable buffer.
 func (r *run) saveTo(s *State, text *[]byte) bool {
 	b := (*text)[:0]
 	if r.runs() {
 		b = r.appendBox(r.appendVars(b, r.p.vars), 0)
 	}
 	*text = b
-	if s.Chart == r.p.chart && s.Version == r.p.version && s.Seed == r.seed && s.Acts == r.serial && s.Boxes == string(b) {
+	sameRun := s.Chart == r.p.chart && s.Version == r.p.version && s.Seed == r.seed
+	if sameRun && s.Acts == r.serial && s.Boxes == string(b) {
 		return false
 	}
 	*s = State{Chart: r.p.chart, Version: r.p.version, Boxes: string(b), Seed: r.seed, Acts: r.serial}
 	return true
 }
 
-// Control characters in the saved names of variables. Older versions read such a name as that of a
-// variable which the chart does not have.
+// Control characters in the saved names of variables. Older versions treat such a name as an
+// unknown variable, and ignore it.
 const (
 	savedColon = "\x1f" // stands for a colon, which ends the name
 	savedRest  = "\x1e" // follows the name of the entry that has Value.rest
@@ -181,9 +183,9 @@ func parseState(text string, depth int) (s saved, rest string, err error) {
 	return s, text[1:], nil
 }
 
-// load brings a state into p, perhaps another version of its chart. lost are the boxes
-// that ran and are gone, or do something else now: the nearest box around them that is
-// still there begins anew.
+// load restores a state into p, which may be another version of its chart. lost lists the running
+// boxes that p lacks, or that have changed their type. The nearest remaining ancestor of each
+// restarts.
 func (p *program) load(s State, now int64) (r run, lost []string, err error) {
 	r = p.begin()
 	r.seed, r.serial = s.Seed, s.Acts
@@ -200,10 +202,10 @@ func (p *program) load(s State, now int64) (r run, lost []string, err error) {
 	if root.id == p.ops[0].id {
 		to = l.box(0, &root)
 	} else {
-		to = l.lose(root.id)
+		to = l.replacement(root.id)
 	}
 	if to > 0 {
-		l.lead(to, 0)
+		l.activatePath(to, 0)
 		l.limit(&p.ops[0], "")
 	}
 	if r.runs() {
@@ -222,13 +224,14 @@ type loader struct {
 	lost []string
 }
 
-// What becomes of a saved box, if it is not an op that takes its place.
+// Results of loading a saved box. A non-negative result is instead the index of the op that
+// replaces the box.
 const (
-	goesOn int32 = -1
-	anew   int32 = -2
+	continues int32 = -1
+	restarts  int32 = -2
 )
 
-// collect finds the variables of a box and of those in it: their names are unique.
+// collect adds the variables of s and its descendants to l.vars. Their names are unique.
 func (l *loader) collect(s *saved) {
 	maps.Copy(l.vars, s.vars)
 	for i := range s.boxes {
@@ -236,8 +239,9 @@ func (l *loader) collect(s *saved) {
 	}
 }
 
-// lose returns the op that takes the place of a box which ran and is gone, as the chart's moved says.
-func (l *loader) lose(id string) int32 {
+// replacement returns the op that replaces a missing box according to the chart's moved. If there is none,
+// it records the box as lost and returns restarts.
+func (l *loader) replacement(id string) int32 {
 	at := id
 	for range len(l.p.moved) {
 		to, ok := l.p.moved[at]
@@ -250,12 +254,12 @@ func (l *loader) lose(id string) int32 {
 		at = to
 	}
 	l.lost = append(l.lost, id)
-	return anew
+	return restarts
 }
 
-// lead makes the boxes around op to run, up to op top, and lead to it. What runs beside it in all
-// goes on.
-func (l *loader) lead(to, top int32) {
+// activatePath marks the ancestors of op to, up to top, as running and pointing toward it. Other children
+// of an all keep running.
+func (l *loader) activatePath(to, top int32) {
 	for i := to; i != top; i = l.p.ops[i].parent {
 		parent := l.p.ops[i].parent
 		o := &l.p.ops[parent]
@@ -278,13 +282,13 @@ func (l *loader) lead(to, top int32) {
 	}
 }
 
-// within is lead, if op to is in box i.
+// within calls activatePath and returns continues if op to is a descendant of box i. Otherwise it returns to.
 func (l *loader) within(i, to int32) int32 {
 	if to <= i || to >= l.p.ops[i].end {
 		return to
 	}
-	l.lead(to, i)
-	return goesOn
+	l.activatePath(to, i)
+	return continues
 }
 
 func (l *loader) clear(i int32) { clear(l.r.cells[l.p.ops[i].cell:l.p.ops[i].cellsEnd]) }
@@ -294,7 +298,7 @@ func (l *loader) limit(o *op, due string) {
 		return
 	}
 	at, err := strconv.ParseInt(due, 36, 64)
-	if err != nil { // new in this version
+	if err != nil { // the timeout is new in this version
 		at = l.now + o.limit
 	}
 	l.r.cells[o.due] = at
@@ -318,20 +322,20 @@ func (l *loader) children(i int32, ids string) (bits int64) {
 	return bits
 }
 
-// box sets the cells of op i, which has the id of s, and of what runs in it. It returns goesOn, or
-// anew, or the op outside of it that takes its place: then the box does not run.
+// box restores op i, which has the ID of s, and its running descendants. It returns continues, restarts,
+// or an op outside the box at which the run continues. In the last case the box is not running.
 func (l *loader) box(i int32, s *saved) int32 {
 	o := &l.p.ops[i]
 	if s.kind != o.kind {
-		return l.lose(s.id)
+		return l.replacement(s.id)
 	}
-	n, to := int64(1), goesOn
+	n, to := int64(1), continues
 	switch o.kind {
 	case kindSteps, kindFirst, kindPick:
 		if child := l.child(i, s.value); child >= 0 {
 			n = int64(child)
-		} else if n, to = 0, l.lose(s.value); to == anew {
-			return anew
+		} else if n, to = 0, l.replacement(s.value); to == restarts {
+			return restarts
 		}
 		if n != 0 {
 			n |= l.children(i, s.barred) << 32
@@ -341,14 +345,14 @@ func (l *loader) box(i int32, s *saved) int32 {
 	default:
 		var err error
 		if n, err = strconv.ParseInt(s.value, 36, 64); err != nil || n == 0 {
-			return l.lose(s.id)
+			return l.replacement(s.id)
 		}
 		if o.kind == kindSub {
 			n = int64(i) + 1
 		}
 		if o.kind == kindDo {
 			if !o.continues(n) {
-				return goesOn // the box around it begins it
+				return continues // the parent starts the new action
 			}
 			n = o.n
 		}
@@ -357,24 +361,24 @@ func (l *loader) box(i int32, s *saved) int32 {
 	l.limit(o, s.due)
 	l.slots(o.inits)
 	for b := range s.boxes {
-		if to >= 0 { // the only one that ran is gone
+		if to >= 0 { // the running child has moved to another op
 			break
 		}
 		if child := l.child(i, s.boxes[b].id); child >= 0 {
 			to = l.box(child, &s.boxes[b])
 		} else {
-			to = l.lose(s.boxes[b].id)
+			to = l.replacement(s.boxes[b].id)
 		}
 		to = l.within(i, to)
 	}
 	if to = l.within(i, to); to < 0 {
-		return goesOn
+		return continues
 	}
 	l.clear(i)
 	return to
 }
 
-// slots sets variables; those that are new have their first value.
+// slots restores variables. New variables get their initial value.
 func (l *loader) slots(slots []slot) {
 	for _, v := range slots {
 		value := v.call.args[0]

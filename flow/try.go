@@ -16,7 +16,8 @@ import (
 // ErrTry means that a chart did not behave as its test expects.
 var ErrTry = errors.New("flow: a chart does something else than its try says")
 
-// failedTestError is an ErrTry in the terms of the manual. The text of ErrTry itself is released.
+// failedTestError wraps ErrTry with the manual's wording. The text of ErrTry is released, and
+// cannot change.
 type failedTestError struct {
 	line       int
 	difference string
@@ -29,9 +30,9 @@ func (e failedTestError) Error() string {
 func (failedTestError) Unwrap() error { return ErrTry }
 
 const (
-	stepPause = 100    // ms between steps of a chart that wants to go on at once
-	maxSteps  = 1e5    // between two entries of a try
-	maxWork   = 1e7    // visits of boxes in a whole try
+	stepPause = 100    // ms between steps of a chart that is due again immediately
+	maxSteps  = 1e5    // between two entries of a chart test
+	maxWork   = 1e7    // box visits in a whole chart test
 	sceneWork = 10     // counted for each box of a scene, which takes memory
 	tryStart  = 1.7e12 // ms since 1970: a Tuesday evening in November 2023
 )
@@ -119,7 +120,7 @@ func (c *Charts) PlayContext(ctx context.Context, text []byte, drafts map[string
 	return scenes, nil
 }
 
-// try is the text of one.
+// try is a parsed chart test.
 type try struct {
 	chart, note     string
 	answers, course *value
@@ -151,7 +152,7 @@ func readTry(text []byte) (t try, err error) {
 	return t, err
 }
 
-// formatTry writes a try with an entry on each line.
+// formatTry formats a chart test with one entry per line.
 func formatTry(text []byte) (formatted []byte, chart string, err error) {
 	t, err := readTry(text)
 	if err != nil {
@@ -202,42 +203,42 @@ func (w *writer) value(v *value) {
 	}
 }
 
-// trial is a chart whose functions answer as a try says.
-type trial struct {
+// testRun is a run of a chart test, in which mocks replace the chart's functions.
+type testRun struct {
 	run     run
 	funcs   map[string]*Func
 	events  map[string]*Event
 	lists   map[string][]Choice
 	answers map[string]answer
 	now     int64
-	ends    map[int32]int64 // of actions that run, by their boxes
-	wake    int64           // the earliest of them that was asked in a step
+	ends    map[int32]int64 // end times of the running actions, by op
+	wake    int64           // the earliest end time among the actions called in this step
 	did     []string
 	begun   []string          // as did, since the last scene
-	seen    map[string]Status // since then
+	seen    map[string]Status // status of the boxes visited since the last scene
 	work    int               // see maxWork
 	ended   Status            // Running until the chart ends
 }
 
-// answer is what a function says: a value, or how an action ends, and after how many ms.
+// answer is the result of a mock: a value, or an action's outcome and its duration in ms.
 type answer struct {
 	value  Value
 	takes  int64
 	failed bool
 }
 
-// trial builds a chart with functions that answer, and begins it.
-func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
+// trial compiles a chart with mock functions, and creates its run.
+func (c *Charts) trial(chart string, drafts map[string][]byte) (*testRun, error) {
 	sources, problems := c.drafted(drafts)
 	if sources[chart] == nil {
 		return nil, fmt.Errorf("%w: %q%s", ErrNoChart, chart, hint(chart, c.Names()))
 	}
-	t := &trial{now: tryStart, answers: map[string]answer{}, ends: map[int32]int64{}, seen: map[string]Status{}, ended: Running}
+	t := &testRun{now: tryStart, answers: map[string]answer{}, ends: map[int32]int64{}, seen: map[string]Status{}, ended: Running}
 	palettes := make([]Palette, 0, len(c.cfg.Palettes))
 	for _, p := range c.cfg.Palettes {
 		p.Funcs, p.Events = slices.Clone(p.Funcs), slices.Clone(p.Events)
 		for i := range p.Funcs {
-			t.takeOver(&p.Funcs[i])
+			t.mock(&p.Funcs[i])
 		}
 		for i := range p.Events {
 			p.Events[i].Field = func(event any, i int) Value { return event.([]Value)[i] } //nolint:forcetypeassert // see tell
@@ -252,16 +253,16 @@ func (c *Charts) trial(chart string, drafts map[string][]byte) (*trial, error) {
 	}
 	t.funcs, t.events, t.lists = b.funcs[p.self], b.events, b.lists
 	t.run = p.begin()
-	t.run.seed = 1 // the same course each time
+	t.run.seed = 1 // makes random choices repeatable
 	return t, nil
 }
 
-// A trial is the eye of its run.
-func (t *trial) visited(o *op, s Status) { t.seen[o.id], t.work = s, t.work+1 }
-func (t *trial) asked(*op, *cond, Value) { t.work++ }
-func (t *trial) acts(*op, []Value)       {}
+// testRun implements stepObserver.
+func (t *testRun) visited(o *op, s Status) { t.seen[o.id], t.work = s, t.work+1 }
+func (t *testRun) asked(*op, *cond, Value) { t.work++ }
+func (t *testRun) acts(*op, []Value)       {}
 
-func (t *trial) takeOver(f *Func) {
+func (t *testRun) mock(f *Func) {
 	name := f.Name
 	switch {
 	case f.Ask != nil:
@@ -273,7 +274,7 @@ func (t *trial) takeOver(f *Func) {
 	}
 }
 
-func (t *trial) act(name string, turn *Turn) Status {
+func (t *testRun) act(name string, turn *Turn) Status {
 	if turn.Stopping() {
 		return Done
 	}
@@ -293,8 +294,8 @@ func (t *trial) act(name string, turn *Turn) Status {
 	return Done
 }
 
-// answer reads what functions say from now on.
-func (t *trial) answer(v *value) error {
+// answer sets the results of mock functions from v.
+func (t *testRun) answer(v *value) error {
 	list, err := named(v)
 	if err != nil {
 		return err
@@ -342,9 +343,9 @@ func readOutcome(text string) (a answer, err error) {
 	return a, err
 }
 
-// entry plays an entry of the course and compares.
-func (t *trial) entry(ctx context.Context, v *value) error {
-	if err := t.goesOn(ctx); err != nil {
+// entry runs one entry of the course, and checks its expectations.
+func (t *testRun) entry(ctx context.Context, v *value) error {
+	if err := t.checkLimits(ctx); err != nil {
 		return fmt.Errorf("line %d: %w", v.line, err)
 	}
 	var wait time.Duration
@@ -404,8 +405,8 @@ func (t *trial) entry(ctx context.Context, v *value) error {
 	return t.compare(did, runs, ended, v.line)
 }
 
-// tell tells the chart of an event.
-func (t *trial) tell(ctx context.Context, name string, with []Named, times int) error {
+// tell sends an event to the run, the given number of times.
+func (t *testRun) tell(ctx context.Context, name string, with []Named, times int) error {
 	e := t.events[name]
 	if e == nil {
 		names := make([]string, 0, len(t.events))
@@ -426,7 +427,7 @@ func (t *trial) tell(ctx context.Context, name string, with []Named, times int) 
 		}
 	}
 	for ; times > 0 && t.ended == Running; times-- {
-		if err := t.goesOn(ctx); err != nil {
+		if err := t.checkLimits(ctx); err != nil {
 			return err
 		}
 		t.settle(e, fields)
@@ -434,27 +435,27 @@ func (t *trial) tell(ctx context.Context, name string, with []Named, times int) 
 	return nil
 }
 
-// goesOn returns an error if the try has done too much work, or its caller has left.
-func (t *trial) goesOn(ctx context.Context) error {
+// checkLimits returns an error if the test has exceeded maxWork or ctx has ended.
+func (t *testRun) checkLimits(ctx context.Context) error {
 	if t.work > maxWork {
 		return fmt.Errorf("%w: the chart test exceeds the limit of %d box visits", troupe.ErrTooLarge, int(maxWork))
 	}
 	return ctx.Err()
 }
 
-// settle steps the chart while it wants to go on at once, as Runs does.
-func (t *trial) settle(e *Event, fields []Value) {
+// settle steps the run until it is no longer due immediately, like Runs.settle.
+func (t *testRun) settle(e *Event, fields []Value) {
 	for n := 0; t.ended == Running && n < maxSettle; n++ {
 		t.wake = never
-		if t.ended = t.run.stepBefore(t, t, t.now, e, fields); min(t.run.wake, t.wake) > t.now {
+		if t.ended = t.run.stepObserved(t, t, t.now, e, fields); min(t.run.wake, t.wake) > t.now {
 			break
 		}
 		e = nil
 	}
 }
 
-// pass lets time pass: the chart is stepped whenever something is due.
-func (t *trial) pass(ctx context.Context, ms int64) error {
+// pass advances the virtual time by ms, and steps the run whenever it is due.
+func (t *testRun) pass(ctx context.Context, ms int64) error {
 	end := t.now + ms
 	for n := 0; t.ended == Running; n++ {
 		next := min(t.run.wake, t.wake)
@@ -467,7 +468,7 @@ func (t *trial) pass(ctx context.Context, ms int64) error {
 		if n >= maxSteps {
 			return fmt.Errorf("the wait needs more than %d steps of the chart: shorten the wait, or slow down the chart's loop", n)
 		}
-		if err := t.goesOn(ctx); err != nil {
+		if err := t.checkLimits(ctx); err != nil {
 			return err
 		}
 		t.now = next
@@ -477,7 +478,7 @@ func (t *trial) pass(ctx context.Context, ms int64) error {
 	return nil
 }
 
-func (t *trial) compare(did, runs *value, ended string, line int) error {
+func (t *testRun) compare(did, runs *value, ended string, line int) error {
 	differs := func(what string, got, want []string) error {
 		if slices.Equal(got, want) {
 			return nil
@@ -502,8 +503,8 @@ func (t *trial) compare(did, runs *value, ended string, line int) error {
 	return nil
 }
 
-// scene tells what has happened since the last one.
-func (t *trial) scene() Scene {
+// scene returns what has happened since the previous scene.
+func (t *testRun) scene() Scene {
 	s := Scene{At: time.Duration(t.now-tryStart) * time.Millisecond, Did: t.begun, Runs: t.at(), Ended: t.ended}
 	if next := min(t.run.wake, t.wake); t.ended == Running && next != never {
 		s.Next = time.Duration(max(next-t.now, stepPause)) * time.Millisecond
@@ -519,7 +520,7 @@ func (t *trial) scene() Scene {
 }
 
 // at returns the boxes that wait or act now.
-func (t *trial) at() (ids []string) {
+func (t *testRun) at() (ids []string) {
 	for i := range t.run.p.ops {
 		switch o := &t.run.p.ops[i]; o.kind {
 		case kindDo, kindWait, kindUntil, kindOn:
@@ -531,7 +532,7 @@ func (t *trial) at() (ids []string) {
 	return ids
 }
 
-// words returns the texts of a list, or the one text that stands for a list of one.
+// words returns the texts of a list. A single value counts as a list of one.
 func (v *value) words() []string {
 	if v.kind != '[' {
 		return []string{v.text}

@@ -16,7 +16,7 @@ import (
 	"github.com/troupe-go/troupe/rollout"
 )
 
-// joined is what Join leaves at a node.
+// joined is the service that Join provides to a node.
 type joined struct{ set *rollout.Set }
 
 // Join makes a node run the chart versions that are applied in its cluster, instead of the files of
@@ -52,7 +52,7 @@ func (c *Charts) Join(node *troupe.Node) (*rollout.Set, error) {
 		}
 	}
 	if !c.Pinned() && c.dir() != nil {
-		if err := c.Reload(); err != nil { // without the files that were applied and taken back
+		if err := c.Reload(); err != nil { // drops the files that were applied and then rolled back
 			c.cfg.Logger.Warn("flow: failed to reload charts", "error", err)
 		}
 	}
@@ -65,8 +65,8 @@ func (c *Charts) Pinned() bool {
 	return from != nil && from.pinned
 }
 
-// pin makes the charts of the build those that run while no version is applied. It returns the
-// charts of Config.Dir that this sets aside. The caller holds mu.
+// pin pins the charts, so that the built-in ones run while no version is applied. It returns the
+// charts whose version from Config.Dir no longer runs. The caller holds mu.
 func (c *Charts) pin() (unapplied []string) {
 	own, problems := c.source.Load().own, []Problem(nil)
 	if c.cfg.Files != nil {
@@ -123,7 +123,8 @@ func textsOf(files map[string][]byte) map[string][]byte {
 	return texts
 }
 
-// checkNames finds the charts of a version that textsOf would leave out, or choose between.
+// checkNames reports files of a version that textsOf would ignore although they look like charts,
+// and files that name the same chart.
 func checkNames(files map[string][]byte) (problems []Problem) {
 	seen := make(map[string]string)
 	for _, file := range slices.Sorted(maps.Keys(files)) {
@@ -147,16 +148,16 @@ func checkNames(files map[string][]byte) (problems []Problem) {
 	return problems
 }
 
-// edition is what a version's files are for this build.
-type edition struct {
-	programs map[string]*program
-	news     []string // charts that ran otherwise, or not at all, before
+// compiledVersion is a compiled version, the result of prepare.
+type compiledVersion struct {
+	programs      map[string]*program
+	changedCharts []string // the charts that this version added or changed
 }
 
-// maxNews bounds the versions whose changed charts are remembered.
-const maxNews = 256
+// maxChangeLists bounds the versions whose changed charts are remembered.
+const maxChangeLists = 256
 
-// prepare refuses versions that this build cannot run.
+// prepare is the rollout.Prepare hook. It compiles a version, and refuses it if it has errors.
 func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error) {
 	programs, problems := c.build(c.parse(textsOf(files), checkNames(files)))
 	if wrong := slices.DeleteFunc(problems, func(p Problem) bool { return p.Warning }); len(wrong) > 0 {
@@ -165,27 +166,27 @@ func (c *Charts) prepare(_ context.Context, files map[string][]byte) (any, error
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	id := rollout.ID(files)
-	news, known := c.news[id]
+	news, known := c.changedCharts[id]
 	for name, p := range programs {
 		var old *program
 		if e := (*c.entries.Load())[name]; e != nil {
 			old = e.active.Load()
 		}
 		if old != nil && old.version == p.version {
-			programs[name] = old // so that runs need not notice
+			programs[name] = old // so that runs of an unchanged chart need not switch
 		} else if !known {
 			news = append(news, name)
 		}
 	}
-	if !known && len(c.news) >= maxNews {
-		clear(c.news)
+	if !known && len(c.changedCharts) >= maxChangeLists {
+		clear(c.changedCharts)
 	}
-	c.news[id] = news
+	c.changedCharts[id] = news
 	c.register(programs) // a share of the actors may get a new chart before the node does
-	return &edition{programs, news}, nil
+	return &compiledVersion{programs, news}, nil
 }
 
-// change makes a version that of everybody here; nil: the files.
+// change is the rollout.Switch hook. It activates v or, if v is nil, the built-in charts.
 func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	c.saving.Lock()
 	defer c.saving.Unlock()
@@ -201,7 +202,7 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	}
 	programs := c.built
 	if v != nil {
-		programs = v.Value.(*edition).programs //nolint:forcetypeassert // prepare has made it
+		programs = v.Value.(*compiledVersion).programs //nolint:forcetypeassert // prepare has made it
 	}
 	next.pinned, next.own = true, c.source.Load().own
 	c.source.Store(&next)
@@ -213,19 +214,19 @@ func (c *Charts) change(_ context.Context, v *rollout.Version) error {
 	return nil
 }
 
-// blame finds panics in charts that came with a version.
+// blame is the rollout.Blame hook. It attributes a panic to v if v added or changed the chart.
 func (c *Charts) blame(f troupe.Fault, v *rollout.Version) bool {
-	e, ok := v.Value.(*edition)
+	e, ok := v.Value.(*compiledVersion)
 	if !ok || f.Text != textPanicked {
 		return false
 	}
 	p := e.programs[f.About["chart"]]
-	return p != nil && p.version == f.About["version"] && slices.Contains(e.news, p.chart)
+	return p != nil && p.version == f.About["version"] && slices.Contains(e.changedCharts, p.chart)
 }
 
 const textPanicked = "flow: a chart function panicked"
 
-// actor is what runs charts, or has things that do.
+// actor is the part of an actor that In needs.
 type actor interface {
 	troupe.Caller
 	Ref() troupe.Ref
@@ -236,51 +237,51 @@ type actor interface {
 // Their runs use the actor's version, which may be a canary, and their steps are faster. Use the
 // result only on that actor's turns. [Runs] needs no call of In.
 func (c *Charts) In(a actor) *Charts {
-	return &Charts{book: c.book, of: &member{set: Applied(a), ref: a.Ref(), log: a.Logger(), entries: map[string]*entry{}}}
+	return &Charts{chartStore: c.chartStore, of: &actorView{set: Applied(a), ref: a.Ref(), log: a.Logger(), entries: map[string]*entry{}}}
 }
 
-// member is an actor with its version.
-type member struct {
-	set     *rollout.Set // nil: none is applied
+// actorView is the actor of a view returned by In.
+type actorView struct {
+	set     *rollout.Set // nil if the node has not called Join
 	ref     troupe.Ref
 	log     *slog.Logger
 	entries map[string]*entry
 	turn    *Turn // nil during a step
 }
 
-// reading is a chart as an actor has it. It belongs to the actor's turns.
-type reading struct {
-	*member
+// actorChart caches one actor's version of a chart. It may be used only on the actor's turns.
+type actorChart struct {
+	*actorView
 	base *entry
 	seen *rollout.Version
 	now  *program
 }
 
-func (r *member) entry(c *Charts, base *entry) *entry {
+func (r *actorView) entry(c *Charts, base *entry) *entry {
 	e := r.entries[base.name]
 	if e == nil {
-		e = &entry{name: base.name, charts: c, shared: base.shared, mine: &reading{member: r, base: base}}
+		e = &entry{name: base.name, charts: c, shared: base.shared, view: &actorChart{actorView: r, base: base}}
 		r.entries[base.name] = e
 	}
 	return e
 }
 
-// program returns the version that runs go by, or nil if the chart is gone.
+// program returns the version that runs must use, or nil if the chart is missing.
 func (e *entry) program() *program {
-	if e.mine == nil {
+	if e.view == nil {
 		return e.active.Load()
 	}
-	return e.mine.program()
+	return e.view.program()
 }
 
-func (r *reading) program() *program {
+func (r *actorChart) program() *program {
 	if r.set == nil {
 		return r.base.active.Load()
 	}
 	if v := r.set.For(r.ref); v != r.seen {
 		r.seen, r.now = v, nil
 		if v != nil {
-			if e, ok := v.Value.(*edition); ok {
+			if e, ok := v.Value.(*compiledVersion); ok {
 				r.now = e.programs[r.base.name]
 			}
 		}
@@ -292,8 +293,8 @@ func (r *reading) program() *program {
 }
 
 func (e *entry) logger() *slog.Logger {
-	if e.mine != nil {
-		return e.mine.log
+	if e.view != nil {
+		return e.view.log
 	}
 	return e.charts.cfg.Logger
 }

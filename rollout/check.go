@@ -52,8 +52,8 @@ func (h *herald) Return(ctx context.Context, set, id string) (ready, error) {
 	return ready{Joined: true}.after(err)
 }
 
-// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond, and
-// those of released versions, do not hold up a rollback.
+// checkReturn asks all nodes whether they can go back to a version. Nodes that do not respond, or
+// are too old to have this check, do not block a rollback.
 func (s *Set) checkReturn(ctx context.Context, id string) error {
 	if s.hooks.check == nil {
 		return nil
@@ -81,16 +81,16 @@ const haltRefused = "rollout: automatic rollback refused, apply a corrected vers
 func (s *Set) checkHalt(ctx context.Context, v issue) error {
 	o := s.plan.Load().order
 	if v == o.Base {
-		o.Next = issue{} // it ends with v
+		o.Next = issue{} // a rollback of Base also ends the canary
 	}
 	id, _ := o.undoTarget()
 	return s.checkReturn(ctx, id)
 }
 
 // mayHalt reports whether v can be rolled back automatically. After a refusal, it asks the nodes at
-// most every lookEvery, and logs once. Only run calls it.
+// most every pollEvery, and logs once. Only run calls it.
 func (s *Set) mayHalt(ctx context.Context, v issue, why string) bool {
-	if s.watch.stuck == v && time.Since(s.watch.tried) < lookEvery {
+	if s.watch.stuck == v && time.Since(s.watch.tried) < pollEvery {
 		return false
 	}
 	err := s.checkHalt(ctx, v)
@@ -110,8 +110,8 @@ func (k *keeper) haltChecked(ctx context.Context, h harm) {
 	all, _ := troupe.Service[*sets](k)
 	if s := all.of(k.Key()); s != nil && s.hooks.check != nil {
 		select {
-		case s.deadly <- h:
-			s.look()
+		case s.delegated <- h:
+			s.wake()
 		default:
 		}
 	} else if err := k.Halt(ctx, h); err != nil {
@@ -119,11 +119,11 @@ func (k *keeper) haltChecked(ctx context.Context, h harm) {
 	}
 }
 
-// haltDeadly rolls back a version that the keeper has handed over. The keeper repeats that every
-// second while the version is active.
-func (s *Set) haltDeadly(ctx context.Context) {
+// haltDelegated performs a rollback that the keeper has delegated to this node. The keeper repeats its
+// request every second while the version is active.
+func (s *Set) haltDelegated(ctx context.Context) {
 	select {
-	case h := <-s.deadly:
+	case h := <-s.delegated:
 		err := s.update(ctx)
 		if o := s.plan.Load().order; err == nil && (h.Issue == o.Base || h.Issue == o.Next) && s.mayHalt(ctx, h.Issue, h.Why) {
 			err = s.ask(ctx, "Halt", nil, h)

@@ -13,38 +13,36 @@ import (
 )
 
 const (
-	// lookupTimeout bounds one look-up. A resolver asks a dead nameserver for 5 s before
-	// it asks the next one, often twice.
+	// lookupTimeout limits one DNS lookup. A resolver waits 5 s for a dead nameserver before it
+	// tries the next one, and often does so twice.
 	lookupTimeout = 30 * time.Second
 
-	// lookupPatience is how long a dial waits for the look-up of a name whose addresses
-	// are known from an earlier one. Only one waits in vain: after that, none does until a
-	// look-up was quick again.
-	lookupPatience = 250 * time.Millisecond
+	// lookupWait is how long a dial waits for a lookup if an earlier result is cached. After
+	// one such timeout, dials use cached results without waiting until a lookup is fast again.
+	lookupWait = 250 * time.Millisecond
 
 	// dialNext is how long a dial waits for one address before it tries the next one, too.
 	dialNext = 250 * time.Millisecond
 )
 
-// names looks up the names of peers for all dials of an endpoint. While the first of
-// several nameservers is dead, a look-up takes longer than most dials may. So it goes on
-// when its dial has given up, for the next one, and what was found last is used until it
-// answers.
+// names resolves and caches host names for all dials of an endpoint. While the first of several
+// nameservers is dead, a lookup takes longer than the timeout of most dials. So a lookup continues
+// after its dial has given up, and dials use the previous result until it completes.
 type names struct {
 	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 	spawn  func() bool // reserves a goroutine, which calls done
 	done   func()
-	ctx    context.Context // ends the look-ups
+	ctx    context.Context // ends the lookups
 
 	mu    sync.Mutex
 	known map[string]*lookup // the newest one of each name
-	slow  bool               // the last look-up, of any name, has taken longer than lookupPatience
+	slow  bool               // the last lookup, of any name, has taken longer than lookupWait
 }
 
-// lookup is a question for the addresses of one name.
+// lookup is one DNS query for the addresses of a name.
 type lookup struct {
 	since time.Time
-	old   []netip.Addr // what the one before has found, if anything
+	old   []netip.Addr // the result of the previous lookup, or nil
 	ended chan struct{}
 
 	// Set before ended is closed.
@@ -65,35 +63,35 @@ func (n *names) find(ctx context.Context, host string) ([]netip.Addr, error) {
 	if l == nil {
 		return nil, ErrClosed
 	}
-	var patience <-chan time.Time
+	var wait <-chan time.Time
 	if l.old != nil {
 		if slow {
 			return l.old, nil
 		}
-		t := time.NewTimer(max(time.Until(l.since.Add(lookupPatience)), time.Nanosecond))
+		t := time.NewTimer(max(time.Until(l.since.Add(lookupWait)), time.Nanosecond))
 		defer t.Stop()
-		patience = t.C
+		wait = t.C
 	}
 	select {
 	case <-l.ended:
 		return l.addrs, l.err
-	case <-patience:
-		n.took(lookupPatience + 1)
+	case <-wait:
+		n.took(lookupWait + 1)
 		return l.old, nil
 	case <-ctx.Done():
 		return nil, fmt.Errorf("look up %s: no nameserver has answered yet: %w", host, ctx.Err())
 	}
 }
 
-// took notes how long a look-up has taken.
+// took records the duration of a lookup.
 func (n *names) took(d time.Duration) {
 	n.mu.Lock()
-	n.slow = d > lookupPatience
+	n.slow = d > lookupWait
 	n.mu.Unlock()
 }
 
-// ask joins the look-up of host that is under way, or begins one, and says whether the
-// last ones were slow. It returns nil when the endpoint is closed.
+// ask returns the running lookup of host, and starts one if there is none. slow is the value of
+// n.slow. It returns nil if the endpoint is closed.
 func (n *names) ask(host string) (l *lookup, slow bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -126,11 +124,11 @@ func (n *names) run(host string, l *lookup) {
 	case l.err == nil && len(l.addrs) == 0:
 		l.err = fmt.Errorf("look up %s: no address", host)
 	case l.err != nil && l.old != nil && !(errors.As(l.err, &dns) && dns.IsNotFound):
-		l.addrs, l.err = l.old, nil // nobody knows better
+		l.addrs, l.err = l.old, nil // the resolver failed: keep the previous result
 	}
 }
 
-// dial connects to addr, with the addresses of its name if it has one.
+// dial connects directly to addr. It resolves a host name through e.names.
 func (e *Endpoint) dial(ctx context.Context, addr string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if _, isIP := netip.ParseAddr(host); e.names == nil || err != nil || host == "" || isIP == nil {
@@ -148,8 +146,8 @@ func (e *Endpoint) dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 // dialFirst connects to the first of addrs that answers. It tries the next one when one
-// has failed or takes longer than patience, and returns when all attempts have ended.
-func dialFirst(ctx context.Context, patience time.Duration, dial DialFunc, addrs []string) (net.Conn, error) {
+// has failed or takes longer than wait, and returns when all attempts have ended.
+func dialFirst(ctx context.Context, wait time.Duration, dial DialFunc, addrs []string) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type result struct {
@@ -167,7 +165,7 @@ func dialFirst(ctx context.Context, patience time.Duration, dial DialFunc, addrs
 	}
 	var first result
 	begin()
-	next := time.NewTimer(patience)
+	next := time.NewTimer(wait)
 	defer next.Stop()
 	for ended < begun {
 		select {
@@ -186,7 +184,7 @@ func dialFirst(ctx context.Context, patience time.Duration, dial DialFunc, addrs
 		}
 		if first.conn == nil && begun < len(addrs) {
 			begin()
-			next.Reset(patience)
+			next.Reset(wait)
 		}
 	}
 	if first.conn != nil {

@@ -27,7 +27,8 @@ type streamListener struct {
 // service can be opened again after its listener was closed. A started endpoint closes a stream
 // when a certificate of its handshake expires.
 func (e *Endpoint) Stream(service string) (net.Listener, DialFunc, error) {
-	if _, ok := e.cfg.Services[service]; !ok || service == serviceRPC || service == serviceRelay && e.cfg.Relay != nil {
+	reserved := service == serviceRPC || (service == serviceRelay && e.cfg.Relay != nil)
+	if _, ok := e.cfg.Services[service]; !ok || reserved {
 		return nil, nil, fmt.Errorf("%w: %q is not in Config.Services", ErrUnknownService, service)
 	}
 	s := &streamListener{ep: e, service: service, queue: make(chan net.Conn, streamBacklog), done: make(chan struct{})}
@@ -43,7 +44,7 @@ func (e *Endpoint) Stream(service string) (net.Listener, DialFunc, error) {
 	dial := func(ctx context.Context, addr string) (net.Conn, error) {
 		conn, err := e.dialStream(ctx, service, addr)
 		if err != nil {
-			return nil, err // and no typed nil
+			return nil, err // a nil interface, not a nil *streamConn
 		}
 		e.watchExpiry(conn)
 		return conn, nil
@@ -74,8 +75,8 @@ func (e *Endpoint) dialStream(ctx context.Context, service, addr string) (*strea
 	return &streamConn{Conn: a.nc, ep: e, peer: a.peer}, nil
 }
 
-// handOnStream gives an accepted connection to whoever listens for it.
-func (e *Endpoint) handOnStream(nc net.Conn, service string, peer Peer) error {
+// dispatchStream completes the handshake and queues the connection at the service's listener.
+func (e *Endpoint) dispatchStream(nc net.Conn, service string, peer Peer) error {
 	e.mu.Lock()
 	s := e.streams[service]
 	e.mu.Unlock()
@@ -160,7 +161,7 @@ type streamAddr string
 func (streamAddr) Network() string  { return "troupe" }
 func (a streamAddr) String() string { return string(a) }
 
-// streamConn remembers who is at the other end.
+// streamConn is the connection of a stream, with the identity of the peer.
 type streamConn struct {
 	net.Conn
 	ep   *Endpoint

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// runWrite writes whatever the lane queues, whenever it is woken.
+// runWrite is the writer goroutine. It writes the lane's queue whenever it is woken.
 func (c *conn) runWrite() {
 	l := c.lane
 	defer l.ep.wg.Done()
@@ -25,7 +25,7 @@ func (c *conn) runWrite() {
 		case <-c.delay.C:
 			c.endDelay()
 		case <-c.dead:
-			c.giveBack()
+			c.releaseWrite()
 			return
 		}
 		l.mu.Lock()
@@ -45,7 +45,7 @@ func (c *conn) runWrite() {
 	}
 }
 
-// writeFirst writes what must come before any frame.
+// writeFirst writes c.pre and marks the connection ready for frames. It returns false on failure.
 func (c *conn) writeFirst() bool {
 	l := c.lane
 	if c.pre != nil {
@@ -63,35 +63,37 @@ func (c *conn) writeFirst() bool {
 	return true
 }
 
-// giveBack returns the right to write, if the writer was handed it.
-func (c *conn) giveBack() {
+// releaseWrite releases the right to write if the writer holds it, and requeues a partly written
+// segment.
+func (c *conn) releaseWrite() {
 	l := c.lane
 	l.mu.Lock()
-	if !c.mine {
+	if !c.holdsWrite {
 		l.mu.Unlock()
 		return
 	}
-	c.mine = false
-	if c.rest != nil {
-		l.q.finish(c.rest, c.restAt)
-		c.rest = nil
+	c.holdsWrite = false
+	if c.unfinished != nil {
+		l.q.finish(c.unfinished, c.unfinishedAt)
+		c.unfinished = nil
 	}
 	l.releaseAndUnlock()
 }
 
-// writeQueue empties the queue. It reports false when the connection is over.
+// writeQueue writes the queue if the writer holds the right to write. During a flood it leaves a
+// partial segment queued. It returns false if the connection has ended.
 func (c *conn) writeQueue() bool {
 	l := c.lane
-	total, left := 0, 0 // left is the most that waited after a write
+	total, left := 0, 0 // left is the largest backlog after a write, in bytes
 	l.mu.Lock()
-	if !c.mine {
+	if !c.holdsWrite {
 		l.mu.Unlock()
 		return true
 	}
 	for {
 		if l.conn != c {
 			l.mu.Unlock()
-			c.giveBack()
+			c.releaseWrite()
 			return false
 		}
 		if c.ping {
@@ -104,11 +106,11 @@ func (c *conn) writeQueue() bool {
 			l.mu.Lock()
 			continue
 		}
-		seg, at := c.rest, c.restAt
-		c.rest, c.restAt = nil, 0
+		seg, at := c.unfinished, c.unfinishedAt
+		c.unfinished, c.unfinishedAt = nil, 0
 		if seg == nil {
 			l.flood.on = c.raw != nil && left >= floodBytes && !l.flood.urgent
-			if l.resting() {
+			if l.awaitsFullSegment() {
 				break
 			}
 			seg = l.q.next()
@@ -131,7 +133,7 @@ func (c *conn) writeQueue() bool {
 		left = max(left, l.q.bytes)
 		l.signalSpaceLocked()
 	}
-	c.mine = false
+	c.holdsWrite = false
 	if total > 1 {
 		l.singles = 0
 	} else if l.singles++; l.singles >= burstEnd {

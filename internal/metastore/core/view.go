@@ -18,16 +18,16 @@ type Owner struct {
 // Applied returns the index of the latest applied entry.
 func (s *State) Applied() uint64 { return s.applied.Load() }
 
-// Disturbed returns the index of the latest entry that has ended a session that still
-// owned something, or has written a key with UnsavedPrefix: what is owned since a later one
-// was always given back in order. A copy from a snapshot does not know what was before that.
+// Disturbed returns the index of the latest entry that ended a session which still owned records,
+// or that wrote a key with UnsavedPrefix. Every ownership that began after that index and has ended
+// was released in an orderly way. After Restore, the result is at least the snapshot's index.
 func (s *State) Disturbed() uint64 { return s.disturbed.Load() }
 
 // Generation returns the operator's generation.
 func (s *State) Generation() uint64 { return s.generation.Load() }
 
-// Cluster returns the name of the cluster; zero before InitCluster. It must
-// not run beside Apply.
+// Cluster returns the cluster's ID, or zero before InitCluster. It must not run concurrently with
+// Apply.
 func (s *State) Cluster() ClusterID { return s.cluster }
 
 // LookupClaim returns the live owner of an id. It is a memory read.
@@ -111,8 +111,8 @@ func (s *State) ClaimsOf(session uint64) []IDEpoch {
 	return list
 }
 
-// ClaimCount returns how many claims exist, including those of dead sessions
-// that were not swept yet. It must not run beside Apply.
+// ClaimCount returns how many claims exist, including those of dead sessions that were not swept
+// yet. It must not run concurrently with Apply.
 func (s *State) ClaimCount() int { return s.actors.count + s.named.count }
 
 // Session returns a session that is live, draining, or dead and not yet swept.
@@ -153,10 +153,13 @@ type KV struct {
 	Session uint64 // owner of an ephemeral key, or 0
 }
 
+// diedWithSession reports whether e is an ephemeral key of a dead session, which is not swept yet.
+func (s *State) diedWithSession(e entry) bool { return e.session != 0 && !s.alive(e.session) }
+
 // Get returns a key.
 func (s *State) Get(key string) (KV, bool) {
 	e, ok := get(s.keys, textKey(key))
-	if !ok || e.session != 0 && !s.alive(e.session) {
+	if !ok || s.diedWithSession(e) {
 		return KV{}, false
 	}
 	return KV{key, e.value, e.version, e.session}, true
@@ -166,7 +169,7 @@ func (s *State) Get(key string) (KV, bool) {
 func (s *State) List(prefix string) []KV {
 	var list []KV
 	each(s.keys, func(k textKey, e entry) bool {
-		if strings.HasPrefix(string(k), prefix) && (e.session == 0 || s.alive(e.session)) {
+		if strings.HasPrefix(string(k), prefix) && !s.diedWithSession(e) {
 			list = append(list, KV{string(k), e.value, e.version, e.session})
 		}
 		return true
