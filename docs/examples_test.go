@@ -16,7 +16,7 @@ import (
 // TestExamplesAreWholePrograms checks that the main packages have examples, and that the reference can show
 // each with its actor types. It shows only the function of an example that uses a name from another file.
 func TestExamplesAreWholePrograms(t *testing.T) {
-	for _, dir := range []string{".", "account", "gate", "gate/live", "history", "jobs", "mq", "orm", "server", "table"} {
+	for _, dir := range []string{".", "account", "gate", "gate/live", "history", "jobs", "leaderboard", "mq", "orm", "server", "table"} {
 		t.Run(dir, func(t *testing.T) { checkExamples(t, dir) })
 	}
 }
