@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/internal/clustertime"
 	"github.com/troupe-go/troupe/internal/wakeup"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
 )
 
 const (
@@ -29,6 +30,12 @@ const (
 	// that were moving between gateways.
 	recheckAfter = 10 * time.Second
 )
+
+// leaderboards is what leaderboard.Part shares.
+type leaderboards interface {
+	EraseEntries(ctx context.Context, player troupe.Ref) error
+	ExportEntries(ctx context.Context, player troupe.Ref) (any, error)
+}
 
 // Delete ends the sessions of an account, and erases it after grace. It never postpones an earlier request.
 func (a *Accounts) Delete(ctx context.Context, id int64, grace time.Duration) error {
@@ -240,6 +247,11 @@ func (a *Accounts) erasePlayer(ctx context.Context, player troupe.Ref) error {
 	}
 	for field := range left {
 		return fmt.Errorf("the handler Erase of %v has not deleted the document in its field %s", player, field)
+	}
+	if boards, ok := server.Shared[leaderboards](a.server); ok {
+		if err := boards.EraseEntries(ctx, player); err != nil {
+			return err
+		}
 	}
 	_, err = history.Erase(ctx, a.db, player)
 	return err

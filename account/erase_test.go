@@ -16,6 +16,7 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/account"
+	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/server"
 )
 
@@ -62,6 +63,31 @@ func TestExportOfForeignTypes(t *testing.T) {
 		require.Equal(t, 503, w.do("export", fields{"token": w.register("cycle").Token}).Status)
 		require.Contains(t, w.logged(), "Export: the data has a cycle")
 		require.Contains(t, w.must("export", fields{"token": w.register("ann").Token}).Body, `"game":{"Address":"127.0.0.7","Balance":12,"Referrer":null}`)
+	})
+}
+
+func TestExportAndErasureCoverLeaderboards(t *testing.T) {
+	const board leaderboard.Board = "points"
+	withBoard := func(s *server.Config) {
+		s.Parts = append(s.Parts, leaderboard.Part(leaderboard.Config{Boards: map[leaderboard.Board]leaderboard.Rules{board: {}}}))
+	}
+	runGame(t, 4, account.Config{}, withBoard, func(t *testing.T, w *world) {
+		ann, bob := w.introduce("ann").Account, w.introduce("bob").Account
+		for _, a := range []account.Account{ann, bob} {
+			_, err := board.Submit(t.Context(), w.Node(0), leaderboard.Score{Player: troupe.ID("player", a.ID), ID: "match", Value: 77, Label: a.Name})
+			require.NoError(t, err)
+		}
+		onGateway, _ := server.Shared[*account.Accounts](w.Server(3))
+		export, err := onGateway.Export(t.Context(), ann.ID)
+		require.NoError(t, err)
+		require.Regexp(t, `"leaderboards":.*"Board":"points".*"Score":77,"Label":"ann"`, string(export))
+		require.NotContains(t, string(export), "bob")
+
+		require.NoError(t, onGateway.Delete(t.Context(), ann.ID, 0))
+		time.Sleep(30 * time.Second)
+		top, err := board.Top(t.Context(), w.Node(0), 10)
+		require.NoError(t, err)
+		require.Equal(t, []leaderboard.Entry{{Rank: 1, Player: troupe.ID("player", bob.ID), Score: 77, Label: "bob"}}, top.Entries)
 	})
 }
 

@@ -16,10 +16,11 @@ import (
 	"github.com/troupe-go/troupe/internal/docfield"
 	"github.com/troupe-go/troupe/internal/show"
 	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
 )
 
-// Export returns an account, and the saved documents and the history of its characters, as JSON without
-// secret fields.
+// Export returns an account, and the saved documents, the history and the leaderboard entries of its
+// characters, as JSON without secret fields.
 func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error) {
 	account, err := a.Get(ctx, id)
 	if err != nil {
@@ -42,6 +43,11 @@ func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error
 		}
 	}
 	out := map[string]any{"account": account, "players": players, "history": histories}
+	if boards, ok := server.Shared[leaderboards](a.server); ok {
+		if out["leaderboards"], err = a.exportEntries(ctx, boards, account); err != nil {
+			return nil, err
+		}
+	}
 	if a.cfg.Export != nil {
 		out["game"], err = callGame(ctx, a, "Export", func(ctx context.Context) (any, error) {
 			data, err := a.cfg.Export(ctx, account)
@@ -55,6 +61,20 @@ func (a *Accounts) Export(ctx context.Context, id int64) (json.RawMessage, error
 		}
 	}
 	return json.Marshal(out)
+}
+
+// exportEntries returns the leaderboard entries of each character.
+func (a *Accounts) exportEntries(ctx context.Context, boards leaderboards, account Account) (map[string]any, error) {
+	all := make(map[string]any)
+	for _, c := range account.Characters {
+		player := a.Player(c)
+		entries, err := boards.ExportEntries(ctx, player)
+		if err != nil {
+			return nil, err
+		}
+		all[player.String()] = entries
+	}
+	return all, nil
 }
 
 func (a *Accounts) exportOwn(ctx context.Context, q *request) (_ any, err error) {
