@@ -58,16 +58,23 @@ func Where(path string, op Op, value any) FindOption {
 	}
 }
 
-// OrderBy orders by an indexed field, then by key. The default is by key.
+// OrderBy orders by an indexed field, then by key. The default is by key. An index covers one field, so
+// a query with OrderBy for two different fields fails with ErrQuery.
 func OrderBy(path string) FindOption {
 	return func(r *findRequest) error {
 		_, col, err := r.column(path)
+		if err != nil {
+			return err
+		}
+		if r.q.OrderBy != "" && r.q.OrderBy != col.Name {
+			return fmt.Errorf("%w: a second OrderBy, for %q: a query is ordered by one field; to break ties, index a field that combines both values", ErrQuery, path)
+		}
 		r.q.OrderBy = col.Name
-		return err
+		return nil
 	}
 }
 
-// Descending reverses the order.
+// Descending reverses the order, including that of the keys. Repeating it has no further effect.
 func Descending() FindOption {
 	return func(r *findRequest) error {
 		r.q.Desc = true
@@ -75,7 +82,8 @@ func Descending() FindOption {
 	}
 }
 
-// Limit sets the maximum number of documents in a page. Defaults to 100.
+// Limit sets the maximum number of documents in a page. Defaults to 100. If there are several, the last
+// one applies.
 func Limit(n int) FindOption {
 	return func(r *findRequest) error {
 		if n < 1 {
@@ -87,7 +95,7 @@ func Limit(n int) FindOption {
 }
 
 // After requests the next page. Pass it Page.Next of an earlier Find with the same conditions and
-// order. Nil starts at the beginning.
+// order. Nil starts at the beginning. If there are several, the last one applies, so a loop may append them.
 func After(p *Position) FindOption {
 	return func(r *findRequest) error {
 		r.q.After = p
@@ -112,7 +120,7 @@ type Page[T any] struct {
 	Next *Position
 }
 
-// Find queries documents by their indexed fields, for tools, leaderboards and stubs. It reads only
+// Find queries documents by their indexed fields, for tools and stubs. It reads only
 // the database, so it does not see unsaved changes, and it fences no owner. Any goroutine may call
 // it. It blocks. It omits deleted documents.
 //

@@ -144,6 +144,13 @@ func TestBadQuery(t *testing.T) {
 	if !errors.Is(err, orm.ErrQuery) {
 		t.Errorf("After with another type: got %v, want ErrQuery", err)
 	}
+	_, err = orm.Find[ranked](t.Context(), db, orm.OrderBy("Level"), orm.Descending(), orm.OrderBy("Seen"))
+	if !errors.Is(err, orm.ErrQuery) || !strings.Contains(err.Error(), `a second OrderBy, for "Seen"`) {
+		t.Errorf("OrderBy for two fields: got %v, want ErrQuery", err)
+	}
+	if _, err := orm.Find[ranked](t.Context(), db, orm.OrderBy("Level"), orm.OrderBy("Level")); err != nil {
+		t.Errorf("OrderBy for the same field twice: %v", err)
+	}
 	if _, err := orm.Find[player](context.Background(), db); !errors.Is(err, orm.ErrUnknownType) {
 		t.Errorf("a type that is not registered: got %v, want ErrUnknownType", err)
 	}
