@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: MIT
+
+package leaderboard_test
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/leaderboard"
+)
+
+var seeds = flag.Uint64("seeds", 3, "number of seeds for TestModel")
+
+// model is a season as a list in the order in which the scores were reached.
+type model []leaderboard.Entry
+
+func (m *model) submit(rules leaderboard.Rules, s leaderboard.Score) {
+	next := leaderboard.Entry{Player: s.Player, Score: s.Value, Label: s.Label}
+	i := slices.IndexFunc(*m, func(e leaderboard.Entry) bool { return e.Player == s.Player })
+	if i >= 0 {
+		old := (*m)[i]
+		next.Label = cmp.Or(s.Label, old.Label)
+		worse := s.Value < old.Score != rules.LowerWins
+		if rules.Scoring == leaderboard.Sum {
+			next.Score += old.Score
+		} else if rules.Scoring == leaderboard.Best && worse {
+			next.Score = old.Score
+		}
+		if next.Score == old.Score {
+			(*m)[i] = next
+			return
+		}
+		*m = slices.Delete(*m, i, i+1)
+	}
+	*m = append(*m, next)
+}
+
+func (m *model) remove(player troupe.Ref) {
+	*m = slices.DeleteFunc(*m, func(e leaderboard.Entry) bool { return e.Player == player })
+}
+
+func (m *model) ranked(rules leaderboard.Rules) []leaderboard.Entry {
+	entries := append([]leaderboard.Entry{}, *m...)
+	slices.SortStableFunc(entries, func(a, b leaderboard.Entry) int {
+		if rules.LowerWins {
+			return cmp.Compare(a.Score, b.Score)
+		}
+		return cmp.Compare(b.Score, a.Score)
+	})
+	for i := range entries {
+		entries[i].Rank = int64(i + 1)
+	}
+	return entries
+}
+
+// trial is one run of TestModel.
+type trial struct {
+	*world
+	rng     *rand.Rand
+	rules   leaderboard.Rules
+	seasons map[int64]*model
+	current int64
+	sent    []leaderboard.Score
+}
+
+// TestModel compares a board with a model, while its node crashes, it moves, and the database fails in
+// the middle of submissions and erasures. The first season has several pages.
+func TestModel(t *testing.T) {
+	for seed := range *seeds {
+		if testing.Short() && seed > 0 {
+			break
+		}
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			rules := leaderboard.Rules{
+				Scoring: leaderboard.Scoring((seed + 2) % 3), LowerWins: seed%2 == 1, Reset: "*/5 * * * *", Keep: time.Hour, SeasonEnded: reward,
+			}
+			run(t, 3, rules, func(t *testing.T, w *world) {
+				r := &trial{world: w, rng: rand.New(rand.NewPCG(seed, 0)), rules: rules, seasons: map[int64]*model{1: {}}, current: 1}
+				for round := range 16 {
+					r.endSeasonIf(round == 12)
+					for range 300 {
+						r.submit()
+					}
+					r.disturb()
+					r.check()
+				}
+				time.Sleep(70 * time.Second) // a failed payment is retried
+				require.Equal(t, slices.Sorted(maps.Keys(r.seasons))[:r.current-1], w.paid()[:r.current-1])
+				require.Equal(t, slices.Compact(w.paid()), w.paid())
+			})
+		})
+	}
+}
+
+// endSeasonIf also ends a season that has too little time for a round, and crashes during its payment.
+func (r *trial) endSeasonIf(wanted bool) {
+	left := time.Until(r.world.seasons()[0].End)
+	if !wanted && left > time.Minute {
+		return
+	}
+	r.store.commitTime.Store(int64(500 * time.Millisecond))
+	time.Sleep(left + time.Duration(r.rng.Int64N(int64(6*time.Second))))
+	r.crash(time.Second)
+	r.store.commitTime.Store(0)
+	r.current++
+	r.seasons[r.current] = new(model)
+}
+
+func (r *trial) anyPlayer() troupe.Ref {
+	id := r.rng.IntN(4000)
+	if r.rng.IntN(4) == 0 {
+		id %= 8 // frequent players have records in many pages
+	}
+	if id%2 == 0 {
+		return troupe.Name("player", fmt.Sprintf("<%d>", id))
+	}
+	return player(id)
+}
+
+func (r *trial) submit() {
+	if len(r.sent) > 0 && r.rng.IntN(10) == 0 {
+		r.world.submit(r.sent[r.rng.IntN(len(r.sent))]) // a repetition, also from an earlier season
+		return
+	}
+	score := leaderboard.Score{
+		Player: r.anyPlayer(), ID: fmt.Sprint(len(r.sent)), Value: r.rng.Int64N(20) - 5, Label: []string{"", "a", "李"}[r.rng.IntN(3)],
+	}
+	r.world.submit(score)
+	r.sent = append(r.sent, score)
+	r.seasons[r.current].submit(r.rules, score)
+}
+
+// disturb injects a fault at a random moment of an erasure and of some submissions.
+func (r *trial) disturb() {
+	erased := troupe.Name("player", fmt.Sprintf("<%d>", 2*r.rng.IntN(4)))
+	fault, after := r.rng.IntN(6), time.Duration(r.rng.IntN(100))*time.Millisecond
+	r.store.commitTime.Store(int64(5 * time.Millisecond))
+	var work sync.WaitGroup
+	work.Go(func() {
+		must(r.world, func(ctx context.Context, from troupe.Caller) (any, error) {
+			return nil, leaderboard.Erase(ctx, from, erased)
+		})
+		assert.False(r.t, r.store.has(r.t, erased.Name), "records of %v", erased)
+		for _, m := range r.seasons {
+			m.remove(erased)
+		}
+		for range 20 {
+			r.submit()
+		}
+	})
+	time.Sleep(after)
+	switch host := r.host(); fault {
+	case 0, 1:
+		r.crash(time.Duration(fault) * 5 * time.Second)
+	case 2:
+		r.Stop(host) // the board moves
+		r.Restart(host)
+	case 3:
+		r.Isolate(host)
+		time.Sleep(6 * time.Second)
+		r.Heal()
+	case 4:
+		r.store.refuse.Store(8) // for longer than a call waits
+	case 5:
+		r.store.loseResponse.Store(1)
+		require.NoError(r.t, r.Node(host).Inspect().Panic(r.t.Context(), boardRef))
+	}
+	work.Wait()
+	r.store.commitTime.Store(0)
+}
+
+func (r *trial) check() {
+	for number, m := range r.seasons {
+		want := m.ranked(r.rules)
+		require.Equal(r.t, want, r.all(number), "season %d", number)
+		if len(want) == 0 {
+			continue
+		}
+		i, j := r.rng.IntN(len(want)), len(want)-1
+		around := must(r.world, func(ctx context.Context, from troupe.Caller) (leaderboard.Ranking, error) {
+			return board.Season(number).Rank(ctx, from, want[i].Player, 3)
+		})
+		require.Equal(r.t, want[i], around.Own)
+		require.Equal(r.t, want[max(0, i-3):min(len(want), i+4)], around.Entries)
+		friends := must(r.world, func(ctx context.Context, from troupe.Caller) (leaderboard.Ranking, error) {
+			return board.Season(number).Ranks(ctx, from, []troupe.Ref{want[j].Player, player(-1), want[i].Player, want[j].Player})
+		})
+		require.Equal(r.t, slices.Compact([]leaderboard.Entry{want[i], want[j]}), friends.Entries)
+	}
+}
