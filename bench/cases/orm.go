@@ -39,6 +39,7 @@ func ormCases() []compare.Case {
 		all = append(all, jobCases()...)
 		all = append(all, historyCases()...)
 		all = append(all, checkCases()...)
+		all = append(all, leaderboardCases()...)
 	}
 	if os.Getenv(MySQLVariable) != "" {
 		all = append(all, ormServerCases("mysql")...)

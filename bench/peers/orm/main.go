@@ -61,6 +61,8 @@ func all() []compare.Case {
 		}},
 		{Name: "orm/check100k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: checks(postgres, 1)}, {Name: "upgraded", New: checks(postgres, 2)}}},
 		{Name: "orm/check1m/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: checks(postgres, 1)}}},
+		{Name: "orm/leaderboard100k/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: leaderboardRanks(postgres)}}},
+		{Name: "orm/leaderboard1m/postgres", Contenders: []compare.Contender{{Name: compare.Ours, New: leaderboardRanks(postgres)}}},
 		{Name: "orm/load/postgres", Contenders: loads(ormbench.PostgresLoads, postgres)},
 		{Name: "orm/load/mysql", Contenders: loads(ormbench.MySQLLoads, mysql)},
 	}
