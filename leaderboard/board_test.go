@@ -71,6 +71,22 @@ func TestConcurrentSubmissionsShareCommits(t *testing.T) {
 	})
 }
 
+func TestUnsavedScoreIsNotConfirmed(t *testing.T) {
+	run(t, 1, leaderboard.Rules{Scoring: leaderboard.Sum}, func(t *testing.T, w *world) {
+		w.submit(leaderboard.Score{Player: player(1), ID: "a", Value: 1})
+		w.store.refuse.Store(math.MaxInt64)
+		second := leaderboard.Score{Player: player(1), ID: "b", Value: 1}
+		for range 2 { // the second attempt finds the receipt, which is not saved either
+			ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+			_, err := board.Submit(ctx, w.node(), second)
+			cancel()
+			require.Error(t, err)
+		}
+		w.store.refuse.Store(0)
+		require.EqualValues(t, 2, w.submit(second).Score)
+	})
+}
+
 func TestExtremeScores(t *testing.T) {
 	run(t, 1, leaderboard.Rules{Scoring: leaderboard.Sum}, func(t *testing.T, w *world) {
 		for id, value := range []int64{math.MinInt64, math.MaxInt64, 0} {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
@@ -102,7 +103,7 @@ func (k *keeper) submit(ctx context.Context, args submitArgs) (Entry, error) {
 func (k *keeper) record(player playerKey, score *Score) error {
 	h := &k.head.Data
 	h.Sequence++
-	next := row{player: player, label: score.Label, score: score.Value, order: h.Sequence}
+	next := row{player: player, label: strings.Clone(score.Label), score: score.Value, order: h.Sequence}
 	slot, found := k.current.find(player)
 	if found {
 		old := k.current.row(slot)
@@ -110,7 +111,7 @@ func (k *keeper) record(player playerKey, score *Score) error {
 		if err != nil {
 			return err
 		}
-		next.score, next.label = value, cmp.Or(score.Label, old.label)
+		next.score, next.label = value, cmp.Or(next.label, old.label)
 		if next.score == old.score {
 			next.order = old.order
 		}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -78,17 +77,18 @@ type trial struct {
 // TestModel compares a board with a model, while its node crashes, it moves, and the database fails in
 // the middle of submissions and erasures. The first season has several pages.
 func TestModel(t *testing.T) {
-	for seed := range *seeds {
-		if testing.Short() && seed > 0 {
-			break
-		}
+	runs, rounds := *seeds, 16
+	if testing.Short() {
+		runs, rounds = 1, 7
+	}
+	for seed := range runs {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			rules := leaderboard.Rules{
 				Scoring: leaderboard.Scoring((seed + 2) % 3), LowerWins: seed%2 == 1, Reset: "*/5 * * * *", Keep: time.Hour, SeasonEnded: reward,
 			}
 			run(t, 3, rules, func(t *testing.T, w *world) {
 				r := &trial{world: w, rng: rand.New(rand.NewPCG(seed, 0)), rules: rules, seasons: map[int64]*model{1: {}}, current: 1}
-				for round := range 16 {
+				for round := range rounds {
 					r.endSeasonIf(round == 12)
 					for range 300 {
 						r.submit()
@@ -96,9 +96,7 @@ func TestModel(t *testing.T) {
 					r.disturb()
 					r.check()
 				}
-				time.Sleep(70 * time.Second) // a failed payment is retried
-				require.Equal(t, slices.Sorted(maps.Keys(r.seasons))[:r.current-1], w.paid()[:r.current-1])
-				require.Equal(t, slices.Compact(w.paid()), w.paid())
+				r.checkPayments()
 			})
 		})
 	}
@@ -179,6 +177,17 @@ func (r *trial) disturb() {
 	}
 	work.Wait()
 	r.store.commitTime.Store(0)
+}
+
+func (r *trial) checkPayments() {
+	if r.current > 1 {
+		time.Sleep(70 * time.Second) // a failed payment is retried
+	}
+	paid := r.paid()
+	require.GreaterOrEqual(r.t, int64(len(paid)), r.current-1)
+	for i, season := range paid {
+		require.EqualValues(r.t, i+1, season, "paid seasons: %v", paid)
+	}
 }
 
 func (r *trial) check() {
