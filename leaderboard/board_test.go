@@ -159,9 +159,10 @@ func TestOperatorRemovesEntry(t *testing.T) {
 	run(t, 1, leaderboard.Rules{}, func(t *testing.T, w *world) {
 		w.submit(leaderboard.Score{Player: player(42), ID: "a", Value: 9999})
 		w.submit(leaderboard.Score{Player: player(1), ID: "a", Value: 5})
+		operator := troupe.Name("leaderboard_admin", string(board))
 		for _, want := range []bool{true, false} {
 			var removed bool
-			require.NoError(t, w.node().Call(t.Context(), boardRef, "Remove", &removed, troupe.Text("0"), troupe.Text("player/42")))
+			require.NoError(t, w.node().Call(t.Context(), operator, "Remove", &removed, troupe.Text("0"), troupe.Text("player/42")))
 			require.Equal(t, want, removed)
 		}
 		w.crash(0)

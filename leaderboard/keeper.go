@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -200,13 +199,4 @@ func (k *keeper) deleteEntry(ctx context.Context, args deleteArgs) (removeReply,
 		return removeReply{}, k.head.Save(ctx) // the last save of an earlier attempt may have failed
 	}
 	return removeReply{Removed: true}, k.scrub(ctx, t, slot)
-}
-
-// removeByText is deleteEntry for operators, who call it from the console or with "troupe call".
-func (k *keeper) removeByText(ctx context.Context, args removeArgs) (removeReply, error) {
-	player, err := admin.ParseRef(args.Player)
-	if err != nil {
-		return removeReply{}, fmt.Errorf("%w: %w", ErrInvalid, err)
-	}
-	return k.deleteEntry(ctx, deleteArgs{args.Season, player})
 }

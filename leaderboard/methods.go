@@ -43,10 +43,6 @@ type (
 		Season int64
 		Player troupe.Ref
 	}
-	removeArgs struct {
-		Season int64
-		Player string // such as "player/42"
-	}
 	paidArgs     struct{ Season int64 }
 	removeReply  struct{ Removed bool }
 	seasonsReply struct{ Seasons []Season }
@@ -59,17 +55,16 @@ var (
 	ranksMethod   = method(4, "Ranks", (*keeper).readRanks, "season", "players")
 	seasonsMethod = method(5, "Seasons", (*keeper).listSeasons)
 	deleteMethod  = method(6, "Delete", (*keeper).deleteEntry, "season", "player")
-	removeMethod  = method(7, "Remove", (*keeper).removeByText, "season", "player")
-	wakeMethod    = method(8, "Wake", (*keeper).wake)
+	wakeMethod    = method(7, "Wake", (*keeper).wake)
 	paidMethod    = &troupe.Method[paidArgs, struct{}]{
-		MethodInfo: troupe.MethodInfo{Name: "Paid", Number: 9, Step: true, ArgNames: []string{"season"}},
+		MethodInfo: troupe.MethodInfo{Name: "Paid", Number: 8, Step: true, ArgNames: []string{"season"}},
 		Invoke: func(_ context.Context, self any, args *paidArgs, _ *struct{}) error {
 			return self.(*keeper).markPaid(args.Season)
 		},
 	}
 
 	methods = []troupe.AnyMethod{
-		submitMethod, pageMethod, rankMethod, ranksMethod, seasonsMethod, deleteMethod, removeMethod, wakeMethod, paidMethod,
+		submitMethod, pageMethod, rankMethod, ranksMethod, seasonsMethod, deleteMethod, wakeMethod, paidMethod,
 	}
 )
 

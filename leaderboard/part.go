@@ -64,9 +64,12 @@ type Rules struct {
 func Part(cfg Config) server.Part {
 	return server.Part{
 		Name: "leaderboard",
-		// Gateway-only nodes serve the exports of accounts. Players call a board from their handlers, so a
-		// transaction must not hold the board while it waits for a player.
-		Kinds: []troupe.Kind{troupe.Virtual[keeper](kindName, troupe.Callers("gate"), troupe.StepsLast())},
+		Kinds: []troupe.Kind{
+			// Gateway-only nodes serve the exports of accounts. Players call a board from their handlers, so a
+			// transaction must not hold the board while it waits for a player.
+			troupe.Virtual[keeper](kindName, troupe.Callers("gate"), troupe.StepsLast()),
+			troupe.Virtual[operator](operatorKind),
+		},
 		Documents: []*orm.Type{
 			orm.Document[head](kindName), orm.Document[archive](kindName + "_seasons"),
 			orm.Document[page](kindName + "_page"), orm.Document[receiptBatch](kindName + "_receipts"),
