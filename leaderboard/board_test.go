@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -159,11 +160,18 @@ func TestOperatorRemovesEntry(t *testing.T) {
 	run(t, 1, leaderboard.Rules{}, func(t *testing.T, w *world) {
 		w.submit(leaderboard.Score{Player: player(42), ID: "a", Value: 9999})
 		w.submit(leaderboard.Score{Player: player(1), ID: "a", Value: 5})
-		operator := troupe.Name("leaderboard_admin", string(board))
-		for _, want := range []bool{true, false} {
-			var removed bool
-			require.NoError(t, w.node().Call(t.Context(), operator, "Remove", &removed, troupe.Text("0"), troupe.Text("player/42")))
-			require.Equal(t, want, removed)
+		for _, c := range []struct{ args, response string }{
+			{`"board", "0", "player/42"`, "Removed the entry of player/42"},
+			{`"board", "0", "player/42"`, "nothing was removed"},
+			{`"board", "player/1", "0"`, "the season must be a number"},
+			{`"other", "0", "player/1"`, "not in Config.Boards"},
+		} {
+			body := strings.NewReader(`{"command": "leaderboard remove", "args": [` + c.args + `]}`)
+			r, response := httptest.NewRequestWithContext(t.Context(), "POST", "http://localhost/_commands/run", body), httptest.NewRecorder()
+			r.RemoteAddr = "127.0.0.1:1"
+			r.Header.Set("Content-Type", "application/json")
+			w.Server(0).Admin().ServeHTTP(response, r)
+			require.Contains(t, response.Body.String(), c.response)
 		}
 		w.crash(0)
 		require.Zero(t, w.submit(leaderboard.Score{Player: player(42), ID: "a", Value: 9999}).Rank, "a retry does not restore the entry")

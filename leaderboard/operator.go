@@ -5,34 +5,33 @@ package leaderboard
 import (
 	"context"
 	"fmt"
+	"strconv"
 
-	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/admin"
+	"github.com/troupe-go/troupe/server"
 )
 
-// operatorKind lacks the prefix of troupe's internal kinds, whose handlers the console refuses to call.
-const operatorKind = "leaderboard_admin"
-
-// operator is the actor that operators call for a board, from the console or with "troupe call".
-type operator struct{ troupe.Actor }
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*operator) TroupeMethods() []troupe.AnyMethod { return operatorMethods }
-
-type removeArgs struct {
-	Season int64
-	Player string // such as "player/42"
-}
-
-var operatorMethods = []troupe.AnyMethod{&troupe.Method[removeArgs, removeReply]{
-	MethodInfo: troupe.MethodInfo{Name: "Remove", Number: 1, ArgNames: []string{"season", "player"}},
-	Invoke: func(ctx context.Context, self any, args *removeArgs, reply *removeReply) error {
-		player, err := admin.ParseRef(args.Player)
+// addCommand implements the operator's command "leaderboard remove BOARD SEASON PLAYER".
+//
+//nolint:staticcheck // HandleCommand is deprecated for games, because it accepts only the library's commands
+func addCommand(s *server.Server) {
+	s.HandleCommand("leaderboard remove", func(ctx context.Context, c server.Command) (string, error) {
+		number, err := strconv.ParseInt(c.Args[1], 10, 64)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrInvalid, err)
+			return "", fmt.Errorf("%w: the season must be a number, or 0 for the current season", ErrInvalid)
 		}
-		o := self.(*operator)
-		reply.Removed, err = Board(o.Key()).Season(args.Season).Remove(ctx, o, player)
-		return err
-	},
-}}
+		player, err := admin.ParseRef(c.Args[2])
+		if err != nil {
+			return "", err
+		}
+		board := Board(c.Args[0])
+		removed, err := board.Season(number).Remove(ctx, s.Node(), player)
+		if err != nil {
+			return "", err
+		}
+		if !removed {
+			return "", fmt.Errorf("nothing was removed: %v has no entry in this season of %s", player, board)
+		}
+		return fmt.Sprintf("Removed the entry of %v from %s.", player, board), nil
+	})
+}

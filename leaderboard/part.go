@@ -64,12 +64,9 @@ type Rules struct {
 func Part(cfg Config) server.Part {
 	return server.Part{
 		Name: "leaderboard",
-		Kinds: []troupe.Kind{
-			// Gateway-only nodes serve the exports of accounts. Players call a board from their handlers, so a
-			// transaction must not hold the board while it waits for a player.
-			troupe.Virtual[keeper](kindName, troupe.Callers("gate"), troupe.StepsLast()),
-			troupe.Virtual[operator](operatorKind),
-		},
+		// Gateway-only nodes serve the exports of accounts. Players call a board from their handlers, so a
+		// transaction must not hold the board while it waits for a player.
+		Kinds: []troupe.Kind{troupe.Virtual[keeper](kindName, troupe.Callers("gate"), troupe.StepsLast())},
 		Documents: []*orm.Type{
 			orm.Document[head](kindName), orm.Document[archive](kindName + "_seasons"),
 			orm.Document[page](kindName + "_page"), orm.Document[receiptBatch](kindName + "_receipts"),
@@ -88,6 +85,7 @@ func Part(cfg Config) server.Part {
 			}
 			troupe.Provide(s.Node(), v)
 			s.Share(v)
+			addCommand(s)
 			return nil
 		},
 		Start: func(_ context.Context, s *server.Server) error {

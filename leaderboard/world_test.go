@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/leaderboard"
 	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/ormtest"
@@ -147,6 +148,7 @@ func run(t *testing.T, nodes int, rules leaderboard.Rules, test func(t *testing.
 				return server.Config{
 					Kinds:     []troupe.Kind{troupe.Virtual[wallet]("wallet")},
 					Documents: []*orm.Type{orm.Document[walletData]("wallet")},
+					Admin:     admin.Config{Dev: true},
 					DB:        orm.Config{FormerKinds: w.formerKinds},
 					Parts:     []server.Part{leaderboard.Part(leaderboard.Config{Boards: w.boards})},
 				}
