@@ -33,6 +33,10 @@ func Part(cfg Config) server.Part {
 				return nil
 			})
 		},
+		Configure: func(_ context.Context, s *server.Server) error {
+			s.Share(backupReader{})
+			return nil
+		},
 		Setup: func(_ context.Context, s *server.Server) error { return setUp(s, cfg) },
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+
+	"github.com/troupe-go/troupe/internal/undelivered"
 )
 
 // CheckReport is the result of Check for one document type.
@@ -34,6 +36,9 @@ type CheckProblem struct {
 	// Fails is true if the documents cannot be loaded, or not saved afterwards. Otherwise they load
 	// without the field's exact value.
 	Fails bool
+	// Preserved is true if the build has no field for the value, and keeps the value in the document as an
+	// unknown member. That is expected of an earlier release, before a rollback.
+	Preserved bool
 	// Cause is that of the first document.
 	Cause     string
 	Documents int64
@@ -93,6 +98,7 @@ func checkType(ctx context.Context, db *DB, typ *Type, progress func(string, int
 		for i := range rows {
 			checker.check(&rows[i])
 			report.count(db, &rows[i])
+			countPending(ctx, db, typ, &rows[i])
 			size += len(rows[i].Data)
 		}
 		if progress != nil {
@@ -112,5 +118,21 @@ func (r *CheckReport) count(db *DB, row *Row) {
 	r.Versions[row.Schema]++
 	if ref, ok := db.RefOf(row.Key); ok && (r.Kinds[ref.Kind] > 0 || len(r.Kinds) < maxKindsSeen) {
 		r.Kinds[ref.Kind]++
+	}
+}
+
+// countPending adds the Outbox of a document to the tally of the command check-documents.
+func countPending(ctx context.Context, db *DB, typ *Type, row *Row) {
+	tally := undelivered.From(ctx)
+	if tally == nil || !typ.hasOutbox() {
+		return
+	}
+	box, err := typ.outboxIn(row.Data)
+	if err != nil || box == nil { // the documentChecker reports a document that does not decode
+		return
+	}
+	tally.AddOutbox(row.Key, box.Out)
+	if owner, ok := db.RefOf(row.Key); ok {
+		tally.KeepQueued(owner, box.isNew)
 	}
 }

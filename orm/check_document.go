@@ -43,6 +43,8 @@ type problemID struct {
 	field   string
 	version int
 	fails   bool
+	// preserved separates an unknown member from other problems in the same field.
+	preserved bool
 }
 
 // A documentChecker collects the problems of the documents of one type.
@@ -194,7 +196,11 @@ func (c *documentChecker) inspectStruct(p *shadow.Plan, value []byte, at valuePl
 		case at.strict:
 			c.record(inner.path, true, fmt.Sprintf("%s has no such field, so the upgrade fails; add the field, or declare it with removed=", p.Type))
 		case !isZeroJSON(member.Value):
-			c.record(inner.path, false, fmt.Sprintf("%s has no such field; declare a rename with was=, or a removal with removed=", p.Type))
+			_, outbox := findOutbox(member.Value) // this build would neither send nor receive its messages
+			c.add(CheckProblem{
+				Field: inner.path, Preserved: outbox == nil,
+				Cause: fmt.Sprintf("%s has no such field; declare a rename with was=, or a removal with removed=", p.Type),
+			})
 		}
 	}
 }
@@ -215,16 +221,21 @@ func (at valuePlace) describe(value []byte) string {
 }
 
 func (c *documentChecker) record(field string, fails bool, cause string) {
-	c.failed = c.failed || fails
-	id := problemID{field: field, fails: fails}
-	if field == "" {
+	c.add(CheckProblem{Field: field, Fails: fails, Cause: cause})
+}
+
+func (c *documentChecker) add(p CheckProblem) {
+	c.failed = c.failed || p.Fails
+	id := problemID{field: p.Field, fails: p.Fails, preserved: p.Preserved}
+	if p.Field == "" {
 		id.version = c.row.Schema // a missing upgrade and a newer version have different remedies
 	}
 	if c.counts[id] == nil && len(c.counts) >= maxCheckProblems {
-		id = problemID{field: "(other fields)", fails: fails}
+		id = problemID{field: "(other fields)", fails: p.Fails, preserved: p.Preserved}
 	}
 	if c.counts[id] == nil {
-		c.counts[id] = &problemCount{CheckProblem: CheckProblem{Field: id.field, Fails: fails, Cause: cause}}
+		p.Field = id.field
+		c.counts[id] = &problemCount{CheckProblem: p}
 	}
 	c.counts[id].add(c.row.Key)
 }

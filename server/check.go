@@ -5,6 +5,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -21,16 +22,18 @@ import (
 	"github.com/troupe-go/troupe/internal/commands"
 	"github.com/troupe-go/troupe/internal/readonly"
 	"github.com/troupe-go/troupe/internal/terminal"
+	"github.com/troupe-go/troupe/internal/undelivered"
 	"github.com/troupe-go/troupe/orm"
 )
 
-func (c *Config) checkCommand(*flag.FlagSet) commands.Func {
+func (c *Config) checkCommand(fs *flag.FlagSet) commands.Func {
+	rollback := fs.Bool("rollback", false, "this build is an earlier release: accept stored fields that it lacks and preserves")
 	return func(ctx context.Context, env commands.Env, _ []string) error {
-		return c.withStopped(ctx, func(s *Server) error { return s.checkDocuments(ctx, env.Out) })
+		return c.withStopped(ctx, func(s *Server) error { return s.checkDocuments(ctx, env.Out, *rollback) })
 	}
 }
 
-func (s *Server) checkDocuments(ctx context.Context, out io.Writer) error {
+func (s *Server) checkDocuments(ctx context.Context, out io.Writer, rollback bool) error {
 	cfg, err := s.dbConfig()
 	if err != nil {
 		return err
@@ -48,7 +51,13 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer) error {
 	if terminal.Is(os.Stderr) {
 		progress.to = os.Stderr
 	}
-	reports, err := orm.Check(ctx, store, cfg, progress.update)
+	messages, err := s.newMessageCheck(cfg.FormerKinds)
+	if err != nil {
+		return err
+	}
+	queueErr := messages.readQueue(ctx, store)
+	reports, err := orm.Check(undelivered.With(ctx, messages.tally), store, cfg, progress.update)
+	err = cmp.Or(err, queueErr)
 	progress.clear()
 	if errors.Is(err, orm.ErrType) {
 		return err
@@ -56,13 +65,23 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer) error {
 	if err == nil && !slices.ContainsFunc(reports, func(r orm.CheckReport) bool { return !r.NoTable && s.isGameType(r.Type) }) {
 		return fmt.Errorf("the database %s has none of this game's tables; check -db, and the names in orm.Document", name)
 	}
-	var documents, problems int64
+	var documents, problems, preserved int64
 	var warnings []string
 	for _, r := range reports {
-		printCheckReport(out, r)
+		printCheckReport(out, r, rollback)
 		documents += r.Documents
-		problems += int64(len(r.Problems))
+		for _, p := range r.Problems {
+			if p.Preserved {
+				preserved++
+			} else {
+				problems++
+			}
+		}
 		warnings = append(warnings, s.checkWarnings(r)...)
+	}
+	problems += messages.print(out)
+	if problems > 0 && !rollback {
+		problems += preserved
 	}
 	fmt.Fprintln(out)
 	for _, warning := range warnings {
@@ -75,12 +94,18 @@ func (s *Server) checkDocuments(ctx context.Context, out io.Writer) error {
 		return databaseError(name, err)
 	case problems > 0:
 		return fmt.Errorf("do not deploy this build: found %s in the database %s, which was not changed", counted(problems, "problem"), name)
+	case preserved > 0 && !rollback:
+		return fmt.Errorf("this build lacks %s of the database %s, which was not changed. If the build is an earlier release, "+
+			"it preserves their values and the rollback is safe: confirm that with -rollback. Otherwise declare each change before you deploy", counted(preserved, "field"), name)
+	case preserved > 0:
+		fmt.Fprintf(out, "Checked %s in the database %s. None fails to load or loses a value.\n", counted(documents, "document"), name)
+	default:
+		fmt.Fprintf(out, "Checked %s in the database %s. None fails to load or leaves a value behind.\n", counted(documents, "document"), name)
 	}
-	fmt.Fprintf(out, "Checked %s in the database %s. None fails to load or leaves a value behind.\n", counted(documents, "document"), name)
 	return nil
 }
 
-func printCheckReport(out io.Writer, r orm.CheckReport) {
+func printCheckReport(out io.Writer, r orm.CheckReport, rollback bool) {
 	if r.NoTable {
 		fmt.Fprintf(out, "%s: no table yet\n", r.Type)
 		return
@@ -91,11 +116,15 @@ func printCheckReport(out io.Writer, r orm.CheckReport) {
 	}
 	fmt.Fprintln(out)
 	for _, p := range r.Problems {
+		field := strings.TrimSuffix(r.Type+"."+p.Field, ".")
+		if p.Preserved && rollback {
+			fmt.Fprintf(out, "  %s: unknown to this build, and preserved in %s\n", printable(field), counted(p.Documents, "document"))
+			continue
+		}
 		outcome := "would leave a value behind"
 		if p.Fails {
 			outcome = "would fail"
 		}
-		field := strings.TrimSuffix(r.Type+"."+p.Field, ".")
 		fmt.Fprintf(out, "  %s: %s %s\n    cause: %s\n    for example: %s\n",
 			printable(field), counted(p.Documents, "document"), outcome, printable(p.Cause), printable(strings.Join(p.Keys, ", ")))
 	}
@@ -110,10 +139,7 @@ func (s *Server) checkWarnings(r orm.CheckReport) (warnings []string) {
 	if r.NoTable {
 		return []string{fmt.Sprintf("%s has no table yet. If the type is not new, restore its name in orm.Document.", r.Type)}
 	}
-	kinds := slices.Clone(s.cfg.Kinds)
-	for _, p := range s.parts {
-		kinds = append(kinds, p.Kinds...)
-	}
+	kinds := s.declaredKinds()
 	for _, kind := range slices.Sorted(maps.Keys(r.Kinds)) {
 		if !slices.ContainsFunc(kinds, func(k troupe.Kind) bool { return k.Name() == kind }) {
 			warnings = append(warnings, fmt.Sprintf("%s has %s of the kind %q, which this build does not have. If you renamed the kind, set orm.Config.FormerKinds.",
@@ -121,6 +147,15 @@ func (s *Server) checkWarnings(r orm.CheckReport) (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// declaredKinds returns the kinds of the game and of its parts, without those that a Setup registers.
+func (s *Server) declaredKinds() []troupe.Kind {
+	kinds := slices.Clone(s.cfg.Kinds)
+	for _, p := range s.parts {
+		kinds = append(kinds, p.Kinds...)
+	}
+	return kinds
 }
 
 // isGameType reports whether a document type is the game's own, and not that of a part. If the game

@@ -22,7 +22,7 @@ import (
 // offlineCommands need no running server. They read c after the flags are parsed.
 func (c *Config) offlineCommands() []commands.Command {
 	return []commands.Command{
-		{Name: "check-documents", Summary: "read all documents in -db with this build before its deploy; changes nothing", Setup: c.checkCommand},
+		{Name: "check-documents", Summary: "read all documents and pending messages in -db with this build before its deploy; changes nothing", Setup: c.checkCommand},
 		{Name: "recover", Summary: "continue from this voter's Raft log after a majority of the voters is lost", Setup: c.offline(planRecover)},
 		{Name: "adopt", Summary: "create a new cluster on the database of a lost cluster", Setup: c.offline(planAdopt)},
 		{Name: "dev-copy", Summary: "make a copy of a cluster's database usable on a standalone node", Setup: c.offline(planDevCopy)},

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: MIT
+
+package typed
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Arguments fills dst, a struct with a field for each of the parameters names, from a JSON object that has
+// a member for each parameter, in any letter case. Missing parameters are zero. If the only parameter is
+// a struct, the object may be that struct. Errors name the member and contain no values.
+func Arguments(dst reflect.Value, names []string, data []byte) error {
+	members, err := Members(bytes.TrimPrefix(data, []byte("\ufeff")))
+	if err != nil || len(members) == 0 {
+		return err
+	}
+	names = names[:min(len(names), dst.NumField())]
+	parameter := func(m Member) int {
+		if i := slices.Index(names, m.Name); i >= 0 {
+			return i
+		}
+		return slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, m.Name) })
+	}
+	named := slices.ContainsFunc(members, func(m Member) bool { return parameter(m) >= 0 })
+	if !named && dst.NumField() == 1 && dst.Field(0).Kind() == reflect.Struct {
+		return JSON(dst.Field(0), data)
+	}
+	seen := make([]bool, len(names))
+	for _, m := range members {
+		i := parameter(m)
+		switch {
+		case i < 0:
+			return fmt.Errorf("unknown member %.64q; the parameters are %q", m.Name, names)
+		case seen[i]:
+			return fmt.Errorf("member %q is given twice", names[i])
+		}
+		seen[i] = true
+		if dst.Field(i).Kind() == reflect.String && m.Value[0] != '"' && string(m.Value) != "null" {
+			dst.Field(i).SetString(string(m.Value)) // such as an order number without quotes
+		} else if err := JSON(dst.Field(i), m.Value); err != nil {
+			return fmt.Errorf("%s: %w", names[i], err)
+		}
+	}
+	return nil
+}
