@@ -11,9 +11,9 @@ import (
 
 // Standalone returns s as a Go package with that name, which imports none of the
 // server's: its messages are types of its own, and named numbers and texts are
-// plain ones.
-func (s *Surface) Standalone(name string) *model.Package {
-	p := &model.Package{Name: name, Path: name, Types: types.NewPackage(name, name), Views: s.Views}
+// plain ones. declared has the names in the package's other files.
+func (s *Surface) Standalone(name string, declared map[string]bool) *model.Package {
+	p := &model.Package{Name: name, Path: name, Types: types.NewPackage(name, name), Views: s.Views, Enums: s.goEnums(declared)}
 	c := copier{names: &names{}, made: make(map[string]*model.Message)}
 	for _, m := range s.Messages {
 		obj := types.NewTypeName(token.NoPos, p.Types, m.Name, nil)

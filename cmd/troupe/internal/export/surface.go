@@ -9,7 +9,6 @@ import (
 	"go/types"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -25,6 +24,7 @@ type Surface struct {
 	Kinds    []Kind
 	Messages []Message // structs, before the parameters and results
 	Views    []*model.View
+	Enums    []Enum
 }
 
 // Kind is one kind with its client-callable methods.
@@ -107,6 +107,7 @@ func Clients(pkgs []*model.Package) (*Surface, error) {
 		}
 	}
 	s.Messages = c.named(taken)
+	s.addEnums(pkgs, taken)
 	return s, nil
 }
 
@@ -175,10 +176,7 @@ func (c *collector) named(taken map[string]string) []Message {
 	sort.Strings(ids)
 	var out []Message
 	for _, id := range ids {
-		name := shortName(c.found[id])
-		for base, n := name, 2; taken[name] != "" || runtimeTypes[name]; n++ {
-			name = base + strconv.Itoa(n)
-		}
+		name := freeName(shortName(c.found[id]), func(name string) bool { return taken[name] != "" || runtimeTypes[name] })
 		taken[name] = id
 		c.names.byType[id] = name
 		out = append(out, Message{Name: name, Fields: c.found[id].Fields, Pushed: c.found[id].Client, names: c.names})
@@ -225,10 +223,7 @@ func unique(fields []*model.Field, change func(string) string) []string {
 	taken := make(map[string]bool)
 	out := make([]string, len(fields))
 	for i, f := range fields {
-		name := change(f.Name)
-		for base, n := name, 2; taken[name]; n++ {
-			name = base + strconv.Itoa(n)
-		}
+		name := freeName(change(f.Name), func(name string) bool { return taken[name] })
 		taken[name] = true
 		out[i] = name
 	}

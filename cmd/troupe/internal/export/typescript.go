@@ -42,6 +42,9 @@ func TypeScript(s *Surface) []byte {
 	for _, v := range s.Views {
 		p.view(v)
 	}
+	for _, e := range s.Enums {
+		p.enum(e)
+	}
 	return []byte(head + p.out.String())
 }
 

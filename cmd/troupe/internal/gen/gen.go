@@ -33,8 +33,13 @@ type Options struct {
 	Check bool
 	// Accept writes the lock in spite of incompatible edits of the wire format.
 	Accept bool
-	// AcceptLoss names document types whose changes are accepted although they may lose stored data.
+	// AcceptLoss names the document types, handlers, events and types with constants whose changes are
+	// accepted although they may lose stored data.
 	AcceptLoss []string
+	// Renamed names the parameters and fields of stored arguments whose new names have the same meaning.
+	Renamed []string
+	// Renumber names the methods that give up a number which another method has too.
+	Renumber []string
 	// List prints the handlers instead of writing Go files.
 	List bool
 	// Proto, TS, CS and Go name the files for clients, "" for none. They hold the
@@ -48,11 +53,10 @@ func ParseFlags(args []string, w io.Writer) (Options, error) {
 	set := flag.NewFlagSet("troupe gen", flag.ContinueOnError)
 	set.SetOutput(w)
 	set.BoolVar(&o.Check, "check", false, "write nothing; fail if a file is not up to date or the schema changed incompatibly")
-	set.BoolVar(&o.Accept, "accept", false, "accept incompatible schema changes; use it only when no node or client runs the old code")
-	set.Func("accept-loss", "accept changes that may lose stored data of these comma-separated document `types`; -accept does not", func(names string) error {
-		o.AcceptLoss = append(o.AcceptLoss, strings.Fields(strings.ReplaceAll(names, ",", " "))...)
-		return nil
-	})
+	set.BoolVar(&o.Accept, "accept", false, "accept incompatible changes of the wire format, but not of stored data; use it only when no node or client runs the old code")
+	set.Func("accept-loss", "accept changes that may lose or misread the stored data with these comma-separated `names`, as a refusal prints them", appendNames(&o.AcceptLoss))
+	set.Func("renamed", "confirm that these comma-separated `fields` of stored arguments, such as Prize.Coins, have only changed their names", appendNames(&o.Renamed))
+	set.Func("renumber", "after a merge, give new numbers to these comma-separated unreleased `methods`, such as player.Burn", appendNames(&o.Renumber))
 	set.BoolVar(&o.List, "list", false, "print kind, method, number, access and size limit of every handler; write nothing")
 	set.StringVar(&o.Proto, "proto", "", "write the .proto `file` of the client-callable handlers")
 	set.StringVar(&o.TS, "ts", "", "write a TypeScript client to this `file`")
@@ -68,6 +72,13 @@ func ParseFlags(args []string, w io.Writer) (Options, error) {
 	}
 	o.Patterns = set.Args()
 	return o, nil
+}
+
+func appendNames(list *[]string) func(string) error {
+	return func(names string) error {
+		*list = append(*list, strings.Fields(strings.ReplaceAll(names, ",", " "))...)
+		return nil
+	}
 }
 
 // ErrNothing is returned when no package has an actor.
@@ -111,18 +122,7 @@ type output struct {
 
 // packageFiles returns the Go file and the lock of p.
 func packageFiles(p *model.Package, o Options) ([]output, error) {
-	old, err := lock.Read(p.Dir)
-	if err != nil {
-		return nil, err
-	}
-	old.Number(p)
-	now := lock.Of(p, old)
-	now.Documents, err = lockDocuments(p, old.Documents, o.AcceptLoss)
-	if bad := lock.Incompatible(old, now); len(bad) > 0 && !o.Accept {
-		err = errors.Join(err, fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients that run the old code could not communicate correctly with the new code. "+
-			"Undo the edit, or run \"troupe gen -accept\" if no old code is running",
-			p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(bad, "\n\t")))
-	}
+	now, err := nextLock(p, o)
 	if err != nil {
 		return nil, err
 	}
@@ -140,9 +140,9 @@ func packageFiles(p *model.Package, o Options) ([]output, error) {
 	}
 	var files []output
 	if len(p.Kinds)+len(p.Messages)+len(p.Views) > 0 {
-		files = append(files, output{filepath.Join(p.Dir, p.Name+"_troupe.go"), source})
+		files = append(files, output{goFileName(p), source})
 	}
-	if len(files)+len(p.Documents) > 0 {
+	if len(files)+len(p.Documents)+len(now.Constants) > 0 {
 		files = append(files, output{filepath.Join(p.Dir, lock.FileName), locked})
 	}
 	if charts != nil {
@@ -150,6 +150,8 @@ func packageFiles(p *model.Package, o Options) ([]output, error) {
 	}
 	return files, nil
 }
+
+func goFileName(p *model.Package) string { return filepath.Join(p.Dir, p.Name+"_troupe.go") }
 
 // clientFiles returns the files for clients that o asks for.
 func clientFiles(pkgs []*model.Package, o Options) ([]output, error) {

@@ -4,6 +4,7 @@ package gen
 
 import (
 	"fmt"
+	"go/ast"
 	"go/parser"
 	"go/token"
 	"os"
@@ -36,7 +37,7 @@ func goClient(s *export.Surface, pkgs []*model.Package, o Options) (output, erro
 				o.Go, p.Name, filepath.Join(filepath.Dir(o.Go), p.Name+"client", filepath.Base(o.Go)))
 		}
 	}
-	source, err := golang.Client(s.Standalone(packageIn(dir, name)))
+	source, err := golang.Client(s.Standalone(packageIn(dir, name), declaredIn(dir, name)))
 	if err != nil {
 		return output{}, err
 	}
@@ -68,4 +69,32 @@ func packageIn(dir, except string) string {
 		return "client"
 	}
 	return name
+}
+
+// declaredIn returns the package-level names of the Go files in dir, apart from the file that is written.
+func declaredIn(dir, except string) map[string]bool {
+	declared := make(map[string]bool)
+	files, _ := filepath.Glob(filepath.Join(dir, "*.go")) // as in packageIn
+	for _, name := range files {
+		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		if err != nil || name == except || strings.HasSuffix(f.Name.Name, "_test") {
+			continue
+		}
+		ast.Inspect(f, func(node ast.Node) bool {
+			switch node := node.(type) {
+			case *ast.File, *ast.GenDecl:
+				return true
+			case *ast.FuncDecl:
+				declared[node.Name.Name] = declared[node.Name.Name] || node.Recv == nil
+			case *ast.TypeSpec:
+				declared[node.Name.Name] = true
+			case *ast.ValueSpec:
+				for _, name := range node.Names {
+					declared[name.Name] = true
+				}
+			}
+			return false
+		})
+	}
+	return declared
 }

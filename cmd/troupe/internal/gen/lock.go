@@ -3,8 +3,11 @@
 package gen
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,22 +17,64 @@ import (
 	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
 )
 
-// lockDocuments returns the record of the document types of p. It refuses changes that may lose
-// stored data, except for the types named in acceptLoss, whose earlier records it discards.
-func lockDocuments(p *model.Package, old stored.Lock, acceptLoss []string) (stored.Lock, error) {
-	old = maps.Clone(old)
-	maps.DeleteFunc(old, func(key string, _ *stored.Entry) bool { return slices.Contains(acceptLoss, key) })
-	next, refusals := old.Update(p.Documents)
-	if len(refusals) == 0 {
-		return next, nil
+// nextLock numbers the methods of p, and returns its new lock. It reports changes of the wire format only
+// if no stored data is at risk, because their remedy, -accept, does not protect that data.
+func nextLock(p *model.Package, o Options) (*lock.File, error) {
+	old, err := lock.Read(p.Dir)
+	if err != nil {
+		return nil, err
 	}
+	generated, err := os.ReadFile(goFileName(p))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if err := old.Number(p, string(generated), o.Renumber); err != nil {
+		return nil, fmt.Errorf("%s: %w", p.Path, err)
+	}
+	now := lock.Of(p, old)
+	maps.DeleteFunc(old.Documents, func(key string, _ *stored.Entry) bool { return slices.Contains(o.AcceptLoss, key) })
+	maps.DeleteFunc(old.Events, func(name string, _ *stored.Event) bool { return slices.Contains(o.AcceptLoss, stored.EventKey(name)) })
+
+	var refusals []stored.Refusal
+	now.Documents, refusals = old.Documents.Update(p.Documents)
+	refusals = append(refusals, old.Events.Refusals(now.Events)...)
+	refusals = append(refusals, old.RefuseArguments(now, o.Renamed, o.AcceptLoss)...)
+	incompatible := lock.Incompatible(old, now)
+	for _, change := range now.RecordConstants(p.Enums, old, o.AcceptLoss) {
+		if change.Stored {
+			refusals = append(refusals, change.Refusal())
+		} else {
+			incompatible = append(incompatible, "constants of "+change.Key+": "+strings.Join(change.Problems, " "))
+		}
+	}
+	switch {
+	case len(refusals) > 0:
+		return nil, lossError(p, refusals, o.AcceptLoss)
+	case len(incompatible) > 0 && !o.Accept:
+		return nil, incompatibleError(p, incompatible, o.AcceptLoss)
+	}
+	return now, nil
+}
+
+func lossError(p *model.Package, refusals []stored.Refusal, accepted []string) error {
 	var texts []string
-	keys := slices.Clone(acceptLoss)
+	keys := slices.Clone(accepted)
 	for _, r := range refusals {
 		texts = append(texts, r.Text)
 		keys = append(keys, r.Key)
 	}
-	return nil, fmt.Errorf("%s: this change may lose stored data, according to %s:\n\n%s\n\n"+
-		"Only if no database holds such documents, for example before the first release, run instead:\n\tgo tool troupe gen -accept-loss %s %[1]s",
+	return fmt.Errorf("%s: this change may lose stored data, according to %s:\n\n%s\n\n"+
+		"Only if no database or queue holds such data and no released code sends it, for example before the first release, run instead:\n"+
+		"\tgo tool troupe gen -accept-loss %s %[1]s",
 		p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(texts, "\n\n"), strings.Join(keys, ","))
+}
+
+func incompatibleError(p *model.Package, changes, acceptedLoss []string) error {
+	flags := "-accept"
+	if len(acceptedLoss) > 0 {
+		flags += " -accept-loss " + strings.Join(acceptedLoss, ",")
+	}
+	return fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients that run the old code could not communicate correctly with the new code. "+
+		"Undo the edit, or run \"troupe gen %s\" if no old node is running and no released client depends on this",
+		p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(changes, "\n\t"), flags)
 }

@@ -51,6 +51,9 @@ func Client(p *model.Package) ([]byte, error) {
 	for _, v := range p.Views {
 		writeView(&body, im, v)
 	}
+	for _, enum := range p.Enums {
+		writeConstants(&body, enum)
+	}
 	var file bytes.Buffer
 	fmt.Fprintf(&file, "%s\n\n// Package %s is a typed Go client of the game. It uses a session of package gate/client.\npackage %s\n\n%s\n",
 		load.Header, p.Name, p.Name, im.block())

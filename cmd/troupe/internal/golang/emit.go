@@ -51,6 +51,7 @@ func File(p *model.Package) ([]byte, error) {
 	for _, v := range p.Views {
 		fmt.Fprintf(&e.out, "\n// LiveView returns the number that identifies the view to clients.\nfunc (*%s) LiveView() int32 { return %d }\n", v.Type, v.Number)
 	}
+	writeConstantNames(&e.out, p)
 	var file bytes.Buffer
 	fmt.Fprintf(&file, "%s\n\npackage %s\n\n%s\n", load.Header, p.Name, im.block())
 	file.Write(body.Bytes())

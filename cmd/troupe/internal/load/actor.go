@@ -9,11 +9,12 @@ import (
 
 // lifecycle names the methods that the library calls itself, with their signatures.
 var lifecycle = map[string]string{
-	"OnActivate":    "func(context.Context) error",
-	"OnDeactivate":  "func(context.Context) error",
-	"OnTerminated":  "func(context.Context, troupe.Ref, error)",
-	"StateBytes":    "func() int64",
-	"TroupeMethods": "func() []troupe.AnyMethod",
+	"OnActivate":      "func(context.Context) error",
+	"OnDeactivate":    "func(context.Context) error",
+	"OnTerminated":    "func(context.Context, troupe.Ref, error)",
+	"StateBytes":      "func() int64",
+	"TroupeMethods":   "func() []troupe.AnyMethod",
+	"TroupeConstants": "func() map[string]map[string]string",
 }
 
 // embedsActor reports whether t is a struct that embeds troupe.Actor, by itself or

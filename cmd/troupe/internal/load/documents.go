@@ -34,7 +34,7 @@ func (f *documentFinder) find(ctx context.Context, s *scanner) ([]*stored.Declar
 	if len(held) == 0 && len(s.actors()) == 0 {
 		return nil, nil
 	}
-	components, err := s.components(ctx)
+	components, err := s.components(ctx, "Doc[")
 	if err != nil {
 		return nil, err
 	}
@@ -150,8 +150,8 @@ func (f *documentFinder) inModule(ctx context.Context, module *packages.Module) 
 }
 
 // components returns the packages of the same module that the scanner's package imports at any depth,
-// and that may hold documents for its actors, because they have no actors themselves.
-func (s *scanner) components(ctx context.Context) (found []*scanner, err error) {
+// whose source contains text, and that may work for its actors, because they have no actors themselves.
+func (s *scanner) components(ctx context.Context, text string) (found []*scanner, err error) {
 	var imports []string
 	for _, pkg := range s.pkg.Types.Imports() {
 		if s.pkg.Module != nil && !isLibrary(pkg) && strings.HasPrefix(pkg.Path()+"/", s.pkg.Module.Path+"/") {
@@ -161,7 +161,7 @@ func (s *scanner) components(ctx context.Context) (found []*scanner, err error) 
 	if len(imports) == 0 {
 		return nil, nil
 	}
-	loaded, err := loadWithText(ctx, s.pkg.Module, "Doc[", imports...)
+	loaded, err := loadWithText(ctx, s.pkg.Module, text, imports...)
 	for _, pkg := range loaded {
 		if component := (&scanner{pkg: pkg}); len(component.actors()) == 0 {
 			found = append(found, component)

@@ -66,7 +66,7 @@ func (v *viewScanner) shown(st *types.Struct, path string, around livetag.Tag) (
 			return
 		}
 		v.suits(tag, path)
-		m := &model.Member{Name: f.Name(), Num: num}
+		m := &model.Member{Name: f.Name(), Num: num, Type: f.Type()}
 		inner, isStruct := f.Type().Underlying().(*types.Struct)
 		if isStruct && !isNamed(f.Type(), "time", "Time") && tag.Who != livetag.Each {
 			if tag.Steps != 0 || tag.Pack {
@@ -183,7 +183,7 @@ func (v *viewScanner) value(t types.Type, path string) *model.Shown {
 			if tag.Get("live") != "" {
 				v.refuse(path, "a live tag inside a map, slice, array or pointer is not allowed: tag the field that holds it")
 			} else if tag.Get("orm") != "-" {
-				out.Members = append(out.Members, &model.Member{Name: f.Name(), Num: num, Shape: v.value(f.Type(), path)})
+				out.Members = append(out.Members, &model.Member{Name: f.Name(), Num: num, Type: f.Type(), Shape: v.value(f.Type(), path)})
 			}
 		})
 		return out

@@ -96,10 +96,20 @@ func Packages(ctx context.Context, dir string, patterns ...string) ([]*model.Pac
 	}
 	var found []*model.Package
 	documents := documentFinder{modules: make(map[string][]declaration)}
+	enums := enumFinder{sources: make(map[string]*packages.Package)}
+	for _, s := range scanners {
+		enums.sources[s.pkg.PkgPath] = s.pkg
+	}
 	for _, s := range scanners {
 		s.inherited = inherited
 		p := s.scan()
 		p.Documents, err = documents.find(ctx, s)
+		if err == nil {
+			p.Events, err = s.events(ctx)
+		}
+		if err == nil && len(errs) == 0 {
+			p.Enums, err = enums.find(ctx, s, p)
+		}
 		if err != nil {
 			return nil, errors.Join(errs.result(), err)
 		}

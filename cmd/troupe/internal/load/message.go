@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/internal/ormtag"
 )
 
 // maxMessages bounds the struct types of one package: a generic type that
@@ -69,6 +70,9 @@ func (s *scanner) message(t types.Type, st *types.Struct, path string, pos token
 			continue
 		}
 		f.Name = v.Name()
+		if ormTag, err := ormtag.Parse(f.Name, reflect.StructTag(st.Tag(i)).Get("orm")); err == nil && ormTag.Stored != f.Name {
+			f.Was = ormTag.Stored
+		}
 		m.Fields = append(m.Fields, f)
 	}
 	sort.SliceStable(m.Fields, func(i, j int) bool { return m.Fields[i].Num < m.Fields[j].Num })

@@ -29,7 +29,8 @@ func Incompatible(old, now *File) []string {
 		kind := now.Kinds[name]
 		if kind == nil {
 			c.add("kind %q was removed or renamed (//troupe:kind keeps a name): callers with old code get ErrUnknownKind, "+
-				"and a renamed kind finds its stored documents only with orm.Config.FormerKinds", name)
+				"and a renamed kind finds its stored documents only with orm.Config.FormerKinds; "+
+				"if you moved the actor to another package, move its entry to that package's lock file, so that its methods keep their numbers", name)
 			continue
 		}
 		c.kind(name, old.Kinds[name], kind)
@@ -55,59 +56,30 @@ func (c *comparer) add(format string, args ...any) {
 }
 
 func (c *comparer) kind(name string, old, now *Kind) {
-	numbers := make(map[int32]string)
+	if old.former != "" {
+		c.add("kind %q was removed or renamed, and %q keeps its method numbers: nodes with old code get ErrUnknownKind, "+
+			"and the kind finds its stored documents and messages only with orm.Config.FormerKinds: {%[2]q: %[1]q}", old.former, name)
+	}
 	for _, method := range slices.Sorted(maps.Keys(old.Methods)) {
 		was, is := old.Methods[method], now.Methods[method]
 		where := name + "." + method
 		if is == nil {
 			c.add("method %s was removed or renamed: callers with old code get ErrUnknownMethod for number %d; "+
-				"to rename it, keep %s as a method that forwards to the new one%s", where, was.Number, method, was.stored())
+				"to rename it, keep %s as a method that forwards to the new one", where, was.Number, method)
 			continue
-		}
-		if was.Durable && !is.Durable {
-			c.add("method %s is no longer //troupe:durable%s", where, was.stored())
 		}
 		if was.Step && !is.Step {
 			c.add("method %s is no longer //troupe:step: transactions of nodes with old code get ErrAccess", where)
 		}
-		before := len(c.found)
-		if is.Number != was.Number {
-			c.add("method %s was renumbered from %d to %d", where, was.Number, is.Number)
-		}
 		c.message("method "+where, "parameter", was.Args, is.Args)
 		c.message("method "+where, "result", was.Reply, is.Reply)
-		for i := range c.found[before:] {
-			c.found[before+i] += was.stored()
-		}
 	}
-	for _, method := range slices.Sorted(maps.Keys(now.Methods)) {
-		n := now.Methods[method].Number
-		if other, ok := numbers[n]; ok {
-			c.add("methods %s and %s of kind %q have the same number %d: the lock file was edited or merged badly", other, method, name, n)
-		}
-		if slices.Contains(old.Retired, n) {
-			c.add("method %s.%s has number %d, which belonged to a removed method", name, method, n)
-		}
-		numbers[n] = method
-	}
-}
-
-// stored ends the sentence about an edit of a method that takes durable messages: those with the
-// old arguments are there when no old code runs any more.
-func (m *Method) stored() string {
-	if !m.Durable {
-		return ""
-	}
-	return "; durable messages for the old method may still be pending, and reminders can wait for months: add a new method and keep the old one until they are processed"
 }
 
 // message compares field by field. A field whose name turns up under another
 // number was moved, even if the types happen to agree.
 func (c *comparer) message(where, what string, old, now *Message) {
-	place := make(map[string]string)
-	for num, f := range now.Fields {
-		place[f.Name] = num
-	}
+	place := now.numbersByName()
 	for _, num := range slices.SortedFunc(maps.Keys(old.Fields), byNumber) {
 		was := old.Fields[num]
 		is, ok := now.Fields[num]

@@ -6,11 +6,11 @@ package lock
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -35,14 +35,22 @@ type File struct {
 	Views map[string]*View `json:"views,omitempty"`
 	// Documents records the stored document types. Earlier releases did not write it.
 	Documents stored.Lock `json:"documents,omitempty"`
+	// Events records the JSON of events. Earlier releases did not write it.
+	Events stored.Events `json:"events,omitempty"`
+	// Constants maps the keys of named types to their constants. Earlier releases did not write it.
+	Constants map[string]*Enum `json:"constants,omitempty"`
 }
 
 // Kind is one actor kind.
 type Kind struct {
+	// Type is the Go type, by which a renamed kind is recognized. Earlier releases did not write it.
+	Type    string             `json:"type,omitempty"`
 	Methods map[string]*Method `json:"methods"`
 	// Retired lists the numbers of methods that were removed. They are not
 	// given away again.
 	Retired []int32 `json:"retired,omitempty"`
+
+	former string // the name in the file, if File.Number has found the kind under another one
 }
 
 // Method is one handler.
@@ -65,9 +73,11 @@ type Message struct {
 	Retired []int32 `json:"retired,omitempty"`
 }
 
-// Field is one field. Renaming one is compatible.
+// Field is one field. Renaming one is compatible on the wire.
 type Field struct {
 	Name string `json:"name"`
+	// Was is the former name in the field's tag orm:"was=".
+	Was  string `json:"was,omitempty"`
 	Type string `json:"type"`
 }
 
@@ -81,13 +91,13 @@ func Read(dir string) (*File, error) {
 	name := filepath.Join(dir, FileName)
 	data, err := userfile.ReadText(name, maxBytes)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &File{Version: version}, nil
+		return &File{Version: version, Kinds: make(map[string]*Kind)}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	if bytes.Contains(data, []byte("\n<<<<<<<")) {
-		return nil, fmt.Errorf("%s has merge conflicts: keep the lines of one side, then run \"troupe gen\"", name)
+		return nil, fmt.Errorf("%s has merge conflicts: take the whole file from the released branch, so that its numbers stay, then run \"troupe gen\"", name)
 	}
 	if len(bytes.TrimSpace(data)) == 0 {
 		return nil, fmt.Errorf("%s is empty: restore it from version control", name)
@@ -107,14 +117,16 @@ func Read(dir string) (*File, error) {
 	if f.Version != version {
 		return nil, fmt.Errorf("%s: unsupported version %d; this generator supports version %d", name, f.Version, version)
 	}
-	if err := errors.Join(f.checkNumbers(), f.Documents.Validate()); err != nil {
+	if err := errors.Join(f.checkNumbers(), f.Documents.Validate(), f.Events.Validate()); err != nil {
 		return nil, fmt.Errorf("%s: %w: restore the file from version control", name, err)
 	}
-	f.unmerge()
+	if f.Kinds == nil {
+		f.Kinds = make(map[string]*Kind)
+	}
 	return f, nil
 }
 
-// checkNumbers refuses entries whose wire numbers were lost in an edit.
+// checkNumbers refuses entries whose numbers were lost in an edit, and fills in omitted empty ones.
 func (f *File) checkNumbers() error {
 	for kind, k := range f.Kinds {
 		if k == nil {
@@ -124,24 +136,18 @@ func (f *File) checkNumbers() error {
 			if m == nil || m.Number <= 0 {
 				return fmt.Errorf("%s.%s has no number", kind, name)
 			}
+			m.Args, m.Reply = cmp.Or(m.Args, new(Message)), cmp.Or(m.Reply, new(Message))
+		}
+		if k.Methods == nil {
+			k.Methods = make(map[string]*Method)
+		}
+	}
+	for key, e := range f.Constants {
+		if e == nil {
+			return fmt.Errorf("the constants of %s are null", key)
 		}
 	}
 	return nil
-}
-
-// unmerge forgets methods whose number another one has, so that they get a new one. Two
-// branches have given it away, and git has merged them without a conflict.
-func (f *File) unmerge() {
-	for _, k := range f.Kinds {
-		taken := make(map[int32]bool)
-		for _, name := range slices.Sorted(maps.Keys(k.Methods)) {
-			if n := k.Methods[name].Number; taken[n] || slices.Contains(k.Retired, n) {
-				delete(k.Methods, name)
-			} else {
-				taken[n] = true
-			}
-		}
-	}
 }
 
 // Bytes returns the file's content: sorted, one line per fact.
@@ -153,38 +159,12 @@ func (f *File) Bytes() ([]byte, error) {
 	return append(data, '\n'), nil
 }
 
-// Number gives every method of p its number: the one in old, or the next free
-// one in order of the source.
-func (f *File) Number(p *model.Package) {
-	for _, k := range p.Kinds {
-		old := f.Kinds[k.Name]
-		if old == nil {
-			old = new(Kind)
-		}
-		next := int32(1)
-		for _, m := range old.Methods {
-			next = max(next, m.Number+1)
-		}
-		for _, n := range old.Retired {
-			next = max(next, n+1)
-		}
-		for _, m := range k.Methods {
-			if known, ok := old.Methods[m.Name]; ok {
-				m.Number = known.Number
-				continue
-			}
-			m.Number = next
-			next++
-		}
-	}
-}
-
 // Of returns the lock of p, whose methods have numbers. It remembers the
 // numbers that old had and p has not.
 func Of(p *model.Package, old *File) *File {
-	f := &File{Version: version, Kinds: make(map[string]*Kind), Messages: make(map[string]*Message)}
+	f := &File{Version: version, Kinds: make(map[string]*Kind), Messages: make(map[string]*Message), Events: p.Events}
 	for _, k := range p.Kinds {
-		kind := &Kind{Methods: make(map[string]*Method)}
+		kind := &Kind{Type: k.Type, Methods: make(map[string]*Method)}
 		f.Kinds[k.Name] = kind
 		before := old.Kinds[k.Name]
 		if before == nil {
@@ -223,7 +203,7 @@ func Of(p *model.Package, old *File) *File {
 func messageOf(m *model.Message, old *Message) *Message {
 	out := &Message{Fields: make(map[string]Field)}
 	for _, f := range m.Fields {
-		out.Fields[strconv.Itoa(int(f.Num))] = Field{Name: f.Name, Type: f.LockType()}
+		out.Fields[strconv.Itoa(int(f.Num))] = Field{Name: f.Name, Was: f.Was, Type: f.LockType()}
 	}
 	if old != nil {
 		out.Retired = retired(old.Retired, func(yield func(int32)) {
@@ -234,6 +214,15 @@ func messageOf(m *model.Message, old *Message) *Message {
 				}
 			}
 		})
+		out.Retired = slices.DeleteFunc(out.Retired, func(n int32) bool { return out.Fields[strconv.Itoa(int(n))] != Field{} }) // an accepted reuse
 	}
 	return out
+}
+
+func (m *Message) numbersByName() map[string]string {
+	numbers := make(map[string]string)
+	for num, f := range m.Fields {
+		numbers[f.Name] = num
+	}
+	return numbers
 }

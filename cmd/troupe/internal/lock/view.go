@@ -26,7 +26,7 @@ func viewOf(v *model.View, old *View) *View {
 	out := &View{Number: v.Number, Space: v.Space, Fields: make(map[string]Field)}
 	out.add("", v.Members)
 	if old != nil {
-		out.Retired = slices.Clone(old.Retired)
+		out.Retired = slices.DeleteFunc(slices.Clone(old.Retired), func(path string) bool { return out.Fields[path] != Field{} })
 		for path := range old.Fields {
 			if _, ok := out.Fields[path]; !ok {
 				out.Retired = append(out.Retired, path)
@@ -42,11 +42,7 @@ func (v *View) add(prefix string, members []*model.Member) {
 	for _, m := range members {
 		path := fmt.Sprint(prefix, m.Num)
 		v.Fields[path] = Field{Name: m.Name, Type: typeOf(m.Shape)}
-		inner := m.Shape
-		for inner.Elem != nil {
-			inner = inner.Elem
-		}
-		v.add(path+".", inner.Members)
+		v.add(path+".", m.Shape.InnerMembers())
 	}
 }
 

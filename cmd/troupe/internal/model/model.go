@@ -23,6 +23,8 @@ type Package struct {
 	Views           []*View    // in order of their types' names
 	Palette         *Palette
 	Documents       []*stored.Declaration // in order of their keys
+	Events          stored.Events
+	Enums           []*Enum // in order of their keys
 }
 
 // Form is how actors of a kind are found; it decides which constructors of
@@ -106,6 +108,7 @@ const (
 // Field is one field of a message.
 type Field struct {
 	Name  string // of the Go struct field
+	Was   string // the former name in the tag orm:"was=", or ""
 	Param string // the parameter's or result's own name, or ""
 	Num   int32
 	Shape Shape

@@ -2,7 +2,10 @@
 
 package model
 
-import "go/token"
+import (
+	"go/token"
+	"go/types"
+)
 
 // A View is a struct that package gate/live shows to clients.
 type View struct {
@@ -18,6 +21,7 @@ type View struct {
 type Member struct {
 	Name  string
 	Num   int32
+	Type  types.Type // the Go field's
 	Shape *Shown
 	Doc   string
 }
@@ -56,4 +60,15 @@ type Shown struct {
 	Members []*Member // of a struct
 	Key     *Shown    // of a map
 	Elem    *Shown    // of a list, map or pointer
+}
+
+// InnerMembers returns the members of the struct inside all lists, maps and pointers, if there is one.
+func (s *Shown) InnerMembers() []*Member {
+	for s != nil && s.Elem != nil {
+		s = s.Elem
+	}
+	if s == nil {
+		return nil
+	}
+	return s.Members
 }

@@ -52,6 +52,9 @@ func (c *comparison) explain(m mismatch) (text string, needsUpgrade bool) {
 	if len(renames) == 0 && !otherAdditions {
 		text += "\nIf its values move to another field, raise the version and add an upgrade."
 	}
+	if len(renames) == 0 {
+		text += "\nIf its values move to another document, keep the field. In OnActivate, add its value to that document and clear it: both documents are saved together."
+	}
 	return text, len(renames) == 0 && otherAdditions
 }
 

@@ -42,6 +42,18 @@ type Shape struct {
 	source map[string]*sourceStruct // nil if the shape comes from a lock file
 }
 
+// GoTypes returns the Go type of each stored field, by names such as "PlayerData.Rank". It is empty if the
+// shape comes from a lock file.
+func (s *Shape) GoTypes() map[string]types.Type {
+	all := make(map[string]types.Type)
+	for owner, source := range s.source {
+		for _, f := range source.fields {
+			all[owner+"."+f.tag.Stored] = f.typ
+		}
+	}
+	return all
+}
+
 // sourceStruct is the declaration of a struct, for error messages.
 type sourceStruct struct {
 	goType string
@@ -51,6 +63,7 @@ type sourceStruct struct {
 
 type sourceField struct {
 	name, goType, rawTag string
+	typ                  types.Type
 	embedded             bool
 	tag                  ormtag.Tag
 }
@@ -68,10 +81,7 @@ func (s *sourceStruct) field(stored string) sourceField {
 // ShapeOf returns the shape of a struct type that the package home uses. It omits fields that package
 // orm cannot store, which orm.Open reports. It fails for invalid tags and undefined types.
 func ShapeOf(t types.Type, home *types.Package, fset *token.FileSet) (*Shape, error) {
-	b := shapeBuilder{
-		shape: &Shape{Structs: make(map[string]map[string]string), source: make(map[string]*sourceStruct)},
-		home:  home, fset: fset,
-	}
+	b := newShapeBuilder(home, fset)
 	b.shape.Root = b.structName(t, "Document")
 	b.shape.findIdentities()
 	return b.shape, errors.Join(b.errs...)
@@ -83,6 +93,12 @@ type shapeBuilder struct {
 	fset  *token.FileSet
 	names typeutil.Map // of the structs in shape
 	errs  []error
+	// isEvent selects the rules of encoding/json instead of those of package orm.
+	isEvent bool
+}
+
+func newShapeBuilder(home *types.Package, fset *token.FileSet) *shapeBuilder {
+	return &shapeBuilder{shape: &Shape{Structs: make(map[string]map[string]string), source: make(map[string]*sourceStruct)}, home: home, fset: fset}
 }
 
 var (
@@ -99,6 +115,8 @@ func (b *shapeBuilder) typeOf(t types.Type, hint string, outer []types.Type) (st
 		return name, nil
 	case name == ORMPath+".Outbox":
 		return outboxType, nil
+	case b.isEvent && opaqueJSON(t) != "":
+		return opaqueJSON(t), nil
 	case slices.ContainsFunc(outer, func(o types.Type) bool { return types.Identical(o, t) }):
 		return recursiveType, nil
 	}
@@ -162,6 +180,10 @@ func (b *shapeBuilder) structName(t types.Type, hint string) string {
 	b.names.Set(t, name)
 	b.shape.Structs[name] = make(map[string]string)
 	b.shape.source[name] = source
+	if b.isEvent {
+		b.addMembers(name, fields, nil)
+		return name
+	}
 	taken := make(ormtag.Names)
 	for i := range fields.NumFields() {
 		v := fields.Field(i)
@@ -193,7 +215,7 @@ func (b *shapeBuilder) addField(owner string, v *types.Var, rawTag string, taken
 	}
 	b.shape.Structs[owner][tag.Stored] = typ
 	source := b.shape.source[owner]
-	source.fields = append(source.fields, sourceField{v.Name(), b.goType(v.Type()), rawTag, v.Embedded(), tag})
+	source.fields = append(source.fields, sourceField{v.Name(), b.goType(v.Type()), rawTag, v.Type(), v.Embedded(), tag})
 	return taken.Add(v.Name(), tag)
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Package stored is the section of the lock file that records stored documents. It finds the changes
+// Package stored has the sections of the lock file that record documents and events. It finds the changes
 // of a game's structs that stored values may not survive.
 //
 // A document stays in its version until its actor is next activated, which can be years later. The
@@ -69,8 +69,13 @@ func (l Lock) Validate() error {
 	return nil
 }
 
-// Refusal explains why the stored documents of one type may not survive a change.
+// Refusal explains why stored data may not survive a change. Key names that data for -accept-loss.
 type Refusal struct{ Key, Text string }
+
+// NewRefusal returns a refusal that lists problems below a title.
+func NewRefusal(key, title string, problems []string) Refusal {
+	return Refusal{key, title + ":\n" + indent(strings.Join(problems, "\n"))}
+}
 
 // Update returns the lock of the declarations, and the changes since l that may lose data. A
 // declaration that l does not record is never refused.
@@ -78,7 +83,7 @@ func (l Lock) Update(declarations []*Declaration) (Lock, []Refusal) {
 	next, unmatched := make(Lock), maps.Clone(l)
 	var refusals []Refusal
 	refuse := func(key string, problems ...string) {
-		refusals = append(refusals, Refusal{key, fmt.Sprintf("document %q:\n%s", key, indent(strings.Join(problems, "\n")))})
+		refusals = append(refusals, NewRefusal(key, fmt.Sprintf("document %q", key), problems))
 	}
 	for _, d := range declarations {
 		key := l.keyOf(d)

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: MIT
+
+// The constants of the named types that a package stores or sends.
+
+package load
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"iter"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+
+	"github.com/troupe-go/troupe/cmd/troupe/internal/model"
+	"github.com/troupe-go/troupe/cmd/troupe/internal/stored"
+)
+
+// enumFinder finds the enums of packages. It reads the packages that declare them from source, because
+// export data omits comments, unexported constants, and the constants of indirect imports.
+type enumFinder struct {
+	sources map[string]*packages.Package // by path
+}
+
+// find returns the enums of p, in the order of their keys.
+func (f *enumFinder) find(ctx context.Context, s *scanner, p *model.Package) ([]*model.Enum, error) {
+	uses := enumUses{scanner: s, byID: make(map[string]*model.Enum), storedMessages: make(map[*model.Message]bool)}
+	uses.addPackage(p)
+	enums := slices.SortedFunc(maps.Values(uses.byID), func(a, b *model.Enum) int { return cmp.Compare(a.Key, b.Key) })
+	var missing []string
+	for _, e := range enums {
+		if path := e.Type.Obj().Pkg().Path(); f.sources[path] == nil {
+			missing = append(missing, path)
+		}
+	}
+	if len(missing) > 0 {
+		loaded, _, err := loadTypes(ctx, p.Dir, missing)
+		if err != nil {
+			return nil, err
+		}
+		for _, pkg := range loaded {
+			f.sources[pkg.PkgPath] = pkg
+		}
+	}
+	for _, e := range enums {
+		slices.Sort(e.Places)
+		e.Places = slices.Compact(e.Places)
+		home := f.sources[e.Type.Obj().Pkg().Path()]
+		if home == nil || home.Module == nil { // the standard library
+			continue
+		}
+		ignoreAll := ignoresType(home, e.Type.Obj().Name())
+		addConstants(e, home, ignoreAll)
+		if home != s.pkg {
+			addConstants(e, s.pkg, ignoreAll)
+		}
+	}
+	return enums, nil
+}
+
+// enumUses collects the places of a package that hold named integers and strings.
+type enumUses struct {
+	*scanner
+	byID           map[string]*model.Enum
+	storedMessages map[*model.Message]bool
+}
+
+func (u *enumUses) addPackage(p *model.Package) {
+	for _, d := range p.Documents {
+		u.addShape(fmt.Sprintf("document %s, version %d", d.Key(), max(d.Version, 1)), d.Shape)
+		for from, upgrade := range d.Upgrades {
+			if upgrade.Old != nil {
+				u.addShape(fmt.Sprintf("document %s, version %d", d.Key(), from), upgrade.Old)
+			}
+		}
+	}
+	for name, e := range p.Events {
+		for _, shape := range slices.Concat(e.Published, e.Read) {
+			u.addShape("event "+name, shape)
+		}
+	}
+	for _, k := range p.Kinds {
+		for _, m := range k.Methods {
+			if m.Durable || m.Step {
+				u.markStored(m.Args)
+			}
+			u.addMessage(k.Name+"."+m.Name+": parameter", m.Args)
+			u.addMessage(k.Name+"."+m.Name+": result", m.Reply)
+		}
+	}
+	for _, m := range p.Messages {
+		u.addMessage("struct "+m.Key+": field", m)
+	}
+	for _, v := range p.Views {
+		u.addMembers("view "+v.Type+": field ", v.Members)
+	}
+	for _, fn := range p.Palette.Funcs {
+		u.addChartParams(fn.Self+"."+fn.Name, fn.Params)
+	}
+	for _, e := range p.Palette.Events {
+		u.addChartParams(e.Name, e.Fields)
+	}
+}
+
+func (u *enumUses) markStored(m *model.Message) {
+	if m == nil || u.storedMessages[m] {
+		return
+	}
+	u.storedMessages[m] = true
+	for _, f := range m.Fields {
+		u.markStored(f.Elem.Msg)
+	}
+}
+
+func (u *enumUses) addShape(owner string, shape *stored.Shape) {
+	for field, t := range shape.GoTypes() {
+		u.add(owner+": "+field, t, true)
+	}
+}
+
+func (u *enumUses) addMessage(prefix string, m *model.Message) {
+	for _, f := range m.Fields {
+		u.add(fmt.Sprint(prefix, " ", f.Num), f.Type, u.storedMessages[m])
+	}
+}
+
+func (u *enumUses) addMembers(prefix string, members []*model.Member) {
+	for _, m := range members {
+		place := fmt.Sprint(prefix, m.Num)
+		u.add(place, m.Type, false)
+		u.addMembers(place+".", m.Shape.InnerMembers())
+	}
+}
+
+// addChartParams counts as storing, because applied charts and saved runs hold the values.
+func (u *enumUses) addChartParams(owner string, params []*model.ChartParam) {
+	for _, param := range params {
+		u.add("chart "+owner+": "+param.Name, param.Go, true)
+	}
+}
+
+func (u *enumUses) add(place string, t types.Type, isStored bool) {
+	for i, named := range model.EnumsIn(t) {
+		if u.isForeignLibrary(named.Obj().Pkg()) {
+			continue
+		}
+		id := model.EnumID(named)
+		if u.byID[id] == nil {
+			u.byID[id] = &model.Enum{Key: strings.TrimPrefix(id, u.pkg.PkgPath+"."), Type: named}
+		}
+		e := u.byID[id]
+		e.Stored = e.Stored || isStored
+		if i == 0 {
+			e.Places = append(e.Places, place)
+		} else { // within a map whose key is an enum too
+			e.Places = append(e.Places, place+strings.Repeat("[]", i))
+		}
+	}
+}
+
+// isForeignLibrary reports whether a package is time, or a part of troupe outside of the scanner's module.
+func (s *scanner) isForeignLibrary(pkg *types.Package) bool {
+	inModule := s.pkg.Module != nil && strings.HasPrefix(pkg.Path()+"/", s.pkg.Module.Path+"/")
+	return pkg.Path() == "time" || isLibrary(pkg) && !inModule
+}
+
+// addConstants adds the constants of e that pkg declares outside of functions.
+func addConstants(e *model.Enum, pkg *packages.Package, ignoreAll bool) {
+	count := countPattern(e.Type.Obj().Name())
+	for decl, spec := range specsOf[*ast.ValueSpec](pkg, token.CONST) {
+		for _, name := range spec.Names {
+			c, ok := pkg.TypesInfo.Defs[name].(*types.Const)
+			if !ok || name.Name == "_" || c.Val().Kind() == constant.Unknown || !isEnum(c.Type(), e) {
+				continue
+			}
+			if ignoreAll || hasIgnore(decl.Doc, spec.Doc, spec.Comment) || count.MatchString(name.Name) {
+				e.Ignored = append(e.Ignored, name.Name)
+			} else if !slices.ContainsFunc(e.Constants, func(other model.Constant) bool { return other.Name == name.Name }) {
+				e.Constants = append(e.Constants, model.Constant{Name: name.Name, Value: c.Val()})
+			}
+		}
+	}
+}
+
+func isEnum(t types.Type, e *model.Enum) bool {
+	return isNamed(t, e.Type.Obj().Pkg().Path(), e.Type.Obj().Name())
+}
+
+// countPattern matches the usual names of the constant that counts the others: numRarities, RarityCount.
+func countPattern(typeName string) *regexp.Regexp {
+	forms := strings.TrimSuffix(typeName, "y") + "(y|s|es|ies)?"
+	return regexp.MustCompile("(?i)^_?(num_?" + forms + "|" + forms + "_?count)$")
+}
+
+func ignoresType(pkg *packages.Package, name string) bool {
+	for decl, spec := range specsOf[*ast.TypeSpec](pkg, token.TYPE) {
+		if spec.Name.Name == name {
+			return hasIgnore(cmp.Or(spec.Doc, decl.Doc))
+		}
+	}
+	return false
+}
+
+func hasIgnore(groups ...*ast.CommentGroup) bool {
+	isIgnore := func(c *ast.Comment) bool { return strings.Fields(c.Text)[0] == "//troupe:ignore" }
+	return slices.ContainsFunc(groups, func(g *ast.CommentGroup) bool { return g != nil && slices.ContainsFunc(g.List, isIgnore) })
+}
+
+// specsOf yields the package-level declarations of one keyword, in order of the files' names.
+func specsOf[S ast.Spec](pkg *packages.Package, keyword token.Token) iter.Seq2[*ast.GenDecl, S] {
+	name := func(f *ast.File) string { return filepath.Base(pkg.Fset.Position(f.Package).Filename) }
+	files := slices.SortedFunc(slices.Values(pkg.Syntax), func(a, b *ast.File) int { return cmp.Compare(name(a), name(b)) })
+	return func(yield func(*ast.GenDecl, S) bool) {
+		for _, file := range files {
+			for _, d := range file.Decls {
+				decl, ok := d.(*ast.GenDecl)
+				if !ok || decl.Tok != keyword {
+					continue
+				}
+				for _, spec := range decl.Specs {
+					if !yield(decl, spec.(S)) {
+						return
+					}
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: MIT
+
+package model
+
+import (
+	"go/constant"
+	"go/types"
+)
+
+// Enum is a named integer or string type whose values a package stores or sends.
+type Enum struct {
+	// Key names the type in the lock: "Rank", "example.com/items.Rarity".
+	Key       string
+	Type      *types.Named
+	Constants []Constant // in order of the source
+	// Ignored names the constants that are not values of the game's data, such as a count.
+	Ignored []string
+	// Places names the fields and parameters that have the type, in sorted order.
+	Places []string
+	// Stored is true if a value of the type can outlive the program that wrote it.
+	Stored bool
+}
+
+// Constant is a constant of an Enum.
+type Constant struct {
+	Name  string
+	Value constant.Value
+}
+
+// EnumID identifies a named type across separately loaded packages.
+func EnumID(t *types.Named) string { return t.Obj().Pkg().Path() + "." + t.Obj().Name() }
+
+// EnumsIn returns the named integer and string types in t: its map keys and its innermost element. It does
+// not enter structs.
+func EnumsIn(t types.Type) (found []*types.Named) {
+	for seen := make(map[types.Type]bool); t != nil && !seen[t]; {
+		seen[t] = true
+		switch u := t.Underlying().(type) {
+		case *types.Basic:
+			named, ok := types.Unalias(t).(*types.Named)
+			if ok && named.Obj().Pkg() != nil && u.Info()&(types.IsInteger|types.IsString) != 0 {
+				found = append(found, named)
+			}
+		case *types.Map:
+			found = append(found, EnumsIn(u.Key())...)
+			t = u.Elem()
+		case interface{ Elem() types.Type }:
+			t = u.Elem()
+		}
+	}
+	return found
+}

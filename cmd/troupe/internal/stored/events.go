@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: MIT
+
+// Events, which outboxes and the queue store as the JSON of package encoding/json.
+
+package stored
+
+import (
+	"cmp"
+	"fmt"
+	"go/token"
+	"go/types"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/troupe-go/troupe/internal/ormtag"
+)
+
+// Events records the events of a package by name.
+type Events map[string]*Event
+
+// Event has the types that troupe.PublishDurable writes, and those that mq.Work reads.
+type Event struct {
+	Published []*Shape `json:"published,omitempty"`
+	Read      []*Shape `json:"read,omitempty"`
+}
+
+// EventKey returns the name of an event in a Refusal.
+func EventKey(name string) string { return "event." + name }
+
+// Add records one use of an event, unless the event has that shape already.
+func (all Events) Add(name string, reads bool, shape *Shape) {
+	if all[name] == nil {
+		all[name] = new(Event)
+	}
+	list := &all[name].Published
+	if reads {
+		list = &all[name].Read
+	}
+	if !slices.ContainsFunc(*list, func(s *Shape) bool { return reflect.DeepEqual(s.Structs, shape.Structs) }) {
+		*list = append(*list, shape)
+		slices.SortFunc(*list, func(a, b *Shape) int { return cmp.Compare(fmt.Sprint(a.Structs), fmt.Sprint(b.Structs)) })
+	}
+}
+
+// Validate refuses entries that were damaged by an edit.
+func (all Events) Validate() error {
+	for name, e := range all {
+		if e == nil || slices.Contains(e.Published, nil) || slices.Contains(e.Read, nil) {
+			return fmt.Errorf("event %s is incomplete", name)
+		}
+	}
+	return nil
+}
+
+// Refusals returns the changes from all to now after which a stored event would be misread or not read.
+func (all Events) Refusals(now Events) (refusals []Refusal) {
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		next := cmp.Or(now[name], new(Event))
+		problems := slices.Concat(
+			changedShapes("troupe.PublishDurable", all[name].Published, next.Published),
+			changedShapes("mq.Work", all[name].Read, next.Read))
+		if len(problems) > 0 {
+			refusals = append(refusals, NewRefusal(EventKey(name), fmt.Sprintf("event %q", name), append(problems,
+				"Pending events and dead letters keep their JSON. To rename a field, keep its member with a tag such as `json:\"OldName\"`.",
+				"For other changes, add a field, or publish an event with a new name and keep the old consumer until its events are handled.")))
+		}
+	}
+	return refusals
+}
+
+// changedShapes compares each old shape with the new struct of the same name, or else with the closest one.
+func changedShapes(function string, old, now []*Shape) (problems []string) {
+	if len(old) > 0 && len(now) == 0 {
+		return []string{fmt.Sprintf("No call of %s has this event any more.", function)}
+	}
+	for _, was := range old {
+		var candidates []*comparison
+		sameName := slices.ContainsFunc(now, func(s *Shape) bool { return s.Root == was.Root })
+		for _, is := range now {
+			if !sameName || is.Root == was.Root {
+				candidates = append(candidates, compare(was, is, false))
+			}
+		}
+		closest := slices.MinFunc(candidates, func(a, b *comparison) int { return len(a.found) - len(b.found) })
+		if len(closest.found) > 0 {
+			problems = append(problems, fmt.Sprintf("In %s, which %s gets, %s.", closest.where(closest.now.Root), function, closest.summary()))
+		}
+	}
+	return problems
+}
+
+// EventShape returns the JSON form of an event's type, which the package home uses. A type that is not
+// encoded as an object with fixed members becomes the field "value".
+func EventShape(t types.Type, home *types.Package, fset *token.FileSet) *Shape {
+	b := newShapeBuilder(home, fset)
+	b.isEvent = true
+	if _, isStruct := t.Underlying().(*types.Struct); !isStruct || opaqueJSON(t) != "" {
+		t = types.NewStruct([]*types.Var{types.NewField(token.NoPos, home, "Value", t, false)}, []string{`json:"value"`})
+	}
+	b.shape.Root = b.structName(t, "Event")
+	return b.shape
+}
+
+// opaqueJSON returns the type in a Shape of a value whose JSON the generator cannot know, or "".
+func opaqueJSON(t types.Type) string {
+	if types.IsInterface(t) {
+		return "any"
+	}
+	methods := types.NewMethodSet(types.NewPointer(t))
+	if methods.Lookup(nil, "MarshalJSON") != nil || methods.Lookup(nil, "MarshalText") != nil {
+		return "(custom)"
+	}
+	return ""
+}
+
+// addMembers adds the fields of a struct as encoding/json names them. embedding has the structs that embed it.
+func (b *shapeBuilder) addMembers(owner string, fields *types.Struct, embedding []*types.Struct) {
+	var promoted []*types.Struct
+	for i := range fields.NumFields() {
+		v, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get("json")
+		name, options, _ := strings.Cut(tag, ",")
+		if inner := embeddedStruct(v); inner != nil && name == "" {
+			promoted = append(promoted, inner)
+			continue
+		}
+		name = cmp.Or(name, v.Name())
+		if tag == "-" || !v.Exported() || b.shape.Structs[owner][name] != "" {
+			continue
+		}
+		typ, err := b.typeOf(v.Type(), owner+v.Name(), nil)
+		if err != nil { // encoding/json refuses the event too, or the package does not compile
+			continue
+		}
+		if slices.Contains(strings.Split(options, ","), "string") {
+			typ += " in quotes"
+		}
+		b.shape.Structs[owner][name] = typ
+		source := b.shape.source[owner]
+		source.fields = append(source.fields, sourceField{typ: v.Type(), tag: ormtag.Tag{Stored: name}})
+	}
+	embedding = append(embedding, fields)
+	for _, inner := range promoted {
+		if !slices.Contains(embedding, inner) {
+			b.addMembers(owner, inner, embedding)
+		}
+	}
+}
+
+func embeddedStruct(v *types.Var) *types.Struct {
+	t := v.Type().Underlying()
+	if pointer, ok := t.(*types.Pointer); ok {
+		t = pointer.Elem().Underlying()
+	}
+	if fields, ok := t.(*types.Struct); ok && v.Embedded() {
+		return fields
+	}
+	return nil
+}
