@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-var structSeed = flag.Uint64("struct-seed", 1, "seed of TestRandomStructChanges")
+var structSeed = flag.Uint64("struct-seed", 1, "seed of the tests of random changes")
 
 // randomField is a field of a random struct. Its id survives all changes, and tells the test which
 // field of the new release must hold which stored value.
@@ -25,7 +25,8 @@ type randomField struct {
 
 type structChanger struct {
 	*rand.Rand
-	lastID int
+	lastID     int
+	containers string // separated by spaces
 }
 
 func (c *structChanger) pick(words string) string {
@@ -38,7 +39,7 @@ func (c *structChanger) basic() string {
 }
 
 func (c *structChanger) container() string {
-	return c.pick("   * [] [] []* [2] [3] map[string] map[int8] map[int64] map[uint8] map[int8][]")
+	return c.pick(c.containers)
 }
 
 func (c *structChanger) field(depth int) *randomField {
@@ -114,7 +115,7 @@ func TestRandomStructChanges(t *testing.T) {
 	t.Parallel()
 	const count = 120
 	const declaration = "type D%d %s\nvar T%[1]d = orm.Document[D%[1]d](\"d%[1]d\")\nvar _ *orm.Doc[D%[1]d]\n"
-	c := structChanger{Rand: rand.New(rand.NewPCG(*structSeed, 0))}
+	c := structChanger{Rand: rand.New(rand.NewPCG(*structSeed, 0)), containers: "   * [] [] []* [2] [3] map[string] map[int8] map[int64] map[uint8] map[int8][]"}
 	before, after, risky := farmHeader, farmHeader, make([]bool, count)
 	for i := range count {
 		doc := c.field(0)

@@ -59,6 +59,7 @@ func TestLockedDocuments(t *testing.T) {
 		{"misspelled rename", []string{"Copper", "Gold", "index", "was=Coper"}, `orm:"was=Copper"`},
 		{"second rename", []string{"Nick ", "Alias ", "was=nick name", "was=Nick"}, "Alias string `orm:\"was=nick name\"`"},
 		{"nested removal", []string{"Uses int16;", ""}, "Bag[][].Uses (int16) is stored"},
+		{"moved to another document", []string{"Wait   int64", ""}, "move to another document, keep the field"},
 		{"declared removal", []string{"Uses int16", `_ struct{} 'orm:"removed=Uses"'`}, ""},
 		{"declaration deleted", []string{"removed=Title", ""}, "no longer declared as removed"},
 		{"removed name used again", []string{`_      struct{} 'orm:"removed=Title"'`, "Title string"}, "name of a removed field"},
@@ -101,8 +102,7 @@ func TestLockedDocuments(t *testing.T) {
 	if w.read("troupe.lock.json") != locked {
 		t.Fatal("a refusal changed the lock file")
 	}
-	_, printed, _ := strings.Cut(fmt.Sprint(err), "go tool troupe gen ")
-	w.mustGen(strings.Fields(printed)...)
+	w.acceptLoss(err)
 	w.mustGen("-check")
 }
 

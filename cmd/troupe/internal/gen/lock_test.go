@@ -32,8 +32,8 @@ func TestSchemaLock(t *testing.T) {
 		{"rename a parameter", "item items.ID, count", "product items.ID, count", ""},
 		{"rename a field", "Note  *string", "Remark *string", ""},
 		{"change access", "//troupe:system\n", "", ""},
-		{"move a method", "func (p *Player) Whisper(_ context.Context, text string) error { return nil }\n", "", "method player.Whisper was removed or renamed: callers with old code get ErrUnknownMethod for number 3"},
-		{"take no durable messages any more", "//troupe:durable\n", "", "method player.Whisper is no longer //troupe:durable; durable messages for the old method may still be pending"},
+		{"remove a method", ") Kick(", ") kick(", "method player.Kick was removed or renamed: callers with old code get ErrUnknownMethod for number 4"},
+		{"take no durable messages any more", "//troupe:durable\n", "", "is no longer //troupe:durable, so its messages would become dead letters"},
 		{"be no step any more", "//troupe:step\n", "", "method player.Whisper is no longer //troupe:step"},
 		{"rename a method", ") Kick(", ") Expel(", "to rename it, keep Kick as a method that forwards to the new one"},
 		{"retype a parameter", "count uint32", "count uint64", "method player.Buy: parameter Count (number 2) was retyped from uint32 to uint64"},
@@ -118,6 +118,8 @@ func TestNumbersAreNotReused(t *testing.T) {
 	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "field Other uses number 5, which belonged to a removed field") {
 		t.Fatalf("got %v, want a refusal of number 5", err)
 	}
+	w.mustGen("-accept", "./shop")
+	w.mustGen("-check", "./shop")
 }
 
 // TestNarrowedKeys: keys of maps may not become smaller. A lock from before they were in

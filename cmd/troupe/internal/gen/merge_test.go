@@ -3,6 +3,7 @@
 package gen_test
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -10,23 +11,56 @@ import (
 )
 
 // TestMergedBranches: two branches have given one number away, and git has merged their
-// locks. One of the two handlers gets another number.
+// locks. The generator stops until it is told which handler gets another number.
 func TestMergedBranches(t *testing.T) {
 	long(t)
 	t.Parallel()
 	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
 	w.mustGen("./shop")
 	w.replace("shop/troupe.lock.json", `"number": 4`, `"number": 3`) // Kick, as Whisper
-	w.mustGen("./shop")
+	const advice = "If Whisper is released, generate again with: -renumber player.Kick"
+	if _, err := w.gen("-accept", "./shop"); err == nil || !strings.Contains(err.Error(), advice) {
+		t.Fatalf("got %v, want %q", err, advice)
+	}
+	w.mustGen("-renumber", "player.Kick", "./shop")
 	w.mustGen("-check", "./shop")
-	list := w.mustGen("-list", "./shop")
-	if strings.Count(list, "Kick     3") != 1 || strings.Contains(list, "Whisper  3") {
-		t.Errorf("got %s, want number 3 for Kick alone", list)
+	if list := w.mustGen("-list", "./shop"); !strings.Contains(list, "Whisper  3") || !strings.Contains(list, "Kick     4") {
+		t.Errorf("got %s, want number 3 for Whisper alone", list)
 	}
 
 	w.write("shop/troupe.lock.json", strings.Replace(w.read("shop/troupe.lock.json"), "{\n", "{\n<<<<<<< HEAD\n", 1))
 	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "merge conflicts") {
 		t.Errorf("a lock with conflicts: got %v", err)
+	}
+}
+
+// TestReleasedSideOfTheLockIsDropped: the merged Go file still has the released number.
+func TestReleasedSideOfTheLockIsDropped(t *testing.T) {
+	long(t)
+	t.Parallel()
+	need(t, "git")
+	w := newWorkspace(t, sourcesOf(parseArchive(t, "shop.txtar")))
+	w.mustGen("./shop")
+	const generated, handler = "shop/shop_troupe.go", "func (p *Player) %s(context.Context) error { return nil }\n"
+	source, locked := w.read("shop/shop.go"), w.read("shop/troupe.lock.json")
+	w.write("base", w.read(generated))
+	for _, branch := range []string{"Refund", "Burn"} {
+		w.write("shop/shop.go", source+fmt.Sprintf(handler, branch))
+		w.write("shop/troupe.lock.json", locked)
+		w.mustGen("./shop")
+		w.write(branch, w.read(generated))
+	}
+	merge := exec.Command("git", "merge-file", generated, "base", "Refund")
+	merge.Dir = w.dir
+	if out, err := merge.CombinedOutput(); !strings.Contains(w.read(generated), "<<<<<<<") {
+		t.Fatalf("git has reported no conflict: %v\n%s", err, out)
+	}
+	w.write("shop/shop.go", w.read("shop/shop.go")+fmt.Sprintf(handler, "Refund"))
+	if _, err := w.gen("./shop"); err == nil || !strings.Contains(err.Error(), "Burn and Refund have the same number 5") {
+		t.Fatalf("got %v, want a refusal", err)
+	}
+	if list := w.mustGen("-renumber", "player.Burn", "-list", "./shop"); !strings.Contains(list, "Refund   5") {
+		t.Errorf("got %s, want number 5 for Refund", list)
 	}
 }
 
