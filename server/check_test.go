@@ -3,6 +3,7 @@
 package server_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/troupe-go/troupe/internal/jobtest"
+	"github.com/troupe-go/troupe/orm"
 	"github.com/troupe-go/troupe/orm/bolt"
 )
 
@@ -42,6 +44,8 @@ func TestCheckDocuments(t *testing.T) {
 	require.Equal(t, 1, status)
 	require.Contains(t, output, "counter.Copper: 1 document would leave a value behind")
 	require.Contains(t, output, `counter/@\x1b[2J`)
+	require.NotContains(t, output, "do not deploy", "the build may be an earlier release")
+	requireTyped(t, dir, "check-documents -db copy.db -rollback", 0, "counter.Copper: unknown to this build, and preserved in 1 document")
 	require.NotContains(t, output, "\r", "progress outside of a terminal")
 	after, err := os.ReadFile(file)
 	require.NoError(t, err)
@@ -49,4 +53,29 @@ func TestCheckDocuments(t *testing.T) {
 
 	require.NoError(t, os.Truncate(file, int64(3*os.Getpagesize())))
 	requireTyped(t, dir, "check-documents -db copy.db", 1, "the file is truncated")
+}
+
+type mailboxData struct{ Outbox orm.Outbox }
+
+var mailboxType = orm.Document[mailboxData]("mailbox")
+
+func TestCheckPendingMessages(t *testing.T) {
+	dir := t.TempDir()
+	put := func(typ *orm.Type, key, letters string) {
+		store, err := bolt.Open(filepath.Join(dir, "copy.db"), bolt.Options{})
+		require.NoError(t, err)
+		require.NoError(t, jobtest.Put(t.Context(), store, game("").Documents[0], nil))
+		doc := fmt.Sprintf(`{"N":0,"Outbox":{"Due":1,"Sent":1,"SentAt":1,"Last":{},"In":{},"Out":[%s]}}`, letters)
+		require.NoError(t, jobtest.Put(t.Context(), store, typ, map[string]string{key: doc}))
+		require.NoError(t, store.Close())
+	}
+	put(mailboxType, "counter/1", `{"Number":1,"Method":"sale"}`)
+	requireTyped(t, dir, "check-documents -db copy.db", 0, "event sale: 0 reminders and 1 message in outboxes")
+
+	put(mailboxType, "counter/2", `{"To":{"Kind":"counter","ID":2},"Method":"Ripen","At":1}`)
+	requireTyped(t, dir, "check-documents -db copy.db -rollback", 1,
+		"counter.Ripen: 1 reminder and 0 messages in outboxes\n    1 would fail\n    cause: this build has no such handler")
+
+	put(game("").Documents[0], "counter/3", "")
+	requireTyped(t, dir, "check-documents -db copy.db -rollback", 1, "counter.Outbox: 1 document would leave a value behind")
 }

@@ -53,6 +53,7 @@ func childMain() {
 			err := node.Call(r.Context(), troupe.ID("counter", 1), "Add", &total, int64(1))
 			fmt.Fprint(w, total, err)
 		})),
+		server.Part{Name: "mail", Documents: []*orm.Type{mailboxType}},
 		server.Part{Name: "hang", Start: func(_ context.Context, s *server.Server) error {
 			s.OnStop(func(context.Context) error {
 				if *hang {
