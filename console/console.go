@@ -167,6 +167,7 @@ func Handler(desk *admin.Desk, cfg Config) http.Handler {
 		"GET /api/calls":             c.calls,
 		"GET /api/documents":         c.documents,
 		"GET /api/methods/{kind}":    c.methods,
+		"GET /api/constants/{kind}":  c.constants,
 		"GET /api/faults":            c.faults,
 		"GET /api/find":              c.find,
 		"GET /api/audit":             c.auditPage,

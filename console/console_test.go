@@ -369,7 +369,7 @@ func TestRoutes(t *testing.T) {
 	inCluster(t, func(t *testing.T, _ *troupetest.Cluster, ask asker) {
 		for _, route := range []string{
 			"GET /", "GET /page.js", "GET /desk.json", "GET /api/cluster", "GET /api/actor/player/42", "GET /api/stack/player/42", "GET /api/methods/player",
-			"GET /api/messages/player/42", "GET /api/calls", "GET /api/documents", "GET /api/faults", "GET /api/find", "GET /api/profile/n1", "POST /api/call", "POST /api/act", "POST /api/edit",
+			"GET /api/constants/player", "GET /api/messages/player/42", "GET /api/calls", "GET /api/documents", "GET /api/faults", "GET /api/find", "GET /api/profile/n1", "POST /api/call", "POST /api/act", "POST /api/edit",
 		} {
 			method, path, _ := strings.Cut(route, " ")
 			require.Equal(t, http.StatusForbidden, ask.send("", method, path, `{}`, nil), route)

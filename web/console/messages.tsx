@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { nameIn, useConstants } from "../kit/constants";
 import { watch } from "../kit/desk";
 import { clock, span } from "../kit/format";
 import { Panel, Ref, Trouble, type Place } from "../kit/screen";
@@ -28,12 +29,17 @@ export function Messages({ of, place }: { of: string; place: Pick<Place, "actor"
       if (heard.length) setAll((old) => [...heard.reverse(), ...old].slice(0, KEPT));
     }, setTrouble);
   }, [of]);
+  const constants = useConstants(of, "");
+  const argumentsOf = (m: Message): string => m.args.map((a, i) => {
+    const label = /^\d+$/.test(a.name) ? "" : `${a.name} `, constant = nameIn(constants?.arguments[m.method]?.[i]?.values, a.value);
+    return label + plain(a.value) + (constant && ` (${constant})`);
+  }).join(", ");
   return (
     <Panel title={t("heard")} note={t("listening")}><Trouble why={trouble} />
       {all.length === 0 && !trouble && <p class="empty">{t("silence")}</p>}
       <ol class="faults messages">{all.map((m) => (
         <li key={m.number}><time dateTime={m.at}>{clock(m.at, true)}</time>
-          <div><code><b>{m.method}</b>({m.args.map((a) => (/^\d+$/.test(a.name) ? "" : `${a.name} `) + plain(a.value)).join(", ")})</code><em>{brief(m.took)}</em>
+          <div><code><b>{m.method}</b>({argumentsOf(m)})</code><em>{brief(m.took)}</em>
             <p><small>{t(m.via === "durable" ? "durableFrom" : "from")}</small> {m.from ? <Ref of={m.from} place={place} /> : <small>{t(m.via === "client" ? "client" : "server")}</small>}{m.result !== undefined && <> → <code>{plain(m.result)}</code></>}</p>
             {m.error && <p class="bad">{m.error}</p>}
             {(m.skipped ?? 0) > 0 && <p><small>+ {m.skipped} {t("skipped")}</small></p>}</div></li>

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { Constant, constantsAt, nameIn, useConstants, type Constants } from "../kit/constants";
 import { moment } from "../kit/format";
 import { Ref, Trouble, useWatched, type Place } from "../kit/screen";
 import { plain } from "./messages";
@@ -37,6 +38,8 @@ export interface Source {
   place: Pick<Place, "actor">;
   /** The value comes from the whole document, so another request would not show more. */
   whole?: boolean;
+  /** The constants of the whole document. */
+  constants?: Constants | undefined;
   /** The outermost list element that contains the value, or the list if that element is the value. */
   seen?: object;
   edit?: (field: string, value: unknown, seen?: object) => void;
@@ -49,6 +52,15 @@ const inside = (source: Source, ...keys: string[]): Source => ({ ...source, path
 /** A path as `troupe edit` takes it: Store.Coins, Bag[2], Pets["a b"]. */
 const fieldOf = (path: string[]): string =>
   path.map((key, i) => (/^[\p{L}_][\p{L}\d_]*$/u.test(key) ? (i ? "." : "") + key : `[${/^-?\d+$/.test(key) ? key : JSON.stringify(key)}]`)).join("");
+
+/** The name of the constant that is the last key of a path, or "". */
+const keyName = ({ constants, path }: Source): string => nameIn(constantsAt(constants, path.slice(0, -1))?.keys, path.at(-1));
+
+/** The names of the constants in a value, for a search. */
+function namesIn(of: unknown, constants: Constants | undefined): string {
+  if (!constants || typeof of !== "object" || of === null) return nameIn(constants?.values, of);
+  return Object.entries(of).map(([key, value]) => `${nameIn(constants.keys, key)} ${namesIn(value, constantsAt(constants, [key]))}`).join(" ");
+}
 
 /** troupe.Letter. */
 interface Letter { Number: number; To: { Kind: string; ID: number | string; Name: string }; Method: string; At: number | string }
@@ -88,21 +100,23 @@ function rowsOf(of: Record<string, unknown>, outer: Source): Props<unknown>[] {
 
 /** A document. */
 export function Fields({ of, source }: Props<unknown>): JSX.Element {
+  const constants = useConstants(source.actor, "")?.documents[source.document];
   if (!isRecord(of)) return <p><code>{plain(of)}</code></p>;
   return (
-    <table class="fields"><tbody>{rowsOf(of, source).map((row) => {
+    <table class="fields"><tbody>{rowsOf(of, { ...source, constants }).map((row) => {
       const field = fieldOf(row.source.path);
-      return <tr key={field}><th>{field}</th><td><Value {...row} /></td></tr>;
+      return <tr key={field}><th>{field}<Constant name={keyName(row.source)} /></th><td><Value {...row} /></td></tr>;
     })}</tbody></table>
   );
 }
 
-function Scalar({ of, source: { edit, path, seen } }: Props<unknown>): JSX.Element {
+function Scalar({ of, source: { constants, edit, path, seen } }: Props<unknown>): JSX.Element {
   const text = of === null ? "–" : plain(of), field = fieldOf(path);
   const isTime = TIME.test(text) && !Number.isNaN(Date.parse(text));
   return (
     <>
       {isTime ? <time dateTime={text} title={text}>{moment(text)}</time> : text.length < FOLD ? <bdi>{text}</bdi> : <details><summary>{text.slice(0, FOLD - 20)}…</summary>{text}</details>}
+      <Constant name={nameIn(constantsAt(constants, path)?.values, of)} />
       {edit && path.at(-1) !== "…" && <button class="plain edit" data-label={t("edit")} aria-label={`${t("edit")} ${field}`} onClick={() => edit(field, of, seen)} />}
     </>
   );
@@ -132,8 +146,9 @@ function Whole({ of, source }: Props<object>): JSX.Element {
 function Entries({ of, source }: Props<object>): JSX.Element {
   const [search, setSearch] = useState(""), [rows, setRows] = useState(PAGE);
   const [entries, missing] = entriesOf(of), words = search.normalize("NFKC").toLowerCase().split(/\s+/);
+  const constants = constantsAt(source.constants, source.path);
   const found = entries.filter(([key, value]) => {
-    const text = `${key} ${plain(value)}`.normalize("NFKC").toLowerCase();
+    const text = `${key} ${plain(value)} ${namesIn({ [key]: value }, constants)}`.normalize("NFKC").toLowerCase();
     return words.every((word) => text.includes(word));
   });
   const columns = columnsOf(entries);
@@ -147,7 +162,7 @@ function Entries({ of, source }: Props<object>): JSX.Element {
       <div class="scroll"><table>
         {columns.length > 0 && <thead><tr><th>#</th>{columns.map((name) => <th key={name}>{name}</th>)}</tr></thead>}
         <tbody>{found.slice(0, rows).map(([key, value]) => (
-          <tr key={key}><th>{key}</th>{columns.length > 0 && isRecord(value)
+          <tr key={key}><th>{key}<Constant name={nameIn(constants?.keys, key)} /></th>{columns.length > 0 && isRecord(value)
             ? columns.map((name) => <td key={name}><Value of={value[name]} source={inside(sourceOf(key, value), name)} /></td>)
             : <td><Value of={value} source={sourceOf(key, value)} /></td>}</tr>
         ))}</tbody>

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { Constant, constantsAt, nameIn, useConstants, type Constants } from "../kit/constants";
 import { get } from "../kit/desk";
 import { moment } from "../kit/format";
 import { Ref, Sign, type Place } from "../kit/screen";
@@ -70,13 +71,18 @@ function delta({ before = "", after = "" }: Change): string {
   return d > 0n ? `+${d}` : `−${-d}`;
 }
 
-function Line({ of, items = [], place }: { of: Change; items?: string[]; place: Place }): JSX.Element {
-  const { before, after } = of;
+/** A field of a path, or a key with its brackets. */
+const STEP = /\[(?:"(?:[^"\\]|\\.)*"|[^\]]*)\]|[^.[]+/g;
+
+function Line({ of, items = [], constants, place }: { of: Change; items?: string[]; constants?: Constants; place: Place }): JSX.Element {
+  const { before, after } = of, path = of.path.match(STEP) ?? [], names = constantsAt(constants, path)?.values;
+  const keyName = nameIn(constantsAt(constants, path.slice(0, -1))?.keys, path.at(-1)?.slice(1, -1));
+  const value = (json: string): JSX.Element => <><Value of={json} /><Constant name={nameIn(names, json)} /></>;
   return (
-    <li><code class="path">{of.path}</code>{" "}
+    <li><code class="path">{of.path}</code><Constant name={keyName} />{" "}
       {before !== undefined && after !== undefined
-        ? <><Value of={before} /> → <Value of={after} /> <b>{delta(of)}</b></>
-        : <><b>{t(before === undefined ? "added" : "removed")}</b> <Value of={before ?? after ?? ""} /></>}
+        ? <>{value(before)} → {value(after)} {!names && <b>{delta(of)}</b>}</>
+        : <><b>{t(before === undefined ? "added" : "removed")}</b> {value(before ?? after ?? "")}</>}
       {of.unpaired && <span class="bad"> {t("unpaired")}</span>}
       {items.map((item) => <span key={item}> <button class="plain link" onClick={() => place.go(`item/${item}`)}>{t("trail")} #{item}</button></span>)}
     </li>
@@ -86,10 +92,11 @@ function Line({ of, items = [], place }: { of: Change; items?: string[]; place: 
 /** The changes of an entry, with links to their items. There can be thousands, so most are rendered on demand. */
 function Changes({ of, place, except }: { of: Entry; place: Place; except?: string }): JSX.Element {
   const [open, setOpen] = useState(false), changes = of.changes ?? [], items = new Map<string, string[]>();
+  const constants = useConstants(of.actor, place.actor(of.actor))?.history[of.document];
   for (const { item, path } of of.items ?? []) {
     if (item !== except) items.set(path, [...items.get(path) ?? [], item].slice(0, SHOWN));
   }
-  const list = (some: Change[]): JSX.Element => <ul>{some.map((c, i) => <Line key={i} of={c} items={items.get(c.path)} place={place} />)}</ul>;
+  const list = (some: Change[]): JSX.Element => <ul>{some.map((c, i) => <Line key={i} of={c} items={items.get(c.path)} constants={constants} place={place} />)}</ul>;
   return (
     <>{list(changes.slice(0, SHOWN))}
       {changes.length > SHOWN && (

@@ -98,6 +98,11 @@ async function run(url, browser) {
     await confirm("ticket 1");
     await page.waitForSelector(".fields tr:has-text('Store.Tools'):has-text('Golden Hoe')");
   });
+  await step("constants have their names beside their numbers", async () => {
+    await page.waitForSelector(".fields tr:has(th:text-is('Soil')):has-text('1 (Loam)')");
+    await page.waitForSelector(".fields th:has-text('Plots[0] (Sand)')");
+    await page.waitForSelector(".entry li:has-text('Soil 0 (Sand) → 1 (Loam)')");
+  });
   await step("a button takes the fields of a struct", async () => {
     await page.click("text=Reclaim…");
     for (const [label, text] of [["holder", star.ref], ["UID", "#7051"], ["Name", 'Old "Sickle"']]) await page.locator("dialog").getByLabel(new RegExp(`^${label}`)).fill(text);

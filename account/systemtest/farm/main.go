@@ -56,6 +56,15 @@ type Tool struct {
 	Name string
 }
 
+// Soil is the quality of a field.
+type Soil int8
+
+// The soils.
+const (
+	Sand Soil = iota
+	Loam
+)
+
 // Store has the goods of a player.
 type Store struct {
 	Coins int64
@@ -69,6 +78,8 @@ type Farm struct {
 	Sown   time.Time
 	PIN    string `troupe:",secret"`
 	Outbox orm.Outbox
+	Soil   Soil `orm:"history"`
+	Plots  map[Soil]int32
 }
 
 // Player owns a farm.
@@ -90,6 +101,7 @@ func (p *Player) Erase(ctx context.Context) error { return p.doc.Delete(ctx) }
 func (p *Player) Begin(ctx context.Context, uid int64) error {
 	d := &p.doc.Data
 	d.Store = Store{120, map[string]int32{"wheat": 12, "sweet corn": 3}, []Tool{{uid, "Golden Hoe"}, {uid + 1, "<i>Sickle</i>"}}}
+	d.Soil, d.Plots = Loam, map[Soil]int32{Sand: 2, Loam: 6}
 	d.Sown, d.PIN = time.Now(), "the secret PIN"
 	return errors.Join(PlayerOf(p, p.ID()).At(d.Sown.Add(48*time.Hour)).DurableHarvest(), p.doc.Save(ctx))
 }

@@ -1185,3 +1185,14 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	}
 	return nil
 }
+
+// troupeConstants has the names of constants, by type and value.
+var troupeConstants = map[string]map[string]string{
+	"main.Soil": {
+		"0": "Sand",
+		"1": "Loam",
+	},
+}
+
+// TroupeConstants lets the console show the names of constants.
+func (*Player) TroupeConstants() map[string]map[string]string { return troupeConstants }

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+
+package console
+
+import (
+	"encoding/json"
+	"reflect"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+type rarity int8
+
+type pouch struct {
+	Best    *rarity
+	Counts  map[rarity]int
+	Gems    []struct{ Rarity rarity }
+	Inner   []pouch
+	Gold    int8
+	Rigged  rarity `troupe:",secret"`
+	ignored rarity
+}
+
+func TestConstantsInAType(t *testing.T) {
+	names := map[string]map[string]string{"console.rarity": {"-1": "Cursed"}}
+	got, err := json.Marshal(constantsIn(reflect.TypeOf(pouch{ignored: 1}), names, nil))
+	require.NoError(t, err)
+	require.JSONEq(t, `{"fields": {
+		"Best": {"values": {"-1": "Cursed"}},
+		"Counts": {"keys": {"-1": "Cursed"}},
+		"Gems": {"elem": {"fields": {"Rarity": {"values": {"-1": "Cursed"}}}}}
+	}}`, string(got))
+}
