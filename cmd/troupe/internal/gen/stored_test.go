@@ -49,7 +49,7 @@ func (h *Hero#) Award(_ context.Context, prize Prize#, level int32) error {
 func (h *Hero#) Grant(_ context.Context, gold, wood int64) error { return nil }
 
 //troupe:client
-func (h *Hero#) Feel(_ context.Context, mood Mood#) error { return nil }
+func (h *Hero#) Feel(_ context.Context, mood Mood#, best Rank#) error { return nil }
 
 var _ = mq.Work(nil, "mailer", "sale#", func(context.Context, seen#) error { return nil })
 `
@@ -124,6 +124,7 @@ func TestLockedValues(t *testing.T) {
 		{"type renamed", []string{"Slot#", "Place#"}, ""},
 		{"type renamed and shifted", []string{"Slot#", "Place#", "; Hand#", "; Neck#; Hand#"}, "Hand# changed"},
 		{"field gets another type with constants", []string{"Tier Tier#", "Tier Mood#"}, "changed to Mood#"},
+		{"sent parameter gets another type", []string{"best Rank#", "best Slot#"}, ""},
 		{"text changed", []string{`"red"`, `"Red"`}, "from red to Red"},
 		{"text renamed with its value", []string{"Red#", "Ruby#", `"red"`, `"ruby"`}, "For a rename, keep the value"},
 		{"unexported constant of an argument", []string{"; high#", "; mid#; high#"}, "high# changed"},

@@ -52,8 +52,9 @@ func (f *enumFinder) find(ctx context.Context, s *scanner, p *model.Package) ([]
 		}
 	}
 	for _, e := range enums {
-		slices.Sort(e.Places)
-		e.Places = slices.Compact(e.Places)
+		slices.Sort(e.Stored)
+		slices.Sort(e.Sent)
+		e.Stored = slices.Compact(e.Stored) // the structs of several events can have one name
 		home := f.sources[e.Type.Obj().Pkg().Path()]
 		if home == nil || home.Module == nil { // the standard library
 			continue
@@ -157,13 +158,11 @@ func (u *enumUses) add(place string, t types.Type, isStored bool) {
 		if u.byID[id] == nil {
 			u.byID[id] = &model.Enum{Key: strings.TrimPrefix(id, u.pkg.PkgPath+"."), Type: named}
 		}
-		e := u.byID[id]
-		e.Stored = e.Stored || isStored
-		if i == 0 {
-			e.Places = append(e.Places, place)
-		} else { // within a map whose key is an enum too
-			e.Places = append(e.Places, place+strings.Repeat("[]", i))
+		places := &u.byID[id].Sent
+		if isStored {
+			places = &u.byID[id].Stored
 		}
+		*places = append(*places, place+strings.Repeat("[]", i)) // the key and the value of a map are different places
 	}
 }
 

@@ -18,10 +18,9 @@ import (
 
 // Enum is a named type with constants.
 type Enum struct {
-	// Stored is false if the values are only sent.
-	Stored bool `json:"stored,omitempty"`
-	// Places names the fields and parameters that have the type.
-	Places []string `json:"places"`
+	// Stored and Sent name the fields and parameters that have the type.
+	Stored []string `json:"stored,omitempty"`
+	Sent   []string `json:"sent,omitempty"`
 	// Values and Retired are by the name of the constant. Retired has the removed constants, whose values
 	// are not given away again.
 	Values  map[string]string `json:"values"`
@@ -52,31 +51,37 @@ func (f *File) RecordConstants(enums []*model.Enum, old *File, acceptLoss []stri
 		f.Constants[e.Key] = enumOf(e)
 	}
 	for _, key := range slices.Sorted(maps.Keys(old.Constants)) {
-		if slices.Contains(acceptLoss, key) {
-			continue
-		}
-		was := old.Constants[key]
-		var problems []string
-		for _, other := range slices.Sorted(maps.Keys(f.Constants)) {
-			is := f.Constants[other]
-			mayBeRenamed := f.Constants[key] == nil && old.Constants[other] == nil
-			switch place := was.sharedPlace(is); {
-			case other == key, mayBeRenamed && (place != "" || was.sharesName(is)):
-				problems = append(problems, is.follow(was)...)
-			case place != "" && len(is.Values) > 0 && !is.includes(was):
-				problems = append(problems, fmt.Sprintf("The type of %q changed to %s, whose constants give its values another meaning.", place, other))
-			}
-		}
-		if len(problems) > 0 {
-			changes = append(changes, ConstantChange{key, was.Stored, problems})
+		if !slices.Contains(acceptLoss, key) {
+			changes = append(changes, f.constantChanges(key, old)...)
 		}
 	}
 	maps.DeleteFunc(f.Constants, func(_ string, e *Enum) bool { return len(e.Values)+len(e.Retired) == 0 })
 	return changes
 }
 
+// constantChanges compares a type of old with its successor in f, and with each type that has taken one of its places.
+func (f *File) constantChanges(key string, old *File) (changes []ConstantChange) {
+	was := old.Constants[key]
+	for _, other := range slices.Sorted(maps.Keys(f.Constants)) {
+		is := f.Constants[other]
+		place := was.sharedPlace(is)
+		mayBeRenamed := f.Constants[key] == nil && old.Constants[other] == nil
+		isRelated := place != "" || was.sharesName(is)
+		switch {
+		case other == key, mayBeRenamed && isRelated:
+			if problems := is.follow(was); len(problems) > 0 {
+				changes = append(changes, ConstantChange{key, len(was.Stored) > 0, problems})
+			}
+		case place != "" && len(is.Values) > 0 && !is.includes(was):
+			problem := fmt.Sprintf("The type of %q changed to %s, whose constants give its values another meaning.", place, other)
+			changes = append(changes, ConstantChange{key, slices.Contains(was.Stored, place), []string{problem}})
+		}
+	}
+	return changes
+}
+
 func enumOf(e *model.Enum) *Enum {
-	out := &Enum{Stored: e.Stored, Places: e.Places, Values: make(map[string]string), Retired: make(map[string]string), ignored: e.Ignored}
+	out := &Enum{Stored: e.Stored, Sent: e.Sent, Values: make(map[string]string), Retired: make(map[string]string), ignored: e.Ignored}
 	for _, c := range e.Constants {
 		out.Values[c.Name] = c.Value.ExactString()
 		if c.Value.Kind() == constant.String { // escaped, because JSON would replace invalid UTF-8
@@ -87,9 +92,10 @@ func enumOf(e *model.Enum) *Enum {
 	return out
 }
 
+// sharedPlace returns a place that both types have, or "". It prefers a stored one.
 func (e *Enum) sharedPlace(other *Enum) string {
-	for _, place := range e.Places {
-		if slices.Contains(other.Places, place) {
+	for _, place := range slices.Concat(e.Stored, e.Sent) {
+		if slices.Contains(other.Stored, place) || slices.Contains(other.Sent, place) {
 			return place
 		}
 	}

@@ -15,10 +15,9 @@ type Enum struct {
 	Constants []Constant // in order of the source
 	// Ignored names the constants that are not values of the game's data, such as a count.
 	Ignored []string
-	// Places names the fields and parameters that have the type, in sorted order.
-	Places []string
-	// Stored is true if a value of the type can outlive the program that wrote it.
-	Stored bool
+	// Stored and Sent name the fields and parameters that have the type, in sorted order. The values of
+	// those in Stored can outlive the program that wrote them.
+	Stored, Sent []string
 }
 
 // Constant is a constant of an Enum.
