@@ -49,32 +49,42 @@ func nextLock(p *model.Package, o Options) (*lock.File, error) {
 	}
 	switch {
 	case len(refusals) > 0:
-		return nil, lossError(p, refusals, o.AcceptLoss)
+		return nil, lossError(p, refusals, o)
 	case len(incompatible) > 0 && !o.Accept:
-		return nil, incompatibleError(p, incompatible, o.AcceptLoss)
+		return nil, incompatibleError(p, incompatible, o)
 	}
 	return now, nil
 }
 
-func lossError(p *model.Package, refusals []stored.Refusal, accepted []string) error {
+func lossError(p *model.Package, refusals []stored.Refusal, o Options) error {
 	var texts []string
-	keys := slices.Clone(accepted)
+	o.AcceptLoss = slices.Clone(o.AcceptLoss)
 	for _, r := range refusals {
 		texts = append(texts, r.Text)
-		keys = append(keys, r.Key)
+		o.AcceptLoss = append(o.AcceptLoss, r.Key)
 	}
 	return fmt.Errorf("%s: this change may lose stored data, according to %s:\n\n%s\n\n"+
 		"Only if no database or queue holds such data and no released code sends it, for example before the first release, run instead:\n"+
-		"\tgo tool troupe gen -accept-loss %s %[1]s",
-		p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(texts, "\n\n"), strings.Join(keys, ","))
+		"\tgo tool troupe gen%s %[1]s",
+		p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(texts, "\n\n"), o.confirmations())
 }
 
-func incompatibleError(p *model.Package, changes, acceptedLoss []string) error {
-	flags := "-accept"
-	if len(acceptedLoss) > 0 {
-		flags += " -accept-loss " + strings.Join(acceptedLoss, ",")
-	}
+func incompatibleError(p *model.Package, changes []string, o Options) error {
 	return fmt.Errorf("%s: incompatible with %s:\n\t%s\nNodes and clients that run the old code could not communicate correctly with the new code. "+
-		"Undo the edit, or run \"troupe gen %s\" if no old node is running and no released client depends on this",
-		p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(changes, "\n\t"), flags)
+		"Undo the edit, or run \"troupe gen -accept%s\" if no old node is running and no released client depends on this",
+		p.Path, filepath.Join(p.Dir, lock.FileName), strings.Join(changes, "\n\t"), o.confirmations())
+}
+
+// confirmations returns the flags that the next run must repeat, because a refused run writes nothing. Each
+// follows a space.
+func (o Options) confirmations() (flags string) {
+	add := func(flag string, names []string) {
+		if len(names) > 0 {
+			flags += " " + flag + " " + strings.Join(names, ",")
+		}
+	}
+	add("-accept-loss", o.AcceptLoss)
+	add("-renamed", o.Renamed)
+	add("-renumber", o.Renumber)
+	return flags
 }

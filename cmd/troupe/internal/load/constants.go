@@ -151,7 +151,9 @@ func (u *enumUses) addChartParams(owner string, params []*model.ChartParam) {
 
 func (u *enumUses) add(place string, t types.Type, isStored bool) {
 	for i, named := range model.EnumsIn(t) {
-		if u.isForeignLibrary(named.Obj().Pkg()) {
+		home := named.Obj().Pkg()
+		ofTroupe := isLibrary(home) && home.Path() != u.pkg.PkgPath
+		if ofTroupe || home.Path() == "time" {
 			continue
 		}
 		id := model.EnumID(named)
@@ -164,12 +166,6 @@ func (u *enumUses) add(place string, t types.Type, isStored bool) {
 		}
 		*places = append(*places, place+strings.Repeat("[]", i)) // the key and the value of a map are different places
 	}
-}
-
-// isForeignLibrary reports whether a package is time, or a part of troupe outside of the scanner's module.
-func (s *scanner) isForeignLibrary(pkg *types.Package) bool {
-	inModule := s.pkg.Module != nil && strings.HasPrefix(pkg.Path()+"/", s.pkg.Module.Path+"/")
-	return pkg.Path() == "time" || isLibrary(pkg) && !inModule
 }
 
 // addConstants adds the constants of e that pkg declares outside of functions.
