@@ -254,3 +254,17 @@ func woodWakeParseReply(b []byte, m *woodWakeReply) error {
 	}
 	return nil
 }
+
+// troupeConstants has the names of constants, by type and value.
+var troupeConstants = map[string]map[string]string{
+	"main.Monster": {
+		"1": "Slime",
+		"2": "Wolf",
+	},
+}
+
+// TroupeConstants lets the console show the names of constants.
+func (*Player) TroupeConstants() map[string]map[string]string { return troupeConstants }
+
+// TroupeConstants lets the console show the names of constants.
+func (*Wood) TroupeConstants() map[string]map[string]string { return troupeConstants }
