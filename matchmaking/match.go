@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: MIT
+
+package matchmaking
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+)
+
+const (
+	minRetryPause = time.Second
+	// maxRetryPause is reached after four failures in a row. Further failures are logged as errors.
+	maxRetryPause = 16 * time.Second
+)
+
+// matchData is the document of a match, from its decision until all players have saved the result.
+type matchData struct {
+	Queue   string
+	Parties []proposedParty
+	Decided time.Time `orm:"index"`
+	// Result is 0 until Config.Begin has ended, and then eventSeated or eventAborted.
+	Result int32
+}
+
+// match is the actor that commits or aborts one proposal. Its turns wait only for the database,
+// so a player can call it while it calls the player.
+type match[T any] struct {
+	troupe.Actor
+	cfg       *Config[T]
+	doc       orm.Doc[matchData]
+	offering  bool // the responses to the offers are outstanding
+	withdrawn bool // a player has canceled during that time
+	pause     time.Duration
+}
+
+// OnActivate continues a decided match.
+func (m *match[T]) OnActivate(ctx context.Context) (err error) {
+	m.cfg, err = configOf[T](m)
+	if err != nil {
+		return err
+	}
+	if err := m.doc.Load(ctx, m); err != nil || !m.decided() {
+		return err
+	}
+	return m.Do(m.advance)
+}
+
+func (m *match[T]) decided() bool { return len(m.doc.Data.Parties) > 0 }
+
+// Form offers the match to its players. The queue sends it once, so only this activation can decide the match.
+func (m *match[T]) Form(_ context.Context, queue string, parties []proposedParty) error {
+	members := membersOf(parties)
+	err := offTurn(m, func(ctx context.Context) ([]error, error) { return m.notify(ctx, members, eventOffer), nil },
+		func(ctx context.Context, responses []error, err error) {
+			m.offering = false
+			if err != nil || m.withdrawn || errors.Join(responses...) != nil {
+				m.abort(members, responses)
+				return
+			}
+			m.doc.Data = matchData{Queue: queue, Parties: parties, Decided: time.Now()}
+			m.advance(ctx)
+		})
+	m.offering = err == nil
+	return err
+}
+
+// abort returns the players who have accepted to the queue. A player who has failed to respond
+// returns later, by Remind or after proposalLimit. The others can find a match without that player meanwhile.
+func (m *match[T]) abort(members []member, responses []error) {
+	for i, err := range responses {
+		if err == nil {
+			_ = troupe.SendFrom(m, members[i].Player, playerHandler, Event{Kind: eventAborted, Match: m.Key()}) // or else by Remind
+		} else if !errors.Is(err, errDeclined) {
+			m.Logger().Warn("matchmaking: offer failed", "player", members[i].Player, "error", err)
+		}
+	}
+	m.Passivate()
+}
+
+// advance saves a decided match and then takes its next step.
+func (m *match[T]) advance(ctx context.Context) {
+	err := m.save(ctx)
+	switch {
+	case err != nil:
+	case !m.decided():
+		m.Passivate()
+	case m.doc.Data.Result == 0:
+		err = m.begin()
+	default:
+		err = m.finish()
+	}
+	if err != nil {
+		m.retry(err)
+	}
+}
+
+// save makes the result, or the lack of one, final. A match without a decision writes a deletion,
+// because only a write excludes a late decision by an earlier activation.
+func (m *match[T]) save(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if !m.decided() {
+		return m.doc.Delete(ctx)
+	}
+	return m.doc.Save(ctx)
+}
+
+func (m *match[T]) retry(err error) {
+	m.pause = min(max(2*m.pause, minRetryPause), maxRetryPause)
+	if m.pause < maxRetryPause {
+		m.Logger().Warn("matchmaking: match delayed, retrying", "error", err)
+	} else {
+		m.Logger().Error("matchmaking: match keeps failing, retrying", "error", err)
+	}
+	m.After(m.pause, m.advance)
+}
+
+// begin calls Config.Begin, and records its result.
+func (m *match[T]) begin() error {
+	public := Match[T]{ID: m.Key(), Queue: m.doc.Data.Queue}
+	for _, p := range m.doc.Data.Parties {
+		party := Party[T]{Waited: p.Waited}
+		for _, member := range p.Members {
+			party.Players = append(party.Players, Player[T]{Ref: member.Player, Ticket: decodeTicket[T](&m.Actor, member.Player, member.Data)})
+		}
+		public.Parties = append(public.Parties, party)
+	}
+	return offTurn(m, func(ctx context.Context) (int32, error) {
+		ctx, cancel := context.WithTimeout(ctx, beginTimeout)
+		defer cancel()
+		err := m.cfg.Begin(ctx, m.Node(), public)
+		if errors.Is(err, ErrAbort) {
+			return eventAborted, nil
+		}
+		return eventSeated, err
+	}, func(ctx context.Context, result int32, err error) {
+		if err != nil {
+			m.retry(err)
+			return
+		}
+		m.doc.Data.Result, m.pause = result, 0
+		m.advance(ctx)
+	})
+}
+
+// finish notifies the players of the result, and deletes the match when all have saved it.
+func (m *match[T]) finish() error {
+	members, result := membersOf(m.doc.Data.Parties), m.doc.Data.Result
+	return offTurn(m, func(ctx context.Context) (struct{}, error) {
+		return struct{}{}, errors.Join(m.notify(ctx, members, result)...)
+	}, func(ctx context.Context, _ struct{}, err error) {
+		if err != nil {
+			m.retry(err)
+			return
+		}
+		m.doc.Data = matchData{}
+		m.advance(ctx)
+	})
+}
+
+// Withdraw aborts the match unless it is decided, and reports whether the match is aborted.
+func (m *match[T]) Withdraw(ctx context.Context) (aborted bool, err error) {
+	if m.offering {
+		m.withdrawn = true
+		return true, nil
+	}
+	result, err := m.result(ctx)
+	return result == eventAborted, err
+}
+
+// Remind sends the result, if there is one, to a player who holds the offer.
+func (m *match[T]) Remind(ctx context.Context, player troupe.Ref) error {
+	// While a decided match is unsaved, advance retries it. Reminders would only fill the mailbox.
+	if m.offering || m.doc.Dirty() {
+		return nil
+	}
+	result, err := m.result(ctx)
+	if err != nil || result == 0 {
+		return err
+	}
+	seat := slices.IndexFunc(membersOf(m.doc.Data.Parties), func(other member) bool { return other.Player == player })
+	return troupe.SendFrom(m, player, playerHandler, Event{Kind: result, Match: m.Key(), Seat: int32(seat)})
+}
+
+// result returns the durable value of matchData.Result. A match without a document is aborted: a
+// match that has begun is deleted only when no player holds its offer.
+func (m *match[T]) result(ctx context.Context) (int32, error) {
+	if err := m.save(ctx); err != nil {
+		return 0, err
+	}
+	if !m.decided() {
+		m.Passivate()
+		return eventAborted, nil
+	}
+	return m.doc.Data.Result, nil
+}
+
+// Wake is sent by the watchdog. OnActivate has done the work.
+func (m *match[T]) Wake(context.Context) error { return nil }
+
+// notify calls all players concurrently, and returns the error of each. It runs off the turn.
+func (m *match[T]) notify(ctx context.Context, members []member, kind int32) []error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	responses := make([]error, len(members))
+	var calls sync.WaitGroup
+	for i, to := range members {
+		e := Event{Kind: kind, Ticket: to.Ticket, Match: m.Key(), Seat: int32(i)}
+		calls.Go(func() { responses[i] = m.Node().Call(ctx, to.Player, playerHandler, nil, e) })
+	}
+	calls.Wait()
+	return responses
+}
+
+// offTurn is troupe.Go with a continuation that can save.
+func offTurn[T, R any](m *match[T], work func(context.Context) (R, error), done func(context.Context, R, error)) error {
+	return troupe.Go(m, work, func(result R, err error) {
+		_ = m.Do(func(ctx context.Context) { done(ctx, result, err) }) // if the actor has stopped, its next activation continues
+	})
+}
+
+// membersOf returns the players in the order of their seats.
+func membersOf(parties []proposedParty) (all []member) {
+	for _, p := range parties {
+		all = append(all, p.Members...)
+	}
+	return all
+}

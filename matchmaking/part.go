@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: MIT
+
+package matchmaking
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/orm"
+	"github.com/troupe-go/troupe/server"
+)
+
+const (
+	queueKind    = "troupe.matchmaking.queue"
+	matchKind    = "troupe.matchmaking.match"
+	watchdogKind = "troupe.matchmaking.watchdog"
+
+	// These limits keep the document of a match below the default of orm.Config.MaxDocBytes.
+	maxPlayers     = 256
+	maxTicketBytes = 1024
+	maxQueueBytes  = 128
+)
+
+// ErrAbort is returned by Config.Begin if the match has not begun and never will. The players
+// return to the queue.
+var ErrAbort = errors.New("matchmaking: match aborted")
+
+// Config configures matchmaking. T is the game's ticket type, which encoding/json must be able to
+// encode and decode. All nodes need the same values.
+type Config[T any] struct {
+	// Rule chooses the groups. Required.
+	Rule Rule[T]
+	// Begin creates the game of a match, usually by a call to a room whose key is Match.ID. It must
+	// have saved the game when it returns nil. Required.
+	//
+	// Begin runs on its own goroutine, with a deadline of 10 s. It is repeated after a crash, a
+	// panic and any error except ErrAbort, so it must be idempotent.
+	Begin func(ctx context.Context, node *troupe.Node, match Match[T]) error
+	// MaxParty is the size of the largest party that Rule can seat. Defaults to 1: no parties.
+	MaxParty int
+	// Expiry is how long a search survives the absence of its player, or of a member of its party.
+	// The search can last up to 50% longer. Defaults to 1 minute, and must be at least 5 s.
+	Expiry time.Duration
+}
+
+// Match is a group whose players have all accepted.
+type Match[T any] struct {
+	// ID is unique, and is a valid key of an actor.
+	ID    string
+	Queue string
+	// Parties are in the order that the Rule has returned.
+	Parties []Party[T]
+}
+
+// Players returns the players of all parties. A player's index is its State.Seat.
+func (m Match[T]) Players() (all []Player[T]) {
+	for _, party := range m.Parties {
+		all = append(all, party.Players...)
+	}
+	return all
+}
+
+// Part returns the server part "matchmaking". A server has one such part, for all its queues.
+func Part[T any](cfg Config[T]) server.Part {
+	cfg.MaxParty, cfg.Expiry = cmp.Or(cfg.MaxParty, 1), cmp.Or(cfg.Expiry, time.Minute)
+	return server.Part{
+		Name: "matchmaking",
+		Kinds: []troupe.Kind{
+			troupe.Virtual[queue[T]](queueKind), troupe.Virtual[match[T]](matchKind), troupe.Singleton[watchdog](watchdogKind),
+		},
+		Documents: []*orm.Type{orm.Document[matchData]("troupe_match")},
+		Setup: func(_ context.Context, s *server.Server) error {
+			troupe.Provide(s.Node(), &cfg)
+			return cfg.check()
+		},
+	}
+}
+
+func (c *Config[T]) check() error {
+	switch {
+	case c.Rule == nil || c.Begin == nil:
+		return fmt.Errorf("%w: matchmaking.Config needs Rule and Begin", troupe.ErrBadConfig)
+	case c.MaxParty < 1 || c.MaxParty > maxPlayers:
+		return fmt.Errorf("%w: matchmaking.Config.MaxParty is %d, want 1 to %d", troupe.ErrBadConfig, c.MaxParty, maxPlayers)
+	case c.Expiry < minExpiry:
+		return fmt.Errorf("%w: matchmaking.Config.Expiry is %v, want at least %v", troupe.ErrBadConfig, c.Expiry, minExpiry)
+	}
+	return nil
+}
+
+func configOf[T any](from troupe.Caller) (*Config[T], error) {
+	cfg, ok := troupe.Service[*Config[T]](from)
+	if !ok {
+		return nil, fmt.Errorf("%w: add matchmaking.Part with a %T to server.Config.Parts", troupe.ErrBadConfig, Config[T]{})
+	}
+	return cfg, nil
+}

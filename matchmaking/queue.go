@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: MIT
+
+package matchmaking
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/troupe-go/troupe"
+)
+
+// maxProposed bounds the players of a queue whose matches are being formed. In a rush, more offers
+// would only make each other time out.
+const maxProposed = 2000
+
+// queue is the actor that runs the rule for one queue name. Its state is only in memory.
+type queue[T any] struct {
+	troupe.Actor
+	cfg     *Config[T]
+	entries map[troupe.Ref]*entry[T]
+	warm    time.Time // no round runs before this time
+	ticking bool
+}
+
+// entry is a ticket in a queue.
+type entry[T any] struct {
+	ticket
+	value    T
+	partyKey string    // equal for the members of a party; empty for a single player
+	seen     time.Time // the last heartbeat
+	proposed time.Time // zero while the ticket is available
+	complete time.Time // when the party last had all its members, or else the arrival
+}
+
+// OnActivate begins the warm-up.
+func (q *queue[T]) OnActivate(context.Context) (err error) {
+	q.entries, q.warm = map[troupe.Ref]*entry[T]{}, time.Now().Add(warmUp)
+	q.cfg, err = configOf[T](q)
+	return err
+}
+
+// Add adds or renews the ticket of a player.
+func (q *queue[T]) Add(_ context.Context, t ticket) error {
+	now := time.Now()
+	if e := q.entries[t.Player]; e != nil && e.ID == t.ID {
+		e.seen = now
+		return nil
+	}
+	e := &entry[T]{ticket: t, partyKey: strings.Join(t.Party, "\x00"), seen: now, complete: now}
+	e.value = decodeTicket[T](&q.Actor, t.Player, t.Data)
+	q.entries[t.Player] = e
+	if !q.ticking {
+		q.ticking = true
+		q.After(max(roundEvery, q.warm.Sub(now)), q.round)
+	}
+	return nil
+}
+
+// decodeTicket keeps the fields that fit. Others exist only if a release has changed the ticket's type.
+func decodeTicket[T any](a *troupe.Actor, player troupe.Ref, data string) (value T) {
+	if err := json.Unmarshal([]byte(data), &value); err != nil {
+		a.Logger().Warn("matchmaking: ticket decoded in part", "player", player, "error", err)
+	}
+	return value
+}
+
+// Remove removes a ticket, unless the player already has a newer one.
+func (q *queue[T]) Remove(_ context.Context, player troupe.Ref, id string) error {
+	if e := q.entries[player]; e != nil && e.ID == id {
+		delete(q.entries, player)
+	}
+	return nil
+}
+
+// round runs the rule and proposes its groups.
+func (q *queue[T]) round(context.Context) {
+	now := time.Now()
+	proposed := q.dropStale(now)
+	q.ticking = len(q.entries) > 0
+	if !q.ticking {
+		return
+	}
+	q.After(roundEvery, q.round)
+
+	available := q.available(now)
+	if len(available) == 0 {
+		return
+	}
+	waiting := make([]Party[T], len(available))
+	byFirst := make(map[troupe.Ref]party[T], len(available))
+	for i, p := range available {
+		waiting[i], byFirst[p[0].Player] = p.public(now), p
+	}
+	var refused error
+	for _, group := range q.cfg.Rule(q.Key(), waiting) {
+		if proposed >= maxProposed {
+			break
+		}
+		players, err := q.propose(group, byFirst, now)
+		proposed += players
+		refused = cmp.Or(refused, err)
+	}
+	if refused != nil {
+		q.Logger().Error("matchmaking: the rule returned an invalid group", "error", refused)
+	}
+}
+
+// dropStale removes silent tickets and proposals without a result. It returns the number of players
+// who are still proposed. The next heartbeat restores the ticket of a player who still waits.
+func (q *queue[T]) dropStale(now time.Time) (proposed int) {
+	for player, e := range q.entries {
+		switch {
+		case e.proposed.IsZero():
+			if now.Sub(e.seen) > silenceLimit {
+				delete(q.entries, player)
+			}
+		case now.Sub(e.proposed) > proposalLimit:
+			delete(q.entries, player)
+		default:
+			proposed++
+		}
+	}
+	return proposed
+}
+
+// available returns the complete parties that are not proposed, longest wait first. It ends the
+// searches of parties that have been incomplete for too long.
+func (q *queue[T]) available(now time.Time) []party[T] {
+	all := make([]party[T], 0, len(q.entries))
+	parties := map[string]party[T]{}
+	for _, e := range q.entries {
+		switch {
+		case !e.proposed.IsZero():
+		case e.partyKey == "":
+			all = append(all, party[T]{e})
+		default:
+			parties[e.partyKey] = append(parties[e.partyKey], e)
+		}
+	}
+	for _, p := range parties {
+		complete := len(p) == len(p[0].Party)
+		for _, e := range p {
+			if complete {
+				e.complete = now
+			} else if now.Sub(e.complete) > q.cfg.Expiry {
+				_ = troupe.SendFrom(q, e.Player, playerHandler, Event{Kind: eventPartyBroken, Ticket: e.ID}) // the next round repeats it
+			}
+		}
+		if complete {
+			slices.SortFunc(p, func(a, b *entry[T]) int { return a.Since.Compare(b.Since) })
+			all = append(all, p)
+		}
+	}
+	slices.SortFunc(all, func(a, b party[T]) int { return a.since().Compare(b.since()) })
+	return all
+}
+
+// propose starts the actor of a match, and returns the number of its players. It removes the
+// group's parties from available.
+func (q *queue[T]) propose(group []Party[T], available map[troupe.Ref]party[T], now time.Time) (players int, err error) {
+	var entries []*entry[T]
+	var parties []proposedParty
+	for _, chosen := range group {
+		if len(chosen.Players) == 0 {
+			return 0, errors.New("a party has no players")
+		}
+		first := chosen.Players[0].Ref
+		p := available[first]
+		if len(p) != len(chosen.Players) {
+			return 0, fmt.Errorf("the party of %v was changed, is used twice, or is not waiting", first)
+		}
+		delete(available, first)
+		entries, parties = append(entries, p...), append(parties, p.proposal(now))
+	}
+	if len(entries) == 0 || len(entries) > maxPlayers {
+		return 0, fmt.Errorf("a group has %d players, want 1 to %d", len(entries), maxPlayers)
+	}
+	for _, e := range entries {
+		e.proposed = now
+	}
+	_ = troupe.SendFrom(q, troupe.Name(matchKind, rand.Text()), "Form", q.Key(), parties) // if it is lost, proposalLimit applies
+	return len(entries), nil
+}
+
+// party has the entries of a party's members, in the order of their searches.
+type party[T any] []*entry[T]
+
+// since returns when the last member began to search.
+func (p party[T]) since() time.Time { return p[len(p)-1].Since }
+
+func (p party[T]) waited(now time.Time) time.Duration { return max(0, now.Sub(p.since())) }
+
+func (p party[T]) public(now time.Time) Party[T] {
+	players := make([]Player[T], len(p))
+	for i, e := range p {
+		players[i] = Player[T]{Ref: e.Player, Ticket: e.value}
+	}
+	return Party[T]{Players: players, Waited: p.waited(now)}
+}
+
+func (p party[T]) proposal(now time.Time) proposedParty {
+	members := make([]member, len(p))
+	for i, e := range p {
+		members[i] = member{Player: e.Player, Ticket: e.ID, Data: e.Data}
+	}
+	return proposedParty{Members: members, Waited: p.waited(now)}
+}
