@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/troupe-go/troupe"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -15,13 +16,15 @@ import (
 //
 //troupe:live 1
 type PlayerData struct {
-	Name    string `live:"owner"`
-	Points  int64  `live:"owner" orm:"index"` // one for each opponent who was beaten
-	Games   int32  `live:"owner"`
-	Waiting bool   `live:"owner"` // for a game
-	Room    string `live:"owner"` // where the player sits, or has sat last
-	Seat    int32  `live:"owner"`
-	Paid    []string
+	Name    string   `live:"owner"`
+	Points  int64    `live:"owner" orm:"index"` // one for each opponent who was beaten
+	Games   int32    `live:"owner"`
+	Waiting bool     `live:"owner"` // for a game
+	Room    string   `live:"owner"` // where the player sits, or has sat last
+	Seat    int32    `live:"owner"`
+	Paid    []string // the last rooms whose points were counted
+	Search  matchmaking.State
+	Ranked  bool `orm:"index"` // Points is on the leaderboard; see upgrade.go
 }
 
 // RoomData is a game in the database, and what the pages of its players show of it.
@@ -37,8 +40,8 @@ type RoomData struct {
 	// What follows is for the server only.
 	Guests []Guest // who sits on Seats
 	Idle   int32   // moves since the last one that won something
-	// Due is when the room has to do something by itself. The lobby finds it by this, so it
-	// is saved before anybody waits for it.
+	// Due is when the room has to do something by itself. The watchdog finds the room by
+	// this field.
 	Due time.Time `orm:"index"`
 }
 
@@ -58,26 +61,17 @@ type Guest struct {
 	Paid   bool // the player has the points
 }
 
-// LobbyData is what those see who wait for a game.
-//
-//troupe:live 3
-type LobbyData struct {
-	Names []string `live:"all"`
-	Left  int32    `live:"all"` // seconds until the game begins
-}
-
 // Standing is a place in the ranking.
 type Standing struct {
 	Player string
 	Name   string
 	Points int64
-	Games  int32
 }
 
 // Ranking is the best players, and the place of who asks.
 type Ranking struct {
 	Top     []Standing
-	Place   int64
+	Place   int64 // 0 before the first game
 	Players int64
 }
 
@@ -91,9 +85,9 @@ var (
 
 func kinds() []troupe.Kind {
 	return []troupe.Kind{
-		troupe.Virtual[Player]("player"), // one for each player, wherever there is room
-		troupe.Virtual[Room]("room"),     // one for each game
-		troupe.Singleton[Lobby]("lobby"), // one in the whole cluster, and always there
+		troupe.Virtual[Player]("player"),       // one for each player, wherever there is room
+		troupe.Virtual[Room]("room"),           // one for each game
+		troupe.Singleton[Watchdog]("watchdog"), // one in the whole cluster, and always there
 	}
 }
 

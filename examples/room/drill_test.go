@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -20,13 +21,15 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/lane"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/troupetest"
 )
 
 var seeds = flag.Uint64("seeds", 1, "number of seeds for TestDrill")
 
 // TestDrill: five players play game after game during the operations drill. After each operation,
-// every page shows the state of the server, and no player gets an internal error.
+// every page shows the state of the server, no player gets an internal error, and the rooms have
+// exactly the seats that the players were given.
 func TestDrill(t *testing.T) {
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
@@ -42,7 +45,7 @@ func TestDrill(t *testing.T) {
 				}
 				troupetest.Drill{
 					Seed: seed, Rounds: 2,
-					Within: 8 * time.Second, // waiting, opening a room and inviting take a second each, and may repeat
+					Within: 8 * time.Second, // after a restart, clients reconnect and rooms invite their players again
 					Workload: func(ctx context.Context) error {
 						var all sync.WaitGroup
 						for name, p := range players {
@@ -57,13 +60,14 @@ func TestDrill(t *testing.T) {
 								refs = append(refs, troupe.Name("room", me.Room))
 							}
 						}
-						return append(refs, troupe.Name("player", "ann"), troupe.Name("player", "eve"), LobbyOf(w.Node(0)).Ref())
+						return append(refs, troupe.Name("player", "ann"), troupe.Name("player", "eve"), WatchdogOf(w.Node(0)).Ref(),
+							troupe.Name("troupe.matchmaking.queue", "casual"), troupe.Name("troupe_leaderboard", string(allTime)))
 					},
 					Check: func(ctx context.Context) (err error) {
 						for _, name := range names {
 							err = errors.Join(err, w.compare(ctx, name, players[name]))
 						}
-						return err
+						return errors.Join(err, w.countSeats(players))
 					},
 				}.Run(t, w)
 				if players["dee"].session.Link().Lane == lane.None && players["eve"].session.Link().Lane == lane.None {
@@ -113,30 +117,66 @@ func internal(err error) bool {
 	return err != nil && !errors.Is(err, client.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)
 }
 
-// compare returns how the page of a player differs from the player, and from its room or the lobby.
+// compare returns how the page of a player differs from the player, and from its room.
 func (w *world) compare(ctx context.Context, name string, p *pupil) error {
 	seen, seenRoom := p.sees()
 	me, err := stateOf[PlayerData](ctx, w, troupe.Name("player", name))
 	if err != nil {
 		return err
 	}
-	if me.Paid = nil; !reflect.DeepEqual(seen, me) {
+	me.Paid, me.Search, me.Ranked = nil, matchmaking.State{}, false
+	if !reflect.DeepEqual(seen, me) {
 		return fmt.Errorf("%s sees the player %+v, the server has %+v", name, seen, me)
 	}
 	if me.Waiting {
-		lobby, err := stateOf[LobbyData](ctx, w, LobbyOf(w.Node(0)).Ref())
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		if seen := p.lobby.State; err == nil && (seen.Left != lobby.Left || !slices.Equal(seen.Names, lobby.Names)) {
-			return fmt.Errorf("%s sees the lobby %+v, the server has %+v", name, seen, lobby)
-		}
-		return err
+		return nil
 	}
 	room, err := w.roomState(ctx, me.Room)
 	if err == nil && !reflect.DeepEqual(seenRoom, room) {
 		return fmt.Errorf("%s sees the room %v, the server has %v", name, seenRoom, room)
 	}
 	return err
+}
+
+// rooms returns the stored rooms by name.
+func (w *world) rooms() map[string]RoomData {
+	rooms := map[string]RoomData{}
+	for key, text := range w.store.Documents("room") {
+		var room RoomData
+		if err := json.Unmarshal([]byte(text), &room); err != nil {
+			w.t.Errorf("%s: %v", key, err)
+		}
+		rooms[strings.TrimPrefix(key, "room/@")] = room
+	}
+	return rooms
+}
+
+// countSeats compares the stored rooms with the seats that the pages have shown. It is for players
+// who never give up, and for less than keepTime.
+func (w *world) countSeats(players map[string]*pupil) error {
+	seats, running := map[string][]string{}, map[string]int{}
+	for name, room := range w.rooms() {
+		humans := slices.DeleteFunc(slices.Clone(room.Guests), func(g Guest) bool { return g.Player == "" })
+		if len(humans) == 0 || len(room.Guests) != max(len(humans), 2) {
+			return fmt.Errorf("the computer has taken a player's seat in the room %s: %v", name, room.Guests)
+		}
+		for _, g := range humans {
+			seats[g.Player] = append(seats[g.Player], name)
+			if !room.Over {
+				running[g.Player]++
+			}
+		}
+	}
+	for name, p := range players {
+		p.mu.Lock()
+		shown := slices.Sorted(slices.Values(p.rooms))
+		p.mu.Unlock()
+		slices.Sort(seats[name])
+		if running[name] > 1 || !slices.Equal(seats[name], shown) {
+			return fmt.Errorf("%s has seats in the rooms %v, of which %d are running, and was shown %v", name, seats[name], running[name], shown)
+		}
+	}
+	return nil
 }
 
 // roomState returns the fields of a room that pages show. The Inspector abbreviates byte slices, so

@@ -18,6 +18,7 @@ import (
 	"github.com/troupe-go/troupe/gate/client"
 	"github.com/troupe-go/troupe/gate/gatetest"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm/ormtest"
 	"github.com/troupe-go/troupe/server"
 	"github.com/troupe-go/troupe/troupetest"
@@ -53,8 +54,8 @@ type pupil struct {
 
 	mu      sync.Mutex
 	me      live.Mirror[PlayerData]
-	lobby   live.Mirror[LobbyData]
 	room    live.Mirror[RoomData]
+	rooms   []string      // all in which the page has shown a seat
 	moved   time.Time     // when the last move was seen
 	longest time.Duration // between two moves
 }
@@ -74,10 +75,13 @@ func (p *pupil) push(e client.Push) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	moves := p.room.State.Moves
-	for _, take := range []func(int32, []byte) (bool, error){p.me.Take, p.lobby.Take, p.room.Take} {
+	for _, take := range []func(int32, []byte) (bool, error){p.me.Take, p.room.Take} {
 		if _, err := take(e.Event, e.Data); err != nil {
 			p.t.Errorf("push %x: %v", e.Data, err)
 		}
+	}
+	if room := p.me.State.Room; room != "" && !slices.Contains(p.rooms, room) {
+		p.rooms = append(p.rooms, room)
 	}
 	if p.room.State.Moves != moves {
 		if moves > 0 {
@@ -121,7 +125,7 @@ func (p *pupil) moves(n int32) {
 }
 
 // TestNodesDie: four players, one of whom never comes back. The node of the room dies, then the
-// one of the lobby. The game goes on, no turn takes longer than it may, and the points are
+// one of the watchdog. The game goes on, no turn takes longer than it may, and the points are
 // counted once.
 func TestNodesDie(t *testing.T) {
 	run5(t, func(t *testing.T, w *world) {
@@ -142,9 +146,9 @@ func TestNodesDie(t *testing.T) {
 		}
 		me, _ := all[0].sees()
 		time.Sleep(5 * time.Second)
-		w.kill(func(n *troupe.Node) (string, error) { return RoomNamed(n, me.Room).Wake(t.Context()) })
+		w.kill(troupe.Name("room", me.Room))
 		time.Sleep(5 * time.Second)
-		w.kill(func(n *troupe.Node) (string, error) { return LobbyOf(n).Where(t.Context()) })
+		w.kill(troupe.ID("watchdog", 0))
 		play.Wait()
 		time.Sleep(5 * time.Second) // the points are paid
 
@@ -164,36 +168,35 @@ func TestNodesDie(t *testing.T) {
 			r, err := p.Ranking(t.Context())
 			require.NoError(t, err)
 			require.EqualValues(t, 4, r.Players)
-			better := 0
+			points := []int64{}
 			for _, s := range room.Seats {
-				if s.Points > room.Seats[me.Seat].Points {
-					better++
-				}
+				points = append(points, int64(s.Points))
 			}
-			require.EqualValues(t, better+1, r.Place)
+			slices.Sort(points)
+			require.Equal(t, me.Points, points[4-r.Place])
+			if me.Points > 0 {
+				require.Equal(t, bots.Standing{Player: me.Name, Name: me.Name, Points: me.Points}, r.Top[r.Place-1])
+			}
 		}
 		require.Positive(t, total)
 	})
 }
 
 // kill crashes the node on which an actor is. Two of the five may die.
-func (w *world) kill(where func(*troupe.Node) (string, error)) {
-	for range 100 {
+func (w *world) kill(ref troupe.Ref) {
+	for range 300 {
 		for i := range w.Size() {
 			if w.Node(i) == nil {
 				continue
 			}
-			home, err := where(w.Node(i))
-			for at := range w.Size() {
-				if err == nil && w.Name(at) == home {
-					w.Crash(at)
-					return
-				}
+			if info, err := w.Node(i).Inspect().Status(w.t.Context(), ref); err == nil && info.State == "active" {
+				w.Crash(i)
+				return
 			}
 		}
 		time.Sleep(100 * time.Millisecond) // it is being taken over
 	}
-	w.t.Fatal("the actor is nowhere")
+	w.t.Fatalf("%v is not active", ref)
 }
 
 // TestNobodyComesBack: all players go, and the room's node dies. The game ends all the same, the
@@ -210,7 +213,7 @@ func TestNobodyComesBack(t *testing.T) {
 		me, _ := ann.sees()
 		require.NoError(t, ann.session.Close())
 		require.NoError(t, bob.session.Close())
-		w.kill(func(n *troupe.Node) (string, error) { return RoomNamed(n, me.Room).Wake(t.Context()) })
+		w.kill(troupe.Name("room", me.Room))
 		time.Sleep(5 * time.Minute)
 
 		var games int32
@@ -226,17 +229,15 @@ func TestNobodyComesBack(t *testing.T) {
 	})
 }
 
-// TestAlone: who waits alone plays against the computer, and sees the lobby meanwhile.
+// TestAlone: who waits alone plays against the computer.
 func TestAlone(t *testing.T) {
 	run5(t, func(t *testing.T, w *world) {
 		ann := w.dial("ann")
 		require.ErrorIs(t, refusal(ann.Pick(t.Context(), 0, 1)), ErrNoRoom)
 		require.NoError(t, ann.Play(t.Context(), "  Ann \t of  Hill "))
-		time.Sleep(3 * time.Second)
-		ann.mu.Lock()
-		require.Equal(t, []string{"Ann of Hill"}, ann.lobby.State.Names)
-		require.InDelta(t, waitTime, ann.lobby.State.Left, 4)
-		ann.mu.Unlock()
+		time.Sleep(waitTime - time.Second)
+		me, _ := ann.sees()
+		require.Equal(t, PlayerData{Name: "Ann of Hill", Waiting: true}, me)
 		ann.await("the game", seated)
 		ann.moves(1000)
 		_, room := ann.sees()
@@ -287,11 +288,17 @@ func TestGameMaster(t *testing.T) {
 		ann, bob := w.dial("ann"), w.dial("bob")
 		require.ErrorIs(t, refusal(ann.Play(t.Context(), " ")), ErrName)
 		require.NoError(t, ann.Play(t.Context(), "rude word"))
+		ann.await("the game", seated)
+		ann.moves(1000)
+		ann.await("her points", func(me PlayerData, _ RoomData) bool { return me.Games == 1 })
 		require.Error(t, bob.Rename(t.Context(), "ann", "Ann"))
 		me := troupe.Name("player", "bob")
 		master := bots.NewPlayerClient(w.Dial(me, client.Config{Login: w.Login(gate.Claims{Player: me, Level: 1})}))
 		require.NoError(t, master.Rename(t.Context(), "ann", "Ann"))
 		ann.await("her name", func(me PlayerData, _ RoomData) bool { return me.Name == "Ann" })
+		entry, err := allTime.Rank(t.Context(), w.Node(0), troupe.Name("player", "ann"), 0)
+		require.NoError(t, err)
+		require.Equal(t, "Ann", entry.Own.Label)
 		for _, nobody := range []string{"zoe", "", "player/ann"} {
 			require.Error(t, master.Rename(t.Context(), nobody, "Ann"), nobody)
 		}
@@ -301,7 +308,7 @@ func TestGameMaster(t *testing.T) {
 // refusal returns the game's own error that a client was told.
 func refusal(err error) error {
 	var status *client.StatusError
-	for _, own := range []*troupe.UserError{ErrName, ErrNoRoom, ErrTurn, ErrColour} {
+	for _, own := range []*troupe.UserError{ErrName, ErrNoRoom, ErrTurn, ErrColour, matchmaking.ErrMatched} {
 		if errors.As(err, &status) && status.User == own.Code {
 			return own
 		}

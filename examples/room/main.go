@@ -6,12 +6,15 @@
 //
 // Open the address that it prints, in one or more browsers. The source files:
 //
-//	data.go    the persistent state, and the fields that clients see
-//	player.go  the player actor, with the methods that clients call
-//	lobby.go   matchmaking, and reactivation of rooms whose node crashed
-//	room.go    one game and its turn timer
-//	board.go   the rules
-//	web/       the web client
+//	data.go      the persistent state, and the fields that clients see
+//	player.go    the player actor: its session, and its calls to the room
+//	search.go    finding a game, with package matchmaking
+//	ranking.go   points and ranks, with package leaderboard
+//	room.go      one game and its turn timer
+//	board.go     the rules
+//	watchdog.go  reactivation of rooms whose node has stopped or crashed
+//	upgrade.go   the import of points that earlier versions have stored
+//	web/         the web client
 package main
 
 import (
@@ -42,6 +45,7 @@ func assembly(master string) server.Config {
 		HTTP: "127.0.0.1:8090", Database: filepath.Join(os.TempDir(), "troupe-room.db"),
 		PlainText: true, // with -http :8090, phones in your network can play without a certificate
 		Parts: []server.Part{
+			matchmaker(), leaderboards(),
 			gate.Part(gate.PartConfig{
 				Authenticate: authenticate(master),
 				Gate:         gate.Config{Origins: []string{"127.0.0.1:*", "localhost:*"}}, // the page may come from another port

@@ -45,6 +45,19 @@ func start(t *testing.T, addr, file string) (*exec.Cmd, string) {
 	return cmd, strings.TrimSpace(strings.TrimPrefix(line, "Play:"))
 }
 
+// connect logs Ann in to the program.
+func connect(t *testing.T, url string) *pupil {
+	ann := &pupil{t: t}
+	var err error
+	ann.session, err = client.Dial(t.Context(), client.Config{OnPush: ann.push, Login: func(ctx context.Context) (client.Ticket, error) {
+		return login(ctx, url, url)
+	}})
+	require.NoError(t, err)
+	ann.PlayerClient = bots.NewPlayerClient(ann.session)
+	t.Cleanup(func() { _ = ann.session.Close() }) // the program may have ended
+	return ann
+}
+
 // TestRestart: Ctrl-C ends the program within a second while somebody plays, it starts again at
 // once, and the game goes on; also after kill -9.
 func TestRestart(t *testing.T) {
@@ -53,14 +66,7 @@ func TestRestart(t *testing.T) {
 	}
 	file := filepath.Join(t.TempDir(), "room.db")
 	cmd, url := start(t, "127.0.0.1:0", file)
-	ann := &pupil{t: t}
-	var err error
-	ann.session, err = client.Dial(t.Context(), client.Config{OnPush: ann.push, Login: func(ctx context.Context) (client.Ticket, error) {
-		return login(ctx, url, url)
-	}})
-	require.NoError(t, err)
-	ann.PlayerClient = bots.NewPlayerClient(ann.session)
-	defer ann.session.Close()
+	ann := connect(t, url)
 	require.NoError(t, ann.Play(t.Context(), "Ann"))
 	ann.await("the game", seated)
 	ann.moves(4)

@@ -7,122 +7,9 @@ import (
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/wire"
 )
-
-// LobbyRef is a typed reference to one actor of kind "lobby".
-type LobbyRef struct {
-	troupe.Handle
-}
-
-// LobbyAt returns a typed reference to the actor that ref identifies.
-func LobbyAt(from troupe.Caller, ref troupe.Ref) LobbyRef {
-	return LobbyRef{troupe.HandleOf(from, ref)}
-}
-
-// LobbyOf returns a reference to the only actor of the kind.
-func LobbyOf(from troupe.Caller) LobbyRef {
-	return LobbyRef{troupe.HandleOf(from, troupe.ID("lobby", 0))}
-}
-
-// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
-func (r LobbyRef) With(ctx context.Context) LobbyRef {
-	return LobbyRef{r.Handle.With(ctx)}
-}
-
-// Wait calls the handler Lobby.Wait and waits for its reply.
-//
-// Wait is said once a second by each player who waits.
-func (r LobbyRef) Wait(ctx context.Context, name string, client gate.Viewer) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &lobbyWait, lobbyWaitArgs{Name: name, Client: client})
-	return err
-}
-
-// SendWait sends a one-way message to Lobby.Wait without waiting.
-func (r LobbyRef) SendWait(name string, client gate.Viewer) error {
-	return troupe.Post(r.Handle, &lobbyWait, lobbyWaitArgs{Name: name, Client: client})
-}
-
-// Where calls the handler Lobby.Where and waits for its reply.
-//
-// Where says on which node the lobby is.
-func (r LobbyRef) Where(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &lobbyWhere, lobbyWhereArgs{})
-	return reply.R0, err
-}
-
-// SendWhere sends a one-way message to Lobby.Where without waiting.
-func (r LobbyRef) SendWhere() error {
-	return troupe.Post(r.Handle, &lobbyWhere, lobbyWhereArgs{})
-}
-
-// lobbyHandlers lists the handlers that the dispatcher calls. The interface avoids
-// an initialization cycle between the method variables and the handlers that use them.
-type lobbyHandlers interface {
-	Wait(ctx context.Context, name string, client gate.Viewer) error
-	Where(ctx context.Context) (string, error)
-}
-
-// If this does not compile, the handlers have changed: run "troupe gen".
-var _ lobbyHandlers = (*Lobby)(nil)
-
-// lobbyMethods lists the handlers in order of their numbers.
-var lobbyMethods = []troupe.AnyMethod{&lobbyWait, &lobbyWhere}
-
-// TroupeMethods implements troupe.Dispatcher.
-func (*Lobby) TroupeMethods() []troupe.AnyMethod { return lobbyMethods }
-
-type lobbyWaitArgs struct {
-	Name   string      `troupe:"1"`
-	Client gate.Viewer `troupe:"2"`
-}
-
-type lobbyWaitReply struct {
-}
-
-var lobbyWait = troupe.Method[lobbyWaitArgs, lobbyWaitReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Wait",
-		Number:   1,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"name", "client"},
-	},
-	Invoke:      lobbyInvokeWait,
-	AppendArgs:  lobbyWaitAppendArgs,
-	ParseArgs:   lobbyWaitParseArgs,
-	AppendReply: lobbyWaitAppendReply,
-	ParseReply:  lobbyWaitParseReply,
-}
-
-func lobbyInvokeWait(ctx context.Context, self any, args *lobbyWaitArgs, _ *lobbyWaitReply) (err error) {
-	err = self.(lobbyHandlers).Wait(ctx, args.Name, args.Client)
-	return err
-}
-
-type lobbyWhereArgs struct {
-}
-
-type lobbyWhereReply struct {
-	R0 string `troupe:"1"`
-}
-
-var lobbyWhere = troupe.Method[lobbyWhereArgs, lobbyWhereReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:   "Where",
-		Number: 2,
-		Access: troupe.AccessServer,
-	},
-	Invoke:      lobbyInvokeWhere,
-	AppendArgs:  lobbyWhereAppendArgs,
-	ParseArgs:   lobbyWhereParseArgs,
-	AppendReply: lobbyWhereAppendReply,
-	ParseReply:  lobbyWhereParseReply,
-}
-
-func lobbyInvokeWhere(ctx context.Context, self any, _ *lobbyWhereArgs, reply *lobbyWhereReply) (err error) {
-	reply.R0, err = self.(lobbyHandlers).Where(ctx)
-	return err
-}
 
 // PlayerRef is a typed reference to one actor of kind "player".
 type PlayerRef struct {
@@ -162,22 +49,22 @@ func (r PlayerRef) SendSession(e gate.SessionEvent) error {
 	return troupe.Post(r.Handle, &playerSession, playerSessionArgs{E: e})
 }
 
-// Play calls the handler Player.Play and waits for its reply.
+// Invite calls the handler Player.Invite and waits for its reply.
 //
-// Play looks for a game.
-func (r PlayerRef) Play(ctx context.Context, name string) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{Name: name})
+// Invite is sent by a room until it is shown to the player's page.
+func (r PlayerRef) Invite(ctx context.Context, room string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerInvite, playerInviteArgs{Room: room})
 	return err
 }
 
-// SendPlay sends a one-way message to Player.Play without waiting.
-func (r PlayerRef) SendPlay(name string) error {
-	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{Name: name})
+// SendInvite sends a one-way message to Player.Invite without waiting.
+func (r PlayerRef) SendInvite(room string) error {
+	return troupe.Post(r.Handle, &playerInvite, playerInviteArgs{Room: room})
 }
 
 // Back calls the handler Player.Back and waits for its reply.
 //
-// Back is called when somebody plays again for whom the computer has played.
+// Back ends the computer's moves for a player who has missed two turns.
 func (r PlayerRef) Back(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerBack, playerBackArgs{})
 	return err
@@ -190,7 +77,7 @@ func (r PlayerRef) SendBack() error {
 
 // Leave calls the handler Player.Leave and waits for its reply.
 //
-// Leave ends waiting, or leaves the game to the computer.
+// Leave leaves the room. In a running game, the computer takes the seat.
 func (r PlayerRef) Leave(ctx context.Context) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerLeave, playerLeaveArgs{})
 	return err
@@ -199,19 +86,6 @@ func (r PlayerRef) Leave(ctx context.Context) error {
 // SendLeave sends a one-way message to Player.Leave without waiting.
 func (r PlayerRef) SendLeave() error {
 	return troupe.Post(r.Handle, &playerLeave, playerLeaveArgs{})
-}
-
-// Invite calls the handler Player.Invite and waits for its reply.
-//
-// Invite is called by a room until the player is there.
-func (r PlayerRef) Invite(ctx context.Context, room string, seat int32) error {
-	_, err := troupe.Invoke(ctx, r.Handle, &playerInvite, playerInviteArgs{Room: room, Seat: seat})
-	return err
-}
-
-// SendInvite sends a one-way message to Player.Invite without waiting.
-func (r PlayerRef) SendInvite(room string, seat int32) error {
-	return troupe.Post(r.Handle, &playerInvite, playerInviteArgs{Room: room, Seat: seat})
 }
 
 // Pick calls the handler Player.Pick and waits for its reply.
@@ -230,7 +104,7 @@ func (r PlayerRef) SendPick(move int32, colour int32) error {
 
 // Pay calls the handler Player.Pay and waits for its reply.
 //
-// Pay is called by a room until it hears that the points are saved. They count once.
+// Pay adds the points of a game, once. The room repeats it until it receives Paid.
 func (r PlayerRef) Pay(ctx context.Context, room string, points int32) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerPay, playerPayArgs{Room: room, Points: points})
 	return err
@@ -243,7 +117,7 @@ func (r PlayerRef) SendPay(room string, points int32) error {
 
 // Ranking calls the handler Player.Ranking and waits for its reply.
 //
-// Ranking returns the best players and the own place.
+// Ranking returns the best players and the player's own place.
 func (r PlayerRef) Ranking(ctx context.Context) (Ranking, error) {
 	reply, err := troupe.Invoke(ctx, r.Handle, &playerRanking, playerRankingArgs{})
 	return reply.R0, err
@@ -256,8 +130,7 @@ func (r PlayerRef) SendRanking() error {
 
 // Rename calls the handler Player.Rename and waits for its reply.
 //
-// Rename gives somebody in the ranking another name. It is for game masters: the login says
-// who is one.
+// Rename gives a player in the ranking another name. Only game masters may call it.
 func (r PlayerRef) Rename(ctx context.Context, player string, name string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerRename, playerRenameArgs{Player: player, Name: name})
 	return err
@@ -270,7 +143,7 @@ func (r PlayerRef) SendRename(player string, name string) error {
 
 // Renamed calls the handler Player.Renamed and waits for its reply.
 //
-// Renamed is what Rename does to the other player, whose page shows it at once.
+// Renamed is the part of Rename that runs in the renamed player.
 func (r PlayerRef) Renamed(ctx context.Context, name string) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &playerRenamed, playerRenamedArgs{Name: name})
 	return err
@@ -281,26 +154,81 @@ func (r PlayerRef) SendRenamed(name string) error {
 	return troupe.Post(r.Handle, &playerRenamed, playerRenamedArgs{Name: name})
 }
 
+// Play calls the handler Player.Play and waits for its reply.
+//
+// Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched.
+func (r PlayerRef) Play(ctx context.Context, name string) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerPlay, playerPlayArgs{Name: name})
+	return err
+}
+
+// SendPlay sends a one-way message to Player.Play without waiting.
+func (r PlayerRef) SendPlay(name string) error {
+	return troupe.Post(r.Handle, &playerPlay, playerPlayArgs{Name: name})
+}
+
+// Cancel calls the handler Player.Cancel and waits for its reply.
+//
+// Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game.
+func (r PlayerRef) Cancel(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerCancel, playerCancelArgs{})
+	return err
+}
+
+// SendCancel sends a one-way message to Player.Cancel without waiting.
+func (r PlayerRef) SendCancel() error {
+	return troupe.Post(r.Handle, &playerCancel, playerCancelArgs{})
+}
+
+// Matchmaking calls the handler Player.Matchmaking and waits for its reply.
+//
+// Matchmaking receives the events of package matchmaking.
+func (r PlayerRef) Matchmaking(ctx context.Context, e matchmaking.Event) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
+	return err
+}
+
+// SendMatchmaking sends a one-way message to Player.Matchmaking without waiting.
+func (r PlayerRef) SendMatchmaking(e matchmaking.Event) error {
+	return troupe.Post(r.Handle, &playerMatchmaking, playerMatchmakingArgs{E: e})
+}
+
+// Import calls the handler Player.Import and waits for its reply.
+//
+// Import submits the player's earlier points, once.
+func (r PlayerRef) Import(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &playerImport, playerImportArgs{})
+	return err
+}
+
+// SendImport sends a one-way message to Player.Import without waiting.
+func (r PlayerRef) SendImport() error {
+	return troupe.Post(r.Handle, &playerImport, playerImportArgs{})
+}
+
 // playerHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type playerHandlers interface {
 	Session(ctx context.Context, e gate.SessionEvent) error
-	Play(ctx context.Context, name string) error
+	Invite(ctx context.Context, room string) error
 	Back(ctx context.Context) error
 	Leave(ctx context.Context) error
-	Invite(ctx context.Context, room string, seat int32) error
 	Pick(ctx context.Context, move int32, colour int32) error
 	Pay(ctx context.Context, room string, points int32) error
 	Ranking(ctx context.Context) (Ranking, error)
 	Rename(ctx context.Context, player string, name string) error
 	Renamed(ctx context.Context, name string) error
+	Play(ctx context.Context, name string) error
+	Cancel(ctx context.Context) error
+	Matchmaking(ctx context.Context, e matchmaking.Event) error
+	Import(ctx context.Context) error
 }
 
 // If this does not compile, the handlers have changed: run "troupe gen".
 var _ playerHandlers = (*Player)(nil)
 
 // playerMethods lists the handlers in order of their numbers.
-var playerMethods = []troupe.AnyMethod{&playerSession, &playerPlay, &playerBack, &playerLeave, &playerInvite, &playerPick, &playerPay, &playerRanking, &playerRename, &playerRenamed}
+var playerMethods = []troupe.AnyMethod{&playerSession, &playerPlay, &playerBack, &playerLeave, &playerInvite, &playerPick, &playerPay, &playerRanking, &playerRename, &playerRenamed, &playerCancel, &playerMatchmaking, &playerImport}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Player) TroupeMethods() []troupe.AnyMethod { return playerMethods }
@@ -331,29 +259,29 @@ func playerInvokeSession(ctx context.Context, self any, args *playerSessionArgs,
 	return err
 }
 
-type playerPlayArgs struct {
-	Name string `troupe:"1"`
+type playerInviteArgs struct {
+	Room string `troupe:"1"`
 }
 
-type playerPlayReply struct {
+type playerInviteReply struct {
 }
 
-var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+var playerInvite = troupe.Method[playerInviteArgs, playerInviteReply]{
 	MethodInfo: troupe.MethodInfo{
-		Name:     "Play",
-		Number:   2,
-		Access:   troupe.AccessClient,
-		ArgNames: []string{"name"},
+		Name:     "Invite",
+		Number:   5,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"room"},
 	},
-	Invoke:      playerInvokePlay,
-	AppendArgs:  playerPlayAppendArgs,
-	ParseArgs:   playerPlayParseArgs,
-	AppendReply: playerPlayAppendReply,
-	ParseReply:  playerPlayParseReply,
+	Invoke:      playerInvokeInvite,
+	AppendArgs:  playerInviteAppendArgs,
+	ParseArgs:   playerInviteParseArgs,
+	AppendReply: playerInviteAppendReply,
+	ParseReply:  playerInviteParseReply,
 }
 
-func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *playerPlayReply) (err error) {
-	err = self.(playerHandlers).Play(ctx, args.Name)
+func playerInvokeInvite(ctx context.Context, self any, args *playerInviteArgs, _ *playerInviteReply) (err error) {
+	err = self.(playerHandlers).Invite(ctx, args.Room)
 	return err
 }
 
@@ -402,33 +330,6 @@ var playerLeave = troupe.Method[playerLeaveArgs, playerLeaveReply]{
 
 func playerInvokeLeave(ctx context.Context, self any, _ *playerLeaveArgs, _ *playerLeaveReply) (err error) {
 	err = self.(playerHandlers).Leave(ctx)
-	return err
-}
-
-type playerInviteArgs struct {
-	Room string `troupe:"1"`
-	Seat int32  `troupe:"2"`
-}
-
-type playerInviteReply struct {
-}
-
-var playerInvite = troupe.Method[playerInviteArgs, playerInviteReply]{
-	MethodInfo: troupe.MethodInfo{
-		Name:     "Invite",
-		Number:   5,
-		Access:   troupe.AccessServer,
-		ArgNames: []string{"room", "seat"},
-	},
-	Invoke:      playerInvokeInvite,
-	AppendArgs:  playerInviteAppendArgs,
-	ParseArgs:   playerInviteParseArgs,
-	AppendReply: playerInviteAppendReply,
-	ParseReply:  playerInviteParseReply,
-}
-
-func playerInvokeInvite(ctx context.Context, self any, args *playerInviteArgs, _ *playerInviteReply) (err error) {
-	err = self.(playerHandlers).Invite(ctx, args.Room, args.Seat)
 	return err
 }
 
@@ -565,6 +466,106 @@ func playerInvokeRenamed(ctx context.Context, self any, args *playerRenamedArgs,
 	return err
 }
 
+type playerPlayArgs struct {
+	Name string `troupe:"1"`
+}
+
+type playerPlayReply struct {
+}
+
+var playerPlay = troupe.Method[playerPlayArgs, playerPlayReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Play",
+		Number:   2,
+		Access:   troupe.AccessClient,
+		ArgNames: []string{"name"},
+	},
+	Invoke:      playerInvokePlay,
+	AppendArgs:  playerPlayAppendArgs,
+	ParseArgs:   playerPlayParseArgs,
+	AppendReply: playerPlayAppendReply,
+	ParseReply:  playerPlayParseReply,
+}
+
+func playerInvokePlay(ctx context.Context, self any, args *playerPlayArgs, _ *playerPlayReply) (err error) {
+	err = self.(playerHandlers).Play(ctx, args.Name)
+	return err
+}
+
+type playerCancelArgs struct {
+}
+
+type playerCancelReply struct {
+}
+
+var playerCancel = troupe.Method[playerCancelArgs, playerCancelReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Cancel",
+		Number: 11,
+		Access: troupe.AccessClient,
+	},
+	Invoke:      playerInvokeCancel,
+	AppendArgs:  playerCancelAppendArgs,
+	ParseArgs:   playerCancelParseArgs,
+	AppendReply: playerCancelAppendReply,
+	ParseReply:  playerCancelParseReply,
+}
+
+func playerInvokeCancel(ctx context.Context, self any, _ *playerCancelArgs, _ *playerCancelReply) (err error) {
+	err = self.(playerHandlers).Cancel(ctx)
+	return err
+}
+
+type playerMatchmakingArgs struct {
+	E matchmaking.Event `troupe:"1"`
+}
+
+type playerMatchmakingReply struct {
+}
+
+var playerMatchmaking = troupe.Method[playerMatchmakingArgs, playerMatchmakingReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Matchmaking",
+		Number:   12,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"e"},
+	},
+	Invoke:      playerInvokeMatchmaking,
+	AppendArgs:  playerMatchmakingAppendArgs,
+	ParseArgs:   playerMatchmakingParseArgs,
+	AppendReply: playerMatchmakingAppendReply,
+	ParseReply:  playerMatchmakingParseReply,
+}
+
+func playerInvokeMatchmaking(ctx context.Context, self any, args *playerMatchmakingArgs, _ *playerMatchmakingReply) (err error) {
+	err = self.(playerHandlers).Matchmaking(ctx, args.E)
+	return err
+}
+
+type playerImportArgs struct {
+}
+
+type playerImportReply struct {
+}
+
+var playerImport = troupe.Method[playerImportArgs, playerImportReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:   "Import",
+		Number: 13,
+		Access: troupe.AccessServer,
+	},
+	Invoke:      playerInvokeImport,
+	AppendArgs:  playerImportAppendArgs,
+	ParseArgs:   playerImportParseArgs,
+	AppendReply: playerImportAppendReply,
+	ParseReply:  playerImportParseReply,
+}
+
+func playerInvokeImport(ctx context.Context, self any, _ *playerImportArgs, _ *playerImportReply) (err error) {
+	err = self.(playerHandlers).Import(ctx)
+	return err
+}
+
 // RoomRef is a typed reference to one actor of kind "room".
 type RoomRef struct {
 	troupe.Handle
@@ -592,11 +593,10 @@ func (r RoomRef) With(ctx context.Context) RoomRef {
 
 // Wake calls the handler Room.Wake and waits for its reply.
 //
-// Wake says on which node the room is. It need do nothing else: the room is awake by then, and
-// its clock ticks.
-func (r RoomRef) Wake(ctx context.Context) (string, error) {
-	reply, err := troupe.Invoke(ctx, r.Handle, &roomWake, roomWakeArgs{})
-	return reply.R0, err
+// Wake activates the room, which starts its clock.
+func (r RoomRef) Wake(ctx context.Context) error {
+	_, err := troupe.Invoke(ctx, r.Handle, &roomWake, roomWakeArgs{})
+	return err
 }
 
 // SendWake sends a one-way message to Room.Wake without waiting.
@@ -606,7 +606,7 @@ func (r RoomRef) SendWake() error {
 
 // Open calls the handler Room.Open and waits for its reply.
 //
-// Open begins the game.
+// Open begins the game. A repeated call changes nothing.
 func (r RoomRef) Open(ctx context.Context, guests []Guest) error {
 	_, err := troupe.Invoke(ctx, r.Handle, &roomOpen, roomOpenArgs{Guests: guests})
 	return err
@@ -628,6 +628,20 @@ func (r RoomRef) Look(ctx context.Context, player string, client gate.Viewer) er
 // SendLook sends a one-way message to Room.Look without waiting.
 func (r RoomRef) SendLook(player string, client gate.Viewer) error {
 	return troupe.Post(r.Handle, &roomLook, roomLookArgs{Player: player, Client: client})
+}
+
+// Plays calls the handler Room.Plays and waits for its reply.
+//
+// Plays reports whether a player has a seat in a running game. The response is saved, so a crash
+// does not continue a game that the player has left.
+func (r RoomRef) Plays(ctx context.Context, player string) (bool, error) {
+	reply, err := troupe.Invoke(ctx, r.Handle, &roomPlays, roomPlaysArgs{Player: player})
+	return reply.R0, err
+}
+
+// SendPlays sends a one-way message to Room.Plays without waiting.
+func (r RoomRef) SendPlays(player string) error {
+	return troupe.Post(r.Handle, &roomPlays, roomPlaysArgs{Player: player})
 }
 
 // Leave calls the handler Room.Leave and waits for its reply.
@@ -672,9 +686,10 @@ func (r RoomRef) SendPick(player string, move int32, colour int32) error {
 // roomHandlers lists the handlers that the dispatcher calls. The interface avoids
 // an initialization cycle between the method variables and the handlers that use them.
 type roomHandlers interface {
-	Wake(ctx context.Context) (string, error)
+	Wake(ctx context.Context) error
 	Open(ctx context.Context, guests []Guest) error
 	Look(ctx context.Context, player string, client gate.Viewer) error
+	Plays(ctx context.Context, player string) (bool, error)
 	Leave(ctx context.Context, player string) error
 	Paid(ctx context.Context, player string) error
 	Pick(ctx context.Context, player string, move int32, colour int32) error
@@ -684,7 +699,7 @@ type roomHandlers interface {
 var _ roomHandlers = (*Room)(nil)
 
 // roomMethods lists the handlers in order of their numbers.
-var roomMethods = []troupe.AnyMethod{&roomWake, &roomOpen, &roomLook, &roomLeave, &roomPaid, &roomPick}
+var roomMethods = []troupe.AnyMethod{&roomWake, &roomOpen, &roomLook, &roomLeave, &roomPaid, &roomPick, &roomPlays}
 
 // TroupeMethods implements troupe.Dispatcher.
 func (*Room) TroupeMethods() []troupe.AnyMethod { return roomMethods }
@@ -693,7 +708,6 @@ type roomWakeArgs struct {
 }
 
 type roomWakeReply struct {
-	R0 string `troupe:"1"`
 }
 
 var roomWake = troupe.Method[roomWakeArgs, roomWakeReply]{
@@ -709,8 +723,8 @@ var roomWake = troupe.Method[roomWakeArgs, roomWakeReply]{
 	ParseReply:  roomWakeParseReply,
 }
 
-func roomInvokeWake(ctx context.Context, self any, _ *roomWakeArgs, reply *roomWakeReply) (err error) {
-	reply.R0, err = self.(roomHandlers).Wake(ctx)
+func roomInvokeWake(ctx context.Context, self any, _ *roomWakeArgs, _ *roomWakeReply) (err error) {
+	err = self.(roomHandlers).Wake(ctx)
 	return err
 }
 
@@ -764,6 +778,33 @@ var roomLook = troupe.Method[roomLookArgs, roomLookReply]{
 
 func roomInvokeLook(ctx context.Context, self any, args *roomLookArgs, _ *roomLookReply) (err error) {
 	err = self.(roomHandlers).Look(ctx, args.Player, args.Client)
+	return err
+}
+
+type roomPlaysArgs struct {
+	Player string `troupe:"1"`
+}
+
+type roomPlaysReply struct {
+	R0 bool `troupe:"1"`
+}
+
+var roomPlays = troupe.Method[roomPlaysArgs, roomPlaysReply]{
+	MethodInfo: troupe.MethodInfo{
+		Name:     "Plays",
+		Number:   7,
+		Access:   troupe.AccessServer,
+		ArgNames: []string{"player"},
+	},
+	Invoke:      roomInvokePlays,
+	AppendArgs:  roomPlaysAppendArgs,
+	ParseArgs:   roomPlaysParseArgs,
+	AppendReply: roomPlaysAppendReply,
+	ParseReply:  roomPlaysParseReply,
+}
+
+func roomInvokePlays(ctx context.Context, self any, args *roomPlaysArgs, reply *roomPlaysReply) (err error) {
+	reply.R0, err = self.(roomHandlers).Plays(ctx, args.Player)
 	return err
 }
 
@@ -847,120 +888,39 @@ func roomInvokePick(ctx context.Context, self any, args *roomPickArgs, _ *roomPi
 	return err
 }
 
-func lobbyWaitAppendArgs(b []byte, m *lobbyWaitArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
-	}
-	{
-		start := len(b) + 1
-		b = append(b, 0x12, 0)
-		b = troupeAppendgateViewer(b, &m.Client, 2)
-		b = wire.PutClose(b, start)
-	}
-	return b
+// WatchdogRef is a typed reference to one actor of kind "watchdog".
+type WatchdogRef struct {
+	troupe.Handle
 }
 
-func lobbyWaitParseArgs(b []byte, m *lobbyWaitArgs) error {
-	*m = lobbyWaitArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
-		case 0x12: // Client
-			content, next := wire.BytesAt(b, i)
-			if i = next; i >= 0 {
-				if err := troupeParsegateViewer(content, &m.Client, 2); err != nil {
-					return wire.InField("lobbyWaitArgs.Client", err)
-				}
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("lobbyWaitArgs 1:Name 2:Client", tag, i)
-		}
-	}
-	return nil
+// WatchdogAt returns a typed reference to the actor that ref identifies.
+func WatchdogAt(from troupe.Caller, ref troupe.Ref) WatchdogRef {
+	return WatchdogRef{troupe.HandleOf(from, ref)}
 }
 
-func lobbyWaitAppendReply(b []byte, _ *lobbyWaitReply) []byte {
-	return b
+// WatchdogOf returns a reference to the only actor of the kind.
+func WatchdogOf(from troupe.Caller) WatchdogRef {
+	return WatchdogRef{troupe.HandleOf(from, troupe.ID("watchdog", 0))}
 }
 
-func lobbyWaitParseReply(b []byte, m *lobbyWaitReply) error {
-	*m = lobbyWaitReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("lobbyWaitReply", tag, i)
-		}
-	}
-	return nil
+// With returns a copy of the reference that uses ctx for one-way sends. See Handle.With.
+func (r WatchdogRef) With(ctx context.Context) WatchdogRef {
+	return WatchdogRef{r.Handle.With(ctx)}
 }
 
-func lobbyWhereAppendArgs(b []byte, _ *lobbyWhereArgs) []byte {
-	return b
+// watchdogHandlers lists the handlers that the dispatcher calls. The interface avoids
+// an initialization cycle between the method variables and the handlers that use them.
+type watchdogHandlers interface {
 }
 
-func lobbyWhereParseArgs(b []byte, m *lobbyWhereArgs) error {
-	*m = lobbyWhereArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("lobbyWhereArgs", tag, i)
-		}
-	}
-	return nil
-}
+// If this does not compile, the handlers have changed: run "troupe gen".
+var _ watchdogHandlers = (*Watchdog)(nil)
 
-func lobbyWhereAppendReply(b []byte, m *lobbyWhereReply) []byte {
-	if m.R0 != "" {
-		b = wire.PutString(b, 0xa, m.R0)
-	}
-	return b
-}
+// watchdogMethods lists the handlers in order of their numbers.
+var watchdogMethods = []troupe.AnyMethod{}
 
-func lobbyWhereParseReply(b []byte, m *lobbyWhereReply) error {
-	*m = lobbyWhereReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // R0
-			m.R0, i = wire.StringAt(b, i)
-		default:
-			i = wire.SkipAt(b, i, tag, 1)
-		}
-		if i < 0 {
-			return wire.Refused("lobbyWhereReply 1:R0", tag, i)
-		}
-	}
-	return nil
-}
+// TroupeMethods implements troupe.Dispatcher.
+func (*Watchdog) TroupeMethods() []troupe.AnyMethod { return watchdogMethods }
 
 func playerSessionAppendArgs(b []byte, m *playerSessionArgs) []byte {
 	{
@@ -1021,15 +981,15 @@ func playerSessionParseReply(b []byte, m *playerSessionReply) error {
 	return nil
 }
 
-func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
+func playerInviteAppendArgs(b []byte, m *playerInviteArgs) []byte {
+	if m.Room != "" {
+		b = wire.PutString(b, 0xa, m.Room)
 	}
 	return b
 }
 
-func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
-	*m = playerPlayArgs{}
+func playerInviteParseArgs(b []byte, m *playerInviteArgs) error {
+	*m = playerInviteArgs{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1037,24 +997,24 @@ func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // Name
-			m.Name, i = wire.StringAt(b, i)
+		case 0xa: // Room
+			m.Room, i = wire.StringAt(b, i)
 		default:
 			i = wire.SkipAt(b, i, tag, 1)
 		}
 		if i < 0 {
-			return wire.Refused("playerPlayArgs 1:Name", tag, i)
+			return wire.Refused("playerInviteArgs 1:Room", tag, i)
 		}
 	}
 	return nil
 }
 
-func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
+func playerInviteAppendReply(b []byte, _ *playerInviteReply) []byte {
 	return b
 }
 
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
+func playerInviteParseReply(b []byte, m *playerInviteReply) error {
+	*m = playerInviteReply{}
 	if len(b) > wire.MaxBytes {
 		return wire.ErrTooLarge
 	}
@@ -1066,7 +1026,7 @@ func playerPlayParseReply(b []byte, m *playerPlayReply) error {
 			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
+			return wire.Refused("playerInviteReply", tag, i)
 		}
 	}
 	return nil
@@ -1159,65 +1119,6 @@ func playerLeaveParseReply(b []byte, m *playerLeaveReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("playerLeaveReply", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInviteAppendArgs(b []byte, m *playerInviteArgs) []byte {
-	if m.Room != "" {
-		b = wire.PutString(b, 0xa, m.Room)
-	}
-	if m.Seat != 0 {
-		b = wire.PutVarint(b, 0x10, uint64(m.Seat))
-	}
-	return b
-}
-
-func playerInviteParseArgs(b []byte, m *playerInviteArgs) error {
-	*m = playerInviteArgs{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, v, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		case 0xa: // Room
-			m.Room, i = wire.StringAt(b, i)
-		case 0x10: // Seat
-			m.Seat = int32(v)
-			if uint64(m.Seat) != v {
-				i = wire.BadRange
-			}
-		default:
-			i = wire.SkipAt(b, i, tag, 2)
-		}
-		if i < 0 {
-			return wire.Refused("playerInviteArgs 1:Room 2:Seat", tag, i)
-		}
-	}
-	return nil
-}
-
-func playerInviteAppendReply(b []byte, _ *playerInviteReply) []byte {
-	return b
-}
-
-func playerInviteParseReply(b []byte, m *playerInviteReply) error {
-	*m = playerInviteReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerInviteReply", tag, i)
 		}
 	}
 	return nil
@@ -1510,6 +1411,208 @@ func playerRenamedParseReply(b []byte, m *playerRenamedReply) error {
 	return nil
 }
 
+func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	return b
+}
+
+func playerPlayParseArgs(b []byte, m *playerPlayArgs) error {
+	*m = playerPlayArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Name
+			m.Name, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayArgs 1:Name", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerPlayAppendReply(b []byte, _ *playerPlayReply) []byte {
+	return b
+}
+
+func playerPlayParseReply(b []byte, m *playerPlayReply) error {
+	*m = playerPlayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCancelAppendArgs(b []byte, _ *playerCancelArgs) []byte {
+	return b
+}
+
+func playerCancelParseArgs(b []byte, m *playerCancelArgs) error {
+	*m = playerCancelArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCancelArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCancelAppendReply(b []byte, _ *playerCancelReply) []byte {
+	return b
+}
+
+func playerCancelParseReply(b []byte, m *playerCancelReply) error {
+	*m = playerCancelReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCancelReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerMatchmakingAppendArgs(b []byte, m *playerMatchmakingArgs) []byte {
+	{
+		start := len(b) + 1
+		b = append(b, 0xa, 0)
+		b = troupeAppendmatchmakingEvent(b, &m.E, 2)
+		b = wire.PutClose(b, start)
+	}
+	return b
+}
+
+func playerMatchmakingParseArgs(b []byte, m *playerMatchmakingArgs) error {
+	*m = playerMatchmakingArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // E
+			content, next := wire.BytesAt(b, i)
+			if i = next; i >= 0 {
+				if err := troupeParsematchmakingEvent(content, &m.E, 2); err != nil {
+					return wire.InField("playerMatchmakingArgs.E", err)
+				}
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("playerMatchmakingArgs 1:E", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerMatchmakingAppendReply(b []byte, _ *playerMatchmakingReply) []byte {
+	return b
+}
+
+func playerMatchmakingParseReply(b []byte, m *playerMatchmakingReply) error {
+	*m = playerMatchmakingReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerMatchmakingReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerImportAppendArgs(b []byte, _ *playerImportArgs) []byte {
+	return b
+}
+
+func playerImportParseArgs(b []byte, m *playerImportArgs) error {
+	*m = playerImportArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerImportArgs", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerImportAppendReply(b []byte, _ *playerImportReply) []byte {
+	return b
+}
+
+func playerImportParseReply(b []byte, m *playerImportReply) error {
+	*m = playerImportReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerImportReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func roomWakeAppendArgs(b []byte, _ *roomWakeArgs) []byte {
 	return b
 }
@@ -1533,10 +1636,7 @@ func roomWakeParseArgs(b []byte, m *roomWakeArgs) error {
 	return nil
 }
 
-func roomWakeAppendReply(b []byte, m *roomWakeReply) []byte {
-	if m.R0 != "" {
-		b = wire.PutString(b, 0xa, m.R0)
-	}
+func roomWakeAppendReply(b []byte, _ *roomWakeReply) []byte {
 	return b
 }
 
@@ -1549,13 +1649,11 @@ func roomWakeParseReply(b []byte, m *roomWakeReply) error {
 		tag, _, next := wire.Next(b, i)
 		i = next
 		switch tag {
-		case 0xa: // R0
-			m.R0, i = wire.StringAt(b, i)
 		default:
-			i = wire.SkipAt(b, i, tag, 1)
+			i = wire.SkipAt(b, i, tag, 0)
 		}
 		if i < 0 {
-			return wire.Refused("roomWakeReply 1:R0", tag, i)
+			return wire.Refused("roomWakeReply", tag, i)
 		}
 	}
 	return nil
@@ -1684,6 +1782,62 @@ func roomLookParseReply(b []byte, m *roomLookReply) error {
 		}
 		if i < 0 {
 			return wire.Refused("roomLookReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func roomPlaysAppendArgs(b []byte, m *roomPlaysArgs) []byte {
+	if m.Player != "" {
+		b = wire.PutString(b, 0xa, m.Player)
+	}
+	return b
+}
+
+func roomPlaysParseArgs(b []byte, m *roomPlaysArgs) error {
+	*m = roomPlaysArgs{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0xa: // Player
+			m.Player, i = wire.StringAt(b, i)
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("roomPlaysArgs 1:Player", tag, i)
+		}
+	}
+	return nil
+}
+
+func roomPlaysAppendReply(b []byte, m *roomPlaysReply) []byte {
+	if m.R0 {
+		b = append(b, 0x8, 1)
+	}
+	return b
+}
+
+func roomPlaysParseReply(b []byte, m *roomPlaysReply) error {
+	*m = roomPlaysReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // R0
+			m.R0 = v != 0
+		default:
+			i = wire.SkipAt(b, i, tag, 1)
+		}
+		if i < 0 {
+			return wire.Refused("roomPlaysReply 1:R0", tag, i)
 		}
 	}
 	return nil
@@ -1964,9 +2118,6 @@ func troupeAppendStanding(b []byte, m *Standing, _ int) []byte {
 	if m.Points != 0 {
 		b = wire.PutVarint(b, 0x18, uint64(m.Points))
 	}
-	if m.Games != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Games))
-	}
 	return b
 }
 
@@ -1984,16 +2135,11 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Points
 			m.Points = int64(v)
-		case 0x20: // Games
-			m.Games = int32(v)
-			if uint64(m.Games) != v {
-				i = wire.BadRange
-			}
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("Standing 1:Player 2:Name 3:Points 4:Games", tag, i)
+			return wire.Refused("Standing 1:Player 2:Name 3:Points", tag, i)
 		}
 	}
 	return nil
@@ -2300,6 +2446,54 @@ func troupeParsegateViewer(b []byte, m *gate.Viewer, depth int) error {
 	return nil
 }
 
+func troupeAppendmatchmakingEvent(b []byte, m *matchmaking.Event, _ int) []byte {
+	if m.Kind != 0 {
+		b = wire.PutVarint(b, 0x8, uint64(m.Kind))
+	}
+	if m.Ticket != "" {
+		b = wire.PutString(b, 0x12, m.Ticket)
+	}
+	if m.Match != "" {
+		b = wire.PutString(b, 0x1a, m.Match)
+	}
+	if m.Seat != 0 {
+		b = wire.PutVarint(b, 0x20, uint64(m.Seat))
+	}
+	return b
+}
+
+func troupeParsematchmakingEvent(b []byte, m *matchmaking.Event, depth int) error {
+	if depth > wire.MaxDepth {
+		return wire.ErrDepth
+	}
+	for i := 0; i < len(b); {
+		tag, v, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		case 0x8: // Kind
+			m.Kind = int32(v)
+			if uint64(m.Kind) != v {
+				i = wire.BadRange
+			}
+		case 0x12: // Ticket
+			m.Ticket, i = wire.StringAt(b, i)
+		case 0x1a: // Match
+			m.Match, i = wire.StringAt(b, i)
+		case 0x20: // Seat
+			m.Seat = int32(v)
+			if uint64(m.Seat) != v {
+				i = wire.BadRange
+			}
+		default:
+			i = wire.SkipAt(b, i, tag, 4)
+		}
+		if i < 0 {
+			return wire.Refused("matchmakingEvent 1:Kind 2:Ticket 3:Match 4:Seat", tag, i)
+		}
+	}
+	return nil
+}
+
 func troupeAppendtroupeRef(b []byte, m *troupe.Ref, _ int) []byte {
 	if m.Kind != "" {
 		b = wire.PutString(b, 0xa, m.Kind)
@@ -2341,9 +2535,6 @@ func troupeParsetroupeRef(b []byte, m *troupe.Ref, depth int) error {
 	}
 	return nil
 }
-
-// LiveView returns the number that identifies the view to clients.
-func (*LobbyData) LiveView() int32 { return 3 }
 
 // LiveView returns the number that identifies the view to clients.
 func (*PlayerData) LiveView() int32 { return 1 }

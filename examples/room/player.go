@@ -5,51 +5,52 @@ package main
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/troupe-go/troupe"
 	"github.com/troupe-go/troupe/gate"
 	"github.com/troupe-go/troupe/gate/live"
+	"github.com/troupe-go/troupe/matchmaking"
 	"github.com/troupe-go/troupe/orm"
 )
 
-// Player is somebody who plays. Clients call the methods marked troupe:client of their own
-// player, and nothing else.
+// Player is the actor of one player. Clients call the methods marked troupe:client of their own
+// player, and nothing else. search.go and ranking.go have further methods.
 type Player struct {
 	troupe.Actor
-	db     *orm.DB
 	doc    orm.Doc[PlayerData]
 	client gate.Presence // where the player's page is connected now
 	view   live.View     // shows the document there
-	again  troupe.Timer  // of wait
+	seeker matchmaking.Seeker[Ticket]
 }
 
 // OnActivate is called before the first message, also after a crash.
 func (p *Player) OnActivate(ctx context.Context) error {
-	var ok bool
-	if p.db, ok = troupe.Service[*orm.DB](p); !ok {
-		return errors.New("the node needs Provide of an *orm.DB")
-	}
 	if err := p.doc.Load(ctx, p); err != nil {
 		return err
 	}
-	p.wait(ctx)
+	d := &p.doc.Data
+	d.Waiting = d.Search.Waiting()
+	err := p.seeker.Start(p, matchmaking.Options{State: &d.Search, Save: p.doc.Save, Present: p.client.Online, Changed: p.searchChanged})
+	if err != nil {
+		return err
+	}
 	return p.view.Show(p, &p.doc, live.Owner(&p.client))
 }
 
 // Session is called by the gate when the page comes, goes, or has another connection.
-func (p *Player) Session(_ context.Context, e gate.SessionEvent) error {
+func (p *Player) Session(ctx context.Context, e gate.SessionEvent) error {
 	if err := p.client.Handle(p, e); err != nil {
 		return err
 	}
-	if p.client.Session().IsZero() {
-		p.doc.Data.Waiting = false // the page has gone for good
-	}
 	if e.Change.Renews() {
 		p.look()
+	}
+	if p.doc.Data.Waiting && p.client.Ended(p, e) {
+		if err := p.seeker.Cancel(ctx); !errors.Is(err, matchmaking.ErrMatched) {
+			return err
+		}
 	}
 	return nil
 }
@@ -61,42 +62,15 @@ func (p *Player) look() {
 	}
 }
 
-// Play looks for a game.
-//
-//troupe:client
-func (p *Player) Play(ctx context.Context, name string) error {
-	name, err := cleanName(name)
-	if err != nil {
-		return err
+// Invite is sent by a room until it is shown to the player's page.
+func (p *Player) Invite(_ context.Context, room string) error {
+	if room == p.doc.Data.Room {
+		p.look()
 	}
-	p.leave()
-	p.doc.Data.Name, p.doc.Data.Waiting = name, true
-	p.wait(ctx)
 	return nil
 }
 
-func cleanName(name string) (string, error) {
-	name = strings.Join(strings.Fields(name), " ")
-	if n := utf8.RuneCountInString(name); n < 1 || n > 16 {
-		return "", ErrName
-	}
-	return name, nil
-}
-
-// wait tells the lobby once a second that the player waits. So it does not matter when the
-// lobby, or this player, has to begin anew on another node.
-func (p *Player) wait(context.Context) {
-	if !p.doc.Data.Waiting {
-		return
-	}
-	if p.client.Online() { // a phone that sleeps gets no game
-		_ = LobbyOf(p).SendWait(p.doc.Data.Name, p.client.Viewer(p))
-	}
-	p.again.Stop()
-	p.again = p.After(time.Second, p.wait)
-}
-
-// Back is called when somebody plays again for whom the computer has played.
+// Back ends the computer's moves for a player who has missed two turns.
 //
 //troupe:client
 func (p *Player) Back(context.Context) error {
@@ -104,34 +78,20 @@ func (p *Player) Back(context.Context) error {
 	return nil
 }
 
-// Leave ends waiting, or leaves the game to the computer.
+// Leave leaves the room. In a running game, the computer takes the seat.
 //
 //troupe:client
-func (p *Player) Leave(context.Context) error {
-	p.leave()
-	p.doc.Data.Waiting = false
-	return nil
-}
-
-func (p *Player) leave() {
-	if room := p.doc.Data.Room; room != "" {
-		_ = RoomNamed(p, room).SendLeave(p.Key()) // if it is lost, the turns end by themselves
-		p.doc.Data.Room = ""
+func (p *Player) Leave(ctx context.Context) error {
+	room := p.doc.Data.Room
+	if room == "" {
+		return nil
 	}
-}
-
-// Invite is called by a room until the player is there.
-func (p *Player) Invite(ctx context.Context, room string, seat int32) error {
-	d := &p.doc.Data
-	if !d.Waiting && d.Room != room { // has changed their mind, or has another game
-		return RoomNamed(p, room).SendLeave(p.Key())
-	}
-	d.Waiting, d.Room, d.Seat = false, room, seat
-	if err := p.doc.Save(ctx); err != nil {
+	// The room goes first, so that no failure leaves the player with two seats.
+	if err := RoomNamed(p, room).Leave(ctx, p.Key()); err != nil {
 		return err
 	}
-	p.look()
-	return nil
+	p.doc.Data.Room = ""
+	return p.seeker.Leave(ctx, room)
 }
 
 // Pick chooses a colour for the move with that number. One that comes late, from a phone that
@@ -145,58 +105,10 @@ func (p *Player) Pick(ctx context.Context, move, colour int32) error {
 	return RoomNamed(p, p.doc.Data.Room).Pick(ctx, p.Key(), move, colour)
 }
 
-// Pay is called by a room until it hears that the points are saved. They count once.
-func (p *Player) Pay(ctx context.Context, room string, points int32) error {
-	d := &p.doc.Data
-	if !slices.Contains(d.Paid, room) {
-		d.Points += int64(points)
-		d.Games++
-		d.Paid = append(d.Paid[max(0, len(d.Paid)-9):], room) // no room asks for longer than ten games
+func cleanName(name string) (string, error) {
+	name = strings.Join(strings.Fields(name), " ")
+	if n := utf8.RuneCountInString(name); n < 1 || n > 16 {
+		return "", ErrName
 	}
-	if err := p.doc.Save(ctx); err != nil {
-		return err
-	}
-	return RoomNamed(p, room).SendPaid(p.Key())
-}
-
-// Ranking returns the best players and the own place.
-//
-//troupe:client
-func (p *Player) Ranking(ctx context.Context) (Ranking, error) {
-	var r Ranking
-	best, err := orm.Find[PlayerData](ctx, p.db, orm.Where("Points", orm.Gt, 0), orm.OrderBy("Points"), orm.Descending(), orm.Limit(10))
-	if err != nil {
-		return r, err
-	}
-	for _, f := range best.Items {
-		r.Top = append(r.Top, Standing{Player: f.Ref.Name, Name: f.Data.Name, Points: f.Data.Points, Games: f.Data.Games})
-	}
-	if r.Players, err = orm.Count[PlayerData](ctx, p.db); err != nil {
-		return r, err
-	}
-	better, err := orm.Count[PlayerData](ctx, p.db, orm.Where("Points", orm.Gt, p.doc.Data.Points))
-	r.Place = better + 1
-	return r, err
-}
-
-// Rename gives somebody in the ranking another name. It is for game masters: the login says
-// who is one.
-//
-//troupe:client
-//troupe:level 1
-func (p *Player) Rename(ctx context.Context, player, name string) error {
-	if player == p.Key() {
-		return p.Renamed(ctx, name)
-	}
-	return PlayerNamed(p, player).Renamed(ctx, name)
-}
-
-// Renamed is what Rename does to the other player, whose page shows it at once.
-func (p *Player) Renamed(ctx context.Context, name string) error {
-	name, err := cleanName(name)
-	if err != nil || p.doc.Data.Name == "" {
-		return ErrName
-	}
-	p.doc.Data.Name = name
-	return p.doc.Save(ctx)
+	return name, nil
 }

@@ -39,22 +39,20 @@ func (r *Room) OnActivate(ctx context.Context) error {
 	return r.view.Show(r, &r.doc)
 }
 
-// Wake says on which node the room is. It need do nothing else: the room is awake by then, and
-// its clock ticks.
-func (r *Room) Wake(context.Context) (string, error) { return r.Node().Name(), nil }
+// Wake activates the room, which starts its clock.
+func (r *Room) Wake(context.Context) error { return nil }
 
-// Open begins the game.
+// Open begins the game. A repeated call changes nothing.
 func (r *Room) Open(ctx context.Context, guests []Guest) error {
 	d := &r.doc.Data
 	if len(d.Guests) > 0 {
-		return nil
+		return r.doc.Save(ctx) // the save of the first call may have failed
 	}
 	d.Guests, d.Board = slices.Clone(guests), newBoard(len(guests))
-	rand.Shuffle(len(guests), func(i, j int) { d.Guests[i], d.Guests[j] = d.Guests[j], d.Guests[i] })
 	for _, g := range d.Guests {
 		d.Seats = append(d.Seats, Seat{Name: g.Name})
 	}
-	return r.next(ctx, 0)
+	return r.next(ctx, rand.IntN(len(guests)))
 }
 
 // next saves the game with the turn of a seat, or its end.
@@ -101,7 +99,7 @@ func (r *Room) tick(ctx context.Context) {
 			continue
 		}
 		if !g.Here && !d.Over { // until the player's page is there, and again after a crash
-			_ = PlayerNamed(r, g.Player).SendInvite(r.Key(), int32(i))
+			_ = PlayerNamed(r, g.Player).SendInvite(r.Key())
 		}
 		if d.Over && !g.Paid {
 			open = true
@@ -114,7 +112,7 @@ func (r *Room) tick(ctx context.Context) {
 		r.Passivate()
 	case left > 0:
 		if d.Over && !open {
-			r.Passivate() // until somebody looks, or the lobby has it deleted
+			r.Passivate() // until a player looks, or the watchdog has it deleted
 		}
 	case !d.Over:
 		d.Seats[d.Turn].Missed++
@@ -151,13 +149,19 @@ func (r *Room) Look(_ context.Context, player string, client gate.Viewer) error 
 	return nil
 }
 
+// Plays reports whether a player has a seat in a running game. The response is saved, so a crash
+// does not continue a game that the player has left.
+func (r *Room) Plays(ctx context.Context, player string) (bool, error) {
+	return r.seat(player) >= 0 && !r.doc.Data.Over, r.doc.Save(ctx)
+}
+
 // Leave leaves a player's seat to the computer.
-func (r *Room) Leave(_ context.Context, player string) error {
+func (r *Room) Leave(ctx context.Context, player string) error {
 	r.view.Remove(troupe.Name("player", player))
 	if i := r.seat(player); i >= 0 && !r.doc.Data.Over {
 		r.doc.Data.Guests[i].Player, r.doc.Data.Seats[i].Name = "", ""
 	}
-	return nil
+	return r.doc.Save(ctx)
 }
 
 // Paid says that a player has the points.

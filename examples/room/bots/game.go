@@ -25,22 +25,9 @@ func NewPlayerClientAt(session *client.Client, route client.Route) PlayerClient 
 	return PlayerClient{session: session, route: route}
 }
 
-// Play calls the handler Player.Play and waits for its reply.
-//
-// Play looks for a game.
-func (r PlayerClient) Play(ctx context.Context, name string) error {
-	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Name: name})
-	return err
-}
-
-// SendPlay sends a one-way message to Player.Play without waiting.
-func (r PlayerClient) SendPlay(name string) error {
-	return r.session.SendRoute(r.route, 2, playerPlayAppendArgs(nil, &playerPlayArgs{Name: name}))
-}
-
 // Back calls the handler Player.Back and waits for its reply.
 //
-// Back is called when somebody plays again for whom the computer has played.
+// Back ends the computer's moves for a player who has missed two turns.
 func (r PlayerClient) Back(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 3, playerBackAppendArgs, playerBackParseReply, playerBackArgs{})
 	return err
@@ -53,7 +40,7 @@ func (r PlayerClient) SendBack() error {
 
 // Leave calls the handler Player.Leave and waits for its reply.
 //
-// Leave ends waiting, or leaves the game to the computer.
+// Leave leaves the room. In a running game, the computer takes the seat.
 func (r PlayerClient) Leave(ctx context.Context) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 4, playerLeaveAppendArgs, playerLeaveParseReply, playerLeaveArgs{})
 	return err
@@ -80,7 +67,7 @@ func (r PlayerClient) SendPick(move int32, colour int32) error {
 
 // Ranking calls the handler Player.Ranking and waits for its reply.
 //
-// Ranking returns the best players and the own place.
+// Ranking returns the best players and the player's own place.
 func (r PlayerClient) Ranking(ctx context.Context) (Ranking, error) {
 	reply, err := client.Invoke(ctx, r.session, r.route, 8, playerRankingAppendArgs, playerRankingParseReply, playerRankingArgs{})
 	return reply.R0, err
@@ -93,8 +80,7 @@ func (r PlayerClient) SendRanking() error {
 
 // Rename calls the handler Player.Rename and waits for its reply.
 //
-// Rename gives somebody in the ranking another name. It is for game masters: the login says
-// who is one.
+// Rename gives a player in the ranking another name. Only game masters may call it.
 func (r PlayerClient) Rename(ctx context.Context, player string, name string) error {
 	_, err := client.Invoke(ctx, r.session, r.route, 9, playerRenameAppendArgs, playerRenameParseReply, playerRenameArgs{Player: player, Name: name})
 	return err
@@ -105,11 +91,30 @@ func (r PlayerClient) SendRename(player string, name string) error {
 	return r.session.SendRoute(r.route, 9, playerRenameAppendArgs(nil, &playerRenameArgs{Player: player, Name: name}))
 }
 
-type playerPlayArgs struct {
-	Name string `troupe:"1"`
+// Play calls the handler Player.Play and waits for its reply.
+//
+// Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched.
+func (r PlayerClient) Play(ctx context.Context, name string) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 2, playerPlayAppendArgs, playerPlayParseReply, playerPlayArgs{Name: name})
+	return err
 }
 
-type playerPlayReply struct {
+// SendPlay sends a one-way message to Player.Play without waiting.
+func (r PlayerClient) SendPlay(name string) error {
+	return r.session.SendRoute(r.route, 2, playerPlayAppendArgs(nil, &playerPlayArgs{Name: name}))
+}
+
+// Cancel calls the handler Player.Cancel and waits for its reply.
+//
+// Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game.
+func (r PlayerClient) Cancel(ctx context.Context) error {
+	_, err := client.Invoke(ctx, r.session, r.route, 11, playerCancelAppendArgs, playerCancelParseReply, playerCancelArgs{})
+	return err
+}
+
+// SendCancel sends a one-way message to Player.Cancel without waiting.
+func (r PlayerClient) SendCancel() error {
+	return r.session.SendRoute(r.route, 11, playerCancelAppendArgs(nil, &playerCancelArgs{}))
 }
 
 type playerBackArgs struct {
@@ -147,6 +152,19 @@ type playerRenameArgs struct {
 type playerRenameReply struct {
 }
 
+type playerPlayArgs struct {
+	Name string `troupe:"1"`
+}
+
+type playerPlayReply struct {
+}
+
+type playerCancelArgs struct {
+}
+
+type playerCancelReply struct {
+}
+
 // Ranking is used in messages between clients and the server.
 type Ranking struct {
 	Top     []Standing `troupe:"1"`
@@ -159,17 +177,7 @@ type Standing struct {
 	Player string `troupe:"1"`
 	Name   string `troupe:"2"`
 	Points int64  `troupe:"3"`
-	Games  int32  `troupe:"4"`
 }
-
-// LobbyDataState is what clients see of LobbyData. Receive it with a live.Mirror[LobbyDataState].
-type LobbyDataState struct {
-	Names []string `troupe:"1" live:"all"`
-	Left  int32    `troupe:"2" live:"all"`
-}
-
-// LiveView returns the number that identifies the view.
-func (*LobbyDataState) LiveView() int32 { return 3 }
 
 // PlayerDataState is what clients see of PlayerData. Receive it with a live.Mirror[PlayerDataState].
 type PlayerDataState struct {
@@ -204,32 +212,6 @@ type RoomDataState struct {
 
 // LiveView returns the number that identifies the view.
 func (*RoomDataState) LiveView() int32 { return 2 }
-func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
-	if m.Name != "" {
-		b = wire.PutString(b, 0xa, m.Name)
-	}
-	return b
-}
-
-func playerPlayParseReply(b []byte, m *playerPlayReply) error {
-	*m = playerPlayReply{}
-	if len(b) > wire.MaxBytes {
-		return wire.ErrTooLarge
-	}
-	for i := 0; i < len(b); {
-		tag, _, next := wire.Next(b, i)
-		i = next
-		switch tag {
-		default:
-			i = wire.SkipAt(b, i, tag, 0)
-		}
-		if i < 0 {
-			return wire.Refused("playerPlayReply", tag, i)
-		}
-	}
-	return nil
-}
-
 func playerBackAppendArgs(b []byte, _ *playerBackArgs) []byte {
 	return b
 }
@@ -364,6 +346,55 @@ func playerRenameParseReply(b []byte, m *playerRenameReply) error {
 	return nil
 }
 
+func playerPlayAppendArgs(b []byte, m *playerPlayArgs) []byte {
+	if m.Name != "" {
+		b = wire.PutString(b, 0xa, m.Name)
+	}
+	return b
+}
+
+func playerPlayParseReply(b []byte, m *playerPlayReply) error {
+	*m = playerPlayReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerPlayReply", tag, i)
+		}
+	}
+	return nil
+}
+
+func playerCancelAppendArgs(b []byte, _ *playerCancelArgs) []byte {
+	return b
+}
+
+func playerCancelParseReply(b []byte, m *playerCancelReply) error {
+	*m = playerCancelReply{}
+	if len(b) > wire.MaxBytes {
+		return wire.ErrTooLarge
+	}
+	for i := 0; i < len(b); {
+		tag, _, next := wire.Next(b, i)
+		i = next
+		switch tag {
+		default:
+			i = wire.SkipAt(b, i, tag, 0)
+		}
+		if i < 0 {
+			return wire.Refused("playerCancelReply", tag, i)
+		}
+	}
+	return nil
+}
+
 func troupeAppendRanking(b []byte, m *Ranking, depth int) []byte {
 	for i := range m.Top {
 		if depth >= wire.MaxDepth {
@@ -428,9 +459,6 @@ func troupeAppendStanding(b []byte, m *Standing, _ int) []byte {
 	if m.Points != 0 {
 		b = wire.PutVarint(b, 0x18, uint64(m.Points))
 	}
-	if m.Games != 0 {
-		b = wire.PutVarint(b, 0x20, uint64(m.Games))
-	}
 	return b
 }
 
@@ -448,16 +476,11 @@ func troupeParseStanding(b []byte, m *Standing, depth int) error {
 			m.Name, i = wire.StringAt(b, i)
 		case 0x18: // Points
 			m.Points = int64(v)
-		case 0x20: // Games
-			m.Games = int32(v)
-			if uint64(m.Games) != v {
-				i = wire.BadRange
-			}
 		default:
-			i = wire.SkipAt(b, i, tag, 4)
+			i = wire.SkipAt(b, i, tag, 3)
 		}
 		if i < 0 {
-			return wire.Refused("Standing 1:Player 2:Name 3:Points 4:Games", tag, i)
+			return wire.Refused("Standing 1:Player 2:Name 3:Points", tag, i)
 		}
 	}
 	return nil

@@ -41,18 +41,7 @@ export class PlayerClient {
     this.route = route;
   }
 
-  /** Play looks for a game. */
-  async play(name: string): Promise<void> {
-    const reply = await this.caller.call(2, encodePlayerPlayArgs({ name }), this.route);
-    decodePlayerPlayReply(reply);
-  }
-
-  /** sendPlay sends a one-way message. The server sends no reply and no error. */
-  sendPlay(name: string): void {
-    this.caller.send(2, encodePlayerPlayArgs({ name }), this.route);
-  }
-
-  /** Back is called when somebody plays again for whom the computer has played. */
+  /** Back ends the computer's moves for a player who has missed two turns. */
   async back(): Promise<void> {
     const reply = await this.caller.call(3, encodePlayerBackArgs({}), this.route);
     decodePlayerBackReply(reply);
@@ -63,7 +52,7 @@ export class PlayerClient {
     this.caller.send(3, encodePlayerBackArgs({}), this.route);
   }
 
-  /** Leave ends waiting, or leaves the game to the computer. */
+  /** Leave leaves the room. In a running game, the computer takes the seat. */
   async leave(): Promise<void> {
     const reply = await this.caller.call(4, encodePlayerLeaveArgs({}), this.route);
     decodePlayerLeaveReply(reply);
@@ -86,7 +75,7 @@ export class PlayerClient {
     this.caller.send(6, encodePlayerPickArgs({ move, colour }), this.route);
   }
 
-  /** Ranking returns the best players and the own place. */
+  /** Ranking returns the best players and the player's own place. */
   async ranking(): Promise<Ranking> {
     const reply = await this.caller.call(8, encodePlayerRankingArgs({}), this.route);
     return decodePlayerRankingReply(reply).r0;
@@ -97,8 +86,7 @@ export class PlayerClient {
     this.caller.send(8, encodePlayerRankingArgs({}), this.route);
   }
 
-  /** Rename gives somebody in the ranking another name. It is for game masters: the login says
-   * who is one. */
+  /** Rename gives a player in the ranking another name. Only game masters may call it. */
   async rename(player: string, name: string): Promise<void> {
     const reply = await this.caller.call(9, encodePlayerRenameArgs({ player, name }), this.route);
     decodePlayerRenameReply(reply);
@@ -107,6 +95,28 @@ export class PlayerClient {
   /** sendRename sends a one-way message. The server sends no reply and no error. */
   sendRename(player: string, name: string): void {
     this.caller.send(9, encodePlayerRenameArgs({ player, name }), this.route);
+  }
+
+  /** Play searches for a game. While the player's game is running, it fails with matchmaking.ErrMatched. */
+  async play(name: string): Promise<void> {
+    const reply = await this.caller.call(2, encodePlayerPlayArgs({ name }), this.route);
+    decodePlayerPlayReply(reply);
+  }
+
+  /** sendPlay sends a one-way message. The server sends no reply and no error. */
+  sendPlay(name: string): void {
+    this.caller.send(2, encodePlayerPlayArgs({ name }), this.route);
+  }
+
+  /** Cancel ends the search. If a match came first, it fails with matchmaking.ErrMatched, and the page shows that game. */
+  async cancel(): Promise<void> {
+    const reply = await this.caller.call(11, encodePlayerCancelArgs({}), this.route);
+    decodePlayerCancelReply(reply);
+  }
+
+  /** sendCancel sends a one-way message. The server sends no reply and no error. */
+  sendCancel(): void {
+    this.caller.send(11, encodePlayerCancelArgs({}), this.route);
   }
 }
 
@@ -165,7 +175,6 @@ export interface Standing {
   player: string;
   name: string;
   points: bigint;
-  games: number;
 }
 
 export function newStanding(): Standing {
@@ -173,7 +182,6 @@ export function newStanding(): Standing {
     player: "",
     name: "",
     points: 0n,
-    games: 0,
   };
 }
 
@@ -181,7 +189,6 @@ function writeStanding(w: BinaryWriter, m: Standing): BinaryWriter {
   if (m.player.length > 0) w.tag(1, 2).string(m.player);
   if (m.name.length > 0) w.tag(2, 2).string(m.name);
   if (m.points !== 0n) w.tag(3, 0).int64(m.points);
-  if (m.games !== 0) w.tag(4, 0).int32(m.games);
   return w;
 }
 
@@ -198,11 +205,8 @@ function readStanding(r: BinaryReader, end: number, m: Standing): Standing {
       case 24:
         m.points = BigInt(r.int64());
         break;
-      case 32:
-        m.games = r.int32();
-        break;
       default:
-        skip(r, no, type, [1, 2, 3, 4]);
+        skip(r, no, type, [1, 2, 3]);
     }
   }
   return finish(r, end, m);
@@ -214,64 +218,6 @@ export function encodeStanding(m: Standing): Uint8Array {
 
 export function decodeStanding(bytes: Uint8Array): Standing {
   return readStanding(new BinaryReader(bytes), bytes.length, newStanding());
-}
-
-export interface PlayerPlayArgs {
-  name: string;
-}
-
-function writePlayerPlayArgs(w: BinaryWriter, m: PlayerPlayArgs): BinaryWriter {
-  if (m.name.length > 0) w.tag(1, 2).string(m.name);
-  return w;
-}
-
-function readPlayerPlayArgs(r: BinaryReader, end: number, m: PlayerPlayArgs): PlayerPlayArgs {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      case 10:
-        m.name = r.string(true);
-        break;
-      default:
-        skip(r, no, type, [1]);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerPlayArgs(m: PlayerPlayArgs): Uint8Array {
-  return writePlayerPlayArgs(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerPlayArgs(bytes: Uint8Array): PlayerPlayArgs {
-  return readPlayerPlayArgs(new BinaryReader(bytes), bytes.length, { name: "" });
-}
-
-export interface PlayerPlayReply {
-}
-
-function writePlayerPlayReply(w: BinaryWriter, m: PlayerPlayReply): BinaryWriter {
-  void m;
-  return w;
-}
-
-function readPlayerPlayReply(r: BinaryReader, end: number, m: PlayerPlayReply): PlayerPlayReply {
-  while (r.pos < end) {
-    const [no, type] = r.tag();
-    switch (no * 8 + type) {
-      default:
-        skip(r, no, type, []);
-    }
-  }
-  return finish(r, end, m);
-}
-
-export function encodePlayerPlayReply(m: PlayerPlayReply): Uint8Array {
-  return writePlayerPlayReply(new BinaryWriter(), m).finish();
-}
-
-export function decodePlayerPlayReply(bytes: Uint8Array): PlayerPlayReply {
-  return readPlayerPlayReply(new BinaryReader(bytes), bytes.length, {});
 }
 
 export interface PlayerBackArgs {
@@ -569,17 +515,116 @@ export function decodePlayerRenameReply(bytes: Uint8Array): PlayerRenameReply {
   return readPlayerRenameReply(new BinaryReader(bytes), bytes.length, {});
 }
 
-/** LobbyData is what those see who wait for a game. */
-export interface LobbyDataState {
-  readonly names: ReadonlyArray<string>;
-  readonly left: number;
+export interface PlayerPlayArgs {
+  name: string;
 }
 
-/** LobbyDataView holds the synchronized state of one LobbyData. Pass it to Views. */
-export class LobbyDataView extends View<LobbyDataState> {
-  constructor() {
-    super(3, { struct: [[1, "names", { list: "string", length: 0 }], [2, "left", "int"]] });
+function writePlayerPlayArgs(w: BinaryWriter, m: PlayerPlayArgs): BinaryWriter {
+  if (m.name.length > 0) w.tag(1, 2).string(m.name);
+  return w;
+}
+
+function readPlayerPlayArgs(r: BinaryReader, end: number, m: PlayerPlayArgs): PlayerPlayArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      case 10:
+        m.name = r.string(true);
+        break;
+      default:
+        skip(r, no, type, [1]);
+    }
   }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayArgs(m: PlayerPlayArgs): Uint8Array {
+  return writePlayerPlayArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerPlayArgs(bytes: Uint8Array): PlayerPlayArgs {
+  return readPlayerPlayArgs(new BinaryReader(bytes), bytes.length, { name: "" });
+}
+
+export interface PlayerPlayReply {
+}
+
+function writePlayerPlayReply(w: BinaryWriter, m: PlayerPlayReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerPlayReply(r: BinaryReader, end: number, m: PlayerPlayReply): PlayerPlayReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerPlayReply(m: PlayerPlayReply): Uint8Array {
+  return writePlayerPlayReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerPlayReply(bytes: Uint8Array): PlayerPlayReply {
+  return readPlayerPlayReply(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerCancelArgs {
+}
+
+function writePlayerCancelArgs(w: BinaryWriter, m: PlayerCancelArgs): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerCancelArgs(r: BinaryReader, end: number, m: PlayerCancelArgs): PlayerCancelArgs {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerCancelArgs(m: PlayerCancelArgs): Uint8Array {
+  return writePlayerCancelArgs(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerCancelArgs(bytes: Uint8Array): PlayerCancelArgs {
+  return readPlayerCancelArgs(new BinaryReader(bytes), bytes.length, {});
+}
+
+export interface PlayerCancelReply {
+}
+
+function writePlayerCancelReply(w: BinaryWriter, m: PlayerCancelReply): BinaryWriter {
+  void m;
+  return w;
+}
+
+function readPlayerCancelReply(r: BinaryReader, end: number, m: PlayerCancelReply): PlayerCancelReply {
+  while (r.pos < end) {
+    const [no, type] = r.tag();
+    switch (no * 8 + type) {
+      default:
+        skip(r, no, type, []);
+    }
+  }
+  return finish(r, end, m);
+}
+
+export function encodePlayerCancelReply(m: PlayerCancelReply): Uint8Array {
+  return writePlayerCancelReply(new BinaryWriter(), m).finish();
+}
+
+export function decodePlayerCancelReply(bytes: Uint8Array): PlayerCancelReply {
+  return readPlayerCancelReply(new BinaryReader(bytes), bytes.length, {});
 }
 
 /** PlayerData is a player in the database, and what the player's own page shows of it. */

@@ -2,14 +2,14 @@
 
 import { Client, Views } from "@troupe/client";
 import { drawBoard, makeBoard } from "./board.js";
-import { LobbyDataView, PlayerClient, PlayerDataView, RoomDataView, type RoomDataState } from "./game.js";
+import { PlayerClient, PlayerDataView, RoomDataView, type RoomDataState } from "./game.js";
 import { COLOURS, demo, isFree, wins } from "./rules.js";
 import "./style.css";
 import { otherLanguage, words } from "./words.js";
 
 // The server assigns fields, and these have them: nothing here asks for news.
-const player = new PlayerDataView(), lobby = new LobbyDataView(), room = new RoomDataView();
-const views = new Views(player, lobby, room);
+const player = new PlayerDataView(), room = new RoomDataView();
+const views = new Views(player, room);
 
 // Whoever has the secret is the player. ?as=2 is another one, for a friend at the same browser.
 const as = new URLSearchParams(location.search).get("as") ?? "";
@@ -113,10 +113,6 @@ function drawCard(seated: boolean, name: (i: number) => string): void {
   const next = ended ? "ended" : waiting ? "waiting" : seated ? over ? "over" : "" : player.shown ? "home" : "";
   const form = $("card") as HTMLFormElement;
   form.hidden = next === "";
-  if (next === "waiting") {
-    $("guests")?.replaceChildren(...lobby.state.names.map((n) => el("li", { textContent: n })));
-    if ($("starts")) $("starts").textContent = lobby.shown ? words.starts(lobby.state.left) : "";
-  }
   if (next === card) return;
   card = next;
   const input = el("input", { id: "name", maxLength: 16, required: true, placeholder: words.name, value: player.state.name, autocomplete: "off" });
@@ -130,8 +126,7 @@ function drawCard(seated: boolean, name: (i: number) => string): void {
       form.replaceChildren(el("h2", { textContent: words.motto }), el("p", { textContent: words.rules }), input, submit(words.play, play));
       break;
     case "waiting":
-      form.replaceChildren(el("h2", { textContent: words.waiting }), el("ul", { id: "guests" }), el("p", { id: "starts" }), submit(words.cancel, () => ask(me.leave())));
-      draw();
+      form.replaceChildren(el("h2", { textContent: words.waiting }), el("p", { id: "starts", textContent: words.starts }), submit(words.cancel, () => ask(me.cancel())));
       break;
     case "over": {
       const own = seats[player.state.seat]!, most = Math.max(...seats.map((s) => s.fields));
@@ -167,7 +162,7 @@ async function drawRanking(): Promise<void> {
   });
   $("side").replaceChildren(el("h2", { textContent: words.ranking }),
     rows.length ? el("ol", {}, ...rows) : el("p", { textContent: words.nobody }),
-    ...(players > 0n && player.state.games > 0 ? [el("p", { textContent: words.place(place, players) })] : []),
+    ...(place > 0n ? [el("p", { textContent: words.place(place, players) })] : []),
     ...(as ? [] : [el("a", { href: "?as=2", target: "_blank", textContent: words.friend })]));
 }
 
@@ -179,7 +174,7 @@ $("leave").textContent = words.leave;
 $("leave").onclick = () => ask(me.leave());
 $("language").textContent = words.other;
 $("language").onclick = otherLanguage;
-for (const view of [player, lobby, room]) view.subscribe(draw);
+for (const view of [player, room]) view.subscribe(draw);
 player.on((s) => s.games, () => ask(drawRanking())); // now, and after each game
 setInterval(() => { if (card && online && !document.hidden) ask(drawRanking()); }, 5000); // others' games end, too
 const boards = demo();

@@ -78,11 +78,12 @@ async function run(browser) {
     await shot(bob, "home-phone");
     await ann.fill("#name", "Ann");
     await bob.fill("#name", "<b>小明</b>");
-    // The lobby waits 10 s for the second player. A tap waits for several frames, so it comes first.
+    // The matchmaker waits 10 s for the second player. A tap waits for several frames, so it comes first.
     await bob.tap("#card button");
     await ann.press("#name", "Enter");
-    await ann.waitForFunction(() => document.querySelectorAll("#guests li").length === 2);
-    await shot(ann, "lobby");
+    for (const page of [ann, bob]) await page.waitForSelector("#starts");
+    await shot(ann, "waiting");
+    await shot(bob, "waiting-phone");
     for (const page of [ann, bob]) await page.waitForSelector(".playing");
     assert.deepEqual((await ann.$$eval("#seats .name", (all) => all.map((e) => e.textContent))).sort(), ["<b>小明</b>", "You"]);
   });
