@@ -160,7 +160,7 @@ model: ## the mailbox against its reference model; simulations with connections 
 .PHONY: drill
 drill: ## the operations drill of the examples and of jobs, with SEEDS (30) seeds each
 	@if [ -d /dev/shm ]; then export TMPDIR=/dev/shm; fi; \
-		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game ./jobs -seeds $(SEEDS)
+		$(TEST) $(TESTFLAGS) -run '^TestDrill$$' ./examples/bank ./examples/room ./examples/mmo/game ./jobs ./matchmaking -seeds $(SEEDS)
 
 .PHONY: proxies
 proxies: web/node_modules ## two games in a browser behind nginx, HAProxy and Traefik, which `.ci/run proxies` installs
