@@ -7,10 +7,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/troupe-go/troupe"
-	"github.com/troupe-go/troupe/admin"
 	"github.com/troupe-go/troupe/orm"
 )
 
@@ -102,7 +102,7 @@ func (k *keeper) submit(ctx context.Context, args submitArgs) (Entry, error) {
 func (k *keeper) record(player playerKey, score *Score) error {
 	h := &k.head.Data
 	h.Sequence++
-	next := row{player: player, label: score.Label, score: score.Value, order: h.Sequence}
+	next := row{player: player, label: strings.Clone(score.Label), score: score.Value, order: h.Sequence}
 	slot, found := k.current.find(player)
 	if found {
 		old := k.current.row(slot)
@@ -110,7 +110,7 @@ func (k *keeper) record(player playerKey, score *Score) error {
 		if err != nil {
 			return err
 		}
-		next.score, next.label = value, cmp.Or(score.Label, old.label)
+		next.score, next.label = value, cmp.Or(next.label, old.label)
 		if next.score == old.score {
 			next.order = old.order
 		}
@@ -199,13 +199,4 @@ func (k *keeper) deleteEntry(ctx context.Context, args deleteArgs) (removeReply,
 		return removeReply{}, k.head.Save(ctx) // the last save of an earlier attempt may have failed
 	}
 	return removeReply{Removed: true}, k.scrub(ctx, t, slot)
-}
-
-// removeByText is deleteEntry for operators, who call it from the console or with "troupe call".
-func (k *keeper) removeByText(ctx context.Context, args removeArgs) (removeReply, error) {
-	player, err := admin.ParseRef(args.Player)
-	if err != nil {
-		return removeReply{}, fmt.Errorf("%w: %w", ErrInvalid, err)
-	}
-	return k.deleteEntry(ctx, deleteArgs{args.Season, player})
 }

@@ -85,6 +85,7 @@ func Part(cfg Config) server.Part {
 			}
 			troupe.Provide(s.Node(), v)
 			s.Share(v)
+			addCommand(s)
 			return nil
 		},
 		Start: func(_ context.Context, s *server.Server) error {
