@@ -60,7 +60,7 @@ func Example() {
 			Rule: matchmaking.ByRating(func(t Ticket) int { return t.Rating },
 				matchmaking.RatingRule{Size: 2, Spread: 100, WidenPerSecond: 10}),
 			Begin: func(_ context.Context, _ *troupe.Node, m matchmaking.Match[Ticket]) error {
-				begun <- m // a game opens the room m.ID here
+				begun <- m // a game opens the room m.ID here, idempotently
 				return nil
 			},
 		})},

@@ -345,6 +345,21 @@ func TestInvalidGroups(t *testing.T) {
 	})
 }
 
+func TestRulePanics(t *testing.T) {
+	var calls atomic.Int32
+	rule := func(_ string, waiting []party) [][]party {
+		if calls.Add(1) == 1 {
+			panic(errInjected)
+		}
+		return [][]party{waiting}
+	}
+	run(t, setup{rule: rule}, func(t *testing.T, w *world) {
+		w.enter(1, 2)
+		time.Sleep(2 * settle)
+		require.Equal(t, [][]int64{{1, 2}}, w.groups())
+	})
+}
+
 func TestBadConfig(t *testing.T) {
 	rule := byRating(matchmaking.RatingRule{Size: 2})
 	begin := func(context.Context, *troupe.Node, match) error { return nil }
