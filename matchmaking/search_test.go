@@ -56,6 +56,7 @@ func TestSearchRightAfterCancel(t *testing.T) {
 		require.NoError(t, w.cancel(1))
 		require.NoError(t, w.cancel(1))
 		require.NoError(t, w.search(1, ticket{Serial: 2}))
+		time.Sleep(time.Millisecond) // searches of the same instant have no order
 		w.enter(2)
 		time.Sleep(settle)
 		require.Equal(t, [][]int64{{1, 2}}, w.groups())
