@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 
-// An actor is all of its documents. Package docfield lists their types.
+// When an actor counts as stored or deleted. Its persistent state is all of its
+// documents, whose types package docfield lists.
 //
 //   - An actor is stored if at least one of them exists under the actor's key, loaded or not. A
 //     tombstone does not count.

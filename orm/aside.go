@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: MIT
 
+// Retries of groups that fail while the database accepts other writes, for
+// example because another session has locked a row. A committer sets such
+// groups aside and continues with its next batch. One goroutine, runAside,
+// retries them, so that one failing row does not delay the saves of other
+// actors.
+
 package orm
 
 import (
@@ -8,14 +14,17 @@ import (
 	"time"
 )
 
-// maxAside bounds the groups aside before more are added, so that a database that takes
-// next to nothing is still one that is behind.
+// maxAside is the number of set-aside jobs at which setAside refuses more. A
+// database that accepts almost no writes therefore still builds a backlog,
+// which stops new loads.
 const maxAside = 100
 
-// asideTimeout bounds a try of several groups: the one at fault may be one that hangs.
+// asideTimeout limits an attempt with several groups, because the faulty group
+// may block the write.
 const asideTimeout = 2 * time.Second
 
-// setAside leaves jobs to runAside. It reports false if limit or more are there. Zero means no limit.
+// setAside hands jobs over to runAside. It reports false if limit or more jobs
+// are already set aside. A limit of 0 means no limit.
 func (q *commitQueue) setAside(jobs []*job, limit int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -45,7 +54,7 @@ func (q *commitQueue) backLocked(j *job) {
 	q.aside = append(q.aside, j)
 }
 
-// retry takes n jobs that were set aside, or as many as there are.
+// retry takes up to n of the jobs that were set aside.
 func (q *commitQueue) retry(n int) (jobs []*job) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -66,14 +75,14 @@ func (q *commitQueue) retry(n int) (jobs []*job) {
 	return jobs
 }
 
-// asideLen returns how many jobs are aside, or some more.
+// asideLen returns an upper bound of the number of jobs that are set aside.
 func (q *commitQueue) asideLen() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.aside)
 }
 
-// putBack ends a retry that has failed: those that are not done go behind the others.
+// putBack appends the unfinished jobs of a failed retry to the set-aside jobs.
 func (q *commitQueue) putBack(jobs []*job) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -81,7 +90,7 @@ func (q *commitQueue) putBack(jobs []*job) {
 		if j.place != placeRetried || j.isDone() {
 			continue
 		}
-		if next := j.then; next != nil { // it is newer, and has all of j
+		if next := j.then; next != nil { // next is newer and includes all documents of j
 			j.then = nil
 			q.asideLocked(next)
 			q.dropLocked(j)
@@ -93,10 +102,11 @@ func (q *commitQueue) putBack(jobs []*job) {
 	}
 }
 
-// runAside repeats, until Close, the groups that the database does not take although it
-// takes others: a row that somebody has locked, or an error for good that the store does
-// not know as one. It repeats them in batches that get smaller until those without fault
-// are through. So they hold up nobody else.
+// runAside retries the set-aside jobs until Close. Typical causes are a row
+// that another session has locked, and a permanent error that the store does
+// not classify as permanent. runAside halves its batch after a failure and
+// doubles it after a success, so that healthy jobs get separated from faulty
+// ones.
 func (db *DB) runAside() {
 	defer db.done.Done()
 	size, pause := 1, db.cfg.RetryMin
@@ -105,15 +115,15 @@ func (db *DB) runAside() {
 		begun, wait := time.Now(), time.Duration(0)
 		switch err := db.tryAside(jobs); {
 		case len(jobs) == 0:
-			wait = time.Hour // until some come
+			wait = time.Hour // setAside ends the wait
 		case err == nil:
 			size, pause = min(2*size, db.cfg.MaxBatchDocs), db.cfg.RetryMin
-		case locked(err): // such an attempt is cheap, and each row should get one soon
+		case locked(err): // the attempt is cheap, so retry each row soon
 			size, wait = max(1, len(jobs)/2), min(pause, maxLockPause/time.Duration(max(1, db.queue.asideLen())))
 			pause = min(2*pause, db.cfg.RetryMax)
 		default:
 			size, wait = max(1, len(jobs)/2), pause
-			if len(jobs) == 1 { // its owner may have mended it, see follow
+			if len(jobs) == 1 { // leave time for the owner to replace the job; see follow
 				wait = max(pause, min(time.Since(begun), db.cfg.RetryMax))
 			}
 			pause = min(2*pause, db.cfg.RetryMax)
@@ -124,7 +134,8 @@ func (db *DB) runAside() {
 	}
 }
 
-// awaitAside waits until more jobs are set aside, and reports whether they were within d.
+// awaitAside waits up to d for more jobs to be set aside, and reports whether
+// any were.
 func (db *DB) awaitAside(d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -158,7 +169,7 @@ func (db *DB) tryAside(jobs []*job) error {
 		db.isolate(current, err)
 		return nil
 	case len(current) == 1 && db.isClosed() && (!locked(err) || time.Since(current[0].retried) >= timeout) && db.takesOthers():
-		db.lost.add(current[0].unit, err) // it has had its time
+		db.lost.add(current[0].unit, err) // the DB is closing, and the job has used up its retries
 		abandon(current, err)
 		return nil
 	}
@@ -170,14 +181,15 @@ func (db *DB) tryAside(jobs []*job) error {
 	return err
 }
 
-// abandonAside finishes what is left when runAside has ended.
+// abandonAside fails the jobs that remain after runAside has ended.
 func (db *DB) abandonAside() {
 	jobs := db.queue.retry(math.MaxInt)
 	abandon(jobs, db.ctx.Err())
 	db.releaseDone(jobs)
 }
 
-// takesOthers reports whether the database takes another write just now.
+// takesOthers reports whether the database accepts an unrelated write. It
+// blocks for up to asideTimeout.
 func (db *DB) takesOthers() bool {
 	ctx, cancel := context.WithTimeout(db.ctx, asideTimeout)
 	defer cancel()

@@ -33,7 +33,8 @@ func (db *DB) Unsaved(n int) []Unsaved {
 	return list
 }
 
-// waitingJob is a job, with what may change when nobody holds the queue.
+// waitingJob is a job with a copy of its number of documents, which may change
+// once the queue is unlocked.
 type waitingJob struct {
 	*job
 	ndocs int
@@ -44,7 +45,7 @@ func (q *commitQueue) oldestJobs(n int) []waitingJob {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	var all []waitingJob
-	seen := make(map[*job]bool) // those that were hurried are in two lists
+	seen := make(map[*job]bool) // a hurried job is in both lists
 	cut := func() {
 		slices.SortFunc(all, func(a, b waitingJob) int {
 			return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.unit.key, b.unit.key))

@@ -39,18 +39,20 @@ func (db *DB) runCommitter() {
 	}
 }
 
-// releaseDone takes those of jobs off the books that are over: others were set aside.
+// releaseDone removes the finished jobs from the queue's accounting. The
+// unfinished ones have been set aside.
 func (db *DB) releaseDone(jobs []*job) {
 	db.queue.release(slices.DeleteFunc(jobs, func(j *job) bool { return !j.isDone() }))
 }
 
-// maxGather bounds how often a committer lets others run before it takes a batch.
+// maxGather limits how often a committer yields the CPU before it takes a
+// batch.
 const maxGather = 32
 
-// gather lets actors run that are ready to, while they add to the next batch:
-// after a transaction those that it has released have something new to save.
-// Larger batches are cheaper for all of them, and nobody waits for anything but
-// the processor.
+// gather yields to runnable actors for as long as they add jobs to the next
+// batch. The actors that a commit has just unblocked often save again at once,
+// and a larger batch costs less per document. gather only yields; it never
+// sleeps.
 func (db *DB) gather() {
 	for i, before := 0, 0; i < maxGather; i++ {
 		n := db.queue.waiting()
@@ -80,8 +82,9 @@ func dropSuperseded(jobs []*job) []*job {
 	return current
 }
 
-// commit writes jobs and repeats, unchanged, while the outcome is unknown (O3). Jobs
-// that are at fault themselves are found out, and leave it to others to repeat them.
+// commit writes jobs, and retries them unchanged while the outcome is unknown
+// (O3). If the database accepts other writes, the jobs themselves are the
+// cause, and commit sets them aside for runAside.
 func (db *DB) commit(jobs []*job) {
 	defer db.trouble.begin()()
 	pause := db.cfg.RetryMin
@@ -114,7 +117,8 @@ func (db *DB) commit(jobs []*job) {
 	}
 }
 
-// abandon finishes jobs that nobody will repeat any more, because of err.
+// abandon fails jobs that will not be retried because the DB is closing. err is
+// the last error.
 func abandon(jobs []*job, err error) {
 	for _, j := range jobs {
 		if !j.isDone() {
@@ -126,8 +130,8 @@ func abandon(jobs []*job, err error) {
 // permanent reports whether the database will refuse the same write again.
 func permanent(err error) bool { return errors.Is(err, ErrRefused) || errors.Is(err, ErrSchema) }
 
-// isolate finds out which groups of a refused batch are at fault, so that one
-// bad document does not hold up the others.
+// isolate bisects a refused batch to find the faulty groups, so that one bad
+// document does not block the others.
 func (db *DB) isolate(jobs []*job, err error) {
 	if len(jobs) == 1 {
 		db.stats.add(CountRefused, 1)
@@ -142,8 +146,8 @@ func (db *DB) isolate(jobs []*job, err error) {
 	db.commit(jobs[half:])
 }
 
-// try writes those of jobs once that are not done, and finishes them, or returns why
-// nothing is known.
+// try makes one attempt to write the unfinished jobs, and finishes them. If it
+// returns an error, the jobs that it has sent remain unfinished.
 func (db *DB) try(jobs []*job, timeout time.Duration) (err error) {
 	if slices.ContainsFunc(jobs, (*job).isDone) {
 		jobs = slices.DeleteFunc(slices.Clone(jobs), (*job).isDone)
@@ -177,7 +181,7 @@ func (db *DB) try(jobs []*job, timeout time.Duration) (err error) {
 	}
 	db.trouble.answered()
 	db.account(jobs, outcomes, start)
-	db.queue.release(jobs) // before the waiting actors go on: they may look at the gauges
+	db.queue.release(jobs) // first, so that an actor that reads Stats after Save sees current values
 	for i, j := range jobs {
 		if outcomes[i] == Saved {
 			j.finish(nil)
@@ -205,7 +209,7 @@ func (db *DB) account(jobs []*job, outcomes []Outcome, start time.Time) {
 	db.stats.saved(docs, bytes, now.Sub(start))
 }
 
-// sleep pauses for d. It reports false when the DB is closing for good.
+// sleep pauses for d. It reports false if the DB's context ends first.
 func (db *DB) sleep(d time.Duration) bool { return sleepUntil(db.ctx.Done(), d) }
 
 // sleepUntil pauses for d. It reports false when end was closed first.

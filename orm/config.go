@@ -96,7 +96,8 @@ type Config struct {
 	Metrics Metrics
 }
 
-// withDefaults returns c completed, or an error that names the bad field.
+// withDefaults returns c with the defaults filled in, or an error that names
+// the invalid field.
 func (c Config) withDefaults(can Capabilities) (Config, error) {
 	durations := []struct {
 		name string

@@ -19,7 +19,8 @@ type CountStore interface {
 	Count(ctx context.Context, table *Table, where []Condition) (int64, error)
 }
 
-// countPage is how many documents Count reads at once where it has to.
+// countPage is the number of rows per query where rows must be read to be
+// counted.
 const countPage = 1000
 
 // Count returns the number of documents that match all conditions. For example, a player's rank is
@@ -52,7 +53,8 @@ func Count[T any](ctx context.Context, db *DB, options ...FindOption) (int64, er
 	return n, nil
 }
 
-// maxRecounts bounds how often countDocuments begins again because the tombstones have changed.
+// maxRecounts limits how often countDocuments restarts because the tombstones
+// have changed.
 const maxRecounts = 2
 
 // countDocuments counts the rows that match, without tombstones.

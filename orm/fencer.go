@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// Asynchronous installation of fences (O1).
+//
+// With a FenceLater store, a load only reads its row. The fencer's goroutine
+// then writes the fences of many loads in one transaction. A fence is installed
+// only if its row still has the token that the load has read. Otherwise the
+// owner has stale data, and is stopped. If the database rejects a fence for
+// another reason, the fence is sent again with the owner's next group.
+// fencewait.go has the owner's side.
+
 package orm
 
 import (
@@ -42,15 +51,15 @@ type Install struct {
 	Was, Token Token
 }
 
-// install is a fence until it is in the database. err is written before done is
-// closed and read afterwards.
+// install tracks a fence until it is in the database. err is written before
+// done is closed, and read only afterward.
 type install struct {
 	Install
 	done chan struct{}
 	err  error
-	unit atomic.Pointer[unit] // of the owner, once it has one
-	// idle: it has not been sent, and goes with the first group of its owner, because
-	// nobody else can be writing. It belongs to the owner's turn.
+	unit atomic.Pointer[unit] // the owner's unit; nil until the document has joined it
+	// idle means that the fence has not been sent, and is deferred until the
+	// owner's next group. Only the owner's turn may access it.
 	idle bool
 	// wasLocked is true if the previous attempt has ended with ErrLocked.
 	wasLocked bool
@@ -70,11 +79,12 @@ func (in *install) isDone() bool {
 // maxFences bounds the fences of one transaction.
 const maxFences = 256
 
-// errReplaced is why a fence could not be installed.
+// errReplaced means that the row's token changed between the read and the
+// fence.
 var errReplaced = fmt.Errorf("%w: another activation wrote or loaded the document while this one was loading it", ErrFenced)
 
-// errNotInstalled is why a fence is over that the database has not taken: the owner
-// sends it again with its next group.
+// errNotInstalled ends a fence that the database has rejected. The owner sends
+// the fence again with its next group.
 var errNotInstalled = errors.New("orm: the fence of the load is not in the database")
 
 type rowKey struct{ table, key string }
@@ -83,10 +93,10 @@ type rowKey struct{ table, key string }
 type fencer struct {
 	mu      sync.Mutex
 	waiting []*install
-	rows    map[rowKey]*install // waiting or on their way
+	rows    map[rowKey]*install // waiting or in flight
 	closed  bool
-	more    chan struct{} // holds a token when some wait
-	urgent  chan struct{} // holds a token when somebody waits for one of them
+	more    chan struct{} // signaled when fences are waiting
+	urgent  chan struct{} // signaled when a caller is blocked on a fence, to end FenceDelay
 	idle    chan struct{} // closed when closed and rows is empty
 }
 
@@ -96,7 +106,7 @@ func (f *fencer) init() {
 	f.idle = make(chan struct{})
 }
 
-// push adds in. After shut it finishes it at once with ErrClosed.
+// push queues a fence. After shut, it fails the fence with ErrClosed.
 func (f *fencer) push(in *install) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -110,15 +120,16 @@ func (f *fencer) push(in *install) {
 	signal(f.more)
 }
 
-// expect notes a fence that a committer will install.
+// expect registers a fence that a committer will install, so that awaitRow
+// finds it.
 func (f *fencer) expect(in *install) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.rows[rowKey{in.Table.Name, in.Key}] = in
 }
 
-// shut refuses further fences, hurries those that wait, and returns a channel
-// that is closed when the last one is over.
+// shut refuses further fences and ends the delay of the waiting ones. It
+// returns a channel that is closed when the last fence has finished.
 func (f *fencer) shut() <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -162,23 +173,25 @@ func (f *fencer) take() []*install {
 	return batch
 }
 
-// lost reports whether in is over and its owner does not own the row.
+// lost reports whether the fence has failed because another activation has the
+// row.
 func (in *install) lost() bool { return in.isDone() && errors.Is(in.err, ErrFenced) }
 
-// finish ends an install and tells its owner if it has lost the row.
+// finish records the result of a fence, and stops its owner if the owner has
+// lost the row.
 func (f *fencer) finish(in *install, err error) {
 	f.mu.Lock()
 	delete(f.rows, rowKey{in.Table.Name, in.Key})
 	f.checkIdleLocked()
 	f.mu.Unlock()
 	in.err = err
-	in.tellOwner() // first: when done is closed, nothing holds the owner back
+	in.tellOwner() // before done is closed, because that unblocks the owner
 	close(in.done)
-	in.tellOwner() // in case that it has come in between
+	in.tellOwner() // again, because in.unit may have been set in between
 }
 
-// again returns the fence anew if it is one to be sent again, or in itself. It belongs
-// to the owner's turn.
+// again returns a new idle fence if in has ended with errNotInstalled, and
+// otherwise in, which may be nil. Only the owner's turn may call it.
 func (in *install) again() *install {
 	if in == nil || !in.isDone() || !errors.Is(in.err, errNotInstalled) {
 		return in
@@ -195,7 +208,8 @@ func (in *install) tellOwner() {
 	}
 }
 
-// await waits for in. It returns why its owner may not write.
+// await waits until the fence has finished. It returns nil if the owner may
+// write.
 func (f *fencer) await(ctx context.Context, in *install) error {
 	if !in.isDone() {
 		signal(f.urgent)
@@ -208,8 +222,9 @@ func (f *fencer) await(ctx context.Context, in *install) error {
 	}
 }
 
-// awaitRow waits until no earlier activation on this node is about to fence the
-// row: it would come in between.
+// awaitRow waits for the pending fence of an earlier activation on this node.
+// That fence would change the row's token between the caller's read and the
+// caller's own fence.
 func (f *fencer) awaitRow(ctx context.Context, table *Table, key string) error {
 	f.mu.Lock()
 	in := f.rows[rowKey{table.Name, key}]
@@ -223,7 +238,8 @@ func (f *fencer) awaitRow(ctx context.Context, table *Table, key string) error {
 	return nil
 }
 
-// readFence reads a row and sees to its fence.
+// readFence reads a row, and installs or schedules its fence. The returned
+// install is nil if the fence is already in the database.
 func (db *DB) readFence(ctx context.Context, owner Owner, table *Table, key string, first Token) (Row, *install, error) {
 	if db.later == nil {
 		row, err := db.store.LoadFence(ctx, table, key, first)
@@ -255,11 +271,12 @@ func (db *DB) readFence(ctx context.Context, owner Owner, table *Table, key stri
 	return row, in, nil
 }
 
-// laterToken returns the token of a fence that follows its load. Nodes by
-// themselves have nobody who numbers their activations: two that read a row at
-// the same time make the same token of it, and each would take the fence of the
-// other for its own. So theirs does not begin with write 0 but with one of 2^30
-// at random.
+// laterToken returns the token for a fence that is installed after its read.
+//
+// Standalone nodes (generation 0) have no epochs that distinguish their
+// activations. Two of them that read a row at the same time would compute the
+// same token, and each would mistake the other's fence for its own. Their write
+// counter therefore starts at a random number below 2^30.
 func laterToken(row, first Token) Token {
 	token := LoadToken(row, first)
 	if token.Generation == 0 {
@@ -300,14 +317,16 @@ func (db *DB) abandonFences() {
 	}
 }
 
-// minInstallTimeout is the shortest one of a fence that is tried by itself.
+// minInstallTimeout is the lower bound of the timeout, which install halves
+// with each split of a batch.
 const minInstallTimeout = 100 * time.Millisecond
 
-// install installs a batch. Like a save, it is repeated, unchanged, while the
-// outcome is unknown (O3), until Close. A fence that the database does not take
-// although it takes others, such as that of a row which somebody has locked, is left to
-// the first group of its owner. Finding it holds up the other loads, and with them the
-// first saves of their owners: so the parts of a batch get less time than the whole.
+// install writes a batch of fences. Like a save, the batch is retried unchanged
+// while the outcome is unknown (O3), until Close.
+//
+// If the batch fails while the database accepts other writes, install bisects
+// it. The faulty fence is left to its owner's next group. The search delays
+// other loads and their first saves, so each half gets a shorter timeout.
 func (db *DB) install(batch []*install, timeout time.Duration) {
 	pause := db.cfg.RetryMin
 	for tries := 1; ; tries++ {
@@ -341,7 +360,8 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 	}
 }
 
-// installOnce installs a batch and finishes it, or returns why nothing is known.
+// installOnce makes one attempt and finishes the fences. If it returns an
+// error, their outcomes are unknown.
 func (db *DB) installOnce(batch []*install, timeout time.Duration) error {
 	fences := make([]Install, len(batch))
 	for i, in := range batch {

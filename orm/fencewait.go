@@ -8,7 +8,8 @@ import (
 	"slices"
 )
 
-// fencing reports whether a fence is still on its way.
+// fencing reports whether a fence of the owner is in flight. It also renews
+// rejected fences; see install.again.
 func (u *unit) fencing() bool {
 	for _, b := range u.docs {
 		b.install = b.install.again()
@@ -19,7 +20,9 @@ func (u *unit) fencing() bool {
 	return false
 }
 
-// awaitFences waits for the fences of all documents: a group that overtakes them would be refused.
+// awaitFences waits for the fences that are in flight, because the database
+// would refuse a group that arrived before them. Idle fences are left for the
+// group.
 func (u *unit) awaitFences(ctx context.Context) error {
 	for _, b := range u.docs {
 		if b.install == nil || b.install.idle {
@@ -43,8 +46,9 @@ func (u *unit) awaitFences(ctx context.Context) error {
 	return nil
 }
 
-// awaitOwnFences waits for the fences of the documents that the owner has loaded
-// before: an older owner may not write them while it loads the next.
+// awaitOwnFences installs the fences of all documents that are already loaded,
+// including idle fences, and waits for them. An older owner then cannot write
+// those documents while this owner loads another.
 func (u *unit) awaitOwnFences(ctx context.Context) error {
 	for _, b := range u.docs {
 		if err := u.awaitFence(ctx, b); err != nil {
@@ -66,7 +70,7 @@ func (u *unit) awaitFence(ctx context.Context, b *binding) error {
 	return nil
 }
 
-// start sends an idle fence by itself.
+// start sends an idle fence without waiting for a group.
 func (in *install) start(db *DB) {
 	if in.idle {
 		in.idle = false
@@ -86,9 +90,9 @@ func (u *unit) takeFences() (fences []*install) {
 	return fences
 }
 
-// installFirst installs the fences that came with jobs, and returns the jobs whose
-// owners still have their rows. The others are over. With an error, nothing is known
-// about some fences.
+// installFirst installs the fences that the jobs carry, and returns the jobs
+// whose owners still own their rows. It fails the other jobs. If it returns an
+// error, the outcome of some fences is unknown.
 func (db *DB) installFirst(jobs []*job) ([]*job, error) {
 	var fences []*install
 	came := false
@@ -119,7 +123,7 @@ func (db *DB) installFirst(jobs []*job) ([]*job, error) {
 	return current, nil
 }
 
-// lostFence says why a job's owner may not write, if so.
+// lostFence returns the error of the job's first failed fence, or nil.
 func (j *job) lostFence() error {
 	for _, in := range j.fences {
 		if in.err != nil {

@@ -27,7 +27,8 @@ type TokenStore interface {
 	ClearTokens(ctx context.Context, table *Table, first, last string) error
 }
 
-// tokenPage is the number of rows per statement, so that none runs into a timeout.
+// tokenPage is the number of rows per statement. It is small enough to avoid
+// timeouts.
 const tokenPage = 5000
 
 // Fences summarizes the fencing tokens of a database. Two results of one DB are equal unless a
@@ -79,8 +80,8 @@ func (db *DB) ClearFences(ctx context.Context) error {
 	return identity.Clear(ctx, identity.Of(db))
 }
 
-// beginEra makes the history entries after the next Open sort behind the stored ones, although their
-// tokens are smaller (H2).
+// beginEra makes the history entries after the next Open sort after the stored
+// ones, although their tokens are smaller (H2).
 func (db *DB) beginEra(ctx context.Context) error {
 	if db.links == nil {
 		return nil

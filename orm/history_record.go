@@ -26,7 +26,8 @@ import (
 	"github.com/troupe-go/troupe/orm/internal/codec"
 )
 
-// recorder is the history of a loaded document. It belongs to the owner's turn.
+// recorder is the history of a loaded document. Only the owner's turn may
+// access it.
 type recorder struct {
 	typ        *Type
 	key, owner string
@@ -35,12 +36,13 @@ type recorder struct {
 	shadow unsafe.Pointer
 	// sums has the checksum of each field of shadow. It is nil until a change needs it.
 	sums []uint64
-	// era, load and count make the id of an entry. The token of a write would not do: overtake can
-	// send an entry under two tokens (H2).
+	// era, load and count form the id of an entry. The token of a write is
+	// unsuitable, because unit.overtake can send one entry under two tokens
+	// (H2).
 	load       Token
 	era, count uint64
-	// pending are the entries that the store has not confirmed. The first sent of them have been in a
-	// write that may have been applied, so they must not change.
+	// pending has the entries that the store has not confirmed. pending[:sent]
+	// have been in a write that may have been applied, so they must not change.
 	pending []entry
 	sent    int
 	// bytes is the size of pending[sent:].
@@ -123,7 +125,7 @@ type differ struct {
 	changes []journal.Change
 	failed  bool
 	items   []journal.Move
-	copies  []int          // for each of items, the copies that came less those that left
+	copies  []int          // for each of items, the copies added minus the copies removed
 	index   map[string]int // of an id in items
 }
 

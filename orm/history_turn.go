@@ -196,10 +196,12 @@ func (h *historian) warnOnce(r *recorder, text string, attrs ...any) {
 	}
 }
 
-// relieve saves the many entries of a busy document early, and merges them if that does not help.
+// relieve schedules an early save for a document with many unsent entries, and
+// merges the entries if they exceed the limit.
 func (h *historian) relieve(b *binding) {
 	if u := h.unit; !h.hurried && u.settled() && (u.sent == nil || u.sent.err == nil) {
-		// Not within the turn, which may be a durable message that is yet to fail.
+		// Defer the save: this turn may handle a durable message that can still
+		// fail.
 		h.hurried = u.owner.Do(func(context.Context) {
 			h.hurried = false
 			u.flushNow()
@@ -228,7 +230,9 @@ func (h *historian) trim(b *binding) {
 	h.warnOnce(r, "orm: database is behind, merging the oldest unsaved history entries")
 }
 
-// beforeWrite completes the entries for a write. Those of a refused write are unsent again by now.
+// beforeWrite records the latest changes and applies the size limits. The
+// caller has settled the previous write, so the entries of a refused write
+// count as unsent.
 func (h *historian) beforeWrite() {
 	if h == nil {
 		return
@@ -251,8 +255,9 @@ func (r *recorder) stuck() bool { return sizeOf(r.pending[:r.sent]) > maxWaiting
 // crowded reports whether the pending entries should be saved before a transaction begins.
 func (r *recorder) crowded() bool { return sizeOf(r.pending) > earlyFlushBytes }
 
-// carried is the entries of one document in a job: the first count of those pending. The first
-// before of them had been sent earlier.
+// carried describes the history entries of one document in a job. The job
+// contains pending[:count], of which pending[:before] were also in an earlier
+// write.
 type carried struct {
 	recorder      *recorder
 	before, count int
@@ -273,10 +278,12 @@ func (j *job) carryHistory() {
 	j.group, j.inserts = j.group[:docs], len(j.group)-docs
 }
 
-// writes returns the group with the history entries, which lie behind its end.
+// writes returns the documents and the history entries. The entries are stored
+// in the capacity of j.group, beyond its length.
 func (j *job) writes() Group { return j.group[:len(j.group)+j.inserts] }
 
-// settleHistory takes the outcome of the owner's last job into account.
+// settleHistory confirms the entries of a successful job. If the job is known
+// not to have been applied, its new entries become unsent again.
 func (j *job) settleHistory() {
 	for _, c := range j.history {
 		if j.err == nil {

@@ -85,8 +85,9 @@ func (t *Type) typeError(path, problem string) error {
 	return &FieldError{Type: t.name, Path: path, Problem: problem, Err: ErrType}
 }
 
-// index returns the column values of the document at ptr. What a column cannot hold has
-// the closest value that it can: the document itself is exact.
+// index returns the column values of the document at ptr. A value that its
+// column cannot hold is replaced by the closest one that fits. The document
+// keeps the exact value.
 func (t *Type) index(ptr unsafe.Pointer) []any {
 	if len(t.indexes) == 0 {
 		return nil
@@ -98,8 +99,8 @@ func (t *Type) index(ptr unsafe.Pointer) []any {
 	return values
 }
 
-// value returns the column's value for the field at ptr, and why nobody can look for
-// exactly that, if so.
+// value returns the column value for the field at ptr. If that value is only an
+// approximation, problem explains why a query cannot use it.
 func (x *indexField) value(ptr unsafe.Pointer) (v any, problem string) {
 	switch x.plan.Form {
 	case shadow.FormBool, shadow.FormUint:
@@ -122,8 +123,8 @@ func (x *indexField) value(ptr unsafe.Pointer) (v any, problem string) {
 	return indexText(*(*string)(ptr))
 }
 
-// microseconds returns t as a column has it; times far away, which stand for "never",
-// are the last or first that fit.
+// microseconds converts t to a column value. Distant times, which often mean
+// "never", are clamped to the range of int64.
 func microseconds(t time.Time) int64 {
 	const most = math.MaxInt64/1_000_000 - 1
 	switch sec := t.Unix(); {
@@ -135,7 +136,8 @@ func microseconds(t time.Time) int64 {
 	return t.UnixMicro()
 }
 
-// indexText returns s as a column has it: text that is too long ends with three dots.
+// indexText converts s to a column value. It replaces NUL and invalid UTF-8,
+// and truncates long text with an ellipsis.
 func indexText(s string) (text any, problem string) {
 	if strings.IndexByte(s, 0) >= 0 {
 		s, problem = strings.ReplaceAll(s, "\x00", "\uFFFD"), fmt.Sprintf("an indexed string cannot contain NUL: %q", s)
@@ -197,8 +199,9 @@ func queryConvertible(v, to reflect.Value) bool {
 	return v.Kind() == t.Kind() && (v.Kind() == reflect.String || v.Kind() == reflect.Bool)
 }
 
-// extractStored is Table.Extract: the column values of a stored document. A newer
-// release has set those of its documents itself.
+// extractStored implements Table.Extract. It returns nil for a document of a
+// newer version, because the release that wrote the document has also set its
+// columns.
 func (t *Type) extractStored(schema int, data []byte) ([]any, error) {
 	if schema > t.version {
 		return nil, nil

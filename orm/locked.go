@@ -56,11 +56,12 @@ func whileLocked(end <-chan struct{}, err error, try func() error) error {
 	return err
 }
 
-// commitLocked handles a batch of saves with a locked row. It reports false if the batch is still
-// the caller's, because the database takes no writes at all.
+// commitLocked handles a batch of saves that has failed with ErrLocked. It
+// reports false if the caller must retry the batch, because the database
+// accepts no writes at all.
 func (db *DB) commitLocked(jobs []*job) bool {
 	suspects, others := jobs, []*job(nil)
-	if slices.ContainsFunc(jobs, (*job).wasLocked) { // these need no search
+	if slices.ContainsFunc(jobs, (*job).wasLocked) { // these jobs are the likely cause, so skip the bisection
 		suspects = slices.DeleteFunc(slices.Clone(jobs), func(j *job) bool { return !j.wasLocked() })
 		others = slices.DeleteFunc(slices.Clone(jobs), (*job).wasLocked)
 	} else if half := len(jobs) / 2; half > 0 {
@@ -78,14 +79,16 @@ func (db *DB) commitLocked(jobs []*job) bool {
 	return aside
 }
 
-// wasLocked reports whether j has a fence that has already waited for a lock in vain.
+// wasLocked reports whether j has a fence whose previous attempt ended with
+// ErrLocked.
 func (j *job) wasLocked() bool {
 	return slices.ContainsFunc(j.fences, func(in *install) bool { return in.wasLocked })
 }
 
-// installLocked handles a batch of fences with a locked row. A fence whose row stays locked is left
-// to the first group of its owner. The work leaves the fencer's goroutine, which other loads wait for.
-// That goroutine, or one that it has started, is still running, so Close is still waiting.
+// installLocked handles a batch of fences that has failed with ErrLocked. A
+// fence whose row stays locked is left to its owner's next group. The retries
+// run on new goroutines, because other loads wait for the fencer's goroutine.
+// Adding to db.done is safe, because the caller is itself counted there.
 func (db *DB) installLocked(batch []*install, timeout time.Duration, err error) {
 	if half := len(batch) / 2; half > 0 {
 		db.done.Go(func() { db.install(batch[:half], timeout) })

@@ -49,8 +49,10 @@ type Outbox struct {
 	Jobs Receipts `orm:"omitzero"`
 }
 
-// isNew reports whether a message lies beyond the offset of its stream. A broker delivers from more
-// partitions only when the actor has nothing left in the fewer ones.
+// isNew reports whether a message is beyond the processed offset of its stream.
+// A message with a higher partition count is always new: the broker switches to
+// more partitions only after the actor has processed its messages in the old
+// ones.
 func (o *Outbox) isNew(l *troupe.Arrival) bool {
 	switch l.Partitions {
 	case 0:
@@ -82,15 +84,18 @@ const (
 	MaxReminderBytes = 128 << 10
 )
 
-// dueAfter is how long a sender has for its letters before DB.Due tells of them.
+// dueAfter is how long a sender has to forward a message before DB.Due reports
+// the sender.
 const dueAfter = 3 * time.Second
 
-// dueTime has a type of its own, by which the outbox of a document is found.
+// dueTime is a distinct type so that Type.outbox can find the Outbox among the
+// indexed fields.
 type dueTime int64
 
 var dueType = reflect.TypeFor[dueTime]()
 
-// outbox returns where documents of the type have their first outbox, and its column.
+// outbox returns the offset of the type's first Outbox, and the column of its
+// Due field.
 func (t *Type) outbox() (offset uintptr, column string, ok bool) {
 	for i, x := range t.indexes {
 		if x.plan.Type == dueType {

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: MIT
 
-// The outbox of an active actor: sends durable messages, processes received ones, and fires reminders.
+// The outbox of an active actor: it sends durable messages, processes received
+// ones, and fires reminders.
+//
+// A message is added to the document's Outbox, and is saved atomically with the
+// actor's state. After the save has committed, the outbox relay forwards it to
+// the message broker (M1 in package mq). A later save removes it. If the node
+// crashes in between, DB.Due finds the sender, whose next activation forwards
+// the message again. A reminder waits in the outbox without a sequence number
+// until it is due.
 
 package orm
 
@@ -15,19 +23,19 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// mailer sends and takes in an actor's durable messages. Its methods run on the owner's turn,
-// as its fields do, where nothing else is said.
+// mailer sends and processes the durable messages of an actor. Only the owner's
+// turn may use it.
 type mailer struct {
 	unit *unit
 	doc  *binding
-	// box is what the document's field has to be. A game may assign a whole new state, and
-	// must not lose letters by that.
+	// box is the authoritative outbox, which show copies to field. The game may
+	// assign a whole new value to the document, and that must not lose messages.
 	box     Outbox
 	field   *Outbox // in the document
 	courier courier
-	timer   *time.Timer // for letters that wait for their time; nil: none do
+	timer   *time.Timer // fires at the next reminder; nil if none is scheduled
 	saves   int         // calls of unit.save
-	packed  uint64      // number of the last letter that was in a write
+	packed  uint64      // sequence number of the last message that was included in a write
 	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
 	// Until then the queue may redeliver a message or deliver a reminder. The queue confirms the removal
 	// by waking the actor without messages. 0: nothing is expected.
@@ -44,18 +52,19 @@ func (m *mailer) expectDelivery() {
 	}
 }
 
-// parcel is the letters in a write that is on its way.
+// parcel is the messages in a write that is in flight. They are forwarded when
+// the write commits.
 type parcel struct {
 	job     *job
 	courier *courier
 	letters []troupe.Letter
 }
 
-// openOutbox lets u send and take in letters, if b has an outbox.
+// openOutbox creates the mailer of u, if b has an outbox.
 func (u *unit) openOutbox(b *binding) error {
 	offset, _, ok := b.typ.outbox()
 	if !ok || b.key != u.key {
-		return nil // a document with a key of its own is found by nobody
+		return nil // DB.Due could not map a custom key to an actor
 	}
 	if u.mail != nil {
 		return fmt.Errorf("%w: an actor can have only one Outbox, but %s and %s of %s have one each", ErrConfig, u.mail.doc.typ.name, b.typ.name, u.key)
@@ -71,7 +80,7 @@ func (u *unit) openOutbox(b *binding) error {
 		m.expectDelivery()
 	}
 	if len(m.box.Out) > 0 || m.box.Deleted {
-		m.courier.add(m.numbered()) // they are saved, since they were loaded
+		m.courier.add(m.numbered()) // loaded messages are already saved
 		m.ring()
 	}
 	return nil
@@ -147,7 +156,7 @@ func usageOf(letters []troupe.Letter) (immediate, reminders usage) {
 
 // Withdraw implements troupe.Postbox. match sees the current name of a renamed kind.
 func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
-	var rest []troupe.Letter // a new one: see handle
+	var rest []troupe.Letter // a new slice, because handle may restore the old one
 	for _, l := range m.box.Out {
 		renamed := l
 		renamed.To.Kind, _ = m.unit.db.KindNames(l.To.Kind)
@@ -164,7 +173,7 @@ func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
 func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func(*troupe.Arrival) error) (troupe.Taken, error) {
 	m.ring()
 	var taken troupe.Taken
-	if len(letters) == 0 { // the queue has woken the actor for what is due
+	if len(letters) == 0 { // the queue has woken the actor for its overdue messages
 		if m.box.Deleted && m.keepUntil <= m.unit.clock().Due().UnixMicro() {
 			m.keepUntil = 0
 		}
@@ -173,7 +182,7 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	m.expectDelivery()
 	for i := range letters {
 		l := &letters[i]
-		if l.Self && m.box.Deleted && m.isEmpty() { // a reminder that had left before Delete
+		if l.Self && m.box.Deleted && m.isEmpty() { // a reminder that was forwarded before Delete
 			l = &troupe.Arrival{At: l.At, Partitions: l.Partitions, Skip: true}
 		}
 		if m.box.isNew(l) {
@@ -190,8 +199,10 @@ func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func
 	return taken, nil
 }
 
-// handle takes one letter in. The mark moves first, so that it is there if the handler saves;
-// it moves back if that fails, with what the handler has sent.
+// handle processes one message. It advances the offset first, so that a save
+// inside the handler includes the offset. If the handler fails without saving,
+// handle restores the offset, and discards the handler's messages unless a
+// write already contains them.
 func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) error {
 	if !l.Skip {
 		m.unit.visit.keep()
@@ -204,8 +215,8 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 		return nil
 	}
 	if m.saves != saves {
-		// It has changed something, or it would not have saved: this letter has had its
-		// effect, in the database or on the way there. A second one would be one too many.
+		// The handler's changes are in the database or in flight. A redelivery
+		// would apply them twice.
 		m.unit.db.log.Error("orm: durable handler failed after saving, message counts as processed",
 			"actor", m.unit.key, "method", l.Method, "from", l.From, "err", err)
 		return nil
@@ -219,7 +230,8 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 	return err
 }
 
-// numbered returns a copy of the letters whose time has come.
+// numbered returns a copy of the messages that have a sequence number, which
+// excludes waiting reminders.
 func (m *mailer) numbered() []troupe.Letter {
 	var letters []troupe.Letter
 	for _, l := range m.box.Out {
@@ -230,8 +242,9 @@ func (m *mailer) numbered() []troupe.Letter {
 	return letters
 }
 
-// ring turns due reminders into immediate messages, in the order of their times. They take at most
-// half of the room for immediate messages; the others follow when those are stored.
+// ring turns due reminders into immediate messages, in the order of their
+// times. They may use half of the capacity for immediate messages. The
+// remaining reminders fire after the broker has stored those.
 func (m *mailer) ring() {
 	now := m.unit.clock().Due().UnixMicro()
 	var due, rest []troupe.Letter
@@ -255,7 +268,7 @@ func (m *mailer) ring() {
 	}
 }
 
-// number makes l the sender's next letter.
+// number assigns the next sequence number and send time to l.
 func (m *mailer) number(l *troupe.Letter) {
 	m.box.Sent++
 	m.box.SentAt = max(m.box.SentAt+1, time.Now().UnixMicro())
@@ -272,16 +285,18 @@ func (m *mailer) isSelf(l *troupe.Letter) bool {
 	return to == m.unit.owner.Ref()
 }
 
-// put replaces the letters, and sets what follows from them: the column, the alarm.
+// put replaces the messages of the outbox, and updates Outbox.Due and the
+// reminder timer.
 func (m *mailer) put(letters []troupe.Letter) {
 	due, next := int64(0), int64(0)
 	now := time.Now().UnixMicro()
-	// While immediate messages wait, overdue reminders need no alarm: tidy fires them.
+	// While immediate messages wait, overdue reminders need no timer, because
+	// tidy fires them.
 	waiting := slices.ContainsFunc(letters, func(l troupe.Letter) bool { return l.Number != 0 })
 	for i := range letters {
 		l := &letters[i]
 		at := l.At
-		if l.Number != 0 { // after a clock that was ahead, At is, too: see SentAt
+		if l.Number != 0 { // At can be in the future if the clock has gone back; see SentAt
 			at = min(at, now) + dueAfter.Microseconds()
 		}
 		if due == 0 || at < due {
@@ -301,11 +316,12 @@ func (m *mailer) put(letters []troupe.Letter) {
 	}
 }
 
-// show writes the box into the document.
+// show copies m.box into the document.
 func (m *mailer) show() { *m.field = m.box }
 
-// alarm calls ring at next, 0 for never. It runs no turn before that, because each turn delays
-// passivation. If the clock jumps forward, DB.Due finds the actor.
+// alarm sets the timer that calls ring at next, or stops it if next is 0. It
+// runs no turn before that time, because each turn delays passivation. If the
+// clock jumps forward, DB.Due finds the actor.
 func (m *mailer) alarm(next int64) {
 	if m.timer != nil {
 		m.timer.Stop()
@@ -315,14 +331,15 @@ func (m *mailer) alarm(next int64) {
 		return
 	}
 	m.timer = time.AfterFunc(max(time.UnixMicro(next).Sub(m.unit.clock().Due()), time.Millisecond), func() {
-		_ = m.unit.owner.Do(func(context.Context) { // if it is gone, DB.Due finds the letter
+		_ = m.unit.owner.Do(func(context.Context) { // if the owner has ended, DB.Due finds the reminder
 			m.ring()
 			m.unit.flushNow()
 		})
 	})
 }
 
-// tidy takes out what is stored. That leaves with the next save.
+// tidy removes the messages that the broker has stored. The next save persists
+// the removal.
 func (m *mailer) tidy() {
 	if m.unit.tx != nil {
 		return // a rollback could not undo it
@@ -337,7 +354,7 @@ func (m *mailer) tidy() {
 		}
 		m.put(rest)
 		if due := int64(m.box.Due); due != 0 && due <= time.Now().UnixMicro() {
-			m.ring() // reminders have waited for room
+			m.ring() // reminders were waiting for capacity
 		}
 	}
 	if m.box.Deleted && len(m.box.Out) == 0 {
@@ -346,7 +363,8 @@ func (m *mailer) tidy() {
 	m.show()
 }
 
-// settle is tidy as the courier asks for it.
+// settle runs tidy after the broker has confirmed messages. If that fires
+// reminders, it starts a save.
 func (m *mailer) settle(context.Context) {
 	if m.unit.ended.Load() {
 		return
@@ -357,8 +375,8 @@ func (m *mailer) settle(context.Context) {
 	}
 }
 
-// delete is called when the document was emptied. It stays as long as there are letters in it
-// (Q5).
+// delete is called after Doc.Delete has cleared the document. The row stays as
+// a tombstone while it has messages (Q5).
 func (m *mailer) delete() {
 	m.box.Deleted = true
 	m.Withdraw(m.isSelf)
@@ -372,7 +390,8 @@ func (m *mailer) isEmpty() bool {
 	return m.doc.typ.isZero(m.doc.live) || m.doc.visit.Provisional()
 }
 
-// remove deletes a document that has waited for its letters, unless it is used again.
+// remove handles a tombstone without messages. It marks the row for deletion,
+// unless the document has been filled again or a delivery is still expected.
 func (m *mailer) remove() {
 	if !m.isEmpty() {
 		m.box.Deleted = false
@@ -390,7 +409,8 @@ func (m *mailer) remove() {
 	m.courier.forget()
 }
 
-// pack notes which letters j has. They leave when it is written (M1).
+// pack records the messages that j contains. They are forwarded when j has
+// committed (M1).
 func (m *mailer) pack(j *job) {
 	if m.box.Sent == m.courier.queued() {
 		return
@@ -401,8 +421,9 @@ func (m *mailer) pack(j *job) {
 	}
 }
 
-// leave is called after the last save. It waits a moment for letters on their way, so that
-// nobody has to wake the actor for them.
+// leave is called after the last save of a deactivation. It waits up to
+// leaveWait for the broker to store the remaining messages, so that the queue
+// does not have to activate the actor again for them.
 func (m *mailer) leave(ctx context.Context) error {
 	if p := m.unit.parcel.Swap(nil); p != nil {
 		m.courier.add(p.letters)

@@ -13,30 +13,32 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// courier gives an owner's letters to the carrier: those that are saved, in order, off the
-// turn. It has a goroutine while there are some, which ends with the DB. Its methods may be
-// called on any goroutine.
+// courier forwards the saved messages of one owner to the message broker, in
+// order and outside of the turn. It runs a goroutine while messages are
+// waiting, at most until the DB closes. Its methods are safe for concurrent
+// use.
 type courier struct {
 	db      *DB
 	carrier troupe.Carrier // constant; nil: the node has none
 	owner   Owner
-	settled func(context.Context) // to be run on the owner's turn when some are stored
+	settled func(context.Context) // runs on the owner's turn after the broker has stored messages
 
 	mu      sync.Mutex
 	letters []troupe.Letter
-	last    uint64      // number of the last letter that was added
-	stored  uint64      // number of the last one that the carrier has
-	at      troupe.Mark // where that lies
+	last    uint64      // sequence number of the last message that was added
+	stored  uint64      // sequence number of the last message that the broker has stored
+	at      troupe.Mark // broker offset of that message
 	idle    chan struct{}
 	failing bool
 	ended   bool
 }
 
-// The pauses between tries double from carryMin to carryMax.
+// The delay between attempts doubles from carryMin to carryMax.
 const (
 	carryMin = 50 * time.Millisecond
 	carryMax = 5 * time.Second
-	// leaveWait bounds how long an actor that leaves memory waits for its last letters.
+	// leaveWait limits how long a deactivation waits for the broker to store the
+	// last messages.
 	leaveWait = time.Second
 )
 
@@ -47,21 +49,23 @@ func (c *courier) init(u *unit, settled func(context.Context), last troupe.Mark)
 	}
 }
 
-// queued returns the number of the last letter that was added.
+// queued returns the sequence number of the last message that was added.
 func (c *courier) queued() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.last
 }
 
-// progress returns the number of the last letter that is stored, and where it lies.
+// progress returns the sequence number and offset of the last message that the
+// broker has stored.
 func (c *courier) progress() (uint64, troupe.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.stored, c.at
 }
 
-// add takes over letters that are saved, and leaves out those that it has had.
+// add queues saved messages for forwarding. It skips those that were added
+// before.
 func (c *courier) add(letters []troupe.Letter) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -76,7 +80,8 @@ func (c *courier) add(letters []troupe.Letter) {
 	}
 }
 
-// enter counts a goroutine for which Close waits. It reports false after Close.
+// enter registers a goroutine that Close must wait for. It reports false after
+// Close.
 func (db *DB) enter() bool {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -86,7 +91,7 @@ func (db *DB) enter() bool {
 	return !db.close
 }
 
-// run brings letters to the carrier until there are none.
+// run forwards messages until none are left.
 func (c *courier) run() {
 	defer c.db.done.Done()
 	from, pause := c.owner.Ref(), carryMin
@@ -97,7 +102,7 @@ func (c *courier) run() {
 		}
 		number, at, err := c.carrier.Carry(c.db.ctx, from, last, letters)
 		if c.note(number, at, err) {
-			_ = c.owner.Do(c.settled) // if it is gone, DB.Due finds them, and the carrier knows them
+			_ = c.owner.Do(c.settled) // if the owner has ended, DB.Due finds the messages, and the broker deduplicates them
 			if pause = carryMin; err == nil {
 				continue
 			}
@@ -109,9 +114,9 @@ func (c *courier) run() {
 	}
 }
 
-// next returns what is to be stored, and where the letter before lies. When there is nothing,
-// the goroutine is over. One whose owner is gone does not repeat what has failed: the next
-// activation does.
+// next returns the messages to forward, and the offset of the message before
+// them. If it returns nil, run must end. After the owner has ended, failed
+// messages are not retried here: the next activation forwards them.
 func (c *courier) next() ([]troupe.Letter, troupe.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -123,7 +128,8 @@ func (c *courier) next() ([]troupe.Letter, troupe.Mark) {
 	return c.letters, c.at
 }
 
-// note takes the answer of the carrier into account, and reports whether it has got on.
+// note records the broker's response, and reports whether the broker has stored
+// more messages.
 func (c *courier) note(number uint64, at troupe.Mark, err error) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -138,7 +144,8 @@ func (c *courier) note(number uint64, at troupe.Mark, err error) bool {
 	return true
 }
 
-// await waits a moment until all letters are stored, unless the carrier fails just now.
+// await waits up to leaveWait until the broker has stored all messages. It
+// returns at once if the last attempt has failed.
 func (c *courier) await(ctx context.Context) {
 	c.mu.Lock()
 	idle, failing := c.idle, c.failing
@@ -155,14 +162,14 @@ func (c *courier) await(ctx context.Context) {
 	}
 }
 
-// forget begins anew with number 1, when nothing is left to store.
+// forget restarts the sequence numbers at 1. No message may be waiting.
 func (c *courier) forget() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last, c.stored, c.at = 0, 0, troupe.Mark{}
 }
 
-// end stops repeating.
+// end stops the retries of failed attempts.
 func (c *courier) end() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

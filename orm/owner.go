@@ -31,8 +31,9 @@ type Owner interface {
 	Fenced()
 }
 
-// undisturbed is what an Owner may know besides: see troupe.Actor.Undisturbed. The
-// fence of a load then waits for something to write, and there is none if nothing comes.
+// undisturbed is an optional method of an Owner; see troupe.Actor.Undisturbed.
+// If it returns true, the fence of a load is deferred until the first write,
+// and is never installed if there is no write.
 type undisturbed interface{ Undisturbed(since Fence) bool }
 
 // Key returns the document key of the actor ref: "kind/42" for an integer ID, or "kind/@name" for a

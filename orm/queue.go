@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// The commit queue, which passes groups from their owners to the committers in
+// commit.go.
+//
+// A job moves from queued to taken, and from there to finished or to set aside
+// (aside.go). Jobs that a caller of Save waits for have priority. An owner can
+// replace its waiting job by a newer one, but never has two writes in flight
+// (O5). The queue counts a job's size until the outcome is known, which lets
+// the DB limit the memory that unsaved changes use.
+
 package orm
 
 import (
@@ -10,13 +19,13 @@ import (
 	"time"
 )
 
-// job is one owner's group on its way to the database. Its bytes and tokens
-// never change (O3). docs and proofs belong to the owner; err is written before
-// done is closed and read afterwards.
+// job is one owner's group, from its encoding until the outcome of its write.
+// Its bytes and tokens never change (O3). Only the owner may access docs and
+// proofs. err is written before done is closed, and read only afterward.
 type job struct {
 	unit   *unit
-	docs   []*binding // that have changed
-	proofs []*binding // that have not, but whose load is to be proven
+	docs   []*binding // changed documents
+	proofs []*binding // unchanged documents that are written to verify their fences; see unit.unproven
 	fences []*install // to be installed first
 	group  Group
 	// inserts counts the writes of history; see writes.
@@ -24,31 +33,31 @@ type job struct {
 	history []carried
 	bytes   int
 	since   time.Time // of the oldest change in it
-	// alone: it gets a transaction of its own, because the database has refused the
-	// last group of its owner.
+	// alone gives the job a transaction of its own, because the database has
+	// refused the owner's last group.
 	alone bool
 
 	retried time.Time // when runAside first tried it
 
 	place place // guarded by the queue
-	then  *job  // guarded by the queue: to be queued when this one is over
+	then  *job  // guarded by the queue; the successor to queue when this job has finished
 
 	metLock atomic.Bool           // one of its own rows was locked, not only one of its batch
-	doubted atomic.Bool           // a try that failed may have been applied
-	why     atomic.Pointer[error] // of the last try that failed
+	doubted atomic.Bool           // a failed attempt may have been applied
+	why     atomic.Pointer[error] // error of the last failed attempt
 	done    chan struct{}
 	err     error
 }
 
-// place is where a job is.
+// place is the state of a job in the commit queue.
 type place uint8
 
 const (
-	placeNone    place = iota // with its owner, or over
-	placeQueued               // no committer has it yet
-	placeTaken                // in a committer's hands
-	placeAside                // see runAside
-	placeRetried              // taken from there
+	placeNone    place = iota // not queued yet, or finished
+	placeQueued               // waiting for a committer
+	placeTaken                // a committer is writing it
+	placeAside                // waiting for runAside
+	placeRetried              // runAside is writing it
 )
 
 // isDone reports whether the outcome is known. Any goroutine may call it.
@@ -63,7 +72,7 @@ func (j *job) isDone() bool {
 
 func (j *job) finish(err error) {
 	for _, in := range j.fences {
-		if !in.isDone() { // the job did not come so far
+		if !in.isDone() { // the job ended before its fences were installed
 			cause := ErrClosed
 			if permanent(err) {
 				cause = fmt.Errorf("%w: %w", errNotInstalled, err)
@@ -76,14 +85,14 @@ func (j *job) finish(err error) {
 	j.unit.written(j)
 }
 
-// failed notes why a try came to nothing, for Save.
+// failed records the error of an attempt, which Save reports if it times out.
 func (j *job) failed(err error) {
 	if j.why.Store(&err); !permanent(err) {
 		j.doubted.Store(true)
 	}
 }
 
-// reason returns why the last try came to nothing, nil if none has failed.
+// reason returns the error of the last failed attempt, or nil.
 func (j *job) reason() error {
 	if err := j.why.Load(); err != nil {
 		return *err
@@ -92,33 +101,34 @@ func (j *job) reason() error {
 }
 
 // commitQueue holds jobs until a committer takes a batch of them. Durable jobs,
-// which somebody waits for, go first, but leave a quarter of every batch to the
-// others.
+// which a caller waits for, go first. They leave 1/4 of every batch to the lazy
+// jobs of periodic flushes.
 type commitQueue struct {
 	maxDocs, maxBytes int
 
 	mu         sync.Mutex
-	more       chan struct{} // holds a token when a committer should look
+	more       chan struct{} // signaled when there may be jobs to take
 	durable    fifo
 	lazy       fifo
-	taken      map[*job]struct{} // in committers' hands or set aside
-	nbytes     int               // of all jobs here or taken
+	taken      map[*job]struct{} // being written, or set aside
+	nbytes     int               // of all unfinished jobs
 	ndocs      int
-	aside      []*job // see runAside; some may have left their place
+	aside      []*job // see runAside; entries whose place is not placeAside are stale
 	asideBytes int
-	asideMore  chan struct{} // holds a token when some were set aside
+	asideMore  chan struct{} // signaled when jobs were set aside
 	closed     bool
 	idle       chan struct{} // closed when closed and empty
 }
 
-// fifo is a list of jobs. Those that are not placeQueued have left it.
+// fifo is a list of jobs. Entries whose place is not placeQueued are stale, and
+// peek skips them.
 type fifo struct {
 	jobs []*job
 	head int
 }
 
 func (f *fifo) push(j *job) {
-	if f.head > len(f.jobs)/2 { // it need not have been empty for a long time
+	if f.head > len(f.jobs)/2 { // compact, because a busy list may never become empty
 		n := copy(f.jobs, f.jobs[f.head:])
 		clear(f.jobs[n:])
 		f.jobs, f.head = f.jobs[:n], 0
@@ -174,13 +184,14 @@ func (q *commitQueue) addLocked(j *job, durable bool) {
 	}
 }
 
-// countLocked adds n times j to the sums.
+// countLocked adds j to the totals if n is 1, and subtracts it if n is -1.
 func (q *commitQueue) countLocked(j *job, n int) {
 	q.nbytes += n * j.bytes
 	q.ndocs += n * len(j.group)
 }
 
-// isWaiting reports whether nobody is trying to write j.
+// isWaiting reports whether j is queued or set aside, and so is not being
+// written.
 func (q *commitQueue) isWaiting(j *job) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -194,7 +205,7 @@ func (q *commitQueue) isAside(j *job) bool {
 	return j.place == placeAside
 }
 
-// hurry lets a job that waits go with those that somebody waits for.
+// hurry gives a queued job the priority of a durable one.
 func (q *commitQueue) hurry(j *job) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -203,9 +214,10 @@ func (q *commitQueue) hurry(j *job) {
 	}
 }
 
-// follow puts next, which has everything that j writes, in the place of j. While
-// somebody is trying to write j, next waits for the end of that: an owner has one write
-// on its way at a time (O5). If an earlier try of j arrives late, its tokens are older.
+// follow replaces j by next, which must contain every document of j. If j is
+// being written, next is queued after that attempt, because an owner has at
+// most one write in flight (O5). An earlier attempt of j that arrives late is
+// harmless, because its tokens are older.
 func (q *commitQueue) follow(j, next *job) {
 	q.mu.Lock()
 	switch j.place {
@@ -218,7 +230,7 @@ func (q *commitQueue) follow(j, next *job) {
 		}
 		q.dropLocked(j)
 		j.group = nil
-		close(j.done) // whoever waits for it finds next in unit.pending
+		close(j.done) // a waiter finds next in unit.pending
 	case placeTaken, placeRetried:
 		q.countLocked(next, 1)
 		j.then = next
@@ -231,7 +243,7 @@ func (q *commitQueue) follow(j, next *job) {
 	q.wake()
 }
 
-// dropLocked takes j off the books.
+// dropLocked removes j from the queue's accounting.
 func (q *commitQueue) dropLocked(j *job) {
 	delete(q.taken, j)
 	q.countLocked(j, -1)
@@ -270,7 +282,8 @@ func (q *commitQueue) take() []*job {
 	return b.jobs
 }
 
-// batch collects jobs within bounds; the first always fits.
+// batch collects jobs up to its limits. It accepts the first job regardless of
+// size.
 type batch struct {
 	maxDocs, maxBytes int
 	jobs              []*job
@@ -290,7 +303,8 @@ func (b *batch) fill(f *fifo) {
 	}
 }
 
-// release takes jobs whose outcome is known off the books, once.
+// release removes finished jobs from the queue's accounting, and queues their
+// successors. It ignores jobs that were already released.
 func (q *commitQueue) release(jobs []*job) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -328,7 +342,7 @@ func (q *commitQueue) shut() <-chan struct{} {
 	return q.idle
 }
 
-// abandon finishes what is left when the committers are gone.
+// abandon fails the jobs that remain after the committers have ended.
 func (q *commitQueue) abandon() {
 	for jobs := q.take(); len(jobs) > 0; jobs = q.take() {
 		for _, j := range jobs {
@@ -338,7 +352,8 @@ func (q *commitQueue) abandon() {
 	}
 }
 
-// waitingBytes returns the size of what waits for the database, less what is aside.
+// waitingBytes returns the size of the unfinished jobs, without those that were
+// set aside.
 func (q *commitQueue) waitingBytes() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -357,15 +372,15 @@ func (q *commitQueue) docs() int {
 	return q.ndocs
 }
 
-// waiting returns how many groups no committer has taken yet, or some more.
+// waiting returns an upper bound of the number of queued jobs.
 func (q *commitQueue) waiting() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return len(q.durable.jobs) - q.durable.head + len(q.lazy.jobs) - q.lazy.head
 }
 
-// oldest returns the time of the oldest change in the queue or in a committer's
-// hands, or zero; aside says whether those that were set aside count.
+// oldest returns the time of the oldest change in a job that is queued or being
+// written, or zero. If aside is true, it includes the jobs that were set aside.
 func (q *commitQueue) oldest(aside bool) time.Time {
 	q.mu.Lock()
 	defer q.mu.Unlock()

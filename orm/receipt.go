@@ -61,7 +61,8 @@ func (p *participant) Sign(ctx context.Context, v *txn.Visit, documents []reflec
 	return 0, nil
 }
 
-// describeRoom is the size at which Describe begins to cut the lists and maps of a document.
+// describeRoom is the size at which Describe begins to truncate the lists and
+// maps of a document.
 const describeRoom = 4 << 20
 
 // Describe implements txn.Visitable.

@@ -14,10 +14,10 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// keyOf returns the key of the documents of the actor ref, with the names that its kind
-// and node had when they stored the first.
+// keyOf returns the document key of the actor ref. The key uses the former name
+// of a renamed kind or node.
 func (db *DB) keyOf(ref troupe.Ref) (string, error) {
-	if db == nil { // typeOf says so
+	if db == nil { // typeOf reports the missing DB
 		return Key(ref)
 	}
 	if was, ok := db.cfg.FormerKinds[ref.Kind]; ok {
@@ -53,7 +53,7 @@ func (db *DB) KindNames(kind string) (current, former string) {
 	return kind, kind
 }
 
-// formerOf returns who has the former name was.
+// formerOf returns the current name whose former name is was.
 func formerOf(former map[string]string, was string) (now string, ok bool) {
 	for now, name := range former {
 		if name == was {
@@ -63,7 +63,8 @@ func formerOf(former map[string]string, was string) (now string, ok bool) {
 	return "", false
 }
 
-// checkFormer refuses two names for the same documents.
+// checkFormer refuses an empty former name, and two current names with the same
+// former name.
 func checkFormer(field string, former map[string]string) error {
 	seen := make(map[string]bool, len(former))
 	for now, was := range former {
@@ -75,28 +76,32 @@ func checkFormer(field string, former map[string]string) error {
 	return nil
 }
 
-// renames looks for kinds that got another name without a word in Config.FormerKinds: all
-// their actors begin anew, because the name is part of the documents' keys.
+// renames detects kinds that were renamed without an entry in
+// Config.FormerKinds. All actors of such a kind start without their data,
+// because the name is part of the document keys.
 //
-// The sign of it is an actor without a document, while one of the same id has one whose kind
-// no node knows. That is only ever logged, never an error: the same is seen when two programs
-// keep different kinds in one table, and when a kind was given up and another one has come.
-// Nothing in the database or the cluster tells these from a new name.
+// The symptom is an actor without a document, while a document with the same id
+// exists under a kind that no node knows. That is only a warning, because it
+// also occurs if two programs keep different kinds in one table, or if one kind
+// was retired and another was added. Neither the database nor the cluster can
+// distinguish these cases from a rename.
 type renames struct {
 	mu   sync.Mutex
-	next map[rowKey]time.Time // of a table and a kind: when to look again
-	told map[string]bool      // kinds
-	busy bool                 // one look at a time
+	next map[rowKey]time.Time // time of the next check, by table and kind
+	told map[string]bool      // kinds that have been logged
+	busy bool                 // a check is running
 }
 
-// How long to wait after a look: kinds go when the last node of the release before does,
-// and the next actor may be a new player.
+// The delays between checks. A check is repeated because the old kind
+// disappears only with the last node of the previous release, and because the
+// checked actor may be a new player who never had a document.
 const (
 	lookWhenAllKnown = time.Minute
 	lookWhenSomeGone = time.Second
 )
 
-// begin reports whether to look now. The caller then ends the look.
+// begin reports whether a check should start now. If so, the caller must call
+// end.
 func (r *renames) begin(pair rowKey, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -147,8 +152,8 @@ func (db *DB) watchRenamed(typ *Type, owner Owner) {
 	}
 }
 
-// tellRenamed logs, and reports, if the actor's document is there under one of the kinds that
-// are gone.
+// tellRenamed logs a warning if the actor has a document under one of the
+// unknown kinds in gone. It reports whether it has logged.
 func (db *DB) tellRenamed(ctx context.Context, typ *Type, ref troupe.Ref, gone []string) (told bool, err error) {
 	for _, kind := range gone {
 		former := ref
@@ -173,7 +178,8 @@ func (db *DB) tellRenamed(ctx context.Context, typ *Type, ref troupe.Ref, gone [
 	return false, nil
 }
 
-// justBefore returns a key behind which key is the next one, among those that people use.
+// justBefore returns a key that sorts so closely before key that no realistic
+// key lies between them.
 func justBefore(key string) string {
 	last, size := utf8.DecodeLastRuneInString(key)
 	head := key[:len(key)-size]
@@ -186,7 +192,8 @@ func justBefore(key string) string {
 	return head + string(last) + string(utf8.MaxRune)
 }
 
-// maxKindsSeen bounds how many kinds and other keys of a table are looked at.
+// maxKindsSeen limits the kinds and custom keys of a table that goneKinds
+// examines.
 const maxKindsSeen = 30
 
 // goneKinds returns the kinds that have documents in the table and that no node knows.
@@ -200,14 +207,14 @@ func (db *DB) goneKinds(ctx context.Context, table *Table, node *troupe.Node) (g
 		}
 		kind, id, ok := strings.Cut(key, "/")
 		if !ok || strings.Contains(kind, "@") {
-			after = &Position{Key: key} // a key of the user's own, or a local actor's
+			after = &Position{Key: key} // a key of LoadKey, or of a local actor
 			continue
 		}
 		_, declared := formerOf(db.cfg.FormerKinds, kind)
 		if !live[kind] && !declared && isActorKey(id) {
 			gone = append(gone, kind)
 		}
-		after = &Position{Key: kind + "0"} // behind all that begin with kind and a slash
+		after = &Position{Key: kind + "0"} // skips all keys of the kind, because '0' follows '/'
 	}
 	return gone, nil
 }
@@ -226,15 +233,16 @@ func liveKinds(node *troupe.Node) map[string]bool {
 	return live
 }
 
-// isActorKey reports whether Key puts such a text behind the name of a kind.
+// isActorKey reports whether id has the form of the part that Key appends after
+// the slash.
 func isActorKey(id string) bool {
 	_, err := strconv.ParseInt(id, 10, 64)
 	return err == nil || strings.HasPrefix(id, "@")
 }
 
-// checkShared refuses an actor whose key is also that of an actor of another kind, whose name
-// begins like the key: "player@n1/7" is player 7 of the node n1, and number 7 of a kind
-// "player@n1". The other one may load.
+// checkShared refuses an actor whose key is also a valid key of another kind.
+// For example, "player@n1/7" is both player 7 on node n1, and actor 7 of a kind
+// named "player@n1". The actor of the kind with the longer name may still load.
 func (db *DB) checkShared(owner Owner, key string) error {
 	ref := owner.Ref()
 	hosted, ok := owner.(interface{ Node() *troupe.Node })
@@ -255,7 +263,8 @@ func (db *DB) checkShared(owner Owner, key string) error {
 	return nil
 }
 
-// nextKey returns the key of the first document behind after, "" at the end.
+// nextKey returns the first document key that follows after, or "" if there is
+// none.
 func (db *DB) nextKey(ctx context.Context, table *Table, after *Position) (string, error) {
 	rows, err := db.store.Find(ctx, table, Query{Limit: 1, After: after})
 	if err != nil || len(rows) == 0 {

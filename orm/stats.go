@@ -39,7 +39,8 @@ const (
 	latencyResolution = 100 * time.Microsecond
 )
 
-// counters are the sums for Stats; everything goes to Config.Metrics as well.
+// counters holds the totals for Stats, and forwards every update to
+// Config.Metrics.
 type counters struct {
 	metrics Metrics
 	sums    [numCounters]atomic.Uint64

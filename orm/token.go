@@ -20,8 +20,9 @@ type Token struct {
 	Seq uint64
 }
 
-// loadBit is where the number of the load starts inside Token.Seq: 2^32 writes
-// per load, 2^31 numbers, see loadNumbers. A load happens once per activation.
+// loadBit is the bit of Token.Seq at which the load number starts. That allows
+// 2^32 writes per load, and 2^31 loads; see loadNumbers. A load happens once
+// per activation.
 const loadBit = 32
 
 // maxTokenPart is the largest generation, epoch or seq: databases have signed
@@ -85,11 +86,13 @@ func LoadToken(row, first Token) Token {
 	return first
 }
 
-// loadNumbers numbers the loads of a process. The row alone cannot: when the
-// database has forgotten a load, the next one under the same fence, after a
-// panic, would get its number, and late writes of the first activation would
-// pass for those of the second. Numbers never repeat for a key. They come from
-// counters that many keys share, so that they cost a fixed amount of memory.
+// loadNumbers numbers the loads of a process. Numbers never repeat for a key.
+// Many keys share each counter, so the memory is fixed.
+//
+// Deriving the number from the row is not enough. A database crash can lose a
+// load, and the next load under the same fence, as after a panic, would then
+// reuse its number. Late writes of the first activation would be accepted as
+// writes of the second.
 type loadNumbers struct {
 	counters [1024]atomic.Uint32
 }

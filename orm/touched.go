@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// touchedList holds the units whose owner ran since their last look for
-// changes, oldest first. A unit is in it at most once (unit.listed).
+// touchedList holds the units whose owner has run a turn since the last check
+// for changes, oldest first. A unit is in the list at most once (unit.listed).
 type touchedList struct {
 	mu    sync.Mutex
 	first *unit

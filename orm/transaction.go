@@ -22,9 +22,11 @@ type participant struct {
 	before []beforeImage
 	outbox Outbox
 	notes  turnNotes
-	// writes are the prepared writes. The first is the anchor: its token tells the outcome.
+	// writes are the prepared writes. The first is the anchor: the token of its
+	// row shows whether the transaction has committed.
 	writes []preparedWrite
-	// These back before and writes, because most actors have one document.
+	// These are the initial storage of before and writes, because most actors
+	// have one document.
 	firstImage [1]beforeImage
 	firstWrite [1]preparedWrite
 }
@@ -62,7 +64,8 @@ func (p *participant) Begin(ctx context.Context) error {
 	if !u.settled() {
 		u.db.queue.hurry(u.sent)
 	}
-	// O5. If the database has refused that write, its documents are stale and go with the commit.
+	// Wait for the write in flight (O5). If the database has refused it, its
+	// documents are stale, and the commit writes them.
 	if err := u.await(ctx); err != nil && u.sent != nil {
 		return err
 	}

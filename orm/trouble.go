@@ -1,3 +1,7 @@
+// Detection of database outages. The DB cannot save if a commit is in progress
+// and the database has answered no commit for troubleAfter. A refusal counts as
+// an answer.
+
 // SPDX-License-Identifier: MIT
 
 package orm
@@ -15,12 +19,12 @@ import (
 
 var _ troupe.Saver = (*DB)(nil)
 
-// troubleAfter is how long nothing may be confirmed, while something waits for it,
-// before that is a trouble: longer than a database takes to fail over its
-// connections, shorter than Config.SaveTimeout.
+// troubleAfter is how long commits must go unanswered to count as an outage. It
+// is longer than a failover of the database's connections, and shorter than the
+// default Config.SaveTimeout.
 const troubleAfter = 2 * time.Second
 
-// trouble knows since when nothing could be saved.
+// trouble tracks since when the database has not answered commits.
 type trouble struct {
 	// suspected is set from a failed load or probe until a probe succeeds. A store that is not shared gets
 	// probes only then.
@@ -28,11 +32,11 @@ type trouble struct {
 
 	mu     sync.Mutex
 	next   int
-	begun  map[int]time.Time // of the commits that go on, tries included
-	answer time.Time         // the last of the database to a commit, yes or no
+	begun  map[int]time.Time // start of each commit in progress, which includes its retries
+	answer time.Time         // when the database last accepted or refused a commit
 }
 
-// begin notes a commit, and returns what notes its end.
+// begin records the start of a commit. Call end when the commit has finished.
 func (t *trouble) begin() (end func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -49,14 +53,14 @@ func (t *trouble) begin() (end func()) {
 	}
 }
 
-// answered notes that the database has decided about a commit.
+// answered records that the database has accepted or refused a commit.
 func (t *trouble) answered() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.answer = time.Now()
 }
 
-// loadFailed notes an error of a load.
+// loadFailed sets suspected if the error of a load may indicate an outage.
 func (t *trouble) loadFailed(err error) {
 	if !errors.Is(err, ErrFenced) && !permanent(err) {
 		t.suspected.Store(true)
@@ -109,13 +113,14 @@ func (db *DB) CheckSave(ctx context.Context) error {
 }
 
 func (db *DB) checkSave(ctx context.Context, t *Table) error {
-	// Loads of generation 0 shut nobody out, and are durable.
+	// A fence of generation 0 does not exclude the checks of other nodes, and is
+	// durable.
 	row, err := db.store.LoadFence(ctx, t, checkedRow, FirstToken(Fence{}, db.loads.next(checkedRow)))
 	if err != nil {
 		return err
 	}
 	row.Token.Seq++
 	w := Write{Table: t, Key: checkedRow, Token: row.Token, Schema: 1, Index: t.ZeroIndex()}
-	_, err = db.store.Save(ctx, []Group{{w}}) // whatever became of it, the database has decided
+	_, err = db.store.Save(ctx, []Group{{w}}) // a Fenced outcome also shows that the database answers
 	return err
 }

@@ -29,7 +29,7 @@ type Type struct {
 	marked  []markedField
 	records *Table // nil unless there are marked fields
 	compare comparer
-	size    atomic.Int64 // of the last encoded document: the next needs about as much
+	size    atomic.Int64 // of the last encoded document; sizes the next buffer
 
 	// For upgrades: the plan of Outbox, and the stored names that lead to the type's own, if any.
 	outboxPlan *shadow.Plan

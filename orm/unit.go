@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// Saving the documents of one owner.
+//
+// The end of a turn adds the owner's unit to DB.touched. The flusher later
+// calls runFlush on the owner's turn, which encodes the changed documents into
+// a job for the commit queue. Doc.Save does the same at once, and waits. The
+// shadows are updated when a job is created, so a failed job marks its
+// documents as stale to keep them dirty (O4). An owner has at most one write in
+// flight (O5), and writes nothing after it has been fenced (O1).
+
 package orm
 
 import (
@@ -21,29 +30,31 @@ import (
 // unit is one owner's documents, which are saved together. It is the owner's
 // Attachment.
 //
-// Its methods run on the owner's turn, except where they say otherwise. Fields
-// without a comment belong to the turn.
+// Its methods run on the owner's turn unless stated otherwise. Only the turn
+// may access the fields that are not marked as constant, guarded or safe for
+// any goroutine.
 type unit struct {
 	db    *DB
 	owner Owner // constant
 	key   string
-	flush func(context.Context) // runFlush, made once
+	flush func(context.Context) // runFlush, stored to avoid an allocation per flush
 	turns expiry.Turns          // runs flush; constant after Attach
 
 	docs []*binding
-	// sent is the write on its way, nil if there is none (O5).
+	// sent is the write in flight, or a finished write that settle has not
+	// processed, or nil (O5).
 	sent *job
 	// waiting is the time of the oldest change that runFlush has found but could
 	// not send yet.
 	waiting time.Time
-	// looked: a flush compared the documents in the run of turns that is about
-	// to end.
+	// looked is true if runFlush has run since the last TurnEnd.
 	looked bool
-	// alone: the database has refused the last group, see job.
+	// alone is true if the database has refused the last group; see job.alone.
 	alone bool
-	// failed is why Deactivate could not save, nil if it could.
+	// failed is the error of the last Deactivate, or nil.
 	failed error
-	// mail sends and takes in durable messages, nil if no document has an Outbox.
+	// mail sends and processes durable messages. It is nil if no document has an
+	// Outbox.
 	mail *mailer
 	// tx is the transaction in which the owner takes part, or nil.
 	tx *participant
@@ -52,23 +63,23 @@ type unit struct {
 	// visit is nil unless the owner was activated for a visit.
 	visit *visit
 
-	// told is when somebody was told last that the documents cannot be saved. Any
-	// goroutine.
+	// told is when tell last logged an error, in nanoseconds since DB.begun, or
+	// 0. Any goroutine.
 	told atomic.Int64
-	// lost: its end is in DB.lost. Any goroutine.
+	// lost is true if DB.lost has counted this unit. Any goroutine.
 	lost atomic.Bool
 
-	// ended: nothing more is sent. Any goroutine.
+	// ended is true if the unit sends no more writes. Any goroutine.
 	ended atomic.Bool
-	// gone: the owner has ended, too. Any goroutine.
+	// gone is true if the owner has also ended. Any goroutine.
 	gone atomic.Bool
 	// superseded: a later activation under the same key has loaded. Writes that
 	// still wait are dropped. Any goroutine.
 	superseded atomic.Bool
-	// pending is sent until its outcome is known, for the loader of a successor. Any
-	// goroutine.
+	// pending is u.sent while its outcome is unknown. The load of a successor
+	// waits for it. Any goroutine.
 	pending atomic.Pointer[job]
-	// parcel has the letters in the last write. Any goroutine.
+	// parcel has the durable messages of the last write. Any goroutine.
 	parcel atomic.Pointer[parcel]
 	// listed: in DB.touched or taken from it to be flushed. Any goroutine.
 	listed    atomic.Bool
@@ -82,13 +93,13 @@ type binding struct {
 	key     string
 	live    unsafe.Pointer // the *T inside the Doc
 	shadow  unsafe.Pointer // what was sent or loaded last, in the comparer's form
-	token   Token          // of the last load or write, whatever became of it
-	exists  bool           // the shadow stands for a document, not for absence
+	token   Token          // of the last load or write, regardless of its outcome
+	exists  bool           // the shadow represents a document, not a missing one
 	stale   bool           // the database may not hold the shadow (O4)
 	remove  bool           // to be deleted, unless it has been filled again
-	proven  bool           // the database cannot have forgotten the load
-	large   bool           // somebody was told that it is close to Config.MaxDocBytes
-	watcher shadow.Watcher // nil: nobody
+	proven  bool           // the fence of the load is durable; see unit.unproven
+	large   bool           // ErrAlmostTooLarge has been reported
+	watcher shadow.Watcher // may be nil
 	// install is the fence of the load until it is known to be in the database.
 	install *install
 	// stored is the encoding that was sent or loaded last. It is nil unless the document
@@ -111,9 +122,10 @@ func (b *binding) changed() bool {
 // absent reports whether the document does not exist, and nothing is about to create it.
 func (b *binding) absent() bool { return !b.exists && !b.changed() }
 
-// TurnEnd lists the unit for the flusher. It costs a few nanoseconds when the
-// unit is listed already. After a run that only looked for changes, it looks
-// again instead: listing would keep an idle actor awake for ever.
+// TurnEnd lists the unit for the flusher. It costs a few nanoseconds if the
+// unit is already listed. After a run of turns that included a flush, it lists
+// the unit only if a document has changed. Otherwise each flush would schedule
+// the next, and an idle actor would never be passivated.
 func (u *unit) TurnEnd() {
 	looked := u.looked
 	u.looked = false
@@ -138,26 +150,27 @@ func (u *unit) changed() bool {
 	return false
 }
 
-// runFlush looks for changes and sends them. The flusher runs it by u.turns.
+// runFlush detects changes and queues their write. The flusher schedules it
+// through u.turns.
 func (u *unit) runFlush(context.Context) {
-	since := u.touchedAt // the list is done with it until it is pushed again
+	since := u.touchedAt // safe to read: the list writes it only in the next push
 	if !u.waiting.IsZero() {
 		since, u.waiting = u.waiting, time.Time{}
 	}
 	u.looked = true
 	fencing := u.fencing()
-	if u.ended.Load() { // read after fencing: a fence that is lost ends the unit first
+	if u.ended.Load() { // read after fencing, because a lost fence sets ended before it finishes
 		return
 	}
 	u.listed.Store(false)
 	if !u.settled() || fencing || u.db.full() {
 		if !fencing && !u.settled() && u.db.queue.isAside(u.sent) && u.changed() {
-			if _, err := u.overtake(); err != nil { // what the database did not take may have been mended
+			if _, err := u.overtake(); err != nil { // the newer state may no longer have the fault
 				u.tell(err)
 			}
 		}
 		u.waiting = since
-		u.list(time.Now()) // one write at a time (O5), and not too many: look again later
+		u.list(time.Now()) // check again later: one write at a time (O5), within MaxPendingBytes
 		return
 	}
 	if err := u.settle(); err != nil && u.ended.Load() {
@@ -175,10 +188,11 @@ func (u *unit) runFlush(context.Context) {
 	}
 }
 
-// settled reports whether no write is on its way.
+// settled reports whether no write is in flight.
 func (u *unit) settled() bool { return u.sent == nil || u.sent.isDone() }
 
-// settle takes the result of a finished write into account.
+// settle applies the result of the finished write u.sent to its documents, and
+// returns its error.
 func (u *unit) settle() error {
 	j := u.sent
 	if j == nil {
@@ -190,7 +204,7 @@ func (u *unit) settle() error {
 		u.told.Store(0)
 	}
 	for _, b := range j.docs {
-		b.stale = b.stale || j.err != nil // it never reached the database
+		b.stale = b.stale || j.err != nil // the store has not confirmed the shadow (O4)
 		b.proven = b.proven || j.err == nil
 	}
 	for _, b := range j.proofs {
@@ -208,10 +222,12 @@ func (u *unit) tidy() {
 	}
 }
 
-// collect encodes every changed document and takes the shadows with it. It
-// returns nil when there is nothing to write. When it fails, nothing has
-// changed: the group goes together or not at all. over is a write on its way whose
-// outcome the group must not depend on, or nil: then it has all that over writes.
+// collect encodes the changed documents into a job, and updates their shadows.
+// It returns nil if there is nothing to write. If it fails, no shadow or token
+// has changed.
+//
+// over is an unfinished job that the new job replaces, or nil. The new job
+// includes all documents of over, so it does not depend on the outcome of over.
 func (u *unit) collect(since time.Time, over *job) (*job, error) {
 	u.tidy()
 	u.history.beforeWrite()
@@ -273,8 +289,10 @@ func (b *binding) markSent(data []byte) {
 	b.stale = false
 }
 
-// unproven returns the other documents, whose loads the database may have
-// forgotten: a group must not be saved on the strength of what was read then.
+// unproven returns the unchanged documents whose fences a database crash may
+// have lost (Capabilities.VolatileLoads). Another owner may have written them
+// since. They join the group, so that it is refused if it is based on such a
+// stale read.
 func (u *unit) unproven(dirty []*binding) (proofs []*binding) {
 	if !u.db.volatile {
 		return nil
@@ -328,8 +346,8 @@ func (u *unit) send(j *job, durable bool) {
 	u.db.queue.push(j, durable)
 }
 
-// sendInstead sends j, which has all that the write on its way has, in its place or
-// behind it.
+// sendInstead sends j as the replacement of u.sent. j must contain every
+// document of u.sent; see commitQueue.follow.
 func (u *unit) sendInstead(j *job) {
 	was := u.sent
 	u.sent = j
@@ -337,7 +355,8 @@ func (u *unit) sendInstead(j *job) {
 	u.db.queue.follow(was, j)
 }
 
-// flushNow sends what has changed if nothing is in the way. Else the flusher does.
+// flushNow queues the changes without waiting for the result. If it cannot do
+// that now, the flusher saves them later.
 func (u *unit) flushNow() {
 	if u.ended.Load() || !u.settled() || u.fencing() || u.db.full() || u.settle() != nil {
 		return
@@ -356,13 +375,13 @@ func (u *unit) save(ctx context.Context) error {
 		u.mail.saves++
 	}
 	if replaced, err := u.overtake(); err != nil {
-		_ = u.await(ctx) // what was sent is still good
+		_ = u.await(ctx) // the earlier write is still valid
 		return err
 	} else if replaced {
 		return u.await(ctx)
 	}
-	// First the write on its way. If the database refused it for good, its
-	// documents are stale now and go again below.
+	// First wait for the write in flight. If the database has refused it
+	// permanently, its documents are stale now, and are sent again below.
 	if err := u.await(ctx); err != nil && (u.sent != nil || errors.Is(err, ErrFenced)) {
 		return err
 	}
@@ -386,9 +405,10 @@ func (u *unit) save(ctx context.Context) error {
 	return u.await(ctx)
 }
 
-// overtake brings a write forward that nobody is trying yet: somebody waits now. It
-// reports whether a newer one has taken its place. With thousands in the queue, that
-// saves each owner a second turn behind all others.
+// overtake raises the priority of the owner's waiting job. If the documents
+// have changed since, it replaces that job by a newer one, and reports true.
+// Without the replacement, a Save would have to pass through a long queue
+// twice.
 func (u *unit) overtake() (replaced bool, err error) {
 	if u.settled() || u.ended.Load() || !u.db.queue.isWaiting(u.sent) {
 		return false, nil
@@ -406,7 +426,7 @@ func (u *unit) overtake() (replaced bool, err error) {
 	return true, nil
 }
 
-// await waits for the write on its way. If ctx ends first, u.sent stays.
+// await waits for the write in flight. If ctx ends first, u.sent stays set.
 func (u *unit) await(ctx context.Context) error {
 	if u.sent == nil {
 		return nil
@@ -422,10 +442,10 @@ func (u *unit) await(ctx context.Context) error {
 	}
 }
 
-// Deactivate saves what is dirty. The documents stay loaded, whether it fails or
-// not: the owner may go on, because another database did not take its documents.
-// After ErrFenced there is nothing left to save and it returns nil. After ErrUnsaved
-// the newest state is on its way, and DB.Close waits for it.
+// Deactivate saves the dirty documents. They stay loaded regardless of the
+// result, because the owner may continue if its save to another database fails.
+// After ErrFenced there is nothing left to save, and Deactivate returns nil.
+// After ErrUnsaved the newest state is queued, and DB.Close waits for it.
 func (u *unit) Deactivate(ctx context.Context) error {
 	u.failed = nil
 	if u.ended.Load() {
@@ -439,7 +459,7 @@ func (u *unit) Deactivate(ctx context.Context) error {
 		return nil
 	}
 	if !u.settled() && !u.fencing() && u.changed() {
-		if j, _ := u.collect(time.Now(), u.sent); j != nil { // err is why it cannot be saved
+		if j, _ := u.collect(time.Now(), u.sent); j != nil { // the caller gets err in any case
 			u.sendInstead(j)
 		}
 	}
@@ -447,7 +467,7 @@ func (u *unit) Deactivate(ctx context.Context) error {
 	return err
 }
 
-// InstanceEnded lets go of the documents.
+// InstanceEnded releases the documents, and records unsaved changes as lost.
 func (u *unit) InstanceEnded() {
 	if u.failed != nil && !u.ended.Load() && (u.settled() && u.settle() != nil || u.changed()) {
 		u.db.lost.add(u, u.failed)
@@ -459,12 +479,12 @@ func (u *unit) InstanceEnded() {
 	u.end()
 }
 
-// end forgets a unit whose owner is gone. While a write of it is on its way, a
-// successor has to find it, to wait for that (awaitLast); written then calls end
-// again. Any goroutine may call it.
+// end removes the unit of an ended owner from the DB. While a write is in
+// flight the unit stays, so that a successor can wait for that write
+// (awaitLast). written then calls end again. Any goroutine may call it.
 func (u *unit) end() {
 	u.ended.Store(true)
-	u.gone.Store(true) // before looking at pending: written does it the other way round
+	u.gone.Store(true) // before reading pending; written uses the opposite order
 	if u.pending.Load() == nil {
 		u.db.forget(u)
 	}

@@ -8,13 +8,14 @@ import (
 	"time"
 )
 
-// tellEvery is how often somebody is told of one owner whose documents cannot be saved.
+// tellEvery is the minimum interval between two reports about one owner that
+// cannot be saved.
 const tellEvery = time.Minute
 
-// tell says that the documents of u cannot be saved, and why, unless that was said not
-// long ago. Any goroutine may call it.
+// tell logs that the documents of u cannot be saved and calls Config.OnTrouble,
+// at most once per tellEvery. Any goroutine may call it.
 func (u *unit) tell(err error) {
-	now := max(1, int64(time.Since(u.db.begun))) // the time of day may be set
+	now := max(1, int64(time.Since(u.db.begun))) // monotonic, because the wall clock can jump
 	last := u.told.Load()
 	if last != 0 && now-last < int64(tellEvery) || !u.told.CompareAndSwap(last, now) {
 		return
@@ -36,7 +37,7 @@ func (db *DB) onTrouble(u *unit, err error) {
 	db.cfg.OnTrouble(u.owner.Ref(), err)
 }
 
-// checkSize tells once when a document has outgrown three quarters of what it may have.
+// checkSize warns once when a document exceeds 3/4 of Config.MaxDocBytes.
 func (u *unit) checkSize(b *binding, size int) {
 	limit := u.db.cfg.MaxDocBytes
 	if b.large || size <= limit-limit/4 {

@@ -59,8 +59,9 @@ func (s *Store) Count(ctx context.Context, t *orm.Table, where []orm.Condition) 
 	return n, err
 }
 
-// span returns the positions of an index between which c holds: from the first to before
-// the last, which is nil for the end. A nil first means that it holds nowhere.
+// span returns the range [from, to) of index positions that satisfy c. A nil to
+// means the end of the index, and a nil from means that no position satisfies
+// c.
 func (c *condition) span() (from, to []byte) {
 	switch behind := prefixEnd(c.value); c.op {
 	case orm.Lt:

@@ -235,7 +235,8 @@ func (w *walk) start(cur *bbolt.Cursor) []byte {
 	return at
 }
 
-// prefixEnd returns the smallest key behind all keys with that prefix, or nil.
+// prefixEnd returns the smallest key that sorts after all keys with the prefix,
+// or nil if there is none.
 func prefixEnd(prefix []byte) []byte {
 	end := bytes.Clone(prefix)
 	for i := len(end) - 1; i >= 0; i-- {

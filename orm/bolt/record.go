@@ -97,7 +97,7 @@ func sortable(v any) []byte {
 	case int64:
 		return binary.BigEndian.AppendUint64(nil, uint64(v)^1<<63)
 	case float64:
-		bits := math.Float64bits(v + 0) // one zero
+		bits := math.Float64bits(v + 0) // adding 0 turns -0 into +0
 		if bits>>63 == 1 {
 			bits = ^bits
 		} else {

@@ -12,14 +12,16 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// refillPage and refillBytes bound how many documents a step of refill looks at.
+// refillPage and refillBytes limit the documents that one transaction of refill
+// reads.
 const (
 	refillPage  = 200
 	refillBytes = 1 << 20
 )
 
-// refill computes the index values of all documents again while others load and save. Then
-// it removes from the indexes what no document has: a release without one of them has saved.
+// refill recomputes the index values of all documents while loads and saves
+// continue. It then removes stale index entries, which remain after saves by a
+// release that lacks the index.
 func (s *Store) refill(ctx context.Context, tab *table, t *orm.Table) error {
 	bound, err := tab.bind(t)
 	if err != nil || t.Extract == nil {
@@ -34,8 +36,9 @@ func (s *Store) refill(ctx context.Context, tab *table, t *orm.Table) error {
 	return err
 }
 
-// byPage runs step in transactions of its own, each behind what the one before has returned,
-// until that is nil. Saves go on in between.
+// byPage calls step in one transaction per page, and passes it the last key of
+// the previous page. It stops when step returns nil. Saves can run between the
+// pages.
 func (s *Store) byPage(ctx context.Context, step func(tx *bbolt.Tx, after []byte) (last []byte, err error)) error {
 	var after []byte
 	for {
@@ -54,7 +57,8 @@ func (s *Store) byPage(ctx context.Context, step func(tx *bbolt.Tx, after []byte
 	}
 }
 
-// behind returns the first entry of a bucket, or the one that follows after.
+// behind returns the entry that follows after, or the first entry if after is
+// nil.
 func behind(cur *bbolt.Cursor, after []byte) (k, v []byte) {
 	k, v = cur.Seek(after)
 	if after != nil && bytes.Equal(k, after) {
@@ -63,7 +67,7 @@ func behind(cur *bbolt.Cursor, after []byte) (k, v []byte) {
 	return k, v
 }
 
-// sweepPage removes entries of an index that are not those of a document.
+// sweepPage removes the stale entries from one page of an index.
 func (tab *table) sweepPage(tx *bbolt.Tx, c column, after []byte) (last []byte, err error) {
 	ix := tx.Bucket(c.bucket)
 	cur := ix.Cursor()
@@ -92,8 +96,8 @@ func (tab *table) sweepPage(tx *bbolt.Tx, c column, after []byte) (last []byte, 
 	return last, nil
 }
 
-// refillPage brings the index values of some documents behind after up to date. It returns
-// the last one, nil at the end.
+// refillPage updates the index values of one page of documents that follow
+// after. It returns the last key, or nil at the end of the table.
 func (tab *table) refillPage(tx *bbolt.Tx, t *orm.Table, after []byte) (last []byte, err error) {
 	type change struct {
 		key        []byte
@@ -126,7 +130,7 @@ func (tab *table) refillPage(tx *bbolt.Tx, t *orm.Table, after []byte) (last []b
 	if last = bytes.Clone(last); k == nil {
 		last = nil
 	}
-	for i := range changes { // what they have of the file moves when it changes
+	for i := range changes { // copy first: the slices point into the file, and a write invalidates them
 		c := &changes[i]
 		c.key, c.fresh.data = bytes.Clone(c.key), bytes.Clone(c.fresh.data)
 		for j := range c.old.values {

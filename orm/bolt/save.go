@@ -39,8 +39,8 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	return out, nil
 }
 
-// classify wraps what bbolt says of one document, and will again, in orm.ErrRefused.
-// All its other errors are about the file.
+// classify wraps the permanent errors that concern a single document in
+// orm.ErrRefused. All other errors of bbolt concern the file.
 func classify(err error) error {
 	for _, own := range []error{errCorrupt, bolterrors.ErrKeyRequired, bolterrors.ErrKeyTooLarge, bolterrors.ErrValueTooLarge} {
 		if errors.Is(err, own) {
@@ -50,8 +50,8 @@ func classify(err error) error {
 	return err
 }
 
-// claim keeps the rows of groups from being loaded until release is called: a
-// load in between would read what is just being replaced.
+// claim blocks loads of the rows of groups until release is called. Such a load
+// would read data that the save is replacing.
 func (s *Store) claim(groups []orm.Group) (release func()) {
 	over := make(chan struct{})
 	s.mu.Lock()
@@ -129,8 +129,8 @@ func (tab *table) remove(tx *bbolt.Tx, key string, old *record) error {
 	return tx.Bucket(tab.rows).Delete(storedKey(key))
 }
 
-// rowToken returns the token of a row: of the last load if that is newer than
-// the file.
+// rowToken returns the current token of a row: the fence in memory if there is
+// one, and otherwise the stored token.
 func (s *Store) rowToken(w *orm.Write, stored orm.Token) orm.Token {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -140,7 +140,8 @@ func (s *Store) rowToken(w *orm.Write, stored orm.Token) orm.Token {
 	return stored
 }
 
-// dropFences forgets the fences that the file holds now.
+// dropFences removes the in-memory fences of saved rows, whose tokens are now
+// in the file.
 func (s *Store) dropFences(groups []orm.Group, out []orm.Outcome) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -164,7 +165,7 @@ func (s *Store) spillFences() error {
 	}
 	s.saving.Lock()
 	defer s.saving.Unlock()
-	s.mu.Lock() // nobody loads meanwhile
+	s.mu.Lock() // blocks loads until the fences are written
 	defer s.mu.Unlock()
 	if len(s.fences) < s.maxFences {
 		return nil

@@ -105,7 +105,8 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
 			}
 			missing = true // documents were saved without it
 		}
-		// New, or back, or of a file from before the kind was kept.
+		// The column is new, is used again, or was stored before the file
+		// recorded kinds.
 		if err := cols.Put([]byte(c.Name), append(binary.AppendUvarint(nil, id), byte(c.Kind))); err != nil {
 			return false, err
 		}
@@ -120,8 +121,8 @@ func (tab *table) create(tx *bbolt.Tx, t *orm.Table) (filled bool, err error) {
 	return true, bound.reindex(tx, t)
 }
 
-// markUnused marks the columns that t does not have. Saves leave their indexes as they
-// are, so these have to be filled anew when a later release has them again.
+// markUnused marks the stored columns that t lacks. Saves do not maintain their
+// indexes, which must be rebuilt if a later release uses the columns again.
 func markUnused(cols *bbolt.Bucket, t *orm.Table) error {
 	unused := make(map[string][]byte)
 	err := cols.ForEach(func(name, is []byte) error {
@@ -150,8 +151,8 @@ func (tab *table) bind(t *orm.Table) (*table, error) {
 	return bound, nil
 }
 
-// reindex computes the index values of all documents again. It begins with empty
-// indexes: the old ones may have entries that no document knows of.
+// reindex recomputes the index values of all documents. It starts with empty
+// indexes, because the old ones may have stale entries.
 func (tab *table) reindex(tx *bbolt.Tx, t *orm.Table) error {
 	if t.Extract == nil {
 		return nil
@@ -221,8 +222,9 @@ func (tab *table) keep(rec *record, zero []any) []columnValue {
 	return out
 }
 
-// storedKey returns the key that a document has in the file, where none may be empty.
-// It sorts as the document's key does, which has no NUL.
+// storedKey returns the bbolt key of a document. bbolt does not allow an empty
+// key, so that is stored as NUL. The order is preserved, because document keys
+// contain no NUL.
 func storedKey(key string) []byte {
 	if key == "" {
 		return []byte{0}

@@ -7,14 +7,14 @@ import (
 	"database/sql/driver"
 )
 
-// maxStatements is how many prepared statements a connection keeps. The server bounds
-// them for all connections of all programs together (max_prepared_stmt_count, 16,382 by
-// default), and a node has Options.Writers connections that save.
+// maxStatements is the number of prepared statements that a connection caches.
+// The server limits the total across all clients (max_prepared_stmt_count,
+// 16,382 by default), and a node has Options.Writers connections that save.
 const maxStatements = 192
 
-// connector opens connections that prepare by themselves what runs on them with
-// parameters, and keep the statements that were used last. (sql.Stmt keeps each one for
-// as long as the program lives, on every connection that has ever run it.)
+// connector opens connections that prepare every statement with parameters, and
+// keep them in an LRU cache. sql.Stmt has no such limit: it stays prepared on
+// every connection that has run it.
 type connector struct{ driver.Connector }
 
 // Connect implements driver.Connector.
@@ -26,7 +26,7 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 	return &conn{driverConn: inner.(driverConn), kept: make(map[string]*statement)}, nil
 }
 
-// driverConn is what a connection of the driver can do.
+// driverConn lists the interfaces that the driver's connections implement.
 type driverConn interface {
 	driver.Conn
 	driver.ConnBeginTx
@@ -51,7 +51,8 @@ type statement struct {
 	used int // clock of the last use
 }
 
-// statement returns the prepared statement, or none where the server has no room for it.
+// statement returns the prepared statement for query, or nil if the server has
+// reached its limit of prepared statements.
 func (c *conn) statement(ctx context.Context, query string) (*statement, error) {
 	c.clock++
 	if s := c.kept[query]; s != nil {
@@ -88,14 +89,15 @@ func (c *conn) drop(query string) {
 	delete(c.kept, query)
 }
 
-// gone reports whether the server does not know the statement any more, as behind a proxy
-// that has changed servers. It has done nothing then.
+// gone reports whether the server no longer knows a prepared statement, for
+// example after a proxy has switched servers. The statement was not executed.
 func gone(err error) bool {
 	return number(err) == errUnknownStatement || number(err) == errNeedReprepare
 }
 
-// run executes a statement with parameters: prepared, or, where that cannot be, as text
-// into which the driver puts them.
+// run executes a query as a prepared statement. It falls back to text, into
+// which the driver interpolates the parameters, if there are no parameters or
+// no prepared statement is available.
 func run[T any](
 	ctx context.Context, c *conn, query string, args []driver.NamedValue,
 	prepared func(driver.Stmt) (T, error), text func(context.Context, string, []driver.NamedValue) (T, error),
@@ -110,7 +112,7 @@ func run[T any](
 	if s != nil {
 		result, err := prepared(s.Stmt)
 		if number(err) != 0 {
-			c.drop(query) // the server keeps parameters that it has refused for the next time
+			c.drop(query) // the server would keep the refused parameters for the next execution
 		}
 		if !gone(err) {
 			return result, err
@@ -133,13 +135,14 @@ func (c *conn) QueryContext(ctx context.Context, query string, args []driver.Nam
 	}, c.driverConn.QueryContext)
 }
 
-// PrepareContext implements driver.ConnPrepareContext for sql.Stmt. The server hears of
-// the statement when it runs.
+// PrepareContext implements driver.ConnPrepareContext for sql.Stmt. It does not
+// contact the server: the statement is prepared when it runs.
 func (c *conn) PrepareContext(_ context.Context, query string) (driver.Stmt, error) {
 	return &text{c, query}, nil
 }
 
-// text is a statement of a conn that the conn prepares when it must.
+// text is a driver.Stmt that holds only its SQL. Its conn prepares it on
+// demand.
 type text struct {
 	conn  *conn
 	query string
@@ -158,7 +161,8 @@ func (t *text) QueryContext(ctx context.Context, args []driver.NamedValue) (driv
 // Close implements driver.Stmt.
 func (t *text) Close() error { return nil }
 
-// NumInput implements driver.Stmt: the server counts.
+// NumInput implements driver.Stmt. It leaves the check of the parameter count
+// to the server.
 func (t *text) NumInput() int { return -1 }
 
 // Exec implements driver.Stmt. Package sql calls ExecContext.

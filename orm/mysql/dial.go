@@ -14,10 +14,10 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// connectTimeout bounds the wait for a server that does not answer, if the DSN does
-// not: TCP gives up after two minutes, when its successor has long been there. It begins
-// when the server's address is known: to ask the second nameserver takes 5 s already if
-// the first one is dead.
+// connectTimeout limits the wait for a server that does not respond, unless the
+// DSN has a timeout. TCP alone would wait two minutes, much longer than a
+// failover. The timeout starts after name resolution, which itself takes 5 s if
+// the first nameserver is down.
 const connectTimeout = 5 * time.Second
 
 // dialer connects to the addresses of a name in turn. It tries those last that have failed, so that

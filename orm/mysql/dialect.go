@@ -14,7 +14,8 @@ import (
 )
 
 // dialect returns the dialect of MySQL and MariaDB. Keys and indexed text are
-// VARBINARY: the text collations that both servers know ignore trailing spaces.
+// VARBINARY, because the text collations that both servers have ignore trailing
+// spaces.
 func dialect(l *loader) *sqldoc.Dialect {
 	return &sqldoc.Dialect{
 		Name:  "mysql",
@@ -52,13 +53,13 @@ func dialect(l *loader) *sqldoc.Dialect {
 // maxChunk is the largest number of rows per statement.
 const maxChunk = 512
 
-// maxChunkBytes bounds a statement with more than one row: the driver keeps its
-// buffer for the next one only up to 256 KiB, and otherwise grows a new one from
-// nothing each time, which costs several times the documents in garbage.
+// maxChunkBytes limits a statement with more than one row. The driver reuses
+// its buffer only up to 256 KiB. For a larger statement it grows a new buffer
+// each time, which allocates several times the size of the documents.
 const maxChunkBytes = 240 << 10
 
-// saver writes rows. It keeps the texts of its statements: connections know their
-// prepared ones by them.
+// saver writes rows. It caches the SQL of its statements, which is also the key
+// of each connection's prepared statements.
 type saver struct {
 	backend *backend
 	texts   sync.Map // textKey -> string
@@ -80,9 +81,9 @@ func (u *saver) text(s *sqldoc.Statements, rows int) string {
 
 // update writes many rows with one INSERT ... ON DUPLICATE KEY UPDATE.
 //
-// The rows exist: loading has created them. Should one be missing, it must not
-// be created. So the statement carries the epoch as -1-epoch; an inserted row
-// has that impossible epoch, the caller sees it and rolls back.
+// The loads have created the rows, and a save must not create a missing one.
+// The statement therefore sends the epoch as -1-epoch. An inserted row gets
+// that impossible epoch, which the caller detects, and then rolls back.
 //
 // A changed row counts 2, an inserted one 1, an unchanged one 0: the count is
 // twice the number of rows exactly when all were changed.
@@ -132,9 +133,9 @@ func writeBytes(w *orm.Write) int {
 	return n
 }
 
-// chunkOf returns the number of rows of the statement for n rows, so that few
-// statements have to be prepared, some 70 for a table. The rest is filled up, see
-// padding; what that costs is a few rows in a hundred.
+// chunkOf rounds n up to one of about 70 statement sizes, so that a table needs
+// few prepared statements. padding fills the extra rows, which adds a few
+// percent.
 func chunkOf(n int) int {
 	step := 1
 	for n > 16*step && step < 16 {
@@ -160,8 +161,8 @@ func (u *saver) updateChunk(ctx context.Context, tx *sql.Tx, s *sqldoc.Statement
 	return res.RowsAffected()
 }
 
-// padding returns a write that changes nothing behind last: it carries the same
-// token, which the row has by then, or had refused.
+// padding returns a write that has no effect after last. It has the same token,
+// which by then the row either carries or has refused.
 func padding(last *orm.Write) *orm.Write {
 	filler := *last
 	filler.Data, filler.Index = nil, last.Table.ZeroIndex()
@@ -198,6 +199,6 @@ func updateSQL(s *sqldoc.Statements, rows int) string {
 	for _, c := range cols[4:] { // schema_version, data, index columns
 		fmt.Fprintf(&b, "%s = IF(%s, VALUES(%s), %s), ", c, newer, c, c)
 	}
-	fmt.Fprintf(&b, "seq = IF(%s, VALUES(seq), seq)", newer) // last: the others compare it
+	fmt.Fprintf(&b, "seq = IF(%s, VALUES(seq), seq)", newer) // last, because the other assignments compare the old seq
 	return b.String()
 }

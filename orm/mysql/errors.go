@@ -32,10 +32,10 @@ const (
 	errTooManyRowVersions = 4092
 )
 
-// passing are the errors of MySQL and MariaDB that say nothing about the write: the same
-// one may go through a moment later, or on another server.
+// passing lists the transient errors of MySQL and MariaDB. The same write may
+// succeed later, or on another server.
 var passing = map[uint16]bool{
-	// No way in.
+	// The connection or login is refused.
 	1040:                 true, // too many connections
 	1044:                 true, // access denied to the database; to a table it is 1142
 	1045:                 true, // access denied
@@ -50,14 +50,14 @@ var passing = map[uint16]bool{
 	3118:                 true, // account is locked
 	4151:                 true, // the same in MariaDB
 
-	// The server ends, or is not the one that writes.
+	// The server is shutting down, or is not the primary.
 	1047: true, // Galera: not ready
 	1053: true, // shutdown
 	1290: true, // read_only
 	1792: true, // read-only transaction
 	1836: true, // read-only mode
 
-	// It lacks something for now.
+	// The server is out of resources.
 	1021: true, // disk full
 	1026: true, // error on write
 	1037: true, // out of memory
@@ -67,7 +67,8 @@ var passing = map[uint16]bool{
 	1206: true, // out of memory for locks
 	1637: true, // too many transactions
 
-	// The transaction or the connection has met others.
+	// The transaction has a conflict or was interrupted, or the connection has
+	// failed.
 	1020:             true, // record has changed
 	1158:             true, // network: read
 	1159:             true, // network: read timeout
@@ -84,7 +85,7 @@ var passing = map[uint16]bool{
 	3024:             true, // max_execution_time
 	3100:             true, // group replication: a hook has failed
 	3101:             true, // group replication: rolled back
-	4031:             true, // disconnected for silence
+	4031:             true, // disconnected for inactivity
 	errNeedReprepare: true, errTooManyStatements: true, errUnknownStatement: true,
 }
 
@@ -96,9 +97,10 @@ func number(err error) uint16 {
 	return 0
 }
 
-// classify takes every answer of the server that is not known to pass for one that comes
-// again each time: a document that waits for its next turn in vain costs less than one
-// that all others wait for.
+// classify maps a server error to the errors of package orm. An error that is
+// not known to be transient counts as permanent. That is the cheaper mistake:
+// it delays one document until its next flush, while retrying a permanent error
+// would block the whole batch.
 func classify(err error) error {
 	n := number(err)
 	switch {

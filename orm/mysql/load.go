@@ -12,8 +12,8 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// loader installs fences, on connections of its own that prepare nothing: the texts
-// differ with the number of fences.
+// loader installs fences. It has its own connections, which prepare no
+// statements, because the SQL varies with the number of fences.
 type loader struct {
 	db      *sql.DB
 	backend *backend
@@ -26,10 +26,11 @@ func newLoader(db *sql.DB, b *backend, conns int) *loader {
 	return &loader{db: db, backend: b, fresh: make(chan struct{}, max(1, conns*3/4-1)), blocked: make(chan struct{}, 1)}
 }
 
-// load is the Dialect.Load of MySQL and MariaDB. One lock on a gap between rows blocks the creation
-// of many documents, and an INSERT has no NOWAIT. So an attempt ends after lockTimeout, and loads
-// leave some connections to install. The timeout also ends the statement of a caller that has given
-// up, which would keep its connection on the server.
+// load is the Dialect.Load of MySQL and MariaDB. One gap lock can block the
+// creation of many documents, and an INSERT has no NOWAIT. Therefore an attempt
+// ends after lockTimeout, and the semaphores reserve some connections for the
+// install method. The timeout also ends the statement of a canceled caller,
+// which would otherwise keep its connection on the server.
 func (l *loader) load(ctx context.Context, _ *sql.DB, s *sqldoc.Statements, key string, first orm.Token) (orm.Row, error) {
 	var lockErr error
 	for slots := l.fresh; ; slots = l.blocked {
@@ -56,8 +57,8 @@ func (l *loader) loadOnce(ctx context.Context, s *sqldoc.Statements, key string,
 	defer func() { _ = tx.Rollback() }() // after Commit it does nothing
 	row, err := readLocked(ctx, tx, s, key)
 	if errors.Is(err, sql.ErrNoRows) {
-		// Looking for an absent row has locked the gap; two that insert into it
-		// would end in a deadlock.
+		// The read of a missing row has taken a gap lock. Release it, because two
+		// transactions that hold it and insert into the gap would deadlock.
 		_ = tx.Rollback()
 		next, failed := l.db.BeginTx(ctx, nil)
 		if failed != nil {
@@ -85,8 +86,8 @@ func readLocked(ctx context.Context, tx *sql.Tx, s *sqldoc.Statements, key strin
 	return sqldoc.ReadRow(tx.QueryRowContext(ctx, s.Read()+" FOR UPDATE", key).Scan)
 }
 
-// create makes the row of a document that was never loaded, and reads it again:
-// somebody else may have been faster. Only then does it hold the row.
+// create inserts the row of a document that was never loaded. It then reads and
+// locks the row, because another node may have inserted it first.
 func create(ctx context.Context, tx *sql.Tx, s *sqldoc.Statements, key string) (orm.Row, error) {
 	insert := "INSERT IGNORE INTO " + s.Quoted() + " (doc_key, generation, epoch, seq, schema_version) VALUES (?, 0, 0, 0, 0)"
 	if _, err := tx.ExecContext(ctx, insert, key); err != nil {
@@ -102,7 +103,8 @@ func (l *loader) install(ctx context.Context, s *sqldoc.Statements, fences []*or
 		return 0, err
 	}
 	var b strings.Builder
-	// Left to itself, the server scans a small table, and locks all of its rows.
+	// Without STRAIGHT_JOIN and FORCE INDEX, the server scans a small table and
+	// locks all of its rows.
 	b.WriteString("UPDATE (SELECT ? AS k, ? AS g, ? AS e, ? AS s, ? AS was_g, ? AS was_e, ? AS was_s")
 	args := make([]any, 0, 7*len(fences))
 	for i, f := range fences {

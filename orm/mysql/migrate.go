@@ -14,9 +14,10 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// The locks of schema changes, as SQL says their names, which are the server's and not the
-// database's. Whoever brings tables up to date has migratorLock all the while. migrateLock
-// is what nodes of the first release wait for, at every start.
+// The names of the locks for schema changes, as SQL expressions. Lock names are
+// global to the server, not to a database. A node holds migratorLock for its
+// whole migration. Nodes of the first release wait for migrateLock at every
+// start.
 const (
 	migrateLock  = "'troupe-orm-migrate'"
 	migratorLock = "@troupe_migrator_lock"
@@ -36,8 +37,8 @@ func lockSchema(ctx context.Context, q sqldoc.Querier) error {
 	return lock(ctx, q, migratorLock, time.Minute)
 }
 
-// lock waits until no other node has the lock. The server gives up after wait, and says so
-// only in the result; lock asks again until ctx ends.
+// lock acquires a named lock. GET_LOCK times out after wait and then returns 0
+// instead of an error, so lock retries until ctx ends.
 func lock(ctx context.Context, q sqldoc.Querier, name string, wait time.Duration) error {
 	query := fmt.Sprintf("SELECT GET_LOCK(%s, %d)", name, int(wait.Seconds()))
 	for {
@@ -48,18 +49,21 @@ func lock(ctx context.Context, q sqldoc.Querier, name string, wait time.Duration
 	}
 }
 
-// lockTimeout is how many seconds a change of a table waits for it, and with it all loads
-// and saves, and how many the filling of a column waits for a document. The servers know no
-// shorter one.
+// lockTimeout limits, in seconds, the wait of a schema change for its table
+// lock. Loads and saves queue behind that wait. It also limits the wait for a
+// row while columns are filled or fences are installed. The servers support no
+// shorter timeout.
 const lockTimeout = "1"
 
-// busy reports whether others have had the table for longer than lockTimeout, or have
-// written more to it than the server notes while it builds an index.
+// busy reports whether a schema change should be retried: after a deadlock or a
+// lock timeout, or because concurrent writes have overflowed the log of an
+// online index build.
 func busy(err error) bool {
 	return retry(err) || number(err) == errLockTimeout || number(err) == errOnlineLogFull
 }
 
-// alter changes a table: at once where the server can, otherwise beside the traffic.
+// alter runs a schema change. It uses ALGORITHM=INSTANT if the server can, and
+// otherwise an online change that does not block loads and saves.
 func alter(ctx context.Context, q sqldoc.Querier, sql string) error {
 	if err := lock(ctx, q, migrateLock, time.Minute); err != nil {
 		return err
@@ -76,7 +80,8 @@ func alter(ctx context.Context, q sqldoc.Querier, sql string) error {
 	return err
 }
 
-// addIndex builds an index beside the traffic. A crash leaves nothing of it.
+// addIndex builds an index without blocking loads and saves. A crash leaves no
+// partial index.
 func addIndex(ctx context.Context, q sqldoc.Querier, s *sqldoc.Statements, c orm.Column) error {
 	_, err := q.ExecContext(ctx, s.CreateIndex(c)+" ALGORITHM=INPLACE LOCK=NONE")
 	return err

@@ -82,7 +82,7 @@ func Open(dsn string, opts Options) (sqldoc.LaterStore, error) {
 	})}, nil
 }
 
-// configOf returns what dsn says, with what the store relies on.
+// configOf parses dsn, and adds the settings that the store relies on.
 func configOf(dsn string) (*mysql.Config, error) {
 	cfg, err := parseDSN(dsn)
 	if err != nil {
@@ -96,8 +96,8 @@ func configOf(dsn string) (*mysql.Config, error) {
 	cfg.RejectReadOnly = false      // it would hide the cause; see session.explain
 	cfg.InterpolateParams = true    // where nothing is prepared: one round trip instead of three
 	if cfg.MaxAllowedPacket == mysql.NewConfig().MaxAllowedPacket {
-		// Ask the server: it cuts the connection when it is sent more, and that
-		// looks like a server that has gone away.
+		// Use the server's limit. The server closes the connection after a larger
+		// packet, which would look like an outage.
 		cfg.MaxAllowedPacket = 0
 	}
 	switch {
@@ -111,18 +111,19 @@ func configOf(dsn string) (*mysql.Config, error) {
 	}
 	cfg.Params["autocommit"] = "1" // a statement outside of a transaction must be committed
 	cfg.Params["wait_timeout"] = strconv.Itoa(int(idleTimeout.Seconds()))
-	// Documents are any UTF-8; "utf8" of a DSN is that without emoji.
+	// Documents may contain any UTF-8, but MySQL's "utf8" has no 4-byte
+	// characters.
 	return cfg, cfg.Apply(mysql.Charset("utf8mb4", "utf8mb4_bin"))
 }
 
-// maxLifetime is when connections are made anew, so that no node stays for long with
-// a server that its name does not lead to any more.
+// maxLifetime is the age at which a connection is replaced, so that a node
+// follows a changed DNS record.
 const maxLifetime = 5 * time.Minute
 
-// idleTimeout is when the server gives up an idle connection, so that a node that
-// falls silent in the middle of a transaction, as a stopped process does, does not
-// keep its locks: they hold up whoever takes its documents over. The pool gives
-// connections up before that.
+// idleTimeout is how long the server keeps an idle connection. It releases the
+// locks of a node that stalls in a transaction, such as a paused process, which
+// would block the next owner of its documents. The pool closes idle connections
+// earlier.
 const idleTimeout = 15 * time.Second
 
 // readTimeout bounds the wait for the server's next answer, except in Migrate.

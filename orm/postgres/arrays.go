@@ -13,10 +13,10 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// arrays are the parameters of a save in PostgreSQL's binary format: one array
-// per column, one element per document. They are put together in one buffer
-// that is used again, because the driver's own encoding grows a new one from
-// nothing for every statement, which cost more than all else in a save.
+// arrays holds the parameters of a save in PostgreSQL's binary format: one
+// array per column, with one element per document. They are encoded into one
+// pooled buffer. The driver's own encoding grows a new buffer for every
+// statement, which would be the largest cost of a save.
 type arrays struct {
 	buf    []byte
 	starts []int
@@ -25,7 +25,8 @@ type arrays struct {
 
 var arraysPool = sync.Pool{New: func() any { return new(arrays) }}
 
-// maxKeptArrays bounds the buffers that wait for their next use.
+// maxKeptArrays is the capacity, in bytes, above which a buffer is not returned
+// to the pool.
 const maxKeptArrays = 8 << 20
 
 // encodeArrays returns the parameters of statements.save. The caller releases
@@ -61,7 +62,7 @@ func (st *statements) encodeArrays(writes []*orm.Write) *arrays {
 	return a
 }
 
-// release gives a back. Its values must not be used any more.
+// release returns a to the pool. Its values must not be used afterward.
 func (a *arrays) release() {
 	clear(a.values)
 	if cap(a.buf) <= maxKeptArrays {
@@ -69,7 +70,7 @@ func (a *arrays) release() {
 	}
 }
 
-// begin writes the head of an array: one dimension, perhaps with NULLs.
+// begin writes the header of a one-dimensional array that may contain NULLs.
 func (a *arrays) begin(writes []*orm.Write, elem uint32) {
 	a.starts = append(a.starts, len(a.buf))
 	for _, v := range [...]uint32{1, 1, elem, uint32(len(writes)), 1} {
@@ -89,7 +90,7 @@ func (a *arrays) ints(writes []*orm.Write, of func(*orm.Write) uint64) {
 	}
 }
 
-// text appends an array of strings; not ok is NULL.
+// text appends an array of strings. An element is NULL if of returns false.
 func (a *arrays) text(writes []*orm.Write, of func(*orm.Write) (s string, ok bool)) {
 	a.begin(writes, pgtype.TextOID)
 	for _, w := range writes {
@@ -103,7 +104,8 @@ func (a *arrays) text(writes []*orm.Write, of func(*orm.Write) (s string, ok boo
 	}
 }
 
-// cut makes the values, once the buffer has its final place.
+// cut slices the buffer into values. Call it last, because an append may move
+// the buffer.
 func (a *arrays) cut() {
 	a.values = a.values[:0]
 	for i, start := range a.starts {

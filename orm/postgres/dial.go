@@ -42,7 +42,7 @@ func (r *route) connected(e endpoint) {
 	r.good = e
 }
 
-// leave makes the last good endpoint the last choice.
+// leave moves the last good endpoint to the end of the order.
 func (r *route) leave() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -65,8 +65,8 @@ func goodFirst[T any](list []T, name func(T) string, good, dead string) {
 	slices.SortStableFunc(list, func(a, b T) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// apply orders the hosts and addresses in the configuration of one connection. It returns a function
-// that tells the endpoint of a dialed address.
+// apply orders the hosts and addresses in the configuration of one connection.
+// It returns a function that maps a dialed address to its endpoint.
 func (r *route) apply(cfg *pgx.ConnConfig) (endpointOf func(addr string) endpoint) {
 	r.mu.Lock()
 	good, dead := r.good, r.dead

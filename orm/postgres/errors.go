@@ -15,17 +15,17 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// passing are the SQLSTATEs, or the classes of them, that say nothing about the write: the
-// same one may go through a moment later, or on another server.
+// passing lists the SQLSTATEs and SQLSTATE classes of transient errors. The
+// same write may succeed later, or on another server.
 var passing = map[string]bool{
 	"08":    true, // connection
 	"25":    true, // read-only after a failover, idle in a transaction
-	"28":    true, // no way in
+	"28":    true, // authorization
 	"40":    true, // deadlock, serialization
 	"53":    true, // disk full, out of memory, too many connections
 	"55006": true, // object in use
 	"57":    true, // shutdown, cancelled
-	"26000": true, // a pooler has changed the connection below a prepared statement
+	"26000": true, // a pooler has switched the server connection of a prepared statement
 	"42P05": true, // the same
 }
 
@@ -47,9 +47,11 @@ func broken(err error) bool {
 		!errors.As(err, &connect) && !pgconn.Timeout(err)
 }
 
-// fail maps SQLSTATE codes. 42P01 and 42703 are a missing table and column. Every other
-// answer that is not known to pass counts as one that comes again each time: a document
-// that waits for its next turn in vain costs less than one that all others wait for.
+// fail maps SQLSTATE codes to the errors of package orm. 55P03 is a lock
+// timeout, and 42P01 and 42703 are a missing table and column. Any other server
+// error that is not known to be transient counts as permanent. That is the
+// cheaper mistake: it delays one document until its next flush, while retrying
+// a permanent error would block the whole batch.
 func fail(st *statements, err error) error {
 	var answer *pgconn.PgError
 	var connect *pgconn.ConnectError
@@ -65,7 +67,7 @@ func fail(st *statements, err error) error {
 	case c == "42P01" || c == "42703":
 		return st.Missing(fmt.Errorf("%w: %w", orm.ErrSchema, err))
 	case passing[c] || passing[c[:2]] || answer.Severity == "FATAL" || answer.SeverityUnlocalized == "FATAL":
-		return err // fatal to the session, that is
+		return err // FATAL ends the session, and is not caused by the write
 	}
 	return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 }

@@ -86,7 +86,7 @@ func (s *Store) installTable(ctx context.Context, st *statements, part []*orm.In
 // setTokens runs the conditional update, and reports whether it has matched all rows.
 func (s *Store) setTokens(ctx context.Context, st *statements, part []*orm.Install, durable bool) (all bool, err error) {
 	keys := make([]string, len(part))
-	var tokens [6][]int64 // generation, epoch, seq; those of before
+	var tokens [6][]int64 // generation, epoch and seq of Token, then of Was
 	for i, f := range part {
 		keys[i] = f.Key
 		for j, n := range [6]uint64{

@@ -18,7 +18,7 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// dialect returns what sqldoc needs to write PostgreSQL.
+// dialect returns the SQL syntax of PostgreSQL.
 func dialect() *sqldoc.Dialect {
 	return &sqldoc.Dialect{
 		Name:  "postgres",
@@ -29,7 +29,7 @@ func dialect() *sqldoc.Dialect {
 	}
 }
 
-// maxName is how many bytes of a name PostgreSQL looks at.
+// maxName is the length, in bytes, to which PostgreSQL truncates identifiers.
 const maxName = 63
 
 // Migrate implements orm.Store, following the rules of sqldoc.Migrator.
@@ -115,13 +115,13 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 	})
 }
 
-// connect opens a connection beside the pools, which actors need meanwhile. An empty database
-// means that of the DSN.
+// connect opens a connection outside of the pools, which stay available for
+// loads and saves. An empty database selects that of the DSN.
 func (s *Store) connect(ctx context.Context, database string) (*pgx.Conn, error) {
 	cfg := s.saves.Config().ConnConfig
 	cfg.Database = cmp.Or(database, cfg.Database)
 	if !s.opts.PgBouncer {
-		cfg.RuntimeParams["statement_timeout"] = "0" // an index takes as long as it takes
+		cfg.RuntimeParams["statement_timeout"] = "0" // building an index can take any time
 	}
 	if err := s.beforeConnect(ctx, cfg); err != nil {
 		return nil, err
@@ -129,7 +129,8 @@ func (s *Store) connect(ctx context.Context, database string) (*pgx.Conn, error)
 	return pgx.ConnectConfig(ctx, cfg)
 }
 
-// resolved is the table that the name $1 means in loads and saves. It need not be in current_schema().
+// resolved is the SQL for the table that the name $1 resolves to in loads and
+// saves. That table need not be in current_schema().
 const resolved = "to_regclass(quote_ident($1::text))"
 
 func migrator(conn *pgx.Conn) *sqldoc.Migrator {
@@ -183,15 +184,17 @@ func migrator(conn *pgx.Conn) *sqldoc.Migrator {
 	}
 }
 
-// busy reports whether others have had the lock for longer than lockTimeout, or a deadlock
-// has ended the statement.
+// busy reports whether a statement has failed because of a lock timeout or a
+// deadlock.
 func busy(err error) bool { return code(err) == "55P03" || deadlocked(err) }
 
-// lockTimeout is how long a change of a table waits for it, and with it all loads and saves,
-// and how long the filling of a column waits for a document.
+// lockTimeout limits the wait of a schema change for its table lock. Loads and
+// saves queue behind that wait. It also limits the wait for a row while columns
+// are filled.
 const lockTimeout = "200ms"
 
-// alter changes a table. Nodes of the first release hold migrateLock while they do.
+// alter runs a schema change. It takes migrateLock, which nodes of the first
+// release hold during their schema changes.
 func alter(ctx context.Context, conn *pgx.Conn, sql string) error {
 	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, "SET LOCAL lock_timeout = '"+lockTimeout+"'"); err != nil {
@@ -205,7 +208,8 @@ func alter(ctx context.Context, conn *pgx.Conn, sql string) error {
 	})
 }
 
-// index is one on a column and doc_key. Its name is quoted and qualified as SQL needs it.
+// index describes an index on a column and doc_key. name is quoted and
+// qualified for use in SQL.
 type index struct {
 	name, column string
 	valid        bool
@@ -226,8 +230,10 @@ WHERE x.indrelid = `+resolved+` AND k.attname = 'doc_key' AND x.indnatts = 2 AND
 	})
 }
 
-// addIndex builds an index beside the traffic. What has been begun before and is not valid
-// is another node's that still builds it, though it may be gone itself, or was left behind.
+// addIndex builds an index without blocking loads and saves. An existing
+// invalid index is either abandoned, or still being built for another node,
+// even if that node has died. addIndex waits for such a build, and replaces the
+// index if it is still invalid.
 func addIndex(ctx context.Context, conn *pgx.Conn, s *sqldoc.Statements, c orm.Column) error {
 	for waited := false; ; waited = true {
 		list, err := indexes(ctx, conn, s.Name)
@@ -244,7 +250,8 @@ func addIndex(ctx context.Context, conn *pgx.Conn, s *sqldoc.Statements, c orm.C
 			}
 		}
 		if len(begun) > 0 && !waited {
-			// The lock of those who build indexes. It does not hold up loads and saves.
+			// This lock waits for running index builds. It does not block loads
+			// and saves.
 			err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 				_, err := tx.Exec(ctx, "LOCK TABLE "+s.Quoted()+" IN SHARE UPDATE EXCLUSIVE MODE")
 				return err

@@ -38,11 +38,11 @@ type Options struct {
 // Store is a document store on PostgreSQL.
 type Store struct {
 	opts Options
-	// saves commits durably. loads does not wait for the disk: a fence that a
-	// crash of the server takes away can only belong to an owner that has not
-	// saved since, because a durable commit carries everything before it. That
-	// owner is refused at its first save, so nothing acknowledged is lost. Fences
-	// of generation 0 are the exception, see durably.
+	// saves commits durably. loads does not wait for the disk, so a server crash
+	// can lose a fence. The owner of that fence has not saved since, because a
+	// durable commit also flushes all earlier commits. That owner is refused at
+	// its first save, so no acknowledged write is lost. Fences of generation 0
+	// are always durable; see durably.
 	saves, loads *pgxpool.Pool
 	route        route
 	primary      primaryRule
@@ -129,7 +129,7 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	return row, nil
 }
 
-// refused returns the error for a load that a newer owner has made impossible.
+// refused returns the FencedError for a row that a newer owner has loaded.
 func (s *Store) refused(ctx context.Context, st *statements, key string, first orm.Token) error {
 	_, token, err := sqldoc.ReadToken(s.loads.QueryRow(ctx, st.Tokens(1), key).Scan)
 	if err != nil {
@@ -138,8 +138,8 @@ func (s *Store) refused(ctx context.Context, st *statements, key string, first o
 	return &orm.FencedError{Key: key, Row: token, Owner: first.Fence()}
 }
 
-// durably is appended to the RETURNING of a load that must survive a crash of
-// the server: it switches the one transaction.
+// durably is appended to the RETURNING clause of a load that must survive a
+// server crash. It turns on synchronous_commit for that transaction only.
 const durably = ", set_config('synchronous_commit', 'on', true)"
 
 // Find implements orm.Store.

@@ -50,9 +50,10 @@ WHERE d.doc_key = f.k AND (d.generation, d.epoch, d.seq) IN ((f.was_g, f.was_e, 
 // saveSQL returns the statement of each mode for all rows of a batch: the n-th elements of the
 // arrays are the n-th row.
 //
-// The update also writes what a row has already, from an earlier try whose outcome is
-// unknown (O3): where a standby must confirm commits, that one may be waiting for it
-// still, and a transaction that writes nothing waits for nobody.
+// The update also rewrites a row that already has the write's token from an
+// attempt with an unknown outcome (O3). With synchronous replication, that
+// attempt may still be waiting for the standby, and a transaction that writes
+// nothing would commit without that wait.
 func (st *statements) saveSQL() [orm.Remove + 1]string {
 	set := []string{"seq = u.seq", "schema_version = u.schema_version", "data = u.data"}
 	names := []string{"doc_key", "generation", "epoch", "seq", "schema_version", "data"}

@@ -12,17 +12,18 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Advisory locks of schema changes: "troupe" as a number, and the next one. Whoever brings
-// tables up to date has migratorLock all the while. migrateLock is what nodes of the first
-// release wait for, at every start, in a statement: CREATE INDEX CONCURRENTLY waits for such
-// statements to end, so it must run without that one.
+// The advisory locks of schema changes: "troupe" as a number, and the next
+// number. A node holds migratorLock for its whole migration. Nodes of the first
+// release wait for migrateLock in a statement at every start. CREATE INDEX
+// CONCURRENTLY waits for such statements to end, so it would deadlock if it ran
+// while migrateLock is held.
 const (
 	migrateLock  = 0x74726f757065
 	migratorLock = migrateLock + 1
 )
 
-// lockPoll is how often a migrator asks whether it is its turn, and keepLock how often it
-// tells the server that it is there: see idleTimeout.
+// lockPoll is the interval between attempts to take the lock. keepLock is the
+// interval between the holder's statements that prevent idleTimeout.
 const (
 	lockPoll = 250 * time.Millisecond
 	keepLock = 5 * time.Second
@@ -30,12 +31,14 @@ const (
 	maxLockBackoff = 8 * time.Second
 )
 
-// alone runs do while no other node runs its own, and closes conn. The lock belongs to a
-// transaction: a pooler gives a session's next one to another connection of the server. When
-// the lock is lost, the context of do ends.
+// alone runs do while it holds migratorLock, and then closes conn. The lock is
+// scoped to a transaction, because a pooler may move a session to another
+// server connection between transactions. If the lock is lost, the context of
+// do is canceled.
 //
-// The building of an index waits for the end of every transaction that it meets with a
-// snapshot. So the one that has the lock takes none any more, and those that ask for it end.
+// An index build waits for every open transaction that has a snapshot.
+// Therefore the holder of the lock keeps no snapshot, and a node that fails to
+// get the lock ends its transaction at once.
 func alone(ctx context.Context, conn *pgx.Conn, do func(context.Context) error) error {
 	defer conn.Close(context.WithoutCancel(ctx)) // ends the transaction, and with it the lock
 	began := time.Now()
@@ -71,12 +74,13 @@ func alone(ctx context.Context, conn *pgx.Conn, do func(context.Context) error) 
 	return err
 }
 
-// keep tells the server that the transaction is still needed, without a snapshot.
+// keep resets the transaction's idle timer without taking a snapshot.
 const keep = "SET LOCAL idle_in_transaction_session_timeout = '" + idleTimeout + "'"
 
-// tryLock begins a transaction and takes the lock in it, or ends it again.
+// tryLock begins a transaction and tries to take migratorLock. If the lock is
+// taken, it rolls back.
 func tryLock(ctx context.Context, conn *pgx.Conn) (got bool, err error) {
-	// On other levels of isolation, it would keep its snapshot.
+	// At stricter isolation levels, the transaction would keep its snapshot.
 	if _, err := conn.Exec(ctx, "BEGIN ISOLATION LEVEL READ COMMITTED; "+keep); err != nil {
 		return false, err
 	}

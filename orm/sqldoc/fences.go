@@ -90,7 +90,8 @@ func (s LaterStore) installTable(ctx context.Context, st *Statements, part []*or
 	return lost, err
 }
 
-// touch has the database confirm what it has: see Dialect.Touch.
+// touch runs Dialect.Touch in a transaction of its own, so that the replicas
+// confirm earlier writes.
 func (s LaterStore) touch(ctx context.Context, st *Statements, key string) error {
 	if s.d.Touch == nil {
 		return nil

@@ -77,8 +77,8 @@ func (f *finder) from(where []orm.Condition) error {
 	return nil
 }
 
-// after continues behind a row. Either way of saying it leads an index straight to the
-// next one, however many have the same value before it.
+// after adds the condition for the rows that follow q.After. Both forms let the
+// database seek in the index, regardless of how many rows share the value.
 func (f *finder) after(q orm.Query) {
 	if q.After == nil {
 		return

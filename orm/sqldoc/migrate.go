@@ -60,7 +60,8 @@ func (c changes) none() bool {
 	return !c.table && len(c.columns) == 0 && len(c.unindexed) == 0 && !c.refill
 }
 
-// onlyRefill reports whether all of list have what they need, and are only to be filled anew.
+// onlyRefill reports whether all tables in list have their columns and indexes,
+// so that only a refill remains.
 func (m *Migrator) onlyRefill(ctx context.Context, list []*Statements) (bool, error) {
 	for _, s := range list {
 		todo, err := m.look(ctx, s)
@@ -201,9 +202,9 @@ func Patiently(ctx context.Context, busy func(error) bool, try func() error) err
 // fillPage is how many documents are read at a time while filling columns.
 const fillPage = 200
 
-// fill computes the index columns of all documents. A document that is saved
-// meanwhile has its columns from that save: its data tells. The token does not, it
-// changes with every load.
+// fill computes the index columns of all documents. It skips a document that is
+// saved meanwhile, because that save has set the columns. It detects such a
+// save by comparing the data, because the token also changes with every load.
 func (m *Migrator) fill(ctx context.Context, s *Statements) error {
 	if s.Table.Extract == nil {
 		return nil
@@ -216,7 +217,8 @@ func (m *Migrator) fill(ctx context.Context, s *Statements) error {
 	}
 }
 
-// fillPage fills the columns of the documents that q finds, and moves q behind them.
+// fillPage fills the columns of the documents that q finds, and advances q past
+// them.
 func (m *Migrator) fillPage(ctx context.Context, s *Statements, q *orm.Query) (more bool, err error) {
 	query, args, err := s.Find(*q)
 	if err != nil {

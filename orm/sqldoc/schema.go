@@ -50,8 +50,8 @@ func (d *Dialect) typeOf(kind orm.ColumnKind) string {
 	return d.Int
 }
 
-// checkKinds refuses a column that has the type of another kind. One that was made
-// by hand with a type of its own is its maker's business.
+// checkKinds refuses a column whose SQL type belongs to another ColumnKind. It
+// accepts any other type, which an operator may have chosen.
 func (s *Statements) checkKinds(types map[string]string) error {
 	for _, c := range s.Table.Columns {
 		has := strings.ToLower(types[c.Name])
@@ -68,7 +68,7 @@ func (s *Statements) checkKinds(types map[string]string) error {
 // Missing adds the remedy to an error about a missing table or column.
 func (s *Statements) Missing(err error) error {
 	run := s.CreateTable()
-	longest := 0 // ix_gold is in ix_gold_total
+	longest := 0 // use the longest match: ix_gold is a prefix of ix_gold_total
 	for _, c := range s.Table.Columns {
 		if len(c.Name) > longest && strings.Contains(err.Error(), c.Name) {
 			run, longest = s.AddColumn(c), len(c.Name)

@@ -99,7 +99,8 @@ func (s *Store) statements(t *orm.Table) *Statements {
 	return got.(*Statements)
 }
 
-// fail adds the table to an error, and what to do about a missing one.
+// fail classifies a driver error, and adds the remedy for a missing table or
+// column.
 func (s *Store) fail(st *Statements, err error) error {
 	if err == nil {
 		return nil
@@ -139,7 +140,7 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	switch {
 	case err != nil || len(list) == 0:
 	case refill:
-		_ = conn.Close() // it is the only one: others need it, too
+		_ = conn.Close() // release the pool's only connection, which refill and saves need
 		err = s.refill(ctx, list)
 	default:
 		err = s.migrate(ctx, conn, m, list)
@@ -150,8 +151,8 @@ func (s *Store) Migrate(ctx context.Context, tables []*orm.Table) error {
 	return nil
 }
 
-// refill fills the columns of tables in a database in the same process: a page at a time,
-// between the loads and saves of others.
+// refill fills the columns of tables in an in-process database. It releases the
+// connection after each page, so that loads and saves can continue.
 func (s *Store) refill(ctx context.Context, list []*Statements) error {
 	for _, st := range list {
 		if st.Table.Extract == nil {
@@ -194,13 +195,14 @@ func (s *Store) migrate(ctx context.Context, conn *sql.Conn, m *Migrator, list [
 	return nil
 }
 
-// unlock lets others change the schema. A lock that began a transaction ends with its
-// commit, without which nothing has changed.
+// unlock releases the schema lock. If the lock is a transaction
+// (Dialect.LockBegins), unlock commits it, and an error means that the
+// migration was not applied.
 func (s *Store) unlock(ctx context.Context, conn *sql.Conn) error {
 	ctx = context.WithoutCancel(ctx)
 	_, err := conn.ExecContext(ctx, s.d.Unlock)
 	if err == nil || !s.d.LockBegins {
-		return nil // another lock ends with the session at the latest
+		return nil // any other lock ends with the session at the latest
 	}
 	_, _ = conn.ExecContext(ctx, "ROLLBACK") // err is the reason
 	return err
@@ -317,7 +319,7 @@ func (s *Store) LoadFence(ctx context.Context, t *orm.Table, key string, first o
 	}
 }
 
-// refused returns the error for a load that a newer owner has made impossible.
+// refused returns the FencedError for a row that a newer owner has loaded.
 func (s *Store) refused(ctx context.Context, st *Statements, key string, first orm.Token) error {
 	fenced := &orm.FencedError{Key: key, Owner: first.Fence()}
 	err := scan(ctx, s.db, func(read func(...any) error) (err error) {
@@ -362,7 +364,8 @@ func (s *Store) Save(ctx context.Context, groups []orm.Group) ([]orm.Outcome, er
 	return s.save(ctx, s.saves, groups)
 }
 
-// saveLimited is Save on a connection that has a limit on row locks meanwhile.
+// saveLimited is Save on a connection that has a limit on row locks for the
+// duration of the call.
 func (s *Store) saveLimited(ctx context.Context, groups []orm.Group, limit time.Duration) ([]orm.Outcome, error) {
 	conn, err := s.saves.Conn(ctx)
 	if err != nil {

@@ -23,8 +23,8 @@ func Compile(t reflect.Type) (*shadow.Plan, error) {
 	return shadow.Compile(t, func(name string) []byte { return AppendName(nil, name) })
 }
 
-// opaque returns the first field, at or below t, whose type is a struct of another package
-// than home with fields that are not exported.
+// opaque returns the path and type of the first struct, at or below t, that has
+// unexported fields and is declared outside of the package home.
 func opaque(home string, t reflect.Type, path string, seen map[reflect.Type]bool) (string, reflect.Type) {
 	if seen[t] || t == reflect.TypeFor[time.Time]() {
 		return "", nil

@@ -32,8 +32,8 @@ type decoder struct {
 	depth int
 	zones *zones
 	buf   []byte // for strings with escapes
-	// shared is what is left of the memory for the next short strings, chunk how
-	// much there was.
+	// shared is the unused rest of the current allocation for short strings, and
+	// chunk is the size of that allocation.
 	shared []byte
 	chunk  int
 }
@@ -153,8 +153,8 @@ func (d *decoder) string() (string, *Error) {
 	return string(raw), nil
 }
 
-// Short strings share memory, because documents have many of them: whoever keeps one
-// keeps up to maxSharedBytes.
+// Short strings share allocations, because documents have many of them.
+// Retaining one such string retains up to maxSharedBytes.
 const (
 	shortBytes     = 32
 	minSharedBytes = 64
@@ -330,7 +330,7 @@ func (d *decoder) slice(p *shadow.Plan, ptr unsafe.Pointer) *Error {
 	switch {
 	case h.Data == nil: // empty is not nil
 		value.Set(reflect.MakeSlice(p.Type, 0, 0))
-	case h.Len < h.Cap/2: // the last one was much longer
+	case h.Len < h.Cap/2: // the capacity, taken from the previous slice of this type, was far too large
 		fit := reflect.MakeSlice(p.Type, h.Len, h.Len)
 		reflect.Copy(fit, value)
 		value.Set(fit)

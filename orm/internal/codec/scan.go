@@ -72,9 +72,9 @@ func (s *scanner) prefix(p []byte) bool {
 // maxShortDigits is how many digits always fit into an int64.
 const maxShortDigits = 18
 
-// integer returns an integer as encoders write most of them. It consumes nothing and
-// reports false where number has to look closer: white space, fractions, exponents,
-// more than maxShortDigits, -0, mistakes.
+// integer is the fast path for plain integers. It consumes nothing and reports
+// false for input that needs number: white space, fractions, exponents, more
+// than maxShortDigits digits, -0 and syntax errors.
 func (s *scanner) integer() (v int64, ok bool) {
 	rest := s.data[s.pos:]
 	start := 0
@@ -83,7 +83,7 @@ func (s *scanner) integer() (v int64, ok bool) {
 	}
 	i := start
 	for ; i < len(rest) && rest[i]-'0' <= 9; i++ {
-		v = 10*v + int64(rest[i]-'0') // may overflow: then there are too many
+		v = 10*v + int64(rest[i]-'0') // can overflow only with too many digits, which is checked below
 	}
 	n := i - start
 	if n == 0 || n > maxShortDigits || rest[start] == '0' && i > 1 {
@@ -165,7 +165,7 @@ func (s *scanner) text(buf []byte) ([]byte, *Error) {
 	return nil, s.fail("unterminated string")
 }
 
-// whole returns what the text of a string stands for; see Storable.
+// whole validates the text of a string, and reverses the encoding of Storable.
 func (s *scanner) whole(text []byte) ([]byte, *Error) {
 	if !utf8.Valid(text) {
 		return nil, s.fail("string is not UTF-8")

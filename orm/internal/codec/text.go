@@ -7,9 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// Text that is not UTF-8, such as a name that was cut in the middle of a character, has
-// no place in JSON, but comes back byte for byte: it is stored with U+FFFD in front, and
-// what is no character, or a percent sign, as %E4.
+// brokenMark starts the stored form of a string that is not valid UTF-8, such
+// as a name that was truncated inside a character. JSON cannot hold such a
+// string. Its invalid bytes and percent signs are therefore percent-encoded, as
+// in %E4, so that it is restored byte for byte.
 const brokenMark = "\uFFFD"
 
 // Storable returns s as it is stored.

@@ -41,9 +41,10 @@ const (
 type Config struct {
 	// Limit is how long a request waits for a server that does not respond.
 	Limit time.Duration
-	// Slow opens a new connection, and returns how many statements have been running for about a
-	// second or longer. It returns math.MaxInt if the server responds but does not tell, and an
-	// error if the server does not respond. It must return when ctx ends.
+	// Slow opens a new connection, and returns how many statements have been
+	// running for about a second or longer. It returns math.MaxInt if the server
+	// responds without that number, and an error if the server does not respond.
+	// It must return when ctx ends.
 	Slow func(ctx context.Context) (int, error)
 	// Dropped is called before the Watch closes the connections. reachable is true if the server
 	// responds on a new connection.
@@ -117,8 +118,9 @@ func (w *Watch) waiting(before int64) (waits []wait) {
 	return waits
 }
 
-// judge reports whether some of waits will get no response. One answer of the server is not
-// enough for that: the response to a statement that has just ended may be on its way.
+// judge reports whether some of waits will get no response. It needs two
+// answers from a reachable server, because the response to a statement that has
+// just ended may still be in transit.
 func (w *Watch) judge(ctx context.Context, waits []wait, limit time.Duration) (silent, reachable bool) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
