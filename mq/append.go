@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// Appending an actor's saved messages to a stream, exactly once.
+//
+// Each append names the offset of the sender's previous message. The stream
+// refuses it if the sender's last message is another one, as after a lost
+// response or a crash. The sender then looks up its last message, and skips
+// those that are already stored (M2). That lookup fails for messages that the
+// stream has purged, so a message older than the last purge is dead-lettered as
+// in doubt (M8).
+
 package mq
 
 import (
@@ -16,12 +25,14 @@ import (
 	"github.com/troupe-go/troupe/internal/postman"
 )
 
-// maxConflicts bounds how often a call follows a sender's other letters: two activations may
-// be sending at once.
+// maxConflicts limits how often one call looks up the sender's last message
+// after a conflict. Conflicts can repeat while two activations of the sender
+// are appending.
 const maxConflicts = 5
 
-// The limits of concurrent calls of Carry on a node. With more, requests wait at the server until they
-// time out, and their retries overload it further. A single server syncs each message by itself.
+// The limits of concurrent calls of Carry on a node. With more, requests wait
+// at the server until they time out, and their retries overload it further. A
+// single server has a lower limit, because it syncs each message separately.
 // The partitions share the servers, so each gets an equal part of the limit.
 const (
 	maxSenders      = 256
@@ -103,10 +114,11 @@ type appending struct {
 	s          *stream
 	raiseCount int // how many raises there were when the stream was chosen
 	letters    []troupe.Letter
-	last       stamp       // the last one that is stored
-	at         troupe.Mark // where that lies
-	// forgotten is until when the stream has purged messages, and absent when the first of letters was
-	// last known not to be stored. Both are microseconds since 1970.
+	last       stamp       // the last message that is known to be stored
+	at         troupe.Mark // its offset
+	// forgotten is the time up to which the stream has purged messages. absent
+	// is when letters[0] was last known not to be stored. Both are microseconds
+	// since 1970.
 	forgotten, absent int64
 }
 
@@ -134,7 +146,7 @@ func (a *appending) store(ctx context.Context, from troupe.Ref) (err error) {
 	defer func() { <-a.s.senders }()
 	a.sender = a.s.senderFor(from)
 	if a.at.Era != a.s.era && a.at.Era != 0 {
-		a.at.Seq = 0 // what the sender knows is of a stream that is lost
+		a.at.Seq = 0 // the sender's offset refers to a stream that was lost
 	}
 	if a.raiseCount > 0 {
 		a.resume()
@@ -150,7 +162,8 @@ func (a *appending) store(ctx context.Context, from troupe.Ref) (err error) {
 	return err
 }
 
-// run stores the messages. Those from before old may have been stored and purged (M8).
+// run stores the messages. Those sent before the time old may already have been
+// stored and purged (M8).
 func (a *appending) run(ctx context.Context, old int64) (err error) {
 	if a.letters[0].At < old {
 		_, forgotten, err := a.s.state(ctx)
@@ -192,7 +205,8 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 	return err
 }
 
-// mayBeForgotten reports whether a message may have been stored and purged. Events may come twice.
+// mayBeForgotten reports whether a message may have been stored and purged. It
+// is false for events, which may be delivered twice.
 func (a *appending) mayBeForgotten(l *troupe.Letter) bool {
 	return inDoubtAfterPurge(l.At, a.absent, a.forgotten) && !l.To.IsZero()
 }
@@ -206,8 +220,8 @@ func (a *appending) noteAbsent(ctx context.Context) {
 	}
 }
 
-// next stores the first letters, as many as possible at a time, and returns how many and where the last of
-// them lies.
+// next stores as many of the first messages as one request allows. It returns
+// their number, and the sequence number of the last.
 func (a *appending) next(ctx context.Context) (n int, seq uint64, err error) {
 	for n < len(a.letters) && !a.mayBeForgotten(&a.letters[n]) {
 		if l := &a.letters[n]; n > 0 && a.s.checkMessage(l.To, l.Method, len(l.Args)) != nil {
@@ -225,7 +239,8 @@ func (a *appending) next(ctx context.Context) (n int, seq uint64, err error) {
 	return 1, seq, err
 }
 
-// stored notes that the first n letters are there, the last one at seq.
+// stored records that the first n messages are stored, and that the sender's
+// last message is at seq.
 func (a *appending) stored(n int, seq uint64) {
 	if n > 0 {
 		a.last = stamp{a.letters[n-1].Number, a.letters[n-1].At}
@@ -234,7 +249,8 @@ func (a *appending) stored(n int, seq uint64) {
 	a.at = troupe.Mark{Era: a.s.era, Seq: seq}
 }
 
-// recall asks the stream for the sender's last letter: what the sender knows is old.
+// recall looks up the sender's last message in the stream, and skips the
+// messages that are already stored.
 func (a *appending) recall(ctx context.Context) error {
 	last, seq, err := a.s.last(ctx, a.address, a.at.Seq)
 	if err == nil && last.Number == 0 && a.former != "" {
@@ -249,15 +265,16 @@ func (a *appending) recall(ctx context.Context) error {
 	}
 	a.stored(n, seq)
 	if n > 0 {
-		a.last = stamp{last.Number, last.At} // a successor may have sent more: letters behind these that the sender still has
+		a.last = stamp{last.Number, last.At} // may be beyond a.letters, if a successor has sent more
 	} else if a.raiseCount > 0 {
 		a.last = stamp{} // a.at is no longer its position, see remember
 	}
 	return nil
 }
 
-// examine looks whether a letter is there that is older than what was forgotten. If it is not,
-// nobody can know, and it is buried.
+// examine handles a message that is older than the last purge. If the stream
+// does not show that it was stored, its fate is unknown, and it is
+// dead-lettered (M8).
 func (a *appending) examine(ctx context.Context, l *troupe.Letter) error {
 	left := len(a.letters)
 	if err := a.recall(ctx); err != nil || len(a.letters) < left {
@@ -286,7 +303,8 @@ type refusals struct {
 	bySender map[chain]refusal
 }
 
-// refusal says that a message, and so all later ones of its sender, were not stored at a time.
+// refusal records that a message, and so every later message of its sender, was
+// not in the stream at the time when.
 type refusal struct {
 	number uint64
 	at     int64

@@ -29,7 +29,7 @@ func (q *Queue) As(ctx context.Context, role, id string) context.Context {
 	return troupe.WithPostbox(ctx, &outside{q: q, ctx: ctx, role: role, id: id})
 }
 
-// outside is a sender without documents.
+// outside is the troupe.Postbox of Queue.As, for senders that are not actors.
 type outside struct {
 	q        *Queue
 	ctx      context.Context
@@ -40,7 +40,8 @@ type outside struct {
 
 var errLater = errors.New("only actors can send for later")
 
-// Post implements troupe.Postbox. Unlike others, it blocks.
+// Post implements troupe.Postbox. Unlike an actor's outbox, it blocks until the
+// message is stored.
 func (o *outside) Post(l troupe.Letter) error {
 	if l.At > time.Now().UnixMicro() {
 		return fmt.Errorf("%w: %w", troupe.ErrNoOutbox, errLater)

@@ -15,13 +15,14 @@ import (
 	"github.com/troupe-go/troupe/transport"
 )
 
-// Who may do what at the servers in nodes, by certificate:
+// The permissions at the embedded servers, by client certificate:
 //
-//	a voter                        all, and may be one of the servers
-//	another node                   all, unless gate is its only role
-//	a program of Config.Programs   what is said there
+//	a voter                        all, and it may run a server
+//	another node                   all, or none if gate is its only role
+//	a program of Config.Programs   those in its Program
 //
-// Without certificates all connections come from the machine itself, and may do everything.
+// Without certificates, the servers listen only on loopback, and every
+// connection has all permissions.
 
 // roleVoter and roleGate are roles in certificates of nodes.
 const (
@@ -29,14 +30,15 @@ const (
 	roleGate  = "gate"
 )
 
-// door lets clients in.
+// door authenticates the clients of an embedded server.
 type door struct {
 	credentials *transport.Credentials
 	programs    map[string]Program
 	server      *server.Server
 }
 
-// systemUser is who a connection within the process is, to manage the servers themselves.
+// systemUser is the user name with which an in-process connection manages the
+// servers.
 const systemUser = "system"
 
 // Check implements server.Authentication.
@@ -72,8 +74,9 @@ func (d *door) Check(c server.ClientAuthentication) bool {
 // accountOf returns the name of a program's account at the servers.
 func accountOf(program string) string { return "program." + program }
 
-// open gives each program an account of its own. There it can name nothing but what is shared
-// with it, not even as the address of an answer.
+// open gives each program a NATS account of its own. The program can reach only
+// the subjects that are shared with that account, and cannot use any other as a
+// reply subject.
 func (d *door) open(name string) error {
 	all := d.server.GlobalAccount()
 	for program, may := range d.programs {
@@ -107,7 +110,7 @@ func (d *door) open(name string) error {
 	return nil
 }
 
-// sends returns the subjects of what a program may send.
+// sends returns the subjects to which a program may publish.
 func (p *Program) sends(name, program string) []string {
 	own := name + "." + part(program) + ".*."
 	subjects := []string{own + "event.*"}
@@ -117,8 +120,9 @@ func (p *Program) sends(name, program string) []string {
 	return subjects
 }
 
-// forServer is for the connections from a node to a server, and for both ends of those between
-// servers. forClients is for the server's end of the former.
+// forServer returns the TLS configuration for a node's connection to a server,
+// and for both ends of a route between servers. It requires the peer to be a
+// voter. forClients is for the server's end of a client connection.
 func forServer(c *transport.Credentials) *tls.Config {
 	return c.TLS(func(leaf *x509.Certificate) error {
 		id, err := transport.IdentityOf(leaf)

@@ -42,8 +42,8 @@ type backupRow struct {
 	hasID bool
 }
 
-// backupRowOf describes a message of the stream p. needed is false for the internal messages that say
-// nothing about a sender.
+// backupRowOf describes a message of the stream p. needed is false for an
+// internal message that has neither a sender's number nor an ID.
 func (s *stream) backupRowOf(p partition, m *jetstream.RawStreamMsg) (row backupRow, needed bool) {
 	row.stored = firstStored(m.Header, m.Time)
 	if p == deadStream {
@@ -68,7 +68,8 @@ func (s *stream) backupRowOf(p partition, m *jetstream.RawStreamMsg) (row backup
 
 func eventOf(subject string) string { return subject[strings.LastIndexByte(subject, '.')+1:] }
 
-// needs is what the database and the server say about the messages at one time.
+// needs is a snapshot of the database and the server that decides which
+// messages the backup must keep.
 type needs struct {
 	// All messages that were stored after since are needed, and those with an ID after sinceID.
 	since, sinceID time.Time

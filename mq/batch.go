@@ -10,20 +10,23 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Letters of one sender that wait together are stored together: all or none, in one round of the
-// servers (M2). One server by itself has no rounds, and would be slower by that.
+// The waiting messages of one sender are stored as an atomic batch, in one
+// round of replication (M2). A single server does not replicate, and batches
+// would only slow it down.
 
-// The headers of letters that are stored together.
+// The headers of the messages in a batch.
 const (
 	headerBatch    = "Nats-Batch-Id"
 	headerSequence = "Nats-Batch-Sequence" // from 1
 	headerCommit   = "Nats-Batch-Commit"   // of the last one
 )
 
-// maxBatches is how many senders may store letters together at the same time; the others store one by one.
+// maxBatches limits the concurrent batches on a server. Other senders store
+// their messages one at a time.
 const maxBatches = 1000
 
-// appendAll is append for several letters, and returns where the last one lies.
+// appendAll is append for several messages. It returns the sequence number of
+// the last.
 func (s *stream) appendAll(ctx context.Context, sender string, letters []troupe.Letter, last uint64) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -46,7 +49,8 @@ func (s *stream) appendAll(ctx context.Context, sender string, letters []troupe.
 	return last, nil
 }
 
-// isNoBatch reports whether the servers have refused letters because they came together.
+// isNoBatch reports whether the servers have refused a batch as such, so that
+// its messages can be stored one at a time.
 func isNoBatch(err error) bool {
 	const disabled, incomplete, tooMany = 10174, 10176, 10210
 	return isRefused(err, disabled, incomplete, tooMany)

@@ -21,8 +21,8 @@ const (
 	writeTimeout = 3 * time.Second
 )
 
-// connect connects to next's addresses, or without any to its server, and puts next in place. It
-// stops the server if that fails.
+// connect connects to next.addresses, or to next.server if there are none, and
+// makes next the current site. If that fails, it stops next.server.
 func (q *Queue) connect(next site) (err error) {
 	defer func() {
 		if err != nil {

@@ -109,7 +109,7 @@ const (
 	storedBytes = 200
 )
 
-// firstWithin returns the first event from which on the stream is within 3/4 of its limit.
+// firstWithin returns the first event to keep so that the stream stays within 3/4 of its limit.
 func (g *eventGuard) firstWithin(ctx context.Context, info *jetstream.StreamInfo) (uint64, error) {
 	first, over := info.State.FirstSeq, int64(info.State.Bytes)-info.Config.MaxBytes/4*3
 	if over <= 0 {

@@ -151,8 +151,9 @@ const (
 // errStalled: the stream has messages that the cursor does not get.
 var errStalled = errors.New("the server does not deliver stored messages")
 
-// read follows the stream from *next on until something goes wrong. If a message that exists does
-// not come within *wait, it doubles that for the next call: the server may only be slow.
+// read follows the stream from *next until an error occurs. If a stored message
+// does not arrive within *wait, read doubles *wait for the next call, because
+// the server may only be slow.
 func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) error {
 	cur, err := d.s.openCursor(ctx, d.s.letters, jetstream.ConsumerConfig{OptStartSeq: *next})
 	if err != nil {
@@ -189,7 +190,7 @@ func (d *delivery) read(ctx context.Context, next *uint64, wait *time.Duration) 
 func (d *delivery) accept(ctx context.Context, m *jetstream.RawStreamMsg) error {
 	class := classOf(m.Subject)
 	if class == classInternal && string(m.Data) != endData {
-		return nil // moving the offset would cause the next one, see witness
+		return nil // advancing the offset would cause another witness message; see restored.go
 	}
 	if err := d.s.awaitBackup(ctx, m.Sequence); err != nil {
 		return err
@@ -262,7 +263,7 @@ func (d *delivery) fetch(ctx context.Context, to troupe.Ref, from, last uint64, 
 	for _, at := range d.pending.first(to, last, limit) {
 		r, err := d.load(ctx, at)
 		if len(found) > 0 && (r == nil || size > postman.MaxBytes) {
-			break // these first
+			break // return the messages found so far
 		}
 		if err != nil {
 			return nil, err

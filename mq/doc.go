@@ -30,7 +30,7 @@
 //     and not in the stream, is in doubt: it becomes a dead letter, never a second copy.
 //   - M9: a stream that is new, or has lost its end, begins an era, and offsets of an older era
 //     are smaller.
-//   - M10: a restored database knows less than the stream. Before any sender goes on, messages that
+//   - M10: a restored database is older than the stream. Before any sender continues, messages that
 //     were pending at the backup are made pending again, and those sent later become dead letters.
 //   - M11: purging does not wait for any receiver. A pending message is copied to the parked stream,
 //     and the reader's index points there, before the main stream loses it.

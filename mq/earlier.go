@@ -14,9 +14,12 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// earlier is what the readers of a partition's earlier streams have answered. It is constant.
+// earlier is the combined response of the readers of a partition's earlier
+// streams. It is immutable.
 type earlier struct {
-	// pending has the hashes of the receivers with messages there. A stale set only has too many.
+	// pending has the hashes of the receivers with pending messages in those
+	// streams. A stale set is safe, because it only holds back too many
+	// receivers.
 	pending map[uint64]bool
 	// settled is when the readers were asked, if all were settled; see reading.isSettled.
 	settled time.Time

@@ -12,7 +12,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// begin finds the place in the stream. One that is new, or has lost its end, begins an era (M9).
+// begin validates the reader's offset against the stream. A stream that is new,
+// or has lost its end, begins an era (M9).
 func (r *reading) begin(s *stream) error {
 	data := r.state()
 	if s.era > data.Era {
@@ -30,7 +31,7 @@ func (r *reading) begin(s *stream) error {
 	if err != nil {
 		return err
 	}
-	old := s.era < data.Era // somebody has put older files in place
+	old := s.era < data.Era // the servers were started with files of an earlier era
 	if !old {
 		old, state, err = r.hasLostEnd(s, state, &data)
 	}
@@ -44,7 +45,7 @@ func (r *reading) begin(s *stream) error {
 	r.q.log.Error("mq: servers have an old copy of the stream, pending messages become dead letters", "stream", s.name, "read", data.Read, "last", state.LastSeq, "old letters", floor,
 		"remedy", "review the dead letters that are in doubt")
 	if s.era < data.Era {
-		data.Floor, data.Late = 0, nil // they say nothing about this one
+		data.Floor, data.Late = 0, nil // these offsets belong to another era
 	}
 	if err := r.buryOld(s, data, floor); err != nil {
 		return err
@@ -100,8 +101,9 @@ func (r *reading) buryOld(s *stream, data ReaderData, end uint64) error {
 	return s.scan(r.ctx, s.letters, jetstream.ConsumerConfig{OptStartSeq: saved.first}, end, func(m *jetstream.RawStreamMsg) error { return bury(recordOf(m)) })
 }
 
-// isOld reports whether the stream is an old copy of one that had the letter number seq since
-// at, in nanoseconds since 1970.
+// isOld reports whether the stream is an old copy. The reader has read message
+// seq, which was stored at the time at, in nanoseconds since 1970. An old copy
+// lacks that message, or has another one in its place.
 func (s *stream) isOld(ctx context.Context, state jetstream.StreamState, seq uint64, at int64) (bool, error) {
 	if at == 0 || state.LastSeq < seq {
 		return at != 0, nil
@@ -110,13 +112,13 @@ func (s *stream) isOld(ctx context.Context, state jetstream.StreamState, seq uin
 	defer cancel()
 	m, err := s.letters.GetMsg(ctx, seq)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return false, nil // it is forgotten
+		return false, nil // it was purged
 	}
 	return err == nil && m.Time.UnixNano() != at, err
 }
 
-// before returns the number of the last letter that the stream got at that time or before, in
-// nanoseconds since 1970.
+// before returns the sequence number of the last message that was stored at or
+// before the time at, in nanoseconds since 1970.
 func (s *stream) before(ctx context.Context, state jetstream.StreamState, at int64) (uint64, error) {
 	low, high := state.FirstSeq, state.LastSeq+1 // the answer is in [low-1, high)
 	for low < high {

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// Hosting: runs this node's embedded NATS server, if it has one, and maintains
+// the node's connection.
+//
+// The goroutine Queue.host compares the present state with the wanted one in a
+// loop. A standalone node runs its own server. A cluster member asks the main
+// reader for the Layout, and starts a server if it is listed there. With
+// Config.Servers, the node only connects. The server is stopped while its disk
+// is almost full, and restarted after a disk error.
+
 package mq
 
 import (
@@ -19,18 +28,21 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// site is where this node finds the queue.
+// site is this node's access to the queue: its connection, and its embedded
+// server if it has one.
 type site struct {
 	layout Layout
 	// server is nil if this node has none.
 	server ownServer
-	nc     *nats.Conn // nil: it has not found it yet
+	nc     *nats.Conn // nil until the node has connected
 	js     jetstream.JetStream
-	// addresses are those to which nc has connected at first, or "" for this node's server. With ordered, nc
-	// has tried them in their order, and otherwise at random.
+	// addresses are those that nc was created with, or "" for this node's own
+	// server. If ordered is true, nc tries them in order, and otherwise in
+	// random order.
 	addresses string
 	ordered   bool
-	// replicas is how many copies a stream gets that this node makes; see the constants.
+	// replicas is the replica count of the streams that this node creates, or
+	// replicasOwn or replicasNone.
 	replicas int
 	// backup is nil except on a standalone node with a shared database.
 	backup *backup
@@ -45,22 +57,25 @@ type ownServer interface {
 	WaitForShutdown()
 }
 
-// What a node does if there is no stream, besides making one with so many copies.
+// The special values of site.replicas.
 const (
-	replicasOwn  = 0  // it makes one with as many as the user's own servers can have
-	replicasNone = -1 // it waits until somebody else has made it
+	replicasOwn  = 0  // create missing streams with as many replicas as the servers of Config.Servers allow
+	replicasNone = -1 // do not create missing streams; wait for another node to do so
 )
 
 const (
-	// beginEvery is how often a node looks whether it can begin.
+	// beginEvery is the polling interval while a node waits for the queue to
+	// start.
 	beginEvery = 50 * time.Millisecond
-	// lookEvery is how often it looks whether the servers are where they were.
+	// lookEvery is the interval of periodic checks, such as for a changed
+	// layout.
 	lookEvery = 2 * time.Second
 	// recheckEvery replaces lookEvery while the node does not reach the queue.
 	recheckEvery = time.Second
 )
 
-// host sees to this node's server, if it has one, and to its connection.
+// host keeps this node's server and connection in the wanted state until the
+// queue stops.
 func (q *Queue) host() {
 	every := cmp.Or(q.cfg.lookEvery, lookEvery)
 	for checked := (time.Time{}); ; {
@@ -97,8 +112,9 @@ func (q *Queue) host() {
 	}
 }
 
-// settle brings server and connection to where they belong, and reports whether they are there.
-// No error means that it is too early.
+// settle starts or stops this node's server and connects, as needed. It reports
+// whether both are in the wanted state. false without an error means that the
+// caller should try again soon.
 func (q *Queue) settle() (bool, error) {
 	if err := q.replaceClosed(); err != nil {
 		return false, err
@@ -129,7 +145,7 @@ func (q *Queue) settle() (bool, error) {
 		return q.follow(full)
 	case q.process == nil: // a cluster member that has not opened its metadata store yet
 		return false, nil
-	case now.nc != nil || health.State != "running": // it has begun, or will, or stops
+	case now.nc != nil || health.State != "running": // already connected, or the node is starting or stopping
 		return now.nc != nil, nil
 	case full:
 		q.triedStart.Store(true)
@@ -145,10 +161,11 @@ func (q *Queue) settle() (bool, error) {
 
 var errExpired = errors.New("mq: the node's certificate has expired: the node leaves the queue until it is renewed")
 
-// errDisk: see disk.
+// errDisk is returned while disk.full is true.
 var errDisk = errors.New("mq: the volume of Config.DataDir is almost full: the server is stopped until there is free space")
 
-// follow is settle in a cluster. full says that no server can run here.
+// follow is settle for a cluster member: it applies the reader's layout. full
+// means that the disk has no room for a server.
 func (q *Queue) follow(full bool) (bool, error) {
 	if ready, err := q.inheritBackup(); !ready {
 		return false, err
@@ -159,7 +176,7 @@ func (q *Queue) follow(full bool) (bool, error) {
 	case errors.Is(err, troupe.ErrAccess):
 		return false, err
 	case err != nil || len(l.Servers) == 0:
-		return now.nc != nil, nil // the reader is on its way
+		return now.nc != nil, nil // the reader is not ready yet
 	}
 	hosts, err := hostsOf(q.node, l.Servers)
 	if err != nil {
@@ -190,7 +207,7 @@ func (q *Queue) follow(full bool) (bool, error) {
 	// A server with files knows its group, and starts without the address of a voter that was removed.
 	enough := len(hosts) == len(l.Servers) || len(hosts) > 1 && hasFiles(q.cfg.folderOf(l.Cluster))
 	if !enough && self >= 0 || len(hosts) == 0 {
-		return false, nil // it is not known yet where the others are
+		return false, nil // the addresses of the other servers are not known yet
 	}
 	q.leave()
 	if self >= 0 {
@@ -209,10 +226,10 @@ func (q *Queue) follow(full bool) (bool, error) {
 	return true, nil
 }
 
-// askTime bounds a question to the reader.
+// askTime is the timeout of a call to the reader.
 const askTime = 2 * time.Second
 
-// ask asks the reader where the servers are, and tells it what it has to know for that.
+// ask sends a complete report to the main reader, and returns the layout.
 func (q *Queue) ask() (Layout, error) {
 	self := report{Alone: q.cfg.hasOnly(), Copied: q.copied}
 	for _, v := range q.node.Voters() {
@@ -231,7 +248,9 @@ func (q *Queue) tell(self report) (Layout, error) {
 	return troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), whereMethod, self)
 }
 
-// tend is what a node does while nothing changes for it.
+// tend does the work that needs no new server or connection: it copies and
+// deletes the files of a former single server, checks the routes, and removes
+// servers that have left the layout.
 func (q *Queue) tend(l Layout) error {
 	s, _ := q.here().server.(*server.Server)
 	if l.From == q.node.Name() && q.copied != l.Cluster {
@@ -241,7 +260,7 @@ func (q *Queue) tend(l Layout) error {
 		q.copied = l.Cluster
 	}
 	if l.From == "" && len(l.Servers) > 1 && q.cfg.hasOnly() {
-		if err := os.RemoveAll(q.cfg.onlyFolder()); err != nil { // the others have it all
+		if err := os.RemoveAll(q.cfg.onlyFolder()); err != nil { // the cluster has all its streams
 			q.log.Warn("mq: failed to delete the files of the single server", "err", err)
 		}
 	}
@@ -261,14 +280,14 @@ func (q *Queue) tend(l Layout) error {
 	return nil
 }
 
-// here returns where this node finds the queue.
+// here returns the current site.
 func (q *Queue) here() site {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.site
 }
 
-// leave ends the connection and this node's server.
+// leave closes the connection and stops this node's server.
 func (q *Queue) leave() {
 	q.mu.Lock()
 	old := q.site

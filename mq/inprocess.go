@@ -41,11 +41,11 @@ func (r readingAhead) InProcessConn() (net.Conn, error) {
 type readAheadConn struct {
 	net.Conn
 	filling sync.WaitGroup // fill ends when either side closes
-	changed chan struct{}  // holds a token when the reader should look again
+	changed chan struct{}  // signaled when Read should check the buffer again
 
 	mu       sync.Mutex
 	buffer   bytes.Buffer
-	err      error // follows the buffer
+	err      error // returned once the buffer is empty
 	deadline time.Time
 }
 

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: MIT
 
+// The choice of the nodes that run the queue's servers.
+//
+// Every node periodically sends a report to the main reader, which derives the
+// next Layout from the recent reports and saves it before it responds. A queue
+// has one server, or three if there are enough voters. Reports can be outdated,
+// so a server is replaced only after every running voter has reported. If two
+// of three servers are removed for good, the queue starts again with empty
+// streams.
+
 package mq
 
 import (
@@ -10,7 +19,8 @@ import (
 // Layout lists the nodes that run the queue's servers. The reader decides it and stores it in its
 // document, and the nodes query it. Applications do not need it.
 type Layout struct {
-	// Cluster counts the sets of servers that have the same streams. Each has a folder of its own.
+	// Cluster numbers the successive groups of servers. The servers of one group
+	// share their streams, and each group has its own folder.
 	Cluster uint64 `troupe:"1"`
 	// Servers are the names of the nodes that run a server: one voter, or three.
 	Servers []string `troupe:"2"`
@@ -21,18 +31,20 @@ type Layout struct {
 	Used bool `troupe:"4" orm:"-"`
 }
 
-// maxServers is how many voters have a server if there are so many: an odd number, so that one
-// may be away.
+// maxServers is the number of servers in a cluster with enough voters. Three
+// servers keep a majority if one is down.
 const maxServers = 3
 
-// report is what a node says of itself when it asks where the servers are.
+// report is the state that a node sends to the reader when it asks for the
+// layout.
 type report struct {
 	Node string `troupe:"1"`
-	// Voters are those that it knows, by name. None: it is no voter, and knows nothing for sure.
+	// Voters has the names of the voters that the node knows. It is empty if the
+	// node is not a voter, and so has no reliable list.
 	Voters []string `troupe:"2"`
-	// Alone: it has the files of an only server.
+	// Alone is true if the node has the files of a single server.
 	Alone bool `troupe:"3"`
-	// Copied is the cluster to which it has copied those.
+	// Copied is the Layout.Cluster to which the node has copied those files.
 	Copied uint64 `troupe:"4"`
 	// KnowsParked: its version reads the parked stream.
 	KnowsParked bool `troupe:"5"`
@@ -40,14 +52,14 @@ type report struct {
 	KnowsPartitions bool `troupe:"6"`
 }
 
-// census is what the reader has heard lately.
+// census has the recent reports of the nodes.
 type census struct {
 	reports map[string]report
 	running []string // the voters among the cluster's members
 }
 
-// voters returns all that some voter knows, ordered by name. One that lags may know old ones,
-// or lack a new one.
+// voters returns the union of the reported voters, sorted by name. A node that
+// lags may report a removed voter, or lack a new one.
 func (c *census) voters() []string {
 	var all []string
 	for _, r := range c.reports {
@@ -57,13 +69,14 @@ func (c *census) voters() []string {
 	return slices.Compact(all)
 }
 
-// complete reports whether all voters that run have told, and so the one that knows best.
+// complete reports whether every running voter has reported, including the most
+// up-to-date one.
 func (c *census) complete() bool {
 	return len(c.running) > 0 && !slices.ContainsFunc(c.running, func(name string) bool { return len(c.reports[name].Voters) == 0 })
 }
 
-// next returns the layout that is to follow, which is l itself most of the time. letters says
-// whether there were any, in files that somebody should have.
+// next returns the layout that follows l, which is usually l itself. letters is
+// true if the queue has been in use, so that a node should have its files.
 func (l Layout) next(c *census, letters bool) Layout {
 	voters := c.voters()
 	gone := func(name string) bool { return !slices.Contains(voters, name) }
@@ -75,7 +88,7 @@ func (l Layout) next(c *census, letters bool) Layout {
 		l.From = ""
 	case !c.complete():
 	case l.From != "":
-		if gone(l.From) { // and what it had with it
+		if gone(l.From) { // its files are lost with it
 			l.From = ""
 		}
 	case len(l.Servers) == 1 && gone(l.Servers[0]):
@@ -88,10 +101,14 @@ func (l Layout) next(c *census, letters bool) Layout {
 	return l
 }
 
-// without is the layout after servers have ceased to be voters; the others stay. Two running servers
-// can admit a third. One cannot, so the queue begins again with empty streams. It begins on a single
-// server and then grows, because the survivor must leave the old servers' group before a new one forms.
-// Until three voters run, the survivor waits for the old servers: they may return after a recovery.
+// without returns the layout after some servers have stopped being voters. stay
+// has the remaining servers.
+//
+// Two running servers can admit a third. One cannot, so the queue starts again
+// with empty streams. It starts on a single server and then grows, because the
+// survivor must leave the old group before a new one forms. Until three voters
+// run, the survivor waits for the old servers, which may return after a
+// recovery.
 func (l Layout) without(c *census, stay []string) Layout {
 	running := slices.DeleteFunc(slices.Clone(stay), func(name string) bool { return !slices.Contains(c.running, name) })
 	switch enough := len(c.running) >= maxServers; {
@@ -103,8 +120,9 @@ func (l Layout) without(c *census, stay []string) Layout {
 	return l
 }
 
-// first is the layout of a new cluster. If the nodes had letters before, one by itself has them,
-// and it may be any of those that are to have a server: all of them have to tell.
+// first returns the first layout of a cluster. If the queue was in use before,
+// a former standalone node has its files. That can be any of the future
+// servers, so all of them must report first.
 func (l Layout) first(c *census, voters []string, letters bool) Layout {
 	first := Layout{Cluster: l.Cluster + 1, Servers: firstOf(voters)}
 	if !letters {
@@ -121,7 +139,7 @@ func (l Layout) first(c *census, voters []string, letters bool) Layout {
 	return first
 }
 
-// firstOf returns the voters that have a server at first.
+// firstOf returns the voters that get a server in a new layout.
 func firstOf(voters []string) []string {
 	if len(voters) < maxServers {
 		return voters[:1]
@@ -129,7 +147,8 @@ func firstOf(voters []string) []string {
 	return voters[:maxServers]
 }
 
-// fill adds names from a list until there are enough, and returns them in order.
+// fill adds names of from to servers until there are maxServers, and returns
+// them sorted.
 func fill(servers, from []string) []string {
 	all := slices.Clone(servers)
 	for _, name := range from {

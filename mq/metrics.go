@@ -32,10 +32,10 @@ func (noMetrics) Taken(int, time.Duration)              {}
 func (noMetrics) GivenUp()                              {}
 func (noMetrics) State(int, time.Duration, int, uint64) {}
 
-// tellEvery is how often Metrics.State is told.
+// tellEvery is the interval between calls of Metrics.State.
 const tellEvery = 5 * time.Second
 
-// tell tells how the queue is until the reading ends.
+// tell calls Metrics.State periodically until the reading ends.
 func (r *reading) tell() {
 	m := r.q.cfg.Metrics
 	defer func() {
@@ -48,7 +48,7 @@ func (r *reading) tell() {
 	}
 	var dead uint64
 	for sleep(r.ctx, nil, tellEvery) {
-		if all := r.q.readings(); len(all) == 0 || all[0] != r { // the first tells for all
+		if all := r.q.readings(); len(all) == 0 || all[0] != r { // the first reader reports for all on this node
 			continue
 		}
 		ctx, cancel := context.WithTimeout(r.ctx, apiTime)

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: MIT
 
+// Growing from a single server to three. The node that ran the single server
+// starts it again without a port, and copies each stream to the new servers
+// with JetStream's snapshot and restore requests. No node uses the copies until
+// Layout.From is cleared, so an incomplete copy can be deleted and repeated.
+
 package mq
 
 import (
@@ -15,17 +20,18 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// moveTime bounds the copying of all streams; after that it begins anew. meetTime is how long
-// errors are no news, and brokenTime how long a copy may not answer.
+// moveTime limits one attempt to copy all streams. meetTime is how long errors
+// are ignored while the new servers form their cluster. brokenTime is how long
+// a copy may fail to respond before it is deleted.
 const (
 	moveTime   = 10 * time.Minute
 	meetTime   = 30 * time.Second
 	brokenTime = 10 * time.Second
 )
 
-// move copies the streams of the only server that there was to the servers that follow it. The
-// numbers and times of letters and the places of consumers stay as they were. Nobody uses the
-// copies before the layout says so.
+// move copies the streams of the former single server to the new servers. It
+// preserves the sequence numbers and times of messages, and the offsets of
+// consumers.
 func (q *Queue) move(l Layout) error {
 	ctx, cancel := context.WithTimeout(q.ctx, moveTime)
 	defer cancel()
@@ -80,8 +86,9 @@ func (q *Queue) move(l Layout) error {
 	return nil
 }
 
-// moveStream copies a stream whose last message is last, until it is there. The new servers may
-// not have found each other yet, and what a copy that failed has left is in the way.
+// moveStream copies a stream whose last sequence number is last. It retries
+// while the new servers form their cluster, and deletes the remains of failed
+// attempts.
 func (q *Queue) moveStream(ctx context.Context, from *nats.Conn, to site, name string, last uint64, replicas int) error {
 	broken := false
 	for begin := time.Now(); ; {
@@ -102,9 +109,9 @@ func (q *Queue) moveStream(ctx context.Context, from *nats.Conn, to site, name s
 	}
 }
 
-// lookFor asks for a stream.
+// lookFor is js.Stream with a timeout.
 func lookFor(ctx context.Context, js jetstream.JetStream, name string) (jetstream.Stream, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTime) // without a leader, nobody answers
+	ctx, cancel := context.WithTimeout(ctx, apiTime) // a stream without a leader does not respond
 	defer cancel()
 	return js.Stream(ctx, name)
 }
@@ -116,7 +123,7 @@ func deleteCopy(ctx context.Context, js jetstream.JetStream, name string) error 
 	return js.DeleteStream(ctx, name)
 }
 
-// awaitCopies waits until all servers have what the stream has.
+// awaitCopies waits until all replicas of a stream are current.
 func awaitCopies(ctx context.Context, js jetstream.JetStream, name string) error {
 	for {
 		s, err := lookFor(ctx, js, name)
@@ -142,7 +149,7 @@ func awaitCopies(ctx context.Context, js jetstream.JetStream, name string) error
 	}
 }
 
-// answer is what requests to JetStream have in common.
+// answer has the fields of JetStream's responses that this file uses.
 type answer struct {
 	Error *struct {
 		Code        int    `json:"code"`
@@ -153,7 +160,8 @@ type answer struct {
 	Deliver string          `json:"deliver_subject"`
 }
 
-// request asks JetStream and reads its answer. data is sent as it is, or else as JSON.
+// request sends a JetStream API request and decodes the response. A []byte is
+// sent unchanged, and any other data as JSON.
 func request(ctx context.Context, nc *nats.Conn, subject string, data any) (*answer, error) {
 	raw, ok := data.([]byte)
 	if !ok {
@@ -179,10 +187,11 @@ func request(ctx context.Context, nc *nats.Conn, subject string, data any) (*ans
 	return a, nil
 }
 
-// chunkTime bounds the way of one piece of a stream.
+// chunkTime limits the transfer of one chunk of a snapshot.
 const chunkTime = 30 * time.Second
 
-// copyStream copies a stream piece by piece. One that is not there is no error.
+// copyStream copies a stream as a snapshot, in chunks. A missing stream is not
+// an error.
 func copyStream(ctx context.Context, from, to *nats.Conn, name string, replicas int) error {
 	inbox := from.NewInbox()
 	pieces, err := from.SubscribeSync(inbox)
@@ -210,7 +219,8 @@ func copyStream(ctx context.Context, from, to *nats.Conn, name string, replicas 
 	give := func(piece []byte) error {
 		for begin := time.Now(); ; {
 			_, err := ask(to, copied.Deliver, piece)
-			// The servers may not have told each other yet who takes it.
+			// The subscription of the receiving server may not have propagated
+			// yet.
 			if !errors.Is(err, nats.ErrNoResponders) || time.Since(begin) > apiTime || !sleep(ctx, nil, 10*time.Millisecond) {
 				return err
 			}
@@ -237,8 +247,8 @@ func copyStream(ctx context.Context, from, to *nats.Conn, name string, replicas 
 	}
 }
 
-// removePeer makes the others go on without a server for good. They copy what it had to the one
-// in its place.
+// removePeer permanently removes a server from the JetStream cluster. The other
+// servers replicate its streams to its replacement.
 func removePeer(ctx context.Context, s *server.Server, id string) error {
 	nc, err := nats.Connect("", inProcess(s), nats.UserInfo(systemUser, ""))
 	if err != nil {

@@ -79,7 +79,7 @@ func (q *Queue) withAdmin(serve http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// figures is what this node knows.
+// figures returns the overview with the status of this node's readers only.
 func (q *Queue) figures(ctx context.Context) Overview {
 	var o Overview
 	s, err := q.open(ctx)
@@ -164,7 +164,8 @@ func (q *Queue) retry(ctx context.Context, number uint64) error {
 // maxBody bounds what is read of a request.
 const maxBody = 4 << 10
 
-// serveAct does something with a dead letter, once the desk has asked who wants it and why.
+// serveAct runs an action on a dead letter, after the admin server has checked
+// the permission and the reason.
 func (q *Queue) serveAct(w http.ResponseWriter, r *http.Request, do string, act func(context.Context, uint64) error) {
 	var body struct {
 		Number uint64 `json:"number"`

@@ -18,8 +18,8 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// headerOrigin says what a parked message was in the main stream: era, sequence number, time in
-// nanoseconds since 1970, and subject.
+// headerOrigin identifies a parked message in the main stream: era, sequence
+// number, time in nanoseconds since 1970, and subject.
 const headerOrigin = "Troupe-Origin"
 
 // errParkedFull: pending messages stay in the main stream, which cannot be purged beyond them.

@@ -159,7 +159,7 @@ const trustFor = time.Second
 
 // view is a node's copy of the raises in the database. Any goroutine may call its methods.
 type view struct {
-	reading chan struct{} // held by who queries the database
+	reading chan struct{} // a lock, held during the database query
 	last    atomic.Pointer[readRaises]
 }
 

@@ -10,7 +10,8 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// placeReader gives the readers to the nodes in turn. A hash would put several of so few on one node.
+// placeReader assigns the readers to the nodes round-robin. With so few
+// readers, a hash would put several on one node.
 func placeReader(id troupe.Ref, hosts []troupe.Host, _ int) int {
 	return int(uint64(id.ID) % uint64(len(hosts)))
 }

@@ -163,7 +163,8 @@ func (r *reader) raise(ctx context.Context, count int) (raiseRefusal, error) {
 		return r.interruptRaise(ctx, err)
 	}
 	r.preparing = preparation{}
-	// A failed save may have reached the database, where nodes read it. So it is never taken back.
+	// A failed save may have reached the database, where nodes read it, so the
+	// raise is never undone.
 	r.doc.Data.Raises = append(r.doc.Data.Raises, raiseRecord{To: count, Ends: ends})
 	r.reading.hasRaises.Store(true)
 	return raiseRefusal{}, r.doc.Save(ctx)
@@ -201,7 +202,8 @@ func olderVersion(held bool, members []troupe.Member, reports map[string]heard) 
 	return ""
 }
 
-// takeEnds returns offsets behind all messages that the partitions of count have.
+// takeEnds appends a barrier to each partition of count, and returns the
+// offsets of the barriers.
 func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) {
 	var ends []troupe.Mark
 	for _, p := range partitionsOf(count) {

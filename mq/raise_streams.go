@@ -14,8 +14,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// stepTime is how long one turn of the main reader goes on to further streams. Deliveries and the
-// nodes' queries wait for that turn.
+// stepTime is the time after which a turn of the main reader starts no further
+// stream. Deliveries and the nodes' queries wait for that turn.
 const stepTime = time.Second
 
 // errStepOver ends a step that has made progress.
@@ -25,7 +25,7 @@ var errStepOver = errors.New("the servers need more time")
 // streams on the servers.
 type preparation struct {
 	from, to int       // numbers of partitions
-	ready    int       // so many of the new streams exist and are empty
+	ready    int       // number of new streams that exist and are empty
 	stepped  time.Time // the end of the last step
 }
 

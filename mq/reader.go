@@ -33,8 +33,9 @@ type ReaderData struct {
 	Raises []raiseRecord `orm:"omitzero"`
 }
 
-// reader is one actor in the cluster for each stream. It reads the stream in order and has each letter
-// handed over to its target. The main stream's reader also decides the layout and the raises.
+// reader is the singleton actor of one stream. It reads the stream in order,
+// and has each message delivered to its receiver. The main stream's reader also
+// decides the layout and the raises.
 type reader struct {
 	troupe.Actor
 	doc     orm.Doc[ReaderData]
@@ -54,7 +55,7 @@ type heard struct {
 	at time.Time
 }
 
-// whereMethod says where the servers are, and takes a node's report.
+// whereMethod takes a node's report, and returns the layout.
 var whereMethod = &troupe.Method[report, Layout]{
 	MethodInfo: troupe.MethodInfo{Name: "Where", Number: 1},
 	Invoke: func(ctx context.Context, self any, from *report, l *Layout) (err error) {
@@ -70,7 +71,8 @@ func (*reader) TroupeMethods() []troupe.AnyMethod {
 	return []troupe.AnyMethod{whereMethod, raiseMethod, completeMethod, backlogMethod}
 }
 
-// where notes what a node says and returns the layout, which is saved before anybody hears of it.
+// where records a node's report and returns the layout. A changed layout is
+// saved before any node receives it.
 func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
 	now := time.Now()
 	r.heard[from.Node] = heard{*from, now}
@@ -102,11 +104,12 @@ func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
 	return next, nil
 }
 
-// noteEvery is how often the reader's place is noted. What is between is read again after a
-// crash, and skipped by its targets.
+// noteEvery is how often the reader copies its offsets into its document. After
+// a crash, the messages since then are read again, and their receivers skip
+// them.
 const noteEvery = time.Second
 
-// OnActivate goes on where the last reader was.
+// OnActivate resumes at the offsets that the previous reader has saved.
 func (r *reader) OnActivate(ctx context.Context) error {
 	q, ok := troupe.Service[*Queue](r)
 	if !ok {
@@ -129,7 +132,7 @@ func (r *reader) OnActivate(ctx context.Context) error {
 		return err
 	}
 	r.heard = make(map[string]heard)
-	if r.Node().Health().Lease == "" { // a node by itself has its own server
+	if r.Node().Health().Lease == "" { // a standalone node has its own server
 		r.doc.Data.Layout.Servers, r.doc.Data.Layout.From = nil, ""
 	}
 	r.reading = newReading(q, p, r)
@@ -160,7 +163,8 @@ func (r *reader) allKnowParked() bool {
 	})
 }
 
-// OnDeactivate stops reading, and notes how far that came.
+// OnDeactivate stops the reading, and copies its final offsets into the
+// documents.
 func (r *reader) OnDeactivate(context.Context) error {
 	r.reading.stop()
 	<-r.reading.ended
@@ -168,7 +172,8 @@ func (r *reader) OnDeactivate(context.Context) error {
 	return nil
 }
 
-// readingEnds ends a reading whose actor was lost.
+// readingEnds is an Attachment that stops the reading if the actor ends without
+// OnDeactivate.
 type readingEnds struct{ *reading }
 
 func (readingEnds) TurnEnd()                         {}

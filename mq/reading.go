@@ -18,8 +18,9 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// reading is the work of a reader, off its turn: it follows the stream, wakes senders whose
-// letters nobody sends, and forgets what is done.
+// reading is the part of a reader that runs outside of its turn. It follows the
+// stream, activates senders with overdue messages, and purges processed
+// messages.
 type reading struct {
 	q     *Queue
 	part  partition
@@ -29,7 +30,7 @@ type reading struct {
 	save  func(context.Context) error // reader.saveNow
 	// mayPark: every node that could become the reader knows the parked stream.
 	mayPark atomic.Bool
-	past    memory // of delivery.retain, which runs once at a time
+	past    memory // only delivery.retain uses it, and never concurrently
 	// hasRaises: the main reader's document lists a raise.
 	hasRaises atomic.Bool
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
@@ -37,7 +38,7 @@ type reading struct {
 	sweeper postman.Sweeper
 
 	mu       sync.Mutex
-	data     ReaderData // where it began, and then as the delivery worker says
+	data     ReaderData // the loaded document, updated from the delivery worker
 	horizon  horizon
 	delivery *delivery
 	// checkpoint is data.Read at a time when the floor had passed the previous checkpoint.
@@ -64,18 +65,18 @@ func (r *reading) note(data *ReaderData) horizon {
 			r.checkpoint = moment{time.Now(), r.data.Read}
 		}
 	}
-	layout, raises := data.Layout, data.Raises // not ours
+	layout, raises := data.Layout, data.Raises // the reader's turn maintains these
 	*data = r.data
 	data.Late, data.Layout, data.Raises = slices.Clone(r.data.Late), layout, raises
 	return r.horizon
 }
 
-// The pauses after something went wrong.
+// The delays before a retry.
 const (
 	readAgain = 100 * time.Millisecond
 	readLater = time.Second
-	// lagLooks is how often, readLater apart, several servers have to say that they have lost the
-	// stream's end.
+	// lagLooks is how many checks, readLater apart, must find that a replicated
+	// stream has lost its end.
 	lagLooks = 10
 )
 
@@ -122,7 +123,7 @@ func (r *reading) run() {
 func (r *reading) sweep() {
 	db, ok := troupe.Service[*orm.DB](r.q.node)
 	if !ok {
-		return // nobody has a document
+		return // without a database there are no outboxes
 	}
 	failed := false // the last query
 	due := func(ctx context.Context, _ time.Time, limit int) ([]troupe.Ref, error) {
@@ -197,7 +198,8 @@ func (r *reading) applySettings(ctx context.Context, s *stream) {
 	}
 }
 
-// follow delivers the messages of one era until something is wrong with the stream.
+// follow delivers the messages of one era until the stream or the connection is
+// lost.
 func (r *reading) follow(s *stream) error {
 	if _, err := r.q.currentRaises(r.ctx); err != nil { // for s.knownRaises
 		return err

@@ -39,7 +39,8 @@ type repair struct {
 
 	outboxes map[troupe.Ref]*orm.Outbox
 	dead     map[uint64]bool // by sequence number
-	// unconfirmed has, by address, the last purged message that its sender's outbox still has.
+	// unconfirmed has, by sender address, the last purged message that is still
+	// in the sender's outbox.
 	unconfirmed map[string]troupe.Letter
 	// examined has the messages whose effect the repair restores or dead-letters. Their retries are duplicates.
 	examined  map[uint64]bool
@@ -304,8 +305,9 @@ func (p *repair) isDuplicate(ctx context.Context, m *record, l postman.Letter) (
 	return saved.isPending(&l), nil
 }
 
-// removeRolledBack deletes an event or a stand-in that its sender does not know. As the sender's last
-// message, it would hide those that the sender is about to repeat.
+// removeRolledBack deletes an event or a placeholder (sentSuffix) that its
+// restored sender has no record of. As the sender's last message, it would hide
+// the messages that the sender is about to repeat.
 func (p *repair) removeRolledBack(ctx context.Context, m *record) error {
 	box, err := p.outboxOf(ctx, m)
 	if err != nil || m.Number == 0 || m.isKnownTo(box) {

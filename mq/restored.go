@@ -14,29 +14,35 @@ import (
 	"github.com/troupe-go/troupe/orm"
 )
 
-// A database that was restored from a backup is older than the stream (M10). The stream then has
-// messages that their senders have not sent, and has purged messages that their receivers have not
-// processed. To detect that, the stream stores the reader's offset as the database last knew it: the
-// witness. If the database knows less, senders wait until the reader has repaired the queue, see repair.go.
+// Detection of a database that was restored from a backup, and so is older than
+// the stream (M10).
+//
+// The stream then has messages that their senders have no record of, and has
+// purged messages that their receivers have not processed. To detect that, the
+// reader copies its saved offset from the database into the stream. That copy
+// is called the witness. If the offset in the database is smaller than the
+// witness, senders wait until the reader has repaired the queue; see repair.go.
 
-// witnessSubject ends the subject of the message that says how far the database knew of the
-// reader: an era and a number.
+// witnessSubject is the subject suffix of the witness. Its data is an era and a
+// sequence number.
 const witnessSubject = "." + kindName + ".0.read"
 
-// barrierSubject ends the subject of messages that say nothing.
+// barrierSubject is the subject suffix of barriers, which are messages without
+// a receiver.
 const barrierSubject = "." + kindName + ".0.here"
 
 // endData is the data of a barrier that a raise has stored. It moves the reader's offset, and so the
 // witness: the stream may get no further message that would reveal a restore to before the raise.
 const endData = "end"
 
-// sentSuffix ends the subject of a message that stands in for a sender's last message, which was purged.
+// sentSuffix is the subject suffix of a placeholder for a sender's last
+// message, which was purged.
 const sentSuffix = ".troupe-sent"
 
 // errRestored: see M10.
 var errRestored = errors.New("the database is older than the queue: senders wait until the reader has repaired the queue")
 
-// witnessed returns how far the database once knew of the reader.
+// witnessed returns the witness of the stream, or zero if it has none.
 func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -50,7 +56,7 @@ func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
 	return at, err
 }
 
-// testify is the reverse of witnessed.
+// testify stores a new witness.
 func (s *stream) testify(ctx context.Context, at troupe.Mark) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
@@ -73,7 +79,7 @@ func (s *stream) barrier(ctx context.Context, subject string) error {
 	return err
 }
 
-// place returns how far the reader had come.
+// place returns the offset of the last message that the reader has read.
 func (d *ReaderData) place() troupe.Mark { return troupe.Mark{Era: d.Era, Seq: d.Read} }
 
 // readerInDatabase returns the saved document of a reader, which is zero if there is none.
@@ -106,14 +112,17 @@ func (q *Queue) compare(ctx context.Context, s *stream) error {
 	return err
 }
 
-// toRepair is a witness that every database is older than.
+// toRepair is a witness that forces a repair, because it is greater than every
+// offset.
 var toRepair = troupe.Mark{Era: math.MaxUint64}
 
 // errToRepair: the witness is toRepair.
 var errToRepair = errors.New("senders wait until all partitions are repaired after a database restore")
 
-// compareAll fails until the database has once been as new as all partitions (M15). A sender that went on
-// earlier would change the outbox by which the repair of another partition tells what it has sent.
+// compareAll fails until a check has found the database up to date with all
+// partitions (M15). A sender that continued earlier would change its outbox,
+// which the repair of another partition needs to determine what the sender has
+// sent.
 func (q *Queue) compareAll(ctx context.Context) error {
 	if q.agreed.Load() {
 		return nil
@@ -190,7 +199,7 @@ func (r *reading) witness(ctx context.Context, s *stream) {
 			continue
 		}
 		saved, err := readerInDatabase(ctx, r.q.node, r.part)
-		if at := saved.place(); err == nil && told.Less(at) && s.testify(ctx, at) == nil { // else again later
+		if at := saved.place(); err == nil && told.Less(at) && s.testify(ctx, at) == nil { // otherwise the next iteration retries
 			told = at
 		}
 	}

@@ -15,20 +15,20 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// memory knows how far the stream was read at some times, so that messages stay in it for
-// Config.Keep (M8). It is reset when the servers were unavailable: senders need that time to send
-// what waits.
+// memory records how far the stream had been read at past times, so that
+// messages stay in it for Config.Keep (M8). It is reset after an outage of the
+// servers, because senders need that time to repeat their unconfirmed messages.
 type memory struct {
 	keep    time.Duration
 	past    []moment // the oldest first
-	floor   uint64   // forgotten up to there
+	floor   uint64   // messages up to here have been purged
 	era     uint64
 	reached time.Time // when the servers last answered
 }
 
 type moment struct {
 	at   time.Time
-	done uint64 // all letters up to there
+	done uint64 // all messages up to here had been read
 }
 
 // reach records that the servers answer.
@@ -39,13 +39,14 @@ func (m *memory) reach(now time.Time) {
 	m.reached = now
 }
 
-// isDue reports whether it is time to look.
+// isDue reports whether it is time to call look.
 func (m *memory) isDue(now time.Time) bool {
 	return len(m.past) == 0 || now.Sub(m.past[len(m.past)-1].at) >= m.keep/10
 }
 
-// look notes how far letters are done, and returns what can be forgotten: all up to done, which
-// was sent before at. ok is false if there is nothing.
+// look records that the messages up to done have been read. It returns the
+// newest moment that is at least keep old, whose messages can be purged. ok is
+// false if there are none.
 func (m *memory) look(now time.Time, done uint64) (old moment, ok bool) {
 	m.past = append(m.past, moment{now, done})
 	for len(m.past) > 1 && now.Sub(m.past[0].at) >= m.keep {
@@ -109,8 +110,8 @@ const applyEvery = 30 * time.Second
 type purge struct {
 	d     *delivery
 	until uint64
-	// forgotten: messages that were sent before then may be among those purged. It allows for senders'
-	// clocks that are ahead.
+	// forgotten is the time before which a sent message may be among those
+	// purged. It includes a margin for senders whose clocks are ahead.
 	forgotten time.Time
 
 	// The chunk that is being collected.
@@ -129,7 +130,7 @@ var errNotCopied = errors.New("the server has not copied an event to the events 
 func (p *purge) run(ctx context.Context) error {
 	d, s := p.d, p.d.s
 	if _, err := s.auxiliary(ctx, historySuffix, true); isRefused(err) {
-		p.noHistory = err // better than a queue that fills up
+		p.noHistory = err // purge without history, rather than let the queue fill up
 	} else if err != nil {
 		return err
 	}

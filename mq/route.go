@@ -62,8 +62,9 @@ func streamFor(l *troupe.Letter, count int) partition {
 	return partitionOf(l.To, count)
 }
 
-// withoutStored returns the letters that no earlier stream has. forgotten says for those streams until
-// when they may have had and purged some of the letters (M8).
+// withoutStored returns the messages that no earlier stream has. forgotten has
+// the purge time of each earlier stream that may have stored and purged some of
+// them (M8).
 func (q *Queue) withoutStored(ctx context.Context, raises raiseList, from troupe.Ref, letters []troupe.Letter) (left []troupe.Letter, forgotten map[partition]int64, err error) {
 	left = letters
 	for i := range raises {
@@ -132,7 +133,8 @@ func (q *Queue) lookUp(ctx context.Context, s *stream, who sender, raise *raiseR
 	if err := s.awaitBackup(ctx, end.Seq); err != nil {
 		return position{}, err
 	}
-	// No append follows that a stale response would fail, so the leader must have applied the end.
+	// A stale response would go undetected, because no conditional append
+	// follows. The leader must therefore have applied the end.
 	leader, err := leaderOf(ctx, s.letters, end.Seq)
 	if errors.Is(err, errLags) {
 		err = cmp.Or(s.catchUp(ctx), err) // an old copy may lack only internal messages, and never get further
@@ -212,7 +214,8 @@ func (s *stream) lastUpTo(ctx context.Context, sender string, end uint64) (last 
 	return last, nil
 }
 
-// resume continues where this node last knew the sender in the stream. The stream checks that (M2).
+// resume starts from the sender's cached position in the stream. The stream
+// detects a stale position (M2).
 func (a *appending) resume() {
 	if known, ok := a.q.positions.get(positionKey{chain: chain{a.address, a.part}}); ok && known.at.Era == a.s.era {
 		a.stored(postman.Arrived(a.letters, known.last.letter()), known.at.Seq)
@@ -220,7 +223,7 @@ func (a *appending) resume() {
 	}
 }
 
-// remember is the reverse of resume.
+// remember caches the sender's position for resume.
 func (a *appending) remember() {
 	if a.last.Number != 0 {
 		a.q.positions.put(positionKey{chain: chain{a.address, a.part}}, position{last: a.last, at: a.at})

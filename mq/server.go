@@ -20,7 +20,8 @@ import (
 	"github.com/troupe-go/troupe/internal/ballast"
 )
 
-// errPlain: servers of a cluster would listen where everybody can read.
+// errPlain refuses to start a server without TLS on an address other than
+// loopback.
 var errPlain = fmt.Errorf("%w: Config.Credentials: are required, because nodes are not on loopback addresses", ErrConfig)
 
 // host is a node that has a server, or may have one.
@@ -59,14 +60,15 @@ func (h host) local(listen string, cfg *Config) host {
 
 func (h host) isLoopback() bool { return h.ip == "localhost" || net.ParseIP(h.ip).IsLoopback() }
 
-// hostsOf returns the nodes of those names, as far as this one knows where they are.
+// hostsOf returns the hosts of the named nodes. It omits nodes whose address is
+// unknown.
 func hostsOf(node *troupe.Node, names []string) ([]host, error) {
 	addresses := make(map[string]string)
 	for _, v := range node.Voters() {
 		addresses[v.Name] = v.Addr
 	}
 	for _, m := range node.Members() {
-		addresses[m.Name] = m.Addr // newer than what the voters' log says
+		addresses[m.Name] = m.Addr // more recent than the voter's address in the Raft log
 	}
 	var hosts []host
 	for _, name := range names {
@@ -82,10 +84,10 @@ func hostsOf(node *troupe.Node, names []string) ([]host, error) {
 	return hosts, nil
 }
 
-// onlyFolder has the files of an only server.
+// onlyFolder returns the data folder of a single server.
 func (c *Config) onlyFolder() string { return filepath.Join(c.DataDir, "alone") }
 
-// hasOnly reports whether there are files of an only server.
+// hasOnly reports whether this node has the files of a single server.
 func (c *Config) hasOnly() bool { return hasFiles(c.onlyFolder()) }
 
 // hasFiles reports whether a server has run in a folder.
@@ -94,12 +96,12 @@ func hasFiles(folder string) bool {
 	return err == nil
 }
 
-// folderOf has the files of one of several servers.
+// folderOf returns the data folder of a clustered server; see Layout.Cluster.
 func (c *Config) folderOf(cluster uint64) string {
 	return filepath.Join(c.DataDir, fmt.Sprint("cluster", cluster))
 }
 
-// startOnly starts a server by itself, which listens on no port.
+// startOnly starts a single server that listens on no port.
 func startOnly(cfg *Config, log *slog.Logger) (*server.Server, error) {
 	return startServer(&server.Options{ServerName: "alone", DontListen: true, StoreDir: cfg.onlyFolder()}, cfg, log)
 }
@@ -168,7 +170,7 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 		stopServer(s)
 		return nil, fmt.Errorf("mq: the server failed to start with directory %s and ports %d and %d; the log has the cause", o.StoreDir, o.Port, o.Cluster.Port)
 	}
-	if err := d.open(cfg.Name); err != nil { // not before: JetStream would take the programs' accounts for its own
+	if err := d.open(cfg.Name); err != nil { // only after the start, or JetStream would take over the programs' accounts
 		stopServer(s)
 		return nil, err
 	}
@@ -213,19 +215,21 @@ func catchingUp(own ownServer) bool {
 	return false
 }
 
-// disk is how the volume of a server's files is. A server on a full one loses its streams until
-// it is started again, so it stops before, and the others go on without it.
+// disk tracks the free space on the volume of a server's files. A server on a
+// full volume loses its streams until it is restarted. It is therefore stopped
+// earlier, and the other servers continue without it.
 type disk struct {
 	dir   string
 	marks ballast.Marks
 	state ballast.State
 }
 
-// full reports whether no server should run there. It looks at the volume.
+// full measures the free space, and reports whether it is too low to run a
+// server.
 func (d *disk) full() bool {
 	space, err := ballast.Look(d.dir)
 	if err != nil {
-		return false // nothing is known: the server will see
+		return false // unknown: let the server run
 	}
 	d.state, _ = d.marks.Next(d.state, space, false)
 	return d.state != ballast.OK
@@ -250,8 +254,9 @@ func unrouted(s *server.Server, servers []string, members []troupe.Member) error
 	return nil
 }
 
-// unwanted returns those of the servers' peers that are in no layout any more, if all others
-// are there: one change at a time.
+// unwanted returns the peer IDs of the JetStream servers that are not in want.
+// It returns none unless s is the leader and all wanted servers are current, so
+// that only one membership change happens at a time.
 func unwanted(s *server.Server, want []string) (ids []string) {
 	if !s.JetStreamIsLeader() || !s.JetStreamIsClustered() {
 		return nil

@@ -13,11 +13,12 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// Subjects of letters are NAME.kind.key.to.kind.key.Handler, sender first. A string key is
-// @name. What a part of a subject cannot have is written =XX, as hexadecimal bytes, and no text
-// at all as =.
+// The subject of a message to an actor is NAME.kind.key.to.kind.key.Handler,
+// with the sender first. A string key is written @name. A byte that a subject
+// token cannot contain is written =XX in hexadecimal, and an empty token is
+// written =.
 
-// part returns text as a part of a subject.
+// part escapes text as one token of a subject.
 func part(text string) string {
 	if text == "" {
 		return "="
@@ -77,7 +78,8 @@ func address(ref troupe.Ref) string {
 	return part(ref.Kind) + "." + strconv.FormatInt(ref.ID, 10)
 }
 
-// senderAddress is address for a sender. Actors that live on one node have its name in their kind.
+// senderAddress is address for a sender. For a local actor, the kind token also
+// has the node name, after "==".
 func senderAddress(ref troupe.Ref) string {
 	if ref.Node != "" {
 		return part(ref.Kind) + "==" + address(troupe.Ref{Kind: ref.Node, ID: ref.ID, Name: ref.Name})
@@ -150,17 +152,20 @@ func parseAddress(kind, key string) (troupe.Ref, error) {
 	return troupe.ID(kind, id), nil
 }
 
-// letterSubject is that of a letter from sender, which is two parts.
+// letterSubject returns the subject of a message to an actor. sender is an
+// address of two tokens.
 func letterSubject(name, sender string, to troupe.Ref, method string) string {
 	return name + "." + sender + ".to." + address(to) + "." + part(method)
 }
 
-// eventSubject is that of an event from sender, which is two parts.
+// eventSubject returns the subject of an event. sender is an address of two
+// tokens.
 func eventSubject(name, sender, event string) string {
 	return name + "." + sender + ".event." + part(event)
 }
 
-// parseDead returns for whom a dead letter was: NAME_dead.kind.key.Handler.
+// parseDead returns the receiver and handler in a dead letter's subject,
+// NAME_dead.kind.key.Handler.
 func parseDead(subject string) (to troupe.Ref, method string, err error) {
 	parts := strings.Split(subject, ".")
 	if len(parts) != 4 {
@@ -172,7 +177,7 @@ func parseDead(subject string) (to troupe.Ref, method string, err error) {
 	return to, method, err
 }
 
-// senderOf returns the actor that has sent what has a subject.
+// senderOf returns the sending actor in a subject.
 func senderOf(subject string) (troupe.Ref, error) {
 	parts := strings.SplitN(subject, ".", 4)
 	if len(parts) < 4 {
@@ -186,7 +191,8 @@ func senderOf(subject string) (troupe.Ref, error) {
 	return ref, err
 }
 
-// parseLetter returns whose letter a subject is, and for whom.
+// parseLetter returns the sender, receiver and handler in the subject of a
+// message to an actor.
 func parseLetter(subject string) (from string, to troupe.Ref, method string, err error) {
 	parts := strings.Split(subject, ".") // game.player.1.to.mailbox.7.Deliver
 	if len(parts) != 7 || parts[3] != "to" {

@@ -19,11 +19,12 @@ import (
 	"github.com/troupe-go/troupe/internal/show"
 )
 
-// The bounds of work.
+// The limits of consumer groups.
 const (
 	// workAtOnce is how many events a node's worker handles at a time.
 	workAtOnce = 16
-	// workTime is how long a function may take before its event is given to another one.
+	// workTime is how long a worker may take for an event before the server
+	// delivers it again.
 	workTime = 30 * time.Second
 	workMax  = 5 * time.Minute // between tries of a failing event
 	// fetchTime bounds one request for events, so that a worker leaves a silent server.
