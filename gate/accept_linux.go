@@ -12,9 +12,10 @@ import (
 	"time"
 )
 
-// A rush begins when a connection follows another within rushGap. Then one may be accepted
-// rushPause later than it could be. It ends with a pause that brings fewer than rushLeast, and
-// the next begins after rushRest: a program that logs in one after the other is no rush.
+// A burst begins when Accept waits less than rushGap for a connection. During a
+// burst, a connection may be accepted up to rushPause late. The burst ends when
+// a pause yields fewer than rushLeast connections. The next one cannot begin
+// for rushRest, so that sequential logins are rarely delayed.
 const (
 	rushGap   = time.Millisecond
 	rushPause = 3 * time.Millisecond
@@ -22,20 +23,21 @@ const (
 	rushRest  = 20 * time.Millisecond
 )
 
-// A rushListener takes the connections of a rush of logins straight from the kernel, several
-// at each wake-up: to give one to package net and take it away again costs ten system calls.
-// These have no TCP keep-alive, since Timeouts.Idle finds who is gone.
+// A rushListener accepts the connections of a burst of logins directly from the
+// kernel, several per wake-up. Registering a connection with package net and
+// removing it again would cost ten system calls. These connections have no TCP
+// keep-alive, because Timeouts.Idle detects dead peers.
 //
 // One goroutine calls Accept.
 type rushListener struct {
 	*net.TCPListener
 	pool  *readerPool
 	rush  bool
-	taken int       // since the last pause
-	ended time.Time // the last rush
+	taken int       // connections accepted since the last pause
+	ended time.Time // end of the last burst
 }
 
-// listener returns l, made ready for a rush where that is possible.
+// listener wraps l for batched accepts, if that is possible.
 func (p *readerPool) listener(l net.Listener) net.Listener {
 	if tcp, ok := l.(*net.TCPListener); ok && p.g.cfg.TLS == nil && p.g.cfg.Timeouts.Idle > 0 {
 		return &rushListener{TCPListener: tcp, pool: p}
@@ -43,7 +45,7 @@ func (p *readerPool) listener(l net.Listener) net.Listener {
 	return l
 }
 
-// Accept leaves waiting and errors to package net.
+// Accept falls back to package net for blocking waits and for errors.
 func (l *rushListener) Accept() (net.Conn, error) {
 	if l.rush {
 		c := l.take()
@@ -63,7 +65,8 @@ func (l *rushListener) Accept() (net.Conn, error) {
 	return c, err
 }
 
-// take returns a connection that is there already, or nil.
+// take accepts a waiting connection without blocking. It returns nil if there
+// is none.
 func (l *rushListener) take() *polledConn {
 	var fd int
 	var from syscall.Sockaddr

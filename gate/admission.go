@@ -13,21 +13,23 @@ import (
 	"time"
 )
 
-// appointments are for clients that a full server has refused: each gets a time of its own to
-// come back at. So they cost the gate the same however many they are, and do not all come in at
-// once when there is room again.
+// appointments assigns retry times to the clients that an overloaded gate has
+// rejected, one per appointmentEvery. The load of the retries therefore does
+// not grow with the number of waiting clients, and they do not all return at
+// once.
 type appointments struct {
-	last atomic.Int64 // the latest that was given, in nanoseconds since the gate began
+	last atomic.Int64 // the latest assigned time, in nanoseconds since the gate started
 }
 
 const (
 	appointmentEvery = 10 * time.Millisecond
-	// maxAway is for how long nobody is sent away: beyond it, clients share their times.
+	// maxAway is the longest retry delay. If all earlier times are assigned, a
+	// client gets a random time in the second half.
 	maxAway = 30 * time.Second
 )
 
-// next returns after how long a client is to come back, at least after least. now is the time
-// since the gate began.
+// next returns the retry delay for one client. It is at least least, up to
+// maxAway/2. now is the time since the gate started.
 func (a *appointments) next(now, least time.Duration) time.Duration {
 	earliest := int64(now + min(least, maxAway/2))
 	for {
@@ -42,12 +44,13 @@ func (a *appointments) next(now, least time.Duration) time.Duration {
 	}
 }
 
-// A ceiling is the number of sessions that a gate had when its node was full for more than a
-// moment. Afterwards the places of those who have left are free at once, and further ones a few
-// at first: a player's load shows only after its login, and who is in stays. Without it each
-// calm second would let in all who wait, until those who play have nothing left.
+// A ceiling caps the sessions of a gate after an overload. The cap starts at
+// the session count during the overload, and rises exponentially. A player's
+// load appears only after the login, and sessions are never evicted. Without
+// the cap, one quiet second would admit all waiting clients and overload the
+// node again.
 //
-// Times count from the gate's begin.
+// Times are measured from the start of the gate.
 type ceiling struct {
 	mu       sync.Mutex
 	wasFull  bool
@@ -56,16 +59,19 @@ type ceiling struct {
 }
 
 const (
-	// ceilingFrom sessions on a gate has a ceiling: fewer are not why a node is full.
+	// ceilingFrom is the session count below which there is no cap, because so
+	// few sessions are not the cause of an overload.
 	ceilingFrom = 256
-	// The share that may come on top is ceilingFirst, and twice as much after each ceilingDoubles
-	// in which the node keeps up: as many again after 15 s.
+	// The fraction of extra sessions starts at ceilingFirst, and doubles with
+	// each ceilingDoubles without overload. It reaches 100% after 15 s. The cap
+	// ends after ceilingFor.
 	ceilingFirst   = 0.005
 	ceilingDoubles = 2 * time.Second
 	ceilingFor     = 16 * time.Second
 )
 
-// note is told each second whether the node is full.
+// note is called once a second. Two consecutive seconds of overload set the
+// cap, and any overload resets an active cap.
 func (c *ceiling) note(now time.Duration, full bool, sessions int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -8,22 +8,25 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// What a client has not acknowledged beyond Limits.WindowBytes, or what is not written
-// beyond Limits.QueueBytes, is its backlog. A burst, such as the state of the game after a
-// login, makes one for a moment, and it goes as fast as the client reads. So a client is
-// slow when its backlog stays, not when there is one.
+// Detection of slow clients.
+//
+// A session's backlog is the unacknowledged data beyond Limits.WindowBytes, or
+// the unwritten data beyond Limits.QueueBytes. A burst, such as the initial
+// state after a login, creates a backlog that shrinks as the client reads. A
+// client is therefore slow only if its backlog persists.
 
-// A backlog follows one session's. It is guarded by the session's lock, and the zero value
-// is none.
+// A backlog tracks the backlog of one session. The session's lock guards it.
+// The zero value means no backlog.
 type backlog struct {
 	bytes int
 	since time.Time // when the present period began
-	peak  int       // the most bytes in it
-	slow  bool      // the last period did not bring it down
-	stuck bool      // nor by a single byte, though nothing was added
+	peak  int       // the maximum of bytes in this period
+	slow  bool      // the backlog did not shrink enough in the last period
+	stuck bool      // it was already slow, and is still at its peak
 }
 
-// set notes how large the backlog is now. With each period it has to come down by step.
+// set records the current size. The backlog must shrink by step in each period,
+// or it counts as slow.
 func (b *backlog) set(bytes int, now time.Time, period time.Duration, step int) {
 	if bytes <= 0 {
 		*b = backlog{}
@@ -40,14 +43,14 @@ func (b *backlog) set(bytes int, now time.Time, period time.Duration, step int) 
 	}
 }
 
-// restart begins a period anew.
+// restart starts a new period.
 func (b *backlog) restart(now time.Time) {
 	if b.bytes > 0 {
 		b.since, b.peak, b.slow, b.stuck = now, b.bytes, false, false
 	}
 }
 
-// beyond returns by how much n is over a limit, which may be off.
+// beyond returns by how much n exceeds limit. A negative limit is off.
 func beyond(n, limit int) int {
 	if limit < 0 {
 		return 0
@@ -55,12 +58,12 @@ func beyond(n, limit int) int {
 	return max(n-limit, 0)
 }
 
-// backlogWith returns the backlog of o with that many bytes more.
+// backlogWith returns the backlog that o would have with more additional bytes.
 func (l *Limits) backlogWith(o *outbox, more int) int {
 	return max(beyond(o.unread()+more, l.WindowBytes), beyond(o.unwritten()+more, l.QueueBytes))
 }
 
-// measureLocked brings the session's backlog in line with its outbox. It costs two
+// measureLocked updates the session's backlog from its outbox. It costs two
 // comparisons for a client that keeps up.
 func (s *session) measureLocked() {
 	lim := &s.g.cfg.Limits
@@ -76,13 +79,13 @@ func (s *session) measureLocked() {
 	s.behind.set(bytes, time.Now(), s.g.cfg.Timeouts.Write, step)
 }
 
-// emptyLocked forgets all that the session has for its client.
+// emptyLocked discards the session's outbox.
 func (s *session) emptyLocked() {
 	s.out = newOutbox()
 	s.measureLocked()
 }
 
-// hasRoomLocked reports whether the session may keep that many bytes more for its client.
+// hasRoomLocked reports whether the session may buffer more additional bytes.
 func (s *session) hasRoomLocked(more int) bool {
 	lim := &s.g.cfg.Limits
 	bytes := lim.backlogWith(&s.out, more)
@@ -94,26 +97,28 @@ func (s *session) hasRoomLocked(more int) bool {
 	return !s.behind.slow && !over(bytes, lim.BurstBytes) && !over(int(s.g.behind.Load()+added), lim.BurstTotal)
 }
 
-// fullLocked reports whether there is no room for replies, which are never
-// dropped: a client that asks and does not read is closed under every policy.
+// fullLocked reports whether there is no room for a reply. Replies are never
+// dropped, so a client that sends requests without reading is disconnected
+// under every SlowPolicy.
 func (s *session) fullLocked() bool {
 	return over(s.out.unread(), 2*s.g.cfg.Limits.WindowBytes) && !s.hasRoomLocked(0)
 }
 
-// neverTakes reports whether a push is too large even for a client that has read all.
+// neverTakes reports whether a push is too large even for an empty outbox.
 func (l *Limits) neverTakes(cost int) bool {
 	none := newOutbox()
 	return over(l.backlogWith(&none, cost), l.BurstBytes)
 }
 
-// miss is missLocked for those who do not hold the lock.
+// miss is missLocked with locking.
 func (s *session) miss(n uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.missLocked(n)
 }
 
-// missLocked tells the client that n pushes are missing here, or later when it is slow.
+// missLocked records that n pushes were lost at this position. A slow client is
+// notified after it has caught up.
 func (s *session) missLocked(n uint64) {
 	if s.state == sessionClosed {
 		return
@@ -123,8 +128,8 @@ func (s *session) missLocked(n uint64) {
 	s.wakeLocked()
 }
 
-// reportLostLocked tells the client about dropped pushes, in their place, once it has
-// read enough.
+// reportLostLocked queues a Lost frame for the dropped pushes, if the client
+// has caught up enough.
 func (s *session) reportLostLocked() {
 	if s.out.lost > 0 && s.g.cfg.Limits.backlogWith(&s.out, 2*entryOverhead) == 0 {
 		s.addLostLocked()
@@ -137,8 +142,8 @@ func (s *session) addLostLocked() {
 	s.out.add(frame.KindLost, lost.AppendBody(nil), s.link != nil)
 }
 
-// checkBacklog ends a connected session whose client does not catch up and to which nobody
-// pushes any more.
+// checkBacklog ends a connected session whose client does not catch up. It
+// covers sessions that receive no further push, which would detect that.
 func (s *session) checkBacklog() {
 	s.mu.Lock()
 	s.measureLocked()

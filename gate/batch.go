@@ -94,7 +94,8 @@ func (b *Batch) send(from troupe.Caller, gate string) {
 	if err := tellGate(from, gate, &gateMessage{Batch: args}); err != nil && b.err == nil {
 		b.err = err
 	}
-	// A gate on this node, or the wire's bytes, have it by now.
+	// The items have been delivered locally or encoded, so the slice can be
+	// reused.
 	clear(args.Items)
 	args.Items, b.bytes[gate] = args.Items[:0], 0
 }

@@ -4,10 +4,9 @@ package gate
 
 import "time"
 
-// A bucket is a token bucket that may go into debt: take always succeeds and
-// returns how long the caller should pause so that the long-term rate holds.
-// Its zero value is full at the first use. It takes the time as an argument
-// and is guarded by its owner.
+// A bucket is a token bucket that may go into debt: take always succeeds, and
+// returns how long the caller must pause to keep the long-term rate. The zero
+// value is full at its first use. It is not safe for concurrent use.
 type bucket struct {
 	level float64 // tokens left; negative is debt
 	at    time.Time
@@ -32,8 +31,7 @@ func (b *bucket) take(now time.Time, n, rate, burst float64) (pause time.Duratio
 	return time.Duration(-b.level / rate * float64(time.Second))
 }
 
-// allow is take for those who would rather be refused: it takes nothing when
-// there is less than n.
+// allow takes n tokens if they are available, and reports whether they were.
 func (b *bucket) allow(now time.Time, n, rate, burst float64) bool {
 	if b.take(now, n, rate, burst) == 0 {
 		return true

@@ -14,18 +14,18 @@ import (
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
-// kindHear is the kind of the one actor per node that hears what other nodes
-// tell the gates.
+// kindHear is the kind of the actor, one per node, that receives the messages
+// for the node's gate.
 const kindHear = "gate"
 
-// topicInfo is where gates tell their load; topicFind is where players' actors
-// look for their sessions.
+// Gates announce their load on topicInfo. Players' actors look for their
+// sessions on topicFind.
 const (
 	topicInfo = "gate.info"
 	topicFind = "gate.find"
 )
 
-// topicOf is where one gate is told things.
+// topicOf returns the topic of the messages for one gate.
 func topicOf(gate string) string { return "gate.to." + gate }
 
 // A Cluster connects a node to the cluster's gates. Call Join on every node, and NewGate
@@ -39,13 +39,14 @@ type Cluster struct {
 	codec   *wire.Codec // of gateMessage
 	buffers sync.Pool   // of *[]byte, for encode
 	begun   time.Time
-	// begunAt is the time of day then, in milliseconds since 1970.
+	// begunAt is begun as Unix milliseconds.
 	begunAt int64
 
 	trails   trails
 	arrivals allArrivals
 
-	// stays are the members' sessions by name, nil before the first change.
+	// stays maps each member's name to its Member.Session, which changes when
+	// the node joins again. It is nil before the first membership change.
 	stays atomic.Pointer[map[string]uint64]
 
 	mu    sync.Mutex
@@ -54,7 +55,7 @@ type Cluster struct {
 	calls map[uint64]chan releaseReply // requests to other gates
 	next  uint64
 
-	cutOff time.Time // since when the node seems to be alone; zero: it does not
+	cutOff time.Time // since when the node appears isolated, or zero
 }
 
 type heardInfo struct {
@@ -62,9 +63,9 @@ type heardInfo struct {
 	at   time.Time
 }
 
-// infoInterval is how often a gate tells the others its load. Who was not heard
-// for infoFresh may be dead and is named only when nobody else is; after infoTTL
-// a gate is forgotten.
+// A gate announces its load every infoInterval. A gate that has been silent for
+// infoFresh may be dead, and is offered to clients only if there is no other.
+// After infoTTL it is not offered at all.
 const (
 	infoInterval = time.Second
 	infoFresh    = 2500 * time.Millisecond
@@ -121,7 +122,7 @@ func (c *Cluster) NewGate(cfg Config) (*Gate, error) {
 		return nil, err
 	}
 	c.gate = g
-	c.heard[cfg.Name] = heardInfo{g.Info(), time.Now()} // who asks at once finds it
+	c.heard[cfg.Name] = heardInfo{g.Info(), time.Now()} // so that Gates finds it before the first announcement
 	return g, nil
 }
 
@@ -141,7 +142,7 @@ func (c *Cluster) Gates(context.Context) ([]Info, error) {
 		switch {
 		case name != c.node.Name() && !c.member(name):
 			delete(c.heard, name)
-		case age > infoTTL: // it is kept: see alone
+		case age > infoTTL: // not offered, but alone still needs the entry
 		case age > infoFresh:
 			late = append(late, h.info)
 		default:
@@ -171,8 +172,8 @@ func (c *Cluster) Listen() error {
 	return troupe.Post(troupe.HandleOf(c.node, troupe.Ref{Kind: kindHear, Node: c.node.Name()}), wakeMethod, wakeArgs{})
 }
 
-// announce tells all nodes about the local gate. It tells nobody before the
-// node is a member; the next announcement is infoInterval away.
+// announce publishes the local gate's Info to all nodes. Before the node is a
+// member, it only records the Info locally.
 func (c *Cluster) announce(i Info) {
 	i.Unable = c.node.Health().Unable != ""
 	c.hear(i)
@@ -182,8 +183,8 @@ func (c *Cluster) announce(i Info) {
 	}
 }
 
-// noteMembers keeps what every message to a gate looks up. It is called for each
-// change, one at a time.
+// noteMembers updates c.stays, which every message to a gate reads. It is
+// called for each membership change, never concurrently.
 func (c *Cluster) noteMembers() {
 	stays := make(map[string]uint64)
 	for _, m := range c.node.Members() {
@@ -191,11 +192,11 @@ func (c *Cluster) noteMembers() {
 	}
 	was := c.stays.Swap(&stays)
 	if _, in := stays[c.node.Name()]; in && (was == nil || (*was)[c.node.Name()] == 0) && c.local() != nil {
-		_ = c.Listen() // or at the next announcement; clients may be here before that
+		_ = c.Listen() // clients may connect before the next announcement, which retries
 	}
 }
 
-// stayOf returns the number of a member's present stay in the cluster.
+// stayOf returns the Member.Session of a member.
 func (c *Cluster) stayOf(name string) (session uint64, ok bool) {
 	if stays := c.stays.Load(); stays != nil {
 		session, ok = (*stays)[name]
@@ -220,8 +221,8 @@ type find struct {
 	Player troupe.Ref `troupe:"1"`
 }
 
-// ask asks every gate. The local one first: its answer is in the actor's
-// mailbox before anything else can be.
+// ask asks every gate for the player's session. It checks the local gate first,
+// whose event then reaches the actor's mailbox before any later message.
 func (c *Cluster) ask(from troupe.Caller, player troupe.Ref) {
 	if c.found(player) || len(c.node.Members()) == 0 {
 		return
@@ -231,7 +232,8 @@ func (c *Cluster) ask(from troupe.Caller, player troupe.Ref) {
 	}
 }
 
-// found tells the player's actor if its session is at the local gate.
+// found reports whether the player is connected to the local gate, and if so
+// sends Alive to the player's actor.
 func (c *Cluster) found(player troupe.Ref) bool {
 	g := c.local()
 	if g == nil {
@@ -266,9 +268,9 @@ func (c *Cluster) hear(i Info) {
 	c.heard[i.Name] = heardInfo{i, time.Now()}
 }
 
-// speaker is who the gate's messages to other nodes come from, on any goroutine:
-// the node until it has handed everything over, not only until it begins to stop.
-// A session on its way and the pushes behind it must not be lost in between.
+// speaker returns the sender of the gate's messages to other nodes. Any
+// goroutine may use it. It also works while the node drains, so that sessions
+// in transit and their forwarded pushes are not lost.
 func (c *Cluster) speaker() troupe.Caller { return c.node.WhileDraining() }
 
 // local returns the node's gate, or nil.

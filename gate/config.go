@@ -94,13 +94,14 @@ type Config struct {
 
 	// pageURL is the address of the server's HTTP listener. It has no host if that is not known.
 	pageURL string
-	// announce is told the gate's Info every infoInterval and when it changes
-	// its mind about new clients.
+	// announce is called with the gate's Info every infoInterval, and when the
+	// gate starts or stops accepting clients.
 	announce func(Info)
-	// alone is asked every infoInterval whether the node is cut off from the cluster.
+	// alone reports whether the node is isolated from the cluster. It is called
+	// every infoInterval.
 	alone func() bool
-	// line is asked every infoInterval how long requests wait because the node has more to
-	// do than it can.
+	// line returns how long requests wait in the node's admission queue. It is
+	// called every infoInterval and at each login.
 	line func() time.Duration
 	// hasSuccessors is set by Part; see the function of that name.
 	hasSuccessors bool

@@ -14,41 +14,45 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// When the connection between two nodes breaks, messages to a gate get lost of which the
-// sender was told that they are under way. So they are numbered. Their sender keeps what they
-// were for, and asks the gate which of them have not come: an order to end a session is sent
-// again, and of a push that is missing the session's client is told.
+// When the connection between two nodes breaks, messages that were sent
+// successfully can be lost. The sender therefore numbers its messages to each
+// gate, remembers their recipients, and periodically asks the gate which
+// numbers are missing. A lost command to end a session is sent again. A lost
+// push is not: its client is told that it has missed a push. Tracking stops if
+// the gate does not respond for trailTimeout, and skips messages beyond
+// maxTrail.
 
-// trailEvery is how often a gate is asked while something is under way to it. What is
-// missing then is older than that.
+// trailEvery is the interval between queries while messages to a gate are
+// unconfirmed. A query covers only messages that are at least that old.
 const trailEvery = time.Second
 
-// trailTimeout is how long a gate that does not answer is asked.
+// trailTimeout is how long the sender keeps querying a gate that does not
+// respond.
 const trailTimeout = time.Minute
 
-// maxTrail bounds the messages under way to one gate that are remembered.
+// maxTrail limits the unconfirmed messages that are tracked per gate.
 const maxTrail = 1 << 16
 
-// trails are the messages from this node to the gates of others. The zero value is ready to
-// use after init.
+// trails tracks the messages from this node to the gates of other nodes. Call
+// init before use.
 type trails struct {
-	sender uint64 // names this process
+	sender uint64 // random ID of this process
 
 	mu sync.Mutex
 	to map[string]*trail
 }
 
-// A trail is what went to one gate and is not known to have arrived.
+// A trail has the unconfirmed messages to one gate.
 type trail struct {
 	next    uint64          // number of the next message, from 1 on
-	pending []underWay      // those before it
-	old     uint64          // messages below this were sent before the last question
-	asking  bool            // a timer runs, or a question
-	silent  time.Time       // since when there is no answer
-	without map[uint64]bool // stays of the gate's node with a release that answers nothing
+	pending []underWay      // the messages that precede next
+	old     uint64          // messages below this number were sent before the last query
+	asking  bool            // a query is scheduled or in progress
+	silent  time.Time       // since when the gate has not responded
+	without map[uint64]bool // by Member.Session: the gate's release does not support queries
 }
 
-// underWay is what to do about a message that got lost.
+// underWay describes an unconfirmed message by what must be done if it is lost.
 type underWay struct {
 	sessions []uint64   // whose clients miss a push
 	batch    [][]uint64 // the same, for each push of a batch
@@ -59,8 +63,9 @@ func (t *trails) init() {
 	t.sender, t.to = rand.Uint64()|1, make(map[string]*trail)
 }
 
-// remember returns what is to be done should m get lost. Nothing, and false, for messages
-// that are repeated, answered, or of no account.
+// remember returns what must be done if m is lost. It reports false for a
+// message that needs no tracking, because it is repeated anyway, has a reply,
+// or is volatile.
 func remember(m *gateMessage) (u underWay, ok bool) {
 	switch {
 	case m.Deliver != nil && !m.Deliver.Push.Volatile:
@@ -79,7 +84,8 @@ func remember(m *gateMessage) (u underWay, ok bool) {
 	return u, len(u.sessions) > 0 || len(u.batch) > 0 || u.again != nil
 }
 
-// number gives m its number. It reports whether somebody has to ask for it from now on.
+// number assigns a number to m and tracks it, if m needs tracking. It reports
+// whether the caller must start the periodic queries.
 func (t *trails) number(gate string, stay uint64, m *gateMessage) (ask bool) {
 	m.Sender, m.Number = 0, 0
 	u, ok := remember(m)
@@ -104,7 +110,8 @@ func (t *trails) number(gate string, stay uint64, m *gateMessage) (ask bool) {
 	return ask
 }
 
-// refused forgets a message that was not sent: its sender knows.
+// refused stops tracking a message whose send has failed, because its sender
+// gets the error.
 func (t *trails) refused(gate string, number uint64) {
 	if number == 0 {
 		return
@@ -119,7 +126,7 @@ func (t *trails) refused(gate string, number uint64) {
 // first is the number of the oldest message.
 func (tr *trail) first() uint64 { return tr.next - uint64(len(tr.pending)) }
 
-// question returns which messages to ask for: from the first to before upTo.
+// question returns the range [first, upTo) of numbers for the next query.
 func (t *trails) question(gate string) (first, upTo uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -129,8 +136,8 @@ func (t *trails) question(gate string) (first, upTo uint64) {
 	return first, upTo
 }
 
-// answered takes an answer into account, and returns what to do. more: there is something left
-// to ask for.
+// answered processes the response to a query, and returns the lost messages.
+// more reports whether unconfirmed messages remain.
 func (t *trails) answered(gate string, upTo uint64, missing []uint64) (lost []underWay, more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -152,7 +159,7 @@ func (t *trails) answered(gate string, upTo uint64, missing []uint64) (lost []un
 	return lost, tr.asking
 }
 
-// unanswered reports whether to ask again.
+// unanswered processes a failed query, and reports whether to query again.
 func (t *trails) unanswered(gate string, stay uint64, err error) (more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -161,7 +168,7 @@ func (t *trails) unanswered(gate string, stay uint64, err error) (more bool) {
 		tr.silent = time.Now()
 	}
 	switch {
-	case errors.Is(err, troupe.ErrUnknownMethod): // of the release before
+	case errors.Is(err, troupe.ErrUnknownMethod): // the gate runs an older release
 		tr.without = map[uint64]bool{stay: true}
 	case errors.Is(err, troupe.ErrStopped) || time.Since(tr.silent) > trailTimeout:
 	default:
@@ -171,7 +178,7 @@ func (t *trails) unanswered(gate string, stay uint64, err error) (more bool) {
 	return false
 }
 
-// askLater asks a gate what has arrived, until it has all.
+// askLater queries a gate every trailEvery until no message is unconfirmed.
 func (c *Cluster) askLater(gate string) {
 	time.AfterFunc(trailEvery, func() {
 		if c.askGate(gate) {
@@ -183,7 +190,7 @@ func (c *Cluster) askLater(gate string) {
 func (c *Cluster) askGate(gate string) (more bool) {
 	first, upTo := c.trails.question(gate)
 	if upTo <= first {
-		return true // all are younger than the last question
+		return true // all messages were sent after the last query
 	}
 	stay, _ := c.stayOf(gate)
 	ctx, cancel := context.WithTimeout(context.Background(), trailEvery)
@@ -198,7 +205,8 @@ func (c *Cluster) askGate(gate string) (more bool) {
 	return more
 }
 
-// makeGood deals with messages to a gate that got lost.
+// makeGood repeats the lost commands, and reports the lost pushes to their
+// sessions.
 func (c *Cluster) makeGood(gate string, lost []underWay) {
 	missed := make(map[uint64]uint64)
 	for _, u := range lost {
@@ -216,23 +224,24 @@ func (c *Cluster) makeGood(gate string, lost []underWay) {
 	}
 }
 
-// arrivals are the numbers that a gate has heard from one sender.
+// arrivals has the message numbers that a gate has received from one sender.
 type arrivals struct {
-	first, next uint64              // all between them have come, but for gaps
-	gaps        map[uint64]struct{} // may still come, or be asked for
+	first, next uint64              // all numbers in [first, next) have arrived, except gaps
+	gaps        map[uint64]struct{} // may still arrive, or be queried
 	at          time.Time           // of the last one
 }
 
-// maxGaps bounds what is missing in one answer.
+// maxGaps limits the missing numbers in one response.
 const maxGaps = 1 << 12
 
-// forgetArrivals is when a sender that says nothing is forgotten: another process has its name.
+// forgetArrivals is the silence after which a sender is forgotten. A restarted
+// node is a new sender, so entries would otherwise accumulate.
 const forgetArrivals = 10 * time.Minute
 
-// arrived notes a message.
+// arrived records a message number.
 func (a *arrivals) arrived(number uint64) {
 	switch {
-	case a.next == 0 || number > a.next+maxTrail: // what was before it went to another process
+	case a.next == 0 || number > a.next+maxTrail: // the earlier numbers went to a previous process
 		a.first, a.next, a.gaps = number, number+1, nil
 	case number < a.first: // several actors push at the same moment
 		a.gapsFrom(number+1, a.first)
@@ -254,8 +263,9 @@ func (a *arrivals) gapsFrom(first, next uint64) {
 	}
 }
 
-// missing returns which numbers from first to before upTo have not come, and up to where the
-// answer holds. What is before first nobody will ask for any more.
+// missing returns the numbers in [first, upTo) that have not arrived, and the
+// end of the range that the result covers. It forgets the gaps before first,
+// which the sender will not query again.
 func (a *arrivals) missing(first, upTo uint64) (missing []uint64, until uint64) {
 	for n := range a.gaps {
 		if n < first {
@@ -272,8 +282,9 @@ func (a *arrivals) missing(first, upTo uint64) (missing []uint64, until uint64) 
 	return missing, upTo
 }
 
-// allArrivals are those of a gate by their senders. The zero value is ready to use. hearActor
-// uses it, of which there may be two for a moment when its node ends or comes back.
+// allArrivals has the arrivals of a gate by sender. The zero value is ready to
+// use. It needs a lock because two instances of hearActor can overlap briefly
+// when the node stops or rejoins.
 type allArrivals struct {
 	mu sync.Mutex
 	of map[uint64]*arrivals

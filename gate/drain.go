@@ -9,16 +9,17 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// Clients are sent away in steps, drainInterval apart, so that they do not all
-// knock at the other gates at once: a fiftieth at a time, or drainStep.
+// Clients are redirected in steps, drainInterval apart, so that they do not all
+// reconnect at once. A step has 1/drainSteps of the sessions, and at least
+// drainStep.
 const (
 	drainInterval = 20 * time.Millisecond
 	drainSteps    = 50
 	drainStep     = 100
 )
 
-// drainAlone is how long Drain looks for another gate in a cluster of several nodes: the
-// others say every infoInterval that they are there.
+// drainAlone is how long Drain waits for another gate to announce itself, in a
+// cluster of several nodes.
 const drainAlone = infoFresh
 
 // Drain moves all clients to other gates, for a graceful shutdown. New logins are refused
@@ -37,7 +38,7 @@ func (g *Gate) Drain(ctx context.Context) error {
 	g.announce()
 	tick := time.NewTicker(drainInterval)
 	defer tick.Stop()
-	since := time.Now() // when there was another gate last
+	since := time.Now() // when another gate was last available
 	for {
 		all := g.snapshot()
 		if len(all) == 0 || g.leaseLow() {
@@ -84,8 +85,8 @@ func (g *Gate) others() bool {
 	return ok
 }
 
-// sendAway parts with a connected client, if there is a gate for it; its
-// session stays until another gate takes it.
+// sendAway redirects a connected client to another gate, if there is one. The
+// session stays until that gate fetches it.
 func (s *session) sendAway() bool {
 	s.mu.Lock()
 	l := s.link

@@ -27,8 +27,8 @@ type fenceTable struct {
 	young, old map[uint64]Fence
 }
 
-// admit reports whether a push of that activation may be heard. It is monotone:
-// after it admitted f for an actor it refuses everything before f.
+// admit reports whether a push of that activation may be delivered. After it
+// has admitted f for an actor, it refuses all older fences of that actor.
 func (t *fenceTable) admit(from troupe.Ref, f Fence) bool {
 	if from.IsZero() || f == (Fence{}) {
 		return true

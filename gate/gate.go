@@ -34,11 +34,11 @@ type Gate struct {
 	draining atomic.Bool
 	stopped  atomic.Bool
 	alone    atomic.Bool  // cut off from the cluster
-	line     atomic.Int64 // how long requests wait, in nanoseconds
+	line     atomic.Int64 // wait in the node's admission queue, in nanoseconds
 	open     atomic.Int64 // accepted connections
 	pending  atomic.Int64 // connections that have not logged in
 	inflight atomic.Int64 // requests in the backend
-	expected atomic.Int64 // len(arriving), to look without the lock
+	expected atomic.Int64 // len(arriving), readable without the lock
 	behind   atomic.Int64 // bytes of all sessions' backlogs
 	writers  writerPool
 	readers  readerPool
@@ -56,12 +56,13 @@ type Gate struct {
 	ceiling   ceiling
 	fences    fenceTable
 
-	// mu guards the tables below. It is never held together with a session's
-	// lock, nor while calling out.
+	// mu guards the tables below. It is never held during a call to the backend
+	// or a hook. roomLocked takes a session's lock while it holds mu, so never
+	// take mu while holding a session's lock.
 	mu        sync.RWMutex
 	sessions  map[uint64]*session
 	players   map[troupe.Ref]*session // the current session of each player
-	entered   uint64                  // sessions that came so far, or were expected
+	entered   uint64                  // counts the sessions that were admitted or expected; orders logins
 	moved     map[uint64]movedTo      // where released sessions went
 	arriving  map[uint64]*arrival     // sessions being fetched
 	listeners map[*limitedListener]struct{}
@@ -109,8 +110,8 @@ func (g *Gate) Info() Info {
 	}
 }
 
-// clock is the time of day as it was when the gate began, and what has passed since: when the
-// machine's clock is set, it does not jump.
+// clock returns the wall time of the gate's start plus the monotonic time
+// since. It does not jump when the machine's clock is set.
 func (g *Gate) clock() time.Time { return g.begun.Add(time.Since(g.begun)) }
 
 // closed reports whether the gate takes no new clients.
@@ -206,8 +207,8 @@ func (g *Gate) find(id uint64) *session {
 	return g.sessions[id]
 }
 
-// runUpkeep does what is due now and then, for all sessions together, so that
-// a session costs no timer.
+// runUpkeep does the periodic work of all sessions, so that a session needs no
+// timer of its own.
 func (g *Gate) runUpkeep() {
 	g.announce()
 	tick := time.NewTicker(infoInterval)

@@ -12,8 +12,8 @@ import (
 	"github.com/troupe-go/troupe/internal/wire"
 )
 
-// gateMessage is what a gate is told by other nodes; one field is set, besides Sender and
-// Number, which trails are made of.
+// gateMessage is a message to a gate. Exactly one of its pointers is set.
+// Sender and Number are for delivery tracking; see delivery.go.
 type gateMessage struct {
 	Deliver *deliverArgs  `troupe:"1"`
 	End     *endArgs      `troupe:"2"`
@@ -38,9 +38,9 @@ type endArgs struct {
 	Text     string `troupe:"3"`
 }
 
-// followArgs goes the way of the pushes before it to the gate that has the
-// session now, which then tells the player's actor: Settled, or with State whether the
-// client is connected.
+// followArgs is a marker that takes the same route as the pushes before it, to
+// the gate that now has the session. That gate sends Settled to the player's
+// actor or, if State is true, Alive or Offline.
 type followArgs struct {
 	Session uint64 `troupe:"1"`
 	State   bool   `troupe:"2"`
@@ -92,7 +92,7 @@ func (c *Cluster) tell(from troupe.Caller, gate string, m *gateMessage) error {
 	}
 	body := c.encode(m)
 	reached, err := troupe.PublishCounted(from, topicOf(gate), packet{body})
-	if err == nil && reached == 0 { // as before this node has heard what a new one listens to
+	if err == nil && reached == 0 { // this node may not know a new gate's subscription yet
 		to := troupe.HandleOf(from, troupe.Ref{Kind: kindHear, Node: gate})
 		if troupe.Post(to, packetMethod, packet{body}) != nil {
 			err = errDeaf
@@ -179,8 +179,8 @@ func (c *Cluster) end(g *Gate, m *gateMessage) error {
 	return c.passOn(g, m.End.Session, m)
 }
 
-// follow passes a note on to where its session went, or, when it is here, tells
-// the player's actor.
+// follow handles a followArgs: it notifies the player's actor if the session is
+// here, and otherwise forwards the marker.
 func (c *Cluster) follow(g *Gate, m *gateMessage) error {
 	if s := g.find(m.Follow.Session); s != nil {
 		change := Settled
@@ -193,7 +193,7 @@ func (c *Cluster) follow(g *Gate, m *gateMessage) error {
 	return c.passOn(g, m.Follow.Session, m)
 }
 
-// passOn sends a message behind a session that left this gate.
+// passOn forwards a message to the gate that a session has moved to.
 func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 	to, ok := g.movedTo(session)
 	if !ok || to == c.node.Name() {
@@ -202,8 +202,8 @@ func (c *Cluster) passOn(g *Gate, session uint64, m *gateMessage) error {
 	return c.tell(c.speaker(), to, m)
 }
 
-// release answers another gate. It waits for a running request, so it does not
-// hold up the pushes behind it.
+// release handles another gate's request for a session. It uses a goroutine,
+// because Release waits for running requests and must not delay later pushes.
 func (c *Cluster) release(g *Gate, call releaseCall) {
 	g.goUnlessStopped(func() {
 		ctx, cancel := context.WithTimeout(g.ctx, releaseTimeout*3/4) // the other gate waits for the answer
@@ -217,7 +217,8 @@ func (c *Cluster) release(g *Gate, call releaseCall) {
 	})
 }
 
-// hearActor passes on what the node's topics bring.
+// hearActor subscribes to the gate topics, and passes their messages to the
+// Cluster.
 type hearActor struct {
 	troupe.Actor
 }
@@ -292,8 +293,9 @@ func (a *hearActor) take(p packet) {
 	}
 }
 
-// packetMethod is for what topicOf does not bring yet. It names no hearActor, since what that
-// does in the end may send one.
+// packetMethod delivers a packet directly while the sender does not know the
+// subscription to topicOf. It asserts an interface, because naming hearActor
+// would create an initialization cycle.
 var packetMethod = &troupe.Method[packet, struct{}]{
 	MethodInfo: troupe.MethodInfo{Name: "Packet", Number: 4},
 	Invoke: func(_ context.Context, self any, p *packet, _ *struct{}) error {

@@ -10,8 +10,8 @@ import "github.com/troupe-go/troupe"
 // is empty.
 type Group struct {
 	gates map[string]map[uint64]int // gate -> session -> index in ids
-	ids   map[string][]uint64       // what is sent: shared with messages, so copied before it changes
-	dirty map[string]bool           // ids[gate] is in a message
+	ids   map[string][]uint64       // shared with sent messages, so copied on write
+	dirty map[string]bool           // ids[gate] is shared with a message
 }
 
 // Add puts a session into the group. It reports whether it was new.
@@ -64,7 +64,7 @@ func (g *Group) Has(s SessionRef) bool {
 	return ok
 }
 
-// own makes ids[gate] ours alone.
+// own copies ids[gate] if a message shares it.
 func (g *Group) own(gate string) {
 	if g.dirty[gate] {
 		g.ids[gate] = append(make([]uint64, 0, len(g.ids[gate])+1), g.ids[gate]...)
@@ -81,8 +81,8 @@ func (g *Group) Len() int {
 	return n
 }
 
-// Push sends an event to all sessions of the group. If some gates cannot be reached, Push
-// still sends to the others and returns the joined errors.
+// Push sends an event to all sessions of the group. If some gates cannot be
+// reached, Push still sends to the others and returns the first error.
 func (g *Group) Push(from troupe.Caller, event int32, data []byte) error {
 	return g.push(from, newPush(from, event, data, false))
 }

@@ -14,12 +14,12 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// maxHelloBytes caps everything a client can make the gate buffer before it is
-// known who it is.
+// maxHelloBytes limits what the gate buffers for a client that is not
+// authenticated yet.
 const maxHelloBytes = 4 << 10
 
-// serve runs the life of one connection: hello, welcome, then the session's
-// frames. begun is when the connection was accepted. It owns conn.
+// serve performs the handshake of a connection, and then starts its reader.
+// begun is when the connection was accepted. It owns conn.
 func (g *Gate) serve(conn transport, begun time.Time) {
 	l := &link{g: g, conn: conn, reader: frame.Reader{Src: conn, MaxBytes: maxHelloBytes}}
 	err := g.greet(l, begun)
@@ -36,7 +36,7 @@ func (g *Gate) serve(conn transport, begun time.Time) {
 		l.refuse(bye.Goodbye)
 	}
 	g.metrics.Refused(reason)
-	if bye != nil && bye.Reason != frame.ReasonReload && bye.Reason != frame.ReasonMove { // who says nothing is a health check
+	if bye != nil && bye.Reason != frame.ReasonReload && bye.Reason != frame.ReasonMove { // a connection without a hello is usually a health check
 		g.explain(slog.LevelInfo, reason, "login or resume failed", "remote", conn.RemoteAddr(), "error", quote(err.Error()))
 	}
 	g.log.Debug("gate: connection refused", "remote", conn.RemoteAddr(), "reason", reason, "error", quote(err.Error()))
@@ -96,15 +96,16 @@ func parseHello(payload []byte) (frame.Hello, error) {
 // login opens a new session.
 func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	if g.closed() {
-		// Not "move": the token may be for this gate only. The login endpoint names
-		// another. Without a time of ours the client comes back as soon as it likes.
+		// The goodbye is not "move", because the token may be valid only at this
+		// gate. The login endpoint names another gate. Without RetryMillis, the
+		// client chooses its own delay.
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
 	}
 	wait := time.Duration(g.line.Load())
 	if g.cfg.line != nil {
-		wait = max(wait, g.cfg.line()) // at this moment: hundreds may come in a second
+		wait = max(wait, g.cfg.line()) // the current value, because hundreds of logins can arrive between two samples
 	}
-	if now := time.Since(g.begun); wait > longLine || !g.ceiling.allows(now, g.Sessions()) { // those who play come first
+	if now := time.Since(g.begun); wait > longLine || !g.ceiling.allows(now, g.Sessions()) { // connected players have priority
 		back := g.later.next(now, max(wait, longLine))
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy, Text: "the server is full, please wait", RetryMillis: uint64(back.Milliseconds())}}
 	}
@@ -127,11 +128,11 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	if err := g.admit(s); err != nil {
 		return loginError(err)
 	}
-	// The player's actor decides between this session and one that is there.
+	// The player's actor decides between this session and an existing one.
 	if err := g.notify(ctx, s, Opened, ""); err != nil {
 		s.discard()
 		if !errors.Is(err, ErrDuplicate) && !errors.Is(err, errReplaced) {
-			g.tell(s, Closed, "login failed") // the actor may have taken note of it
+			g.tell(s, Closed, "login failed") // the actor may have recorded the session
 		}
 		return loginError(err)
 	}
@@ -143,7 +144,8 @@ func (g *Gate) login(ctx context.Context, l *link, hello frame.Hello) error {
 	return nil
 }
 
-// longLine is for how long requests may wait before nobody else is let in.
+// longLine is the wait in the admission queue above which the gate rejects
+// logins.
 const longLine = time.Second
 
 // authenticate runs the hook and survives its panic.
@@ -166,8 +168,8 @@ var errOtherGate = fmt.Errorf("%w: it is for another gate", ErrToken)
 
 // verifyLogin is the default Authenticate.
 func (g *Gate) verifyLogin(_ context.Context, r AuthRequest) (Identity, error) {
-	// By the clock that LoginHandler goes by, or that of the day, whichever is earlier: one of
-	// them may have been wrong when the token was made.
+	// Use the earlier of the wall clock and g.clock, on which LoginHandler bases
+	// the expiry. Either may have been wrong when the token was issued.
 	now := time.Now()
 	if steady := g.clock(); steady.UnixNano() < now.UnixNano() {
 		now = time.Unix(0, steady.UnixNano())
@@ -185,8 +187,9 @@ func (g *Gate) verifyLogin(_ context.Context, r AuthRequest) (Identity, error) {
 	return Identity{Player: c.Player, Device: r.Device, Level: c.Level, Issued: c.Issued, Grant: c.Grant}, nil
 }
 
-// loginError chooses the goodbye for a failed login: denied, with its text, is
-// the application's word; anything else is trouble that may pass.
+// loginError chooses the goodbye for a failed login. A refusal by the
+// application becomes "denied" with its text. An unknown error is treated as
+// transient, and becomes "busy".
 func loginError(err error) error {
 	bye := frame.Goodbye{Reason: frame.ReasonDenied}
 	var status *StatusError
@@ -198,7 +201,7 @@ func loginError(err error) error {
 	case errors.Is(err, ErrToken):
 	case errors.As(err, &status) && (status.Code == CodeDenied || status.Code == uint32(troupe.CodeUser)):
 		bye.Text = cut(status.Text, frame.MaxTextBytes)
-	default: // the backend is in trouble, not the client
+	default: // the backend has failed, not the client
 		bye.Reason, bye.RetryMillis = frame.ReasonBusy, 1000
 		if call := (*troupe.CallError)(nil); errors.As(err, &call) && call.After > 0 {
 			bye.RetryMillis = uint64(call.After.Milliseconds())
@@ -207,9 +210,9 @@ func loginError(err error) error {
 	return fmt.Errorf("%w (%w)", &goodbyeError{bye}, err)
 }
 
-// admit enters s into the table of sessions. It can be pushed to, and is not yet
-// the player's current one; see succeed. For a session that was expected there is
-// room.
+// admit adds s to the table of sessions. The session can then receive pushes,
+// but is not yet its player's current one; see succeed. An expected session
+// already has its capacity reserved.
 func (g *Gate) admit(s *session) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -231,7 +234,8 @@ func (g *Gate) admit(s *session) error {
 	return nil
 }
 
-// roomLocked reports why there may not be another session of a player.
+// roomLocked returns an error if the gate cannot accept another session of the
+// player.
 func (g *Gate) roomLocked(player troupe.Ref, device string) error {
 	old := g.players[player]
 	switch {
@@ -249,9 +253,9 @@ func (g *Gate) roomLocked(player troupe.Ref, device string) error {
 	return nil
 }
 
-// succeed makes s the player's current session and ends the one before, unless s
-// has ended meanwhile or is itself the older one. The player's actor then ends it: were
-// both to end the other, the player would have none.
+// succeed makes s the player's current session, and ends the previous one. It
+// does nothing if s has ended or is the older session. The player's actor ends
+// s in that case: if each session ended the other, the player would have none.
 func (g *Gate) succeed(s *session) {
 	g.mu.Lock()
 	old := g.players[s.who.Player]
@@ -280,8 +284,9 @@ func (g *Gate) olderLocked(s, current *session) bool {
 	return s.entered < current.entered
 }
 
-// fillPlace makes s the current session of a player who has none: it was taken for the
-// older one, and the other has ended.
+// fillPlace makes s the current session if its player has none. That happens
+// when succeed has treated s as the older session, and the other one has ended
+// since.
 func (g *Gate) fillPlace(s *session) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 
-// Inline execution: a request runs on the goroutine that read it, and a watchdog replaces
-// readers that are blocked in a handler.
+// Inline execution: a request runs on the goroutine that read it.
 
 package gate
 
@@ -16,34 +15,40 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// The goroutine that reads a request also executes it, runs the turn of the idle actor that
-// it is for, and writes the reply: no other goroutine has to wake, which costs more than all
-// of these. Meanwhile nobody reads the client's acknowledgements and pings. So when that takes
-// longer than reliefAfter, because a handler is slow or the client does not read, another
-// goroutine reads on, and the first one leaves when it is done.
+// That goroutine also runs the turn of an idle target actor and writes the
+// reply, because waking another goroutine would cost more than all of this
+// work. Meanwhile it does not read the client's acknowledgments and pings. If a
+// handler is slow or the client does not read, a watchdog starts another reader
+// after reliefAfter. The first goroutine then finishes its work and stops
+// reading this link.
 //
-// Invariants: GL1 one goroutine reads at a time, and only it touches what the reader owns. GL2
-// the one that reads counts among those that Stop waits for. GL3 a request is answered once:
-// by who executes it, or, when its time is over, by giveUp.
+// Invariants:
+//   - GL1: one goroutine reads at a time, and only it accesses the reader's
+//     fields.
+//   - GL2: Stop waits for the goroutine that reads.
+//   - GL3: a request gets one reply, either from the goroutine that executes it
+//     or, after its timeout, from giveUp.
 
-// reliefAfter is how long a reader may be away, and at most as long again.
+// reliefAfter is the period of the watchdog. A blocked reader is replaced after
+// one to two periods.
 const reliefAfter = 5 * time.Millisecond
 
-// errRelieved: another goroutine reads the connection now.
+// errRelieved means that another goroutine now reads the connection.
 var errRelieved = errors.New("gate: relieved")
 
-// A patrol looks after the readers that are away. One timer for all, which runs while there
-// are any, is cheaper than one for each, which would wake a thread to wait for it.
+// A patrol is the watchdog that replaces blocked readers. It uses one timer for
+// all links, which runs only while some reader is busy. A timer per request
+// would cost a thread wake-up each time.
 type patrol struct {
 	readers *readerPool
 
 	mu         sync.Mutex
-	fresh, old []absence // since the last walk, and since the one before it
-	spare      []absence // empty
+	fresh, old []absence // begun since the last tick, and in the period before
+	spare      []absence // an empty slice for reuse
 	on         bool
 }
 
-// absence is one of a link's reader.
+// An absence is one period in which a link's reader does other work.
 type absence struct {
 	l      *link
 	number uint32
@@ -61,7 +66,8 @@ func (p *patrol) add(a absence) {
 	}
 }
 
-// walk relieves the readers that were away at the last walk, too.
+// walk runs at each tick, and replaces the readers that have been busy since
+// before the previous tick.
 func (p *patrol) walk() {
 	p.readers.check()
 	p.mu.Lock()
@@ -82,14 +88,16 @@ func (p *patrol) walk() {
 	p.spare = late[:0]
 }
 
-// leaveLocked notes that the reader does something else. The session's lock is held.
+// leaveLocked records that the reader begins other work. Pass the result to
+// backLocked. The caller holds the session's lock.
 func (l *link) leaveLocked() (number uint32) {
 	number = l.absences.Add(1)
 	l.g.patrol.add(absence{l, number})
 	return number
 }
 
-// backLocked returns errRelieved when another goroutine reads.
+// backLocked records that the reader has finished its other work. It returns
+// errRelieved if the reader has been replaced.
 func (l *link) backLocked(number uint32) error {
 	if l.absences.Load() != number {
 		return errRelieved
@@ -98,11 +106,12 @@ func (l *link) backLocked(number uint32) error {
 	return nil
 }
 
-// relieve reads on in the place of a reader that is away.
+// relieve takes over reading from a blocked reader, and starts the timeout of
+// that reader's request.
 func (l *link) relieve(number uint32) {
 	s := l.s
 	s.mu.Lock()
-	if l.absences.Load() != number { // it has just come back
+	if l.absences.Load() != number { // the reader has just returned
 		s.mu.Unlock()
 		return
 	}
@@ -115,18 +124,20 @@ func (l *link) relieve(number uint32) {
 	l.run()
 }
 
-// doing is the request that a reader executes. It is guarded by the session's lock.
+// doing is the request that a reader executes inline. The session's lock guards
+// it.
 type doing struct {
-	turn    uint64 // counts them
-	of      *link  // whose reader; nil: none does
-	request uint64 // its number, 0 if it wants no reply
+	turn    uint64 // counts the inline requests
+	of      *link  // the link whose reader executes the request, or nil
+	request uint64 // sequence number of the request; 0 if it is one-way
 	overdue *time.Timer
 }
 
-// is reports whether the request of that turn is still to be answered.
+// is reports whether the inline request with that count is still unfinished.
 func (d *doing) is(turn uint64) bool { return d.turn == turn && d.of != nil }
 
-// endLocked reports whether the request was still to be answered.
+// endLocked marks the request as finished, and reports whether it was
+// unfinished.
 func (d *doing) endLocked(turn uint64) bool {
 	if !d.is(turn) {
 		return false
@@ -138,16 +149,16 @@ func (d *doing) endLocked(turn uint64) bool {
 	return true
 }
 
-// An errand is a request as its reader executes it.
+// An errand is the executing reader's own state of an inline request.
 type errand struct {
 	number      uint64        // doing.turn
-	spare       bool          // the reader may run the handler of a one-way request, too
-	turn        func()        // which this does, if it is not nil
-	begun, took time.Duration // since the gate's begin
+	spare       bool          // the reader may also run the handler of a one-way request
+	turn        func()        // runs that handler; may be nil
+	begun, took time.Duration // begun is measured from the gate's start
 }
 
-// executeHereLocked executes a request on the reader's goroutine. The session's lock is held
-// before and after, not meanwhile.
+// executeHereLocked executes a request on the reader's goroutine. It releases
+// the session's lock during the execution.
 func (l *link) executeHereLocked(r frame.Request) error {
 	s := l.s
 	s.running = true
@@ -158,7 +169,8 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	}
 	turn, number, pooled := s.doing.turn, l.leaveLocked(), l.watched != nil
 	s.mu.Unlock()
-	// Not on a session's own goroutine, whose stack would keep the size that the handler needs.
+	// Only a pool worker runs one-way handlers. A session's own goroutine would
+	// keep the large stack that the handler needs.
 	here := errand{number: turn, spare: pooled && !l.g.readers.coverTurn(oneWay)}
 	returned := false
 	defer func() {
@@ -170,7 +182,7 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	}()
 	body := s.execute(r, &here)
 	if here.turn != nil {
-		s.giveUp(turn) // nothing waits for the handler of a one-way request
+		s.giveUp(turn) // later requests need not wait for a one-way handler
 		here.turn()
 		here.took = time.Since(l.g.begun) - here.begun
 	}
@@ -189,8 +201,8 @@ func (l *link) executeHereLocked(r frame.Request) error {
 	return l.backLocked(number)
 }
 
-// giveUp lets other requests begin before the handler of this one has returned. If it wants a
-// reply, that says so.
+// giveUp lets later requests begin although the handler of this inline request
+// has not returned. If the request wants a reply, it gets errInDoubt.
 func (s *session) giveUp(turn uint64) {
 	s.mu.Lock()
 	number, ok := s.doing.request, true
@@ -218,8 +230,9 @@ func (s *session) finishLocked(body []byte) bool {
 	return ok
 }
 
-// writeHereLocked writes what is queued, unless a writer does or the reader was relieved. The
-// session's lock is given up meanwhile.
+// writeHereLocked writes the queued frames on the reader's goroutine, unless a
+// writer is running or the reader has been replaced. It releases the session's
+// lock during the write.
 func (l *link) writeHereLocked(number uint32) {
 	s := l.s
 	if s.link != l || l.writing || l.absences.Load() != number || len(s.out.queue) == 0 {
@@ -232,7 +245,8 @@ func (l *link) writeHereLocked(number uint32) {
 	s.mu.Lock()
 }
 
-// writeHere is for who has set the writing flag and needs no worker.
+// writeHere writes the queued frames on the calling goroutine. The caller must
+// have set l.writing.
 func (l *link) writeHere() {
 	buf, _ := l.g.buffers.Get().(*[]byte)
 	if buf == nil {
@@ -271,7 +285,7 @@ func (l *link) ping(body []byte) error {
 	if sent {
 		l.written += uint32(len(pong))
 	}
-	if l.final != nil || s.link == l && len(s.out.queue) > 0 { // it came meanwhile
+	if l.final != nil || s.link == l && len(s.out.queue) > 0 { // queued during the write
 		l.writing = true
 		l.g.writers.add(l)
 	}
@@ -282,7 +296,7 @@ func (l *link) ping(body []byte) error {
 	return l.pong(pong)
 }
 
-// pong writes the answer to a ping behind what waits.
+// pong queues the answer to a ping after the waiting frames, and writes them.
 func (l *link) pong(pong []byte) error {
 	s := l.s
 	s.mu.Lock()
@@ -296,7 +310,8 @@ func (l *link) pong(pong []byte) error {
 	return l.backLocked(number)
 }
 
-// callHere is Call for a reader, whom another goroutine relieves.
+// callHere is Call for a reader. It may run the actor's turn on the calling
+// goroutine.
 func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target troupe.Ref, method int32, args []byte) ([]byte, error) {
 	if limit > 0 {
 		u := &until{Context: ctx, at: time.Now().Add(limit)}
@@ -307,14 +322,14 @@ func (b *nodeBackend) callHere(ctx context.Context, limit time.Duration, target 
 	return reply, clientError(err)
 }
 
-// sendHere is Send for a reader, who calls turn unless it is nil.
+// sendHere is Send for a reader. The caller must call turn unless it is nil.
 func (b *nodeBackend) sendHere(target troupe.Ref, method int32, args []byte) (turn func(), err error) {
 	turn, err = b.node.SendEncodedHere(target, method, args, troupe.AccessClient)
 	return turn, clientError(err)
 }
 
-// until is a context with a deadline, whose timer begins when somebody waits for it: the turn
-// of an idle actor is over before that.
+// until is a context with a deadline that starts its timer only when Done or
+// Err is called. The turn of an idle actor usually ends without either call.
 type until struct {
 	context.Context
 	at time.Time

@@ -131,7 +131,8 @@ func (t *ipTable) enterLocked(ip string, now time.Time) (slot *ipSlot, evicted i
 	return &ipSlot{table: t, entry: e, pending: true}, oldest.conn
 }
 
-// forget drops the entries that are the same as new ones.
+// forget removes the entries of addresses without connections whose bucket is
+// full again.
 func (t *ipTable) forget(now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -15,7 +15,8 @@ import (
 	"github.com/troupe-go/troupe/gate/lane"
 )
 
-// manyFrames in a row come from a client that has more to say than others can wait for.
+// manyFrames is the number of consecutive frames after which a link ensures
+// that another worker serves the other connections.
 const manyFrames = 64
 
 // writeBatchBytes is how much one write to a connection may coalesce.
@@ -38,23 +39,25 @@ type transport interface {
 	RemoteAddr() net.Addr
 	// Name is "tcp" or "websocket".
 	Name() string
-	// watchable returns the connection that it reads from. It returns nil if a readerPool cannot
-	// watch that, or if some of it was read already.
+	// watchable returns the underlying connection for a readerPool. It returns
+	// nil if the pool cannot watch it, or if data is already buffered above it.
 	watchable() watchedConn
 }
 
-// A watchedConn can be read without a goroutine that waits: then Read returns errNothing.
+// A watchedConn can be read without a blocked goroutine. While it is watched,
+// Read returns errNothing instead of blocking.
 type watchedConn interface {
-	// watch has the link run when there is something to read. It reports false where that
-	// needs a goroutine.
+	// watch makes the pool run the link whenever data arrives. It reports false
+	// if the link needs a goroutine of its own.
 	watch(l *link) bool
-	// wake has the link run even if nothing arrives.
+	// wake makes the pool run the link even without new data.
 	wake()
-	// park ends a run after errNothing, unless there is more to read by now.
+	// park ends a run after errNothing. It reports false if more data has
+	// arrived, and the run must continue.
 	park() bool
-	// wasLate reports whether the read deadline was reached while nobody read.
+	// wasLate reports whether this run began because the read deadline expired.
 	wasLate() bool
-	// wait makes Read wait again.
+	// wait stops the watching, so that Read blocks again.
 	wait()
 	// tryWrite returns how many bytes the kernel took at once.
 	tryWrite(p []byte) int
@@ -70,11 +73,12 @@ func (nothingError) Error() string   { return "gate: nothing to read" }
 func (nothingError) Timeout() bool   { return false }
 func (nothingError) Temporary() bool { return true }
 
-// A link is one connection of a session. Who reads it closes it at the end.
+// A link is one connection of a session. Its reader closes it.
 type link struct {
 	g    *Gate
 	conn transport
-	// watched is conn where no goroutine waits for it, or nil.
+	// watched is the connection that the readerPool watches, or nil if the link
+	// has its own goroutine.
 	watched watchedConn
 	records *recordCursor // of a watched TLS connection, or nil
 	reader  frame.Reader
@@ -91,23 +95,26 @@ type link struct {
 	s      *session // set once by session.attach
 	mobile bool     // the client speaks frame.VersionMobile
 
-	// delayed is set when the client's frames wait for the rate limit or arrive in pieces.
+	// delayed is set when the client's frames wait for the rate limit or arrive
+	// in pieces.
 	delayed atomic.Bool
 
-	// absences is odd while the reader is away. It changes under s.mu.
+	// absences is odd while the reader does other work; see inline.go. It
+	// changes under s.mu.
 	absences atomic.Uint32
 
 	// Guarded by s.mu.
 	lane    *lane.Conn   // may be nil; only the reader sets it
 	written uint32       // bytes taken for writing, modulo 2^32
-	writing bool         // a writer runs, or may not run any more
+	writing bool         // a writer is running, or writing has ended permanently
 	full    bool         // the reader waits for room in the inbox
-	closing bool         // the goodbye is on its way
+	closing bool         // the goodbye is queued or sent
 	final   []byte       // the goodbye
 	why     frame.Reason // of the goodbye; constant once closing is set
 }
 
-// begin has the link read from now on. It counts in g.wg.
+// begin starts reading the link, in the readerPool if possible. The link counts
+// in g.wg until stop.
 func (l *link) begin() {
 	l.g.wg.Add(1)
 	l.reader.BeforeRead, l.reader.Spare = l.setDeadline, &l.g.spare
@@ -127,15 +134,16 @@ func (l *link) begin() {
 	go l.run()
 }
 
-// run reads frames until the connection is silent or ends, or another goroutine reads on.
+// run reads frames until no data is available, the connection ends, or another
+// goroutine takes over.
 //
-// Where a session has a goroutine, what it does while it is idle, which is to wait and to
-// answer pings, fits into a stack of 2 KiB, and Go never makes a larger one that small again:
-// keep the frames of these functions short.
+// On a session's own goroutine, waiting and answering pings fit into a stack of
+// 2 KiB. Go never shrinks a larger stack to that size again, so keep the stack
+// frames of these functions small.
 func (l *link) run() {
 	for n := 1; ; n++ {
 		if n%manyFrames == 0 && l.watched != nil {
-			l.g.readers.cover() // others want to be read, too
+			l.g.readers.cover() // do not starve the other connections
 		}
 		payload, err := l.reader.Next()
 		if err == nil {
@@ -146,7 +154,7 @@ func (l *link) run() {
 				err = l.handle(payload)
 			}
 		}
-		if err == errNothing { //nolint:errorlint // it comes as it is, and all the time
+		if err == errNothing { //nolint:errorlint // never wrapped, and on the hot path
 			if l.inRecord() != l.completes && !l.reader.Begun() {
 				l.setDeadline(false) // a record has begun, or has ended without a part of a frame
 			}
@@ -181,7 +189,8 @@ func (l *link) stop(err error) {
 	l.g.metrics.Disconnected(l.conn.Name(), reason)
 }
 
-// farewell tells the client, if it can be told, and returns why the connection ends.
+// farewell sends a goodbye if the connection still allows it, and returns the
+// reason for the disconnect.
 func (l *link) farewell(err error) string {
 	var bye *goodbyeError
 	switch {
@@ -213,7 +222,7 @@ func (l *link) setDeadline(partial bool) {
 	case !partial && !l.completes && limit > 0 && time.Until(l.deadline) > limit-limit/8:
 		return // recent enough
 	case l.leaving(), l.watched != nil && l.watched.wasLate():
-		return // the goodbye has set its own, and a deadline that was reached holds
+		return // keep the goodbye's deadline, or one that has expired
 	case limit < 0:
 		l.deadline, l.completes = time.Time{}, partial
 		_ = l.conn.SetReadDeadline(time.Time{})
@@ -225,7 +234,7 @@ func (l *link) setDeadline(partial bool) {
 	now := time.Now()
 	l.deadline, l.completes = now.Add(limit), partial
 	_ = l.conn.SetReadDeadline(l.deadline)
-	if l.leaving() { // sayGoodbye was between our two looks
+	if l.leaving() { // sayGoodbyeLocked ran since the first check
 		_ = l.conn.SetReadDeadline(now.Add(t.Linger))
 	}
 }
@@ -250,7 +259,8 @@ func (l *link) part(bye frame.Goodbye) string {
 	return bye.Reason.String()
 }
 
-// detachQuietlyLocked takes l away from the session and sends the goodbye.
+// detachQuietlyLocked detaches l from the session and queues the goodbye. It
+// does not notify the player's actor.
 func (s *session) detachQuietlyLocked(l *link, bye frame.Goodbye) {
 	if s.link == l {
 		s.link = nil
@@ -291,9 +301,10 @@ func (l *link) discard() bool {
 	return false
 }
 
-// sayGoodbyeLocked queues the last bytes of the connection: what was waiting, of
-// which a player who is thrown out gets all that Linger allows and others up to the batch
-// size, and the goodbye. The session's lock is held.
+// sayGoodbyeLocked queues the last bytes of the connection: waiting frames, and
+// then the goodbye. A kicked client gets all waiting frames, as far as Linger
+// allows. A moving client gets none, and others get one batch. The caller holds
+// the session's lock.
 func (l *link) sayGoodbyeLocked(out *outbox, bye frame.Goodbye) {
 	if l.closing {
 		return
@@ -341,12 +352,12 @@ func (l *link) write(buf []byte) []byte {
 	}
 }
 
-// writeShare is how much of one write Timeouts.Write is for. Only a single frame can be
-// larger than a batch.
+// writeShare is the number of bytes per Timeouts.Write. Only a write of a
+// single frame can be larger than a batch.
 const writeShare = 256 << 10
 
-// setWriteDeadline bounds the next write of n bytes by Timeouts.Write, or an eighth less: a
-// deadline that is recent enough stays.
+// setWriteDeadline sets the deadline for a write of n bytes. It keeps the
+// current deadline if that is at most 1/8 of Timeouts.Write too early.
 func (l *link) setWriteDeadline(n int) {
 	t := l.g.cfg.Timeouts.Write
 	limit := t * time.Duration(1+n/writeShare)
@@ -357,7 +368,8 @@ func (l *link) setWriteDeadline(n int) {
 	_ = l.conn.SetWriteDeadline(l.writeDeadline)
 }
 
-// nextBatch takes what is to be written; when that is nothing, the writer ends.
+// nextBatch takes the next bytes to write. If there are none, it clears
+// l.writing, and the writer must end.
 func (l *link) nextBatch(buf []byte) (batch []byte, copies *lane.Conn, last bool) {
 	s := l.s
 	s.mu.Lock()
@@ -375,7 +387,7 @@ func (l *link) nextBatch(buf []byte) (batch []byte, copies *lane.Conn, last bool
 	return batch, l.lane, last
 }
 
-// goodbyeError makes the reader part with a goodbye.
+// goodbyeError makes the reader end the connection with a goodbye.
 type goodbyeError struct{ frame.Goodbye }
 
 func (e *goodbyeError) Error() string { return "gate: goodbye: " + e.Reason.String() }

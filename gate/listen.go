@@ -50,19 +50,20 @@ func (g *Gate) accept(l net.Listener, serve func(net.Conn)) error {
 	}
 }
 
-// A greeterPool has a goroutine for each connection of a listener that has no session yet. Some
-// stay for the next ones: a login is deep, and a new goroutine's stack would be copied three
-// times on the way.
+// A greeterPool runs the handshakes of a listener's new connections, one
+// goroutine each. It keeps up to spareGreeters idle goroutines, because a login
+// needs a deep stack, which a new goroutine would have to grow three times.
 type greeterPool struct {
 	g     *Gate
 	serve func(net.Conn)
-	next  chan net.Conn // closed: those that have stayed end
+	next  chan net.Conn // closing it ends the idle goroutines
 	spare atomic.Int32
 }
 
 const spareGreeters = 16
 
-// give never waits. It owns conn.
+// give starts the handshake of conn, and takes ownership of it. It does not
+// block.
 func (p *greeterPool) give(conn net.Conn) {
 	select {
 	case p.next <- conn:
@@ -182,9 +183,9 @@ func (g *Gate) listen(l net.Listener) (*limitedListener, error) {
 	return limited, nil
 }
 
-// A limitedListener drops TCP connections over the per-address limits right after
-// accept, before a byte is read or a buffer made, and survives errors that
-// pass. Its connections count their bytes.
+// A limitedListener drops TCP connections over the per-address limits right
+// after the accept, before it reads or allocates buffers. It retries after
+// accept errors. Its connections count their bytes.
 type limitedListener struct {
 	net.Listener
 	g *Gate
@@ -228,23 +229,22 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		default:
 			m.late = true
 		}
-		if tcp, ok := conn.(syscall.Conn); ok { // or what wraps one
+		if tcp, ok := conn.(syscall.Conn); ok { // a TCP connection, or a wrapper of one
 			if m.raw, err = tcp.SyscallConn(); err == nil {
-				// Not Write: a client that reads nothing for a while, as in the background of a
-				// phone, is not gone.
+				// Use Idle, not Write: a client that pauses reading, such as a
+				// phone app in the background, is still alive.
 				setUserTimeout(m.raw, l.g.cfg.Timeouts.Idle)
 			}
 			if _, ok := m.Conn.(watchedConn); ok {
-				m.raw = nil // which keeps the connection of package net
+				m.raw = nil // it would keep package net's connection in memory
 			}
 		}
 		return m, nil
 	}
 }
 
-// crowded reports whether there are as many connections as sessions and pending
-// logins may have, so that connections that never come as far as a hello are
-// bounded, too.
+// crowded reports whether the open connections have reached Limits.Sessions
+// plus Limits.Pending. That also bounds connections that never send a hello.
 func (g *Gate) crowded() bool {
 	lim := &g.cfg.Limits
 	return lim.Sessions >= 0 && lim.Pending >= 0 && over(int(g.open.Load())+1, lim.Sessions+lim.Pending)
@@ -258,9 +258,8 @@ func (l *limitedListener) Close() error {
 	return l.Listener.Close()
 }
 
-// A meteredConn counts the bytes that arrive against the session's byte rate
-// and reads no faster, whatever they turn out to be: frames, WebSocket pings
-// or empty fragments.
+// A meteredConn enforces the byte rate of a connection by pausing its reads. It
+// counts all bytes, including WebSocket pings and empty fragments.
 type meteredConn struct {
 	net.Conn
 	g       *Gate
@@ -331,7 +330,7 @@ func (c *meteredConn) tryWrite(p []byte) bool {
 	n := 0
 	if w, ok := c.Conn.(watchedConn); ok {
 		n = w.tryWrite(p)
-	} else if _, plain := c.Conn.(*net.TCPConn); plain && c.raw != nil { // what wraps one may change the bytes
+	} else if _, plain := c.Conn.(*net.TCPConn); plain && c.raw != nil { // a wrapper may transform the bytes
 		n = tryWrite(c.raw, p)
 	}
 	if n > 0 && n < len(p) {
@@ -348,7 +347,7 @@ func (c *meteredConn) CloseWrite() error {
 	return nil
 }
 
-// Close closes the connection and gives its address free.
+// Close closes the connection and frees its slot in the per-address limits.
 func (c *meteredConn) Close() error {
 	c.turn.end()
 	c.close.Do(func() {

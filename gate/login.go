@@ -105,7 +105,7 @@ func (h *loginHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(reply) // a broken connection: nobody to tell
+	_ = json.NewEncoder(w).Encode(reply) // fails only if the client has disconnected
 }
 
 func (h *loginHandler) login(r *http.Request) (reply LoginReply, err error) {
@@ -145,7 +145,7 @@ func (h *loginHandler) gateFor(r *http.Request, gates []Info) (Info, bool) {
 	return spread(gates, "")
 }
 
-// timeAt returns the time at a gate, or now when it does not say.
+// timeAt returns the gate's clock, or now if the gate does not report one.
 func timeAt(g Info, now time.Time) time.Time {
 	if g.Clock == 0 {
 		return now
@@ -153,8 +153,9 @@ func timeAt(g Info, now time.Time) time.Time {
 	return time.UnixMilli(g.Clock)
 }
 
-// referee returns the gate by whose clock all login servers tell which of two logins is the
-// newer one; their own may differ, or be set.
+// referee returns the gate whose clock all login servers use to order logins:
+// the first by name that reports a clock. The servers' own clocks may differ or
+// jump.
 func referee(gates []Info) (first Info) {
 	for _, g := range gates {
 		if g.Clock != 0 && (first.Clock == 0 || g.Name < first.Name) {

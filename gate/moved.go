@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: MIT
 
+// Messages for sessions that move between gates; see resume.go for the move
+// itself.
+//
+// The old gate remembers where a session went, and forwards its pushes for
+// forwardFor. The new gate buffers the pushes that arrive before the session's
+// state, and queues them after the session's window. If that buffer overflows,
+// the client is told that pushes were lost.
+
 package gate
 
 import (
@@ -10,7 +18,8 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// movedTo is where a released session went, for pushes still on their way.
+// movedTo records where a released session went, so that pushes can be
+// forwarded.
 type movedTo struct {
 	gate  string
 	until time.Time
@@ -26,8 +35,8 @@ func (g *Gate) movedTo(id uint64) (gate string, ok bool) {
 	return to.gate, ok && g.cfg.Peers != nil
 }
 
-// locate returns a session that is here, what is known of one that is on its way here, and where
-// one went that has left.
+// locate returns the session if it is here, its arrival if it is being fetched,
+// and the gate it went to if it has left.
 func (g *Gate) locate(id uint64) (s *session, coming *arrival, to string) {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -47,13 +56,14 @@ func (g *Gate) forgetMoved(now time.Time) {
 	}
 }
 
-// An arrival holds what is meant for a session that is on its way here.
+// An arrival buffers the messages for a session that is being fetched from
+// another gate.
 type arrival struct {
-	entered uint64 // when it was expected: whoever logs in meanwhile is later
+	entered uint64 // Gate.entered when the fetch began; logins during the fetch count as later
 	pushes  []Push
-	lost    uint64        // further ones, for which there was no room
-	bye     frame.Goodbye // comes after them
-	over    chan struct{} // closed when the session has come and has its connection, or will not come
+	lost    uint64        // pushes that did not fit
+	bye     frame.Goodbye // a requested end, applied after the pushes
+	over    chan struct{} // closed when the session is attached, or the fetch has failed
 }
 
 // errMoving: the session is on its way to another gate.
@@ -63,9 +73,10 @@ var errMoving = errors.New("gate: the session is moving")
 // then told how many were lost.
 const maxArrivalPushes = 1024
 
-// expect announces that a player's session is being fetched, and keeps room for it:
-// when its gate has given it up it has to find its place. The error is errBusy if there is
-// none, and errMoving if it is being fetched already, or has come. The caller closes over.
+// expect registers that a session is being fetched. It reserves capacity,
+// because the session is lost if it cannot be admitted after its old gate has
+// released it. expect returns the errors of roomLocked, or errMoving if the
+// session is already here or being fetched. The caller closes arrival.over.
 func (g *Gate) expect(id uint64, player troupe.Ref, device string) (*arrival, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -84,11 +95,12 @@ func (g *Gate) expect(id uint64, player troupe.Ref, device string) (*arrival, er
 	return g.arriving[id], nil
 }
 
-// lose tells the player's actor of the end of a session that was given up and cannot
-// go on. The actor knows it by its former gate.
+// lose sends Closed to the player's actor for a session that was released but
+// cannot be restored. s must name the former gate, under which the actor knows
+// the session.
 func (g *Gate) lose(s SessionRef, who Identity) {
 	g.mu.Lock()
-	delete(g.moved, s.ID) // two gates with notes that name each other would pass pushes to and fro
+	delete(g.moved, s.ID) // two gates that point to each other would forward pushes in a loop
 	g.mu.Unlock()
 	e := SessionEvent{Change: Closed, Session: s, Identity: who, Reason: "lost on its way"}
 	if err := g.report(g.ctx, e); err != nil {
@@ -96,8 +108,8 @@ func (g *Gate) lose(s SessionRef, who Identity) {
 	}
 }
 
-// postpone keeps a push for a session on its way, or notes that it is missing. It reports
-// false when the session is not expected.
+// postpone buffers a push for a session that is being fetched, or counts it as
+// lost. It reports false if the session is not expected.
 func (g *Gate) postpone(id uint64, p Push) (expected bool, err error) {
 	if g.expected.Load() == 0 {
 		return false, nil
@@ -133,12 +145,14 @@ func (g *Gate) postponeEnd(id uint64, bye frame.Goodbye) bool {
 	return a != nil
 }
 
-// returnRounds bounds how often pushes that come meanwhile are sent after a session that did not
-// come: two gates may each take the other for its holder when it is lost.
+// returnRounds limits the rounds in which buffered pushes are sent back after a
+// failed fetch. If the session is lost, two gates may each consider the other
+// its holder.
 const returnRounds = 8
 
-// arrived passes on what waited, in order, until nothing waits. s is nil when the session did not
-// come; what waited then goes to its holder, if that has kept it.
+// arrived ends a fetch, and delivers the buffered pushes in order. If the fetch
+// has failed, s is nil, and the pushes go back to holder. holder is empty if it
+// has already released the session.
 func (g *Gate) arrived(id uint64, s *session, holder string) {
 	for round := 0; ; round++ {
 		g.mu.Lock()
@@ -166,7 +180,7 @@ func (g *Gate) arrived(id uint64, s *session, holder string) {
 	}
 }
 
-// arrivedEnd passes on the end that was ordered for a session on its way, if there was one.
+// arrivedEnd applies or forwards an end that was requested during the fetch.
 func (g *Gate) arrivedEnd(id uint64, s *session, holder string, bye frame.Goodbye) {
 	switch peers, ok := g.cfg.Peers.(interface {
 		end(gate string, id uint64, bye frame.Goodbye)

@@ -108,12 +108,13 @@ func spanError(err error) error {
 	return err
 }
 
-// innerCall is what a troupe.CallError puts before its cause, also in a text from another
-// node.
+// innerCall matches the prefix that a troupe.CallError adds to its cause. It
+// also finds it in an error text from another node.
 var innerCall = regexp.MustCompile(`call [^\s/]+/.+?\.\w+: `)
 
-// outcome returns why a call failed. inner says that it is the error of a further call that
-// the handler made: then the handler ran, and the error says nothing about the call to it.
+// outcome returns the cause of a failed call. inner is true if the cause is the
+// error of a nested call. The handler has then run, so the error does not
+// describe the outer call.
 func outcome(err error) (cause error, inner bool) {
 	var call *troupe.CallError
 	if cause = err; errors.As(err, &call) {
@@ -122,8 +123,9 @@ func outcome(err error) (cause error, inner bool) {
 	return cause, errors.As(cause, &call) || innerCall.MatchString(cause.Error())
 }
 
-// gameError turns the error of a login hook that is the game's own word, such as "wrong
-// password" of an actor that keeps the accounts, into what the client is told.
+// gameError converts a login hook's error with a user code, such as "wrong
+// password" from an account actor, to a *StatusError for the client. It returns
+// other errors unchanged.
 func gameError(err error) error {
 	var status *StatusError
 	if err == nil || errors.As(err, &status) || errors.Is(err, ErrDuplicate) {
@@ -135,8 +137,9 @@ func gameError(err error) error {
 	return err
 }
 
-// clientError turns an error of the node into what a client may know of it: the code and the
-// text of the game, whichever actor they come from, without the names of actors and methods.
+// clientError converts an error of the node to what a client may see. It keeps
+// the game's own code and text, from whichever actor, and removes the names of
+// actors and methods.
 func clientError(err error) error {
 	if err == nil {
 		return nil
@@ -159,7 +162,7 @@ func clientError(err error) error {
 	case errors.Is(cause, troupe.ErrBusy):
 		return errBusy
 	case inner:
-		return errors.New(err.Error()) // without what it wraps
+		return errors.New(err.Error()) // drop the chain, so that the inner error cannot set the status
 	case code == troupe.CodeUser:
 		return err
 	}

@@ -23,7 +23,8 @@ import "github.com/troupe-go/troupe/gate/internal/frame"
 //	GB3 windowBytes and queueBytes are the sums of entry.cost.
 //	GB4 largest is the cost of the largest reply in window, or 0.
 //
-// An outbox decides and starts nothing. It is guarded by the session's lock.
+// An outbox is only a data structure; the session applies the limits and starts
+// the writers. The session's lock guards it.
 type outbox struct {
 	windowBytes int
 	queueBytes  int
@@ -110,12 +111,14 @@ func (o *outbox) findLargest() {
 	}
 }
 
-// unread returns the bytes that count against the window's limit: one reply may be
-// as large as the node allows, and says nothing about how fast its client reads.
+// unread returns the bytes that count against the window's limit. It excludes
+// the largest reply, because one reply may be as large as the node allows, even
+// if the client reads fast.
 func (o *outbox) unread() int { return o.windowBytes - o.largest }
 
-// unwritten is unread for the queue's limit. The largest reply may be written
-// already: the queue is then bounded by the window.
+// unwritten is unread for the queue's limit. It underestimates if the largest
+// reply has already been written, but the window's limit then still bounds the
+// queue.
 func (o *outbox) unwritten() int { return o.queueBytes - o.largest }
 
 // pop appends frames from the queue to b until limit bytes are reached, at
@@ -147,8 +150,9 @@ func (o *outbox) resume(last uint64) bool {
 	return true
 }
 
-// dropFront removes n entries and lets go of the array when it is empty, so that an idle
-// session holds none but a small one, which the next frame needs.
+// dropFront removes the first n entries. If none remain, it releases the array
+// so that an idle session holds little memory. It keeps a very small array for
+// the next frame.
 func dropFront(list []entry, n int) []entry {
 	clear(list[:n])
 	if n < len(list) {

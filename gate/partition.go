@@ -11,13 +11,13 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// A gate whose node is cut off from the cluster can do nothing for its clients, who may
-// still reach it, and other gates could. So it sends them away. When no node has a quorum,
-// every gate is in the same state, and its clients wait best where they are: then the gates
-// hear of each other, which one that is cut off does not.
+// The clients may still reach an isolated gate, but it cannot serve them. If
+// the whole cluster has lost its quorum, however, no other gate is better, and
+// the clients should stay. The gate distinguishes the two cases by the other
+// gates' announcements, which an isolated node does not receive.
 
-// aloneAfter is how long a node may be without its lease, and without word of most other
-// gates, before its gate sends the clients away.
+// aloneAfter is how long a node must be without its lease, and without
+// announcements from most other gates, before its gate disconnects its clients.
 const aloneAfter = 5 * time.Second
 
 // alone reports whether this node is superseded, or has been cut off from other gates for aloneAfter.
@@ -48,8 +48,9 @@ func (c *Cluster) alone() bool {
 	return !c.cutOff.IsZero() && now.Sub(c.cutOff) >= aloneAfter
 }
 
-// checkAlone refuses clients while the gate is cut off, and sends a part of those who are
-// connected away: they ask the login endpoint for another gate.
+// checkAlone refuses new clients while the gate is isolated. Each call also
+// disconnects 1/5 of the sessions, at least drainStep, whose clients then ask
+// the login endpoint for another gate.
 func (g *Gate) checkAlone() {
 	if g.cfg.alone == nil {
 		return
@@ -75,7 +76,8 @@ func (g *Gate) checkAlone() {
 	}
 }
 
-// part parts with the session's client, if it is connected. The session can be resumed.
+// part disconnects the session's client with a goodbye, and reports whether it
+// was connected. The session can be resumed.
 func (s *session) part(bye frame.Goodbye) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

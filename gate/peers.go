@@ -11,20 +11,20 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// releaseTimeout bounds the wait for another gate to give a session up: a
-// running request, and the way there and back.
+// releaseTimeout limits the wait for another gate to release a session. It
+// covers a running request and the round trip.
 const releaseTimeout = 8 * time.Second
 
-// peerCheck is how often a waiting gate looks whether the other is still there.
+// peerCheck is how often a waiting gate checks that the other gate's node is
+// still a member.
 const peerCheck = 250 * time.Millisecond
 
 // nodePeers reaches other gates through the node.
 type nodePeers struct{ c *Cluster }
 
-// Release implements Peers. It gives up at once when the other gate's node
-// cannot be reached, is not a member any more, or is one that has been started
-// again since: the session is gone in all three cases, or its player logs in
-// anew and replaces it.
+// Release implements Peers. It returns ErrReload at once if the other gate's
+// node is unreachable, has left the cluster, or has restarted. The session is
+// then either gone, or will be replaced by the player's next login.
 func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) (SessionState, error) {
 	c := p.c
 	stay, ok := c.stayOf(gate)
@@ -73,9 +73,9 @@ func (p *nodePeers) Release(ctx context.Context, gate string, r ReleaseRequest) 
 	}
 }
 
-// probe calls the node of another gate and tells whether the network says that
-// nobody is there. A node that answers, or takes its time, is none of these.
-// The channel gets one value at the end of ctx at the latest.
+// probe calls the node of another gate, and sends true if the call fails with
+// ErrUnreachable. A slow node does not count as unreachable. The channel gets
+// one value, at the latest when ctx ends.
 func (c *Cluster) probe(ctx context.Context, gate string) chan bool {
 	result := make(chan bool, 1)
 	go func() {
@@ -112,7 +112,7 @@ func (c *Cluster) replied(r releaseReply) {
 		default: // answered already
 		}
 	case r.OK && g != nil:
-		g.lose(SessionRef{Gate: r.State.Gate, ID: r.State.ID}, r.State.Identity) // it came too late
+		g.lose(SessionRef{Gate: r.State.Gate, ID: r.State.ID}, r.State.Identity) // the reply came after Release had given up
 	}
 }
 

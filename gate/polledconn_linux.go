@@ -13,42 +13,46 @@ import (
 	"time"
 )
 
-// A polledConn is a TCP connection that a readerPool can watch. Meanwhile Read does not wait:
-// without anything to be read it returns errNothing.
+// A polledConn is a TCP connection that a readerPool can watch. While it is
+// watched, Read returns errNothing instead of blocking.
 //
-// Go's own poller would wake up for the connection, too. So it has it only before and after
-// that, if at all.
+// The socket is in one of two forms: a raw descriptor (fd), or a connection
+// that is registered with Go's poller (tcp). A watched socket is raw, because
+// Go's poller would otherwise also wake up for every message. A Write that must
+// block uses a temporary duplicate of the descriptor. Read deadlines of a raw
+// socket use a timer.
 type polledConn struct {
 	pool          *readerPool
 	link          *link // set by watch
 	local, remote net.Addr
 
-	// use is held to use tcp or fd, and alone to change them.
+	// use is read-locked to use tcp or fd, and write-locked to replace them.
 	use    sync.RWMutex
-	tcp    waitingSocket // nil: there is fd, or it is closed
-	fd     int           // -1: there is none
-	fresh  bool          // fd is not watched yet; changed by who reads
+	tcp    waitingSocket // nil if fd is in use, or after Close
+	fd     int           // -1 if tcp is in use, or after Close
+	fresh  bool          // fd is not watched yet; only the reader changes it
 	closed bool
 
 	state atomic.Uint32 // connSilent, connRuns or connHeard
 
-	// Owned by who runs the link.
-	empty   bool // the last Read has taken everything
+	// Owned by the goroutine that runs the link.
+	empty   bool // the last Read has drained the socket
 	overdue bool // the run begins because readBy was reached
 
-	ends atomic.Bool // something came that may be no data: Read goes on until an error
-	late atomic.Bool // readBy is over
+	ends atomic.Bool // an event may be a close or an error, so Read cannot rely on empty
+	late atomic.Bool // readBy has passed
 
-	// mu guards what Read and Write would wait for.
+	// mu guards the fields below.
 	mu      sync.Mutex
 	readBy  time.Time
 	writeBy time.Time
 	timer   *time.Timer
-	timerAt time.Time     // zero: it does not run
-	waits   waitingSocket // a Write that waits
+	timerAt time.Time     // when timer fires; zero if it is not running
+	waits   waitingSocket // the duplicate on which a Write is blocked, or nil
 }
 
-// A waitingSocket is one that Go's poller has: a *net.TCPConn or an *os.File.
+// A waitingSocket is registered with Go's poller, so its calls can block. It is
+// a *net.TCPConn or an *os.File.
 type waitingSocket interface {
 	io.ReadWriteCloser
 	syscall.Conn
@@ -57,12 +61,13 @@ type waitingSocket interface {
 }
 
 const (
-	connSilent uint32 = iota // nobody runs the link
-	connRuns                 // somebody does
-	connHeard                // and something has arrived since
+	connSilent uint32 = iota // no goroutine runs the link
+	connRuns                 // a goroutine runs the link, or it is queued
+	connHeard                // like connRuns, and another event has arrived since
 )
 
-// pollable returns conn, as one that the pool can watch where that is possible.
+// pollable wraps a TCP connection so that the pool can watch it. It returns any
+// other connection unchanged.
 func (p *readerPool) pollable(conn net.Conn) net.Conn {
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
@@ -71,7 +76,7 @@ func (p *readerPool) pollable(conn net.Conn) net.Conn {
 	return &polledConn{pool: p, tcp: tcp, fd: -1, local: tcp.LocalAddr(), remote: tcp.RemoteAddr()}
 }
 
-// watch has l run when something arrives, in place of a goroutine.
+// watch implements watchedConn. It takes the socket away from Go's poller.
 func (c *polledConn) watch(l *link) bool {
 	c.use.Lock()
 	defer c.use.Unlock()
@@ -116,7 +121,8 @@ func duplicate(old int) (int, error) {
 	return int(fd), nil
 }
 
-// arrived reports whether the caller has to have the link run. ends: it may be more than data.
+// arrived records an event, and reports whether the caller must schedule the
+// link. ends is true if the event may be a close or an error.
 func (c *polledConn) arrived(ends bool) bool {
 	if ends {
 		c.ends.Store(true)
@@ -188,7 +194,8 @@ func (c *polledConn) Read(p []byte) (int, error) {
 	return c.nothing(p)
 }
 
-// nothing is Read when nothing has arrived.
+// nothing completes a Read that has found no data. Before the connection is
+// watched, it blocks.
 func (c *polledConn) nothing(p []byte) (int, error) {
 	if !c.fresh {
 		return 0, errNothing
@@ -197,7 +204,8 @@ func (c *polledConn) nothing(p []byte) (int, error) {
 	return c.Read(p)
 }
 
-// past reports whether the read deadline is over, without a timer.
+// past reports whether the read deadline has passed. It is for a connection
+// that has no timer yet.
 func (c *polledConn) past() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -212,7 +220,8 @@ func ignoringEINTR(do func(int, []byte) (int, error), fd int, p []byte) (int, er
 	}
 }
 
-// fullPause is how often a Write tries a full socket if it has no descriptor to wait with.
+// fullPause is the retry interval of a Write to a full socket, if the process
+// has no free descriptor for the duplicate.
 const fullPause = 5 * time.Millisecond
 
 var errNoDescriptor = errors.New("gate: no file descriptor to wait with")
@@ -283,7 +292,7 @@ func (c *polledConn) tryWrite(p []byte) int {
 	return max(n, 0)
 }
 
-// waiting returns the connection for a Write that has to wait.
+// waiting returns a duplicate of the socket on which a Write can block.
 func (c *polledConn) waiting() (waitingSocket, error) {
 	fd, err := duplicate(c.fd)
 	if err != nil {
@@ -310,7 +319,7 @@ func (c *polledConn) writeOn(tcp waitingSocket, p []byte) (int, error) {
 // adopt gives a descriptor to Go's poller.
 func adopt(fd int) waitingSocket { return os.NewFile(uintptr(fd), "tcp") }
 
-// wait makes Read wait again, for who has more time than a worker of the pool.
+// wait implements watchedConn. It returns the socket to Go's poller.
 func (c *polledConn) wait() {
 	c.use.Lock()
 	defer c.use.Unlock()
@@ -357,8 +366,8 @@ func (c *polledConn) setTimerLocked(t time.Time) {
 	}
 }
 
-// checkDeadline runs when the timer ends, which does so for an earlier deadline than the
-// present one, as a rule.
+// checkDeadline runs when the timer fires. The timer is not reset when the
+// deadline moves forward, so it usually fires early and is set again.
 func (c *polledConn) checkDeadline() {
 	c.mu.Lock()
 	c.timerAt = time.Time{}
@@ -410,7 +419,8 @@ func (c *polledConn) CloseWrite() error {
 	return shut(c.fd)
 }
 
-// Close closes the connection. Who reads it gets an error, also when that has to be woken.
+// Close closes the connection. It schedules a watched link, so that its reader
+// sees the error.
 func (c *polledConn) Close() error {
 	c.use.Lock()
 	tcp, fd, watched := c.tcp, c.fd, c.fd >= 0 && !c.fresh

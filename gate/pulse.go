@@ -44,8 +44,9 @@ func (l *link) pongLocked(stamp uint64) []byte {
 	return pong.Append(make([]byte, 0, 32))
 }
 
-// reassureLocked sends an unsolicited pong if the client's pings may be waiting behind its
-// requests. The client would otherwise take the silence for a dead connection.
+// reassureLocked sends an unsolicited pong if the client's pings may be queued
+// behind its requests. The client would otherwise treat the silence as a dead
+// connection.
 func (s *session) reassureLocked() {
 	if l := s.link; l != nil && l.mobile && (l.delayed.Swap(false) || l.full) && len(s.out.queue) == 0 {
 		s.out.enqueue(entry{raw: true, body: l.pongLocked(0)})

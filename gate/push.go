@@ -47,7 +47,8 @@ type Push struct {
 // MaxPushBytes limits the data of one push. Clients accept frames of up to 4 MiB.
 const MaxPushBytes = 4<<20 - 1<<10
 
-// checkSize refuses what no client takes, where it is made.
+// checkSize refuses a push that is too large for any client, so that the sender
+// gets the error.
 func (p *Push) checkSize() error {
 	if len(p.Data) > MaxPushBytes {
 		return fmt.Errorf("gate: push of event %d: %w: %d bytes, the limit is %d", p.Event, troupe.ErrTooLarge, len(p.Data), MaxPushBytes)
@@ -55,7 +56,8 @@ func (p *Push) checkSize() error {
 	return nil
 }
 
-// kept returns p with data of its own: a Batch lends it only until Send has returned.
+// kept returns p with a copy of its data. The data of a Batch is valid only
+// until Send returns.
 func (p Push) kept() Push {
 	p.Data = bytes.Clone(p.Data)
 	return p
@@ -103,8 +105,8 @@ func (g *Gate) Deliver(p Push, ids ...uint64) (taken int, err error) {
 	return taken, err
 }
 
-// deliver gives a push to a session that is here or on its way here. If that went to another
-// gate, its name is returned.
+// deliver gives a push to a session that is here or being fetched. If the
+// session has moved, it returns the name of the new gate.
 func (g *Gate) deliver(id uint64, p Push, body []byte) (to string, err error) {
 	for {
 		if expected, err := g.postpone(id, p); expected {
@@ -218,7 +220,7 @@ func (s *session) offer(p Push, body []byte) (err error) {
 		return nil
 	}
 	if s.out.lost > 0 {
-		cost += 2 * entryOverhead // the note about them comes first
+		cost += 2 * entryOverhead // a Lost frame precedes the push
 	}
 	if !s.hasRoomLocked(cost) {
 		err = ErrSlow
@@ -237,7 +239,8 @@ func (s *session) offer(p Push, body []byte) (err error) {
 	return nil
 }
 
-// errOffline: a volatile push found no connection, which is no fault.
+// errOffline means that a volatile push was dropped because the client is not
+// connected. Deliver does not report it.
 var errOffline = errors.New("gate: offline")
 
 func half(limit int) int {
@@ -251,8 +254,8 @@ func (g *Gate) tooSlow(s *session) {
 	s.end(frame.Goodbye{Reason: frame.ReasonSlow})
 }
 
-// tell passes a change on to the backend, which must not block, and survives
-// its panic.
+// tell sends a session event to the backend, and only logs a failure. The
+// backend must not block.
 func (g *Gate) tell(s *session, change Change, reason string) {
 	if err := g.notify(g.ctx, s, change, reason); err != nil {
 		g.log.Debug("gate: session event not delivered", "player", s.who.Player, "change", change, "error", err)

@@ -1,5 +1,18 @@
 // SPDX-License-Identifier: MIT
 
+// Reading connections with epoll, so that an idle session needs no goroutine.
+//
+// Normally one worker waits for all connections, and runs the readable ones in
+// turn. Waking a goroutine, and often a thread, for each message would cost
+// more than handling the message. The risk is that a worker blocks in a handler
+// while no other worker polls.
+//
+// The pool therefore adds a worker when the queue is long, and when a worker
+// may block. Code that is about to block calls cover first. The watchdog of
+// inline.go calls check, which detects the other cases. After a slow handler,
+// cover is called before every handler for a while, because handlers tend to be
+// slow together.
+
 package gate
 
 import (
@@ -12,26 +25,22 @@ import (
 	"time"
 )
 
-// A readerPool reads the connections of sessions without a goroutine for each. As a rule one
-// worker waits for all of them and runs those that have something to say, one after the other:
-// to wake a goroutine, and often a thread, for each message takes longer than what a
-// message asks for.
+// A readerPool reads the connections of a gate with a few workers.
 //
-// There is another worker while more wait than one can do soon, and when one may be held up:
-// who knows that it will wait calls cover before, and check finds the others. After a slow
-// turn every turn is covered for a while, since where one handler waits others do.
-//
-// Invariants: GR1 a connection is run by one goroutine at a time (polledConn.state). GR2 while
-// connections are watched, a worker waits for them, is on its way to do so, or runs one; then
-// check looks after it. GR3 Stop waits until the epoll is closed, not for workers: one may be in a
-// handler, which is the node's affair.
+// Invariants:
+//   - GR1: one goroutine at a time runs a connection (polledConn.state).
+//   - GR2: while connections are watched, some worker is polling, is about to
+//     poll, or runs a connection and is monitored by check.
+//   - GR3: Stop waits until the epoll is closed. It does not wait for the
+//     workers, because a worker may be in a handler, which the node manages.
 type readerPool struct {
 	g *Gate
-	// slow is until when turns are covered, since the gate's begin; 0: they are not. Calls that wait
-	// for a save say nothing about one-way requests, such as moves.
+	// slow has the times until which coverTurn calls cover, measured from the
+	// gate's start, or 0. The two are separate because calls that wait for a
+	// save say nothing about one-way requests, such as moves.
 	slow struct{ calls, oneWay atomic.Int64 }
 
-	// Owned by the one worker that waits.
+	// Owned by the worker that polls.
 	ready   [1]metrics.Sample
 	yielded time.Time
 	rounds  readRounds
@@ -41,31 +50,34 @@ type readerPool struct {
 	epoll   int           // 0: there is none yet
 	conns   []*polledConn // by file descriptor
 	links   int           // that were watched and have not ended
-	queue   []*polledConn // have something to be read
+	queue   []*polledConn // readable connections
 	next    int           // in queue
 	workers int
-	waiting int    // workers for whom the kernel looks at the connections
-	idle    int    // workers that others may need
-	coming  int    // workers that were called and have had no processor yet
+	waiting int    // workers in poll
+	idle    int    // workers that wait on wake
+	coming  int    // workers that were started or woken, and have not run yet
 	taken   uint64 // connections that were run
 	checked uint64 // taken, at the last check
 	ended   bool   // there will be no more links
-	bell    int    // a descriptor that can be read when the workers may go
+	bell    int    // an eventfd that wakes the polling worker at shutdown
 }
 
 const (
-	// manyWaiting connections are worth another worker.
+	// manyWaiting is the queue length at which the pool adds a worker.
 	manyWaiting = 16
 	// manyInRound replaces manyWaiting with Config.ReadInterval, where a long queue is normal.
 	manyInRound = 256
-	// slowTurn is how long a turn takes that others notice.
+	// slowTurn is the duration from which a handler noticeably delays other
+	// connections.
 	slowTurn = 2 * time.Millisecond
-	// After a slow turn others are covered for coveredTimes as long, at most for coveredMost. Not
-	// longer, since a turn also looks slow when its thread had to wait for a processor.
+	// After a slow handler, coverTurn calls cover for coveredTimes its duration,
+	// at most coveredMost. The time is short because a handler also looks slow
+	// if its thread has waited for a CPU.
 	coveredTimes = 50
 	coveredMost  = 2 * time.Second
-	// yieldEvery is well within the 10 ms after which Go takes a goroutine for one that does not
-	// let go: its monitor then looks every 20 us, which costs more than all yielding.
+	// yieldEvery is well below the 10 ms after which the Go runtime preempts a
+	// goroutine. After a preemption, the runtime's monitor thread polls every 20
+	// µs, which costs more than yielding.
 	yieldEvery = 5 * time.Millisecond
 )
 
@@ -76,7 +88,8 @@ func (p *readerPool) init(g *Gate) {
 	p.ready[0].Name = "/sched/goroutines/runnable:goroutines"
 }
 
-// watch has c run when something arrives. It reports false when c needs a goroutine.
+// watch registers c with the epoll. It reports false if c needs a goroutine of
+// its own.
 func (p *readerPool) watch(c *polledConn, fd int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -98,7 +111,8 @@ func (p *readerPool) watch(c *polledConn, fd int) bool {
 	return true
 }
 
-// edge is EPOLLET, which package syscall has as a negative number: each arrival is told once.
+// edge is EPOLLET (edge-triggered), which package syscall defines as a negative
+// number.
 const edge = 1 << 31
 
 func (p *readerPool) openLocked() bool {
@@ -155,7 +169,7 @@ func (p *readerPool) run() {
 		case p.waiting == 0:
 			p.waitLocked(events)
 		case p.idle < runtime.GOMAXPROCS(0):
-			p.idle++ // who wakes it counts it out
+			p.idle++ // the waker decrements it
 			p.wake.Wait()
 			p.coming--
 		default:
@@ -166,7 +180,8 @@ func (p *readerPool) run() {
 	}
 }
 
-// runNextLocked runs one connection of the queue. The lock is given up meanwhile.
+// runNextLocked runs the next connection of the queue. It releases the lock
+// meanwhile.
 func (p *readerPool) runNextLocked() {
 	c := p.queue[p.next]
 	p.queue[p.next] = nil
@@ -181,8 +196,9 @@ func (p *readerPool) runNextLocked() {
 	c.link.run()
 }
 
-// waitLocked waits for the kernel to name connections. The lock is given up meanwhile. To wait
-// for this epoll in Go's own poller would need no yielding, and cost a sixth more for a call.
+// waitLocked waits for epoll events, and queues their connections. It releases
+// the lock meanwhile. Waiting for the epoll through Go's poller would avoid the
+// yielding in poll, but would make a call 1/6 more expensive.
 func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	p.waiting++
 	epoll := p.epoll
@@ -190,7 +206,7 @@ func (p *readerPool) waitLocked(events []syscall.EpollEvent) {
 	n := p.poll(epoll, events)
 	p.mu.Lock()
 	p.waiting--
-	if p.next > len(p.queue)/2 { // others are not done with it
+	if p.next > len(p.queue)/2 { // compact; other workers have not emptied the queue
 		p.queue, p.next = slices.Delete(p.queue, 0, p.next), 0
 	}
 	for _, e := range events[:max(n, 0)] {
@@ -213,8 +229,9 @@ func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
 	}
 	n := 0
 	if due := time.Since(p.yielded) > yieldEvery; due || p.othersReady() {
-		// Go notices only after a while that this thread waits, in which nobody else would use
-		// its processor. What the last turns have made ready comes first.
+		// The runtime takes a while to reassign the processor of a thread that
+		// blocks in a system call. Yield first, so that the goroutines that the
+		// last turns have made runnable need not wait for that.
 		if !due {
 			n, _ = syscall.EpollWait(epoll, events, 0)
 		}
@@ -229,15 +246,15 @@ func (p *readerPool) poll(epoll int, events []syscall.EpollEvent) int {
 	return n
 }
 
-// othersReady reports whether goroutines may be waiting for a processor. To yield without
-// asking would wake a thread for each message, which then finds nothing to do.
+// othersReady reports whether goroutines may be waiting for a processor.
+// Yielding unconditionally would wake an idle thread for each message.
 func (p *readerPool) othersReady() bool {
 	metrics.Read(p.ready[:])
 	count := &p.ready[0].Value
 	return count.Kind() != metrics.KindUint64 || count.Uint64() > 0
 }
 
-// shareFrom returns the length of the queue that is worth another worker.
+// shareFrom returns the queue length at which the pool adds a worker.
 func (p *readerPool) shareFrom() int {
 	if p.g.cfg.ReadInterval > 0 {
 		return manyInRound
@@ -245,14 +262,14 @@ func (p *readerPool) shareFrom() int {
 	return manyWaiting
 }
 
-// shareLocked brings another worker if a processor may be free for it.
+// shareLocked adds a worker if fewer than GOMAXPROCS are busy.
 func (p *readerPool) shareLocked() {
 	if p.workers-p.waiting-p.idle < runtime.GOMAXPROCS(0) {
 		p.helpLocked()
 	}
 }
 
-// helpLocked brings another worker.
+// helpLocked wakes an idle worker, or starts a new one.
 func (p *readerPool) helpLocked() {
 	p.coming++
 	if p.idle > 0 {
@@ -264,7 +281,7 @@ func (p *readerPool) helpLocked() {
 	go p.run()
 }
 
-// add has c run, for which arrived has just returned true.
+// add schedules c, for which arrived has just returned true.
 func (p *readerPool) add(c *polledConn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -272,7 +289,8 @@ func (p *readerPool) add(c *polledConn) {
 	p.helpLocked()
 }
 
-// cover is for who may have to wait, on a goroutine that may be a worker.
+// cover ensures that another worker polls. Call it before blocking on a
+// goroutine that may be a worker.
 func (p *readerPool) cover() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -281,11 +299,13 @@ func (p *readerPool) cover() {
 	}
 }
 
-// uncoveredLocked reports whether all workers may be held up. One that is on its way is enough:
-// on a busy processor every turn looks slow, and a goroutine for each would make it busier.
+// uncoveredLocked reports whether no worker is polling or about to. A worker
+// that has not run yet counts: on a busy CPU every handler looks slow, and a
+// new goroutine for each would add to the load.
 func (p *readerPool) uncoveredLocked() bool { return p.links > 0 && p.waiting == 0 && p.coming == 0 }
 
-// coverTurn is called before a handler runs. It reports whether such handlers are slow just now.
+// coverTurn is called before a handler runs. If handlers of that type were slow
+// recently, it calls cover and reports true.
 func (p *readerPool) coverTurn(oneWay bool) (slow bool) {
 	mark := p.slowUntil(oneWay)
 	until := mark.Load()
@@ -296,7 +316,7 @@ func (p *readerPool) coverTurn(oneWay bool) (slow bool) {
 	return true
 }
 
-// took is told how long a handler ran.
+// took records the duration of a handler.
 func (p *readerPool) took(oneWay bool, d time.Duration) {
 	if d >= slowTurn {
 		mark := p.slowUntil(oneWay)
@@ -311,7 +331,8 @@ func (p *readerPool) slowUntil(oneWay bool) *atomic.Int64 {
 	return &p.slow.calls
 }
 
-// check finds workers that are held up. It runs now and then while handlers do.
+// check adds a worker if the workers have made no progress since the last
+// check. The watchdog calls it while handlers run.
 func (p *readerPool) check() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -335,7 +356,7 @@ func (p *readerPool) part() {
 	p.ringLocked()
 }
 
-// end lets the workers go when the last link has ended.
+// end makes the workers exit after the last link has ended.
 func (p *readerPool) end() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -343,8 +364,9 @@ func (p *readerPool) end() {
 	p.ringLocked()
 }
 
-// ringLocked lets all workers see that there is nothing more to do, and closes the epoll unless
-// one still waits for it.
+// ringLocked shuts the pool down if it has ended and has no links. It wakes all
+// workers. It closes the epoll unless a worker is polling, which then calls it
+// again.
 func (p *readerPool) ringLocked() {
 	if !p.ended || p.links > 0 || p.epoll == 0 {
 		return
@@ -352,7 +374,7 @@ func (p *readerPool) ringLocked() {
 	p.idle, p.coming = 0, p.coming+p.idle
 	p.wake.Broadcast()
 	if p.waiting > 0 {
-		_, _ = syscall.Write(p.bell, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // can fail only when it rings
+		_, _ = syscall.Write(p.bell, []byte{1, 0, 0, 0, 0, 0, 0, 0}) // fails only if the eventfd is already signaled
 		return
 	}
 	_ = syscall.Close(p.epoll)

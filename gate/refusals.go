@@ -8,14 +8,15 @@ import (
 	"time"
 )
 
-// Who is refused before a session begins mostly cannot see why: a browser tells a page
-// nothing. So the log does, with one line for each reason and refusalEvery, since anybody can
-// cause them.
+// refusalEvery is the minimum interval between log lines for one refusal
+// reason. Refusals are logged because a refused client often cannot see the
+// cause: browsers hide it from the page. They are rate-limited because any
+// client can cause them.
 
 const refusalEvery = time.Minute
 
-// refusalLog remembers which reasons were logged lately. They are constants of this package.
-// The zero value is ready to use.
+// refusalLog remembers when each reason was last logged. The reasons are
+// constants, so the map is bounded. The zero value is ready to use.
 type refusalLog struct {
 	mu   sync.Mutex
 	last map[string]*refusalCount
@@ -26,7 +27,8 @@ type refusalCount struct {
 	skipped int
 }
 
-// due reports whether a reason is to be logged, and how often it was not since the last time.
+// due reports whether to log a reason now, and how many refusals were not
+// logged since the last time.
 func (r *refusalLog) due(reason string, now time.Time) (skipped int, due bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -45,7 +45,8 @@ func (i *Identity) yieldsTo(other *Identity) bool {
 	case other.Opened < i.LastContact, other.Opened == i.LastContact && !otherDevice: // its own session, or an older one
 		return false
 	}
-	// The device in use takes its place back from one that woke up while it was reconnecting.
+	// A client in active use may replace a device that woke up while this client
+	// was reconnecting.
 	wokeUp := other.LastContact != 0 && other.LastContact < i.LastContact
 	return !wokeUp || i.Opened-i.LastContact > interruption
 }

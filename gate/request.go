@@ -59,9 +59,10 @@ func (l *link) ack(seq uint64) error {
 	return l.heardLocked(seq)
 }
 
-// heardLocked is called for every frame. The client has the token of this connection, so older
-// ones are used up; and what the gate has sent up to seq, 0 if it does not say, which is
-// forgotten. The error is errDetached when l is not the session's connection any more.
+// heardLocked is called for every frame. A frame proves that the client has
+// this connection's resume token, so older tokens become invalid. seq is the
+// client's acknowledgment, or 0 if the frame has none. heardLocked returns
+// errDetached if l is no longer the session's connection.
 func (l *link) heardLocked(seq uint64) error {
 	s := l.s
 	if s.link != l {
@@ -83,7 +84,8 @@ func (l *link) heardLocked(seq uint64) error {
 
 var errAckedTooMuch = protocolError("acknowledged a number that was never sent")
 
-// throttle counts a frame and waits, or ends the connection, over the rate.
+// throttle counts a frame. Above the rate limit it pauses or, with FloodClose,
+// ends the connection.
 func (l *link) throttle() error {
 	lim := &l.g.cfg.Limits
 	pause := l.rate.take(l.g.clock(), 1, lim.MessagesPerSecond, lim.MessageBurst)
@@ -185,7 +187,7 @@ func (s *session) runRequests() {
 func (s *session) execute(r frame.Request, here *errand) []byte {
 	start, bytesIn := time.Since(s.g.begun), len(r.Args)
 	target, info, data, err := s.perform(r, here)
-	if len(data) > MaxPushBytes { // no client takes it: it would lose its connection again and again
+	if len(data) > MaxPushBytes { // the client would reject it after every resume
 		s.g.log.Warn("gate: reply too large for clients", "target", target, "method", info.Name, "bytes", len(data), "most", MaxPushBytes)
 		data, err = nil, errLargeReply
 	}
@@ -230,8 +232,9 @@ func (s *session) replyLocked(body []byte) bool {
 	return true
 }
 
-// count keeps the session's own numbers. When the player's actor may have been
-// lost, its next activation has to hear of the session soon.
+// count updates the session's statistics. After an error that suggests that the
+// player's actor was lost, it makes the next Alive event due, so that the new
+// activation learns of the session.
 func (s *session) count(status *StatusError, target troupe.Ref) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -246,14 +249,14 @@ func (s *session) count(status *StatusError, target troupe.Ref) {
 	}
 }
 
-// perform decides whether the client may do this and does it. A panic in a
-// hook or the backend costs this request only.
+// perform authorizes and executes a request. A panic in a hook or the backend
+// fails only this request.
 func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, info troupe.MethodInfo, data []byte, err error) {
 	g := s.g
 	ctx := g.ctx
 	node, _ := g.cfg.Backend.(*nodeBackend)
 	direct := node != nil && here != nil && r.Flags == 0 && g.cfg.Authorize == nil
-	if !direct && (r.Flags != frame.FlagOneWay || g.cfg.Authorize != nil) { // something may wait
+	if !direct && (r.Flags != frame.FlagOneWay || g.cfg.Authorize != nil) { // a hook or the call may block, and needs a timeout
 		var cancel context.CancelFunc
 		ctx, cancel = within(ctx, g.cfg.Timeouts.Call)
 		defer cancel()
@@ -274,7 +277,7 @@ func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, inf
 	}
 	info, ok := g.cfg.Backend.Describe(target.Kind, int32(r.Method))
 	if !ok || info.Access != troupe.AccessClient {
-		return target, troupe.MethodInfo{}, nil, errDenied // one answer: do not tell which exist
+		return target, troupe.MethodInfo{}, nil, errDenied // the same error for both, to hide which methods exist
 	}
 	if info.Level > 0 && s.who.Level < info.Level {
 		return target, info, nil, errDenied
@@ -317,8 +320,8 @@ func (s *session) perform(r frame.Request, here *errand) (target troupe.Ref, inf
 	return target, info, data, err
 }
 
-// resolve returns the target: the session's own actor, or through a route the
-// one the client named and may address.
+// resolve returns the target of a request: the player's own actor, or the actor
+// of a route that authorizes the client.
 func (s *session) resolve(ctx context.Context, r frame.Request) (troupe.Ref, error) {
 	if r.Flags&frame.FlagRouted == 0 {
 		return s.who.Player, nil

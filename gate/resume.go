@@ -11,7 +11,8 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// Resuming keeps these, which the tests number:
+// Resuming a session after a reconnect, at the same gate or at another. The
+// tests refer to these invariants:
 //
 //	GS1 Every sequenced frame reaches the client exactly once and in order, or
 //	    the client is told to reload.
@@ -22,10 +23,12 @@ import (
 //	GS4 Requests to one actor run in order, also if the session moves between
 //	    them; see unconfirmed.go.
 //
-// A client that reconnects to another gate finds its session there because
-// that gate asks the holder named in the token to release it: the whole state
-// moves, the holder keeps a forwarding note, and there is never a moment with
-// two copies that execute or push.
+// If the client reconnects to another gate, that gate asks the holder named in
+// the token to release the session. The holder freezes the session, waits for
+// its running requests, hands over the whole state, and forwards later pushes
+// (moved.go). Two copies never execute requests or deliver pushes at the same
+// time. If the holder is gone or the state is lost in transit, the client must
+// log in again.
 
 // ReleaseRequest asks a gate to hand over a session.
 type ReleaseRequest struct {
@@ -77,7 +80,8 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 	if g.alone.Load() {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonBusy}}
 	}
-	// Whether it is too late the session says, which outlives a clock that was set.
+	// Ignore the token's expiry. The session has its own, which is not affected
+	// by changes of the wall clock.
 	c, err := g.cfg.Keys.Verify(hello.Token, PurposeResume, time.Time{})
 	if err != nil || c.Device != hello.Device {
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonDenied}}
@@ -90,7 +94,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		return loginError(err)
 	case s != nil:
 		if g.draining.Load() && !s.online() {
-			// Draining: the client was sent away and came back; send it again.
+			// This gate has redirected the client before. Redirect it again.
 			if bye := g.elsewhere(l.conn.Name(), frame.ReasonBusy); bye.Reason == frame.ReasonMove {
 				return &goodbyeError{bye}
 			}
@@ -114,7 +118,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		if err != nil {
 			g.log.Debug("gate: failed to fetch session from another gate", "player", c.Player, "from", c.Gate, "error", err)
 			if errors.Is(err, errBusy) || errors.Is(err, ErrDuplicate) {
-				return loginError(err) // it stays where it is
+				return loginError(err) // the session stays at its holder
 			}
 			return reload
 		}
@@ -123,7 +127,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 	g.endIfRevoked(ctx, s)
 	err = s.attach(l, c.Serial, hello.LastSeq)
 	if came != nil {
-		close(came.over) // no sooner: a connection that waits is the client's later one, and must replace this one
+		close(came.over) // only after attach: a waiting connection is the client's newer one, and must replace this one
 	}
 	switch {
 	case errors.Is(err, errMoving):
@@ -136,7 +140,7 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 		return loginError(err)
 	case err != nil:
 		if change == Moved {
-			g.tell(s, Moved, "") // so that the player's actor knows what ends
+			g.tell(s, Moved, "") // the actor must know the session's new name before it ends
 		}
 		s.end(frame.Goodbye{Reason: frame.ReasonReload})
 		return s.farewell()
@@ -146,9 +150,10 @@ func (g *Gate) resume(ctx context.Context, l *link, hello frame.Hello) error {
 	return nil
 }
 
-// claim returns the session that a resume token names if it is at this gate, or where it went.
-// One that is on its way from here or to here is waited for, since its client may have lost the
-// connection with which it asked for that. The error is ErrToken, or errBusy when ctx ends first.
+// claim returns the session of a resume token if it is at this gate, or else
+// the gate it has moved to. If the session is in transit, claim waits, because
+// the client may have lost the connection that started the move. It returns
+// ErrToken, or errBusy if ctx ends first.
 func (g *Gate) claim(ctx context.Context, r ReleaseRequest) (s *session, to string, err error) {
 	for ctx.Err() == nil {
 		s, coming, to := g.locate(r.Session)
@@ -172,8 +177,9 @@ func (g *Gate) claim(ctx context.Context, r ReleaseRequest) (s *session, to stri
 	return nil, "", errBusy
 }
 
-// redeem checks a resume token against the session (GS3), once that is not on its way to another
-// gate any more. The error is ErrToken, or errMoving if the session is not here.
+// redeem checks a resume token against the session (GS3). It first waits while
+// the session is being released. It returns ErrToken, or errMoving if the
+// session is not open.
 func (s *session) redeem(ctx context.Context, serial uint64, device string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -193,7 +199,7 @@ func (s *session) redeem(ctx context.Context, serial uint64, device string) erro
 	return nil
 }
 
-// wakeAfter wakes those who wait for the session when ctx ends.
+// wakeAfter broadcasts s.moved when ctx ends.
 func (s *session) wakeAfter(ctx context.Context) (stop func() bool) {
 	return context.AfterFunc(ctx, func() { s.mu.Lock(); s.moved.Broadcast(); s.mu.Unlock() })
 }
@@ -221,7 +227,7 @@ func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, er
 	if err != nil {
 		return nil, err
 	}
-	holder = "" // whatever comes now, it has given the session up
+	holder = "" // the holder has released the session, so pushes cannot go back to it
 	restored, err := restore(g, state)
 	if err == nil && (restored.id != c.Session || restored.who.Player != c.Player) {
 		err = ErrReload
@@ -233,7 +239,7 @@ func (g *Gate) fetch(ctx context.Context, c Claims, holder string) (*session, er
 		g.lose(SessionRef{Gate: state.Gate, ID: c.Session}, Identity{Player: c.Player, Device: c.Device, Level: c.Level})
 		return nil, fmt.Errorf("%w: %w", ErrReload, err)
 	}
-	if state.Ended == 0 { // else it ends as soon as its client knows
+	if state.Ended == 0 { // otherwise it ends once the client has been told
 		g.succeed(restored)
 	}
 	s = restored
@@ -287,7 +293,7 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 		s.mu.Unlock()
 		return SessionState{}, ErrReload
 	}
-	if !confirmed { // nobody took it: go on
+	if !confirmed { // the release has failed; continue here
 		s.state = sessionOpen
 		s.workLocked()
 		s.moved.Broadcast()
@@ -296,8 +302,8 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 		return SessionState{}, errBusy
 	}
 	s.mu.Unlock()
-	// The note comes before the state is taken: a push finds the session, or
-	// the note. A frozen session still takes pushes.
+	// Record the move before the state is taken, so that a push always finds
+	// either the session or its new gate. A frozen session still accepts pushes.
 	g := s.g
 	g.mu.Lock()
 	g.moved[s.id] = movedTo{gate: to, until: time.Now().Add(forwardFor)}
@@ -314,7 +320,7 @@ func (s *session) release(ctx context.Context, to string) (SessionState, error) 
 	return state, nil
 }
 
-// stateLocked copies what moves.
+// stateLocked returns the state that moves to the other gate.
 func (s *session) stateLocked() SessionState {
 	st := SessionState{
 		ID: s.id, Identity: s.who, Fence: s.fence, Issued: s.issued, Serial: s.serial,
@@ -330,8 +336,8 @@ func (s *session) stateLocked() SessionState {
 	return st
 }
 
-// restore makes a session from a state. The state comes from a peer; what does
-// not add up is an error.
+// restore creates a session from the state that another gate has sent. It
+// returns ErrReload for an inconsistent state.
 func restore(g *Gate, st SessionState) (*session, error) {
 	if st.ID == 0 || st.Next != st.Acked+1+uint64(len(st.Window)) || st.Identity.Player.IsZero() {
 		return nil, ErrReload
@@ -359,7 +365,7 @@ func restore(g *Gate, st SessionState) (*session, error) {
 	return s, nil
 }
 
-// discard forgets a session that nobody was told about.
+// discard removes a session without a goodbye or an event.
 func (s *session) discard() {
 	s.mu.Lock()
 	s.closeLocked()

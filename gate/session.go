@@ -23,9 +23,10 @@ import (
 //	                      |
 //	                      +--- release (another gate resumes it) --> closed, moved
 //
-// The goroutine that reads the session's connection, its own or one of the readerPool, executes
-// its requests and writes their replies; see executeHereLocked. A writer runs while there are
-// pushes to write, and a worker while requests wait for one that takes long.
+// The goroutine that reads the session's connection, its own or one of the
+// readerPool, executes its requests and writes their replies; see
+// executeHereLocked. A writer runs while there are pushes to write. A worker
+// runs while requests are queued behind a slow one.
 //
 // Requests of a session run one after the other, in the order sent (promise
 // P1), so that pipelined requests cannot overtake each other on their way.
@@ -35,15 +36,17 @@ type session struct {
 	// entered orders the sessions of a gate by their logins. Guarded by g.mu.
 	entered uint64
 
-	// placed says that g.players has had the session. Written with g.mu held.
+	// placed is true once the session has been in g.players. It is written with
+	// g.mu held.
 	placed atomic.Bool
 
-	// mu guards everything below. Nothing is called out to with it held. What upkeep looks at
-	// comes first: it goes through all sessions.
+	// mu guards everything below. It is never held during a call to the backend
+	// or a hook. The fields that upkeep reads come first, for cache locality,
+	// because upkeep visits every session.
 	mu       sync.Mutex
 	state    sessionState
-	missed   bool      // a Lost frame went out: the player's actor hears of it when there is room again
-	skipped  bool      // the same for volatile pushes that were dropped
+	missed   bool      // a Lost frame was sent; the actor gets Missed when the client has caught up
+	skipped  bool      // volatile pushes were dropped; the actor gets Skipped likewise
 	link     *link     // nil while offline
 	expires  time.Time // when an offline session ends
 	announce time.Time // when the next Alive event is due
@@ -61,14 +64,14 @@ type session struct {
 	lastRequest uint64 // highest accepted request number: the deduplication point
 	unconfirmed unconfirmed
 
-	// serial is in the resume token that is good now; issued is in the newest
-	// one sent. They differ until the client says something on the connection
-	// that issued came with: a client that never saw its welcome can still use
-	// the older token.
+	// serial is the number of the oldest valid resume token, and issued that of
+	// the newest. They differ until the client sends a frame on the connection
+	// of the newest token, so a client that missed its welcome can still use the
+	// older one.
 	serial, issued uint64
 
-	// bye is why the session ended. In an open session it is the end that was
-	// ordered on the way here, and comes after attach.
+	// bye is why the session ended. In an open session, it is an end that was
+	// requested during a move, and is applied after attach.
 	bye frame.Goodbye
 
 	fence  Fence // highest fence of the player's own pushes
@@ -85,7 +88,7 @@ const (
 )
 
 func newSession(g *Gate, id uint64, who Identity) *session {
-	who.Player.Kind = unique.Make(who.Player.Kind).Value() // each request looks it up: one that all share is in the cache
+	who.Player.Kind = unique.Make(who.Player.Kind).Value() // interned, so that the lookup of each request reads cached memory
 	s := &session{g: g, id: id, who: who, out: newOutbox(), announce: time.Now().Add(g.cfg.Timeouts.Announce)}
 	s.expires = time.Now().Add(g.cfg.Timeouts.Resume)
 	s.moved.L = &s.mu
@@ -95,11 +98,13 @@ func newSession(g *Gate, id uint64, who Identity) *session {
 // ref returns the session's name in the cluster.
 func (s *session) ref() SessionRef { return SessionRef{Gate: s.g.cfg.Name, ID: s.id} }
 
-// attach makes l the session's connection, replacing one that may still be
-// there, and queues the welcome followed by what the client missed after last.
-// serial is that of the resume token, 0 for a login. Errors: ErrReload when the window does not
-// reach back that far, errMoving when the session goes to another gate, or has gone, and ErrToken
-// when the client has gone on by a later connection since.
+// attach makes l the session's connection, and closes the previous one. It
+// queues the welcome, followed by the frames after last. serial is that of the
+// resume token, or 0 for a login.
+//
+// It returns ErrReload if the window does not reach back to last, errMoving if
+// the session is moving or has moved, and ErrToken if the client has since used
+// a newer connection.
 func (s *session) attach(l *link, serial, last uint64) error {
 	s.mu.Lock()
 	var err error
@@ -143,7 +148,7 @@ func (s *session) attachLocked(l *link, resumed bool) {
 	s.out.queue = append([]entry{first}, s.out.queue...)
 	s.out.queueBytes += first.cost()
 	s.measureLocked()
-	s.behind.restart(time.Now()) // it could not read before
+	s.behind.restart(time.Now()) // the client could not read while it was offline
 	l.writing = true             // Gate.serve writes
 }
 
@@ -152,8 +157,8 @@ func (s *session) resumeTokenLocked() string {
 	return s.g.cfg.Keys.Sign(Claims{
 		Purpose: PurposeResume, Player: s.who.Player, Device: s.who.Device, Level: s.who.Level,
 		Gate: s.g.cfg.Name, Session: s.id, Serial: s.issued, Issued: s.g.clock().UnixMilli(),
-		// The session ends Resume after the connection; the token outlives any
-		// connection, because only the session knows how long that was.
+		// A session expires Timeouts.Resume after its connection ends, which is
+		// not known yet. The token must therefore outlive any connection.
 		Expires: time.Now().Add(max(t.Resume, 0) + 30*24*time.Hour),
 	})
 }
@@ -173,9 +178,9 @@ func (s *session) detach(l *link, reason string) {
 	s.g.tell(s, Offline, reason)
 }
 
-// end closes the session for good, from any goroutine. Only the first call
-// has an effect; others return false. A session on its way to another gate stays,
-// but takes a kick or a replacement along.
+// end closes the session permanently, and reports whether this call has done
+// so. Any goroutine may call it. A session that is being released is not
+// closed, but takes a kick or a replacement along to its new gate.
 func (s *session) end(bye frame.Goodbye) bool {
 	s.mu.Lock()
 	if s.state == sessionFrozen && (bye.Reason == frame.ReasonKicked || bye.Reason == frame.ReasonReplaced) {
@@ -211,7 +216,7 @@ func (g *Gate) forClient(bye frame.Goodbye) frame.Goodbye {
 	return bye
 }
 
-// endIfOrdered carries out an end that was ordered while the session moved.
+// endIfOrdered ends the session if that was requested while it was moving.
 func (s *session) endIfOrdered() {
 	s.mu.Lock()
 	bye := s.bye
@@ -221,18 +226,19 @@ func (s *session) endIfOrdered() {
 	}
 }
 
-// farewell returns why the session ended, for a client that comes too late.
+// farewell returns the goodbye for a client whose session has closed before
+// attach.
 func (s *session) farewell() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.bye.Reason == 0 { // it moved on
+	if s.bye.Reason == 0 { // the session has moved
 		return &goodbyeError{frame.Goodbye{Reason: frame.ReasonReload}}
 	}
 	return &goodbyeError{s.bye}
 }
 
-// finish ends the session at the client's wish, after what the client asked
-// before: a one-way request just before a logout is not lost.
+// finish ends the session at the client's request, after its earlier requests
+// have run. A one-way request just before a logout is therefore not lost.
 func (s *session) finish(l *link) {
 	s.mu.Lock()
 	for s.link == l && (s.running || len(s.inbox) > 0) {
@@ -246,7 +252,8 @@ func (s *session) finish(l *link) {
 	}
 }
 
-// closeLocked ends the session's own part and returns its connection.
+// closeLocked marks the session as closed, drops its queued requests, and
+// returns its link, which may be nil.
 func (s *session) closeLocked() *link {
 	l := s.link
 	s.state, s.link = sessionClosed, nil
@@ -263,8 +270,9 @@ func (s *session) wakeLocked() {
 	}
 }
 
-// upkeep ends an offline session whose time is over, repeats where an online one is, and
-// says so when its client has missed something.
+// upkeep runs once a second. It ends an expired offline session, sends the
+// Alive events and keep-alives that are due, reports lost pushes, and checks
+// for a slow client.
 func (s *session) upkeep(now time.Time) {
 	s.mu.Lock()
 	expired := s.state == sessionOpen && s.link == nil && now.After(s.expires)
@@ -303,8 +311,8 @@ func (s *session) upkeep(now time.Time) {
 	}
 }
 
-// tellMissed tells the player's actor that its client has lost pushes, once that reads again.
-// An actor whose mailbox is full is told the next time.
+// tellMissed sends Missed or Skipped to the player's actor once the client has
+// caught up. If that fails, as with a full mailbox, the next upkeep retries.
 func (s *session) tellMissed() {
 	lim := &s.g.cfg.Limits
 	s.mu.Lock()

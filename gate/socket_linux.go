@@ -9,13 +9,13 @@ import (
 	"unsafe"
 )
 
-// readSocket and writeSocket are syscall.Read and Write for a socket that never waits. They go
-// past the kernel's layer for files and do not tell Go's scheduler, which together is a
-// thirtieth of what a small message costs.
+// readSocket and writeSocket are syscall.Read and syscall.Write for a
+// non-blocking socket. They bypass the kernel's file layer and do not notify
+// Go's scheduler, which saves 1/30 of the cost of a small message.
 func readSocket(fd int, p []byte) (int, error) { return transfer(syscall.SYS_RECVFROM, fd, p, 0) }
 
 func writeSocket(fd int, p []byte) (int, error) {
-	if len(p) > writeBatchBytes { // takes long enough for others to want the processor
+	if len(p) > writeBatchBytes { // a long write should let the scheduler reuse the processor
 		return syscall.Write(fd, p)
 	}
 	return transfer(syscall.SYS_SENDTO, fd, p, syscall.MSG_NOSIGNAL)

@@ -6,8 +6,9 @@ package gate
 
 import "syscall"
 
-// Only from package syscall does the race detector learn that a reply is read after it was
-// written, which the tests of games count on.
+// Package syscall tells the race detector that a read from a socket happens
+// after the write. The tests of games rely on that ordering, so race builds use
+// that package.
 
 func readSocket(fd int, p []byte) (int, error) { return syscall.Read(fd, p) }
 

@@ -118,7 +118,7 @@ func (t *sources) add(s source) {
 	t.dropSucceeded()
 }
 
-// dropSucceeded forgets the lost sources whose actor shows the same view again.
+// dropSucceeded removes the lost sources whose actor shows the same view again.
 func (t *sources) dropSucceeded() {
 	for i := len(t.list) - 1; i >= 0; i-- {
 		lost := &t.list[i]

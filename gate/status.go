@@ -82,14 +82,16 @@ var (
 	// Backend.SessionChanged returns it to refuse a login. errors.Is matches it across
 	// nodes.
 	ErrDuplicate error = &troupe.UserError{Code: duplicateCode, Text: "gate: player is already connected"}
-	// errSilent: as ErrDuplicate, if the gate that has the other session is alive,
-	// which shows within its node's lease. The client is told to try again.
+	// errSilent refuses a login while the gate with the player's other session
+	// does not respond. That gate's lease decides whether it is alive, so the
+	// client is told to retry.
 	errSilent error = &troupe.UserError{Code: silentCode, Text: "gate: the gate of the player's session does not answer"}
 	// errReplaced refuses an automatic login.
 	errReplaced  error = &troupe.UserError{Code: replacedCode, Text: "gate: the player has logged in elsewhere"}
 	errNotJoined       = errors.New("gate: gate.Join was not called on this node")
-	// errDeaf: this node does not know yet that the gate's node hears it, as when that has
-	// just joined the cluster, or again.
+	// errDeaf means that a message could not be sent to a gate whose
+	// subscription this node does not know yet, as after that gate's node has
+	// joined.
 	errDeaf = fmt.Errorf("%w: its gate has not announced itself yet", ErrNoSession)
 	// ErrConfig means that a Config value is invalid. The error text names the field.
 	ErrConfig = errors.New("gate: bad configuration")

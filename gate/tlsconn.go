@@ -37,8 +37,9 @@ type tlsConn struct {
 }
 
 const (
-	// manyReads in one run are worth another reader. manyFrames does not bound a run: key updates,
-	// empty records and fragments of handshake messages cost time and complete no frame.
+	// manyReads is the number of reads in one run after which another worker
+	// must poll. manyFrames is not enough, because key updates, empty records
+	// and fragments of handshake messages cost time without completing a frame.
 	manyReads = 16
 	// maxUnsentBytes bounds the answers to key updates, about 150, that wait for the next write.
 	maxUnsentBytes = 4 << 10

@@ -6,5 +6,6 @@ package gate
 
 import "syscall"
 
-// tryWrite leaves everything to those who can wait.
+// tryWrite writes nothing on this platform, so the caller uses a blocking
+// write.
 func tryWrite(syscall.RawConn, []byte) int { return 0 }

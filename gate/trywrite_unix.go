@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// An attempt is one write that does not wait. It is kept, since a function that the kernel's
-// file is given to is an allocation.
+// An attempt is one non-blocking write. Attempts are pooled, because a closure
+// that is passed to RawConn.Control would allocate.
 type attempt struct {
 	data []byte
 	n    int

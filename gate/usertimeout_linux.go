@@ -11,10 +11,11 @@ import (
 // does not have.
 const tcpUserTimeout = 0x12
 
-// setUserTimeout makes the kernel give up a connection whose peer does not
-// acknowledge data for d, or takes none. Without it a peer behind a black hole lingers for
-// about 15 minutes. For a client that uses Multipath TCP the kernel has no such option: its
-// connection ends with Timeouts.Idle, and the kernel forgets it some 100 s later.
+// setUserTimeout makes the kernel drop a connection whose peer has not
+// acknowledged or accepted data for d. Without it, a connection to an
+// unreachable peer lasts about 15 minutes. Multipath TCP lacks the option: such
+// a connection ends after Timeouts.Idle, and the kernel releases it about 100 s
+// later.
 func setUserTimeout(raw syscall.RawConn, d time.Duration) {
 	if d <= 0 {
 		return

@@ -84,7 +84,7 @@ func (p *Presence) Viewer(from troupe.Caller) Viewer {
 	}
 	f, now := a.Fence(), time.Now().UnixMilli()
 	if c, ok := troupe.Service[*Cluster](from); ok {
-		now = c.begunAt + time.Since(c.begun).Milliseconds() // it goes on when the clock is set back
+		now = c.begunAt + time.Since(c.begun).Milliseconds() // monotonic, in case the clock is set back
 	}
 	p.viewer = max(p.viewer+1, uint64(now))
 	return Viewer{

@@ -38,7 +38,7 @@ func (g *Gate) WebSocketHandler() http.Handler {
 			_ = conn.Close()
 			return
 		}
-		// Not on this goroutine: net/http's is large and would stay.
+		// Use a new goroutine, because the one of net/http has a large stack.
 		go func() {
 			defer g.wg.Done()
 			g.start(conn, begun)
@@ -46,8 +46,9 @@ func (g *Gate) WebSocketHandler() http.Handler {
 	})
 }
 
-// openWebSocket answers a request. It returns nil if the answer is no. With counted, the listener has
-// applied the limits per address to the peer of the connection.
+// openWebSocket checks and upgrades a request. It returns nil if it has refused
+// the request. counted is true if the listener has already applied the
+// per-address limits to the connection's peer.
 func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted bool) *wsConn {
 	r, client := g.clients.Resolve(r)
 	if !g.allowsPage(r) {
@@ -78,8 +79,8 @@ func (g *Gate) openWebSocket(w http.ResponseWriter, r *http.Request, counted boo
 	return conn
 }
 
-// upgrade answers the handshake of RFC 6455, section 4.2, and takes the connection over. With
-// an error it has answered the request otherwise.
+// upgrade performs the handshake of RFC 6455, section 4.2, and hijacks the
+// connection. If it returns an error, it has already sent a response.
 func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) {
 	key := r.Header.Get("Sec-Websocket-Key")
 	nonce, err := base64.StdEncoding.DecodeString(strings.TrimSpace(key))
@@ -110,7 +111,7 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 		w.Header().Set("Sec-Websocket-Protocol", Subprotocol)
 	}
 	w.WriteHeader(http.StatusSwitchingProtocols)
-	if late, ok := w.(interface{ WriteHeaderNow() }); ok { // gin keeps it until then
+	if late, ok := w.(interface{ WriteHeaderNow() }); ok { // gin delays the header until this call
 		late.WriteHeaderNow()
 	}
 	raw, buffered, err := http.NewResponseController(w).Hijack()
@@ -125,7 +126,8 @@ func (g *Gate) upgrade(w http.ResponseWriter, r *http.Request) (*wsConn, error) 
 	}, nil
 }
 
-// lists reports whether a header that is a list has the word, in any letter case.
+// lists reports whether a comma-separated header contains word, in any letter
+// case.
 func lists(h http.Header, name, word string) bool {
 	for _, line := range h.Values(name) {
 		for item := range strings.SplitSeq(line, ",") {
@@ -144,7 +146,7 @@ func (c *wsConn) refuse(reason string) {
 	b := binary.BigEndian.AppendUint16(wsHeader(nil, wsClose, 2+len(reason)), wsPolicy)
 	_ = c.SetWriteDeadline(time.Now().Add(time.Second))
 	if _, err := c.Conn.Write(append(b, reason...)); err == nil && c.CloseWrite() == nil {
-		_ = c.SetReadDeadline(time.Now().Add(time.Second)) // a reset would take the reason back
+		_ = c.SetReadDeadline(time.Now().Add(time.Second)) // drain, because a TCP reset could discard the reason
 		_, _ = io.CopyN(io.Discard, c.Conn, maxHelloBytes)
 	}
 	_ = c.Close()

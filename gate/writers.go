@@ -10,25 +10,27 @@ import (
 )
 
 // A writerPool runs the writers of a gate's connections. A push to a thousand
-// sessions wakes as many goroutines as there are processors, not a thousand,
-// and their stacks are warm.
+// sessions wakes only GOMAXPROCS goroutines, whose stacks have already grown.
 //
-// Links wait in one queue. As a rule GOMAXPROCS workers take from it; a write
-// may block for as long as Timeouts.Write, so when nothing was taken for
-// stuckAfter there is one more, until the queue moves.
+// Links wait in one queue, which normally has up to GOMAXPROCS workers. A write
+// can block for Timeouts.Write, so the pool adds a worker whenever the queue
+// has not advanced for stuckAfter.
 //
-// Invariants: GW1 a link is in the queue or with one worker, never both (its
-// writing flag). GW2 for each link in the queue a worker is on its way, or the timer is set.
+// Invariants:
+//   - GW1: a link is either in the queue or with one worker, never both
+//     (link.writing).
+//   - GW2: for each link in the queue, a worker has been woken or the timer is
+//     set.
 type writerPool struct {
 	g *Gate
 
 	mu      sync.Mutex
 	wake    sync.Cond
-	queue   []*link // waiting from next on; empty when none does
+	queue   []*link // queue[next:] are waiting; empty if none are
 	next    int
 	idle    int // workers that wait and were not woken
 	workers int
-	taken   time.Time // when a worker last took a link, or was called for one
+	taken   time.Time // when a worker last took a link, or was woken or started
 	timer   bool      // checkStuck will run
 	ended   bool      // idle workers leave
 }
@@ -48,7 +50,7 @@ func (p *writerPool) add(l *link) {
 	p.queue = append(p.queue, l)
 	switch {
 	case p.idle > 0:
-		p.idle-- // here, not when it wakes: the next link must not count on it
+		p.idle-- // now, so that the next add does not count on the same worker
 		p.taken = p.g.clock()
 		p.wake.Signal()
 	case p.workers < runtime.GOMAXPROCS(0):
@@ -80,7 +82,8 @@ func (p *writerPool) checkStuck() {
 	time.AfterFunc(stuckAfter, p.checkStuck)
 }
 
-// run is a worker. It leaves when there is nothing to do and it is one too many.
+// run is a worker. It exits when the queue is empty and the pool has ended or
+// has too many workers.
 func (p *writerPool) run() {
 	buf := make([]byte, 0, writeBatchBytes)
 	p.mu.Lock()

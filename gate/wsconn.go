@@ -19,23 +19,24 @@ type wsConn struct {
 	net.Conn
 	slot     *ipSlot       // nil if the connection below has the slot
 	client   net.Addr      // from X-Forwarded-For, or nil
-	patience time.Duration // for writing what control frames ask for
+	patience time.Duration // timeout for writing control frames
 	frames   wsFrames
-	linger   time.Duration // for the client to read why it ends
-	early    []byte        // what came with the handshake
+	linger   time.Duration // time for the client to read the closing frame
+	early    []byte        // bytes that arrived with the handshake
 	buffers  *sync.Pool    // *[]byte
 	failed   error         // why nothing more can be decoded
-	told     bool          // Read has returned that
+	told     bool          // Read has returned failed
 
 	writing sync.Mutex // held during each write
 	ended   bool       // the closing frame is out: nothing may follow it. Guarded by writing
 	splits  bool       // messages have at most wsMessageBytes. Guarded by writing
 	mu      sync.Mutex // guards answers
-	answers []byte     // frames that control frames asked for
+	answers []byte     // control frames that wait to be sent
 }
 
-// Read reads into p and takes the WebSocket's own bytes out of it. After an error it returns
-// them as they are, for who waits until the client closes.
+// Read reads into p and removes the WebSocket framing in place. After it has
+// returned a decoding error, it returns raw bytes, so that the caller can drain
+// the connection.
 func (c *wsConn) Read(p []byte) (int, error) {
 	for c.failed == nil {
 		n, err := 0, error(nil)
@@ -52,7 +53,7 @@ func (c *wsConn) Read(p []byte) (int, error) {
 			c.answer()
 		}
 		if n > 0 {
-			return n, nil // an error comes again, when this is done
+			return n, nil // the next call returns the error, if any
 		}
 		if err != nil && c.failed == nil {
 			return 0, err
@@ -63,7 +64,7 @@ func (c *wsConn) Read(p []byte) (int, error) {
 	}
 	c.told = true
 	if w := c.watchable(); w != nil {
-		w.wait() // for the client to read why it ends
+		w.wait() // block again, to drain the connection
 	}
 	if bye := (*goodbyeError)(nil); errors.As(c.failed, &bye) {
 		c.answer()
@@ -73,8 +74,9 @@ func (c *wsConn) Read(p []byte) (int, error) {
 	return 0, c.failed
 }
 
-// finish sends the closing frame, and waits until the client has closed its side: unread bytes
-// would make the kernel take the frame back.
+// finish sends the closing frame, and drains the connection until the client
+// closes it. Closing with unread data would send a TCP reset, which can discard
+// the frame.
 func (c *wsConn) finish() {
 	c.writing.Lock()
 	c.mu.Lock()
@@ -146,8 +148,8 @@ func (c *wsConn) TryWrite(p []byte) bool {
 	return ok
 }
 
-// answer sends what the frames read so far ask for. The reader does not wait for a message
-// that is being written: who writes it sends the answers after it.
+// answer sends the responses to the control frames that were read. It does not
+// wait for a write in progress, whose writer sends them afterward.
 func (c *wsConn) answer() {
 	c.mu.Lock()
 	c.answers = append(c.answers, c.frames.answers...)
@@ -156,7 +158,8 @@ func (c *wsConn) answer() {
 	c.sendAnswers()
 }
 
-// sendAnswers is called after each write, too, so that nobody's answer stays.
+// sendAnswers sends the waiting control frames, unless a write is in progress.
+// Every writer calls it after unlocking, so none stay behind.
 func (c *wsConn) sendAnswers() {
 	for c.asked() && c.writing.TryLock() {
 		c.mu.Lock()

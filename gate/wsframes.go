@@ -37,22 +37,23 @@ const (
 	wsTryLater      = 1013
 )
 
-// A WebSocket message may have maxFragments fragments, and one more for each fragmentBytes that it
-// has brought so far. Empty ones cost their sender six bytes and us a look at each.
+// A WebSocket message may have maxFragments fragments, plus one for each
+// fragmentBytes of its payload so far. That stops a flood of empty fragments,
+// which cost their sender only six bytes each.
 const (
 	maxFragments  = 256
 	fragmentBytes = 16
 )
 
-// errWSFrame: the client has sent what no client may send.
+// errWSFrame means that the client has violated RFC 6455.
 var errWSFrame = errors.New("gate: malformed WebSocket frame")
 
-// wsFrames takes a client's frames (RFC 6455, section 5) out of a stream of bytes. It decides
-// and starts nothing.
+// wsFrames decodes a client's frames (RFC 6455, section 5) from a byte stream.
+// It does no I/O.
 type wsFrames struct {
 	limits *Limits
 	now    func() time.Time
-	most   int // bytes of a message
+	most   int // maximum size of a message, in bytes
 
 	header    [14]byte
 	have      int    // bytes of header
@@ -68,9 +69,9 @@ type wsFrames struct {
 	answers []byte
 }
 
-// decode replaces p by the payload of binary messages in it, which is never longer, and
-// returns its length. After an error, which is a goodbyeError where the client can be told,
-// there is nothing more to decode.
+// decode replaces the contents of p by the payload of its binary messages, and
+// returns the payload's length. After an error, decode must not be called
+// again. The error is a goodbyeError if the client can still receive a goodbye.
 func (f *wsFrames) decode(p []byte) (n int, err error) {
 	for i := 0; i < len(p); {
 		if f.left == 0 {
@@ -123,7 +124,7 @@ func (f *wsFrames) headerBytes() int {
 
 func (f *wsFrames) isControl() bool { return f.header[0]&0x8 != 0 }
 
-// begin takes a whole header into account.
+// begin validates a complete header, and starts its frame.
 func (f *wsFrames) begin() error {
 	length, mask := uint64(f.header[1]&0x7f), f.header[2:]
 	switch length {
@@ -169,7 +170,8 @@ func (f *wsFrames) begin() error {
 
 var errTextMessage = protocolError("binary messages only")
 
-// refuse closes the WebSocket, since what follows cannot be understood.
+// refuse queues a closing frame, because the rest of the stream cannot be
+// decoded.
 func (f *wsFrames) refuse() error {
 	f.close(wsProtocolError)
 	return errWSFrame
@@ -179,9 +181,9 @@ func (f *wsFrames) close(code uint16) {
 	f.answers = binary.BigEndian.AppendUint16(wsHeader(f.answers, wsClose, 2), code)
 }
 
-// obey does what a whole control frame asks for.
+// obey handles a complete control frame.
 func (f *wsFrames) obey() error {
-	defer func() { f.header[0] = 0 }() // once
+	defer func() { f.header[0] = 0 }() // so that it is handled only once
 	switch f.header[0] & 0xf {
 	case wsPing:
 		f.answers = append(wsHeader(f.answers, wsPong, len(f.control)), f.control...)

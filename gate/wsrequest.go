@@ -16,12 +16,13 @@ import (
 	"time"
 )
 
-// A listener for WebSockets reads one request from each connection. The server of net/http
-// would do that, too, for half as much processor time again as the rest of a login, and with
-// buffers of 8 KiB that do not come back from a connection that is taken over.
+// The WebSocket listener reads one HTTP request from each connection, without
+// an http.Server. A server would add 50% to the CPU time of a login, and would
+// not reuse the 8 KiB of buffers of a hijacked connection.
 
-// maxHeaderBytes bounds the header of an upgrade. Browsers send all cookies of the domain
-// with it, and proxies add theirs; 64 KiB are twice what the usual ones let through.
+// maxHeaderBytes limits the header of an upgrade request. Browsers send all
+// cookies of the domain, and proxies add headers. 64 KiB is twice what common
+// proxies allow.
 const maxHeaderBytes = 64 << 10
 
 var requestReaders = sync.Pool{New: func() any { return bufio.NewReader(nil) }}
@@ -33,7 +34,8 @@ func (g *Gate) serveWebSocket(conn net.Conn) {
 	}
 }
 
-// readRequest returns the WebSocket that a client asks for, or closes its connection.
+// readRequest reads the upgrade request of a connection, and returns the
+// WebSocket. If that fails, it closes the connection and returns nil.
 func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
 	conn := plain
 	if limit := g.cfg.Timeouts.Handshake; limit > 0 {
@@ -70,7 +72,8 @@ func (g *Gate) readRequest(plain net.Conn) (ws *wsConn) {
 	return ws
 }
 
-// httpAnswer answers the one request of a connection, or gives the connection away.
+// httpAnswer is the http.ResponseWriter for the single request of a connection.
+// It supports Hijack.
 type httpAnswer struct {
 	conn   net.Conn
 	r      *bufio.Reader
@@ -94,20 +97,22 @@ func (a *httpAnswer) WriteHeader(status int) {
 func (a *httpAnswer) send() error {
 	head := bytes.NewBuffer(make([]byte, 0, 256))
 	fmt.Fprintf(head, "HTTP/1.1 %d %s\r\n", a.status, http.StatusText(a.status))
-	_ = a.header.Write(head) // memory takes everything
+	_ = a.header.Write(head) // a bytes.Buffer does not fail
 	head.WriteString("\r\n")
 	head.Write(a.body.Bytes())
 	_, err := a.conn.Write(head.Bytes())
 	return err
 }
 
-// Hijack gives the connection away. The reader is the caller's until openWebSocket returns.
+// Hijack implements http.Hijacker. The returned reader is valid only until
+// openWebSocket returns.
 func (a *httpAnswer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	a.taken = true
 	return a.conn, &bufio.ReadWriter{Reader: a.r}, a.conn.SetDeadline(time.Time{})
 }
 
-// finish sends what the handler had to say, and lets the client read it.
+// finish sends the buffered response, waits up to linger for the client to read
+// it, and closes the connection.
 func (a *httpAnswer) finish(linger time.Duration) {
 	defer a.conn.Close()
 	if a.status == 0 {

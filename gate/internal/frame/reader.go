@@ -30,13 +30,13 @@ type Reader struct {
 	Src io.Reader
 	// MaxBytes caps kind and body of a frame. It may change between frames.
 	MaxBytes int
-	// MinBytes is the buffer between frames, for who has few readers and long
-	// frames. Defaults to idleBytes.
+	// MinBytes is the buffer size between frames. Raise it in a process with few
+	// readers and long frames. Defaults to idleBytes.
 	MinBytes int
 	// BeforeRead, if set, runs before every Read of Src; partial tells whether
 	// a frame has begun. Deadlines are set here.
 	BeforeRead func(partial bool)
-	// Spare, if set, has the buffers of readers that Rest.
+	// Spare, if set, pools the buffers that Rest releases.
 	Spare *sync.Pool
 	// Total counts the bytes read from Src, modulo 2^32.
 	Total uint32
@@ -75,8 +75,8 @@ func (r *Reader) Next() ([]byte, error) {
 	}
 }
 
-// Rest gives the buffer to Spare until the next frame, unless that has begun. It ends the life of
-// what Next has returned.
+// Rest releases the buffer to Spare, unless the next frame has begun. It
+// invalidates the result of Next.
 func (r *Reader) Rest() {
 	if r.Spare != nil && !r.Begun() && len(r.buf) == idleBytes {
 		r.Spare.Put((*[idleBytes]byte)(r.buf))
@@ -84,7 +84,7 @@ func (r *Reader) Rest() {
 	}
 }
 
-// newBuffer may return one that has another reader's bytes in it.
+// newBuffer returns a buffer that may contain another reader's old bytes.
 func (r *Reader) newBuffer(size int) []byte {
 	if r.Spare != nil && size == idleBytes {
 		if b, ok := r.Spare.Get().(*[idleBytes]byte); ok {
@@ -121,13 +121,13 @@ func (r *Reader) cut() (payload []byte, ok bool, err error) {
 	return held[HeaderBytes:whole:whole], true, nil
 }
 
-// makeRoom leaves at least one free byte behind end.
+// makeRoom ensures at least one free byte after r.end.
 func (r *Reader) makeRoom() {
 	held := r.end - r.start
 	size, idle := len(r.buf), max(r.MinBytes, idleBytes)
 	switch {
 	case held == 0 && !r.filled:
-		size = idle // first use, or back from busier times
+		size = idle // first use, or shrink after a busy period
 	case held == size || r.filled && size < busyBytes:
 		size = min(2*size, max(r.MaxBytes+HeaderBytes, idle))
 		size = max(size, held+1)
