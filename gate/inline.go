@@ -15,8 +15,8 @@ import (
 	"github.com/troupe-go/troupe/gate/internal/frame"
 )
 
-// That goroutine also runs the turn of an idle target actor and writes the
-// reply, because waking another goroutine would cost more than all of this
+// The reading goroutine also runs the turn of an idle target actor and writes
+// the reply, because waking another goroutine would cost more than all of this
 // work. Meanwhile it does not read the client's acknowledgments and pings. If a
 // handler is slow or the client does not read, a watchdog starts another reader
 // after reliefAfter. The first goroutine then finishes its work and stops
