@@ -168,14 +168,14 @@ func (db *DB) tryAside(jobs []*job) error {
 	case permanent(err):
 		db.isolate(current, err)
 		return nil
-	case len(current) == 1 && db.isClosed() && (!locked(err) || time.Since(current[0].retried) >= timeout) && db.takesOthers():
+	case len(current) == 1 && db.isClosed() && (!locked(err) || time.Since(current[0].retried) >= timeout) && db.acceptsOtherWrites():
 		db.lost.add(current[0].unit, err) // the DB is closing, and the job has used up its retries
 		abandon(current, err)
 		return nil
 	}
 	db.stats.add(CountRetries, 1)
-	if len(current) == 1 && (!locked(err) || time.Since(current[0].since) >= db.cfg.FlushEvery+lockPatience) {
-		current[0].unit.tell(err)
+	if len(current) == 1 && (!locked(err) || time.Since(current[0].since) >= db.cfg.FlushEvery+lockRetryLimit) {
+		current[0].unit.reportUnsaved(err)
 	}
 	db.queue.putBack(current)
 	return err
@@ -188,9 +188,9 @@ func (db *DB) abandonAside() {
 	db.releaseDone(jobs)
 }
 
-// takesOthers reports whether the database accepts an unrelated write. It
-// blocks for up to asideTimeout.
-func (db *DB) takesOthers() bool {
+// acceptsOtherWrites reports whether the database accepts an unrelated write.
+// It blocks for up to asideTimeout.
+func (db *DB) acceptsOtherWrites() bool {
 	ctx, cancel := context.WithTimeout(db.ctx, asideTimeout)
 	defer cancel()
 	return db.CheckSave(ctx) == nil

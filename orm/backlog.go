@@ -45,7 +45,7 @@ func (q *commitQueue) oldestJobs(n int) []waitingJob {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	var all []waitingJob
-	seen := make(map[*job]bool) // a hurried job is in both lists
+	seen := make(map[*job]bool) // a prioritized job is in both lists
 	cut := func() {
 		slices.SortFunc(all, func(a, b waitingJob) int {
 			return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.unit.key, b.unit.key))

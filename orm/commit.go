@@ -103,7 +103,7 @@ func (db *DB) commit(jobs []*job) {
 		}
 		db.stats.add(CountRetries, 1)
 		db.repeats.Error(db.log, "orm: save failed, retrying", "groups", len(jobs), "pause", pause, "err", err)
-		if (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.takesOthers() {
+		if (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.acceptsOtherWrites() {
 			db.trouble.answered()
 			if db.queue.setAside(jobs, maxAside) {
 				return
@@ -137,7 +137,7 @@ func (db *DB) isolate(jobs []*job, err error) {
 		db.stats.add(CountRefused, 1)
 		u := jobs[0].unit
 		jobs[0].finish(err)
-		u.tell(err)
+		u.reportUnsaved(err)
 		u.list(time.Now()) // still dirty: try again later
 		return
 	}

@@ -185,9 +185,9 @@ func (f *fencer) finish(in *install, err error) {
 	f.checkIdleLocked()
 	f.mu.Unlock()
 	in.err = err
-	in.tellOwner() // before done is closed, because that unblocks the owner
+	in.stopOwnerIfFenced() // before done is closed, because that unblocks the owner
 	close(in.done)
-	in.tellOwner() // again, because in.unit may have been set in between
+	in.stopOwnerIfFenced() // again, because in.unit may have been set in between
 }
 
 // again returns a new idle fence if in has ended with errNotInstalled, and
@@ -201,8 +201,8 @@ func (in *install) again() *install {
 	return next
 }
 
-// tellOwner ends the owner if it has lost the row.
-func (in *install) tellOwner() {
+// stopOwnerIfFenced ends the owner if it has lost the row.
+func (in *install) stopOwnerIfFenced() {
 	if u := in.unit.Load(); u != nil && errors.Is(in.err, ErrFenced) {
 		u.fenced()
 	}
@@ -338,7 +338,7 @@ func (db *DB) install(batch []*install, timeout time.Duration) {
 			db.installLocked(batch, timeout, err)
 			return
 		}
-		if permanent(err) || (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.takesOthers() {
+		if permanent(err) || (tries > 1 || errors.Is(err, context.DeadlineExceeded)) && db.acceptsOtherWrites() {
 			if len(batch) == 1 {
 				db.fences.finish(batch[0], fmt.Errorf("%w: %w", errNotInstalled, err))
 				return

@@ -46,9 +46,9 @@ func (d *Doc[T]) Because(reason string) {
 	h.reason = reason
 }
 
-// historian is the cause.Observer of an owner that has a document with marked fields. It belongs to
-// the owner's turn. The methods that unit calls do nothing on a nil historian.
-type historian struct {
+// historyObserver is the cause.Observer of an owner that has a document with marked fields. It belongs to
+// the owner's turn. The methods that unit calls do nothing on a nil receiver.
+type historyObserver struct {
 	unit   *unit
 	source cause.Source // nil if the owner is not an actor
 	turnNotes
@@ -56,8 +56,8 @@ type historian struct {
 	skipped []string
 	// viewed: a view has found changes, so its callbacks may have made more.
 	viewed bool
-	// hurried: an early flush is scheduled.
-	hurried bool
+	// flushScheduled: an early flush is scheduled.
+	flushScheduled bool
 }
 
 // turnNotes is what the running turn adds to its entries.
@@ -86,22 +86,22 @@ func (u *unit) openHistory(b *binding) {
 	}
 	b.history = u.db.newRecorder(b, u.key)
 	if u.history == nil {
-		u.history = &historian{unit: u}
+		u.history = &historyObserver{unit: u}
 		u.owner.Attach(u.history)
 	}
 }
 
 // TurnEnd implements troupe.Attachment.
-func (*historian) TurnEnd() {}
+func (*historyObserver) TurnEnd() {}
 
 // Deactivate implements troupe.Attachment. The unit saves the entries.
-func (*historian) Deactivate(context.Context) error { return nil }
+func (*historyObserver) Deactivate(context.Context) error { return nil }
 
 // Bind implements cause.Observer.
-func (h *historian) Bind(source cause.Source) { h.source = source }
+func (h *historyObserver) Bind(source cause.Source) { h.source = source }
 
 // Observe implements cause.Observer.
-func (h *historian) Observe(moment cause.Moment) {
+func (h *historyObserver) Observe(moment cause.Moment) {
 	if moment == cause.BatchEnd && !h.viewed {
 		return
 	}
@@ -114,7 +114,7 @@ func (h *historian) Observe(moment cause.Moment) {
 }
 
 // Skip implements cause.Observer.
-func (h *historian) Skip(handler string) {
+func (h *historyObserver) Skip(handler string) {
 	h.turnNotes = turnNotes{}
 	if db := h.unit.db; db.cfg.CheckNoHistory && h.capture() {
 		db.log.Error("orm: a handler marked //troupe:nohistory changed a field that is tagged history", "owner", h.unit.key, "method", handler)
@@ -124,7 +124,7 @@ func (h *historian) Skip(handler string) {
 }
 
 // Interrupt implements cause.Observer.
-func (h *historian) Interrupt() (resume func()) {
+func (h *historyObserver) Interrupt() (resume func()) {
 	h.capture()
 	outer := h.turnNotes
 	h.turnNotes = turnNotes{}
@@ -132,14 +132,14 @@ func (h *historian) Interrupt() (resume func()) {
 }
 
 // posted notes a durable message for the entries of this turn.
-func (h *historian) posted(l *troupe.Letter) {
+func (h *historyObserver) posted(l *troupe.Letter) {
 	if h != nil && !l.To.IsZero() && len(h.sent) < maxNamed {
 		h.sent = append(h.sent, sentMessage{l.To, l.Method})
 	}
 }
 
 // beforeDelete separates the deletion of a document from the changes before it.
-func (h *historian) beforeDelete(b *binding) {
+func (h *historyObserver) beforeDelete(b *binding) {
 	if b.history != nil {
 		h.capture()
 		b.history.deleting = !b.absent() && !b.tombstone
@@ -148,7 +148,7 @@ func (h *historian) beforeDelete(b *binding) {
 
 // capture adds an entry to each document whose marked fields have changed, and reports whether there
 // was one. Every write is preceded by a capture (H3).
-func (h *historian) capture() (found bool) {
+func (h *historyObserver) capture() (found bool) {
 	if h == nil {
 		return false
 	}
@@ -163,7 +163,7 @@ func (h *historian) capture() (found bool) {
 	return found
 }
 
-func (h *historian) record(b *binding) bool {
+func (h *historyObserver) record(b *binding) bool {
 	r := b.history
 	rec, ok := r.diff(b.content())
 	if !ok {
@@ -183,27 +183,27 @@ func (h *historian) record(b *binding) bool {
 		h.warnOnce(r, "orm: an item id is zero or repeated in its list, recording it by position", "path", rec.Changes[i].Path)
 	}
 	if r.bytes > earlyFlushBytes && h.unit.tx == nil {
-		h.relieve(b)
+		h.flushEarly(b)
 	}
 	return true
 }
 
 // warnOnce logs a warning once for each document type.
-func (h *historian) warnOnce(r *recorder, text string, attrs ...any) {
+func (h *historyObserver) warnOnce(r *recorder, text string, attrs ...any) {
 	db := h.unit.db
 	if _, logged := db.historyWarned.LoadOrStore([2]string{r.typ.name, text}, true); !logged {
 		db.log.Warn(text, append([]any{"type", r.typ.name, "key", r.key}, attrs...)...)
 	}
 }
 
-// relieve schedules an early save for a document with many unsent entries, and
-// merges the entries if they exceed the limit.
-func (h *historian) relieve(b *binding) {
-	if u := h.unit; !h.hurried && u.settled() && (u.sent == nil || u.sent.err == nil) {
+// flushEarly schedules an early save for a document with many unsent entries,
+// and merges the entries if they exceed the limit.
+func (h *historyObserver) flushEarly(b *binding) {
+	if u := h.unit; !h.flushScheduled && u.settled() && (u.sent == nil || u.sent.err == nil) {
 		// Defer the save: this turn may handle a durable message that can still
 		// fail.
-		h.hurried = u.owner.Do(func(context.Context) {
-			h.hurried = false
+		h.flushScheduled = u.owner.Do(func(context.Context) {
+			h.flushScheduled = false
 			u.flushNow()
 		}) == nil
 	}
@@ -211,7 +211,7 @@ func (h *historian) relieve(b *binding) {
 }
 
 // trim merges the oldest unsent entries of a document that has just been captured, if there are too many.
-func (h *historian) trim(b *binding) {
+func (h *historyObserver) trim(b *binding) {
 	u, r := h.unit, b.history
 	if !r.hasUnsent() {
 		return
@@ -233,7 +233,7 @@ func (h *historian) trim(b *binding) {
 // beforeWrite records the latest changes and applies the size limits. The
 // caller has settled the previous write, so the entries of a refused write
 // count as unsent.
-func (h *historian) beforeWrite() {
+func (h *historyObserver) beforeWrite() {
 	if h == nil {
 		return
 	}

@@ -33,9 +33,9 @@ func WithNoLockWait(ctx context.Context) context.Context {
 func NoLockWait(ctx context.Context) bool { return ctx.Value(noLockWaitKey{}) != nil }
 
 const (
-	// lockPatience is how long a transaction or a fence waits for a lock, and how long a save waits
-	// before it is reported.
-	lockPatience = txn.LockTimeout
+	// lockRetryLimit is how long a transaction or a fence waits for a lock, and
+	// how long a save waits before it is reported.
+	lockRetryLimit = txn.LockTimeout
 	// minLockPause and maxLockPause bound the time between two attempts on a locked row.
 	minLockPause = txn.MinLockPause
 	maxLockPause = txn.MaxLockPause
@@ -43,11 +43,11 @@ const (
 
 func locked(err error) bool { return errors.Is(err, ErrLocked) }
 
-// whileLocked repeats try while err is ErrLocked, for lockPatience or until end is closed. It
-// returns the last error.
+// whileLocked repeats try while err is ErrLocked, for lockRetryLimit or until
+// end is closed. It returns the last error.
 func whileLocked(end <-chan struct{}, err error, try func() error) error {
 	start := time.Now()
-	for pause := minLockPause; locked(err) && time.Since(start) < lockPatience; pause = min(2*pause, maxLockPause) {
+	for pause := minLockPause; locked(err) && time.Since(start) < lockRetryLimit; pause = min(2*pause, maxLockPause) {
 		if !sleepUntil(end, pause) {
 			break
 		}
@@ -72,7 +72,7 @@ func (db *DB) commitLocked(jobs []*job) bool {
 	for _, j := range suspects {
 		j.metLock.Store(true)
 	}
-	aside := db.queue.setAside(suspects, maxAside) || db.takesOthers() && db.queue.setAside(suspects, 0)
+	aside := db.queue.setAside(suspects, maxAside) || db.acceptsOtherWrites() && db.queue.setAside(suspects, 0)
 	if aside && len(others) > 0 {
 		db.commit(others)
 	}

@@ -28,14 +28,15 @@ import (
 type mailer struct {
 	unit *unit
 	doc  *binding
-	// box is the authoritative outbox, which show copies to field. The game may
-	// assign a whole new value to the document, and that must not lose messages.
-	box     Outbox
-	field   *Outbox // in the document
-	courier courier
-	timer   *time.Timer // fires at the next reminder; nil if none is scheduled
-	saves   int         // calls of unit.save
-	packed  uint64      // sequence number of the last message that was included in a write
+	// box is the authoritative outbox, which copyToDocument copies to field. The
+	// game may assign a whole new value to the document, and that must not lose
+	// messages.
+	box    Outbox
+	field  *Outbox // in the document
+	relay  outboxRelay
+	timer  *time.Timer // fires at the next reminder; nil if none is scheduled
+	saves  int         // calls of unit.save
+	packed uint64      // sequence number of the last message that was included in a write
 	// keepUntil is when the row of a deleted document is due for removal, in microseconds since 1970.
 	// Until then the queue may redeliver a message or deliver a reminder. The queue confirms the removal
 	// by waking the actor without messages. 0: nothing is expected.
@@ -47,16 +48,16 @@ const keepDeleted = time.Minute
 
 // expectDelivery extends keepUntil.
 func (m *mailer) expectDelivery() {
-	if m.courier.carrier != nil {
+	if m.relay.carrier != nil {
 		m.keepUntil = m.unit.clock().Now().Add(keepDeleted).UnixMicro()
 	}
 }
 
-// parcel is the messages in a write that is in flight. They are forwarded when
-// the write commits.
-type parcel struct {
+// inFlightLetters is the messages in a write that is in flight. They are
+// forwarded when the write commits.
+type inFlightLetters struct {
 	job     *job
-	courier *courier
+	relay   *outboxRelay
 	letters []troupe.Letter
 }
 
@@ -72,7 +73,7 @@ func (u *unit) openOutbox(b *binding) error {
 	m := &mailer{unit: u, doc: b, field: (*Outbox)(unsafe.Add(b.live, offset))}
 	m.box = *m.field
 	m.packed = m.box.Sent
-	m.courier.init(u, m.settle, m.box.Last)
+	m.relay.init(u, m.settle, m.box.Last)
 	u.mail = m
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.keepUntil = int64(m.box.Due)
@@ -80,8 +81,8 @@ func (u *unit) openOutbox(b *binding) error {
 		m.expectDelivery()
 	}
 	if len(m.box.Out) > 0 || m.box.Deleted {
-		m.courier.add(m.numbered()) // loaded messages are already saved
-		m.ring()
+		m.relay.add(m.numbered()) // loaded messages are already saved
+		m.fireReminders()
 	}
 	return nil
 }
@@ -96,7 +97,7 @@ func (u *unit) Postbox() troupe.Postbox {
 
 // Post implements troupe.Postbox.
 func (m *mailer) Post(l troupe.Letter) error {
-	if m.courier.carrier == nil {
+	if m.relay.carrier == nil {
 		return fmt.Errorf("%w: the node has no troupe.Carrier: use mq.Join, or troupetest.Queue in tests, before Start", ErrConfig)
 	}
 	if !l.To.IsZero() {
@@ -171,7 +172,7 @@ func (m *mailer) Withdraw(match func(*troupe.Letter) bool) int {
 
 // Take implements troupe.Postbox.
 func (m *mailer) Take(ctx context.Context, letters []troupe.Arrival, handle func(*troupe.Arrival) error) (troupe.Taken, error) {
-	m.ring()
+	m.fireReminders()
 	var taken troupe.Taken
 	if len(letters) == 0 { // the queue has woken the actor for its overdue messages
 		if m.box.Deleted && m.keepUntil <= m.unit.clock().Due().UnixMicro() {
@@ -209,7 +210,7 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 	}
 	before, saves := m.box, m.saves
 	m.box.advance(l)
-	m.show()
+	m.copyToDocument()
 	err := handle(l)
 	if err == nil {
 		return nil
@@ -226,7 +227,7 @@ func (m *mailer) handle(l *troupe.Arrival, handle func(*troupe.Arrival) error) e
 		m.box.Sent, m.box.SentAt = before.Sent, before.SentAt
 		m.put(before.Out)
 	}
-	m.show()
+	m.copyToDocument()
 	return err
 }
 
@@ -242,10 +243,10 @@ func (m *mailer) numbered() []troupe.Letter {
 	return letters
 }
 
-// ring turns due reminders into immediate messages, in the order of their
-// times. They may use half of the capacity for immediate messages. The
+// fireReminders turns due reminders into immediate messages, in the order of
+// their times. They may use half of the capacity for immediate messages. The
 // remaining reminders fire after the broker has stored those.
-func (m *mailer) ring() {
+func (m *mailer) fireReminders() {
 	now := m.unit.clock().Due().UnixMicro()
 	var due, rest []troupe.Letter
 	for _, l := range m.box.Out {
@@ -310,19 +311,19 @@ func (m *mailer) put(letters []troupe.Letter) {
 		due = m.keepUntil
 	}
 	m.box.Out, m.box.Due = letters, dueTime(due)
-	m.show()
+	m.copyToDocument()
 	if next != 0 || m.timer != nil {
-		m.alarm(next)
+		m.setReminderTimer(next)
 	}
 }
 
-// show copies m.box into the document.
-func (m *mailer) show() { *m.field = m.box }
+// copyToDocument copies m.box into the document.
+func (m *mailer) copyToDocument() { *m.field = m.box }
 
-// alarm sets the timer that calls ring at next, or stops it if next is 0. It
-// runs no turn before that time, because each turn delays passivation. If the
-// clock jumps forward, DB.Due finds the actor.
-func (m *mailer) alarm(next int64) {
+// setReminderTimer sets the timer that calls fireReminders at next, or stops it
+// if next is 0. It runs no turn before that time, because each turn delays
+// passivation. If the clock jumps forward, DB.Due finds the actor.
+func (m *mailer) setReminderTimer(next int64) {
 	if m.timer != nil {
 		m.timer.Stop()
 		m.timer = nil
@@ -332,7 +333,7 @@ func (m *mailer) alarm(next int64) {
 	}
 	m.timer = time.AfterFunc(max(time.UnixMicro(next).Sub(m.unit.clock().Due()), time.Millisecond), func() {
 		_ = m.unit.owner.Do(func(context.Context) { // if the owner has ended, DB.Due finds the reminder
-			m.ring()
+			m.fireReminders()
 			m.unit.flushNow()
 		})
 	})
@@ -344,7 +345,7 @@ func (m *mailer) tidy() {
 	if m.unit.tx != nil {
 		return // a rollback could not undo it
 	}
-	number, at := m.courier.progress()
+	number, at := m.relay.progress()
 	stored := func(l troupe.Letter) bool { return l.Number != 0 && l.Number <= number }
 	if slices.ContainsFunc(m.box.Out, stored) {
 		m.box.Last = at
@@ -354,13 +355,13 @@ func (m *mailer) tidy() {
 		}
 		m.put(rest)
 		if due := int64(m.box.Due); due != 0 && due <= time.Now().UnixMicro() {
-			m.ring() // reminders were waiting for capacity
+			m.fireReminders() // reminders were waiting for capacity
 		}
 	}
 	if m.box.Deleted && len(m.box.Out) == 0 {
 		m.remove()
 	}
-	m.show()
+	m.copyToDocument()
 }
 
 // settle runs tidy after the broker has confirmed messages. If that fires
@@ -385,7 +386,7 @@ func (m *mailer) delete() {
 
 // isEmpty reports whether the document has nothing but its outbox.
 func (m *mailer) isEmpty() bool {
-	defer m.show()
+	defer m.copyToDocument()
 	*m.field = Outbox{}
 	return m.doc.typ.isZero(m.doc.live) || m.doc.visit.Provisional()
 }
@@ -406,18 +407,18 @@ func (m *mailer) remove() {
 	}
 	m.doc.remove, m.doc.stale = true, true
 	m.box, m.packed = Outbox{}, 0
-	m.courier.forget()
+	m.relay.forget()
 }
 
 // pack records the messages that j contains. They are forwarded when j has
 // committed (M1).
 func (m *mailer) pack(j *job) {
-	if m.box.Sent == m.courier.queued() {
+	if m.box.Sent == m.relay.queued() {
 		return
 	}
 	if letters := m.numbered(); len(letters) > 0 {
 		m.packed = m.box.Sent
-		m.unit.parcel.Store(&parcel{j, &m.courier, letters})
+		m.unit.lettersInFlight.Store(&inFlightLetters{j, &m.relay, letters})
 	}
 }
 
@@ -425,16 +426,16 @@ func (m *mailer) pack(j *job) {
 // leaveWait for the broker to store the remaining messages, so that the queue
 // does not have to activate the actor again for them.
 func (m *mailer) leave(ctx context.Context) error {
-	if p := m.unit.parcel.Swap(nil); p != nil {
-		m.courier.add(p.letters)
+	if p := m.unit.lettersInFlight.Swap(nil); p != nil {
+		m.relay.add(p.letters)
 	}
-	m.courier.await(ctx)
+	m.relay.await(ctx)
 	m.tidy()
 	return m.unit.save(ctx)
 }
 
 // close ends the mailer with its owner, or when its document is released.
 func (m *mailer) close() {
-	m.alarm(0)
-	m.courier.end()
+	m.setReminderTimer(0)
+	m.relay.end()
 }

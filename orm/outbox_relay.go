@@ -13,11 +13,11 @@ import (
 	"github.com/troupe-go/troupe"
 )
 
-// courier forwards the saved messages of one owner to the message broker, in
-// order and outside of the turn. It runs a goroutine while messages are
+// outboxRelay forwards the saved messages of one owner to the message broker,
+// in order and outside of the turn. It runs a goroutine while messages are
 // waiting, at most until the DB closes. Its methods are safe for concurrent
 // use.
-type courier struct {
+type outboxRelay struct {
 	db      *DB
 	carrier troupe.Carrier // constant; nil: the node has none
 	owner   Owner
@@ -42,7 +42,7 @@ const (
 	leaveWait = time.Second
 )
 
-func (c *courier) init(u *unit, settled func(context.Context), last troupe.Mark) {
+func (c *outboxRelay) init(u *unit, settled func(context.Context), last troupe.Mark) {
 	c.db, c.owner, c.settled, c.at = u.db, u.owner, settled, last
 	if caller, ok := u.owner.(troupe.Caller); ok {
 		c.carrier, _ = troupe.Service[troupe.Carrier](caller)
@@ -50,7 +50,7 @@ func (c *courier) init(u *unit, settled func(context.Context), last troupe.Mark)
 }
 
 // queued returns the sequence number of the last message that was added.
-func (c *courier) queued() uint64 {
+func (c *outboxRelay) queued() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.last
@@ -58,7 +58,7 @@ func (c *courier) queued() uint64 {
 
 // progress returns the sequence number and offset of the last message that the
 // broker has stored.
-func (c *courier) progress() (uint64, troupe.Mark) {
+func (c *outboxRelay) progress() (uint64, troupe.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.stored, c.at
@@ -66,7 +66,7 @@ func (c *courier) progress() (uint64, troupe.Mark) {
 
 // add queues saved messages for forwarding. It skips those that were added
 // before.
-func (c *courier) add(letters []troupe.Letter) {
+func (c *outboxRelay) add(letters []troupe.Letter) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, l := range letters {
@@ -92,7 +92,7 @@ func (db *DB) enter() bool {
 }
 
 // run forwards messages until none are left.
-func (c *courier) run() {
+func (c *outboxRelay) run() {
 	defer c.db.done.Done()
 	from, pause := c.owner.Ref(), carryMin
 	for {
@@ -117,7 +117,7 @@ func (c *courier) run() {
 // next returns the messages to forward, and the offset of the message before
 // them. If it returns nil, run must end. After the owner has ended, failed
 // messages are not retried here: the next activation forwards them.
-func (c *courier) next() ([]troupe.Letter, troupe.Mark) {
+func (c *outboxRelay) next() ([]troupe.Letter, troupe.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.letters) == 0 || c.ended && c.failing {
@@ -130,7 +130,7 @@ func (c *courier) next() ([]troupe.Letter, troupe.Mark) {
 
 // note records the broker's response, and reports whether the broker has stored
 // more messages.
-func (c *courier) note(number uint64, at troupe.Mark, err error) bool {
+func (c *outboxRelay) note(number uint64, at troupe.Mark, err error) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.failing = err != nil
@@ -146,7 +146,7 @@ func (c *courier) note(number uint64, at troupe.Mark, err error) bool {
 
 // await waits up to leaveWait until the broker has stored all messages. It
 // returns at once if the last attempt has failed.
-func (c *courier) await(ctx context.Context) {
+func (c *outboxRelay) await(ctx context.Context) {
 	c.mu.Lock()
 	idle, failing := c.idle, c.failing
 	c.mu.Unlock()
@@ -163,14 +163,14 @@ func (c *courier) await(ctx context.Context) {
 }
 
 // forget restarts the sequence numbers at 1. No message may be waiting.
-func (c *courier) forget() {
+func (c *outboxRelay) forget() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last, c.stored, c.at = 0, 0, troupe.Mark{}
 }
 
 // end stops the retries of failed attempts.
-func (c *courier) end() {
+func (c *outboxRelay) end() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ended = true

@@ -205,8 +205,8 @@ func (q *commitQueue) isAside(j *job) bool {
 	return j.place == placeAside
 }
 
-// hurry gives a queued job the priority of a durable one.
-func (q *commitQueue) hurry(j *job) {
+// prioritize gives a queued job the priority of a durable one.
+func (q *commitQueue) prioritize(j *job) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if j.place == placeQueued {

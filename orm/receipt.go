@@ -57,7 +57,7 @@ func (p *participant) Sign(ctx context.Context, v *txn.Visit, documents []reflec
 		m.box.Deleted = false
 		m.put(m.box.Out)
 	}
-	m.show()
+	m.copyToDocument()
 	return 0, nil
 }
 

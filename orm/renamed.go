@@ -86,18 +86,18 @@ func checkFormer(field string, former map[string]string) error {
 // was retired and another was added. Neither the database nor the cluster can
 // distinguish these cases from a rename.
 type renames struct {
-	mu   sync.Mutex
-	next map[rowKey]time.Time // time of the next check, by table and kind
-	told map[string]bool      // kinds that have been logged
-	busy bool                 // a check is running
+	mu     sync.Mutex
+	next   map[rowKey]time.Time // time of the next check, by table and kind
+	warned map[string]bool      // kinds that have been logged
+	busy   bool                 // a check is running
 }
 
 // The delays between checks. A check is repeated because the old kind
 // disappears only with the last node of the previous release, and because the
 // checked actor may be a new player who never had a document.
 const (
-	lookWhenAllKnown = time.Minute
-	lookWhenSomeGone = time.Second
+	recheckIfAllKnown = time.Minute
+	recheckIfSomeGone = time.Second
 )
 
 // begin reports whether a check should start now. If so, the caller must call
@@ -105,21 +105,21 @@ const (
 func (r *renames) begin(pair rowKey, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.busy || r.told[pair.key] || now.Before(r.next[pair]) {
+	if r.busy || r.warned[pair.key] || now.Before(r.next[pair]) {
 		return false
 	}
 	r.busy = true
 	return true
 }
 
-func (r *renames) end(pair rowKey, next time.Time, told bool) {
+func (r *renames) end(pair rowKey, next time.Time, warned bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.next == nil {
-		r.next, r.told = make(map[rowKey]time.Time), make(map[string]bool)
+		r.next, r.warned = make(map[rowKey]time.Time), make(map[string]bool)
 	}
 	r.next[pair], r.busy = next, false
-	r.told[pair.key] = told
+	r.warned[pair.key] = warned
 }
 
 // watchRenamed is called when an actor has no document yet. It does not wait for the database.
@@ -136,25 +136,25 @@ func (db *DB) watchRenamed(typ *Type, owner Owner) {
 	look := func() {
 		ctx, cancel := context.WithTimeout(db.ctx, db.cfg.SaveTimeout)
 		defer cancel()
-		pause, told := lookWhenAllKnown, false
+		pause, warned := recheckIfAllKnown, false
 		gone, err := db.goneKinds(ctx, typ.table, hosted.Node())
 		if err == nil && len(gone) > 0 {
-			pause = lookWhenSomeGone
-			told, err = db.tellRenamed(ctx, typ, ref, gone)
+			pause = recheckIfSomeGone
+			warned, err = db.warnIfRenamed(ctx, typ, ref, gone)
 		}
 		if err != nil {
 			db.log.Debug("orm: check for renamed kinds failed", "type", typ.name, "err", err)
 		}
-		db.renames.end(pair, time.Now().Add(pause), told)
+		db.renames.end(pair, time.Now().Add(pause), warned)
 	}
 	if !db.goUnlessClosed(look) {
 		db.renames.end(pair, time.Time{}, false)
 	}
 }
 
-// tellRenamed logs a warning if the actor has a document under one of the
+// warnIfRenamed logs a warning if the actor has a document under one of the
 // unknown kinds in gone. It reports whether it has logged.
-func (db *DB) tellRenamed(ctx context.Context, typ *Type, ref troupe.Ref, gone []string) (told bool, err error) {
+func (db *DB) warnIfRenamed(ctx context.Context, typ *Type, ref troupe.Ref, gone []string) (warned bool, err error) {
 	for _, kind := range gone {
 		former := ref
 		former.Kind = kind

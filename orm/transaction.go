@@ -62,7 +62,7 @@ func (p *participant) Begin(ctx context.Context) error {
 		return err
 	}
 	if !u.settled() {
-		u.db.queue.hurry(u.sent)
+		u.db.queue.prioritize(u.sent)
 	}
 	// Wait for the write in flight (O5). If the database has refused it, its
 	// documents are stale, and the commit writes them.
@@ -174,7 +174,7 @@ func (p *participant) Prepare(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	if u.mail != nil {
-		u.mail.show()
+		u.mail.copyToDocument()
 	}
 	u.history.capture()
 	var encoded []byte
@@ -255,7 +255,7 @@ func (p *participant) swap(ctx context.Context, b *binding, was, next Token) (To
 			db.log.Info("orm: waiting for the outcome of a slow commit", "owner", p.unit.key)
 		case first:
 			db.log.Error("orm: cannot resolve a transaction, retrying", "owner", p.unit.key, "err", err)
-		case locked(err) || db.takesOthers(): // one locked row is not an outage
+		case locked(err) || db.acceptsOtherWrites(): // one locked row is not an outage
 			endOutage()
 			down = false
 		case !down:
@@ -300,7 +300,7 @@ func (p *participant) End(committed bool) {
 	if m := u.mail; m != nil {
 		m.saves++ // a durable message that is being handled has had its effect
 		m.packed = m.box.Sent
-		m.courier.add(m.numbered())
+		m.relay.add(m.numbered())
 	}
 	for _, w := range p.writes {
 		w.doc.stale, w.doc.proven = true, true // stale until markSent, in case a watcher panics (O4)

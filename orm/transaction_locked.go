@@ -16,7 +16,7 @@ import (
 func (p *participant) AwaitWrites(ctx context.Context) error {
 	u := p.unit
 	if !u.settled() {
-		u.db.queue.hurry(u.sent)
+		u.db.queue.prioritize(u.sent)
 		if err := p.awaitUnlessLocked(ctx, u.sent.done, &u.sent.metLock); err != nil {
 			return err
 		}

@@ -47,8 +47,8 @@ type unit struct {
 	// waiting is the time of the oldest change that runFlush has found but could
 	// not send yet.
 	waiting time.Time
-	// looked is true if runFlush has run since the last TurnEnd.
-	looked bool
+	// flushed is true if runFlush has run since the last TurnEnd.
+	flushed bool
 	// alone is true if the database has refused the last group; see job.alone.
 	alone bool
 	// failed is the error of the last Deactivate, or nil.
@@ -59,13 +59,13 @@ type unit struct {
 	// tx is the transaction in which the owner takes part, or nil.
 	tx *participant
 	// history is nil unless a document has fields that are tagged history.
-	history *historian
+	history *historyObserver
 	// visit is nil unless the owner was activated for a visit.
 	visit *visit
 
-	// told is when tell last logged an error, in nanoseconds since DB.begun, or
-	// 0. Any goroutine.
-	told atomic.Int64
+	// reportedAt is when reportUnsaved last logged an error, in nanoseconds
+	// since DB.begun, or 0. Any goroutine.
+	reportedAt atomic.Int64
 	// lost is true if DB.lost has counted this unit. Any goroutine.
 	lost atomic.Bool
 
@@ -79,8 +79,8 @@ type unit struct {
 	// pending is u.sent while its outcome is unknown. The load of a successor
 	// waits for it. Any goroutine.
 	pending atomic.Pointer[job]
-	// parcel has the durable messages of the last write. Any goroutine.
-	parcel atomic.Pointer[parcel]
+	// lettersInFlight has the durable messages of the last write. Any goroutine.
+	lettersInFlight atomic.Pointer[inFlightLetters]
 	// listed: in DB.touched or taken from it to be flushed. Any goroutine.
 	listed    atomic.Bool
 	touchedAt time.Time // guarded by DB.touched
@@ -127,9 +127,9 @@ func (b *binding) absent() bool { return !b.exists && !b.changed() }
 // the unit only if a document has changed. Otherwise each flush would schedule
 // the next, and an idle actor would never be passivated.
 func (u *unit) TurnEnd() {
-	looked := u.looked
-	u.looked = false
-	if u.listed.Load() || u.ended.Load() || looked && !u.changed() {
+	flushed := u.flushed
+	u.flushed = false
+	if u.listed.Load() || u.ended.Load() || flushed && !u.changed() {
 		return
 	}
 	u.list(time.Now())
@@ -157,7 +157,7 @@ func (u *unit) runFlush(context.Context) {
 	if !u.waiting.IsZero() {
 		since, u.waiting = u.waiting, time.Time{}
 	}
-	u.looked = true
+	u.flushed = true
 	fencing := u.fencing()
 	if u.ended.Load() { // read after fencing, because a lost fence sets ended before it finishes
 		return
@@ -166,7 +166,7 @@ func (u *unit) runFlush(context.Context) {
 	if !u.settled() || fencing || u.db.full() {
 		if !fencing && !u.settled() && u.db.queue.isAside(u.sent) && u.changed() {
 			if _, err := u.overtake(); err != nil { // the newer state may no longer have the fault
-				u.tell(err)
+				u.reportUnsaved(err)
 			}
 		}
 		u.waiting = since
@@ -179,7 +179,7 @@ func (u *unit) runFlush(context.Context) {
 	j, err := u.collect(since, nil)
 	if err != nil {
 		u.db.stats.add(CountRefused, 1)
-		u.tell(err)
+		u.reportUnsaved(err)
 		u.list(time.Now())
 		return
 	}
@@ -201,7 +201,7 @@ func (u *unit) settle() error {
 	u.sent = nil
 	u.alone = permanent(j.err)
 	if j.err == nil {
-		u.told.Store(0)
+		u.reportedAt.Store(0)
 	}
 	for _, b := range j.docs {
 		b.stale = b.stale || j.err != nil // the store has not confirmed the shadow (O4)
@@ -414,12 +414,12 @@ func (u *unit) overtake() (replaced bool, err error) {
 		return false, nil
 	}
 	if u.fencing() || !u.changed() || u.anyRecorder((*recorder).stuck) {
-		u.db.queue.hurry(u.sent)
+		u.db.queue.prioritize(u.sent)
 		return false, nil
 	}
 	j, err := u.collect(time.Now(), u.sent)
 	if err != nil {
-		u.db.queue.hurry(u.sent)
+		u.db.queue.prioritize(u.sent)
 		return false, err
 	}
 	u.sendInstead(j)
@@ -493,9 +493,9 @@ func (u *unit) end() {
 // written is called when the outcome of j is known.
 func (u *unit) written(j *job) {
 	last := u.pending.CompareAndSwap(j, nil)
-	if p := u.parcel.Load(); p != nil && p.job == j && j.err == nil {
-		p.courier.add(p.letters)
-		u.parcel.CompareAndSwap(p, nil)
+	if p := u.lettersInFlight.Load(); p != nil && p.job == j && j.err == nil {
+		p.relay.add(p.letters)
+		u.lettersInFlight.CompareAndSwap(p, nil)
 	}
 	if u.gone.Load() {
 		if last && j.err != nil && !errors.Is(j.err, ErrFenced) && !errors.Is(j.err, ErrClosed) {

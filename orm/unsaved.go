@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// tellEvery is the minimum interval between two reports about one owner that
+// reportEvery is the minimum interval between two reports about one owner that
 // cannot be saved.
-const tellEvery = time.Minute
+const reportEvery = time.Minute
 
-// tell logs that the documents of u cannot be saved and calls Config.OnTrouble,
-// at most once per tellEvery. Any goroutine may call it.
-func (u *unit) tell(err error) {
+// reportUnsaved logs that the documents of u cannot be saved and calls
+// Config.OnTrouble, at most once per reportEvery. Any goroutine may call it.
+func (u *unit) reportUnsaved(err error) {
 	now := max(1, int64(time.Since(u.db.begun))) // monotonic, because the wall clock can jump
-	last := u.told.Load()
-	if last != 0 && now-last < int64(tellEvery) || !u.told.CompareAndSwap(last, now) {
+	last := u.reportedAt.Load()
+	if last != 0 && now-last < int64(reportEvery) || !u.reportedAt.CompareAndSwap(last, now) {
 		return
 	}
 	u.db.log.Error("orm: an actor cannot be saved", "owner", u.key, "err", err)

@@ -32,9 +32,9 @@ const (
 	errTooManyRowVersions = 4092
 )
 
-// passing lists the transient errors of MySQL and MariaDB. The same write may
+// transient lists the transient errors of MySQL and MariaDB. The same write may
 // succeed later, or on another server.
-var passing = map[uint16]bool{
+var transient = map[uint16]bool{
 	// The connection or login is refused.
 	1040:                 true, // too many connections
 	1044:                 true, // access denied to the database; to a table it is 1142
@@ -108,7 +108,7 @@ func classify(err error) error {
 		return fmt.Errorf("%w: %w", orm.ErrSchema, err)
 	case n == errLockTimeout || n == errNowait: // MariaDB answers NOWAIT with the former
 		return fmt.Errorf("%w: %w", orm.ErrLocked, err)
-	case errors.Is(err, mysql.ErrPktTooLarge), n != 0 && !passing[n]:
+	case errors.Is(err, mysql.ErrPktTooLarge), n != 0 && !transient[n]:
 		return fmt.Errorf("%w: %w", orm.ErrRefused, err)
 	}
 	return err
@@ -119,7 +119,7 @@ func retry(err error) bool { return number(err) == errDeadlock }
 
 func readOnly(err error) bool {
 	n := number(err)
-	return n == 1290 || n == 1792 || n == 1836 // see passing
+	return n == 1290 || n == 1792 || n == 1836 // see transient
 }
 
 // connectError adds a remedy to the errors that the parameters of a URL cause.

@@ -15,9 +15,9 @@ import (
 	"github.com/troupe-go/troupe/orm/sqldoc"
 )
 
-// passing lists the SQLSTATEs and SQLSTATE classes of transient errors. The
+// transient lists the SQLSTATEs and SQLSTATE classes of transient errors. The
 // same write may succeed later, or on another server.
-var passing = map[string]bool{
+var transient = map[string]bool{
 	"08":    true, // connection
 	"25":    true, // read-only after a failover, idle in a transaction
 	"28":    true, // authorization
@@ -66,7 +66,7 @@ func fail(st *statements, err error) error {
 		return fmt.Errorf("%w: %w", orm.ErrLocked, err)
 	case c == "42P01" || c == "42703":
 		return st.Missing(fmt.Errorf("%w: %w", orm.ErrSchema, err))
-	case passing[c] || passing[c[:2]] || answer.Severity == "FATAL" || answer.SeverityUnlocalized == "FATAL":
+	case transient[c] || transient[c[:2]] || answer.Severity == "FATAL" || answer.SeverityUnlocalized == "FATAL":
 		return err // FATAL ends the session, and is not caused by the write
 	}
 	return fmt.Errorf("%w: %w", orm.ErrRefused, err)

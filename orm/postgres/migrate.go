@@ -105,7 +105,7 @@ func (s *Store) migrate(ctx context.Context, tables []*orm.Table) error {
 	if err != nil {
 		return err
 	}
-	return alone(ctx, lock, func(ctx context.Context) error {
+	return withSchemaLock(ctx, lock, func(ctx context.Context) error {
 		for _, st := range list {
 			if err := m.Migrate(ctx, st); err != nil {
 				return err

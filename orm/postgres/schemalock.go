@@ -31,15 +31,15 @@ const (
 	maxLockBackoff = 8 * time.Second
 )
 
-// alone runs do while it holds migratorLock, and then closes conn. The lock is
-// scoped to a transaction, because a pooler may move a session to another
-// server connection between transactions. If the lock is lost, the context of
-// do is canceled.
+// withSchemaLock runs do while it holds migratorLock, and then closes conn. The
+// lock is scoped to a transaction, because a pooler may move a session to
+// another server connection between transactions. If the lock is lost, the
+// context of do is canceled.
 //
 // An index build waits for every open transaction that has a snapshot.
 // Therefore the holder of the lock keeps no snapshot, and a node that fails to
 // get the lock ends its transaction at once.
-func alone(ctx context.Context, conn *pgx.Conn, do func(context.Context) error) error {
+func withSchemaLock(ctx context.Context, conn *pgx.Conn, do func(context.Context) error) error {
 	defer conn.Close(context.WithoutCancel(ctx)) // ends the transaction, and with it the lock
 	began := time.Now()
 	for {
