@@ -173,7 +173,7 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 		a.forgotten, a.absent = max(a.forgotten, forgotten), a.q.refused.absent(chain{a.address, a.s.part}, &a.letters[0])
 	}
 	if a.former != "" && a.at.Seq == 0 { // no conflict would reveal a message under the former name
-		if err := a.recall(ctx); err != nil {
+		if err := a.skipStored(ctx); err != nil {
 			return err
 		}
 	}
@@ -197,7 +197,7 @@ func (a *appending) run(ctx context.Context, old int64) (err error) {
 			a.stored(n, seq)
 		case errors.Is(err, errBehind) && conflicts < maxConflicts:
 			conflicts++
-			err = a.recall(ctx)
+			err = a.skipStored(ctx)
 		case noRoom(err):
 			a.noteAbsent(ctx)
 		}
@@ -215,7 +215,7 @@ func (a *appending) mayBeForgotten(l *troupe.Letter) bool {
 // stream stays full.
 func (a *appending) noteAbsent(ctx context.Context) {
 	now := time.Now()
-	if a.recall(ctx) == nil && len(a.letters) > 0 && !a.mayBeForgotten(&a.letters[0]) {
+	if a.skipStored(ctx) == nil && len(a.letters) > 0 && !a.mayBeForgotten(&a.letters[0]) {
 		a.q.refused.add(chain{a.address, a.s.part}, &a.letters[0], now)
 	}
 }
@@ -249,9 +249,9 @@ func (a *appending) stored(n int, seq uint64) {
 	a.at = troupe.Mark{Era: a.s.era, Seq: seq}
 }
 
-// recall looks up the sender's last message in the stream, and skips the
+// skipStored looks up the sender's last message in the stream, and skips the
 // messages that are already stored.
-func (a *appending) recall(ctx context.Context) error {
+func (a *appending) skipStored(ctx context.Context) error {
 	last, seq, err := a.s.last(ctx, a.address, a.at.Seq)
 	if err == nil && last.Number == 0 && a.former != "" {
 		last, _, err = a.s.last(ctx, a.former, a.at.Seq)
@@ -277,7 +277,7 @@ func (a *appending) recall(ctx context.Context) error {
 // dead-lettered (M8).
 func (a *appending) examine(ctx context.Context, l *troupe.Letter) error {
 	left := len(a.letters)
-	if err := a.recall(ctx); err != nil || len(a.letters) < left {
+	if err := a.skipStored(ctx); err != nil || len(a.letters) < left {
 		return err
 	}
 	return a.bury(ctx, deadLetter{

@@ -30,8 +30,8 @@ const (
 	roleGate  = "gate"
 )
 
-// door authenticates the clients of an embedded server.
-type door struct {
+// authenticator authenticates the clients of an embedded server.
+type authenticator struct {
 	credentials *transport.Credentials
 	programs    map[string]Program
 	server      *server.Server
@@ -42,7 +42,7 @@ type door struct {
 const systemUser = "system"
 
 // Check implements server.Authentication.
-func (d *door) Check(c server.ClientAuthentication) bool {
+func (d *authenticator) Check(c server.ClientAuthentication) bool {
 	if c.RemoteAddress().Network() == "pipe" { // this process
 		if c.GetOpts().Username == systemUser {
 			c.RegisterUser(&server.User{Username: systemUser, Account: d.server.SystemAccount()})
@@ -77,7 +77,7 @@ func accountOf(program string) string { return "program." + program }
 // open gives each program a NATS account of its own. The program can reach only
 // the subjects that are shared with that account, and cannot use any other as a
 // reply subject.
-func (d *door) open(name string) error {
+func (d *authenticator) open(name string) error {
 	all := d.server.GlobalAccount()
 	for program, may := range d.programs {
 		account, _ := d.server.LookupOrRegisterAccount(accountOf(program))
@@ -134,5 +134,5 @@ func forServer(c *transport.Credentials) *tls.Config {
 }
 
 func forClients(c *transport.Credentials) *tls.Config {
-	return c.TLS(func(*x509.Certificate) error { return nil }) // door decides
+	return c.TLS(func(*x509.Certificate) error { return nil }) // authenticator decides
 }

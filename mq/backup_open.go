@@ -105,7 +105,7 @@ func (q *Queue) awaitStart(ctx context.Context) {
 }
 
 func (q *Queue) startWithoutBackup() error {
-	server, err := startOnly(&q.cfg, q.log)
+	server, err := startSingle(&q.cfg, q.log)
 	if err != nil {
 		return err
 	}
@@ -138,8 +138,8 @@ func (q *Queue) startFromBackup(ctx context.Context, db *orm.DB, table backupSto
 	if err != nil {
 		return nil, false, err
 	}
-	if !current || q.cfg.hasOnly() {
-		server, err = startOnly(&q.cfg, q.log)
+	if !current || q.cfg.hasSingleFiles() {
+		server, err = startSingle(&q.cfg, q.log)
 		if err != nil || !current {
 			return server, false, err
 		}
@@ -155,7 +155,7 @@ func (q *Queue) startFromBackup(ctx context.Context, db *orm.DB, table backupSto
 	if err := q.restoreFiles(ctx, db, table, head); err != nil {
 		return nil, false, err
 	}
-	server, err = startOnly(&q.cfg, q.log)
+	server, err = startSingle(&q.cfg, q.log)
 	return server, false, err
 }
 

@@ -60,7 +60,7 @@ func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, 
 	if err := os.RemoveAll(cfg.DataDir); err != nil {
 		return err
 	}
-	server, err := startOnly(&cfg, q.log)
+	server, err := startSingle(&cfg, q.log)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (q *Queue) restoreFiles(ctx context.Context, db *orm.DB, from backupStore, 
 	err = r.run(ctx, server, from)
 	stopServer(server)
 	if err == nil {
-		err = replaceFolder(q.cfg.onlyFolder(), cfg.onlyFolder())
+		err = replaceFolder(q.cfg.singleFolder(), cfg.singleFolder())
 	}
 	if err := errors.Join(err, os.RemoveAll(cfg.DataDir)); err != nil {
 		return fmt.Errorf("restore the queue from the database: %w", err)

@@ -92,7 +92,7 @@ func (g *eventGuard) check(ctx context.Context) error {
 		first, err := g.firstFor(ctx, c, c.AckFloor.Stream+1)
 		if first != nil {
 			needed = min(needed, first.Sequence)
-			err = g.rescue(ctx, c, first, expires)
+			err = g.deadLetterExpiring(ctx, c, first, expires)
 		}
 		errs = append(errs, err)
 	}
@@ -153,9 +153,9 @@ func (g *eventGuard) firstFor(ctx context.Context, c *jetstream.ConsumerInfo, fr
 	return first, nil
 }
 
-// rescue dead-letters a consumer's events that expire soon. It takes them as a worker of that consumer
+// deadLetterExpiring dead-letters a consumer's events that expire soon. It takes them as a worker of that consumer
 // would, so that none is also handled. oldest is its first event that is not acknowledged.
-func (g *eventGuard) rescue(ctx context.Context, c *jetstream.ConsumerInfo, oldest *jetstream.RawStreamMsg, expires func(uint64) bool) error {
+func (g *eventGuard) deadLetterExpiring(ctx context.Context, c *jetstream.ConsumerInfo, oldest *jetstream.RawStreamMsg, expires func(uint64) bool) error {
 	q, s := g.q, g.s
 	for begin := time.Now(); time.Since(begin) < lookEvery; { // then the other consumers have their turn
 		next, err := g.firstFor(ctx, c, c.Delivered.Stream+1)

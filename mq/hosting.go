@@ -125,7 +125,7 @@ func (q *Queue) settle() (bool, error) {
 			return true, q.connect(site{replicas: cmp.Or(q.cfg.Replicas, replicasOwn), addresses: strings.Join(q.cfg.Servers, ",")})
 		}
 		if q.node.Health().Lease != "" {
-			_, _ = q.tell(report{}) // for KnowsParked; without it, the reader only postpones parking
+			_, _ = q.sendReport(report{}) // for KnowsParked; without it, the reader only postpones parking
 		}
 		return true, nil
 	}
@@ -202,7 +202,7 @@ func (q *Queue) follow(full bool) (bool, error) {
 		q.mu.Lock()
 		q.site.layout, q.site.replicas = l, next.replicas
 		q.mu.Unlock()
-		return true, q.tend(l)
+		return true, q.maintain(l)
 	}
 	// A server with files knows its group, and starts without the address of a voter that was removed.
 	enough := len(hosts) == len(l.Servers) || len(hosts) > 1 && hasFiles(q.cfg.folderOf(l.Cluster))
@@ -231,36 +231,36 @@ const askTime = 2 * time.Second
 
 // ask sends a complete report to the main reader, and returns the layout.
 func (q *Queue) ask() (Layout, error) {
-	self := report{Alone: q.cfg.hasOnly(), Copied: q.copied}
+	self := report{Alone: q.cfg.hasSingleFiles(), Copied: q.copied}
 	for _, v := range q.node.Voters() {
 		if v.Voting {
 			self.Voters = append(self.Voters, v.Name)
 		}
 	}
-	return q.tell(self)
+	return q.sendReport(self)
 }
 
-// tell sends this node's report to the reader.
-func (q *Queue) tell(self report) (Layout, error) {
+// sendReport sends this node's report to the reader.
+func (q *Queue) sendReport(self report) (Layout, error) {
 	self.Node, self.KnowsParked, self.KnowsPartitions = q.node.Name(), true, true
 	ctx, cancel := context.WithTimeout(q.ctx, askTime)
 	defer cancel()
 	return troupe.Invoke(ctx, troupe.HandleOf(q.node, mainStream.reader()), whereMethod, self)
 }
 
-// tend does the work that needs no new server or connection: it copies and
+// maintain does the work that needs no new server or connection: it copies and
 // deletes the files of a former single server, checks the routes, and removes
 // servers that have left the layout.
-func (q *Queue) tend(l Layout) error {
+func (q *Queue) maintain(l Layout) error {
 	s, _ := q.here().server.(*server.Server)
 	if l.From == q.node.Name() && q.copied != l.Cluster {
 		if err := q.move(l); err != nil {
-			return fmt.Errorf("mq: copy the streams of the single server in %s to the cluster: %w", q.cfg.onlyFolder(), err)
+			return fmt.Errorf("mq: copy the streams of the single server in %s to the cluster: %w", q.cfg.singleFolder(), err)
 		}
 		q.copied = l.Cluster
 	}
-	if l.From == "" && len(l.Servers) > 1 && q.cfg.hasOnly() {
-		if err := os.RemoveAll(q.cfg.onlyFolder()); err != nil { // the cluster has all its streams
+	if l.From == "" && len(l.Servers) > 1 && q.cfg.hasSingleFiles() {
+		if err := os.RemoveAll(q.cfg.singleFolder()); err != nil { // the cluster has all its streams
 			q.log.Warn("mq: failed to delete the files of the single server", "err", err)
 		}
 	}

@@ -52,15 +52,15 @@ type report struct {
 	KnowsPartitions bool `troupe:"6"`
 }
 
-// census has the recent reports of the nodes.
-type census struct {
+// recentReports has the recent reports of the nodes.
+type recentReports struct {
 	reports map[string]report
 	running []string // the voters among the cluster's members
 }
 
 // voters returns the union of the reported voters, sorted by name. A node that
 // lags may report a removed voter, or lack a new one.
-func (c *census) voters() []string {
+func (c *recentReports) voters() []string {
 	var all []string
 	for _, r := range c.reports {
 		all = append(all, r.Voters...)
@@ -71,13 +71,13 @@ func (c *census) voters() []string {
 
 // complete reports whether every running voter has reported, including the most
 // up-to-date one.
-func (c *census) complete() bool {
+func (c *recentReports) complete() bool {
 	return len(c.running) > 0 && !slices.ContainsFunc(c.running, func(name string) bool { return len(c.reports[name].Voters) == 0 })
 }
 
 // next returns the layout that follows l, which is usually l itself. letters is
 // true if the queue has been in use, so that a node should have its files.
-func (l Layout) next(c *census, letters bool) Layout {
+func (l Layout) next(c *recentReports, letters bool) Layout {
 	voters := c.voters()
 	gone := func(name string) bool { return !slices.Contains(voters, name) }
 	switch {
@@ -109,7 +109,7 @@ func (l Layout) next(c *census, letters bool) Layout {
 // survivor must leave the old group before a new one forms. Until three voters
 // run, the survivor waits for the old servers, which may return after a
 // recovery.
-func (l Layout) without(c *census, stay []string) Layout {
+func (l Layout) without(c *recentReports, stay []string) Layout {
 	running := slices.DeleteFunc(slices.Clone(stay), func(name string) bool { return !slices.Contains(c.running, name) })
 	switch enough := len(c.running) >= maxServers; {
 	case len(running) == maxServers-1 && enough:
@@ -123,7 +123,7 @@ func (l Layout) without(c *census, stay []string) Layout {
 // first returns the first layout of a cluster. If the queue was in use before,
 // a former standalone node has its files. That can be any of the future
 // servers, so all of them must report first.
-func (l Layout) first(c *census, voters []string, letters bool) Layout {
+func (l Layout) first(c *recentReports, voters []string, letters bool) Layout {
 	first := Layout{Cluster: l.Cluster + 1, Servers: firstOf(voters)}
 	if !letters {
 		return first

@@ -45,7 +45,7 @@ func TestLayout(t *testing.T) {
 		{"the only one is lost", Layout{Cluster: 1, Servers: []string{"n1"}}, "(n1) n2", "n2", true, Layout{Cluster: 2, Servers: []string{"n2"}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			list := &census{reports: make(map[string]report)}
+			list := &recentReports{reports: make(map[string]report)}
 			for _, name := range strings.Fields(c.nodes) {
 				if strings.HasPrefix(name, "(") {
 					continue
@@ -64,7 +64,7 @@ func TestLayout(t *testing.T) {
 	}
 	// A voter that lags does not know a new one yet: nobody is replaced because of that.
 	now := Layout{Cluster: 2, Servers: []string{"n1", "n3", "n4"}}
-	lags := &census{running: []string{"n1", "n3", "n4"}, reports: map[string]report{"n3": {Node: "n3", Voters: []string{"n1", "n2", "n3"}}}}
+	lags := &recentReports{running: []string{"n1", "n3", "n4"}, reports: map[string]report{"n3": {Node: "n3", Voters: []string{"n1", "n2", "n3"}}}}
 	require.Equal(t, now, now.next(lags, true))
 	for _, name := range lags.running {
 		lags.reports[name] = report{Node: name, Voters: slices.Clone(lags.running)}

@@ -32,11 +32,11 @@ func (noMetrics) Taken(int, time.Duration)              {}
 func (noMetrics) GivenUp()                              {}
 func (noMetrics) State(int, time.Duration, int, uint64) {}
 
-// tellEvery is the interval between calls of Metrics.State.
-const tellEvery = 5 * time.Second
+// stateEvery is the interval between calls of Metrics.State.
+const stateEvery = 5 * time.Second
 
-// tell calls Metrics.State periodically until the reading ends.
-func (r *reading) tell() {
+// reportState calls Metrics.State periodically until the reading ends.
+func (r *reading) reportState() {
 	m := r.q.cfg.Metrics
 	defer func() {
 		if len(r.q.readings()) == 0 {
@@ -47,14 +47,14 @@ func (r *reading) tell() {
 		return
 	}
 	var dead uint64
-	for sleep(r.ctx, nil, tellEvery) {
+	for sleep(r.ctx, nil, stateEvery) {
 		if all := r.q.readings(); len(all) == 0 || all[0] != r { // the first reader reports for all on this node
 			continue
 		}
 		ctx, cancel := context.WithTimeout(r.ctx, apiTime)
 		var o Overview
 		if r.part == mainStream {
-			o = r.q.figures(ctx)
+			o = r.q.localOverview(ctx)
 		} else {
 			o.Status = r.q.Status(ctx)
 		}

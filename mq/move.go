@@ -20,13 +20,13 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// moveTime limits one attempt to copy all streams. meetTime is how long errors
-// are ignored while the new servers form their cluster. brokenTime is how long
-// a copy may fail to respond before it is deleted.
+// moveTime limits one attempt to copy all streams. clusterFormTime is how long
+// errors are ignored while the new servers form their cluster. brokenTime is
+// how long a copy may fail to respond before it is deleted.
 const (
-	moveTime   = 10 * time.Minute
-	meetTime   = 30 * time.Second
-	brokenTime = 10 * time.Second
+	moveTime        = 10 * time.Minute
+	clusterFormTime = 30 * time.Second
+	brokenTime      = 10 * time.Second
 )
 
 // move copies the streams of the former single server to the new servers. It
@@ -36,7 +36,7 @@ func (q *Queue) move(l Layout) error {
 	ctx, cancel := context.WithTimeout(q.ctx, moveTime)
 	defer cancel()
 	to := q.here()
-	old, err := startOnly(&q.cfg, q.log)
+	old, err := startSingle(&q.cfg, q.log)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (q *Queue) moveStream(ctx context.Context, from *nats.Conn, to site, name s
 			err = deleteCopy(ctx, to.js, name)
 			broken = err != nil // a request that has timed out may still delete the copy
 		}
-		if err != nil && time.Since(begin) > meetTime || !sleep(ctx, nil, readAgain) {
+		if err != nil && time.Since(begin) > clusterFormTime || !sleep(ctx, nil, readAgain) {
 			return errors.Join(err, ctx.Err())
 		}
 	}

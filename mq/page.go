@@ -79,8 +79,9 @@ func (q *Queue) withAdmin(serve http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// figures returns the overview with the status of this node's readers only.
-func (q *Queue) figures(ctx context.Context) Overview {
+// localOverview returns the overview with the status of this node's readers
+// only.
+func (q *Queue) localOverview(ctx context.Context) Overview {
 	var o Overview
 	s, err := q.open(ctx)
 	if err == nil {
@@ -99,7 +100,7 @@ func (q *Queue) figures(ctx context.Context) Overview {
 
 // overview adds up the nodes that have readers.
 func (q *Queue) overview(ctx context.Context) Overview {
-	o := q.figures(ctx)
+	o := q.localOverview(ctx)
 	missing := len(q.view.known().partitions())
 	if o.Reader != "" && len(q.readings()) == missing {
 		return o

@@ -410,7 +410,7 @@ func TestReadersAreSpread(t *testing.T) {
 		home := names[placeReader(p.reader(), make([]troupe.Host, len(names)), -1)]
 		used[home] = true
 		for _, self := range names {
-			var s seat
+			var s placementCheck
 			moves := 0
 			for i := range 4 * moveAfter {
 				hosts := names

@@ -31,14 +31,14 @@ func readerHosts(node *troupe.Node) (names []string) {
 // its partition for a second or two, so a node that restarts should cause none.
 const moveAfter = 30
 
-// seat tracks whether a reader still runs where placeReader wants it.
-type seat struct {
+// placementCheck tracks whether a reader still runs where placeReader wants it.
+type placementCheck struct {
 	hosts  []string // at the last check
 	stable int      // checks since they have changed
 }
 
 // shouldMove is called once a second. It reports true once for a set of nodes.
-func (s *seat) shouldMove(p partition, self string, hosts []string) bool {
+func (s *placementCheck) shouldMove(p partition, self string, hosts []string) bool {
 	if !slices.Equal(hosts, s.hosts) {
 		s.hosts, s.stable = hosts, 0
 	}

@@ -42,9 +42,9 @@ func (f fault) in(p partition) fault {
 
 const (
 	faultLasts = 15 * time.Second
-	// refusalPatience replaces the delay of faultUnavailable when the servers
+	// refusalDelay replaces the delay of faultUnavailable when the servers
 	// refuse the node, because waiting for an election does not fix that.
-	refusalPatience = 3 * time.Second
+	refusalDelay = 3 * time.Second
 
 	checkServer = "check that a majority of the queue's servers runs and is reachable"
 	raiseLimit  = "raise mq.Config.MaxBytes and restart the nodes"

@@ -427,7 +427,7 @@ func TestInDoubt(t *testing.T) {
 // TestForgets: what is done leaves the stream after Keep, never what is not done.
 func TestForgets(t *testing.T) {
 	t.Parallel()
-	m := memory{keep: 10 * time.Minute}
+	m := readLog{keep: 10 * time.Minute}
 	begin := time.Now()
 	for minute := range uint64(30) {
 		old, ok := m.look(begin.Add(time.Duration(minute)*time.Minute), 100*minute)

@@ -229,8 +229,8 @@ func (q *Queue) takeEnds(ctx context.Context, count int) ([]troupe.Mark, error) 
 	return ends, nil
 }
 
-// tendPartitions completes a raise, and activates the partitions' readers, until the main reading ends.
-func (r *reading) tendPartitions() {
+// maintainPartitions completes a raise, and activates the partitions' readers, until the main reading ends.
+func (r *reading) maintainPartitions() {
 	q := r.q
 	for pause := beginEvery; sleep(r.ctx, nil, pause); {
 		pause = noteEvery

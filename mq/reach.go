@@ -65,7 +65,7 @@ func (q *Queue) checkAvailable() error {
 	}
 	f := faultUnavailable
 	if err != nil && len(q.cfg.Servers) > 0 && remedyFor(err) != "" {
-		f.after = refusalPatience
+		f.after = refusalDelay
 	}
 	if q.ctx.Err() == nil {
 		q.problems.set(f, err)

@@ -38,11 +38,11 @@ type ReaderData struct {
 // decides the layout and the raises.
 type reader struct {
 	troupe.Actor
-	doc     orm.Doc[ReaderData]
-	pause   orm.Doc[ReaderData] // see pauseKey
-	reading *reading
-	heard   map[string]heard // by node
-	seat    seat
+	doc       orm.Doc[ReaderData]
+	pause     orm.Doc[ReaderData] // see pauseKey
+	reading   *reading
+	heard     map[string]heard // by node
+	placement placementCheck
 	// preparing is the raise whose streams the main reader is creating, if any.
 	preparing preparation
 	// firstLayout reports that this activation has decided the queue's first layout.
@@ -76,7 +76,7 @@ func (*reader) TroupeMethods() []troupe.AnyMethod {
 func (r *reader) where(ctx context.Context, from *report) (Layout, error) {
 	now := time.Now()
 	r.heard[from.Node] = heard{*from, now}
-	c := &census{reports: make(map[string]report, len(r.heard))}
+	c := &recentReports{reports: make(map[string]report, len(r.heard))}
 	for name, h := range r.heard {
 		if now.Sub(h.at) > 3*lookEvery {
 			delete(r.heard, name)
@@ -142,7 +142,7 @@ func (r *reader) OnActivate(ctx context.Context) error {
 	_, err := r.Every(noteEvery, func(context.Context) {
 		r.note()
 		r.reading.mayPark.Store(p != mainStream || r.allKnowParked())
-		if p != mainStream && r.seat.shouldMove(p, r.Node().Name(), readerHosts(r.Node())) {
+		if p != mainStream && r.placement.shouldMove(p, r.Node().Name(), readerHosts(r.Node())) {
 			r.Passivate()
 		}
 	})

@@ -30,7 +30,7 @@ type reading struct {
 	save  func(context.Context) error // reader.saveNow
 	// mayPark: every node that could become the reader knows the parked stream.
 	mayPark atomic.Bool
-	past    memory // only delivery.retain uses it, and never concurrently
+	past    readLog // only delivery.retain uses it, and never concurrently
 	// hasRaises: the main reader's document lists a raise.
 	hasRaises atomic.Bool
 	// earlier is nil for the main stream, and until the readers of all earlier streams have answered.
@@ -88,9 +88,9 @@ func (r *reading) run() {
 	var sweep sync.WaitGroup
 	defer sweep.Wait()
 	sweep.Go(r.sweep)
-	sweep.Go(r.tell)
+	sweep.Go(r.reportState)
 	if r.part == mainStream {
-		sweep.Go(r.tendPartitions)
+		sweep.Go(r.maintainPartitions)
 	} else {
 		sweep.Go(r.watchEarlier)
 	}

@@ -73,7 +73,7 @@ func (r *reading) examine(s *stream) error {
 	if err := s.catchUp(r.ctx); err != nil {
 		return err
 	}
-	was, err := s.witnessed(r.ctx)
+	was, err := s.loadWitness(r.ctx)
 	if err != nil || !data.place().Less(was) {
 		return err
 	}
@@ -95,7 +95,7 @@ func (r *reading) examine(s *stream) error {
 	r.q.log.Error("mq: database was restored from a backup, queue repaired", "stream", s.name, "known", p.pending, "letters", p.external+p.rolledBack,
 		"from_programs", p.external, "rolled_back", p.rolledBack,
 		"remedy", `review the dead letters of programs and send them again; if the game has accounts, use "Erase again" on the page Accounts`)
-	return s.testify(r.ctx, data.place())
+	return s.storeWitness(r.ctx, data.place())
 }
 
 func (p *repair) run(ctx context.Context) error {

@@ -42,8 +42,8 @@ const sentSuffix = ".troupe-sent"
 // errRestored: see M10.
 var errRestored = errors.New("the database is older than the queue: senders wait until the reader has repaired the queue")
 
-// witnessed returns the witness of the stream, or zero if it has none.
-func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
+// loadWitness returns the witness of the stream, or zero if it has none.
+func (s *stream) loadWitness(ctx context.Context) (at troupe.Mark, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	m, err := s.letters.GetLastMsgForSubject(ctx, s.name+witnessSubject)
@@ -56,8 +56,8 @@ func (s *stream) witnessed(ctx context.Context) (at troupe.Mark, err error) {
 	return at, err
 }
 
-// testify stores a new witness.
-func (s *stream) testify(ctx context.Context, at troupe.Mark) error {
+// storeWitness stores a new witness.
+func (s *stream) storeWitness(ctx context.Context, at troupe.Mark) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	_, err := s.js.Publish(ctx, s.name+witnessSubject, fmt.Append(nil, at.Era, " ", at.Seq))
@@ -98,7 +98,7 @@ func (q *Queue) compare(ctx context.Context, s *stream) error {
 	if err := s.catchUp(ctx); err != nil {
 		return err
 	}
-	was, err := s.witnessed(ctx)
+	was, err := s.loadWitness(ctx)
 	if err != nil || was == (troupe.Mark{}) {
 		return err
 	}
@@ -181,7 +181,7 @@ func (r *reading) spreadRestore(main *stream) error {
 		streams[i] = s
 	}
 	for i := 0; restored && i < len(streams); i++ {
-		if err := streams[i].testify(r.ctx, toRepair); err != nil {
+		if err := streams[i].storeWitness(r.ctx, toRepair); err != nil {
 			return err
 		}
 	}
@@ -199,7 +199,7 @@ func (r *reading) witness(ctx context.Context, s *stream) {
 			continue
 		}
 		saved, err := readerInDatabase(ctx, r.q.node, r.part)
-		if at := saved.place(); err == nil && told.Less(at) && s.testify(ctx, at) == nil { // otherwise the next iteration retries
+		if at := saved.place(); err == nil && told.Less(at) && s.storeWitness(ctx, at) == nil { // otherwise the next iteration retries
 			told = at
 		}
 	}

@@ -40,7 +40,7 @@ func TestRestoredDatabase(t *testing.T) {
 		return func() bool {
 			m, err := s.letters.GetLastMsgForSubject(t.Context(), subject)
 			require.NoError(t, err)
-			at, err := s.witnessed(t.Context())
+			at, err := s.loadWitness(t.Context())
 			return err == nil && at.Seq >= m.Sequence
 		}
 	}

@@ -15,10 +15,10 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// memory records how far the stream had been read at past times, so that
+// readLog records how far the stream had been read at past times, so that
 // messages stay in it for Config.Keep (M8). It is reset after an outage of the
 // servers, because senders need that time to repeat their unconfirmed messages.
-type memory struct {
+type readLog struct {
 	keep    time.Duration
 	past    []moment // the oldest first
 	floor   uint64   // messages up to here have been purged
@@ -32,7 +32,7 @@ type moment struct {
 }
 
 // reach records that the servers answer.
-func (m *memory) reach(now time.Time) {
+func (m *readLog) reach(now time.Time) {
 	if now.Sub(m.reached) > max(m.keep/10, 5*lookEvery) {
 		m.past = nil
 	}
@@ -40,14 +40,14 @@ func (m *memory) reach(now time.Time) {
 }
 
 // isDue reports whether it is time to call look.
-func (m *memory) isDue(now time.Time) bool {
+func (m *readLog) isDue(now time.Time) bool {
 	return len(m.past) == 0 || now.Sub(m.past[len(m.past)-1].at) >= m.keep/10
 }
 
 // look records that the messages up to done have been read. It returns the
 // newest moment that is at least keep old, whose messages can be purged. ok is
 // false if there are none.
-func (m *memory) look(now time.Time, done uint64) (old moment, ok bool) {
+func (m *readLog) look(now time.Time, done uint64) (old moment, ok bool) {
 	m.past = append(m.past, moment{now, done})
 	for len(m.past) > 1 && now.Sub(m.past[0].at) >= m.keep {
 		old, m.past = m.past[0], m.past[1:]
@@ -63,7 +63,7 @@ func (d *delivery) retain(ctx context.Context) {
 	q := d.r.q
 	past := &d.r.past
 	if past.era != d.s.era {
-		*past = memory{keep: q.cfg.Keep, era: d.s.era}
+		*past = readLog{keep: q.cfg.Keep, era: d.s.era}
 	}
 	var failed, noHistory error
 	raiseCount := 0

@@ -84,11 +84,11 @@ func hostsOf(node *troupe.Node, names []string) ([]host, error) {
 	return hosts, nil
 }
 
-// onlyFolder returns the data folder of a single server.
-func (c *Config) onlyFolder() string { return filepath.Join(c.DataDir, "alone") }
+// singleFolder returns the data folder of a single server.
+func (c *Config) singleFolder() string { return filepath.Join(c.DataDir, "alone") }
 
-// hasOnly reports whether this node has the files of a single server.
-func (c *Config) hasOnly() bool { return hasFiles(c.onlyFolder()) }
+// hasSingleFiles reports whether this node has the files of a single server.
+func (c *Config) hasSingleFiles() bool { return hasFiles(c.singleFolder()) }
 
 // hasFiles reports whether a server has run in a folder.
 func hasFiles(folder string) bool {
@@ -101,9 +101,9 @@ func (c *Config) folderOf(cluster uint64) string {
 	return filepath.Join(c.DataDir, fmt.Sprint("cluster", cluster))
 }
 
-// startOnly starts a single server that listens on no port.
-func startOnly(cfg *Config, log *slog.Logger) (*server.Server, error) {
-	return startServer(&server.Options{ServerName: "alone", DontListen: true, StoreDir: cfg.onlyFolder()}, cfg, log)
+// startSingle starts a single server that listens on no port.
+func startSingle(cfg *Config, log *slog.Logger) (*server.Server, error) {
+	return startServer(&server.Options{ServerName: "alone", DontListen: true, StoreDir: cfg.singleFolder()}, cfg, log)
 }
 
 // startMember starts this node's server in a cluster. hosts are those of all servers, and listen is
@@ -113,7 +113,7 @@ func startMember(cfg *Config, self host, listen string, hosts []host, l Layout, 
 		return nil, errPlain
 	}
 	bind := self.local(listen, cfg)
-	o := &server.Options{ServerName: self.name, StoreDir: cfg.onlyFolder(), Host: bind.ip, Port: bind.port + cfg.ClientPort}
+	o := &server.Options{ServerName: self.name, StoreDir: cfg.singleFolder(), Host: bind.ip, Port: bind.port + cfg.ClientPort}
 	if bind != self {
 		o.ClientAdvertise = self.at(cfg.ClientPort)
 	}
@@ -157,7 +157,7 @@ func startServer(o *server.Options, cfg *Config, log *slog.Logger) (*server.Serv
 	o.JetStreamMaxStore = max(256*cfg.MaxBytes, 1<<46)
 	o.MaxPayload = 1 << 20
 	o.JetStreamLimits.MaxBatchInflightPerStream, o.JetStreamLimits.MaxBatchInflightTotal = maxBatches, maxBatches
-	d := &door{credentials: cfg.Credentials, programs: cfg.Programs}
+	d := &authenticator{credentials: cfg.Credentials, programs: cfg.Programs}
 	o.CustomClientAuthentication = d
 	s, err := server.NewServer(o)
 	if err != nil {

@@ -30,7 +30,7 @@ var aboutPeers = []string{
 // but not that forServer verifies the chain, the cluster and the role in place of the host name.
 const unverifiedRoutes = "hostname of solicited routes will not be verified"
 
-func (l *natsLog) tell(level slog.Level, format string, v []any) {
+func (l *natsLog) forward(level slog.Level, format string, v []any) {
 	text := fmt.Sprintf(format, v...)
 	if strings.Contains(text, unverifiedRoutes) {
 		return
@@ -42,9 +42,9 @@ func (l *natsLog) tell(level slog.Level, format string, v []any) {
 	l.limiter.Log(l.log, level, key, "mq: server: "+text)
 }
 
-func (l *natsLog) Noticef(format string, v ...any) { l.tell(slog.LevelDebug-4, format, v) }
-func (l *natsLog) Warnf(format string, v ...any)   { l.tell(slog.LevelInfo, format, v) }
-func (l *natsLog) Errorf(format string, v ...any)  { l.tell(slog.LevelWarn, format, v) }
-func (l *natsLog) Fatalf(format string, v ...any)  { l.tell(slog.LevelError, format, v) }
+func (l *natsLog) Noticef(format string, v ...any) { l.forward(slog.LevelDebug-4, format, v) }
+func (l *natsLog) Warnf(format string, v ...any)   { l.forward(slog.LevelInfo, format, v) }
+func (l *natsLog) Errorf(format string, v ...any)  { l.forward(slog.LevelWarn, format, v) }
+func (l *natsLog) Fatalf(format string, v ...any)  { l.forward(slog.LevelError, format, v) }
 func (l *natsLog) Debugf(string, ...any)           {}
 func (l *natsLog) Tracef(string, ...any)           {}
